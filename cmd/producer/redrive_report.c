@@ -121,7 +121,8 @@ static void add_foreign(const struct redrive_source *s, struct strbuf *out)
     if (untraced > 0)
         strbuf_addf(out, "producer: %" PRId64 " dead letter%s not sent: %s\n", untraced,
                     are(untraced),
-                    s->policy.trace ? "the original topic is unknown, or not among trace.topics"
+                    s->policy.trace ? "the original topic is unknown, or not among trace.topics; "
+                                      "--to TOPIC sends a dead letter that names none"
                                     : "the original topic is unknown; set kafka.topic");
     if (t->ownerless > 0)
         strbuf_addf(out,

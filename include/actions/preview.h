@@ -38,6 +38,7 @@ enum preview_remark {
     REMARK_GUESSED_TOPIC,
     REMARK_UNCOMPARED,
     REMARK_DIFFERS,
+    REMARK_REPLACED,
     REMARK_MAY_BE_REPLACED, /* it differs, and only Kafka knows whether it still has the original */
     REMARK_MAY_BE_LEFT,     /* the same for a dead letter that is no record of its topic */
     REMARK_NO_RECORD,

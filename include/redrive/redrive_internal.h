@@ -56,8 +56,9 @@ int redrive_copies_plan(struct redrive *r, struct err *e);
 
 /* ---- fetch: redrive_fetch.c ---- */
 
-/* Gives the entries the best bytes that there are, leaves out those that have none, and sets `end`
- * by --max. Returns true if it has asked Kafka, which may have taken long, or -1 with `e`. */
+/* Gives the entries the best bytes that there are, leaves out those that have none or would do
+ * harm, and sets `end` by --max. Returns true if it has asked Kafka, which may have taken long, or
+ * -1 with `e`. */
 int redrive_fetch(struct redrive *r, struct err *e);
 
 /* ---- check: redrive_check.c and redrive_compaction.c ---- */
@@ -80,9 +81,12 @@ struct redrive_verdict redrive_check(const struct redrive *r, const struct redri
 int redrive_check_again(struct redrive *r, struct redrive_entry *entry, struct redrive_verdict *out,
                         struct err *e);
 
-/* Holds back the entries up to `end` that would replace a later record in a compacted topic.
+/* Asks Kafka which of the topics that the entries would go to are compacted. */
+void redrive_find_compacted(const struct redrive *r, struct trace_names *out);
+
+/* Holds back the entries up to `end` that would replace a later record in one of these topics.
  * Returns 0, or -1 with `e`. */
-int redrive_check_compaction(struct redrive *r, struct err *e);
+int redrive_check_compaction(struct redrive *r, const struct trace_names *topics, struct err *e);
 
 /* ---- send: redrive_send.c ---- */
 

@@ -36,14 +36,13 @@ uint64_t redrive_partition_hash(const char *topic, int64_t partition);
 struct redrive_keyed {
     struct redrive_sequence sequence;
     bool is_traced;
-    uint64_t value;             /* its hash, if it is traced */
-    struct redrive_keyed *next; /* with the same key */
+    uint64_t key, value; /* their hashes; that of the value is 0 if it is not known */
 };
 
-/* What a dead letter says that the journal lacks. Each text may be NULL. */
+/* What a dead letter says about its record. */
 struct redrive_clues {
-    struct copy_clues of_letter; /* without its source and its service, whose names follow */
-    const char *id, *source, *service;
+    struct copy_clues of_letter;
+    struct letter_names names;
 };
 
 /* What the journal says about a dead letter. A zeroed struct says nothing. */
@@ -64,9 +63,10 @@ struct redrive_history {
 
     /* Only a trace knows the rest. */
     const char *original_place;
-    uint64_t letter_hash; /* of the dead letter's value, or of the value that it wraps */
-    bool has_other_key;   /* than the dead letter; */
-    const char *key;      /* that key, if it is known */
+    bool is_matched_by_id; /* alone: the record has a status, and the dead letter has none */
+    uint64_t letter_hash;  /* of the dead letter's value, or of the value that it wraps */
+    bool has_other_key;    /* than the dead letter; */
+    const char *key;       /* that key, if it is known */
 };
 
 /* A zeroed struct is a redrive without a journal. Each member may be NULL by itself. */
@@ -86,13 +86,14 @@ struct redrive_journal {
     bool (*is_replaced)(void *self, const struct refusal *r);
 
     /* These two are for a dead letter that the journal lacks. `match` sets `topic`, the evidence
-     * for it, and `sequence`. */
+     * for it, and `sequence`. If the clues name a topic, it sets only `original`. */
     bool (*is_order_closed)(void *self, const char *id);
     void (*match)(void *self, const struct redrive_clues *clues, struct redrive_history *known);
 
-    /* `by_key` has a pointer to a struct redrive_keyed for some results of fact_key_hash. This
-     * links the records of the topic there, but not those that a redrive has repeated. */
-    void (*find_keyed)(void *self, const char *topic, struct hash_table *by_key);
+    /* Visits the records of a topic that have a key, but not those that a redrive has repeated. It
+     * may visit one twice. */
+    void (*visit_keyed)(void *self, const char *topic,
+                        void (*visit)(void *ctx, const struct redrive_keyed *record), void *ctx);
 
     /* List all open refusals, or those with `was_sent_astray`. The caller releases `out`. */
     void (*list_open)(void *self, struct order_list *out);

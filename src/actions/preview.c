@@ -110,6 +110,8 @@ void preview_add(struct preview *p, const struct refusal *r, enum preview_fate f
         add_to_list(&p->held_back[r->objection], r);
     if (fate == PREVIEW_SEND && r->likeness != LETTER_EXACT)
         add_to_list(&p->lists[remark_about_letter(r)], r);
+    if (fate == PREVIEW_SEND && r->is_letter_replaced)
+        add_to_list(&p->lists[REMARK_REPLACED], r);
     if (fate == PREVIEW_NO_RECORD)
         add_to_list(&p->lists[REMARK_NO_RECORD], r);
     if (fate == PREVIEW_RESENT && r->state == REFUSAL_SENT_AGAIN) {
@@ -278,6 +280,7 @@ static void write_lists(const struct preview *p, const char *would_be, struct st
         [REMARK_DIFFERS] = {"dead letter", "sent instead of the original",
                             "the value differs from the refused record, which is gone or cannot be "
                             "distinguished from other records of the order"},
+        [REMARK_REPLACED] = {"dead letter", "replaced by the original", "the value differs"},
         [REMARK_MAY_BE_REPLACED] = {"dead letter", "replaced by the original",
                                     "the value differs. If the redrive cannot get the original any "
                                     "more, it sends the dead letter"},

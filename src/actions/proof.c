@@ -53,9 +53,9 @@ static const struct {
                                 "--redrive --as-is sends such dead letters anyway"},
     [OBJECTION_UNPROVED_TOPIC] = {"the dead letter names no topic, and the order's records in the "
                                   "journal do not show from which topic it comes",
-                                  "let the trace catch up, or correct `source` and `service` of "
-                                  "the dead letter topic and run tracker --read-again; producer "
-                                  "--redrive --as-is --to TOPIC sends such dead letters anyway"},
+                                  "let the trace catch up, or set `service` of the dead letter "
+                                  "topic; "
+                                  "producer --redrive --to TOPIC names the topic"},
     [OBJECTION_EMPTY_PLACE] =
         {"the trace has found no record where the dead letter says it was, so "
          "its transaction was rolled back, or compaction has removed it",
@@ -133,7 +133,12 @@ static bool is_watched_letter(const struct fact *outcome, const struct letter_ma
 
 bool proof_is_same_letter(const struct fact *failure, const struct letter_marks *found)
 {
-    if (found->written_ms > failure->line_ms + PROOF_SKEW_MS)
+    bool is_younger = found->written_ms > failure->line_ms + PROOF_SKEW_MS;
+
+    /* The clock of a service may be far ahead, but the hash shows that it is the same. */
+    if (failure->kind == FACT_COPY && failure->value && found->original_place)
+        return is_traced_letter(failure, found);
+    if (is_younger)
         return false;
     if (failure->kind == FACT_COPY)
         return is_traced_letter(failure, found);

@@ -22,7 +22,6 @@
 
 /* ---- starting ---- */
 
-/* The program has threads, so the child may only make async-signal-safe calls. */
 static bool is_set_in(const char *const *variables, const char *entry)
 {
     size_t len = strcspn(entry, "=") + 1;
@@ -48,6 +47,7 @@ static const char **environment_with(const char *const *variables)
     return all.items;
 }
 
+/* The program has threads, so the child may only make async-signal-safe calls. */
 static pid_t start(const char *path, const char *const *argv, const char *const *environment,
                    int in, int out, int error)
 {

@@ -20,6 +20,21 @@ static const char *key_of(const struct fact *original, const char *id)
     return NULL;
 }
 
+static struct redrive_original original_of(const struct fact *record)
+{
+    return (struct redrive_original){
+        .place = fact_place(record), .hash = record->value, .key_hash = record->key};
+}
+
+static bool is_matched_by_id(const struct fact *letter)
+{
+    if (letter->names_original || letter->value == letter->original->value)
+        return false;
+    if (fact_is(letter, FACT_IS_UNREAD) || fact_has_own_status(letter))
+        return false;
+    return fact_has_own_status(letter->original);
+}
+
 static void take_copy(struct history *h, const struct fact *letter, struct redrive_history *known)
 {
     const struct fact *original = letter->original;
@@ -27,8 +42,8 @@ static void take_copy(struct history *h, const struct fact *letter, struct redri
     known->letter_hash = letter->value;
     if (!original)
         return;
-    known->original = (struct redrive_original){
-        .place = fact_place(original), .hash = original->value, .key_hash = original->key};
+    known->original = original_of(original);
+    known->is_matched_by_id = is_matched_by_id(letter);
     known->original_place = record_place_text(h->original, known->original.place);
     known->has_other_key = original->key && original->key != letter->key;
     known->key = key_of(original, known->listed.id);
@@ -152,9 +167,8 @@ static struct redrive_history ask_about_letter(struct history *h, const struct r
         return known;
     }
     known.other_letter_ms = search.other_ms;
-    /* A record at the named place is its original, since the journal merely lacks the letter. */
-    if (store_failures_look_at(&h->failures, t->original_place, t->timestamp_ms) == PLACE_IS_EMPTY)
-        known.evidence.place = PLACE_IS_EMPTY;
+    known.evidence.place =
+        store_failures_look_at(&h->failures, t->original_place, t->timestamp_ms, NULL);
     return known;
 }
 
@@ -244,20 +258,28 @@ static void match(void *self, const struct redrive_clues *clues, struct redrive_
     struct copy_match found;
 
     do
-        found = store_failures_match(&h->failures, clues->id, clues->of_letter, clues->source,
-                                     clues->service);
+        found = store_failures_match(&h->failures, clues->of_letter, &clues->names);
     while (history_recovers(h));
+    if (clues->names.topic) {
+        known->original =
+            found.original ? original_of(found.original) : (struct redrive_original){0};
+        return;
+    }
     known->topic = found.topic ? found.topic->facts.name : NULL;
     known->evidence.topic = found.evidence;
-    if (found.original)
-        known->sequence = sequence_of(found.original->first, NULL);
+    if (!found.original)
+        return;
+    known->sequence = sequence_of(found.original->first, NULL);
+    known->is_matched_by_id = found.fit == FITS_ORDER && clues->of_letter.has_id &&
+                              !clues->of_letter.status && fact_has_own_status(found.original);
 }
 
 /* ---- the records of a compacted topic ---- */
 
 struct key_search {
     const struct actions *actions;
-    struct hash_table *by_key;
+    void (*visit)(void *ctx, const struct redrive_keyed *record);
+    void *ctx;
 };
 
 static bool is_repeat(const struct fact *record, const struct actions *actions)
@@ -274,26 +296,24 @@ static bool is_repeat(const struct fact *record, const struct actions *actions)
 static void take_keyed(void *ctx, const struct fact *record)
 {
     const struct key_search *search = ctx;
-    struct redrive_keyed **first = hash_table_find(search->by_key, &record->key, sizeof(uint64_t));
-    struct redrive_keyed *added;
+    bool is_traced = record->kind == FACT_RECORD;
 
-    if (!first || record->log->is_replaced || is_repeat(record, search->actions))
+    if (record->log->is_replaced || is_repeat(record, search->actions))
         return;
-    added = arena_alloc(&search->by_key->arena, sizeof(*added));
-    *added = (struct redrive_keyed){.sequence = sequence_of(record, NULL),
-                                    .value = record->kind == FACT_RECORD ? record->value : 0,
-                                    .is_traced = record->kind == FACT_RECORD,
-                                    .next = *first};
-    *first = added;
+    search->visit(search->ctx, &(struct redrive_keyed){.sequence = sequence_of(record, NULL),
+                                                       .is_traced = is_traced,
+                                                       .key = record->key,
+                                                       .value = is_traced ? record->value : 0});
 }
 
-static void find_keyed(void *self, const char *topic, struct hash_table *by_key)
+static void visit_keyed(void *self, const char *topic,
+                        void (*visit)(void *ctx, const struct redrive_keyed *record), void *ctx)
 {
     struct history *h = self;
 
     do
         store_failures_visit_records(&h->failures, topic, take_keyed,
-                                     &(struct key_search){store_actions(h->store), by_key});
+                                     &(struct key_search){store_actions(h->store), visit, ctx});
     while (history_recovers(h));
 }
 
@@ -305,5 +325,5 @@ void history_letters_fill(struct redrive_journal *journal)
     journal->read_copy = read_copy;
     journal->is_order_closed = is_order_closed;
     journal->match = match;
-    journal->find_keyed = find_keyed;
+    journal->visit_keyed = visit_keyed;
 }

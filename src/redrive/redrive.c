@@ -140,6 +140,9 @@ static bool read_sources(struct redrive *r, int *sleep_ms)
             return true;
         if (!s->has_entries)
             redrive_source_close(r, s);
+        /* A missing topic is often the first sign of the wrong broker. */
+        if (s->access == LETTERS_MISSING && redrive_prove_cluster(r) < 0)
+            return true;
     }
     return true;
 }
@@ -159,7 +162,7 @@ static int prepare(struct redrive *r, int *sleep_ms, struct err *e)
         return -1;
     redrive_plan_sort(&r->plan);
     has_waited = redrive_fetch(r, e);
-    if (has_waited < 0 || redrive_check_compaction(r, e) < 0)
+    if (has_waited < 0)
         return -1;
     has_waited |= r->ports.cluster != NULL;
     r->stage = REDRIVE_SENDING;

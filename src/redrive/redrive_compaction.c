@@ -10,11 +10,6 @@
 #include "base/mem.h"
 #include "base/stable_hash.h"
 
-/* The key and the value of an entry, as the journal hashes them. */
-struct content {
-    uint64_t key, value;
-};
-
 /* Where a record was first written. */
 struct spot {
     uint64_t partition;
@@ -28,7 +23,8 @@ static struct spot spot_of(const struct redrive_sequence *s)
 
 static bool goes_to(const struct redrive_entry *entry, const char *topic)
 {
-    return entry->state == ENTRY_WAITS && strcmp(entry->refusal.topic, topic) == 0;
+    return entry->state == ENTRY_WAITS && entry->refusal.topic &&
+           strcmp(entry->refusal.topic, topic) == 0;
 }
 
 static bool is_later(const struct redrive_keyed *record, const struct redrive_sequence *entry)
@@ -45,99 +41,172 @@ static bool is_later(const struct redrive_keyed *record, const struct redrive_se
     return s->offset > entry->offset;
 }
 
-/* `sent_later` has the spots of the entries after this one that are sent. */
-static bool replaces_later(const struct redrive_entry *entry, struct content content,
-                           const struct hash_table *by_key, const struct hash_table *sent_later)
+/* ---- the records that must stay ---- */
+
+/* Of the records with one key, two are enough to judge any entry. A key of 0 means none. */
+struct last_records {
+    struct redrive_keyed last;
+    struct redrive_keyed other; /* the last one with another value than `last` */
+};
+
+struct compacted_topic {
+    struct hash_table by_key;      /* struct last_records, for the key of each entry */
+    struct hash_table planned;     /* a set of the spots of the entries */
+    struct redrive_keyed *entries; /* as records; one that goes elsewhere has the key 0 */
+};
+
+static bool have_same_value(const struct redrive_keyed *a, const struct redrive_keyed *b)
 {
-    struct redrive_keyed *const *first = hash_table_find(by_key, &content.key, sizeof(content.key));
-
-    for (const struct redrive_keyed *k = first ? *first : NULL; k; k = k->next) {
-        const struct spot spot = spot_of(&k->sequence);
-
-        if (!is_later(k, &entry->sequence) || (k->is_traced && k->value == content.value))
-            continue;
-        if (!hash_table_find(sent_later, &spot, sizeof(spot)))
-            return true;
-    }
-    return false;
+    return a->value && a->value == b->value;
 }
 
-static int read_contents(struct redrive *r, const char *topic, struct content *contents,
-                         struct hash_table *by_key, struct err *e)
+static struct last_records *last_of(const struct compacted_topic *t, uint64_t key)
+{
+    return hash_table_find(&t->by_key, &key, sizeof(key));
+}
+
+static void protect(struct compacted_topic *t, const struct redrive_keyed *record)
+{
+    struct last_records *l = last_of(t, record->key);
+
+    if (!l)
+        return;
+    if (!l->last.key || is_later(record, &l->last.sequence)) {
+        if (!have_same_value(record, &l->last))
+            l->other = l->last;
+        l->last = *record;
+        return;
+    }
+    if (have_same_value(record, &l->last))
+        return;
+    if (!l->other.key || is_later(record, &l->other.sequence))
+        l->other = *record;
+}
+
+static void protect_unplanned(void *ctx, const struct redrive_keyed *record)
+{
+    struct compacted_topic *t = ctx;
+    const struct spot spot = spot_of(&record->sequence);
+
+    if (!hash_table_find(&t->planned, &spot, sizeof(spot)))
+        protect(t, record);
+}
+
+static bool replaces_later(const struct compacted_topic *t, const struct redrive_keyed *entry)
+{
+    const struct last_records *l = last_of(t, entry->key);
+    const struct redrive_keyed *rival = have_same_value(entry, &l->last) ? &l->other : &l->last;
+
+    return rival->key && is_later(rival, &entry->sequence);
+}
+
+/* ---- the entries ---- */
+
+static int read_entries(struct redrive *r, const char *topic, struct compacted_topic *t,
+                        struct err *e)
 {
     for (size_t i = 0; i < r->end; i++) {
+        const struct redrive_entry *entry = r->plan.items[i];
+        const struct spot spot = spot_of(&entry->sequence);
         struct message m;
 
-        if (!goes_to(r->plan.items[i], topic))
+        if (!goes_to(entry, topic))
             continue;
         arena_reset(&r->arena);
-        if (redrive_plan_read(&r->plan, r->plan.items[i], &r->arena, &m, e) < 0)
+        if (redrive_plan_read(&r->plan, entry, &r->arena, &m, e) < 0)
             return -1;
-        contents[i].key = fact_key_hash(m.key, m.key_len);
-        contents[i].value = m.value ? stable_hash(0, m.value, m.value_len) : 0;
-        hash_table_get(by_key, &contents[i].key, sizeof(uint64_t), sizeof(struct redrive_keyed *));
+        t->entries[i] =
+            (struct redrive_keyed){.sequence = entry->sequence,
+                                   .is_traced = r->policy.letter.trace != NULL,
+                                   .key = fact_key_hash(m.key, m.key_len),
+                                   .value = m.value ? stable_hash(0, m.value, m.value_len) : 0};
+        hash_table_get(&t->by_key, &t->entries[i].key, sizeof(uint64_t),
+                       sizeof(struct last_records));
+        hash_table_get(&t->planned, &spot, sizeof(spot), 1);
     }
     return 0;
 }
 
-/* From the last entry to the first, since one that is held back excuses no earlier one. */
-static void judge_entries(struct redrive *r, const char *topic, const struct content *contents,
-                          const struct hash_table *by_key)
+static void judge(const struct redrive *r, const struct compacted_topic *t, size_t at)
 {
-    struct hash_table sent_later = {0};
+    struct evidence evidence = redrive_evidence(r, &(struct evidence){0});
+    struct refusal *refusal = &r->plan.items[at]->refusal;
 
-    for (size_t i = r->end; i-- > 0;) {
-        struct redrive_entry *entry = r->plan.items[i];
-        const struct spot spot = spot_of(&entry->sequence);
-        struct evidence evidence = redrive_evidence(r, &(struct evidence){0});
+    evidence.replaces_later = replaces_later(t, &t->entries[at]);
+    if (refusal->objection == OBJECTION_NONE)
+        refusal->objection = proof_objection(&evidence);
+}
 
-        if (!goes_to(entry, topic))
+/* An entry must not replace a record that is not sent at all, or is sent before it. */
+static void judge_forwards(const struct redrive *r, struct compacted_topic *t)
+{
+    for (size_t i = 0; i < r->end; i++) {
+        if (!t->entries[i].key)
             continue;
-        evidence.replaces_later = replaces_later(entry, contents[i], by_key, &sent_later);
-        entry->refusal.objection = proof_objection(&evidence);
-        if (entry->refusal.objection == OBJECTION_NONE)
-            hash_table_get(&sent_later, &spot, sizeof(spot), 1);
+        judge(r, t, i);
+        protect(t, &t->entries[i]);
     }
+}
+
+/* Nor one that would be sent after it, but is held back. */
+static void judge_backwards(struct redrive *r, struct compacted_topic *t)
+{
     for (size_t i = 0; i < r->end; i++)
-        if (goes_to(r->plan.items[i], topic) && r->plan.items[i]->refusal.objection)
-            redrive_leave_out(r, r->plan.items[i], REDRIVE_HELD_BACK);
-    hash_table_release(&sent_later);
+        if (t->entries[i].key)
+            *last_of(t, t->entries[i].key) = (struct last_records){0};
+    for (size_t i = r->end; i-- > 0;) {
+        if (!t->entries[i].key)
+            continue;
+        judge(r, t, i);
+        if (r->plan.items[i]->refusal.objection)
+            protect(t, &t->entries[i]);
+    }
 }
 
 static int check_topic(struct redrive *r, const char *topic, struct err *e)
 {
     const struct redrive_journal *journal = &r->policy.letter.journal;
-    struct content *contents = mem_alloc_array(r->end, sizeof(*contents));
-    struct hash_table by_key = {0};
-    int rc = read_contents(r, topic, contents, &by_key, e);
+    struct compacted_topic t = {.entries = mem_alloc_array(r->end, sizeof(*t.entries))};
+    int rc = read_entries(r, topic, &t, e);
 
     if (rc == 0) {
-        journal->find_keyed(journal->self, topic, &by_key);
-        judge_entries(r, topic, contents, &by_key);
+        journal->visit_keyed(journal->self, topic, protect_unplanned, &t);
+        judge_forwards(r, &t);
+        judge_backwards(r, &t);
     }
-    hash_table_release(&by_key);
-    free(contents);
+    for (size_t i = 0; i < r->end; i++)
+        if (t.entries[i].key && r->plan.items[i]->refusal.objection)
+            redrive_leave_out(r, r->plan.items[i], REDRIVE_HELD_BACK);
+    hash_table_release(&t.by_key);
+    hash_table_release(&t.planned);
+    free(t.entries);
     return rc;
 }
 
-int redrive_check_compaction(struct redrive *r, struct err *e)
+void redrive_find_compacted(const struct redrive *r, struct trace_names *out)
 {
     const struct cluster_facts *cluster = r->ports.cluster;
-    struct trace_names topics = {0};
-    int rc = 0;
+    struct trace_names asked = {0};
 
-    if (!cluster || !r->policy.letter.journal.update)
-        return 0;
-    for (size_t i = 0; i < r->end; i++) {
-        const struct redrive_entry *entry = r->plan.items[i];
+    if (!cluster || !r->policy.letter.journal.visit_keyed)
+        return;
+    ARRAY_EACH (entry, &r->plan) {
+        const char *topic = (*entry)->refusal.topic;
 
-        if (entry->state == ENTRY_WAITS && !trace_names_has(&topics, entry->refusal.topic))
-            trace_names_add(&topics, entry->refusal.topic, strlen(entry->refusal.topic));
+        if (!topic || trace_names_has(&asked, topic))
+            continue;
+        trace_names_add(&asked, topic, strlen(topic));
+        if (cluster->is_compacted(cluster->self, topic))
+            trace_names_add(out, topic, strlen(topic));
     }
-    ARRAY_EACH (topic, &topics) {
-        if (rc == 0 && cluster->is_compacted(cluster->self, *topic))
-            rc = check_topic(r, *topic, e);
+    trace_names_release(&asked);
+}
+
+int redrive_check_compaction(struct redrive *r, const struct trace_names *topics, struct err *e)
+{
+    ARRAY_EACH (topic, topics) {
+        if (check_topic(r, *topic, e) < 0)
+            return -1;
     }
-    trace_names_release(&topics);
-    return rc;
+    return 0;
 }

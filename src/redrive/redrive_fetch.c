@@ -31,6 +31,8 @@ static void use_original(struct redrive_plan *plan, struct redrive_entry *entry,
     entry->bytes = spool_add(&plan->spool, m);
     entry->fate = REDRIVE_SEND;
     entry->why_not = NULL;
+    entry->refusal.is_letter_replaced |=
+        entry->refusal.likeness == LETTER_DIFFERS || entry->refusal.likeness == LETTER_NO_RECORD;
     entry->refusal.likeness = LETTER_EXACT;
 }
 
@@ -169,22 +171,38 @@ static void count_rest(struct redrive *r)
     for (size_t i = r->end; r->policy.is_dry && i < r->plan.count; i++) {
         struct redrive_entry *entry = r->plan.items[i];
 
+        if (entry->state != ENTRY_WAITS)
+            continue;
         redrive_tally_add(&entry->source->tally, &entry->refusal,
                           entry->record->is_counted ? REDRIVE_RESENT : REDRIVE_SEND, NULL);
         entry->record->is_counted = true;
     }
 }
 
-int redrive_fetch(struct redrive *r, struct err *e)
+/* Returns false if --max leaves no room for the record of this entry. */
+static bool has_room(const struct redrive_entry *entry, size_t records, size_t max)
 {
-    size_t max = r->policy.max > 0 ? (size_t)r->policy.max : r->plan.count;
+    return records < max || entry->record->is_counted;
+}
+
+/* Returns 1 if that is a further record to send. */
+static size_t count_record(struct redrive_entry *entry)
+{
+    if (entry->fate != REDRIVE_SEND || entry->record->is_counted)
+        return 0;
+    entry->record->is_counted = true;
+    return 1;
+}
+
+static int fetch_up_to(struct redrive *r, size_t max, struct err *e)
+{
     size_t fetched = 0, records = 0;
     bool has_waited = false;
 
     for (r->end = 0; r->end < r->plan.count; r->end++) {
         struct redrive_entry *entry = r->plan.items[r->end];
 
-        if (records == max && !entry->record->is_counted)
+        if (!has_room(entry, records, max))
             break;
         if (r->end == fetched) {
             fetched += MIN(MAX(max, BATCH_MIN), r->plan.count - fetched);
@@ -192,11 +210,50 @@ int redrive_fetch(struct redrive *r, struct err *e)
         }
         if (choose_bytes(r, entry, e) < 0)
             return -1;
-        if (entry->fate == REDRIVE_SEND && !entry->record->is_counted) {
-            entry->record->is_counted = true;
-            records++;
-        }
+        records += count_record(entry);
     }
-    count_rest(r);
     return has_waited;
+}
+
+static void cut_at(struct redrive *r, size_t max)
+{
+    size_t records = 0;
+
+    ARRAY_EACH (entry, &r->plan)
+        (*entry)->record->is_counted = false;
+    for (r->end = 0; r->end < r->plan.count; r->end++) {
+        if (!has_room(r->plan.items[r->end], records, max))
+            break;
+        records += count_record(r->plan.items[r->end]);
+    }
+}
+
+/* What is held back must not use up --max. And a record that --max leaves to a later run no longer
+ * excuses an earlier one with its key, so the check runs once more. */
+static int fetch_for_compacted(struct redrive *r, const struct trace_names *topics, size_t max,
+                               struct err *e)
+{
+    if (fetch_up_to(r, r->plan.count, e) < 0 || redrive_check_compaction(r, topics, e) < 0)
+        return -1;
+    cut_at(r, max);
+    if (r->end < r->plan.count && redrive_check_compaction(r, topics, e) < 0)
+        return -1;
+    return true;
+}
+
+int redrive_fetch(struct redrive *r, struct err *e)
+{
+    size_t max = r->policy.max > 0 ? (size_t)r->policy.max : r->plan.count;
+    struct trace_names compacted = {0};
+    int rc;
+
+    redrive_find_compacted(r, &compacted);
+    if (compacted.count > 0)
+        rc = fetch_for_compacted(r, &compacted, max, e);
+    else
+        rc = fetch_up_to(r, max, e);
+    trace_names_release(&compacted);
+    if (rc >= 0)
+        count_rest(r);
+    return rc;
 }

@@ -203,16 +203,17 @@ void redrive_letter_compare(const struct redrive_letter_policy *policy, struct a
     const struct redrive_history *h = &r->history;
     const struct record_place *place = &h->original.place;
 
-    if (!h->refusal)
-        return;
-    r->likeness = h->refusal->likeness;
+    if (h->refusal)
+        r->likeness = h->refusal->likeness;
     if (!place->topic || !r->topic || strcmp(place->topic, r->topic) != 0)
         return;
     r->partition = (int32_t)place->partition;
-    r->knows_original = !h->refusal->lacks_original;
-    /* Who names the topic of the best guess with --to has confirmed that guess. */
-    if (h->evidence.topic == TOPIC_IS_UNPROVED)
-        r->knows_original &= policy->to && strcmp(policy->to, r->topic) == 0;
+    /* Without a proved topic, `h` has only an original that --to has made certain. */
+    if (r->topic_evidence == TOPIC_IS_UNPROVED) {
+        r->knows_original = policy->to != NULL;
+        return;
+    }
+    r->knows_original = h->refusal && !h->refusal->lacks_original;
     if (is_original(h, r->original.value, r->original.value_len))
         r->likeness = LETTER_EXACT;
     else if (r->likeness == LETTER_DIFFERS && is_of_other_order(policy, r, arena))
@@ -247,16 +248,18 @@ static void read_order(const struct redrive_letter_policy *policy, const struct 
     }
 }
 
-/* Asks the journal about the order of a dead letter that it lacks. */
-static void match_unread(const struct redrive_letter_policy *policy, const struct copy_facts *facts,
-                         const char *source, struct arena *arena, struct redrive_letter *r)
+/* Asks the journal about the order of a dead letter. `names` lacks the id and the service. */
+static void match(const struct redrive_letter_policy *policy, const struct copy_facts *facts,
+                  struct letter_names names, struct arena *arena, struct redrive_letter *r)
 {
-    struct redrive_clues clues = {.source = source, .service = r->service};
+    const char *source = names.topic ? names.topic : names.source;
+    struct redrive_clues clues = {.names = names};
     struct message original;
     struct order_facts order;
 
     read_order(policy, &r->original, facts, source, arena, &original, &order);
-    clues.id = order.id ? order.id : order_key_id(&original, arena);
+    clues.names.service = r->service;
+    clues.names.id = order.id ? order.id : order_key_id(&original, arena);
     clues.of_letter = (struct copy_clues){
         .value = hash_of(original.value, original.value_len),
         .key = fact_key_hash(original.key, original.key_len),
@@ -270,6 +273,27 @@ static void match_unread(const struct redrive_letter_policy *policy, const struc
     policy->journal.match(policy->journal.self, &clues, &r->history);
 }
 
+/* {"orderId": 7, "refund": 50} has only the id in common with the records of its order. Unless it
+ * speaks of a failure, it is no notice about one of them, but a record of some other topic. */
+static bool is_of_other_kind(const struct redrive_letter *r, struct arena *arena)
+{
+    return r->history.is_matched_by_id && hand_made_unwrap(&r->original, arena).member_count == 0;
+}
+
+/* With --to, a person says on which topic the record was, so its original can be found there. */
+static void follow_to(const struct redrive_letter_policy *policy, const struct copy_facts *facts,
+                      struct arena *arena, struct redrive_letter *r)
+{
+    const char *topic = source_of(policy, policy->to);
+
+    r->history.original = (struct redrive_original){0};
+    r->history.has_other_key = false;
+    if (!topic || strcmp(topic, policy->to) != 0)
+        return;
+    r->topic = topic;
+    match(policy, facts, (struct letter_names){.topic = topic}, arena, r);
+}
+
 static void choose_topic(const struct redrive_letter_policy *policy, const struct copy_facts *facts,
                          struct arena *arena, struct redrive_letter *r)
 {
@@ -279,7 +303,7 @@ static void choose_topic(const struct redrive_letter_policy *policy, const struc
     const struct redrive_history *h = &r->history;
 
     if (!h->refusal && !is_named && may_match)
-        match_unread(policy, facts, source, arena, r);
+        match(policy, facts, (struct letter_names){.source = source}, arena, r);
     if (h->topic || h->evidence.topic == TOPIC_IS_UNPROVED) {
         r->topic = source_of(policy, h->topic);
         r->topic_evidence = h->evidence.topic;
@@ -287,6 +311,10 @@ static void choose_topic(const struct redrive_letter_policy *policy, const struc
         r->topic = source;
         r->topic_evidence = is_named ? TOPIC_IS_PROVED : TOPIC_IS_GUESSED;
     }
+    if (!is_named && is_of_other_kind(r, arena))
+        r->topic_evidence = TOPIC_IS_UNPROVED;
+    if (r->topic_evidence == TOPIC_IS_UNPROVED && policy->to && policy->journal.match)
+        follow_to(policy, facts, arena, r);
 }
 
 static void judge_foreign(const struct redrive_letter_policy *policy,

@@ -25,6 +25,12 @@ struct copy_clues {
     const struct fact *fact;     /* its own line */
 };
 
+/* The same clues for those who have no catalog. Each may be NULL. */
+struct letter_names {
+    const char *id, *source, *service;
+    const char *topic; /* with which a person has said where the record was */
+};
+
 struct copy_clues copy_clues_of(const struct fact *copy, const struct catalog *catalog);
 
 /* Sets `status` and `is_notice`. */
@@ -54,3 +60,7 @@ struct copy_match {
 /* Looks among the facts [first, end) of a story. */
 struct copy_match copy_match_find(const struct story *s, size_t first, size_t end,
                                   const struct copy_clues *clues);
+
+/* True if the copy can be of no other record than `match->original`, which must not be NULL. */
+bool copy_match_is_only(const struct story *s, const struct copy_clues *clues,
+                        const struct copy_match *match);

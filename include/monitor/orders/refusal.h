@@ -72,6 +72,7 @@ struct refusal {
     bool is_unread;     /* the record is no order in the configured format */
     enum letter_likeness likeness;
     bool lacks_original;         /* it is known that a redrive cannot send the original instead */
+    bool is_letter_replaced;     /* a redrive has found the original, which differs from it */
     bool has_waiting_correction; /* which the service will get before a repeat */
     bool was_sent_astray;        /* a redrive without --to has sent it to another topic */
     bool is_order_closed;        /* see story_closing */

@@ -49,20 +49,20 @@ bool store_failures_is_replaced(struct store_failures *f, const struct refusal *
 
 /* ---- what the journal knows around a dead letter ---- */
 
-/* Says what a trace has read at a place, as the topic was when a dead letter was written. */
+/* Says what a trace has read at a place, as the topic was when a dead letter was written. `id` is
+ * that of the dead letter's order, or NULL. */
 enum place_evidence store_failures_look_at(struct store_failures *f, const char *place,
-                                           int64_t written_ms);
+                                           int64_t written_ms, const char *id);
 
 /* The same for the place that a refusal's dead letter names, if its record is not known. */
 enum place_evidence store_failures_place_of(struct store_failures *f, const struct refusal *r);
 
 bool store_failures_is_order_closed(struct store_failures *f, const char *id);
 
-/* Matches a dead letter that the trace has not read yet. `source` and `service` are the names of
- * these members of the clues. They and `id` may be NULL. */
-struct copy_match store_failures_match(struct store_failures *f, const char *id,
-                                       struct copy_clues clues, const char *source,
-                                       const char *service);
+/* Matches a dead letter that the trace has not read yet, or whose topic is unproved. With a topic,
+ * the result has an original only if that is certain. */
+struct copy_match store_failures_match(struct store_failures *f, struct copy_clues clues,
+                                       const struct letter_names *names);
 
 /* Visits each line about a record on the topic that has a key. That reads the whole store. */
 void store_failures_visit_records(struct store_failures *f, const char *topic,

@@ -14,10 +14,10 @@
  * the copy's topic, and then the newest record. The topic of that record is
  *
  *   proved      after 1 to 3, if it is the source, or if no other topic has such a match
- *               after 4, if no other topic has a match, or if it is the source and the order had
- *               not yet moved on to another topic
+ *               after 4, if the copy has no status of its own, and the order had not yet moved on
+ *               to another topic
  *   guessed     if the journal has no record of the order at all: the source stands in
- *   unproved    otherwise */
+ *   unproved    otherwise. The record then counts as the original only if it is on the source. */
 
 #include "monitor/orders/copy_match.h"
 
@@ -109,7 +109,7 @@ static unsigned fit_at_place(const struct copy_clues *c, const struct fact *reco
         return FITS_PLACE | FITS_VALUE;
     if (is_of_order)
         return record->record_ms <= c->written_ms + FACT_SKEW_MS ? FITS_PLACE : 0;
-    if (is_record_of_its_own(c, record))
+    if (!fact_is(record, FACT_IS_UNREAD) && is_record_of_its_own(c, record))
         return 0;
     return record->record_ms <= c->written_ms + FACT_SMALL_SKEW_MS ? FITS_PLACE : 0;
 }
@@ -162,6 +162,12 @@ struct candidate {
     bool is_earlier; /* than the copy */
 };
 
+static bool is_unread_by_service(const struct copy_clues *c, const struct fact *record)
+{
+    return c->service && c->service->topics.count > 0 &&
+           !group_reads(c->service, record->log->topic);
+}
+
 static struct candidate candidate_of(const struct story *s, size_t at, const struct copy_clues *c)
 {
     struct fact *record = s->facts.items[at];
@@ -169,6 +175,9 @@ static struct candidate candidate_of(const struct story *s, size_t at, const str
     int64_t latest_ms = c->written_ms;
 
     if (!fit)
+        return (struct candidate){0};
+    /* The service may have announced its failure there, with the bytes of the dead letter. */
+    if (!c->named && is_unread_by_service(c, record) && record->record_ms > c->written_ms)
         return (struct candidate){0};
     if (fit & FITS_STATUS)
         latest_ms += FACT_SMALL_SKEW_MS;
@@ -198,7 +207,7 @@ static bool is_next_step(const struct copy_clues *c, const struct candidate *bes
                          const struct candidate *other)
 {
     return other->record->record_ms >= best->record->record_ms &&
-           other->record->record_ms <= c->written_ms + FACT_SMALL_SKEW_MS;
+           other->record->record_ms <= c->written_ms;
 }
 
 /* True if the other record, on another topic, may be the original as well as the best one. */
@@ -229,6 +238,25 @@ static bool has_rival(const struct story *s, size_t first, size_t end, const str
             return true;
     }
     return false;
+}
+
+/* True if the copy seems to be of a record that the trace has not read, or not yet. */
+static bool is_of_unread_record(const struct story *s, const struct copy_clues *c,
+                                const struct candidate *best)
+{
+    size_t order_topics = 0;
+
+    if (best->fit != FITS_ORDER)
+        return false;
+    if (c->source && !best->is_on_source)
+        return true;
+    if (is_unread_by_service(c, best->record))
+        return true;
+    if (!c->status || c->is_notice || !fact_has_own_status(best->record))
+        return false;
+    ARRAY_EACH (topic, &s->catalog->topics.all)
+        order_topics += (*topic)->facts.has_orders;
+    return order_topics > 1 && best->record->status->key != c->status;
 }
 
 static bool has_any_record(const struct story *s, const struct copy_clues *c)
@@ -265,11 +293,27 @@ struct copy_match copy_match_find(const struct story *s, size_t first, size_t en
     }
     if (!best.record)
         return match_without_record(s, c);
-    /* The id alone is too little to overrule the source, and the source has no record. */
-    if (best.fit == FITS_ORDER && c->source && !best.is_on_source)
-        return (struct copy_match){.evidence = TOPIC_IS_UNPROVED};
     match = (struct copy_match){best.record, best.fit, best.record->log->topic, TOPIC_IS_PROVED};
-    if (!c->named && has_rival(s, first, end, c, &best))
-        match.evidence = TOPIC_IS_UNPROVED;
+    if (c->named)
+        return match;
+    if (!is_of_unread_record(s, c, &best) && !has_rival(s, first, end, c, &best))
+        return match;
+    if (!best.is_on_source)
+        match = (struct copy_match){0};
+    match.evidence = TOPIC_IS_UNPROVED;
     return match;
+}
+
+bool copy_match_is_only(const struct story *s, const struct copy_clues *c,
+                        const struct copy_match *match)
+{
+    bool has_status = c->status && !c->is_notice;
+
+    if (match->fit == FITS_ORDER && has_status && fact_has_own_status(match->original))
+        return false;
+    ARRAY_EACH (record, &s->facts) {
+        if (copy_fit(c, *record, true) == match->fit && (*record)->value != match->original->value)
+            return false;
+    }
+    return true;
 }

@@ -187,9 +187,11 @@ bool story_is_resend(const struct fact *record, const struct fact *letter)
 
     if (record->kind != FACT_RECORD || record == original)
         return false;
-    if (!letter->source) /* a person has chosen the topic, with --to */
-        return record->send && action_is_diverted(record->send) &&
-               story_send_is_of(record->send, letter);
+    if (!letter->source || letter->source_evidence == TOPIC_IS_UNPROVED) {
+        /* A person has chosen the topic, with --to. */
+        if (record->send && action_is_diverted(record->send))
+            return story_send_is_of(record->send, letter);
+    }
     if (record->log->topic != letter->source)
         return false;
     if (original && (record->log == original->log ? record->offset < original->offset

@@ -157,18 +157,32 @@ static bool read_record_from(struct store *s, const struct partition_log *log, i
     return r != NULL;
 }
 
+static bool is_of_other_order(struct store *s, const struct stored_record *record, const char *id)
+{
+    char key[ORDER_ID_SIZE];
+
+    if (!id || !record->order)
+        return false;
+    fact_key_of(key, id);
+    /* The key of a record without an id begins with a blank. */
+    return db_number(&s->db, "SELECT 1 FROM ids WHERE n = ? AND key != ? AND key NOT LIKE ' %'",
+                     DB_INT(record->order), DB_TEXT(key));
+}
+
 /* A record that is younger than the dead letter belongs to a later topic of the same name. */
 static enum place_evidence look_in_log(struct store *s, const struct partition_log *log,
-                                       int64_t offset, int64_t written_ms)
+                                       int64_t offset, int64_t written_ms, const char *id)
 {
     struct stored_record after, before;
     int64_t before_offset;
 
     if (!read_record_from(s, log, offset, &after))
         return PLACE_IS_UNKNOWN;
-    if (after.offset == offset)
-        return !log->is_replaced && after.record_ms <= written_ms ? PLACE_HAS_RECORD
-                                                                  : PLACE_IS_UNKNOWN;
+    if (after.offset == offset) {
+        if (log->is_replaced || after.record_ms > written_ms)
+            return PLACE_IS_UNKNOWN;
+        return is_of_other_order(s, &after, id) ? PLACE_HAS_RECORD : PLACE_IS_UNKNOWN;
+    }
     before_offset = after.offset - after.skipped - 1;
     if (before_offset < 0 || before_offset >= offset)
         return PLACE_IS_UNKNOWN;
@@ -179,7 +193,7 @@ static enum place_evidence look_in_log(struct store *s, const struct partition_l
 
 /* The latest epoch that knows anything about the place counts. */
 static enum place_evidence look_in_topic(struct store *s, struct record_place place,
-                                         int64_t written_ms)
+                                         int64_t written_ms, const char *id)
 {
     const struct topic *topic = topics_find(&s->catalog.topics, place.topic);
     enum place_evidence found = PLACE_IS_UNKNOWN;
@@ -192,7 +206,7 @@ static enum place_evidence look_in_topic(struct store *s, struct record_place pl
 
         if ((*log)->partition != place.partition || (*log)->epoch < epoch)
             continue;
-        here = look_in_log(s, *log, place.offset, written_ms);
+        here = look_in_log(s, *log, place.offset, written_ms, id);
         if (here == PLACE_IS_UNKNOWN)
             continue;
         found = here;
@@ -202,7 +216,7 @@ static enum place_evidence look_in_topic(struct store *s, struct record_place pl
 }
 
 enum place_evidence store_failures_look_at(struct store_failures *f, const char *place,
-                                           int64_t written_ms)
+                                           int64_t written_ms, const char *id)
 {
     char topic[DISMISSAL_PLACE_SIZE];
     struct record_place at = record_place_read(place, topic);
@@ -210,7 +224,7 @@ enum place_evidence store_failures_look_at(struct store_failures *f, const char 
 
     if (!at.topic || !store_begin(f->store, false))
         return PLACE_IS_UNKNOWN;
-    found = look_in_topic(f->store, at, written_ms);
+    found = look_in_topic(f->store, at, written_ms, id);
     return db_end(&f->store->db) ? found : PLACE_IS_UNKNOWN;
 }
 
@@ -218,7 +232,7 @@ enum place_evidence store_failures_place_of(struct store_failures *f, const stru
 {
     if (r->record.topic)
         return PLACE_IS_UNKNOWN;
-    return store_failures_look_at(f, r->origin, r->refused_ms);
+    return store_failures_look_at(f, r->origin, r->refused_ms, r->id);
 }
 
 /* ---- the order of a dead letter that the journal lacks ---- */
@@ -253,24 +267,26 @@ bool store_failures_is_order_closed(struct store_failures *f, const char *id)
     return is_closed;
 }
 
-struct copy_match store_failures_match(struct store_failures *f, const char *id,
-                                       struct copy_clues clues, const char *source,
-                                       const char *service)
+struct copy_match store_failures_match(struct store_failures *f, struct copy_clues clues,
+                                       const struct letter_names *names)
 {
     struct store *s = f->store;
-    const struct story *story = &(struct story){0};
+    const struct story *story = &(struct story){.catalog = &s->catalog};
     struct copy_match match = {.evidence = TOPIC_IS_GUESSED};
     int64_t order;
     int shops;
 
     if (!begin(f))
         return match;
-    clues.source = topics_find(&s->catalog.topics, source);
-    clues.service = groups_find(&s->catalog.groups, service);
-    order = number_of(s, id);
+    clues.named = topics_find(&s->catalog.topics, names->topic);
+    clues.source = topics_find(&s->catalog.topics, names->source);
+    clues.service = groups_find(&s->catalog.groups, names->service);
+    order = number_of(s, names->id);
     if (order)
         story = story_of(f, order, &shops);
     match = copy_match_find(story, 0, story->facts.count, &clues);
+    if (names->topic && match.original && !copy_match_is_only(story, &clues, &match))
+        match.original = NULL;
     db_end(&s->db);
     return match;
 }

@@ -406,6 +406,51 @@ class Trials:
 class Traced(Trials, ShopTest):
     kind = TracedBusiness
 
+    def begin(self):
+        self.b = TracedBusiness(os.environ["KAFKA_BROKER"], self.new_folder(), random.Random(1))
+        self.shop, self.letters = self.b.shop, self.b.letters[self.b.shop.name]
+        return self.b
+
+    def add_letter(self, event, **value):
+        self.letters.add(event.record | {"ts": self.b.at_ms + 100, "headers": ["error", "outage"], "payload": json.dumps(value)})
+
+    def test_a_record_of_an_untraced_topic_does_not_send_another_event_of_its_order(self):
+        b = self.begin()
+        event = b.publish(b.topics[0], "SO-1", "created")
+        self.add_letter(event, id="SO-1", refund=50)
+        b.work()
+        self.assertIn("held back", self.redrive(status=1).stderr)
+        self.assertEqual(b.take_arrivals(), [])
+
+    def test_to_names_the_topic_of_a_notice_and_gets_its_original(self):
+        b = self.begin()
+        paid = b.order(None)
+        paid.is_refused = True
+        self.add_letter(paid, id=paid.order, error="outage")
+        b.work()
+        self.assertIn("--to TOPIC", self.redrive(status=1).stderr)
+        self.redrive("--to", paid.topic.name)
+        b.work_after_outage()
+        self.assertEqual(b.sent, {paid.name: 1})
+
+    def test_what_is_held_back_does_not_use_up_max(self):
+        b, compaction = self.begin(), Compaction()
+        compaction.at_start(b)
+        compaction.in_outage(b)
+        harmless = b.order(0)
+        b.work()
+        self.redrive("--max", "1", status=1)
+        self.assertEqual([name_of(record) for record in b.take_arrivals()], [harmless.name])
+
+    def test_a_compacted_topic_gets_two_refused_records_of_one_key_only_together(self):
+        b = self.begin()
+        Compaction().at_start(b)
+        events = [b.publish(b.topics[0], "SO-1", status, True) for status in ("created", "changed")]
+        b.work()
+        self.redrive("--max", "1", status=1)
+        self.redrive()
+        self.assertEqual([name_of(record) for record in b.take_arrivals()], [event.name for event in events])
+
 
 class Tracked(Trials, ShopTest):
     kind = TrackedBusiness

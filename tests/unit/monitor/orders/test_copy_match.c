@@ -83,3 +83,45 @@ TEST(the_only_reader_of_the_retry_topic_has_refused_the_record)
     GROUP("stock", 1, "payments-retry", AT_END);
     assert_string_equal(refuse(paid, "payments")->refused_by, "stock");
 }
+
+TEST(a_copy_with_a_status_that_no_record_has_proves_no_topic)
+{
+    RECORD("payments", "B", "paid");
+    RECORD("orders", "A", "created");
+    assert_int_equal(
+        refuse((struct shop_record){.id = "A", .status = "paid"}, "orders")->topic_evidence,
+        TOPIC_IS_UNPROVED);
+}
+
+TEST(a_step_after_a_notice_leaves_its_topic_proved)
+{
+    RECORD("orders", "A", "created");
+    refuse((struct shop_record){.id = "A", .status = "FAILED"}, "orders");
+    shop.now_ms += SECONDS(1);
+    RECORD("payments", "A", "paid");
+    assert_topic(shop_take()->inbox->refusals.items[0], "orders", TOPIC_IS_PROVED);
+}
+
+TEST(what_a_service_announces_after_its_dead_letter_is_not_the_original)
+{
+    const struct shop_record letter = {.id = "A", .status = "created", .value = "with an error"};
+
+    RECORD("orders", "A", "created");
+    GROUP("billing", 1, "orders", AT_END);
+    shop.now_ms += SECONDS(1);
+    DEAD_LETTER("dlq", letter, .source = "orders", .service = "billing");
+    shop.now_ms += SECONDS(1);
+    RECORD("news", "A", "created", "with an error");
+    assert_topic(shop_take()->inbox->refusals.items[0], "orders", TOPIC_IS_PROVED);
+}
+
+TEST(a_record_without_an_id_is_the_original_at_the_place_that_a_copy_names)
+{
+    struct shop_record unread = RECORD("orders", NULL, .value = "no order");
+
+    unread.id = "A";
+    unread.value = "a notice";
+    DEAD_LETTER("dlq", unread, .topic = NAMED);
+    assert_int_equal(shop_take()->inbox->refusals.items[0]->record.offset, 0);
+    assert_string_equal(shop_take()->inbox->refusals.items[0]->record.topic, "orders");
+}
