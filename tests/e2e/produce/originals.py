@@ -236,7 +236,7 @@ class Copies(ShopTest):
         self.refuse_with_copies()
         self.shop.trace()
         staging = self.shop.create(f"{self.shop.name}-staging")
-        self.assertNotIn("differ", self.preview("--to", staging.name))
+        self.assertIn("4 dead letters would be replaced by the original", self.preview("--to", staging.name))
         self.redrive("--to", staging.name)
         self.assertCountEqual(map(content, self.shop.arrived(staging)), map(content, self.shop.records))
 
