@@ -8,7 +8,7 @@ import time
 import urllib.error
 import urllib.request
 from pathlib import Path
-from typing import Iterator
+from typing import Iterator, NamedTuple
 
 KEY = "the-key-of-this-test"
 WAIT_SECONDS = 600
@@ -18,34 +18,51 @@ class NoAnswer(Exception):
     pass
 
 
+class Response(NamedTuple):
+    status: int  # 0 if the monitor does not listen yet
+    headers: list[tuple[str, str]]
+    body: bytes
+
+
+@contextlib.contextmanager
+def reserved_port() -> Iterator[int]:
+    """A server that sets SO_REUSEADDR can listen on the port, and nobody else gets it as a free one."""
+    with socket.socket() as holder:
+        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        holder.bind(("127.0.0.1", 0))
+        yield holder.getsockname()[1]
+
+
+def with_key(route: str) -> str:
+    return f"{route}{'&' if '?' in route else '?'}key={KEY}"
+
+
 class Page:
     def __init__(self, process: subprocess.Popen, port: int) -> None:
         self.process = process
         self.port = port
         self.opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
-    def ask_once(self, route: str) -> tuple[int, str]:
-        """The status is 0 if the monitor does not listen yet."""
-        address = f"http://127.0.0.1:{self.port}{route}{'&' if '?' in route else '?'}key={KEY}"
-        try:
-            answer = self.opener.open(urllib.request.Request(address, headers={"Accept": "application/json"}),
-                                      timeout=WAIT_SECONDS)
-        except urllib.error.HTTPError as error:
-            answer = error
-        except urllib.error.URLError:
-            return 0, ""
-        with answer:
-            return answer.status, answer.read().decode("utf-8-sig")
-
-    def post(self, route: str, operator_key: str, body: dict) -> tuple[int, str]:
-        request = urllib.request.Request(f"http://127.0.0.1:{self.port}{route}", json.dumps(body).encode(),
-                                         {"X-Operator-Key": operator_key})
+    def request(self, route: str, headers: dict[str, str], body: bytes | None = None) -> Response:
+        """A request with a body is a POST."""
+        request = urllib.request.Request(f"http://127.0.0.1:{self.port}{route}", body, headers)
         try:
             answer = self.opener.open(request, timeout=WAIT_SECONDS)
         except urllib.error.HTTPError as error:
             answer = error
+        except urllib.error.URLError:
+            return Response(0, [], b"")
         with answer:
-            return answer.status, answer.read().decode()
+            return Response(answer.status, answer.headers.items(), answer.read())
+
+    def ask_once(self, route: str) -> tuple[int, str]:
+        """The status is 0 if the monitor does not listen yet."""
+        response = self.request(with_key(route), {"Accept": "application/json"})
+        return response.status, response.body.decode("utf-8-sig")
+
+    def post(self, route: str, operator_key: str, body: dict) -> tuple[int, str]:
+        response = self.request(route, {"X-Operator-Key": operator_key}, json.dumps(body).encode())
+        return response.status, response.body.decode()
 
     def attempts(self, what: str) -> Iterator[None]:
         deadline = time.monotonic() + WAIT_SECONDS
@@ -92,9 +109,7 @@ class Monitor:
 
     @contextlib.contextmanager
     def page(self) -> Iterator[Page]:
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            port = free.getsockname()[1]
-        with self.start("--listen", f"127.0.0.1:{port}", output=subprocess.DEVNULL) as process:
+        with reserved_port() as port, self.start("--listen", f"127.0.0.1:{port}", output=subprocess.DEVNULL) as process:
             try:
                 yield Page(process, port)
             finally:
