@@ -11,12 +11,8 @@ Exit status of check: 0 each difference has a row and each row has a difference,
 """
 
 import csv
-import datetime
 import json
-import os
 import re
-import shlex
-import shutil
 import sys
 import tempfile
 from pathlib import Path
@@ -25,6 +21,7 @@ HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(HERE.parent / "support"))
 from ask_monitor import Monitor  # noqa: E402
+from asking import ask_program, ask_route, copy_files, last_time  # noqa: E402
 
 FOR_PEOPLE = {"text", "what", "remedy", "guide", "headline", "remark"}
 ABOUT_THE_RUN = {"reader", "disk_free_bytes"}
@@ -53,7 +50,7 @@ def about_orders(*ids: str) -> list[str]:
 
 
 # Folder, and perhaps a remark: the monitor's options, and the questions.
-SCENES = {
+SCENES: dict[str, tuple[list[str], list[str]]] = {
     **{f"{release}/stopped": ([], ["--json", "--refused --json", "--check", *about_orders("o-3")])
        for release in ("493f350", "bc34e8d", "f785677a", "44da7ca1", "8d879cdd", "08bcd211")},
     "08bcd211/inbox": ([], REPORTS),
@@ -76,12 +73,6 @@ SCENES = {
     "0f41cf98/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
     "0f41cf98/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
 }
-
-
-def last_time(folder: Path) -> float:
-    text = "".join(path.read_text() for pattern in ("*.events", "*.log", "*.dismissed") for path in folder.glob(pattern))
-    latest = max(re.findall(r'"timestamp":"([^"]*)Z"', text))
-    return datetime.datetime.fromisoformat(latest + "+00:00").timestamp()
 
 
 def for_programs(value: object) -> object:
@@ -111,20 +102,18 @@ def answers(checkout: Path) -> dict[str, dict]:
     found = {}
     for scene, (options, questions) in SCENES.items():
         with tempfile.TemporaryDirectory() as temporary:
-            folder = Path(shutil.copytree(HERE / scene.split()[0], Path(temporary, "files")))
-            end = last_time(folder)
-            for path in folder.iterdir():
-                os.utime(path, (end, end))
+            files, folder = HERE / scene.split()[0], Path(temporary, "files")
+            end = last_time(files)
+            copy_files(files, folder, end)
             monitor = Monitor(checkout / "bin" / "monitor", folder, options, Path(temporary, "store"), int(end + 30) * 1000)
-            for question in (q for q in questions if q.startswith("-")):
-                done = monitor.run(*shlex.split(question))
-                found[f"{scene} {question}"] = {"status": done.returncode, "answer": parsed(question, done.stdout)}
-            if routes := [q for q in questions if q.startswith("/")]:
+            given = {question: ask_program(monitor, question) for question in questions if question.startswith("-")}
+            if routes := [question for question in questions if question.startswith("/")]:
                 with monitor.page() as page:
                     page.wait_for_history()
-                    for route in routes:
-                        status, text = page.get(route)
-                        found[f"{scene} {route}"] = {"status": status, "answer": parsed(route, text)}
+                    given |= {route: ask_route(page, route) for route in routes}
+        for question, answer in given.items():
+            text = answer.text.removeprefix("\N{BYTE ORDER MARK}") if question.startswith("/") else answer.text
+            found[f"{scene} {question}"] = {"status": answer.status, "answer": parsed(question, text)}
     return found
 
 
