@@ -1,0 +1,70 @@
+"""The files that released versions have written: the questions of outputs.py, and those that need the records in Kafka."""
+
+import json
+import shutil
+from functools import partial
+from pathlib import Path
+
+import outputs
+import questions
+from asking import last_time
+from by_command import by_command
+from by_route import by_route
+from masks import OF_BROKER, OF_REAL_TIME
+from stage import Scene, Visit
+from with_kafka import with_kafka
+
+RELEASE = "0f41cf98"
+# The embedded broker does not list its groups, and the producer waits this long for them.
+PATIENCE = {"KAFKA_CONNECT_TIMEOUT_MS": "8000"}
+MASKS = OF_BROKER | OF_REAL_TIME
+PREVIEW = "producer --redrive --dry-run"
+
+
+def copy(folder: str) -> None:
+    shutil.copytree(outputs.HERE / folder, Path(), dirs_exist_ok=True)
+
+
+def scene_of(name: str, folder: str, visits: list[Visit], options: list[str]) -> Scene:
+    return Scene(name, partial(copy, folder), visits, options, now=int(last_time(outputs.HERE / folder)) + 30)
+
+
+def scene_of_outputs(name: str, options: list[str], asked: list[str]) -> Scene:
+    """Each question for JSON is also asked for text."""
+    commands = [question for question in asked if question.startswith("-")]
+    commands += [question.replace(" --json", "") for question in commands if " --json" in question and "--watch" not in question]
+    routes = [question for question in asked if question.startswith("/")]
+    visits = [Visit("commands", by_command, commands), Visit("routes", by_route, routes)]
+    return scene_of("released_" + name.replace("/", "_").replace(" ", "_"), name.split()[0], visits, options)
+
+
+def copy_for_kafka(folder: str) -> None:
+    """Names each file of records after its topic, and lets the journal belong to any cluster."""
+    copy(f"{RELEASE}/{folder}")
+    for name, topic in ("topic", f"{RELEASE}-{folder}"), ("dead_letters", f"{RELEASE}-{folder}-dlq"):
+        if Path(f"{name}.jsonl").exists():
+            Path(f"{name}.jsonl").rename(f"{topic}.jsonl")
+    for state in Path().glob("*.state"):
+        state.write_text(json.dumps(json.loads(state.read_text()) | {"cluster_id": ""}) + "\n")
+
+
+def scene_with_kafka(folder: str, variables: dict[str, str], asked: list[str], *more: Visit) -> Scene:
+    """Each question has a visit of its own, so that their waits overlap."""
+    visits = [Visit(f"kafka{number}", with_kafka(by_command, MASKS), [question]) for number, question in enumerate(asked)]
+    now = int(last_time(outputs.HERE / RELEASE / folder)) + 30
+    return Scene(f"records_{folder}", partial(copy_for_kafka, folder), [*visits, *more], variables=variables | PATIENCE, now=now)
+
+
+RELEASED_SCENES = [
+    scene_with_kafka("trace", {"CONFIG_FILE": "trace.yaml"}, [
+        PREVIEW, f"{PREVIEW} --service {RELEASE}-shipping --skip-outdated --cause postcode",
+        f"{PREVIEW} --order SO-1 --order nobody --to {RELEASE}-orders", "tracker --discover -c /dev/null",
+        f"tracker --detect -c /dev/null -s kafka.topic={RELEASE}-orders"],
+        Visit("send", with_kafka(by_route, MASKS), questions.SENDING_ROUTES)),
+    scene_with_kafka("stopped", {"KAFKA_TOPIC": f"{RELEASE}-stopped", "DLQ_TOPIC": f"{RELEASE}-stopped-dlq",
+                                 "KAFKA_CONSUMER_GROUP": f"{RELEASE}-stopped-group"}, [
+        PREVIEW, f"{PREVIEW} --reason VALIDATE --max 2", "tracker --detect"]),
+    scene_with_kafka("inbox", {}, [f"{PREVIEW} --from-journal"]),
+    scene_of("usage", f"{RELEASE}/inbox", [Visit("commands", by_command, questions.USAGE)], []),
+    *(scene_of_outputs(name, *asked) for name, asked in outputs.SCENES.items()),
+]
