@@ -7,6 +7,8 @@
 A new member of an object and a new metric are no difference, and neither is a text for people. A new column is. For an
 answer that was wrong, `corrections` has a row: a regular expression for the differences, a tab, and the reason.
 
+compare/compare.py asks these questions and many more of two versions, and allows no difference at all.
+
 Exit status of check: 0 each difference has a row and each row has a difference, 1 otherwise.
 """
 
