@@ -28,8 +28,9 @@ def is_complete(path: Path) -> bool:
 
 
 def short_lines(answer: str) -> list[str]:
-    """Gives each member of a JSON object a line of its own."""
-    return re.sub(r',(?="\w+":|\{")', ",\n  ", answer).replace("\r", "\\r").split("\n")
+    """Gives each member of a JSON object a line of its own, and breaks the lines that are still too long."""
+    members = re.sub(r',(?="\w+":|\{")', ",\n  ", answer.replace("\r", "\\r"))
+    return re.sub(f"(.{{{COLUMNS_SHOWN}}})(?=.)", "\\1\n", members).split("\n")
 
 
 def difference(old: str, new: str) -> list[str]:
@@ -41,4 +42,4 @@ def difference(old: str, new: str) -> list[str]:
     lines = list(difflib.unified_diff(short_lines(old), short_lines(new), n=1, lineterm=""))[2:]
     if len(lines) > LINES_SHOWN:
         lines[LINES_SHOWN:] = [f"... and {len(lines) - LINES_SHOWN} more lines"]
-    return [line[:COLUMNS_SHOWN] for line in lines] or ["(they differ only in white space)"]
+    return lines or ["(they differ only in white space)"]
