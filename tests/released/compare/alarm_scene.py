@@ -25,12 +25,12 @@ def verdict_visits(chat: Sequence[str]) -> list[Visit]:
             Visit("chat", by_chat, chat)]
 
 
-def scene(options: str = "", chat: Sequence[str] = ("slack",), more: Sequence[str] = (), without: str = "",
+def scene(options: str = "", chat: Sequence[str] = ("slack",), more: Sequence[str] = (), without: Sequence[str] = (),
           **facts: Any) -> Callable[[Writer], Writer]:
-    """`more` has further questions for the command line, and `without` names a visit to leave out. `facts` has members of
+    """`more` has further questions for the command line, and `without` names visits to leave out. `facts` has members of
     Scene, by default those of a running tracker."""
     def register(write: Writer) -> Writer:
-        visits = [visit for visit in verdict_visits(chat) if visit.name != without]
+        visits = [visit for visit in verdict_visits(chat) if visit.name not in without]
         visits.append(Visit("more", by_command, more))
         usual = Scene(write.__name__, write, visits, shlex.split(options), running=["tracker.events"])
         ALARM_SCENES.append(dataclasses.replace(usual, **facts))

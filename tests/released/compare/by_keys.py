@@ -12,6 +12,7 @@ import shlex
 from collections.abc import Iterator, Sequence
 
 from ask_monitor import Monitor
+from asking import ask_program
 from masks import masked
 from stage import attempts
 from terminal import Terminal, terminal_with
@@ -20,6 +21,9 @@ KEY_NAMES = {"Enter": "\r", "Esc": "\033", "Tab": "\t", "BackTab": "\033[Z", "Sp
              "Up": "\033[A", "Down": "\033[B", "PageUp": "\033[5~", "PageDown": "\033[6~", "Home": "\033[1~", "End": "\033[4~",
              "Ctrl+L": "\f", "Ctrl+U": "\025", "Paste": "\033[200~", "EndPaste": "\033[201~"}
 STILL_READING = re.compile(r"reading (the )?history(,| \d)", re.IGNORECASE)
+VERDICTS = ["OK", "WARN", "CRIT", "UNKNOWN"]  # by the exit status of --check
+BADGE = re.compile(rf"\[. ({'|'.join(VERDICTS)})\]")
+STARTS = 5
 
 
 def await_history(terminal: Terminal) -> None:
@@ -29,6 +33,25 @@ def await_history(terminal: Terminal) -> None:
         terminal.await_frame()
         if masked(terminal.picture.text()) == before and not STILL_READING.search(before):
             return
+
+
+def has_outdated_badge(monitor: Monitor, terminal: Terminal) -> bool:
+    badge = BADGE.search(terminal.picture.text())
+    return badge is not None and VERDICTS.index(badge[1]) != ask_program(monitor, "--check").status
+
+
+def start(stack: contextlib.ExitStack, monitor: Monitor, question: str) -> Terminal:
+    """The badge in the header follows a new verdict after three seconds, which never pass with MONITOR_NOW. On a busy
+    machine, the first frame may have a verdict about only a part of the history. The monitor is then started again."""
+    _, size, *options = shlex.split(question)
+    width, height = map(int, size.split("x"))
+    for _ in range(STARTS):
+        stack.close()
+        terminal = stack.enter_context(terminal_with(monitor, options, width, height))
+        await_history(terminal)
+        if not has_outdated_badge(monitor, terminal):
+            break
+    return terminal
 
 
 def press(terminal: Terminal, question: str) -> None:
@@ -44,11 +67,7 @@ def by_keys(monitor: Monitor, questions: Sequence[str]) -> Iterator[str]:
     with contextlib.ExitStack() as stack:
         for question in questions:
             if question.startswith("start "):
-                stack.close()
-                _, size, *options = shlex.split(question)
-                width, height = map(int, size.split("x"))
-                terminal = stack.enter_context(terminal_with(monitor, options, width, height))
-                await_history(terminal)
+                terminal = start(stack, monitor, question)
             else:
                 press(terminal, question)
             picture = terminal.picture

@@ -66,9 +66,9 @@ def file_deleted() -> None:
     write_rotated_files()
 
 
-@scene("-s monitor.index_max_mb=1 -s order.overdue_after=1h", more=[*LISTS, "--index"], without="health")
+@scene("-s monitor.index_max_mb=1 -s order.overdue_after=1h", more=[*LISTS, "--index"], without=["health", "alarms"])
 def store_too_small() -> None:
-    """For some seconds after the store has failed, /overview may keep an older remark about the incidents."""
+    """The store fails while the monitor runs, so /overview and the screen's badge keep what they had before."""
     tracker = Tracker()
     tracker.orders(3 * HOUR, 1, every=1)
     tracker.lags(0, 0)

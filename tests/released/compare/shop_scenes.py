@@ -19,6 +19,7 @@ from incident_scenes import write_troubled_shop
 from mess import make_a_mess
 from stage import NOW, Scene, Visit
 from with_kafka import with_kafka
+from writers import Tracker
 
 
 @dataclass
@@ -121,6 +122,8 @@ def write_random_trackers() -> None:
     for partition, name in enumerate(["tracker-a", "tracker-b"]):
         history.lines[name] = [lines[place] for place in sorted(lines) if place[0] == partition]
     write_history(history)
+    # An outage is CRIT at once. A verdict that needs the store would come too late for the screen's badge.
+    Tracker("tracker-b").log(70, "kafka.unavailable", "WARN", "connection refused")
 
 
 def write_random_watcher() -> None:
