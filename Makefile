@@ -57,10 +57,10 @@ ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now -Wl,--as-needed $(SAN_FLAGS) $(LDFLAGS)
 # There are more than a hundred test programs, and gold links one in half of the time.
 TEST_LINKER := $(if $(SAN),,$(if $(shell command -v ld.gold),-fuse-ld=gold))
 
-NEEDS_CURL := src/base/web.c src/processor/http.c src/processor/http_client.c src/kafka/schema_fetch.c \
+NEEDS_CURL := src/base/web.c src/tracker/processor/http.c src/tracker/processor/http_client.c src/kafka/schema_fetch.c \
 	src/monitor/notify/webhook.c
-WITHOUT_CURL := src/processor/http_absent.c src/kafka/schema_absent.c src/monitor/notify/webhook_absent.c
-CORE_SOURCES := $(filter-out $(if $(WITH_CURL),$(WITHOUT_CURL),$(NEEDS_CURL)),$(sort $(wildcard src/*/*.c src/*/*/*.c)))
+WITHOUT_CURL := src/tracker/processor/http_absent.c src/kafka/schema_absent.c src/monitor/notify/webhook_absent.c
+CORE_SOURCES := $(filter-out $(if $(WITH_CURL),$(WITHOUT_CURL),$(NEEDS_CURL)),$(sort $(wildcard src/*/*.c src/*/*/*.c src/*/*/*/*.c)))
 CORE_OBJECTS := $(CORE_SOURCES:%.c=$(OUT)/%.o)
 CORE := $(OUT)/libcore.a
 # The parts of the programs that tests can link: all of cmd/ except main and options.
@@ -151,7 +151,7 @@ FUZZ_CFLAGS := -std=c11 -D_GNU_SOURCE -Iinclude -O2 -g -fsanitize=fuzzer-no-link
 	-fno-sanitize=alignment,null,object-size,pointer-overflow -fno-sanitize-recover=all \
 	$(CORE_CFLAGS) $(TEST_CFLAGS) -Itests -MMD -MP
 FUZZ_ROOMS := base/% config/% order/% record/% $(addprefix monitor/,text/% orders/% health/% screen/% report/%) \
-	$(addprefix actions/,command.c inbox_commands.c preview.c proof.c) monitor/store/fact_pack.c processor/http_answer.c
+	$(addprefix actions/,command.c inbox_commands.c preview.c proof.c) history/store/tables/fact_pack.c tracker/processor/http_answer.c
 FUZZ_OBJECTS := $(patsubst %.c,build/fuzz/%.o,$(filter $(addprefix src/,$(FUZZ_ROOMS)),$(filter-out %/term.c,$(CORE_SOURCES))))
 
 .PHONY: fuzz $(FUZZERS:%=fuzz-%)
@@ -298,11 +298,11 @@ $(OUT)/%.o: %.c $(OUT)/flags
 	$(CC) $(ALL_CFLAGS) $(EXTRA_CFLAGS) -c -o $@ $< \
 		$(if $(MISSING),|| { echo 'Missing packages: $(MISSING)' >&2; exit 1; })
 
-$(OUT)/src/monitor/store/%.o: EXTRA_CFLAGS = $(SQLITE_CFLAGS)
+$(OUT)/src/history/store/%.o: EXTRA_CFLAGS = $(SQLITE_CFLAGS)
 $(OUT)/src/monitor/screen/term.o: EXTRA_CFLAGS = $(CURSES_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: EXTRA_CFLAGS = $(HTTPD_CFLAGS)
 $(OUT)/src/monitor/web/httpd.o: $(OUT)/features
-$(OUT)/src/monitor/web/page_files.o: $(wildcard src/monitor/web/page/*)
+$(OUT)/src/monitor/web/page_files.o: $(wildcard src/monitor/page/*)
 # ccache does not see the files that the assembler includes.
 $(OUT)/src/monitor/web/page_files.o: export CCACHE_DISABLE = 1
 $(NEEDS_CURL:%.c=$(OUT)/%.o): EXTRA_CFLAGS = $(CURL_CFLAGS)
@@ -326,11 +326,11 @@ $(FUZZ_REPLAYS): %: %.o $(OUT)/tests/fuzz/replay.o $(CORE)
 # With LFS_CFLAGS some of them have other names.
 $(OUT)/tests/unit/journal/test_journal: TEST_LDFLAGS = -Wl,--wrap=write,--wrap=fdatasync,--wrap=ftruncate$(LFS),--wrap=pthread_cond_timedwait
 $(OUT)/tests/unit/journal/test_recovery: TEST_LDFLAGS = -Wl,--wrap=write
-$(OUT)/tests/unit/monitor/read/test_tail: TEST_LDFLAGS = -Wl,--wrap=pread$(LFS),--wrap=__pread$(LFS)_chk
+$(OUT)/tests/unit/monitor/follow/test_tail: TEST_LDFLAGS = -Wl,--wrap=pread$(LFS),--wrap=__pread$(LFS)_chk
 ifneq ($(LFS_CFLAGS),)
 LFS := 64
 $(OUT)/tests/unit/journal/test_journal.o: EXTRA_CFLAGS += -D__wrap_ftruncate=__wrap_ftruncate64 -D__real_ftruncate=__real_ftruncate64
-$(OUT)/tests/unit/monitor/read/test_tail.o: EXTRA_CFLAGS += -D__wrap_pread=__wrap_pread64 -D__real_pread=__real_pread64 \
+$(OUT)/tests/unit/monitor/follow/test_tail.o: EXTRA_CFLAGS += -D__wrap_pread=__wrap_pread64 -D__real_pread=__real_pread64 \
 	-D__wrap___pread_chk=__wrap___pread64_chk -D__real___pread_chk=__real___pread64_chk
 endif
 

@@ -104,8 +104,8 @@ check_includes() {
       place["curl/"] = "include/base/web.h"
       place["librdkafka/"] = "include/kafka/kafka_internal.h"
       place["curses.h"] = place["ncurses.h"] = place["ncursesw/"] = "src/monitor/screen/term.c"
-      place["zlib.h"] = "src/monitor/read/line_file.c"
-      place["sqlite3.h"] = "include/monitor/store/db_internal.h"
+      place["zlib.h"] = "src/history/files/line_file.c"
+      place["sqlite3.h"] = "include/history/store/file/db_internal.h"
       place["microhttpd.h"] = "src/monitor/web/httpd.c"
     }
     FNR == 1 {
@@ -247,7 +247,7 @@ check_page() {
     echo "tests/page/package-lock.json:1: npm cannot install the tools"
     return
   }
-  "$tools/eslint" --config tests/page/eslint.config.js src/monitor/web/page 2>&1 | awk '
+  "$tools/eslint" --config tests/page/eslint.config.js src/monitor/page 2>&1 | awk '
     /^\// { file = $0; next }
     /^ +[0-9]+:[0-9]+ / { sub(/^ +/, ""); sub(/:[0-9]+ +[a-z]+ +/, ": "); print file ":" $0; next }
     NF && !/ problems? \(/' | sed "s:^$PWD/::"

@@ -9,7 +9,7 @@
 
 #include "base/standard.h"
 #include "base/stop.h"
-#include "monitor/text/format.h"
+#include "text/format.h"
 #include "trace_hint.h"
 
 #define MINUTE_MS 60000

@@ -13,10 +13,10 @@
 #include "base/standard.h"
 #include "base/stop.h"
 #include "config/ending_settings.h"
+#include "history/store/ask/store_routes.h"
 #include "monitor/report/report.h"
-#include "monitor/store/store_routes.h"
-#include "monitor/text/format.h"
-#include "order/route_report.h"
+#include "order/status/route_report.h"
+#include "text/format.h"
 
 #define NEEDS_TRACE "needs the settings of the trace, as in -c trace.yaml"
 #define ONE_EACH    "each order needs its own --ending, as in --ending 1=done --ending 2=open"

@@ -2,11 +2,11 @@
 
 #include <string.h>
 
+#include "choose_question.h"
 #include "config/help.h"
 #include "config/suggest.h"
 #include "config/usage.h"
 #include "config/value.h"
-#include "words.h"
 
 #define QUESTION_COLUMN 22
 

@@ -19,8 +19,8 @@
 #include "monitor/screen/describe.h"
 #include "monitor/screen/paint.h"
 #include "monitor/screen/term.h"
-#include "monitor/text/format.h"
 #include "operate.h"
+#include "text/format.h"
 #include "trace_hint.h"
 
 #define KEY_MS    25   /* shortest time between two frames when keys are pressed */

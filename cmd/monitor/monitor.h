@@ -4,9 +4,9 @@
 #include <stdint.h>
 
 #include "actions/command.h"
+#include "history/store/store.h"
 #include "monitor/notify/notifier.h"
 #include "monitor/screen/panel.h"
-#include "monitor/store/store.h"
 #include "options.h"
 
 /* The state that screen, reports and HTTP server share. */

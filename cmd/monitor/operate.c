@@ -4,14 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/action_write.h"
+#include "actions/plan.h"
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "browse.h"
 #include "journal/action_file.h"
 #include "monitor/health/health.h"
-#include "monitor/orders/story_actions.h"
-#include "actions/action_log.h"
-#include "actions/plan.h"
+#include "story/story_actions.h"
 
 #define NOTICE_MS   5000
 #define OUTCOME_MS  60000 /* for which an outcome that needs no attention is shown */

@@ -7,11 +7,11 @@
 #include "base/clock.h"
 #include "base/duration.h"
 #include "base/list.h"
+#include "choose_question.h"
 #include "help.h"
 #include "journal/tracker_paths.h"
 #include "kafka/kafka_conf.h"
 #include "sources.h"
-#include "words.h"
 
 /* Scripts pass these to any question. Where they have no effect, that is no error. */
 #define HARMLESS_OPTIONS                                                               \

@@ -4,8 +4,8 @@
 #include <stddef.h>
 
 #include "config/args.h"
-#include "monitor/read/trackers.h"
-#include "monitor/store/store.h"
+#include "history/store/store.h"
+#include "monitor/follow/trackers.h"
 #include "monitor/web/routes.h"
 
 /* The table of questions: all that the monitor can be asked to do, on the command line or by a

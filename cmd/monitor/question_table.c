@@ -1,8 +1,8 @@
 #include "question.h"
 
-#include "checks.h"
 #include "endings.h"
 #include "monitor.h"
+#include "option_rules.h"
 #include "writers.h"
 
 #define READING "since, log"

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "monitor/read/tail.h"
+#include "monitor/follow/tail.h"
 
 /* The files of a trace have other names, which only its settings tell. start.sh writes these. */
 static const struct {

@@ -2,9 +2,10 @@
 
 #include <string.h>
 
+#include "choose_question.h"
+#include "history/summary/overdue.h"
 #include "monitor.h"
 #include "monitor/health/health.h"
-#include "monitor/orders/overdue.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/incidents_report.h"
 #include "monitor/report/miss_report.h"
@@ -16,7 +17,6 @@
 #include "monitor/report/services_report.h"
 #include "monitor/report/sql_doubts.h"
 #include "monitor/report/story_report.h"
-#include "words.h"
 
 #define DAY_MS INT64_C(86400000)
 

@@ -12,7 +12,7 @@
 #include "base/shell_word.h"
 #include "base/stop.h"
 #include "base/utf8.h"
-#include "redrive/value_edit.h"
+#include "producer/redrive/value_edit.h"
 
 #define CHOICES_MAX     8
 #define ERROR_BYTES     50

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/array.h"
-#include "redrive/redrive.h"
+#include "producer/redrive/redrive.h"
 
 /* --edit: lets a person correct the value of one refused record. A zeroed struct has no record. */
 struct edit {

@@ -4,8 +4,8 @@
 #include "kafka/kafka_originals.h"
 #include "kafka/kafka_sink.h"
 #include "options.h"
-#include "redrive/history.h"
-#include "redrive/redrive.h"
+#include "producer/redrive/history.h"
+#include "producer/redrive/redrive.h"
 
 /* Connects one redrive to Kafka and to the journal, and runs it. The caller sets the first four
  * members in a zeroed struct. */

@@ -3,7 +3,7 @@
 #include <stdbool.h>
 
 #include "base/strbuf.h"
-#include "redrive/redrive.h"
+#include "producer/redrive/redrive.h"
 
 /* The sentences in which a redrive reports. All are safe to print. Each function appends. */
 

@@ -12,9 +12,9 @@
 #include "kafka/kafka_admin.h"
 #include "kafka/kafka_sink.h"
 #include "options.h"
-#include "produce/order_file.h"
-#include "produce/order_gen.h"
-#include "produce/produce.h"
+#include "producer/produce/order_file.h"
+#include "producer/produce/order_gen.h"
+#include "producer/produce/produce.h"
 #include "record/log_event.h"
 
 #define MAX_ORDER_BYTES ((size_t)64 << 20)

@@ -14,12 +14,12 @@
 #include "base/utf8.h"
 #include "config/key.h"
 #include "config/secret.h"
-#include "discover/discover.h"
-#include "discover/report.h"
 #include "format.h"
 #include "found_orders.h"
 #include "journal/log_file.h"
 #include "kafka/kafka_observer.h"
+#include "tracker/discover/discover.h"
+#include "tracker/discover/report.h"
 
 #define SCHEMA_WAIT_MS 10000
 #define SILENT_MS      2000 /* of waiting for Kafka */

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "base/field_list.h"
 #include "config/config.h"
 #include "kafka/kafka_preflight.h"
 #include "kafka/schema_registry.h"
 #include "order/order_format.h"
+#include "settings/field_list.h"
 
 /* How the records of the topic are read, by the section `order` of the settings. A trace has a
  * format for each topic, and uses only the registry. Begins zeroed. */

@@ -11,11 +11,11 @@
 
 #include "base/clock.h"
 #include "base/utf8.h"
-#include "monitor/orders/story_route.h"
 #include "monitor/report/story_report.h"
-#include "monitor/text/format.h"
-#include "monitor/text/money.h"
-#include "order/route_report.h"
+#include "order/status/route_report.h"
+#include "story/story_route.h"
+#include "text/format.h"
+#include "text/money.h"
 
 #define TEXT_MAX   80 /* bytes of a text from Kafka */
 #define COLUMN_MAX 40

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kafka/kafka_preflight.h"
-#include "order/path_survey.h"
+#include "order/detect/path_survey.h"
 
 /* Adds a note for each path at which none of the surveyed records has a value. `paths` are as the
  * user wrote them, in `section` of the settings. */

@@ -6,9 +6,9 @@
 #include "config/config.h"
 #include "kafka/watch.h"
 #include "port/processor.h"
-#include "processor/command.h"
-#include "processor/http.h"
-#include "processor/simulate.h"
+#include "tracker/processor/command.h"
+#include "tracker/processor/http.h"
+#include "tracker/processor/simulate.h"
 
 /* The processor that processor.kind selects. Zero it before processors_open. */
 struct processors {

@@ -15,7 +15,7 @@
 #include "kafka/kafka_topic_id.h"
 #include "record/log_event.h"
 #include "restart.h"
-#include "trace/trace.h"
+#include "tracker/trace/trace.h"
 
 #define REACH_TURN_MS  100
 #define SCHEMA_WAIT_MS 500 /* all topics wait so long; after that, only the record's partition */

@@ -5,7 +5,7 @@
 
 #include "config/suggest.h"
 #include "kafka/kafka_observer.h"
-#include "trace/topic_name.h"
+#include "tracker/trace/topic_name.h"
 
 #define NAME_SIZE 300
 #define NAMES_MAX 5

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actions/command.h"
-#include "monitor/orders/inbox.h"
+#include "history/summary/inbox.h"
 
 /* The commands that the inbox prints. Each has the options of the selection that was listed. */
 

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "actions/already_sent.h"
 #include "actions/preview.h"
 #include "actions/redrive_child.h"
-#include "actions/too_late.h"
 #include "base/uuid.h"
-#include "monitor/store/store.h"
+#include "history/store/store.h"
 
 /* Command line, screen and page act through a plan, which is what a preview has shown. Carrying it
  * out can only do less than that: a refusal that has arrived since is not in the plan, and one that

@@ -4,8 +4,8 @@
 #include <stdint.h>
 
 #include "actions/proof.h"
-#include "monitor/orders/inbox.h"
-#include "monitor/orders/service_summary.h"
+#include "history/summary/inbox.h"
+#include "history/summary/service_summary.h"
 
 /* What a redrive would do with some refusals. The page makes it from the journal, and a dry run
  * from the dead letters that it finds in Kafka. Pure. */

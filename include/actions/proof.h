@@ -3,8 +3,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "monitor/orders/refusal.h"
 #include "record/message.h"
+#include "story/refusal.h"
 
 /* Whether a refused record may be sent again. The redrive and the monitor's previews both ask
  * proof_objection, each with the evidence that it has. Pure. */

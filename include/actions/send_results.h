@@ -1,6 +1,6 @@
 #pragma once
 
-#include "monitor/store/store.h"
+#include "history/store/store.h"
 
 /* What has become of the records of one redrive: "3 sent: 1 processed, 2 refused again". The file
  * of actions says which of them were sent, and the store what their services have done since. */

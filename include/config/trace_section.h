@@ -4,7 +4,7 @@
 
 #include "base/err.h"
 #include "base/strbuf.h"
-#include "base/trace_settings.h"
+#include "settings/trace_settings.h"
 
 /* The section `trace` of a settings file. Its keys repeat for each topic, so they are not in the
  * table of key.h, and neither a variable nor an option sets them:

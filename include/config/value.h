@@ -46,7 +46,7 @@ int value_check_page_url(const char *text, struct err *e);
 int value_check_command(const char *text, struct err *e);
 
 /* Accepts an empty text and a list for json_path_next. That of the status may have more than
- * paths: see order/status_path.h. */
+ * paths: see order/status/status_path.h. */
 int value_check_path(const char *text, struct err *e);
 int value_check_status_path(const char *text, struct err *e);
 
@@ -55,7 +55,7 @@ int value_check_status_path(const char *text, struct err *e);
 int value_check_names(const char *text, struct err *e);
 int value_check_durations(const char *text, struct err *e);
 
-/* A list of NAME=PATH, see base/field_list.h. */
+/* A list of NAME=PATH, see settings/field_list.h. */
 int value_check_fields(const char *text, struct err *e);
 
 /* Appends "1 to 100", or "0 or more" if `max` is INT64_MAX. */

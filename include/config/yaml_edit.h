@@ -2,7 +2,7 @@
 
 #include "base/err.h"
 #include "base/strbuf.h"
-#include "base/trace_settings.h"
+#include "settings/trace_settings.h"
 
 /* Changes one key in the text of a settings file. All other bytes stay as they are, and so do the
  * comments, the line ends, and the style of a list. `path` has the keys from the top down, and ends

@@ -5,10 +5,10 @@
 
 #include "base/clock.h"
 #include "base/err.h"
-#include "base/settings.h"
 #include "journal/recovery.h"
 #include "port/journal.h"
 #include "record/log_event.h"
+#include "settings/settings.h"
 
 /* The audit journal: an append-only file of lines. A thread of its own writes and syncs it, so that
  * the flow thread never waits for a disk. The state file `<path>.state` says up to which offset

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/err.h"
-#include "order/order_schema.h"
+#include "order/formats/order_schema.h"
 
 /* Asks a schema registry for a schema, and for those that it refers to. */
 

@@ -6,8 +6,8 @@
 
 #include "base/arena.h"
 #include "base/err.h"
-#include "base/settings.h"
 #include "base/strbuf.h"
+#include "settings/settings.h"
 
 /* An order, the value of a record in the topic `orders`. Amounts are in cents. Texts are borrowed
  * and NULL if absent; a has_... member is false if the number is absent. */

@@ -5,12 +5,12 @@
 
 #include "base/arena.h"
 #include "base/json_path.h"
-#include "base/settings.h"
-#include "base/trace_settings.h"
+#include "order/formats/order_schema.h"
 #include "order/order.h"
-#include "order/order_schema.h"
 #include "order/outcome.h"
 #include "order/raw_message.h"
+#include "settings/settings.h"
+#include "settings/trace_settings.h"
 
 /* What the messages of the topic are. The flow decodes them through a struct order_format and knows
  * no format itself: what journal, processor and console need is in struct order_facts. */

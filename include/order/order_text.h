@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/settings.h"
+#include "settings/settings.h"
 
 /* Reads times and amounts, given the text of a JSON string or number. Pure. */
 

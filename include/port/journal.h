@@ -23,7 +23,7 @@ struct journal_port {
     /* Hands over a batch of whole lines. Takes the buffer of `lines` and leaves an empty one; the
      * marks are copied. Returns the number of the batch: 1, and then always one more. So the flow
      * knows the number of the next one, and notes with it up to which offset the lines reach
-     * (consume/watermark.h). */
+     * (tracker/consume/watermark.h). */
     uint64_t (*submit)(void *self, struct strbuf *lines, const struct journal_mark *marks,
                        size_t mark_count);
     /* Returns the number of the last durable batch; all batches before it are durable, too. The
@@ -41,7 +41,7 @@ struct journal_port {
     void (*note_commit)(void *self, int32_t partition, int64_t committed);
     /* Notes in which generation of the group the partition starts, before its next line. */
     void (*note_start)(void *self, int32_t partition, int32_t generation);
-    /* Notes that a record of the topic has fitted its settings: see consume/fate.h. */
+    /* Notes that a record of the topic has fitted its settings: see tracker/consume/fate.h. */
     void (*note_order)(void *self);
     /* Notes the groups of a trace, as in struct checkpoint. The text is copied. */
     void (*note_groups)(void *self, const char *lines);

@@ -6,12 +6,12 @@
 
 #include "base/clock.h"
 #include "base/log.h"
-#include "base/settings.h"
 #include "order/order_format.h"
 #include "order/outcome.h"
 #include "record/message.h"
 #include "record/record_id.h"
 #include "record/watch_report.h"
+#include "settings/settings.h"
 
 /* The processor: what is done with an order. A port, which the room `processor` implements, and
  * tests/support/fake_processor.c in memory. Only the flow thread calls its functions, and none of

@@ -4,7 +4,7 @@
 #include <stddef.h>
 
 #include "base/err.h"
-#include "base/field_list.h"
+#include "settings/field_list.h"
 
 /* A filter is NAME=VALUE, as --field and the lists of the page take it. An order passes if one of
  * its records has had this value for the field. Pure. */

@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "base/scan.h"
-#include "order/status_words.h"
+#include "order/status/status_words.h"
 #include "record/journal_line_write.h"
 
 /* The reader of journal lines (tracker.events), for the monitor and for the recovery of a tracker.

@@ -4,10 +4,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/field_list.h"
 #include "base/json_writer.h"
 #include "base/strbuf.h"
 #include "order/order_format.h"
+#include "settings/field_list.h"
 
 /* The writer of journal lines (tracker.events): one line with the outcome of each record. */
 

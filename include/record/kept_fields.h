@@ -2,9 +2,9 @@
 
 #include <stdbool.h>
 
-#include "base/field_list.h"
 #include "base/json_writer.h"
 #include "order/order_format.h"
+#include "settings/field_list.h"
 
 /* The values of monitor.fields that a journal line keeps by themselves, as an object from each path
  * to its value, or to an array of its values if it has [*]. It is a member of its own, so that

@@ -3,9 +3,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "base/field_list.h"
 #include "base/strbuf.h"
 #include "record/journal_line.h"
+#include "settings/field_list.h"
 
 /* The names of an order are all the texts by which people know it: its ids, and its values for the
  * fields of monitor.fields. They are kept as one text, so that they fit into a column. Each name

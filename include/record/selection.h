@@ -7,12 +7,12 @@
 #include "base/arena.h"
 #include "base/array.h"
 #include "base/err.h"
-#include "base/field_list.h"
 #include "base/hash_table.h"
 #include "base/rfc3339.h"
 #include "base/strbuf.h"
-#include "base/trace_settings.h"
 #include "order/outcome.h"
+#include "settings/field_list.h"
+#include "settings/trace_settings.h"
 
 /* A selection of orders or refusals: the values that were given for each filter. The command line,
  * the routes, the screen and the actions all use it, so what is listed is what is acted on. The

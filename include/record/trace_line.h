@@ -5,11 +5,11 @@
 #include <stdint.h>
 
 #include "base/arena.h"
-#include "base/field_list.h"
 #include "base/strbuf.h"
-#include "base/trace_settings.h"
 #include "order/order_format.h"
 #include "record/journal_line.h"
+#include "settings/field_list.h"
+#include "settings/trace_settings.h"
 
 /* The lines that a trace writes into its journal, with their writer and their reader. They state
  * facts and decide nothing, so none of them has an outcome. docs/formats.md describes them.

@@ -5,9 +5,9 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "actions/action_write.h"
 #include "base/utf8.h"
-#include "actions/action_log.h"
-#include "monitor/store/store_failures.h"
+#include "history/store/ask/store_failures.h"
 
 #define EXAMPLES_MAX 10
 #define CATCH_UP_MS  5000

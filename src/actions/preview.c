@@ -7,8 +7,8 @@
 #include <sys/param.h>
 
 #include "base/utf8.h"
-#include "monitor/text/format.h"
-#include "monitor/text/money.h"
+#include "text/format.h"
+#include "text/money.h"
 
 #define NAMED_MAX 10
 

@@ -16,7 +16,7 @@
 #include "base/disk.h"
 #include "base/mem.h"
 #include "journal/redrive_lock.h"
-#include "monitor/text/format.h"
+#include "text/format.h"
 
 #define OUTPUT_MAX   16384     /* bytes that the page shows; the summary is at the end */
 #define SETTINGS_MAX (1 << 20) /* bytes of --print-config */

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "monitor/store/store_failures.h"
+#include "history/store/ask/store_failures.h"
 
 #define REST_FACTOR 20 /* asking the store takes at most one part in so many of the time */
 

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/limit_list.h"
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "config/key.h"
@@ -15,6 +14,7 @@
 #include "config/trace_section.h"
 #include "config/value.h"
 #include "record/field_filter.h"
+#include "settings/limit_list.h"
 
 /* ---- Life ---- */
 

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/date_list.h"
 #include "base/list.h"
 #include "base/mem.h"
 #include "base/strbuf.h"
@@ -15,6 +14,7 @@
 #include "config/trace_section.h"
 #include "config/value.h"
 #include "config/yaml_text.h"
+#include "settings/date_list.h"
 
 enum {
     GROUP_LONGEST = 1000,

@@ -10,7 +10,7 @@
 #include "config/key.h"
 #include "config/suggest.h"
 #include "config/value.h"
-#include "order/status_words.h"
+#include "order/status/status_words.h"
 
 #define NAME_LONGEST 249
 

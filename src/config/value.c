@@ -8,14 +8,14 @@
 #include <strings.h>
 
 #include "base/duration.h"
-#include "base/field_list.h"
 #include "base/json_path.h"
-#include "base/limit_list.h"
 #include "base/list.h"
 #include "base/regex.h"
 #include "base/strbuf.h"
 #include "base/url.h"
 #include "base/utf8.h"
+#include "settings/field_list.h"
+#include "settings/limit_list.h"
 
 static const char name_letters[] =
     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";

@@ -8,10 +8,10 @@
 
 #include "base/disk.h"
 #include "base/rfc3339.h"
-#include "base/trace_settings.h"
 #include "journal/journal_file.h"
 #include "journal/rotation.h"
 #include "journal/state_file.h"
+#include "settings/trace_settings.h"
 
 #define FOLDER_MODE 0750
 

@@ -1,4 +1,4 @@
-/* Asks Kafka for a tracker that watches, and gives the answers to the rules in watch/watcher.h. A
+/* Asks Kafka for a tracker that watches, and gives the answers to the rules in tracker/watch/watcher.h. A
  * round of questions runs in a thread of its own, also while no record waits, since the group may
  * be set back or end at any time.
  *
@@ -22,7 +22,7 @@
 #include "kafka/kafka_scan.h"
 #include "kafka/offset_query.h"
 #include "record/commit_text.h"
-#include "watch/watcher.h"
+#include "tracker/watch/watcher.h"
 
 #define BUSY_ROUND_MS   300 /* between two rounds while records wait */
 #define IDLE_ROUND_MS   2000

@@ -13,10 +13,10 @@
 #include "base/json_writer.h"
 #include "base/utf8.h"
 #include "base/uuid.h"
-#include "order/order_json.h"
+#include "order/formats/order_json.h"
+#include "order/formats/protobuf_money.h"
 #include "order/order_text.h"
-#include "order/protobuf_money.h"
-#include "order/status_path.h"
+#include "order/status/status_path.h"
 
 /* Deeper than any order, and less than SCAN_MAX_DEPTH, which bounds the lines of the journal. */
 #define FOREIGN_MAX_DEPTH 200

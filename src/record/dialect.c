@@ -8,7 +8,7 @@
 #include "base/stable_hash.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
-#include "order/order_detect.h"
+#include "order/detect/order_detect.h"
 #include "record/dead_letter.h"
 #include "record/hand_made.h"
 #include "record/message.h"

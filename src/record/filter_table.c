@@ -12,7 +12,7 @@
 #include "base/duration.h"
 #include "base/utf8.h"
 #include "order/order_format.h"
-#include "order/status_words.h"
+#include "order/status/status_words.h"
 #include "record/cause_shape.h"
 #include "record/dismissal.h"
 #include "record/field_filter.h"

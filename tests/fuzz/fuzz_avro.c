@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/json_reader.h"
-#include "order/avro_schema.h"
+#include "order/formats/avro_schema.h"
 
 #include "expect.h"
 

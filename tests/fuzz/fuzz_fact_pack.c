@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "monitor/store/fact_pack.h"
+#include "history/store/tables/fact_pack.h"
 
 #include "expect.h"
 

@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "processor/http.h"
+#include "tracker/processor/http.h"
 
 #include "expect.h"
-#include "processor/http_answer.h"
+#include "tracker/processor/http_answer.h"
 
 #define INTERIM_MAX 200
 

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "monitor/orders/line_fields.h"
+#include "story/line_fields.h"
 
 #include "expect.h"
 

@@ -23,7 +23,7 @@
 #include "support/cjson_agrees.h"
 
 #include "expect.h"
-#include "order/order_json.h"
+#include "order/formats/order_json.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -8,7 +8,7 @@
 #include <stdint.h>
 
 #include "base/json_reader.h"
-#include "order/order_schema.h"
+#include "order/formats/order_schema.h"
 
 #include "expect.h"
 

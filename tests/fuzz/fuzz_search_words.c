@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "monitor/orders/search_words.h"
+#include "history/search/search_words.h"
 
 #include "expect.h"
 

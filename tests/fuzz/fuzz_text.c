@@ -14,7 +14,7 @@
 #include "base/mem.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
-#include "monitor/text/screen.h"
+#include "text/screen.h"
 
 #include "expect.h"
 

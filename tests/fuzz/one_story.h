@@ -1,6 +1,6 @@
 #pragma once
 
-#include "monitor/orders/story.h"
+#include "story/story.h"
 
 /* Takes all lines of a journal for those of one order, without the store. */
 struct one_story {

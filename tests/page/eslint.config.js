@@ -1,4 +1,4 @@
-// For src/monitor/web/page. `make lint` runs it from the root of the repository.
+// For src/monitor/page. `make lint` runs it from the root of the repository.
 
 import js from '@eslint/js';
 

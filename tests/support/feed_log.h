@@ -1,6 +1,6 @@
 #pragma once
 
-#include "monitor/health/activity.h"
+#include "monitor/counts/flow_counts.h"
 
 /* Feeds one line of the tracker's log to the activity. The line has the event with this message, if
  * there is one. `metadata` is JSON. */

@@ -4,7 +4,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "consume/consume.h"
 #include "support/fake_clock.h"
 #include "support/fake_journal.h"
 #include "support/fake_log.h"
@@ -12,6 +11,7 @@
 #include "support/fake_sink.h"
 #include "support/fake_source.h"
 #include "support/test.h"
+#include "tracker/consume/consume.h"
 
 #define WORLD_MAX_OFFSET 4096
 

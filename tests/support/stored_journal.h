@@ -1,6 +1,6 @@
 #pragma once
 
-#include "monitor/store/store.h"
+#include "history/store/store.h"
 
 /* A journal in a temporary file, and a temporary store that reads it. */
 struct stored_journal {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/strbuf.h"
-#include "monitor/orders/shop_changes.h"
+#include "history/summary/shop_changes.h"
 
 /* The words of the note `shop_changed`: what has changed, and how to repair it. They name no order
  * and no customer. Pure. */

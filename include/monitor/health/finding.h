@@ -3,7 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "monitor/health/figures.h"
+#include "monitor/counts/figures.h"
 
 /* How the rules word what they have found. Pure. */
 

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "base/settings.h"
 #include "base/strbuf.h"
 #include "monitor/notify/chat_message.h"
+#include "settings/settings.h"
 
 /* A message as the JSON that the incoming webhook of a chat takes. Pure. */
 

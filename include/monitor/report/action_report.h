@@ -3,7 +3,7 @@
 #include <stdint.h>
 
 #include "base/json_writer.h"
-#include "monitor/orders/story.h"
+#include "story/story.h"
 
 /* What people have done about an order, for its history. Pure. */
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "base/json_writer.h"
-#include "monitor/orders/common_values.h"
-#include "monitor/orders/story.h"
+#include "history/summary/common_values.h"
+#include "story/story.h"
 
 /* The fields of monitor.fields in the reports. Pure. */
 

@@ -3,8 +3,8 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
-#include "monitor/orders/inbox.h"
-#include "monitor/orders/incident.h"
+#include "history/incidents/incident.h"
+#include "history/summary/inbox.h"
 
 /* The incidents for people and for programs. docs/http.md describes the JSON. Pure. */
 

@@ -4,7 +4,7 @@
 
 #include "base/json_writer.h"
 #include "base/strbuf.h"
-#include "monitor/orders/answers.h"
+#include "history/answers.h"
 #include "monitor/report/csv.h"
 
 /* A list of orders or refusals, for the page and for spreadsheets. Pure. */

@@ -3,7 +3,7 @@
 #include <stdint.h>
 
 #include "base/json_writer.h"
-#include "monitor/orders/search.h"
+#include "history/search/search.h"
 
 /* What a search says if no order has the id: why not, and what may be meant. `offset_at` is
  * clock_utc_offset. Pure. */

@@ -2,7 +2,7 @@
 
 #include "base/json_writer.h"
 #include "base/strbuf.h"
-#include "monitor/text/money.h"
+#include "text/money.h"
 
 /* Money in the reports. Pure. */
 

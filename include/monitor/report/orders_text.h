@@ -3,8 +3,8 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
-#include "monitor/orders/order_list.h"
-#include "monitor/text/format.h"
+#include "history/summary/order_list.h"
+#include "text/format.h"
 
 /* The table of orders for people. Pure. */
 

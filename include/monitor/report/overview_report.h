@@ -2,10 +2,10 @@
 
 #include <stdint.h>
 
-#include "base/field_list.h"
 #include "base/strbuf.h"
-#include "monitor/health/figures.h"
-#include "monitor/orders/answers.h"
+#include "history/answers.h"
+#include "monitor/counts/figures.h"
+#include "settings/field_list.h"
 
 /* What the page's overview needs beyond --json: the steps between statuses with their usual times,
  * the new orders of the last days, the problems, and the causes of refusals, the most frequent

@@ -5,8 +5,8 @@
 
 #include "base/json_writer.h"
 #include "base/strbuf.h"
-#include "monitor/orders/inbox.h"
-#include "monitor/orders/service_summary.h"
+#include "history/summary/inbox.h"
+#include "history/summary/service_summary.h"
 
 /* The refusals, for `monitor --refused` and the page: as one JSON object a line, or for people,
  * whose clock is `offset_at` seconds ahead of UTC. Pure. */

@@ -2,8 +2,8 @@
 
 #include "base/json_writer.h"
 #include "base/strbuf.h"
-#include "monitor/health/figures.h"
-#include "order/route_table.h"
+#include "monitor/counts/figures.h"
+#include "order/status/route_table.h"
 
 /* The figures as text, for use without a screen. All functions append to `out`. */
 

@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
-#include "monitor/orders/search.h"
+#include "history/search/search.h"
 
 /* The result of a search in its three forms, also if it has found nothing. `offset_at` is
  * clock_utc_offset. Pure. */

@@ -5,8 +5,8 @@
 
 #include "base/json_writer.h"
 #include "base/strbuf.h"
-#include "monitor/orders/service_summary.h"
-#include "monitor/text/format.h"
+#include "history/summary/service_summary.h"
+#include "text/format.h"
 
 /* The services of a trace, for people and for programs, after service_summary_judge. Pure. */
 

@@ -3,7 +3,7 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
-#include "monitor/orders/search.h"
+#include "history/search/search.h"
 
 /* The stories that a search has found, for people. `offset_at` is clock_utc_offset. Pure. */
 

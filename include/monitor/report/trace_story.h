@@ -4,8 +4,8 @@
 
 #include "base/json_writer.h"
 #include "base/strbuf.h"
-#include "monitor/orders/answers.h"
-#include "monitor/orders/story.h"
+#include "history/answers.h"
+#include "story/story.h"
 
 /* The parts of an order's story that only a trace has: the headline, and the state of each event at
  * each service. Pure. */

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "monitor/text/screen.h"
+#include "text/screen.h"
 
 /* The rows of a tile: a label, and a value. The value has parts, the most important first, which
  * ", " separates. Where there is no room, parts are left out from the end on, and the rows with the

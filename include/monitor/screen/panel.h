@@ -2,11 +2,11 @@
 
 #include <stdint.h>
 
-#include "monitor/health/figures.h"
+#include "monitor/counts/figures.h"
 #include "monitor/health/health.h"
-#include "monitor/text/screen.h"
 #include "monitor/screen/ui.h"
-#include "monitor/text/format.h"
+#include "text/format.h"
+#include "text/screen.h"
 
 /* The parts of the screen, each of which paints itself into a rectangle. Pure. */
 

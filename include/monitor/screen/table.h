@@ -4,7 +4,7 @@
 #include <stddef.h>
 
 #include "base/strbuf.h"
-#include "monitor/text/screen.h"
+#include "text/screen.h"
 
 /* A table that adapts to its rectangle: each column is as wide as its texts, a narrow window loses
  * the least important columns, and a wide one spreads them. Pure.

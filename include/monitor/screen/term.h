@@ -4,7 +4,7 @@
 #include <stddef.h>
 
 #include "base/err.h"
-#include "monitor/text/screen.h"
+#include "text/screen.h"
 
 /* The terminal: shows a screen and reads keys. The only module that uses curses. */
 

@@ -4,7 +4,7 @@
 #include <stddef.h>
 
 #include "base/err.h"
-#include "monitor/orders/order_list.h"
+#include "history/summary/order_list.h"
 #include "monitor/web/routes.h"
 
 /* What the arguments of a route ask for: the filters of their table, and how a list is sorted and

@@ -1,6 +1,6 @@
 #pragma once
 
-/* The files in src/monitor/web/page/, which the assembler makes a part of the program. */
+/* The files in src/monitor/page/, which the assembler makes a part of the program. */
 
 struct page_file {
     const char *path; /* in a request */

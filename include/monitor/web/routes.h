@@ -1,7 +1,7 @@
 #pragma once
 
-#include "monitor/health/figures.h"
-#include "monitor/store/store.h"
+#include "history/store/store.h"
+#include "monitor/counts/figures.h"
 #include "monitor/web/httpd.h"
 #include "monitor/web/login.h"
 

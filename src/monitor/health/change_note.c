@@ -3,7 +3,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "monitor/text/format.h"
+#include "text/format.h"
 
 #define NAMED_STATUSES_MAX 5 /* of one topic */
 #define NAMED_BYTES_MAX    60

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "monitor/orders/incident_words.h"
+#include "history/incidents/incident_words.h"
 #include "monitor/health/finding.h"
 
 #define REMEDY "see monitor incidents"

@@ -6,12 +6,12 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "history/summary/inbox.h"
+#include "history/summary/overdue.h"
+#include "monitor/counts/figures.h"
 #include "monitor/health/change_note.h"
-#include "monitor/health/figures.h"
 #include "monitor/health/incident_alarm.h"
 #include "monitor/health/watch_rules.h"
-#include "monitor/orders/inbox.h"
-#include "monitor/orders/overdue.h"
 
 /* Writes the text. Returns true, so that a rule can end with it. */
 __attribute__((format(printf, 2, 3))) static bool say(struct note *note, const char *fmt, ...)

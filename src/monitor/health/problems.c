@@ -15,7 +15,7 @@
 
 #define MINUTE_MS 60000
 
-/* The addresses are those of web/page/address.js, with the names of record/filter_table.c. */
+/* The addresses are those of monitor/page/address.js, with the names of record/filter_table.c. */
 #define REFUSED "?refused"
 #define OVERDUE "?orders&overdue"
 

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "history/summary/overdue.h"
 #include "monitor/health/finding.h"
 #include "monitor/health/health.h"
 #include "monitor/health/hole_rules.h"
@@ -12,8 +13,7 @@
 #include "monitor/health/refusal_alarm.h"
 #include "monitor/health/trace_rules.h"
 #include "monitor/health/watch_rules.h"
-#include "monitor/orders/overdue.h"
-#include "monitor/text/format.h"
+#include "text/format.h"
 
 #define MIN_SAMPLE   20
 #define QUARTER_MS   (INT64_C(15) * 60 * 1000)

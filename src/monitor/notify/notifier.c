@@ -21,8 +21,8 @@
 #include "base/url.h"
 #include "base/utf8.h"
 #include "config/reference.h"
+#include "monitor/notify/announcer.h"
 #include "monitor/notify/chat_body.h"
-#include "monitor/notify/herald.h"
 #include "monitor/notify/webhook.h"
 
 #define RETRY_FIRST_MS 1000

@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "monitor/orders/story_actions.h"
-#include "monitor/text/format.h"
+#include "story/story_actions.h"
+#include "text/format.h"
 
 static void add_deed(const struct action *a, struct strbuf *out)
 {

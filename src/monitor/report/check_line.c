@@ -13,7 +13,7 @@
 #include "base/utf8.h"
 #include "monitor/health/health.h"
 #include "monitor/report/report.h"
-#include "monitor/text/format.h"
+#include "text/format.h"
 
 #define TEXTS_MAX 240 /* bytes of findings and notes in the line of --check */
 

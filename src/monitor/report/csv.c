@@ -5,7 +5,7 @@
 
 #include "base/rfc3339.h"
 #include "base/utf8.h"
-#include "monitor/text/money.h"
+#include "text/money.h"
 
 #define DIGITS       "0123456789"
 #define SHOWN_DIGITS 11 /* Excel shows a longer number as 1.2E+11, and rounds it after 15 */

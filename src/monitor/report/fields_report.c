@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "monitor/orders/line_fields.h"
-#include "monitor/orders/story_names.h"
+#include "story/line_fields.h"
+#include "story/story_names.h"
 
 void fields_report_put(struct json_writer *w, const struct field_list *fields, const char *names)
 {

@@ -7,7 +7,7 @@
 #include "actions/command.h"
 #include "base/json_writer.h"
 #include "base/utf8.h"
-#include "monitor/orders/incident_words.h"
+#include "history/incidents/incident_words.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/money_report.h"
 

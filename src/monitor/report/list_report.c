@@ -9,7 +9,7 @@
 #include "monitor/report/action_report.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/money_report.h"
-#include "monitor/text/format.h"
+#include "text/format.h"
 
 /* Programs know a corrected refusal as "processed". */
 static const char *state_of(const struct refusal *r)

@@ -8,7 +8,7 @@
 #include "monitor/report/list_report.h"
 #include "monitor/report/money_report.h"
 #include "monitor/report/story_report.h"
-#include "monitor/text/format.h"
+#include "text/format.h"
 
 static void add_printable(struct strbuf *out, const char *text)
 {

@@ -8,7 +8,7 @@
 #include "base/version.h"
 #include "monitor/health/health.h"
 #include "monitor/health/incident_alarm.h"
-#include "monitor/text/format.h"
+#include "text/format.h"
 
 struct writer {
     struct strbuf *out;

@@ -6,10 +6,10 @@
 #include <sys/param.h>
 
 #include "base/utf8.h"
-#include "monitor/orders/overdue.h"
-#include "monitor/text/format.h"
-#include "monitor/text/money.h"
-#include "monitor/text/screen.h"
+#include "history/summary/overdue.h"
+#include "text/format.h"
+#include "text/money.h"
+#include "text/screen.h"
 
 #define TABLE_WIDTH 75
 #define COUNT_END   27

@@ -6,13 +6,13 @@
 #include <sys/param.h>
 
 #include "actions/inbox_commands.h"
-#include "base/utf8.h"
 #include "actions/preview.h"
+#include "base/utf8.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/money_report.h"
 #include "monitor/report/report.h"
-#include "monitor/text/format.h"
 #include "record/cause.h"
+#include "text/format.h"
 
 #define CAUSES_IN_JSON 20
 

@@ -11,15 +11,15 @@
 #include "base/json_writer.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
-#include "monitor/health/figures.h"
+#include "monitor/counts/figures.h"
 #include "monitor/health/health.h"
 #include "monitor/health/problems.h"
 #include "monitor/report/money_report.h"
 #include "monitor/report/orders_text.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/services_report.h"
-#include "monitor/text/format.h"
-#include "order/route_report.h"
+#include "order/status/route_report.h"
+#include "text/format.h"
 
 #define LISTED_MAX 3 /* rows of a list */
 

@@ -5,8 +5,7 @@
 #include <string.h>
 
 #include "base/json_writer.h"
-#include "monitor/orders/overdue.h"
-#include "monitor/orders/story_actions.h"
+#include "history/summary/overdue.h"
 #include "monitor/report/action_report.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/list_report.h"
@@ -14,7 +13,8 @@
 #include "monitor/report/money_report.h"
 #include "monitor/report/story_report.h"
 #include "monitor/report/trace_story.h"
-#include "order/status_words.h"
+#include "order/status/status_words.h"
+#include "story/story_actions.h"
 
 void search_report_text(const struct search *s, int width, int64_t now_ms,
                         int (*offset_at)(int64_t ms), struct strbuf *out)

@@ -6,9 +6,9 @@
 
 #include "base/utf8.h"
 #include "monitor/report/report.h"
-#include "monitor/text/format.h"
-#include "monitor/text/screen.h"
 #include "record/cause.h"
+#include "text/format.h"
+#include "text/screen.h"
 
 #define NAME_MAX_WIDTH 40
 #define FORMER_SHOWN   10

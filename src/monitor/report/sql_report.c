@@ -8,7 +8,7 @@
 #include "base/utf8.h"
 #include "monitor/report/csv.h"
 #include "monitor/report/report.h"
-#include "monitor/text/screen.h"
+#include "text/screen.h"
 
 #define COLUMN_MAX 60 /* a wider text moves only the rest of its own row */
 

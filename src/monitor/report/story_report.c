@@ -7,15 +7,15 @@
 
 #include "base/rfc3339.h"
 #include "base/utf8.h"
-#include "monitor/orders/overdue.h"
-#include "monitor/orders/story_actions.h"
-#include "monitor/orders/story_names.h"
+#include "history/summary/overdue.h"
 #include "monitor/report/action_report.h"
 #include "monitor/report/trace_story.h"
-#include "monitor/text/format.h"
-#include "monitor/text/money.h"
-#include "order/status_words.h"
-#include "monitor/text/screen.h"
+#include "order/status/status_words.h"
+#include "story/story_actions.h"
+#include "story/story_names.h"
+#include "text/format.h"
+#include "text/money.h"
+#include "text/screen.h"
 
 #define CELL_MAX   400 /* bytes of a text from the journal */
 #define COLUMN_MAX 60  /* room for a long topic with partition and offset */

@@ -7,18 +7,18 @@
 
 #include "base/json_reader.h"
 #include "base/utf8.h"
-#include "monitor/orders/holdup.h"
-#include "monitor/orders/overdue.h"
-#include "monitor/orders/search.h"
-#include "monitor/orders/story_actions.h"
-#include "monitor/orders/story_names.h"
+#include "history/search/search.h"
+#include "history/summary/holdup.h"
+#include "history/summary/overdue.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/story_report.h"
-#include "monitor/text/format.h"
-#include "order/status_words.h"
-#include "monitor/text/screen.h"
+#include "order/status/status_words.h"
 #include "record/cause.h"
+#include "story/story_actions.h"
+#include "story/story_names.h"
+#include "text/format.h"
+#include "text/screen.h"
 
 #define CELL_MAX   400 /* bytes of a text from the journal */
 #define COLUMN_MAX 60

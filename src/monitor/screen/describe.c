@@ -5,15 +5,15 @@
 #include <string.h>
 
 #include "actions/inbox_commands.h"
+#include "actions/preview.h"
 #include "base/json_reader.h"
 #include "base/utf8.h"
-#include "actions/preview.h"
-#include "monitor/health/figures.h"
+#include "monitor/counts/figures.h"
 #include "monitor/report/report.h"
 #include "monitor/screen/panel_trace.h"
-#include "monitor/text/format.h"
-#include "monitor/text/money.h"
 #include "record/cause.h"
+#include "text/format.h"
+#include "text/money.h"
 
 static void add_time(const struct view *v, struct strbuf *out, const char *name, int64_t at_ms)
 {

@@ -5,7 +5,7 @@
 
 #include "base/utf8.h"
 #include "monitor/screen/ui.h"
-#include "monitor/text/format.h"
+#include "text/format.h"
 
 #define NOTE_BYTES_MAX ((size_t)4 * ACTION_NOTE_MAX) /* action_check counts the characters */
 

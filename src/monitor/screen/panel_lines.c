@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "monitor/text/money.h"
-#include "order/status_words.h"
+#include "order/status/status_words.h"
+#include "text/money.h"
 
 #define ROWS_MAX 512
 #define WIDE     130 /* from this width on, the remarks have a column */

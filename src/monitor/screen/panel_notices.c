@@ -10,7 +10,7 @@
 #include <sys/param.h>
 
 #include "base/utf8.h"
-#include "monitor/orders/overdue.h"
+#include "history/summary/overdue.h"
 
 #define NOTICES_MAX (HEALTH_RULES + NOTE_KINDS + 5)
 #define TEXT_X      3 /* after the symbol */

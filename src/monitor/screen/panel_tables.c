@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "monitor/report/orders_text.h"
-#include "monitor/text/money.h"
+#include "text/money.h"
 
 /* A count that is worth a look unless it is 0. */
 static void add_count(struct table *t, enum style style, int64_t count)

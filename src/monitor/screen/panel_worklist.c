@@ -6,12 +6,12 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "monitor/orders/incident_words.h"
+#include "history/incidents/incident_words.h"
 #include "monitor/report/orders_text.h"
 #include "monitor/screen/table.h"
-#include "monitor/text/money.h"
-#include "order/status_words.h"
+#include "order/status/status_words.h"
 #include "record/order_names.h"
+#include "text/money.h"
 
 #define ROWS_MIN 13 /* that the remarks leave to the rows and their titles */
 

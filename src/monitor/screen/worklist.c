@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
-#include "monitor/orders/incident_words.h"
+#include "history/incidents/incident_words.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/incidents_report.h"
 #include "monitor/report/miss_report.h"

@@ -5,14 +5,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "actions/action_write.h"
+#include "actions/plan.h"
 #include "base/json_doc.h"
 #include "base/mem.h"
 #include "base/rfc3339.h"
-#include "actions/action_log.h"
 #include "monitor/health/health.h"
 #include "monitor/web/list_request.h"
 #include "monitor/web/operators.h"
-#include "actions/plan.h"
 
 #define PLANS_MAX     32 /* a further one replaces the oldest */
 #define PLAN_LASTS_MS 900000

@@ -32,7 +32,7 @@
 /* NOLINTBEGIN(bugprone-macro-parentheses): a name cannot have them */
 #define EMBED(name, path)                                                       \
     extern const char name[];                                                   \
-    __asm__(".section .rodata\n" #name ": .incbin \"src/monitor/web/page/" path \
+    __asm__(".section .rodata\n" #name ": .incbin \"src/monitor/page/" path \
             "\"\n.byte 0\n.previous\n");
 #define EMBED_MODULE(name) EMBED(page_module_##name, #name ".js")
 #define MODULE_FILE(name)  {"/" #name ".js", "text/javascript; charset=utf-8", page_module_##name},

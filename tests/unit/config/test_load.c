@@ -6,11 +6,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/date_list.h"
 #include "base/strbuf.h"
 #include "config/config.h"
 #include "config/key.h"
 #include "config/value.h"
+#include "settings/date_list.h"
 #include "support/no_settings.h"
 #include "support/test.h"
 

@@ -17,9 +17,9 @@
 #include "base/mem.h"
 #include "kafka/schema_registry.h"
 #include "order/order_format.h"
-#include "processor/http.h"
 #include "support/fake_log.h"
 #include "support/test.h"
+#include "tracker/processor/http.h"
 
 #define PATIENCE_MS 20000 /* limit for steps that take milliseconds */
 

@@ -1,0 +1,152 @@
+/* Keeps the figures and the store up to date, for the screen, the server and the reports. */
+
+#include "monitor.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "base/stop.h"
+#include "monitor/counts/known_until.h"
+#include "monitor/follow/merge.h"
+#include "monitor/health/health.h"
+
+#define LIVE_SLICE_MS   60 /* keys and requests wait for so long at most */
+#define SHORT_SLICE_MS  10 /* while the figures have lines to count */
+#define REPORT_SLICE_MS 1000
+#define WAIT_MS         2 /* for another monitor that is writing into the store */
+#define DAY_MS          86400000
+
+bool monitor_update_store(struct monitor *m, int64_t slice_ms)
+{
+    const struct store_status *status = store_status(m->store);
+    bool has_more;
+
+    for (int i = 0; i < m->trackers.count; i++) {
+        const struct activity *a = m->trackers.items[i]->activity;
+
+        store_name_journal(m->store, a->events_reader.path, a->log.group);
+    }
+    has_more = store_update(m->store, slice_ms);
+    if (*status->warning && !m->has_warned && !m->has_screen &&
+        !monitor_has_trait(m, NEEDS_KEPT_STORE))
+        fprintf(stderr,
+                "monitor: the store cannot be written, so a temporary one is used: %s; "
+                "monitor.index_folder names another folder, or none with \"-\"\n",
+                status->warning);
+    m->has_warned = *status->warning;
+    return has_more;
+}
+
+/* The store reads first, and hands the new lines on to the figures. */
+int monitor_poll(struct monitor *m)
+{
+    bool has_more = monitor_update_store(m, m->is_behind ? SHORT_SLICE_MS : LIVE_SLICE_MS);
+    int wait_ms;
+
+    store_check_daily(m->store);
+    if (!has_more)
+        trackers_leave_to_store(&m->trackers);
+    wait_ms = trackers_poll(&m->trackers);
+    m->is_behind = wait_ms == 0;
+    if (!has_more)
+        return wait_ms;
+    return store_status(m->store)->is_waiting && wait_ms > 0 ? WAIT_MS : 0;
+}
+
+/* A long first reading shows its progress on a terminal. */
+static void read_store(struct monitor *m, int64_t until_ms)
+{
+    const struct store_status *status = store_status(m->store);
+    int64_t quiet_until_ms = clock_mono_ms(m->clock) + REPORT_SLICE_MS;
+    bool has_shown = false;
+
+    store_look_again(m->store);
+    while (stop_count() == 0 && monitor_update_store(m, REPORT_SLICE_MS) &&
+           clock_mono_ms(m->clock) < until_ms) {
+        if (status->is_waiting)
+            poll(NULL, 0, WAIT_MS);
+        if (clock_mono_ms(m->clock) < quiet_until_ms || !isatty(STDERR_FILENO))
+            continue;
+        fprintf(stderr, "\rmonitor: reading the journals, %d %%", status->coverage.percent);
+        quiet_until_ms = clock_mono_ms(m->clock) + REPORT_SLICE_MS / 2;
+        has_shown = true;
+    }
+    if (has_shown)
+        fputs("\r\033[K", stderr);
+}
+
+bool monitor_read_all(struct monitor *m, int64_t patience_ms)
+{
+    int64_t until_ms;
+
+    while (stop_count() == 0 && trackers_poll_logs(&m->trackers))
+        ;
+    until_ms = patience_ms ? clock_mono_ms(m->clock) + patience_ms : INT64_MAX;
+    read_store(m, until_ms);
+    while (stop_count() == 0) {
+        while (stop_count() == 0 && trackers_poll(&m->trackers) != TRACKERS_IDLE_MS)
+            ;
+        /* A long reading has left out what came meanwhile. */
+        if (coverage_is_read(&store_status(m->store)->coverage) || store_must_recover(m->store))
+            read_store(m, until_ms);
+        monitor_take(m);
+        if (!store_must_recover(m->store))
+            break;
+    }
+    return stop_count() == 0;
+}
+
+bool monitor_read_quickly(struct monitor *m)
+{
+    store_skip_history(m->store, false);
+    if (!monitor_read_all(m, MONITOR_QUICK_MS))
+        return false;
+    if (coverage_is_read(&store_status(m->store)->coverage))
+        return true;
+    store_skip_history(m->store, true);
+    return monitor_read_all(m, 0);
+}
+
+void monitor_report_holes(const struct monitor *m, const struct err *failure)
+{
+    LOCAL_STRBUF lines = {0};
+
+    holes_report(&store_status(m->store)->holes, failure, &lines);
+    fputs(strbuf_text(&lines), stderr);
+}
+
+void monitor_take(struct monitor *m)
+{
+    const struct store_status *status = store_status(m->store);
+    struct answers *answers = store_answers(m->store);
+    struct order_summary *orders = &answers->orders;
+    int64_t now = clock_wall_ms(m->clock);
+    int64_t offset_ms = INT64_C(1000) * clock_utc_offset(now);
+    int64_t midnight = now - (now + offset_ms) % DAY_MS;
+
+    midnight += offset_ms - INT64_C(1000) * clock_utc_offset(midnight); /* summer time */
+    m->activity = trackers_activity(&m->trackers);
+    store_take(m->store, m->scope, now, midnight);
+    if (coverage_is_read(&answers->coverage))
+        trackers_find_lacks(&m->trackers, orders->had_others, orders->lacks, sizeof(orders->lacks));
+    else
+        snprintf(orders->lacks, sizeof(orders->lacks), "older lines, which are being read");
+    figures_take(&m->figures, m->activity, &m->settings, now);
+    figures_take_services(&m->figures, answers);
+    if (monitor_has_trait(m, SHOWS_NO_VERDICT))
+        store_set_horizon(m->store, horizon_of(&m->figures));
+    else
+        store_take_incidents(m->store, horizon_of(&m->figures));
+    m->figures.store_given_up = status->lacks_room ? status->warning : NULL;
+    health_take(&m->figures);
+    m->ui.is_trace = m->figures.services != NULL;
+    m->view.waited_ms = clock_mono_ms(m->clock) - m->started_ms;
+    m->view.tiles = figures_take_at_stop(&m->at_stop, &m->figures);
+    verdict_update(&m->verdict, m->figures.health.level, m->figures.health.at_once, now);
+}
+
+int monitor_merge(struct monitor *m, struct err *e)
+{
+    return merge_run(&m->trackers, e);
+}

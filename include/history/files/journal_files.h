@@ -1,0 +1,71 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <sys/stat.h>
+
+#include "base/clock.h"
+#include "base/err.h"
+#include "base/strbuf.h"
+#include "history/files/completeness.h"
+#include "history/files/line_file.h"
+#include "monitor/follow/tail.h"
+
+/* All files of the journals that the monitor was given: the journals themselves and what rotation
+ * has made of them, also if it was compressed with gzip. */
+
+struct journal_file {
+    char *path;
+    char *journal;  /* the path of the journal to which it belongs */
+    int fd;         /* -1 once it was read */
+    struct stat st; /* when it was opened */
+    bool is_gzip;
+    int64_t end; /* it is read up to here; 0: to its end */
+
+    /* For journal_files_sort. */
+    bool is_journal;
+    int64_t first_ms; /* time of the first line; -1 if unknown */
+    struct strbuf head;
+};
+
+struct journal_files {
+    int64_t since_ms; /* set by the caller: a file that is older than this makes no hole */
+    struct journal_file *items;
+    size_t count;
+    struct holes holes;     /* the files that are left out, or that end too early */
+    size_t at;              /* the file that is being read */
+    struct line_file *text; /* NULL before it is opened */
+    int64_t offset;         /* of the next line in it */
+};
+
+/* Opens the files of one journal and adds them, except those that it has already. Returns 0, or -1
+ * with `e`; a rotated file that cannot be opened does not keep the others out. The caller releases
+ * `f`, which begins zeroed, in any case. Each file that is left out is among the `holes`. */
+int journal_files_add(struct journal_files *f, const char *journal, struct err *e);
+
+/* Adds a file that the caller has opened as the first one. It is read up to `end`. */
+void journal_files_begin_with(struct journal_files *f, const char *path, int fd, int64_t end);
+
+void journal_files_release(struct journal_files *f);
+
+/* True if the file is the journal itself, and no rotated file. */
+bool journal_file_is_current(const struct journal_file *file);
+
+/* True if the file was written at or after that time. */
+bool journal_file_is_since(const struct journal_file *file, int64_t since_ms);
+
+/* Sorts the files by the time of their lines. Removes `journal` itself, copies, and files without
+ * lines since `since_ms`. */
+void journal_files_sort(struct journal_files *f, const char *journal, int64_t since_ms);
+
+/* Reads the next block of at most a megabyte and passes its lines on, which are of the file `at`.
+ * Returns false when all is read. An error is noted in `holes`. */
+bool journal_files_read(struct journal_files *f, const struct tail_sink *sink);
+
+/* The same, for 20 ms. */
+bool journal_files_poll(struct journal_files *f, const struct clock *clock,
+                        const struct tail_sink *sink);
+
+/* How many bytes of the files, as they are on disk, were read. `size`, which may be NULL, gets that
+ * of all. */
+int64_t journal_files_position(const struct journal_files *f, int64_t *size);

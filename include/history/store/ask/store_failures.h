@@ -1,0 +1,69 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "history/store/store.h"
+#include "story/copy_match.h"
+
+/* What a redrive and its preview ask the store. An order may have thousands of dead letters, so a
+ * long story is decided once and then kept. What these functions return is valid until the next
+ * question. */
+
+/* The caller sets `store` in a zeroed struct. */
+struct store_failures {
+    struct store *store;
+    struct story short_story;
+    ARRAY(struct long_story) long_stories;
+    int64_t data_version; /* of the catalog into which they point */
+};
+
+/* Call it after each update of the store, and at the end. The struct remains usable. */
+void store_failures_release(struct store_failures *f);
+
+/* ---- failures that the journal has ---- */
+
+/* A recreated topic has each place again, so a place may have several failures. */
+struct failure_query {
+    const char *place;                                      /* of the dead letter */
+    bool is_record;                                         /* it is that of the record instead */
+    int64_t since_ms;                                       /* leaves out older lines */
+    bool (*accepts)(void *ctx, const struct fact *failure); /* NULL accepts any */
+    void *ctx;
+};
+
+/* Returns the newest accepted fact, which has a refusal, or NULL. */
+const struct fact *store_failures_find(struct store_failures *f, const struct failure_query *q);
+
+/* Returns the failure with this dead letter, or without one of this record, at this time. `id` is
+ * that of its order, or NULL. */
+const struct fact *store_failures_find_known(struct store_failures *f, const char *place,
+                                             bool is_record, int64_t refused_ms, const char *id);
+
+/* Reads a fact's line into the arena, or returns NULL if it is gone. */
+const struct fact_line *store_failures_read(struct store_failures *f, int64_t line,
+                                            struct arena *arena);
+
+/* True if the journal has a later dead letter at the place of this refusal's. */
+bool store_failures_is_replaced(struct store_failures *f, const struct refusal *r);
+
+/* ---- what the journal knows around a dead letter ---- */
+
+/* Says what a trace has read at a place, as the topic was when a dead letter was written. `id` is
+ * that of the dead letter's order, or NULL. */
+enum place_evidence store_failures_look_at(struct store_failures *f, const char *place,
+                                           int64_t written_ms, const char *id);
+
+/* The same for the place that a refusal's dead letter names, if its record is not known. */
+enum place_evidence store_failures_place_of(struct store_failures *f, const struct refusal *r);
+
+bool store_failures_is_order_closed(struct store_failures *f, const char *id);
+
+/* Matches a dead letter that the trace has not read yet, or whose topic is unproved. With a topic,
+ * the result has an original only if that is certain. */
+struct copy_match store_failures_match(struct store_failures *f, struct copy_clues clues,
+                                       const struct letter_names *names);
+
+/* Visits each line about a record on the topic that has a key. That reads the whole store. */
+void store_failures_visit_records(struct store_failures *f, const char *topic,
+                                  void (*visit)(void *ctx, const struct fact *record), void *ctx);

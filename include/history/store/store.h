@@ -1,0 +1,140 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/clock.h"
+#include "base/err.h"
+#include "history/answers.h"
+#include "history/search/search.h"
+#include "monitor/follow/trackers.h"
+#include "monitor/report/sql_report.h"
+
+/* The store: all that the journals say about orders, in one SQLite file. Reports, screen, page and
+ * redrive all ask here. It is a cache. Every answer follows from the journal files, the dismissals
+ * and the settings, so the file may be deleted at any time. docs/internals.md describes it. */
+
+/* All pointers are borrowed. */
+struct store_options {
+    const char *folder;         /* monitor.index_folder */
+    int64_t max_mb;             /* monitor.index_max_mb */
+    const char *const *sources; /* the paths or patterns of the journals, as they were given */
+    int source_count;
+    const char *final_statuses;         /* of order.*; not NULL */
+    const char *done, *failed;          /* of order.*; may be NULL */
+    const struct trace_settings *trace; /* may be NULL */
+    const struct field_list *fields;    /* not NULL */
+    struct wait_rules waits;
+    bool ignores_incidents; /* there are no silences and no failures then */
+    int64_t since_ms;       /* leave out older lines and refusals, in a temporary store; 0: none */
+    const struct clock *clock;
+};
+
+struct store;
+
+/* Never NULL. It opens nothing before the first update. */
+struct store *store_new(const struct store_options *options);
+void store_free(struct store *s);
+
+/* Names a journal, and its consumer group or "". Call it again when the group becomes known. The
+ * journals are numbered from 0 as they are named. */
+void store_name_journal(struct store *s, const char *path, const char *group);
+size_t store_journal_count(const struct store *s);
+const char *store_journal_path(const struct store *s, size_t number);
+
+/* The facts and refusals of a story have the row of their journal. Returns its number. */
+int store_journal_of_row(const struct store *s, int row);
+
+/* From now on, the trackers count the lines that the store reads, or has read before, and need not
+ * read them themselves. `t` is borrowed. */
+void store_share_with(struct store *s, struct trackers *t);
+
+/* Continues in a temporary store that has no rotated file, and only the end of a large journal; or
+ * with false returns to the whole history. */
+void store_skip_history(struct store *s, bool skips);
+
+/* Returns a number that changes when a journal grows or is replaced. */
+uint64_t store_signature(const struct store *s);
+
+/* Reads what is new in the journals for about so long. Returns true if more remains. If the file
+ * of the store is damaged, it begins again; if that cannot be written, it takes a temporary one. */
+bool store_update(struct store *s, int64_t slice_ms);
+
+/* Makes the next update look at all files, even if the journals seem to be unchanged, and the next
+ * store_take sum up again. */
+void store_look_again(struct store *s);
+
+/* Reads the whole file of the store. Returns false if it is damaged; the next update then builds it
+ * again. store_check_daily does the same once a day, without waiting: call it after each update. */
+bool store_check(struct store *s);
+void store_check_daily(struct store *s);
+
+struct store_status {
+    struct coverage coverage; /* as it is now; the answers have that of the last store_take */
+    struct holes holes;
+
+    bool is_waiting;    /* another program is writing into the store */
+    const char *path;   /* NULL if the store is temporary */
+    char warning[700];  /* why it is temporary although it should not be; or "" */
+    bool lacks_room;    /* that is the reason */
+    struct err failure; /* why there is no store at all, so that the answers are empty */
+
+    struct err journals;   /* why a journal cannot be opened */
+    struct err dismissals; /* why some dismissals are missing */
+    struct err actions;    /* likewise for the other actions */
+    int64_t bad_lines;
+};
+const struct store_status *store_status(const struct store *s);
+
+/* True if a question has met an error, or a store that another program has begun to build again.
+ * Its answer may be wrong. Update, and ask again. */
+bool store_must_recover(const struct store *s);
+
+/* ---- Questions ---- */
+
+enum store_scope {
+    STORE_NO_REFUSALS,     /* the inbox stays empty */
+    STORE_RECENT_REFUSALS, /* the open ones, and those of the last nine days */
+    STORE_ALL_REFUSALS,
+    STORE_WHOLE_REFUSALS, /* all, each with the order as it came */
+};
+
+/* The answers belong to the store, and their address never changes. store_take sums them up again;
+ * `midnight_ms` is when the local day began. If that takes long, they may be a few seconds old. */
+struct answers *store_answers(struct store *s);
+void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t midnight_ms);
+
+/* Call it after store_take. It gives the answers the silences and the failures of the last day,
+ * which may be a few seconds old. Only a sample of the orders describes the ongoing ones. */
+void store_take_incidents(struct store *s, struct horizon horizon);
+
+/* Replaces store_take_incidents for a caller that needs only the functions below. */
+void store_set_horizon(struct store *s, struct horizon horizon);
+
+/* These two reach as far as the last horizon. The first finds the newest `max`
+ * incidents that had not ended at `since_ms`, and describes them. The caller releases `out`. */
+void store_find_incidents(struct store *s, int64_t since_ms, size_t max, struct incidents *out);
+void store_chart(struct store *s, int days, struct traffic_chart *out);
+
+/* Searches for an order or a customer, without the events before `since_ms`. The stories are judged
+ * by the last store_take. The caller releases `out`. */
+void store_search(struct store *s, const char *id, int64_t since_ms, struct search *out);
+
+/* For questions, but never for actions: replaces each value of SELECT_ORDER that is no id, but the
+ * number or a part of orders, by the ids of these. They are kept in `arena`. */
+void store_find_ids(struct store *s, struct selection *selection, struct arena *arena);
+
+/* Lists the open refusals that have `was_sent_astray`. The caller releases `out`. */
+void store_list_sent_astray(struct store *s, struct order_list *out);
+
+/* Appends the paths of all files of the journals, with commas. */
+void store_add_paths(const struct store *s, struct strbuf *out);
+
+/* Valid until the next update. */
+const struct actions *store_dismissals(const struct store *s);
+const struct actions *store_actions(const struct store *s);
+
+/* Runs a query of the user's on the views, after store_take. Returns 0, or -1 with `e`. The caller
+ * releases `out`, which begins zeroed, in any case. */
+int store_sql(struct store *s, const char *query, struct sql_result *out, struct err *e);

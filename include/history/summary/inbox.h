@@ -1,0 +1,101 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/strbuf.h"
+#include "history/summary/common_values.h"
+#include "history/summary/service_summary.h"
+#include "story/refusal.h"
+#include "text/money.h"
+
+/* The inbox: the open refusals by service and cause, and the commands that deal with them. The
+ * store fills it. Pure. Texts are not safe to print. */
+
+/* So many causes of one service must have the same shape before they are shown as one entry. Fewer
+ * are easy to read, and more likely to be different faults. */
+#define INBOX_SIMILAR_MIN 5
+
+/* The open refusals of one service that have the same cause, or in an entry similar ones. */
+struct inbox_cause {
+    const char *text;    /* for people: a word with digits that all refusals share is kept */
+    const char *cause;   /* as cause_make writes it; it does not change while refusals come */
+    bool is_shape;       /* `cause` is the shape of several causes */
+    const char *service; /* NULL: not known */
+    const struct refusal **refusals; /* the latest first: the first one is the example */
+    size_t open;                     /* their number, at least 1 */
+    int64_t orders;                  /* an order may have several refused events */
+    int64_t first_ms, latest_ms;
+    struct money_sum value; /* each order counts once */
+};
+
+/* A record that counts as processed although the user's code has never said so. */
+struct assumption {
+    const char *id; /* NULL: it has none */
+    const char *status;
+    const char *names; /* of its order: see order_names.h */
+    double total;      /* NAN: unknown */
+    struct record_place record;
+    int64_t assumed_ms;
+    const char *why;
+};
+
+/* A zeroed struct is empty. It owns all that it points to. */
+struct inbox {
+    ARRAY(struct refusal *) refusals;     /* see enum store_scope; the latest first */
+    ARRAY(struct assumption) assumptions; /* only with all refusals; the latest first */
+    int64_t unconfirmed;                  /* their number */
+    int64_t dismissed;
+    bool is_complete; /* as coverage_is_whole says */
+    bool is_trace;
+    char problem[400]; /* why dismissals are missing; "" if none are */
+
+    /* Set by inbox_sum_up. */
+    int64_t open;
+    int64_t oldest_ms;                /* the first failure of the oldest open refusal; 0: none */
+    bool has_several_services;        /* among the causes, before inbox_select */
+    const struct inbox_cause *causes; /* the one with the latest refusal first */
+    size_t cause_count;
+    const struct inbox_cause *entries; /* the same for people: similar causes are one entry */
+    size_t entry_count;
+
+    /* Set by the store, or NULL. The function says what the orders of some refusals have in
+     * common. */
+    const struct field_list *fields;
+    void (*find_common)(void *store, const struct refusal *const *refusals, size_t count,
+                        struct selection_values filters, struct common_values *out);
+    void *store;
+
+    struct selection selection; /* set by inbox_select */
+    struct inbox_commands {
+        const struct invocation *invocation; /* borrowed; may be NULL */
+        int64_t since_ms;                    /* the inbox lacks older refusals; 0: it lacks none */
+    } commands;
+    struct arena arena;
+};
+
+/* Empties the inbox, but keeps what its commands need. */
+void inbox_reset(struct inbox *box);
+
+/* Sorts the refusals, and groups the open ones. */
+void inbox_sum_up(struct inbox *s);
+
+/* Returns the inbox itself if the selection has everything. Otherwise it fills `part`, which begins
+ * zeroed, and returns that. It borrows from `all` and `selection`. */
+const struct inbox *inbox_select(const struct inbox *all, const struct selection *selection,
+                                 struct inbox *part);
+#define LOCAL_INBOX_PART __attribute__((cleanup(inbox_reset))) struct inbox
+
+/* What the orders of a cause have in common, or with NULL those of all refusals. That asks the
+ * store, and takes some milliseconds. */
+void inbox_find_common(const struct inbox *box, const struct inbox_cause *c,
+                       struct common_values *out);
+
+/* True if a # in the text of the cause stands for something, and is not just part of the error. */
+bool inbox_cause_varies(const struct inbox_cause *c);
+
+/* Returns how many orders were refused since a time, in the journal with this number or with -1 in
+ * all. `unprocessed` gets those of them with a refusal that is open or dismissed. */
+int64_t inbox_count_orders(const struct inbox *s, int64_t since_ms, int journal,
+                           int64_t *unprocessed);

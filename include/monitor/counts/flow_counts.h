@@ -1,0 +1,127 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/histogram.h"
+#include "history/answers.h"
+#include "history/files/period.h"
+#include "history/files/tracker_log.h"
+#include "monitor/counts/delay.h"
+#include "monitor/counts/file_state.h"
+#include "monitor/counts/partition.h"
+#include "monitor/counts/recent_lines.h"
+#include "monitor/counts/time_counts.h"
+#include "record/journal_line.h"
+#include "record/log_line.h"
+
+/* Everything that the monitor knows of a tracker. Lines of the journal and of the log fill it;
+ * figures, health and paint read it. Counters cover all lines, lists keep only the recent ones.
+ * Pure: the caller passes the time. All times are wall clock, in milliseconds.
+ *
+ * With several trackers, each one has an activity of its own, called a part, and one more activity,
+ * the whole, covers them all. A line that is given to a part also counts in the whole, which has
+ * the lists. */
+
+#define ACTIVITY_LATENCY_SECONDS 128
+#define ACTIVITY_LAST            100
+#define ACTIVITY_LARGE_GAP       1000 /* offsets */
+
+struct latency_second {
+    int64_t second; /* since 1970 */
+    int64_t max;
+    struct histogram histogram;
+};
+
+/* The older part of a large journal. It is read after the recent part, for the totals only. */
+struct activity_history {
+    bool is_reading;
+    bool is_skipped;  /* the user stopped it: the totals stay incomplete */
+    int64_t position; /* bytes */
+    int64_t size;
+};
+
+struct activity {
+    const char *name;                       /* of the tracker; borrowed. NULL for a whole */
+    struct activity *whole;                 /* of a part; else NULL */
+    struct activity *parts[ACTIVITY_PARTS]; /* of a whole; borrowed */
+    int part_count;
+    int number;                    /* of a part: its index in `parts` */
+    int64_t since_ms;              /* the caller leaves out earlier lines; 0: none */
+    const struct answers *answers; /* about the orders of all trackers; borrowed, or NULL */
+    bool is_trace;                 /* it has had a line of a trace */
+
+    struct ring events;
+    struct ring logs;
+    struct reader events_reader;
+    struct reader log_reader;
+
+    struct window window;
+    struct partition_table partitions;
+    struct error_groups errors;
+    struct latency_second *latency; /* ACTIVITY_LATENCY_SECONDS of them */
+    struct order_sums orders;
+    struct histogram latency_total; /* of all lines, history included */
+    int64_t latency_total_ms;       /* the sum of all latencies */
+
+    bool has_event;
+    int64_t first_ms; /* earliest and latest time in the journal */
+    int64_t newest_ms;
+    uint64_t live;         /* records received, without those of the history */
+    struct window minutes; /* records received; its seconds are minutes: times are divided by 60 */
+    struct record_counts total;
+    uint64_t failed_by[RECORD_REASON_COUNT]; /* RECORD_REASON_NONE: the line has no reason */
+    int64_t largest_skew_ms;                 /* between the clocks of producer and tracker */
+    int64_t processed_ms;                    /* of the latest record that did not fail; 0: none */
+    struct spell refused;                    /* dead letters */
+    struct spell assumed;                    /* records whose success is only assumed */
+    struct spell repeated;                   /* records that are processed again after a reset */
+    struct spell late;                       /* orders done more than `late_ms` after they were */
+    int64_t late_ms;                         /* made, which is the time of the spell; 0: never */
+    struct delays delays;                    /* when more than a few orders were late */
+    int64_t in_time;                         /* orders in a row that were not late, up to now */
+    bool is_simulated;          /* no code of the user's processed the latest processed order */
+    bool is_watched;            /* the tracker watches another consumer group */
+    int64_t taken_ms;           /* of the newest order that such a group has only committed */
+    bool knows_outcome;         /* the journal's lines have the keys outcome and attempts */
+    uint64_t with_whole_second; /* orders whose timestamp is a whole second */
+    struct {
+        int64_t at_ms;
+        int64_t latency_ms; /* -1: unknown */
+        bool is_failed;
+    } last[ACTIVITY_LAST]; /* records, by `live` */
+
+    struct activity_history history;
+    struct activity_log log;
+    char topic[PARTITION_TOPIC]; /* of the newest event, or of a later start */
+};
+
+/* The lists keep so many rows for each tracker (at least 1). Never NULL; free with
+ * activity_free. */
+struct activity *activity_new(size_t events_kept, size_t logs_kept);
+void activity_free(struct activity *d);
+
+/* Makes `part` a part of `whole`, which takes at most ACTIVITY_PARTS and no lines of its own. Call
+ * it before the first line of the part. While lines are counted, both must exist. */
+void activity_join(struct activity *whole, struct activity *part);
+
+/* Sums the readers and the histories of the parts up in the whole. */
+void activity_sum_readers(struct activity *whole);
+
+/* Count a line of the journal, or of the log. Lines of the history have no place: NULL. */
+void activity_event(struct activity *d, const struct journal_line *line, const struct place *place,
+                    int64_t now_ms);
+void activity_log_line(struct activity *d, const struct log_line *line, const struct place *place);
+
+/* Counts a line of which only the digest is known. It gets no row in the list. */
+void activity_recall(struct activity *d, const struct journal_line *line, const struct place *place,
+                     int64_t now_ms);
+
+/* Ends the history, or gives it up. */
+void activity_end_history(struct activity *d);
+
+/* Count a line that could not be parsed. `is_torn`: it is the unfinished end of an old file. */
+void activity_bad_event(struct activity *d, const char *text, size_t len, const struct place *place,
+                        bool is_torn, int64_t now_ms);
+void activity_bad_log_line(struct activity *d, bool is_torn);

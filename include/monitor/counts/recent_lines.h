@@ -1,0 +1,76 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "monitor/counts/time_counts.h"
+#include "record/journal_line.h"
+#include "record/log_line.h"
+
+/* The two lists of an activity: the most recent lines of the journals, and of the logs. Pure. */
+
+struct activity;
+
+enum row_kind {
+    ROW_OK,
+    ROW_FAILED,
+    ROW_DUP,         /* its offset already has a line */
+    ROW_GAP,         /* offsets without a line, before the next row */
+    ROW_REPLAY,      /* reprocessed on purpose */
+    ROW_RETRY,       /* a trace has read a record on a retry topic, */
+    ROW_DEAD_LETTER, /* or on a dead letter topic */
+    ROW_BAD,         /* not a journal line */
+};
+
+#define ROW_TEXT_SIZE  256
+#define ROW_TOPIC_SIZE 96
+
+struct row {
+    int64_t at_ms;
+    struct place place;
+    union {
+        char text[ROW_TEXT_SIZE];   /* as it came: not safe to print */
+        struct journal_order order; /* instead, with `has_order` */
+    };
+
+    enum log_level level; /* only of a log line; all members below: only of a journal line */
+
+    enum row_kind kind;
+    char topic[ROW_TOPIC_SIZE];
+    int32_t partition;
+    int64_t offset;
+    int attempts;
+    bool has_latency;
+    int64_t latency_ms;
+    char order_id[128];
+    bool has_order;
+};
+
+/* Returns the text of a row: for an order its status, value and customer, with tabs between them,
+ * in `buffer`. Few rows are ever shown, so it is not made before. */
+const char *row_text(const struct row *row, char buffer[ROW_TEXT_SIZE]);
+
+#define ACTIVITY_PARTS 64
+
+/* The last rows of a list, those of several trackers by time. */
+struct ring {
+    struct row **rows; /* room for those of ACTIVITY_PARTS + 1 trackers; */
+    size_t first;      /* the oldest one is here, and the others follow */
+    size_t count;
+    size_t kept;    /* so many for each tracker */
+    uint64_t total; /* rows so far */
+};
+
+void ring_release(struct ring *r);
+
+/* Adds a row to the list of the log, or of the journal. */
+struct row *activity_add_row(struct activity *d, bool is_log, int64_t at_ms,
+                             const struct place *place);
+
+/* The list of the log, or of the journal. */
+const struct ring *activity_ring(const struct activity *d, bool is_log);
+
+/* Goes through the rows of a list, newest first; `at` begins with 0. NULL after the last one.
+ * Leaves out a tracker's gap if another one has recorded those offsets. */
+const struct row *activity_next(const struct activity *d, bool is_log, size_t *at);

@@ -1,8 +1,0 @@
-#pragma once
-
-#include "monitor/health/figures.h"
-#include "monitor/orders/traffic.h"
-
-/* Up to when the journals have all that happened. After that time, a lack of orders may be the
- * tracker's fault, and not the shop's. Pure. */
-struct horizon horizon_of(const struct figures *f);

@@ -1,0 +1,95 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/array.h"
+#include "monitor/health/problems.h"
+
+/* Decides which news about the problems is worth a message, and remembers that news until it is
+ * delivered. announcer.c has the rules. All times are monotonic. Pure. */
+
+#define HERALD_CALM_MS      (INT64_C(15) * 60 * 1000)
+#define HERALD_BUSY_COUNT   8 /* messages about one source within an hour */
+#define HERALD_BUSY_WAIT_MS (INT64_C(10) * 60 * 1000)
+
+/* In the order in which a message lists them. */
+enum news {
+    NEWS_BEGAN,
+    NEWS_WORSE, /* its level has risen */
+    NEWS_GREW,  /* tenfold */
+    NEWS_OVER,
+    NEWS_UNREPORTED, /* it is no longer listed, but nobody knows that it is over */
+    NEWS_NONE,
+};
+
+/* What the latest list of problems says about an episode. */
+enum sighting {
+    SEEN_PRESENT,
+    SEEN_REPEAT, /* listed, but another problem says it better */
+    SEEN_GONE,
+    SEEN_HIDDEN, /* not listed, but it may go on */
+    SEEN_LAPSED, /* the same, and its source will not list it again */
+};
+
+/* One problem over time. It owns its texts, which are those of the last list that had it. */
+struct episode {
+    int source;
+    int rank; /* among the problems of its source; 0: the worst */
+    char *key, *name, *text;
+    char *list; /* "": it has none */
+    enum level level;
+    int64_t count, reported_until_ms;
+
+    enum sighting sighting;
+    int64_t listed_ms;  /* when it was last listed */
+    int64_t level_ms;   /* since when it has had `level` */
+    int64_t present_ms; /* for how long it has been present, without its short pauses */
+    int64_t gone_ms;    /* for how long it has been known to be gone */
+    int64_t calm_ms;    /* it has come back, so it must be gone for this long; else 0 */
+
+    bool is_open;   /* its beginning is announced, and its end is not */
+    bool has_ended; /* an end was announced */
+    bool is_known;  /* the chat has got a message about it */
+    enum level announced_level;
+    int64_t announced_count;
+    enum news news; /* announced, but not yet delivered */
+};
+
+/* The verdict as a message has it. */
+struct announcement {
+    enum level level;
+    enum level previous; /* of the message before */
+    int64_t previous_ms; /* how long that lasted; -1: since the monitor started */
+    int missed;          /* earlier messages that were not delivered, and that this one includes */
+};
+
+/* Set `hold_ms` in a zeroed struct. It begins with OK, so a healthy start is no news. */
+struct herald {
+    int64_t hold_ms; /* for how long a beginning, a higher level and an end must last */
+    ARRAY(struct episode) episodes;
+    struct announcement last;
+    bool is_waiting; /* `last` is not delivered yet */
+
+    int64_t now_ms;             /* of the latest observation */
+    enum level found;           /* the latest verdict */
+    enum level lasting;         /* the latest one that has lasted for `hold_ms` */
+    int64_t crossed_ms[LEVELS]; /* when `found` last rose to this level, or fell below it */
+    bool lacks_history;         /* so a hidden problem still counts for the verdict */
+    int64_t changed_ms;         /* when a message last had a new verdict; 0: never */
+    int64_t ready_ms;           /* since when news has been waiting for other news; 0: none is */
+    int64_t sent_ms[PROBLEM_SOURCES][HERALD_BUSY_COUNT]; /* the newest first; 0: never */
+};
+
+/* Call it about once a second with the problems of the figures. `now_ms` must be above 0. */
+void herald_observe(struct herald *h, const struct problems *list, const struct figures *f,
+                    int64_t now_ms);
+
+/* Returns true if it is time for a message. `last` and the `news` of the episodes then say what it
+ * is about, including all that has not been delivered. */
+bool herald_announce(struct herald *h);
+
+/* The chat has got all that was announced. */
+void herald_delivered(struct herald *h);
+
+void herald_release(struct herald *h);

@@ -1,0 +1,45 @@
+#pragma once
+
+#include "config/args.h"
+#include "config/config.h"
+#include "producer/redrive/redrive_journal.h"
+
+/* The journals of a redrive, and the files beside them. It asks the monitor's store, so both
+ * programs say the same. Open it, lock it unless the run is dry, and then read it. */
+
+struct history;
+
+/* `events` are the paths or patterns of the journals; without any, monitor.events_file counts. A
+ * journal that is missing is no error: see history_problem. Both arguments are borrowed. */
+struct history *history_open(const struct config *cfg, const struct arg_list *events);
+void history_free(struct history *h);
+
+/* Keeps other redrives of these journals out until `h` is freed. Returns false while one runs. */
+bool history_lock(struct history *h);
+
+/* Reads the journals, their rotated files and the actions. Returns 0, or -1 with `e` if the
+ * dismissals cannot be read, or the journals lack a field of the selection. */
+int history_read(struct history *h, const struct selection *selection, struct err *e);
+
+/* Returns 0 if the sends can be recorded, or -1 with `e`: ERR_USAGE if there is no journal. A dry
+ * run creates no file. */
+int history_check_actions(const struct history *h, bool is_dry, struct err *e);
+
+/* The result is valid until `h` is freed. */
+struct redrive_journal history_journal(struct history *h, bool can_record);
+
+/* Returns the path of the first journal. */
+const char *history_path(const struct history *h);
+
+/* False if a file of the journal is missing, which may have the later events of any order. */
+bool history_is_whole(const struct history *h);
+
+/* Says why the journal may know nothing of a dead letter. */
+const char *history_problem(const struct history *h);
+
+/* Appends a line for the preview if the tracker is stopped or behind. */
+void history_warn_if_stale(const struct history *h, struct strbuf *out);
+
+/* Adds to `out` the dead letter and retry topics that a running trace has taken up, and that the
+ * settings lack. */
+void history_add_topics(const struct history *h, struct trace_settings *out);

@@ -1,0 +1,32 @@
+#pragma once
+
+#include "history/store/ask/store_failures.h"
+#include "producer/redrive/history.h"
+#include "record/checkpoint.h"
+
+/* What history.c, which reads the journals, shares with history_letters.c, which asks them. */
+
+struct history {
+    const struct config *cfg;
+    ARRAY(struct tracker_source) sources;
+    const char **paths;
+    struct trace_names journals; /* the paths, by their numbers */
+    struct trace_names clusters; /* the id that the state file of each has; may be "" */
+    ARRAY(int) locks;
+    struct field_list fields;
+    struct store *store;
+    struct store_failures failures;
+    /* As they were before they were last read: the journals, and each enum action_file. */
+    uint64_t signature, versions[2];
+    int64_t read_ms;    /* 0 if a file is missing, which may have the later events of any order */
+    struct err missing; /* why there is no journal */
+    struct strbuf problem;
+    char letter[DISMISSAL_PLACE_SIZE], original[DISMISSAL_PLACE_SIZE]; /* of the last dead letter */
+};
+
+/* Call it after a question. If the answer may be wrong, it brings the store up to date and returns
+ * true: ask again then. */
+bool history_recovers(struct history *h);
+
+/* Sets the members of the port that ask about dead letters and records. */
+void history_letters_fill(struct redrive_journal *journal);

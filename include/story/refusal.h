@@ -1,0 +1,167 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "record/selection.h"
+#include "story/fact.h"
+
+/* One record that one service has refused. If the record is sent again and fails again, that is
+ * still the same refusal. Its texts are not safe to print. Pure. */
+
+enum refusal_state {
+    REFUSAL_REFUSED,    /* nothing has happened since */
+    REFUSAL_SENT_AGAIN, /* the record is on a topic again, and the service has not taken it yet */
+    REFUSAL_PROCESSED,  /* the service has taken the record that was sent again */
+    REFUSAL_CORRECTED,  /* it has taken a later event with the same order, part and status */
+    REFUSAL_DISMISSED,
+};
+
+/* Returns "refused", "sent again", and so on. */
+const char *refusal_state_name(enum refusal_state state);
+
+/* How the dead letter of another program compares with the refused record: see likeness.h. */
+enum letter_likeness {
+    LETTER_EXACT,      /* it has the same value, or no trace has compared the two */
+    LETTER_UNCOMPARED, /* the trace does not have the record */
+    LETTER_DIFFERS,
+    LETTER_NO_RECORD, /* it has another format, order or status, so it is a kind of notice */
+};
+
+/* Why a redrive holds a refused record back: see actions/proof.h. */
+enum objection {
+    OBJECTION_NONE,
+    OBJECTION_OTHER_CLUSTER,
+    OBJECTION_OTHER_LETTER,
+    OBJECTION_UNPROVED_TOPIC,
+    OBJECTION_EMPTY_PLACE,
+    OBJECTION_OTHER_RECORD,
+    OBJECTION_REPLACES_LATER,
+    OBJECTIONS,
+};
+
+struct refusal {
+    enum refusal_state state;
+    const char *id;         /* NULL: the record has none */
+    const char *part;       /* NULL: it has none */
+    const char *status;     /* may be "" */
+    const char *place;      /* of the record when it first failed, or else of its dead letter */
+    const char *service;    /* the consumer group that refused it; NULL: not known */
+    const char *refused_by; /* in a trace: the service, or "one of billing, mail"; else NULL */
+    double total;           /* NAN: unknown */
+    const char *currency;   /* may be "" */
+    const char *names;      /* its order's customer and fields: see order_names.h */
+    int64_t order_number;   /* the store's; 0 in a story */
+
+    /* Of the latest failure. */
+    const char *error;
+    const char *whole_error; /* with all its lines; NULL if `error` has all */
+    enum record_reason reason;
+    const char *topic; /* of the record; NULL: not known */
+    enum topic_evidence topic_evidence;
+    const char *origin;         /* its place, if that is certain or named; or NULL */
+    const char *wording;        /* its cause with all numbers: see cause_word */
+    const char *cause;          /* see cause_make */
+    const char *shape;          /* if an inbox shows it together with similar causes; else NULL */
+    struct record_place record; /* may be unknown, as may the next */
+    struct record_place dead_letter;
+    int64_t line; /* the store's number for its line */
+    int journal;
+    bool is_foreign;    /* the dead letter is not one of our tracker's */
+    bool is_by_handler; /* the user's code has refused it */
+    bool is_unread;     /* the record is no order in the configured format */
+    enum letter_likeness likeness;
+    bool lacks_original;         /* it is known that a redrive cannot send the original instead */
+    bool is_letter_replaced;     /* a redrive has found the original, which differs from it */
+    bool has_waiting_correction; /* which the service will get before a repeat */
+    bool was_sent_astray;        /* a redrive without --to has sent it to another topic */
+    bool is_order_closed;        /* see story_closing */
+    int repeats;                 /* how often the record was sent again; set in a story */
+    enum objection objection;    /* set by a redrive or a plan, in a copy of the refusal */
+    const char *order;           /* order_full of the line; NULL: not read, or none */
+
+    /* A time of 0 means never. */
+    int64_t first_ms;               /* the first failure */
+    int64_t refused_ms;             /* the latest failure */
+    int64_t written_ms;             /* of the record that has failed then; set in a story */
+    int64_t resent_ms;              /* when a trace saw the record come again after that */
+    bool is_send_unseen;            /* only the file of actions has that time; set in a story */
+    int64_t processed_ms;           /* of the event that has closed it */
+    int64_t assumed_ms;             /* of a success that is only assumed, which closes nothing */
+    int64_t outdated_ms;            /* when the journal first showed that the order has moved on */
+    const struct action *dismissal; /* or the closing of its order; NULL unless it is dismissed */
+};
+
+static inline bool refusal_is_open(const struct refusal *r)
+{
+    return r->state <= REFUSAL_SENT_AGAIN;
+}
+
+static inline bool refusal_is_processed(const struct refusal *r)
+{
+    return r->state == REFUSAL_PROCESSED || r->state == REFUSAL_CORRECTED;
+}
+
+/* True if it is open although the order has moved on since. */
+static inline bool refusal_is_outdated(const struct refusal *r)
+{
+    return refusal_is_open(r) && r->outdated_ms != 0;
+}
+
+/* Who has refused it and why, as lists show that. Both may be "". */
+static inline const char *refusal_refuser(const struct refusal *r)
+{
+    if (r->refused_by)
+        return r->refused_by;
+    return r->service ? r->service : "";
+}
+
+static inline const char *refusal_error(const struct refusal *r)
+{
+    return *r->error ? r->error : r->wording;
+}
+
+bool refusal_is_selected(const struct refusal *r, const struct selection *s);
+
+/* See selection_match. */
+void refusal_match(const struct refusal *r, const struct selection *s, struct selection_matches *m);
+
+/* Returns the refusal as a selection sees it. The place of its dead letter is in `letter`. */
+struct selectable refusal_selectable(const struct refusal *r, char letter[DISMISSAL_PLACE_SIZE]);
+
+/* Returns what --refusal takes: the place of its dead letter, which is in `out`, or without one
+ * that of its record. */
+const char *refusal_position(const struct refusal *r, char out[DISMISSAL_PLACE_SIZE]);
+
+/* What it has in common with the refusals that people see in the same entry. */
+static inline const char *refusal_entry(const struct refusal *r)
+{
+    return r->shape ? r->shape : r->cause;
+}
+
+/* ---- what people have done about it: refusal_actions.c ---- */
+
+/* Returns the dismissal that covers the latest failure, or NULL. */
+const struct action *refusal_find_dismissal(const struct refusal *r, const struct actions *all);
+
+/* Returns the action that has sent the record again since the latest failure, or NULL. That may
+ * have been for the refusal of another service. For `group`, see action_sends_for. */
+const struct action *refusal_find_send(const struct refusal *r, const struct actions *all,
+                                       const char *group);
+
+/* True if the latest send has gone to another topic than that of the record, although nobody has
+ * asked for that with --to. Such a send does not count. */
+bool refusal_was_sent_astray(const struct refusal *r, const struct actions *all);
+
+/* ---- names ---- */
+
+/* Writes a name for the latest failure and returns `out`. A record that fails again gets another
+ * key, so an old selection on a page does not include it. */
+#define REFUSAL_KEY_SIZE 17
+const char *refusal_key(const struct refusal *r, char out[REFUSAL_KEY_SIZE]);
+
+/* Writes "orders/0 @17" and returns `out`; returns NULL if the place is not known. */
+const char *record_place_text(char out[DISMISSAL_PLACE_SIZE], struct record_place place);
+
+/* The reverse. The topic of the result is in `topic`, or NULL if `text` is NULL or no place. */
+struct record_place record_place_read(const char *text, char topic[DISMISSAL_PLACE_SIZE]);

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "story/story.h"
+
+/* What people have done about an order, as a part of its story. Pure. */
+
+struct story_actions {
+    const struct action **items;
+    size_t count, capacity;
+};
+
+/* Adds the actions of a decided story, the oldest first. The caller frees `items`. */
+void story_actions(const struct story *s, struct story_actions *out);
+
+/* Returns the action that has closed the order, or NULL if there is none, if it was taken back, or
+ * if a newer event has arrived. Nothing else decides whether an order is closed. The story may have
+ * only its id and its catalog. */
+const struct action *story_closing(const struct story *s);
+
+/* Returns the latest note on the order, or NULL. */
+const struct action *story_note(const struct story *s);
+
+/* Fills the members by which a new action names this order. */
+void story_address_action(const struct story *s, struct action *a);

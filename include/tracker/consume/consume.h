@@ -1,0 +1,105 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/clock.h"
+#include "port/journal.h"
+#include "port/processor.h"
+#include "port/sink.h"
+#include "port/source.h"
+#include "tracker/consume/lane.h"
+
+/* The tracker's flow. It reads the lanes, settles their records, hands the lines to the journal,
+ * and stores an offset only when the lines before it are durable. It never waits: the caller
+ * repeats consume_turn and sleeps in between for as long as it says. */
+
+struct consume_policy {
+    struct lane_policy lane;
+    const char *topic;
+    int64_t topic_partitions;  /* how many it has; for the metrics */
+    const char *broker;        /* for the commands in the log */
+    size_t max_buffered_bytes; /* half of it for the source, which fetches ahead */
+    int64_t metrics_interval_ms;
+    int64_t drain_timeout_ms; /* for a stop in order */
+    bool is_first_contact;    /* no record of the topic ever fitted the settings */
+};
+
+struct consume_ports {
+    const struct source *source;
+    const struct sink *sink; /* NULL if dead letters are disabled */
+    const struct processor *processor;
+    const struct journal_port *journal;
+    const struct clock *clock;
+    const struct log *log;
+    /* Called with each settled record, for the console. `r` is borrowed. May be NULL. */
+    void (*observe)(void *ctx, const struct record_line *r);
+    void *observe_ctx;
+};
+
+enum consume_phase {
+    CONSUME_RUNNING,
+    CONSUME_DRAINING, /* after a stop: processes what was in the partitions at that time */
+    CONSUME_FLUSHING, /* reads nothing more and waits for the journal */
+    CONSUME_DONE,     /* the source can be closed */
+};
+
+struct consume {
+    struct consume_policy policy;
+    struct consume_ports ports;
+    struct lane_env env;
+    struct lane **lanes; /* of all assigned partitions, by epoch */
+    size_t lane_count;
+    struct lane **lane_of; /* the same by partition, NULL where it is not ours */
+    size_t partition_end;  /* length of lane_of */
+    uint32_t last_epoch;
+    size_t next_lane;    /* the next turn reads this lane first */
+    uint64_t last_batch; /* the last one handed to the journal */
+    enum consume_phase phase;
+    int64_t phase_deadline_ms; /* CONSUME_DRAINING, CONSUME_FLUSHING */
+    int64_t assigned_ms;       /* the last time, monotonic */
+    bool was_assigned;         /* partitions were assigned since the last ones were released */
+    bool has_begun;            /* partitions were assigned */
+    bool is_revoking;          /* revoked partitions finish the records in progress */
+    bool is_lost;              /* while is_revoking: they belong to another member already */
+    int64_t revoke_deadline_ms;
+    bool is_journal_blocked;
+    int64_t down_ms; /* pace.down_ms, and how its reason begins, as last logged */
+    char down_why[20];
+    bool has_parked;          /* records wait until others are processed, as logged */
+    char parked_why[20];      /* how their error begins, as last logged */
+    uint64_t named_suspect;   /* the tag of the parked order that the log has named, or 0 */
+    bool is_dlq_delayed;      /* as last logged */
+    int64_t retention_due_ms; /* when it is compared again with the age of the orders that wait */
+    struct err failure;       /* why the flow stopped itself, or ERR_NONE */
+    /* At the end: how many records before the ends have no durable line, and whether the end of a
+     * partition is unknown, so that there may be more. */
+    int64_t remaining;
+    bool are_ends_unknown;
+};
+
+/* Copies policy and ports; what they point to must outlive `c`. `seed` is for the jitter. */
+void consume_init(struct consume *c, const struct consume_policy *policy,
+                  const struct consume_ports *ports, uint64_t seed);
+void consume_release(struct consume *c);
+
+/* Does everything that can be done now. Returns how many milliseconds the caller may sleep, 200 at
+ * most; or -1 with `e` if the flow cannot continue: then nothing more may be stored. */
+int consume_turn(struct consume *c, struct err *e);
+
+/* Requests a stop in order: records that were in the partitions before it are still processed, for
+ * drain_timeout_ms at most. */
+void consume_stop(struct consume *c);
+
+/* Processes nothing more, also during a stop in order, and only waits for the journal. */
+void consume_abort(struct consume *c);
+
+/* Appends the metrics as a JSON object. */
+void consume_write_metrics(const struct consume *c, struct strbuf *out);
+
+/* True when the flow has ended and every record that it had to process has a durable line. */
+bool consume_is_drained(const struct consume *c);
+
+/* Notes the last commits in the journal, after consume_release and after the source has left. */
+void consume_note_commits(struct consume *c);

@@ -1,0 +1,52 @@
+#pragma once
+
+#include "tracker/consume/consume.h"
+
+/* The parts of consume, each in a file of its own. They take the time from c->env. */
+
+/* ---- rebalance.c: partitions are assigned and revoked ---- */
+
+/* SOURCE_ASSIGNED: adds a lane for each partition; placement_next says where it starts. */
+void rebalance_assign(struct consume *c, const struct source_event *ev);
+
+/* SOURCE_STOPPED: the lane finishes its records, and then begins again. */
+void rebalance_stop(struct consume *c, const struct assigned_partition *a);
+
+/* SOURCE_ANSWERED: takes the next step towards the start of the lane. */
+void rebalance_answer(struct consume *c, const struct assigned_partition *a);
+
+/* SOURCE_REVOKED: marks the lanes as revoked. They finish the records in progress. */
+void rebalance_revoke(struct consume *c, const struct source_event *ev);
+
+/* Removes all lanes, or the revoked ones. Their remaining records are dropped. */
+void rebalance_remove_lanes(struct consume *c, bool are_all);
+
+/* Releases revoked partitions when all lines are durable, or in time. First store offsets. */
+void rebalance_release(struct consume *c);
+
+/* ---- drain.c: the flow ends, at the ends of the partitions (--drain) or on request ---- */
+
+/* True if the flow ends, and reads nothing more from the partition. */
+bool drain_is_at_end(const struct consume *c, const struct lane *lane);
+
+/* Enters the next phase when the current one is over. */
+void drain_serve(struct consume *c);
+
+/* ---- first_contact.c: no record of the topic has fitted the settings yet ---- */
+
+/* True while no record has fitted the default format: perhaps nobody wanted this consumer. */
+bool first_contact_is_unasked(const struct consume *c);
+
+/* Says what to do about records that are held back. */
+const char *first_contact_remedy(const struct consume *c);
+
+/* Ends the flow if none of the first records fits. If one does, notes that for the next run. */
+void first_contact_check(struct consume *c);
+
+/* ---- warnings.c and metrics.c: what the flow logs about itself ---- */
+
+/* Logs the conditions that have begun or ended in this turn. */
+void warnings_log(struct consume *c);
+
+/* Logs the metrics if their interval is over. */
+void metrics_log(struct consume *c);

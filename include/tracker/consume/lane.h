@@ -1,0 +1,203 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/histogram.h"
+#include "base/log.h"
+#include "base/rng.h"
+#include "port/processor.h"
+#include "port/sink.h"
+#include "port/source.h"
+#include "settings/settings.h"
+#include "tracker/consume/breaker.h"
+#include "tracker/consume/pace.h"
+#include "tracker/consume/placement.h"
+#include "tracker/consume/same_log.h"
+#include "tracker/consume/slots.h"
+#include "tracker/consume/watermark.h"
+
+/* A lane handles one partition: it has a window of records in offset order. Only their processing
+ * overlaps. Lines are written, and offsets stored, strictly in order. When the window is full, the
+ * lane reads nothing until its oldest record has its line; the other lanes continue. */
+
+/* The user's settings. Texts are borrowed. */
+struct lane_policy {
+    enum lane_ordering ordering;
+    size_t window;        /* max. records in the window; 0: one */
+    size_t max_in_flight; /* max. attempts in progress, of all lanes together; 0: no limit */
+    int64_t timeout_ms;   /* of an attempt, if they wait for each other in the processor, else 0 */
+    struct retry_policy retry;
+    struct breaker_policy breaker;
+    struct order_format format; /* of the records */
+    bool is_drain; /* stop at the ends that the partitions have at the start, and wait for nobody */
+    size_t max_message_bytes;
+    enum lane_payload payload;
+    const struct field_list *fields; /* borrowed; may be NULL */
+    bool has_short_ids;              /* of the records, see struct record_id */
+    const char *processor;           /* its name in the journal; NULL: it is not named */
+    const char *group;
+    const char *dlq_topic; /* NULL if dead letters are disabled */
+    bool halts;            /* they are, and a failed record stops the tracker: it is not dropped */
+    /* The processor says what another group has made of each record, readable or not. This is noted
+     * as it is: nothing is tried again, and nothing becomes a dead letter. */
+    bool watches;
+    const char *watched_group; /* NULL unless it watches */
+};
+
+/* The offsets of a partition, from the lowest to the highest; -1 means none, or unknown.
+ *
+ *                  the records before it            is in
+ *   low            were deleted by Kafka            assigned_partition.low
+ *   committed      are committed                    kafka_partition.committed
+ *   stored         will be in the next commit       kafka_partition.stored
+ *   durable        have a line on the disk          watermark.durable
+ *   journaled      have a line, and the journal     checkpoint_entry.next, watermark.batches
+ *                  was given it
+ *   expected       have a line                      lane.expected, journal_mark.next
+ *   position       were taken into the window       lane.position
+ *   fetched        were returned by the source      kafka_partition.next
+ *   readable end   are in no open transaction       assigned_partition.readable_end
+ *   high           are all that Kafka holds         assigned_partition.high
+ *
+ * A rewind sets those from `committed` to `fetched` back. Retention may raise `low` above them; see
+ * tracker/consume/placement.h. */
+struct lane {
+    int32_t partition;
+    uint32_t epoch;         /* part of each tag: tells late answers to an earlier lane from ours */
+    bool is_revoked;        /* reads nothing more */
+    bool came_later;        /* not with the first partitions: another tracker may have had it */
+    bool is_start_deferred; /* first_contact.c commits where the lane has started */
+    bool is_ending;         /* its log is gone. It begins again when all its records have a line */
+
+    int64_t position;     /* next offset to read, -1 until known */
+    int64_t expected;     /* next offset to journal, -1 until known; the offsets between it and the
+                           record that comes hold no record */
+    int64_t elsewhere;    /* how many offsets right before the start another tracker has processed
+                           since our last line; 0 after the next line */
+    bool is_caught_up;    /* the readable end was reached, and no record came since */
+    int64_t caught_up_ms; /* when it was reached, monotonic */
+    int64_t end;          /* of the partition at the start or, later, at the stop; -1 until known */
+    bool has_stopped;     /* a stop has abandoned records: nothing more is read */
+    struct watermark watermark;
+    struct message last; /* the last record with a line, until lane_take_hash; no handle: none */
+    struct placement placement; /* while there is no position */
+    struct same_log same_log;
+    struct slots slots;
+    bool is_parking_logged; /* that there are records in SLOT_PARKED */
+};
+
+/* What the tracker counts, for the metrics in the log (tracker/consume/metrics.c). Times are monotonic. */
+struct metrics {
+    int64_t started_ms;
+    int64_t received; /* records that have a line */
+    int64_t outcomes[RECORD_OUTCOME_COUNT];
+    int64_t retried; /* attempts after the first one */
+
+    /* Of the current interval, in milliseconds, 8 years at most. */
+    int64_t interval_started_ms;
+    struct histogram latency;
+    struct histogram processor; /* of the attempts that were answered later */
+    int64_t handled;            /* those of them that the user's code has answered */
+    int64_t handler_ms;         /* how long it took for them */
+};
+
+/* Where the latest dead letter of a partition of their topic ends. */
+struct dlq_end {
+    int32_t partition;
+    int64_t next;
+};
+#define DLQ_ENDS 64
+
+/* What all lanes share. Each turn of the loop sets `now_ms` and `wall_ms`. */
+struct lane_env {
+    const struct lane_policy *policy;
+    const struct source *source;
+    const struct sink *sink; /* NULL if dead letters are disabled */
+    const struct processor *processor;
+    const struct log *log;
+    struct metrics metrics;
+    struct rng rng;
+    int64_t now_ms;  /* monotonic */
+    int64_t wall_ms; /* wall clock */
+    struct breaker breaker;
+    bool is_first_contact; /* no record of the topic ever fitted the settings */
+    uint64_t last_busy;    /* tag of the last order that the processor has told to wait */
+    struct slot_pool pool;
+    struct dlq_end dlq_ends[DLQ_ENDS]; /* by partition, modulo their number */
+    size_t window_bytes; /* max. bytes of a window, counted as in slot_pool; 0: no limit */
+    size_t in_flight;    /* attempts in progress */
+    struct pace pace;
+    char unavailable_why[360]; /* the processor: what it said last */
+    int64_t stop_at_ms;        /* while stopping: when that ends */
+    size_t share;              /* the part of the pace for each lane, see has_attempts_left */
+    struct strbuf lines;       /* journal lines that are not handed over yet */
+    /* As in struct consume_ports. */
+    void (*observe)(void *ctx, const struct record_line *r);
+    void *observe_ctx;
+};
+
+/* Returns the time of this turn without the outages of the processor. */
+static inline int64_t lane_up_ms(const struct lane_env *env)
+{
+    return pace_clock(&env->pace, env->now_ms);
+}
+
+/* Storage is the caller's. `epoch` must differ from that of every earlier lane. */
+void lane_init(struct lane *lane, int32_t partition, uint32_t epoch);
+
+/* Frees what the lane owns. Its window must be empty. */
+void lane_release(struct lane *lane);
+
+/* Returns the tag for the attempts and the dead letter of a record: the lane's epoch in the upper
+ * 32 bits, the slot's serial in the lower ones. */
+uint64_t lane_tag(const struct lane *lane, const struct slot *slot);
+
+/* Returns the hash of the last record that got a line since the last call, or 0. */
+uint64_t lane_take_hash(struct lane *lane, const struct lane_env *env);
+
+/* True if the lane can take one more record. */
+bool lane_has_room(const struct lane *lane, const struct lane_env *env);
+
+/* True if the window has used up its memory, so that the lane can read no further. */
+bool lane_is_stuck(const struct lane *lane, const struct lane_env *env);
+
+/* The records of the window can perhaps not be read again: see `is_ending`. */
+void lane_end(struct lane *lane, struct lane_env *env);
+
+/* True if it starts nothing new: whoever gets the partition next does that. */
+bool lane_is_leaving(const struct lane *lane);
+
+/* True if the window is empty. */
+bool lane_is_idle(const struct lane *lane);
+
+/* True if the lane has records, and the processor is unavailable. */
+bool lane_waits_for_processor(const struct lane *lane, const struct lane_env *env);
+
+/* Takes a fetched record and starts with it. The lane must have room. It releases the record to the
+ * source when the record has its line or is abandoned. */
+void lane_take(struct lane *lane, struct lane_env *env, const struct message *m);
+
+/* Returns the next deadline of the lane, or INT64_MAX. */
+int64_t lane_due_ms(const struct lane *lane);
+
+/* Writes the lines of the oldest records, up to the first one that is not settled, and releases
+ * them. Call it after each turn's answers, reports and lane_run: a settled record without a line is
+ * processed again if the lane is abandoned. */
+void lane_write_lines(struct lane *lane, struct lane_env *env);
+
+/* Does everything that is due, and starts attempts as far as there is room. */
+void lane_run(struct lane *lane, struct lane_env *env);
+
+/* Runs the lane during a stop: no record waits for its backoff, each has one more attempt at once.
+ * Abandons all records from the first one on that cannot be settled now: it failed again, or it
+ * waits for others to be processed. The next start reads them again. */
+void lane_finish(struct lane *lane, struct lane_env *env);
+
+/* Abandons all records from the first one on that is neither settled nor in progress: no
+ * later record can have its line before it. */
+void lane_cut_waiting(struct lane *lane, struct lane_env *env);
+
+/* Abandons all records of the window. */
+void lane_abandon(struct lane *lane, struct lane_env *env);

@@ -1,0 +1,161 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/arena.h"
+#include "base/strbuf.h"
+#include "record/dead_letter.h"
+#include "record/journal_line_write.h"
+#include "record/message.h"
+#include "tracker/consume/breaker.h"
+
+/* The window of a lane: the records of one partition that were read and have no journal line yet.
+ * Each has a slot; the slots are in offset order. */
+
+/*  HELD ---> READY ---> ATTEMPTING ---> SETTLED    processed
+ *              ^            |
+ *              +- WAITING <-+                      a retry
+ *              +- PARKED <--+                      see tracker/consume/breaker.c
+ *                           +---> SENDING -----> SETTLED    dead-lettered; BLOCKED: sent again
+ *                           +---> SETTLED                   dropped, or HALTED
+ * If the processor answers at once, or the record is not a valid order, ATTEMPTING is skipped. */
+enum slot_state {
+    SLOT_READY,      /* its next attempt may start */
+    SLOT_HELD,       /* waits until an earlier record with the same key is settled */
+    SLOT_ATTEMPTING, /* the processor will answer */
+    SLOT_WAITING,    /* backoff: the next attempt is at deadline_ms */
+    SLOT_PARKED,     /* it failed, and waits for evidence that the processor works */
+    SLOT_SENDING,    /* its dead letter is not acknowledged yet */
+    SLOT_BLOCKED,    /* its dead letter could not be sent, and is sent again at deadline_ms */
+    SLOT_HALTED,     /* the tracker stops at it: the user chose so, or its schema is at fault */
+    SLOT_SETTLED,    /* its line is written when all earlier ones are */
+};
+#define SLOT_STATE_COUNT (SLOT_SETTLED + 1)
+
+struct slot {
+    enum slot_state state;
+    uint32_t serial; /* number of the record in its lane */
+    int64_t deadline_ms;
+    int64_t taken_ms;          /* monotonic, when it was read */
+    int64_t started_ms;        /* monotonic, of the attempt in progress */
+    size_t in_flight;          /* attempts, when it began */
+    int64_t previous_delay_ms; /* the last backoff */
+    int sends;                 /* of the dead letter */
+    int64_t sending_since_ms;  /* monotonic, when it was first sent */
+    bool must_wait;            /* the processor has asked for this delay */
+    bool had_last_chance;      /* a stop ended its backoff: it had one more attempt at once */
+    bool is_forgotten;         /* its order has to be read again */
+    int free_attempts;         /* those that do not count */
+    int64_t unanswered_ms;     /* when an attempt last had no answer, or 0 */
+    const char *may_be_booked; /* why the processor may have done the work; static, or NULL */
+    struct breaker_order evidence;
+    struct record_id *id;            /* for the user's code; NULL in a simulation */
+    struct record_line line;         /* its journal line, as far as it is known */
+    struct dead_letter_facts letter; /* likewise; `form` is the largest that was not refused yet */
+    /* Kept by the window. */
+    size_t counted_bytes; /* in held_bytes of window and pool */
+    bool has_follower; /* the slot with the serial `follower` is held until this one is settled */
+    uint32_t follower;
+    struct slot *next_spare;
+    /* The rest is large, and is not zeroed when the slot is used again. */
+    char error[512];
+    char parked_id[80]; /* while `is_forgotten`: the beginning of the id of its order, or "" */
+    struct strbuf receipt;
+    struct message message;
+    struct order_facts order;
+    struct arena arena; /* of the order, the id, and the headers of `message` */
+};
+
+/* The unused slots of all lanes, and how much memory all windows take. A record that is read into
+ * an empty window is not counted, so that each lane can always have one. Begins zeroed. */
+struct slot_pool {
+    struct slot *spare;
+    size_t spare_count;
+    size_t held_bytes;
+};
+
+/* Begins zeroed. */
+struct slots {
+    struct slot **ring;
+    uint64_t *keys; /* hash of each slot's key, 0 for none */
+    size_t size;    /* of both arrays, a power of two */
+    size_t first;   /* index of the oldest slot */
+    size_t count;
+    uint32_t first_serial; /* of the oldest slot; the others follow without a gap */
+    uint32_t next_serial;
+    size_t held_bytes; /* as in slot_pool, of this window */
+    size_t ready_from; /* no slot before it is SLOT_READY */
+    size_t counts[SLOT_STATE_COUNT];
+};
+
+void slot_pool_release(struct slot_pool *pool);
+
+/* Frees the memory; the window must be empty. */
+void slots_release(struct slots *s);
+
+/* Returns where the i-th slot is in `ring` and `keys`. */
+static inline size_t slots_place(const struct slots *s, size_t i)
+{
+    return (s->first + i) & (s->size - 1);
+}
+
+/* Returns the i-th slot, counted from the oldest. */
+static inline struct slot *slots_at(const struct slots *s, size_t i)
+{
+    return s->ring[slots_place(s, i)];
+}
+
+/* Returns the slot with this serial, or NULL. */
+static inline struct slot *slots_find(const struct slots *s, uint32_t serial)
+{
+    uint32_t i = serial - s->first_serial;
+
+    return i < s->count ? slots_at(s, i) : NULL;
+}
+
+/* The only way to change a state: `counts` and `ready_from` follow it. */
+static inline void slots_set(struct slots *s, struct slot *slot, enum slot_state state)
+{
+    uint32_t i = slot->serial - s->first_serial;
+
+    s->counts[slot->state]--;
+    s->counts[state]++;
+    slot->state = state;
+    if (state == SLOT_READY && i < s->ready_from)
+        s->ready_from = i;
+}
+
+/* Sets a state that ends at a deadline. */
+void slots_sleep(struct slots *s, struct slot *slot, enum slot_state state, int64_t deadline_ms);
+
+/* Returns the next record with the same key, which is held until this one is settled, or NULL. */
+struct slot *slots_follower(const struct slots *s, const struct slot *slot);
+
+/* Sets SLOT_SETTLED with this outcome, and makes the follower ready. */
+void slots_settle(struct slots *s, struct slot *slot, enum record_outcome outcome);
+
+/* Returns the oldest slot in this state, or NULL. */
+struct slot *slots_first(const struct slots *s, enum slot_state state);
+
+/* Adds a slot for a record, in SLOT_READY and without attempts. */
+struct slot *slots_push(struct slots *s, struct slot_pool *pool, const struct message *m);
+
+/* Counts the memory of the decoded order, which may take 40 times as much as its text. At most
+ * `max` bytes count, so that one record does not stop all partitions; 0: no limit. */
+void slots_count_order(struct slots *s, struct slot_pool *pool, struct slot *slot, size_t max);
+
+/* Sets SLOT_PARKED. Many records may be parked, so this frees the memory of the decoded order, the
+ * id and the headers, which have to be read again. */
+void slots_park(struct slots *s, struct slot_pool *pool, struct slot *slot, int64_t deadline_ms);
+
+/* Removes the oldest slot. Nothing may borrow from it any more. */
+void slots_pop(struct slots *s, struct slot_pool *pool);
+
+/* Removes the newest slot. No serial is used twice, so add nothing until the window is empty. */
+void slots_drop_newest(struct slots *s, struct slot_pool *pool);
+
+/* Makes the newest slot SLOT_HELD, and returns true, if an earlier one of its key is open. For a
+ * record without a key, the id of its order counts. */
+bool slots_hold_by_key(struct slots *s);

@@ -1,0 +1,117 @@
+#pragma once
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/strbuf.h"
+#include "base/web.h"
+#include "port/processor.h"
+#include "tracker/processor/http.h"
+#include "tracker/processor/http_answer.h"
+#include "tracker/processor/http_request.h"
+#include "tracker/processor/http_token.h"
+
+/* Shared by http.c (the flow thread) and http_client.c (the thread of libcurl). */
+
+/* The user's endpoint, and what earlier calls have shown about it. */
+struct http_endpoint {
+    const struct processor_options *o;
+    CURLU *urls[2];  /* the second with the other meaning of a % in its login; or NULL */
+    bool is_literal; /* the second was accepted last; see base/url.h */
+    char *socket;    /* path of a Unix domain socket, or NULL */
+    struct token token;
+    bool without_http2;   /* HTTP/2 failed and HTTP/1.1 worked */
+    int64_t answered_ms;  /* when a call was answered last; monotonic, 0: never */
+    int64_t timed_out_ms; /* when one timed out last, and no other was answered meanwhile */
+    int connecting;       /* calls without a connection yet */
+    size_t free;          /* connections over which a call was answered, and no other began since */
+};
+
+/* One attempt. A call can be used for one after another. */
+struct http_call {
+    struct http_call *next;  /* in the same queue */
+    struct http_call *older; /* allocated before this one */
+    uint64_t tag;
+    atomic_bool is_cancelled; /* it is not sent any more, and an answer is dropped */
+    struct strbuf headers;    /* of the request; as written by http_request_headers */
+    struct strbuf body;       /* of the request */
+    struct http_answer answer;
+
+    /* Used by the libcurl thread only. */
+    struct http_endpoint *endpoint;
+    CURL *easy;
+    struct curl_slist lines[HTTP_REQUEST_MAX_LINES + 1]; /* `headers` as libcurl's list */
+    size_t received;                                     /* bytes of the answer's body */
+    bool is_cut;                                         /* the body was longer than allowed */
+    int64_t begun_ms;
+    bool without_http2;
+    bool is_literal;     /* which URL of the endpoint it uses */
+    bool tried_both;     /* of these URLs */
+    bool without_others; /* the request is sent without the lines that begin with HTTP_OTHERS */
+    bool is_connecting;
+    int alert; /* the fatal TLS alert that the endpoint sent, 0 if none */
+    char error[CURL_ERROR_SIZE];
+};
+
+/* Calls that one thread hands to the other. */
+struct http_queue {
+    pthread_mutex_t lock;
+    struct http_call *first; /* NULL if it is empty */
+    struct http_call *last;  /* valid unless it is empty */
+};
+
+static inline void http_put(struct http_queue *q, struct http_call *c)
+{
+    c->next = NULL;
+    pthread_mutex_lock(&q->lock);
+    if (q->first)
+        q->last->next = c;
+    else
+        q->first = c;
+    q->last = c;
+    pthread_mutex_unlock(&q->lock);
+}
+
+/* Returns the oldest call, or NULL. */
+static inline struct http_call *http_take(struct http_queue *q)
+{
+    struct http_call *c;
+
+    pthread_mutex_lock(&q->lock);
+    c = q->first;
+    if (c)
+        q->first = c->next;
+    pthread_mutex_unlock(&q->lock);
+    return c;
+}
+
+struct http {
+    struct processor_options o;
+    pthread_t thread;
+    atomic_bool is_closing;
+    struct http_queue asked;    /* to the libcurl thread */
+    struct http_queue answered; /* to the flow thread */
+    int asked_fd;               /* an eventfd that wakes the libcurl thread */
+
+    /* Used by the libcurl thread only. */
+    struct http_endpoint endpoint;
+    CURLM *multi;
+    int epoll_fd;     /* watches asked_fd and the sockets of libcurl */
+    bool has_answers; /* in this turn; the flow thread is not woken yet */
+
+    /* Used by the flow thread only. */
+    bool has_asked;           /* a call was queued since the last flush */
+    struct http_call *judged; /* has the receipt of the last result */
+    struct http_call *newest; /* start of the list of all calls */
+    struct http_call *spare;  /* calls that can be used again */
+};
+
+/* Returns 0, or -1 with errno. Close in both cases, when the thread has ended. */
+int http_client_open(struct http *h);
+void http_client_close(struct http *h);
+
+/* The thread of libcurl: sends the calls that are asked, until `is_closing`. */
+void *http_client_run(void *http);

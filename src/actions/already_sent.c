@@ -1,0 +1,80 @@
+#include "actions/already_sent.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/disk.h"
+#include "base/mem.h"
+#include "base/utf8.h"
+#include "journal/action_file.h"
+#include "journal/redrive_lock.h"
+
+#define NAMED_MAX 50
+
+static void add_name(struct late_names *names, const struct refusal *r)
+{
+    const char *name = r->id ? r->id : r->place;
+
+    if (hash_table_find(&names->seen, name, strlen(name)))
+        return;
+    hash_table_get(&names->seen, name, strlen(name), 1);
+    *array_add(names) = arena_strdup(&names->seen.arena, name);
+}
+
+/* The marks come first: a redrive removes a mark only after it has recorded the send. */
+void too_late_find(struct too_late *late, const char *journal,
+                   const struct refusal *const *refusals, size_t count)
+{
+    LOCAL_FD marks = redrive_lock_open_marks(journal);
+    bool *is_marked = mem_alloc_array(count, sizeof(*is_marked));
+    char place[DISMISSAL_PLACE_SIZE];
+    struct actions sends = {0};
+
+    for (size_t i = 0; marks >= 0 && i < count; i++)
+        is_marked[i] = redrive_lock_has_mark(marks, journal, refusal_position(refusals[i], place));
+    action_file_read(journal, FILE_OF_ACTIONS, &sends, NULL); /* the store reports its errors */
+    for (size_t i = 0; i < count; i++) {
+        /* Only the state tells whether a send with --to counts, or was a rehearsal. */
+        if (refusals[i]->state == REFUSAL_SENT_AGAIN || refusal_find_send(refusals[i], &sends, ""))
+            add_name(&late->sent, refusals[i]);
+        else if (is_marked[i])
+            add_name(&late->on_the_way, refusals[i]);
+    }
+    actions_release(&sends);
+    free(is_marked);
+}
+
+static void write_line(const struct late_names *names, const char *prefix, const char *why,
+                       struct strbuf *out)
+{
+    if (names->count == 0)
+        return;
+    strbuf_addf(out, "%stoo late for ", prefix);
+    for (size_t i = 0; i < names->count && i < NAMED_MAX; i++) {
+        strbuf_adds(out, i > 0 ? ", " : "");
+        printable_add(out, names->items[i], strlen(names->items[i]), SIZE_MAX);
+    }
+    if (names->count > NAMED_MAX)
+        strbuf_addf(out, " and %zu more", names->count - NAMED_MAX);
+    strbuf_addf(out, ": %s\n", why);
+}
+
+void too_late_write(const struct too_late *late, const char *prefix, struct strbuf *out)
+{
+    write_line(&late->sent, prefix, "the record was already sent again, and cannot be called back",
+               out);
+    write_line(&late->on_the_way, prefix,
+               "a redrive has already handed the record to Kafka, so it may still arrive", out);
+}
+
+static void release_names(struct late_names *names)
+{
+    free(names->items);
+    hash_table_release(&names->seen);
+}
+
+void too_late_release(struct too_late *late)
+{
+    release_names(&late->sent);
+    release_names(&late->on_the_way);
+}

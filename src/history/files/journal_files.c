@@ -1,0 +1,317 @@
+#include "history/files/journal_files.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "base/disk.h"
+#include "base/mem.h"
+#include "journal/rotation.h"
+#include "journal/state_file.h"
+#include "record/journal_line.h"
+
+#define SLICE_MS   20
+#define HEAD_BYTES ((size_t)4 << 10) /* of a file, to know its place and whether it is a copy */
+#define BLOCK      ((int64_t)1 << 20)
+
+static const char gzip_end[] = ".gz";
+
+static int add(struct journal_files *f, const char *journal, const char *path, struct err *e)
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    const char *dot = strrchr(path, '.');
+    bool is_gzip = dot && strcmp(dot, gzip_end) == 0;
+    struct stat st;
+
+    if (fd < 0 || fstat(fd, &st) < 0) {
+        err_set(e, ERR_RUNTIME, "%s: %s", path, strerror(errno));
+        if (fd >= 0)
+            close(fd);
+        return -1;
+    }
+    for (size_t i = 0; i < f->count; i++) {
+        if (disk_is_same_file(&f->items[i].st, &st))
+            return close(fd), 0;
+    }
+    f->items = mem_realloc_array(f->items, f->count + 1, sizeof(*f->items));
+    f->items[f->count++] = (struct journal_file){.path = mem_strdup(path),
+                                                 .journal = mem_strdup(journal),
+                                                 .fd = fd,
+                                                 .st = st,
+                                                 .is_gzip = is_gzip};
+    return 0;
+}
+
+void journal_files_begin_with(struct journal_files *f, const char *path, int fd, int64_t end)
+{
+    f->items = mem_realloc_array(f->items, f->count + 1, sizeof(*f->items));
+    memmove(f->items + 1, f->items, f->count++ * sizeof(*f->items));
+    f->items[0] = (struct journal_file){
+        .path = mem_strdup(path), .journal = mem_strdup(path), .fd = fd, .end = end};
+}
+
+/* Returns a time after the last line of a file, or 0 if there is no such file: it may have lost its
+ * name since the listing. */
+static int64_t end_of(const char *path)
+{
+    struct stat st;
+
+    if (lstat(path, &st) == 0)
+        return (st.st_mtime + 1) * INT64_C(1000);
+    return errno == ENOENT ? 0 : INT64_MAX;
+}
+
+/* Returns false if the file is not there. */
+static bool note_unopened(struct journal_files *f, const char *path, const struct err *e)
+{
+    int64_t end_ms = end_of(path);
+
+    if (end_ms > 0)
+        holes_add(&f->holes, end_ms, "%s", e->text);
+    return end_ms > 0;
+}
+
+/* While a file is being compressed, the plain one is still there. */
+static void note_packed(struct journal_files *f, const char *plain, const char *packing)
+{
+    LOCAL_STRBUF path = {0};
+    int64_t end_ms;
+
+    strbuf_addf(&path, "%s%s", plain, packing);
+    end_ms = end_of(path.data);
+    if (end_ms > f->since_ms && access(plain, F_OK) < 0)
+        holes_add(&f->holes, end_ms, "%s: is compressed and left out; unpack it first", path.data);
+}
+
+/* Adds a file that rotation has renamed and perhaps compressed. While gzip is at work, the file
+ * exists twice, and only the uncompressed one is whole. It may be deleted at any moment. */
+static int add_rotated(struct journal_files *f, const char *journal, const char *plain,
+                       struct err *e)
+{
+    LOCAL_STRBUF packed = {0};
+
+    if (add(f, journal, plain, e) == 0)
+        return 0;
+    if (note_unopened(f, plain, e))
+        return -1;
+    strbuf_addf(&packed, "%s%s", plain, gzip_end);
+    return add(f, journal, packed.data, e) < 0 && note_unopened(f, packed.data, e) ? -1 : 0;
+}
+
+/* What journal_files_add has come to. */
+struct adding {
+    struct journal_files *files;
+    const char *journal;
+    struct err *e;
+    int rc;
+};
+
+static void add_older(void *ctx, const char *path, const char *packing)
+{
+    struct adding *a = ctx;
+    struct err e = {0};
+
+    if (*packing && strcmp(packing, gzip_end) != 0)
+        note_packed(a->files, path, packing);
+    else if (add_rotated(a->files, a->journal, path, &e) < 0)
+        a->rc = err_set(a->e, e.kind, "%s", e.text);
+}
+
+/* Right after a rotation, the journal is missing. */
+int journal_files_add(struct journal_files *f, const char *journal, struct err *e)
+{
+    bool is_missing = access(journal, F_OK) < 0 && state_file_exists(journal);
+    struct adding a = {.files = f, .journal = journal, .e = e};
+    struct err own = {0};
+
+    if (!is_missing && add(f, journal, journal, &own) < 0) {
+        if (access(journal, F_OK) == 0 || errno != ENOENT) /* else its tracker is yet to start */
+            note_unopened(f, journal, &own);
+        return err_set(e, own.kind, "%s", own.text);
+    }
+    if (rotation_search(journal, add_older, &a) < 0) {
+        err_set(&own, ERR_RUNTIME, "folder of %s: %s", journal, strerror(errno));
+        holes_add(&f->holes, INT64_MAX, "%s", own.text);
+        return err_set(e, own.kind, "%s", own.text);
+    }
+    return a.rc;
+}
+
+static void close_file(struct journal_file *file)
+{
+    if (file->fd >= 0)
+        close(file->fd);
+    strbuf_release(&file->head);
+    free(file->journal);
+    free(file->path);
+}
+
+void journal_files_release(struct journal_files *f)
+{
+    line_file_close(f->text);
+    for (size_t i = 0; i < f->count; i++)
+        close_file(&f->items[i]);
+    free(f->items);
+    holes_release(&f->holes);
+    *f = (struct journal_files){0};
+}
+
+/* ---- the order in which they are read ---- */
+
+/* By the time of their lines. Of several copies, the journal comes first, then the longest. */
+static int compare(const void *left, const void *right)
+{
+    const struct journal_file *a = left;
+    const struct journal_file *b = right;
+
+    if (a->first_ms != b->first_ms)
+        return a->first_ms < b->first_ms ? -1 : 1;
+    if (a->is_journal || b->is_journal)
+        return a->is_journal ? -1 : 1;
+    return (a->st.st_size < b->st.st_size) - (a->st.st_size > b->st.st_size);
+}
+
+/* A file without a first line is no copy of another. */
+static bool is_copy(const struct journal_file *a, const struct journal_file *b)
+{
+    size_t len = a->head.len < b->head.len ? a->head.len : b->head.len;
+
+    return a->first_ms >= 0 && a->first_ms == b->first_ms &&
+           memcmp(a->head.data, b->head.data, len) == 0;
+}
+
+bool journal_file_is_current(const struct journal_file *file)
+{
+    return strcmp(file->path, file->journal) == 0;
+}
+
+bool journal_file_is_since(const struct journal_file *file, int64_t since_ms)
+{
+    return file->st.st_mtim.tv_sec * INT64_C(1000) + 999 >= since_ms;
+}
+
+void journal_files_sort(struct journal_files *f, const char *journal, int64_t since_ms)
+{
+    size_t kept = f->count;
+
+    for (size_t i = 0; i < f->count; i++) {
+        struct journal_file *file = &f->items[i];
+        struct line_file *text = line_file_open(dup(file->fd));
+
+        line_file_read(text, HEAD_BYTES, NULL); /* reading it again will give the error */
+        strbuf_add(&file->head, strbuf_text(&text->text.text), text->text.text.len);
+        file->first_ms = journal_line_time(strbuf_text(&file->head), file->head.len);
+        file->is_journal = strcmp(file->path, journal) == 0;
+        line_file_close(text);
+    }
+    if (f->count)
+        qsort(f->items, f->count, sizeof(*f->items), compare);
+    for (size_t i = f->count; i-- > 0;) {
+        struct journal_file *file = &f->items[i];
+
+        if (!file->is_journal && journal_file_is_since(file, since_ms) &&
+            (i == 0 || !is_copy(file - 1, file)))
+            continue;
+        close_file(file);
+        memmove(file, file + 1, (--kept - i) * sizeof(*file));
+    }
+    f->count = kept;
+    for (size_t i = 0; i < f->count; i++)
+        strbuf_release(&f->items[i].head);
+}
+
+/* ---- reading ---- */
+
+int64_t journal_files_position(const struct journal_files *f, int64_t *size)
+{
+    int64_t position = f->text ? line_file_position(f->text) : 0;
+    int64_t sum = 0;
+
+    for (size_t i = 0; i < f->count; i++) {
+        position += i == f->at ? sum : 0;
+        sum += f->items[i].end ? f->items[i].end : f->items[i].st.st_size;
+    }
+    if (size)
+        *size = sum;
+    return f->at == f->count ? sum : position;
+}
+
+static void pass_lines(struct journal_files *f, const struct tail_sink *sink)
+{
+    struct tail_line line = {0};
+
+    while (line_reader_next(&f->text->text, &line.text, &line.len)) {
+        line.offset = f->offset;
+        f->offset += (int64_t)line.len + 1;
+        if (tail_line_skip_hole(&line))
+            sink->line(sink->self, &line);
+    }
+}
+
+/* An editor may save a file without its last newline. A line that a tracker is still writing cannot
+ * be parsed, and is left out. */
+static void pass_last_line(const struct journal_files *f, const struct tail_sink *sink)
+{
+    const struct line_reader *r = &f->text->text;
+    struct tail_line line = {.offset = f->offset, .len = r->text.len - r->taken};
+    struct journal_line parsed;
+
+    if (line.len == 0)
+        return;
+    line.text = r->text.data + r->taken;
+    if (journal_line_parse(&parsed, line.text, line.len) == 0)
+        sink->line(sink->self, &line);
+}
+
+/* Returns 1, 0 if the file has ended, or -1 with `e`. */
+static int read_block(struct journal_files *f, const struct tail_sink *sink, struct err *e)
+{
+    const struct journal_file *file = &f->items[f->at];
+    int64_t max = BLOCK;
+    int rc;
+
+    if (file->end)
+        max = MIN(max, file->end - line_file_position(f->text));
+    rc = max > 0 ? line_file_read(f->text, (size_t)max, e) : 0;
+    pass_lines(f, sink);
+    if (rc == 0 && !file->end)
+        pass_last_line(f, sink);
+    return rc;
+}
+
+bool journal_files_read(struct journal_files *f, const struct tail_sink *sink)
+{
+    struct journal_file *file = &f->items[f->at];
+    struct err e = {0};
+    int rc;
+
+    if (f->at == f->count)
+        return false;
+    if (!f->text) {
+        f->text = line_file_open(file->fd);
+        f->offset = 0;
+        file->fd = -1;
+    }
+    rc = read_block(f, sink, &e);
+    if (rc > 0)
+        return true;
+    if (rc < 0)
+        holes_add(&f->holes, end_of(file->path), "%s: %s", file->path, e.text);
+    line_file_close(f->text);
+    f->text = NULL;
+    return ++f->at < f->count;
+}
+
+bool journal_files_poll(struct journal_files *f, const struct clock *clock,
+                        const struct tail_sink *sink)
+{
+    int64_t until = clock_mono_ms(clock) + SLICE_MS;
+
+    while (journal_files_read(f, sink))
+        if (clock_mono_ms(clock) > until)
+            return true;
+    return false;
+}

@@ -1,0 +1,14 @@
+#include "history/files/period.h"
+
+#include <sys/param.h>
+
+void spell_add(struct spell *s, int64_t at_ms, int64_t count)
+{
+    if (at_ms > s->last_ms + ACTIVITY_SPELL_MS)
+        *s = (struct spell){.first_ms = at_ms};
+    if (at_ms <= s->first_ms - ACTIVITY_SPELL_MS)
+        return;
+    s->first_ms = MIN(s->first_ms, at_ms);
+    s->last_ms = MAX(s->last_ms, at_ms);
+    s->count += count;
+}

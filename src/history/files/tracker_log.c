@@ -1,0 +1,274 @@
+/* Follows a tracker through its log. Kafka, the handler and the journal each have an outage, which
+ * one line begins and another one ends:
+ *
+ *   available --"unavailable"--> outage --"available", or the tracker starts or stops--> available
+ *
+ * An outage that lasted ACTIVITY_OUTAGE_MS is remembered when it is over, so that the verdict can
+ * say why orders were late. The log counts repeated lines and writes their number later, when the
+ * outage may be over already, so most of these counts are ignored. */
+
+#include "history/files/tracker_log.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/json_doc.h"
+#include "base/utf8.h"
+
+static void add_reading(struct activity_log *log, int64_t at_ms)
+{
+    if (log->metrics.lag < 0)
+        return;
+    if (log->reading_count == ACTIVITY_READINGS)
+        memmove(&log->readings[0], &log->readings[1],
+                (ACTIVITY_READINGS - 1) * sizeof(log->readings[0]));
+    else
+        log->reading_count++;
+    log->readings[log->reading_count - 1] = (struct lag_reading){
+        .at_ms = at_ms, .lag = log->metrics.lag, .offsets = log->metrics.offsets};
+}
+
+/* By how much the ends of the partitions grew. Unknown if the partitions are others. */
+static double arriving(const struct log_metrics *before, const struct log_metrics *now, int64_t ms)
+{
+    int64_t sum = 0;
+
+    for (int i = 0; i < now->partition_count; i++) {
+        int64_t grown = now->partitions[i].high_watermark - before->partitions[i].high_watermark;
+
+        if (now->partitions[i].partition != before->partitions[i].partition || grown < 0)
+            return NAN;
+        sum += grown;
+    }
+    return ms > 0 && now->partition_count > 0 && now->partition_count == before->partition_count
+               ? (double)sum * 1000 / (double)ms
+               : NAN;
+}
+
+/* The line of a stop has the last metrics, unless the tracker never knew its lag. */
+static void take_metrics(struct activity_log *log, const struct log_line *line)
+{
+    struct log_metrics metrics = {0};
+
+    log_line_metrics(line, &metrics);
+    if (line->event == EVENT_TRACKER_STOPPED && metrics.lag < 0)
+        return;
+    log->arriving = arriving(&log->metrics, &metrics, line->timestamp_ms - log->metrics_ms);
+    log->metrics = metrics;
+    log->metrics_ms = line->timestamp_ms;
+    add_reading(log, line->timestamp_ms);
+}
+
+static void remember(struct activity_log *log, const char *what, int64_t first_ms, int64_t last_ms)
+{
+    struct spell *o = &log->outage;
+
+    if (strcmp(o->why, what) == 0 && first_ms - o->last_ms < ACTIVITY_SPELL_MS / 15)
+        first_ms = o->first_ms;
+    if (last_ms - first_ms < ACTIVITY_OUTAGE_MS)
+        return;
+    *o = (struct spell){.first_ms = first_ms, .last_ms = last_ms};
+    utf8_copy(o->why, sizeof(o->why), what);
+}
+
+/* Several Kafka clients report the same outage, and only some know why: the last reason counts. */
+static void take_why(struct spell *o, const struct log_line *line)
+{
+    size_t size = sizeof(o->why);
+    size_t len = 0;
+
+    if (*line->error)
+        len = utf8_copy(o->why, size, line->error);
+    if (len > 0 && len + 3 < size && *line->remedy) {
+        memcpy(o->why + len, "; ", 3);
+        utf8_copy(o->why + len + 2, size - len - 2, line->remedy);
+    }
+}
+
+/* `what` is for the time after it. An outage also ends with the tracker. */
+static void take_outage(struct activity_log *log, struct spell *o, const char *what,
+                        const struct log_line *line, bool is_over, bool is_out)
+{
+    is_over |= line->event == EVENT_TRACKER_STARTED || line->event == EVENT_TRACKER_STOPPED;
+    if (is_over && o->first_ms)
+        remember(log, what, o->first_ms, line->timestamp_ms);
+    if (is_over)
+        *o = (struct spell){0};
+    if (is_out && o->first_ms == 0)
+        o->first_ms = line->timestamp_ms;
+    if (is_out)
+        take_why(o, line);
+    if (is_out && line->level == LOG_ERROR)
+        log->error_outage = o;
+}
+
+static void take_kafka(struct activity_log *log, const struct log_line *line)
+{
+    bool is_late = log->is_assigned && log_line_is_count(line); /* see take_processor */
+    bool is_denied = line->event == EVENT_KAFKA_READ_DENIED && !is_late;
+    bool is_out = is_denied || line->event == EVENT_KAFKA_UNAVAILABLE;
+
+    take_outage(log, &log->kafka, "Kafka was unavailable", line,
+                line->event == EVENT_KAFKA_AVAILABLE || line->event == EVENT_PARTITION_ASSIGNED,
+                is_out);
+    log->is_assigned = line->event == EVENT_PARTITION_ASSIGNED || (log->is_assigned && !is_denied);
+    if (is_out)
+        log->is_unassigned = is_denied;
+}
+
+/* The log counts repeated lines and writes their number later, when the outage may be over: such a
+ * line is ignored. A metrics line has the current state. */
+static void take_processor(struct activity_log *log, const struct log_line *line)
+{
+    bool is_metrics = line->event == EVENT_TRACKER_METRICS;
+    bool is_registry = line->event == EVENT_REGISTRY_UNAVAILABLE;
+    bool is_end = line->event == EVENT_TRACKER_STARTED || line->event == EVENT_TRACKER_STOPPED;
+    bool is_out;
+
+    if (is_registry || is_end || line->event == EVENT_REGISTRY_AVAILABLE)
+        log->is_registry_down = is_registry;
+    is_out = is_metrics ? log->metrics.processor.is_unavailable || log->is_registry_down
+                        : is_registry || ((line->event == EVENT_PROCESSOR_UNAVAILABLE ||
+                                           line->event == EVENT_CIRCUIT_BREAKER_OPENED) &&
+                                          !log_line_is_count(line));
+    take_outage(log, &log->processor, "The handler was unavailable", line,
+                line->event == EVENT_PROCESSOR_AVAILABLE ||
+                    line->event == EVENT_CIRCUIT_BREAKER_CLOSED ||
+                    line->event == EVENT_REGISTRY_AVAILABLE || (is_metrics && !is_out),
+                is_out);
+    if (is_out && !is_registry && !is_metrics) { /* it is not over before an order succeeds */
+        spell_add(&log->retries, line->timestamp_ms, 1);
+        utf8_copy(log->retries.why, sizeof(log->retries.why), log->processor.why);
+    }
+}
+
+static void take_journal(struct activity_log *log, const struct log_line *line)
+{
+    bool is_out = (line->event == EVENT_JOURNAL_BLOCKED || line->event == EVENT_JOURNAL_NO_SPACE) &&
+                  !log_line_is_count(line);
+
+    take_outage(log, &log->journal, "The journal could not be written", line,
+                line->event == EVENT_JOURNAL_UNBLOCKED ||
+                    line->event == EVENT_JOURNAL_SPACE_AVAILABLE,
+                is_out);
+}
+
+/* A tracker that watches may log the same loss twice: as that of the group, then as its own. */
+static int64_t count_skipped(struct activity_log *log, const struct log_line *line)
+{
+    int64_t *known = &log->expired_to[(uint64_t)line->partition % LOG_METRICS_PARTITIONS];
+    int64_t from = line->from;
+
+    if (line->event == EVENT_OFFSETS_EXPIRED) {
+        from = *known > from && *known <= line->to ? *known : from;
+        *known = line->to;
+    }
+    return line->to < 0 ? 0 : line->to - from;
+}
+
+/* What matters for longer than it lasts. */
+static void take_memory(struct activity_log *log, const struct log_line *line)
+{
+    bool is_skip =
+        line->event == EVENT_OFFSETS_EXPIRED || line->event == EVENT_OFFSETS_SKIPPED ||
+        line->event == EVENT_TOPIC_RECORDS_LOST || line->event == EVENT_PARTITION_ABANDONED ||
+        line->event == EVENT_JOURNAL_SET_BACK || line->event == EVENT_DEAD_LETTER_TOPIC_RECREATED;
+    bool is_revoked = line->event == EVENT_PARTITION_REVOKED ||
+                      line->event == EVENT_PARTITION_LOST || line->event == EVENT_TRACKER_STARTED;
+
+    if (line->event == EVENT_RECORD_RETRIED && !log_line_is_count(line)) {
+        spell_add(&log->retries, line->timestamp_ms, 1);
+        utf8_copy(log->retries.why, sizeof(log->retries.why), line->error);
+    }
+    if (line->event == EVENT_DEAD_LETTER_TOPIC_RECREATED)
+        log->dlq_lost_ms = line->timestamp_ms;
+    if (line->event == EVENT_OFFSETS_EXPIRING)
+        log->expiring_ms = line->timestamp_ms;
+    if (is_revoked)
+        log->revoked_ms = line->timestamp_ms;
+    /* Then the tracker may no longer be the one that asks for the members. */
+    if ((is_revoked || line->event == EVENT_PARTITION_ASSIGNED ||
+         line->event == EVENT_GROUP_MEMBERS) &&
+        !log_line_is_count(line))
+        utf8_copy(log->others, sizeof(log->others), line->others);
+    if (line->event == EVENT_TRACKER_STARTED && log->down_ms)
+        remember(log, "The tracker did not run", log->down_ms, line->timestamp_ms);
+    log->down_ms = line->event == EVENT_TRACKER_STARTED ? 0 : log->down_ms;
+    if (is_skip && !log_line_is_count(line)) {
+        spell_add(&log->skips, line->timestamp_ms, count_skipped(log, line));
+        snprintf(log->skips.why, sizeof(log->skips.why), "%s%s%s", log_events[line->event].message,
+                 *line->remedy ? "; " : "", line->remedy);
+    }
+}
+
+/* The tracker says this once, when the handler first starts. It holds until the orders are read
+ * again: after a reset of the offsets, or by another group. */
+static void take_simulated(struct activity_log *log, const struct log_line *line)
+{
+    const char *format = json_doc_text(line->metadata, "format");
+
+    if (line->event == EVENT_OFFSETS_REWOUND || line->event == EVENT_JOURNAL_OTHER_GROUP)
+        log->only_simulated = 0;
+    if (line->event != EVENT_GROUP_SIMULATED || !format || strcmp(format, "builtin") == 0)
+        return;
+    log->only_simulated = line->orders;
+    utf8_copy(log->simulated_remedy, sizeof(log->simulated_remedy), line->remedy);
+}
+
+static void take_error(struct activity_log *log, const struct log_line *line, const char *summary)
+{
+    log->errors_in_a_row = line->level == LOG_ERROR ? log->errors_in_a_row + 1 : 0;
+    if (line->level == LOG_ERROR) {
+        tally_add(&log->errors, line->timestamp_ms / 1000, 1, 0);
+        if (!*log->error || !log_line_is_count(line)) { /* a count says less */
+            utf8_copy(log->error, sizeof(log->error), summary);
+            log->error_outage = NULL;
+        }
+    }
+    if (line->is_fatal)
+        log->fatal_ms = line->timestamp_ms;
+}
+
+/* Notes when the tracker started and stopped, and how it is set up. */
+static void take_run(struct activity_log *log, const struct log_line *line)
+{
+    bool is_stop = line->event == EVENT_TRACKER_STOPPED;
+
+    if (line->event == EVENT_JOURNAL_OPENED && !log->down_ms) /* a tracker begins with it */
+        log->down_ms = log->newest_ms;
+    log->newest_ms = line->timestamp_ms;
+    if (line->event == EVENT_TRACKER_STARTED) {
+        log->started_ms = line->timestamp_ms;
+        log->begin_ms = log->begin_ms ? log->begin_ms : line->timestamp_ms;
+        utf8_copy(log->kind, sizeof(log->kind), line->processor);
+        utf8_copy(log->topic, sizeof(log->topic), line->topic);
+    }
+    if (*line->group)
+        utf8_copy(log->group, sizeof(log->group), line->group);
+    log->stopped_ms = is_stop ? line->timestamp_ms : 0;
+    log->has_failed = is_stop && line->level == LOG_ERROR;
+    utf8_copy(log->failure, sizeof(log->failure), log->has_failed ? line->error : "");
+}
+
+static void take_watch_report(struct activity_log *log, const struct log_line *line)
+{
+    if (line->event == EVENT_TRACKER_STARTED)
+        log->has_watch_report = false;
+    if (line->event == EVENT_GROUP_CHECKED || line->event == EVENT_TRACKER_METRICS)
+        log->has_watch_report |= watch_report_read(&log->watch, line->metadata);
+}
+
+void activity_log_take(struct activity_log *log, const struct log_line *line, const char *summary)
+{
+    take_error(log, line, summary);
+    take_run(log, line);
+    if (line->event == EVENT_TRACKER_STOPPED || line->event == EVENT_TRACKER_METRICS)
+        take_metrics(log, line);
+    take_kafka(log, line);
+    take_processor(log, line);
+    take_journal(log, line);
+    take_memory(log, line);
+    take_simulated(log, line);
+    take_watch_report(log, line);
+}

@@ -1,0 +1,269 @@
+#include "history/incidents/incident.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/stable_hash.h"
+
+#define HOUR_MS     INT64_C(3600000)
+#define DAY_MS      (24 * HOUR_MS)
+#define LEAD_MAX_MS (7 * DAY_MS)
+#define STEP_SHARE  5  /* a step is judged if a fifth of the orders reach it */
+#define EXCESS_MIN  10 /* so many failed orders in a row can silence a step */
+
+const char *const incident_kind_names[] = {"silence", "failures", "refusals"};
+const char *const incident_state_names[] = {"ongoing", "over", "no_longer_reported"};
+
+void incidents_release(struct incidents *all)
+{
+    free(all->all.items);
+    arena_release(&all->arena);
+    *all = (struct incidents){0};
+}
+
+/* ---- the steps ---- */
+
+static bool comes_before(const struct order_summary *summary, int row, int other)
+{
+    if (row == INCIDENT_NEW_ORDERS || other == INCIDENT_NEW_ORDERS)
+        return other != INCIDENT_NEW_ORDERS;
+    return summary->steps[row][other].later > summary->steps[other][row].later;
+}
+
+bool incident_step_follows(const struct order_summary *summary, int before, int step)
+{
+    return !summary->statuses[before].is_final &&
+           10 * summary->steps[before][step].count >= MAX(summary->statuses[step].entered, 1);
+}
+
+static bool is_judged(const struct traffic *t, const struct traffic_status *step)
+{
+    int from = MAX(step->orders.from, t->new_orders.from);
+    int to = MAX(step->orders.to, from);
+
+    return STEP_SHARE * series_between(&step->orders, from, to) >=
+           series_between(&t->new_orders, from, to);
+}
+
+static int64_t lead_of(const struct traffic *t, int row)
+{
+    int64_t lead_ms = HOUR_MS;
+
+    for (int before = 0; before < t->summary->status_count; before++) {
+        const struct status_summary *s = &t->summary->statuses[before];
+
+        if (comes_before(t->summary, before, row) && !s->is_final &&
+            STEP_SHARE * t->summary->steps[before][row].later >= t->summary->statuses[row].entered)
+            lead_ms += MAX(s->usual.sample.p95_ms, 0);
+    }
+    return MIN(lead_ms, LEAD_MAX_MS);
+}
+
+/* Gives the incidents from the number `first` on their status. */
+static void name_status(const struct traffic *t, int row, struct incidents *out, size_t first)
+{
+    for (size_t n = first; n < out->all.count; n++) {
+        struct incident *i = &out->all.items[n];
+
+        i->row = row;
+        if (row == INCIDENT_NEW_ORDERS)
+            continue;
+        i->step = t->summary->statuses[row].number;
+        i->status = arena_strdup(&out->arena, t->summary->statuses[row].name);
+        i->label = arena_strdup(&out->arena, t->summary->statuses[row].label);
+    }
+}
+
+/* ---- what was found the last time ---- */
+
+static void add_window(const struct traffic *t, struct incident_window w, struct stretches *out)
+{
+    if (w.to_ms)
+        *array_add(out) = (struct stretch){traffic_slot(t, w.from_ms), traffic_slot(t, w.to_ms)};
+}
+
+static struct earlier_windows windows_of(const struct traffic *t, const struct incidents *earlier,
+                                         int row)
+{
+    int step = row == INCIDENT_NEW_ORDERS ? 0 : t->summary->statuses[row].number;
+    struct earlier_windows windows = {0};
+
+    ARRAY_EACH (i, &earlier->all) {
+        if (i->step == step) {
+            add_window(t, i->raised_by, &windows.raised);
+            add_window(t, i->ended_by, &windows.ended);
+        }
+    }
+    return windows;
+}
+
+static void windows_release(struct earlier_windows *windows)
+{
+    free(windows->raised.items);
+    free(windows->ended.items);
+}
+
+/* ---- causes and effects ---- */
+
+static void find_silent_shop(const struct traffic *t, const struct incidents *earlier,
+                             struct incidents *out)
+{
+    struct earlier_windows windows = windows_of(t, earlier, INCIDENT_NEW_ORDERS);
+
+    silence_find(t, &t->new_orders, &windows, NULL, out);
+    name_status(t, INCIDENT_NEW_ORDERS, out, 0);
+    windows_release(&windows);
+}
+
+static void find_surges(const struct traffic *t, const struct traffic_status *failure,
+                        const struct incidents *earlier, struct incidents *out)
+{
+    struct earlier_windows windows = windows_of(t, earlier, failure->row);
+    size_t first = out->all.count;
+
+    failure_surge_find(t, failure, &windows, out);
+    name_status(t, failure->row, out, first);
+    windows_release(&windows);
+}
+
+/* Adds the parts of a surge in which two thirds of the orders have failed, since it may be mild for
+ * hours before all fail. Failures that come late are an effect themselves, as when a job cancels
+ * the unpaid orders. */
+static void add_worst_parts(const struct traffic *t, const struct incident *surge,
+                            const struct series *failed, struct stretches *out)
+{
+    int end = traffic_slot(t, surge->ended_ms + SLOT_MS - 1);
+    int young = (int)(2 * surge->lead_ms / SLOT_MS); /* these orders may not have failed yet */
+
+    for (int from = traffic_slot(t, surge->began_ms), to = from; from < end; from = to) {
+        int64_t excess = 0;
+        int64_t highest = 0;
+        int peak = from;
+
+        for (; to < end && excess >= 0; to++) {
+            excess += 3 * series_between(failed, to, to + 1) -
+                      2 * series_between(&t->new_orders, to, to + 1);
+            if (excess >= highest) {
+                highest = excess;
+                peak = to + 1;
+            }
+        }
+        if (highest >= EXCESS_MIN && surge->lead_ms < (peak - from) * SLOT_MS)
+            *array_add(out) = (struct stretch){from, MIN(peak + young, end)};
+    }
+}
+
+/* A holiday lasts until the next order. With a change of the clock, it may lack an hour. */
+static void add_holidays(const struct traffic *t, struct stretches *out)
+{
+    for (int from = 0; from < t->slots; from++) {
+        int to = from;
+
+        while (to < t->slots && series_between(&t->left_out, to, to + 1) > 0)
+            to++;
+        if (to - from >= DAY_SLOTS - HOUR_SLOTS) {
+            while (to < t->slots && series_between(&t->new_orders, to, to + 1) == 0)
+                to++;
+            *array_add(out) = (struct stretch){from, to};
+        }
+        from = to;
+    }
+}
+
+/* When orders could not set out for the step in this row. The caller frees the items. */
+static struct stretches find_causes(const struct traffic *t, const struct incidents *found, int row)
+{
+    struct stretches causes = {0};
+
+    add_holidays(t, &causes);
+    ARRAY_EACH (i, &found->all) {
+        if (i->kind == INCIDENT_SILENCE && comes_before(t->summary, i->row, row))
+            *array_add(&causes) =
+                (struct stretch){traffic_slot(t, i->began_ms), traffic_slot(t, i->ended_ms)};
+        ARRAY_EACH (failure, &t->failures)
+            if (failure->row == i->row)
+                add_worst_parts(t, i, &failure->orders, &causes);
+    }
+    return causes;
+}
+
+/* A step cannot be reached during one of its causes, nor until the next orders have had the time to
+ * get there. */
+static void find_silent_step(const struct traffic *t, const struct traffic_status *step,
+                             const struct incidents *earlier, struct incidents *out)
+{
+    int64_t lead_ms = lead_of(t, step->row);
+    size_t first = out->all.count;
+    struct earlier_windows windows = windows_of(t, earlier, step->row);
+    struct stretches explained = find_causes(t, out, step->row);
+
+    ARRAY_EACH (cause, &explained)
+        cause->to += (int)(lead_ms / SLOT_MS);
+    silence_find(t, &step->orders, &windows, &explained, out);
+    name_status(t, step->row, out, first);
+    for (size_t n = first; n < out->all.count; n++)
+        out->all.items[n].lead_ms = lead_ms;
+    free(explained.items);
+    windows_release(&windows);
+}
+
+/* Causes are found before their effects. */
+void incidents_find(const struct traffic *t, const struct incidents *earlier, struct incidents *out)
+{
+    find_silent_shop(t, earlier, out);
+    ARRAY_EACH (failure, &t->failures)
+        find_surges(t, failure, earlier, out);
+    for (int i = 0; i < t->summary->shown_count; i++) {
+        ARRAY_EACH (step, &t->steps)
+            if (step->row == t->summary->shown[i] && is_judged(t, step))
+                find_silent_step(t, step, earlier, out);
+    }
+    silence_explain(t, out);
+}
+
+/* ---- ids ---- */
+
+static uint64_t add_text(uint64_t hash, const char *text)
+{
+    return stable_hash(hash + 1, text ? text : "", text ? strlen(text) : 0);
+}
+
+struct incident_id incident_id(const struct incident *i)
+{
+    uint64_t hash = add_text(add_text(0, incident_kind_names[i->kind]), i->label);
+
+    hash = add_text(add_text(hash, i->service), i->cause);
+    return (struct incident_id){i->began_ms, (uint32_t)hash & INCIDENT_SUBJECT_MASK};
+}
+
+struct incident *incidents_get(const struct incidents *all, struct incident_id id)
+{
+    struct incident *nearest = NULL;
+    int64_t nearest_ms = DAY_MS;
+
+    ARRAY_EACH (i, &all->all) {
+        int64_t off_ms = MAX(i->began_ms - id.began_ms, id.began_ms - i->ended_ms);
+
+        if (incident_id(i).subject == id.subject && off_ms < nearest_ms) {
+            nearest = i;
+            nearest_ms = off_ms;
+        }
+    }
+    return nearest;
+}
+
+static int by_beginning(const void *left, const void *right)
+{
+    const struct incident *a = left;
+    const struct incident *b = right;
+
+    if (a->began_ms != b->began_ms)
+        return COMPARE(b->began_ms, a->began_ms);
+    return COMPARE(incident_id(a).subject, incident_id(b).subject);
+}
+
+void incidents_sort(struct incidents *all)
+{
+    array_sort(&all->all, by_beginning);
+}

@@ -1,0 +1,326 @@
+/* A silence begins when at most a tenth of the usual orders have reached a step in one of the
+ * windows. It ends when a later window has half of the usual. Both need some orders, so the night
+ * neither begins nor ends a silence.
+ *
+ * For a beginning, the usual is cautious in three ways. It is the smaller of two medians, that of
+ * this weekday and that of the last week. Each day gives only three quarters of the window. And it
+ * gives its emptiest such stretch nearby, because a warehouse does not ship at the same minute
+ * every day.
+ *
+ * For an end, a low usual would be careless, since a trickle of orders would reach half of it. So
+ * each day gives the whole window, and the days of the silence itself do not count. And if
+ * orders have trickled, the window needs more of them than that trickle brings by chance.
+ *
+ * After a silence of days, the last week is made up of the days before it. The weekdays still count
+ * it, so that they learn when a shop begins to close on weekends. */
+
+#include "history/incidents/incident.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+#define USUAL_MIN       12
+#define SILENT_SHARE    10 /* a tenth */
+#define END_MIN         6
+#define TRICKLE_MAX     0.25 /* of the usual; more would ask too much of a small shop */
+#define CHANCE_MAX      1e-6
+#define WEEKS           4
+#define FIRST_MARGIN    HOUR_SLOTS
+#define LATER_MARGIN    (3 * HOUR_SLOTS)
+#define HISTORY_DAYS    8
+#define DAILY_ORDERS    20
+#define UNKNOWN_STRETCH (-1)
+
+struct watch {
+    const struct traffic *traffic;
+    const struct series *orders;
+    const struct stretches *raised;
+    struct stretches explained;
+    struct stretches over; /* the silences so far that have ended */
+    int margin;
+};
+
+static bool is_judged(const struct watch *w, int from, int to)
+{
+    ARRAY_EACH (s, &w->explained)
+        if (from < s->to && to > s->from)
+            return false;
+    return traffic_knows(w->traffic, w->orders, from, to);
+}
+
+/* ---- what is usual ---- */
+
+/* What an earlier day gives: its emptiest stretch of this length within the margin. */
+struct comparison {
+    int end, length, margin;
+    int latest; /* a day counts only if the window ends by this slot there */
+};
+
+static int64_t emptiest_stretch(const struct watch *w, struct comparison c, int end)
+{
+    int64_t least = INT64_MAX;
+
+    if (!traffic_knows(w->traffic, w->orders, end - w->margin - c.length, end + w->margin))
+        return UNKNOWN_STRETCH;
+    for (int to = end - c.margin; to <= end + c.margin && least > 0; to++)
+        least = MIN(least, series_between(w->orders, to - c.length, to));
+    return least;
+}
+
+static double median_of_days(const struct watch *w, struct comparison c, int every, int count)
+{
+    double days[7];
+    int known = 0;
+    int first = 1;
+
+    while (c.end - first * every * DAY_SLOTS > c.latest)
+        first++;
+    for (int i = first; count > 0; i++) {
+        int end = traffic_days_before(w->traffic, c.end, i * every);
+        int64_t orders;
+
+        if (every == 1 && stretches_span_days(&w->over, end - c.length, end))
+            continue;
+        count--;
+        orders = emptiest_stretch(w, c, end);
+        if (orders != UNKNOWN_STRETCH)
+            days[known++] = (double)orders;
+    }
+    return traffic_median(days, known);
+}
+
+static double usual_orders(const struct watch *w, struct comparison c)
+{
+    return fmin(median_of_days(w, c, 7, WEEKS), median_of_days(w, c, 1, 7));
+}
+
+static struct comparison cautious(const struct watch *w, int from, int to)
+{
+    return (struct comparison){
+        .end = to, .length = (to - from) * 3 / 4, .margin = w->margin, .latest = from};
+}
+
+static struct comparison whole(const struct watch *w, int from, int to)
+{
+    (void)w;
+    return (struct comparison){.end = to, .length = to - from, .latest = from};
+}
+
+static double usual_in_period(const struct watch *w, int from, int to,
+                              struct comparison (*compare)(const struct watch *, int from, int to))
+{
+    double sum = 0;
+
+    for (int end = to; end > from; end -= WINDOW_MAX_SLOTS) {
+        struct comparison part = compare(w, MAX(from, end - WINDOW_MAX_SLOTS), end);
+
+        part.latest = from;
+        sum += usual_orders(w, part);
+    }
+    return sum;
+}
+
+/* Nearly all windows are ordinary, and the weekdays without the margin show that quickly. */
+static bool is_silent(const struct watch *w, int from, int to)
+{
+    struct comparison quick = cautious(w, from, to);
+    int factor = stretches_have(w->raised, from, to) ? 2 : SILENT_SHARE;
+    double needed;
+
+    if (!is_judged(w, from, to))
+        return false;
+    quick.margin = 0;
+    needed = (double)MAX(factor * series_between(w->orders, from, to), USUAL_MIN);
+    return median_of_days(w, quick, 7, WEEKS) >= needed &&
+           usual_orders(w, cautious(w, from, to)) >= needed;
+}
+
+/* The share of the usual orders that has come in this part of a silence. */
+static double trickle_of(const struct watch *w, int from, int to)
+{
+    double count = (double)series_between(w->orders, from, to);
+
+    return fmin(count / fmax(usual_in_period(w, from, to, cautious), 1), TRICKLE_MAX);
+}
+
+/* True if chance hardly brings `count` orders where `mean` are expected, by Chernoff's bound. */
+static bool is_beyond_chance(double count, double mean)
+{
+    return mean <= 0 ||
+           (count > mean && count - mean - count * log(count / mean) < log(CHANCE_MAX));
+}
+
+static bool has_recovered(const struct watch *w, int began, int from, int to)
+{
+    struct comparison same = whole(w, from, to);
+    double count = (double)series_between(w->orders, from, to);
+    double usual;
+
+    if (count < END_MIN)
+        return false;
+    same.latest = began;
+    usual = usual_orders(w, same);
+    return 2 * count >= usual &&
+           is_beyond_chance(count, trickle_of(w, began, from) * fmax(usual, count));
+}
+
+/* ---- the period that is shown ---- */
+
+static bool is_empty(const struct watch *w, int slot)
+{
+    return is_judged(w, slot, slot + 1) && series_between(w->orders, slot, slot + 1) == 0;
+}
+
+/* The window may begin with the last ordinary orders, or long after them. If orders only trickle,
+ * it has no long pause, and its own beginning is the best that is known. */
+static int find_beginning(const struct watch *w, int from, int to, int earliest)
+{
+    int longest = 0;
+    int began = from;
+
+    for (int slot = from, pause = 0; slot < to; slot++) {
+        pause = is_empty(w, slot) ? pause + 1 : 0;
+        if (pause > longest && 2 * pause >= to - from) {
+            longest = pause;
+            began = slot + 1 - pause;
+        }
+    }
+    while (longest > 0 && began > earliest && is_empty(w, began - 1))
+        began--;
+    return began;
+}
+
+/* A trickle may have gone on for hours before a window had only a tenth. It has begun in the slot
+ * from which the orders are furthest below half of the usual. */
+static int find_trickle(const struct watch *w, int began, int earliest)
+{
+    double best = END_MIN;
+    int first = began;
+
+    for (int from = began - 1;
+         from >= MAX(earliest, began - WINDOW_MAX_SLOTS) && is_judged(w, from, began); from--) {
+        double lack = usual_orders(w, cautious(w, from, began)) / 2 -
+                      (double)series_between(w->orders, from, began);
+
+        if (lack > best) {
+            best = lack;
+            first = from;
+        }
+    }
+    return first;
+}
+
+/* The window may begin with some orders of the trickle. The flow is back from the slot on which
+ * the rest of the window is furthest above half of its average. */
+static int find_end(const struct watch *w, int from, int to)
+{
+    double half = (double)series_between(w->orders, from, to) / (to - from) / 2;
+    double best = 0;
+    int ended = from;
+
+    for (int slot = from; slot < to; slot++) {
+        double lead = (double)series_between(w->orders, slot, to) - half * (to - slot);
+
+        if (lead > best) {
+            best = lead;
+            ended = slot;
+        }
+    }
+    return ended;
+}
+
+/* ---- one silence after the other ---- */
+
+struct silence {
+    int from, noticed; /* the window that has raised it */
+    int began, ended;
+    int resumes; /* only the windows from here on count for the next one */
+    double usual;
+    enum incident_state state;
+};
+
+static bool find_next(const struct watch *w, const struct silence *last, struct silence *next)
+{
+    for (int now = last->resumes + 1; now <= w->orders->to; now++) {
+        EACH_WINDOW (window) {
+            if (now - window < last->resumes || !is_silent(w, now - window, now))
+                continue;
+            *next = (struct silence){
+                .from = now - window,
+                .began = find_trickle(w, find_beginning(w, now - window, now, last->resumes),
+                                      last->resumes),
+                .noticed = now,
+                .usual = usual_orders(w, cautious(w, now - window, now))};
+            return true;
+        }
+    }
+    return false;
+}
+
+static void follow(const struct watch *w, struct silence *s)
+{
+    s->ended = s->resumes = MIN(s->noticed + WEEK_SLOTS, w->orders->to);
+    s->state = s->ended == w->traffic->slots ? INCIDENT_ONGOING : INCIDENT_UNREPORTED;
+    for (int now = s->noticed + 1; now <= s->ended; now++) {
+        EACH_WINDOW (window) {
+            if (now - window < s->noticed || !has_recovered(w, s->began, now - window, now))
+                continue;
+            s->ended = find_end(w, now - window, now);
+            s->resumes = now;
+            s->state = INCIDENT_OVER;
+            return;
+        }
+    }
+}
+
+void silence_find(const struct traffic *t, const struct series *orders,
+                  const struct earlier_windows *earlier, const struct stretches *explained,
+                  struct incidents *out)
+{
+    struct watch w = {
+        .traffic = t, .orders = orders, .raised = &earlier->raised, .margin = FIRST_MARGIN};
+    struct silence s = {.resumes = orders->from};
+
+    if (explained) {
+        w.explained = *explained;
+        w.margin = LATER_MARGIN;
+    }
+    while (find_next(&w, &s, &s)) {
+        double usual;
+
+        follow(&w, &s);
+        usual = fmax(s.usual, usual_in_period(&w, s.began, s.ended, cautious));
+        *array_add(&out->all) = (struct incident){
+            .kind = INCIDENT_SILENCE,
+            .state = s.state,
+            .began_ms = traffic_ms(t, s.began),
+            .ended_ms = MIN(traffic_ms(t, s.ended), t->until_ms),
+            .raised_by = {traffic_ms(t, s.from), traffic_ms(t, s.noticed)},
+            .count = series_between(orders, s.began, s.ended),
+            .usual = usual,
+            .expected = fmax(usual, usual_in_period(&w, s.began, s.ended, whole))};
+        if (s.state == INCIDENT_OVER)
+            *array_add(&w.over) = (struct stretch){s.began, s.ended};
+    }
+    free(w.over.items);
+}
+
+void silence_explain(const struct traffic *t, struct incidents *out)
+{
+    const struct series *orders = &t->new_orders;
+    int slots = t->slots - orders->from - (int)series_between(&t->left_out, orders->from, t->slots);
+    int from = MAX(orders->from, t->slots - WEEKS * WEEK_SLOTS);
+    int64_t count = series_between(orders, from, t->slots);
+
+    if (slots < HISTORY_DAYS * DAY_SLOTS)
+        snprintf(out->blind, sizeof(out->blind),
+                 "A silence cannot be seen yet: that needs %d days of history, and the journals "
+                 "have %d.",
+                 HISTORY_DAYS, slots / DAY_SLOTS);
+    else if (count * DAY_SLOTS < (int64_t)DAILY_ORDERS * (t->slots - from))
+        snprintf(out->blind, sizeof(out->blind),
+                 "A silence cannot be seen with fewer than about %d new orders a day.",
+                 DAILY_ORDERS);
+}

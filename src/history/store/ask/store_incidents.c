@@ -1,0 +1,344 @@
+/* The incidents, and the orders that each one has hit. orders/incident.c finds them in the traffic
+ * alone, so that takes the same time for any number of orders. Only the description of an incident
+ * reads the orders of its period. */
+
+#include "history/store/store_internal.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "record/cause.h"
+
+#define DAY_MS         INT64_C(86400000)
+#define HISTORY_MAX_MS (3660 * DAY_MS) /* an older time is a mistake */
+#define COMPARED_MS    (44 * DAY_MS)   /* two incidents of a week, and four weeks before them */
+#define REFUSALS_MIN   5
+#define PAUSE_MS       INT64_C(900000)
+#define TAKE_EVERY_MS  5000
+#define TAKE_LATEST_MS 30000
+#define TAKE_SHARE     200  /* a slower search takes at most this part of the time */
+#define SAMPLE_ORDERS  5000 /* the verdict looks at so many orders of an incident */
+#define ALL_ORDERS     (-1)
+
+/* ---- refusals ---- */
+
+static bool is_same_text(const char *a, const char *b)
+{
+    return a && b ? strcmp(a, b) == 0 : a == b;
+}
+
+static void end_series(const struct store *s, struct incident *series, const char *wording,
+                       struct incidents *out)
+{
+    if (series->count < REFUSALS_MIN)
+        return;
+    series->wording = arena_strdup(&out->arena, wording);
+    series->state = s->now_ms - series->ended_ms < PAUSE_MS ? INCIDENT_ONGOING : INCIDENT_OVER;
+    *array_add(&out->all) = *series;
+}
+
+static void find_refusals(struct store *s, struct incidents *out)
+{
+    struct db_rows rows = db_select(&s->db,
+                                    "SELECT service, ifnull(cause, ''), ifnull(wording, ''),"
+                                    " refused_ms FROM refusal_rows ORDER BY 1, 2, 4", );
+    struct incident series = {.kind = INCIDENT_REFUSALS};
+    char shared[CAUSE_WORDING_SIZE] = "";
+
+    while (db_next(&rows)) {
+        const char *service = db_text(&rows);
+        const char *cause = db_text(&rows);
+        const char *wording = db_text(&rows);
+        int64_t at_ms = db_int(&rows);
+        bool is_same = is_same_text(service, series.service) && is_same_text(cause, series.cause);
+
+        if (!is_same || at_ms - series.ended_ms >= PAUSE_MS) {
+            end_series(s, &series, shared, out);
+            series.count = 0;
+            series.began_ms = at_ms;
+            snprintf(shared, sizeof(shared), "%s", wording);
+        }
+        if (!is_same) {
+            series.service = arena_strdup(&out->arena, service);
+            series.cause = arena_strdup(&out->arena, cause);
+        }
+        cause_share(shared, wording);
+        series.ended_ms = at_ms;
+        series.count++;
+    }
+    end_series(s, &series, shared, out);
+}
+
+/* ---- finding ---- */
+
+static void keep_since(struct incidents *all, int64_t since_ms)
+{
+    size_t kept = 0;
+
+    ARRAY_EACH (i, &all->all)
+        if (i->ended_ms >= since_ms || i->state == INCIDENT_ONGOING)
+            all->all.items[kept++] = *i;
+    all->all.count = kept;
+}
+
+static const char *why_unjudged(const struct store *s)
+{
+    const struct answers *a = &s->answers;
+
+    if (s->options.ignores_incidents)
+        return "monitor.incidents is set to ignore";
+    if (!coverage_can_judge(&a->coverage) || a->coverage.lacks_store)
+        return "the history is not read";
+    if (a->coverage.is_recent_only)
+        return "the history is left out";
+    return *a->orders.lacks ? "these journals have only a part of the orders" : NULL;
+}
+
+static void find_in_traffic(struct store *s, int64_t since_ms, struct incidents *out)
+{
+    int64_t until_ms = store_traffic_until_ms(s);
+    const struct money *usual = money_sum_usual(&s->answers.orders.value);
+    struct traffic traffic;
+
+    if (why_unjudged(s)) {
+        snprintf(out->blind, sizeof(out->blind), "Silences and failures cannot be seen, as %s.",
+                 why_unjudged(s));
+        return;
+    }
+    since_ms = MAX(MIN(since_ms, until_ms) - COMPARED_MS, until_ms - HISTORY_MAX_MS);
+    store_traffic_load(s, MAX(since_ms, 0), &traffic);
+    incidents_find(&traffic, &s->answers.incidents, out);
+    traffic_release(&traffic);
+    out->is_current = s->horizon.is_current;
+    if (usual)
+        out->usual_order = (struct money){arena_strdup(&out->arena, usual->currency), 1,
+                                          usual->units / (double)usual->orders};
+}
+
+static void find(struct store *s, int64_t since_ms, struct incidents *out)
+{
+    find_in_traffic(s, since_ms, out);
+    find_refusals(s, out);
+    keep_since(out, since_ms);
+    incidents_sort(out);
+}
+
+/* ---- the orders of an incident ---- */
+
+struct hits {
+    struct store *store;
+    const struct incidents *all;
+    struct incident *incident;
+    struct order_numbers orders;
+    struct arena *arena; /* for the value; NULL: it is not wanted */
+};
+
+static void add_hit(struct hits *h, struct db_rows *rows, bool has_recovered)
+{
+    int64_t order = db_int(rows);
+    double total = db_real(rows);
+    const char *currency = db_text(rows);
+    bool is_repeat = h->orders.count > 0 && h->orders.items[h->orders.count - 1] == order;
+
+    if (!is_repeat)
+        *array_add(&h->orders) = order;
+    if (!h->arena)
+        return;
+    h->incident->orders++;
+    h->incident->recovered += has_recovered;
+    if (!is_repeat)
+        money_sum_add(&h->incident->value, money_of(total, currency ? currency : ""), h->arena);
+}
+
+static void hit_by_refusals(struct hits *h)
+{
+    const struct incident *i = h->incident;
+    struct db_rows rows = db_select(
+        &h->store->db,
+        "SELECT state IN (?, ?), order_n, total, currency FROM refusal_rows WHERE refused_ms"
+        " BETWEEN ? AND ? AND service IS ? AND ifnull(cause, '') = ? ORDER BY order_n",
+        DB_INT(REFUSAL_PROCESSED), DB_INT(REFUSAL_CORRECTED), DB_INT(i->began_ms),
+        DB_INT(i->ended_ms), DB_TEXT(i->service), DB_TEXT(i->cause));
+
+    while (db_next(&rows))
+        add_hit(h, &rows, db_int(&rows));
+}
+
+static bool has_failed(const struct hits *h, const struct order_past *past)
+{
+    for (size_t n = 0; n < past->count; n++)
+        if (past->steps[n].status == h->incident->step)
+            return store_row_of(h->store, past->first)->is_beginning;
+    return false;
+}
+
+/* True if the order was waiting for the silent step when the silence ended, or is so now. A
+ * failure does not end the wait of an order that has got over it. */
+static bool has_waited(const struct hits *h, const struct order_past *past, bool is_sound,
+                       bool *has_recovered)
+{
+    const struct store *s = h->store;
+    const struct order_summary *summary = &s->answers.orders;
+    const struct incident *i = h->incident;
+    int64_t end_ms = i->state == INCIDENT_ONGOING ? INT64_MAX : i->ended_ms;
+    bool waited = false;
+
+    *has_recovered = false;
+    for (size_t n = 0; n < past->count; n++) {
+        const struct status *step = statuses_at(&s->catalog.statuses, past->steps[n].status);
+        int row = (int)(order_summary_status(summary, step) - summary->statuses);
+
+        if (is_sound && status_ending(step) == ENDING_FAILED)
+            continue;
+        if (past->steps[n].at_ms >= end_ms)
+            *has_recovered |= row == i->row;
+        else if (row == i->row || status_ending(step) != ENDING_OPEN)
+            return false;
+        else
+            waited = incident_step_follows(summary, row, i->row);
+    }
+    return waited;
+}
+
+/* The newest orders come first, so a sample has what is happening now. */
+static void hit_by_traffic(struct hits *h, int64_t max_orders)
+{
+    const struct incident *i = h->incident;
+    bool is_silence = i->kind == INCIDENT_SILENCE;
+    struct db_rows rows =
+        db_select(&h->store->db,
+                  "SELECT status, past, n, total, currency FROM order_rows WHERE began_ms >= ?"
+                  " AND began_ms < ? AND +status NOTNULL ORDER BY began_ms DESC LIMIT ?",
+                  DB_INT(i->began_ms - (is_silence ? i->lead_ms : 0)),
+                  DB_INT((i->ended_ms + SLOT_MS - 1) / SLOT_MS * SLOT_MS), DB_INT(max_orders));
+
+    while (db_next(&rows)) {
+        const struct status *now = statuses_at(&h->store->catalog.statuses, db_int(&rows));
+        bool is_sound = status_ending(now) == ENDING_OPEN || status_ending(now) == ENDING_DONE;
+        bool has_recovered = is_sound;
+        size_t len;
+        const void *bytes = db_blob(&rows, &len);
+        struct order_past past;
+
+        store_past_read(bytes, len, &past);
+        if (is_silence ? has_waited(h, &past, is_sound, &has_recovered) : has_failed(h, &past))
+            add_hit(h, &rows, has_recovered);
+    }
+}
+
+static void find_hits(struct hits *h, int64_t max_orders)
+{
+    if (h->incident->kind == INCIDENT_REFUSALS)
+        hit_by_refusals(h);
+    else if (incident_has_orders(h->incident))
+        hit_by_traffic(h, max_orders);
+}
+
+static void describe(struct store *s, struct incidents *all, struct incident *i, int64_t max_orders)
+{
+    struct hits h = {s, all, i, .arena = &all->arena};
+
+    find_hits(&h, max_orders);
+    store_common(s, &h.orders, (struct selection_values){0}, &i->common);
+    free(h.orders.items);
+}
+
+/* ---- questions ---- */
+
+void store_find_incidents(struct store *s, int64_t since_ms, size_t max, struct incidents *out)
+{
+    *out = (struct incidents){0};
+    if (!store_begin(s, false))
+        return;
+    find(s, since_ms, out);
+    out->all.count = MIN(out->all.count, max);
+    ARRAY_EACH (i, &out->all)
+        describe(s, out, i, ALL_ORDERS);
+    db_end(&s->db);
+}
+
+bool store_incidents_pack_orders(struct store *s, const char *id, struct strbuf *out)
+{
+    struct incidents all = {0};
+    struct hits h = {.store = s, .all = &all};
+    struct incident_id wanted;
+
+    if (!incident_id_read(id, &wanted))
+        return false;
+    find(s, wanted.began_ms - DAY_MS, &all);
+    h.incident = incidents_get(&all, wanted);
+    if (h.incident)
+        find_hits(&h, ALL_ORDERS);
+    pack_numbers(out, h.orders.items, h.orders.count);
+    free(h.orders.items);
+    incidents_release(&all);
+    return h.incident != NULL;
+}
+
+void store_set_horizon(struct store *s, struct horizon horizon)
+{
+    s->horizon = horizon;
+}
+
+void store_take_incidents(struct store *s, struct horizon horizon)
+{
+    struct incidents *all = &s->answers.incidents;
+    struct incidents found = {0};
+    int64_t began_ms = clock_mono_ms(s->options.clock);
+    bool can_judge = !why_unjudged(s) && horizon.is_current;
+    int64_t pause_ms;
+
+    s->horizon = horizon;
+    if (began_ms < s->incidents_due_ms && can_judge == all->is_current)
+        return;
+    if (!store_begin(s, false)) {
+        incidents_release(all);
+        return;
+    }
+    find_in_traffic(s, s->now_ms - DAY_MS, &found);
+    incidents_release(all);
+    *all = found;
+    keep_since(all, s->now_ms - DAY_MS);
+    incidents_sort(all);
+    ARRAY_EACH (i, &all->all)
+        if (i->state == INCIDENT_ONGOING)
+            describe(s, all, i, SAMPLE_ORDERS);
+    db_end(&s->db);
+    pause_ms = TAKE_SHARE * (clock_mono_ms(s->options.clock) - began_ms);
+    s->incidents_due_ms = began_ms + MIN(MAX(pause_ms, TAKE_EVERY_MS), TAKE_LATEST_MS);
+}
+
+/* ---- the chart ---- */
+
+void store_chart(struct store *s, int days, struct traffic_chart *out)
+{
+    const int slots = (int)(ARRIVAL_PERIOD_MS / SLOT_MS);
+    int64_t first = s->now_ms / ARRIVAL_PERIOD_MS - days * DAY_MS / ARRIVAL_PERIOD_MS;
+    struct traffic t;
+    struct db_rows rows;
+
+    *out = (struct traffic_chart){.from_ms = first * ARRIVAL_PERIOD_MS};
+    if (!store_begin(s, false))
+        return;
+    store_traffic_load(s, out->from_ms, &t);
+    for (int64_t ms = out->from_ms; ms <= s->now_ms; ms += ARRIVAL_PERIOD_MS) {
+        struct chart_period *p = array_add(&out->periods);
+        int from = traffic_slot(&t, ms);
+        int to = traffic_slot(&t, ms + slots * SLOT_MS);
+
+        p->orders = series_between(&t.new_orders, from, to);
+        ARRAY_EACH (failure, &t.failures)
+            p->failed += series_between(&failure->orders, from, to);
+        p->failed = MIN(p->failed, p->orders); /* an order may fail in two ways */
+    }
+    traffic_release(&t);
+    rows = db_select(&s->db,
+                     "SELECT refused_ms / ?1 - ?2, count(*) FROM refusal_rows"
+                     " WHERE refused_ms >= ?1 * ?2 GROUP BY 1",
+                     DB_INT(ARRIVAL_PERIOD_MS), DB_INT(first));
+    for (uint64_t at; db_next(&rows) && (at = (uint64_t)db_int(&rows)) < out->periods.count;)
+        out->periods.items[at].refused = db_int(&rows);
+    db_end(&s->db);
+}

@@ -1,0 +1,61 @@
+/* A cache must never cost the journal its room. So the store leaves a reserve on its disk, and asks
+ * before each transaction how much it may grow. If other files eat into the reserve, the store
+ * fails as well, and store.c removes it. */
+
+#include "history/store/store_internal.h"
+
+#include <sys/param.h>
+#include <sys/statvfs.h>
+
+#define RESERVE_BYTES ((int64_t)1 << 30)
+#define RESERVE_SHARE 4                    /* a small disk keeps a quarter */
+#define TIGHT_BYTES   ((int64_t)128 << 20) /* one transaction needs less */
+#define MEMORY_BYTES  ((int64_t)160 << 20) /* a container that needs more may get killed */
+#define MB            1000000
+
+int64_t store_room_on_disk(const char *path)
+{
+    struct statvfs disk;
+
+    if (statvfs(path, &disk) < 0 || disk.f_blocks == 0) /* some file systems state no size */
+        return INT64_MAX / 2;
+    return (int64_t)(disk.f_bavail * disk.f_frsize) -
+           MIN(RESERVE_BYTES, (int64_t)(disk.f_blocks * disk.f_frsize) / RESERVE_SHARE);
+}
+
+const char *store_room_temporary_folder(void)
+{
+    const char *folder = db_temporary_folder();
+
+    return folder && store_room_on_disk(folder) > 2 * MEMORY_BYTES ? folder : NULL;
+}
+
+/* Stores that nobody uses go first. */
+static int64_t make_room(const struct store *s)
+{
+    int64_t room = store_room_on_disk(s->disk);
+
+    if (room >= TIGHT_BYTES || !s->status.path)
+        return room;
+    store_folder_sweep(s->path, NULL, NULL);
+    return store_room_on_disk(s->disk);
+}
+
+void store_room_limit(struct store *s)
+{
+    const char *why = "it would need more than 160 MiB of memory";
+    int64_t size = db_size(&s->db);
+    int64_t limit = MEMORY_BYTES;
+
+    if (s->disk) {
+        why = "its disk is nearly full";
+        limit = size + make_room(s) / 2; /* a new page is written twice: first into the log */
+    }
+    if (s->options.max_mb > 0 && s->options.max_mb * MB < limit) {
+        why = "it would be larger than monitor.index_max_mb";
+        limit = s->options.max_mb * MB;
+    }
+    if (limit < size)
+        db_fail(&s->db, DB_FULL, why);
+    db_limit(&s->db, limit, why);
+}

@@ -1,0 +1,97 @@
+/* What people have done. The lines of the two files stay in memory, and only their effect on the
+ * orders is saved. */
+
+#include "history/store/store_internal.h"
+
+#include <string.h>
+
+#include "base/stable_hash.h"
+#include "journal/action_file.h"
+
+const struct actions *store_dismissals(const struct store *s)
+{
+    return &s->catalog.dismissals;
+}
+
+const struct actions *store_actions(const struct store *s)
+{
+    return &s->catalog.actions;
+}
+
+/* Returns the consumer group that the tracker of a journal has now, or NULL. */
+static const char *group_of(struct store *s, const struct store_journal *j)
+{
+    size_t row = (size_t)store_catalog_journal(s, (size_t)(j - s->journals.items)) - 1;
+
+    return row < s->journal_rows.count ? s->journal_rows.items[row].group : NULL;
+}
+
+static void read_files(struct store *s, enum action_file file, struct actions *all,
+                       struct err *problem)
+{
+    bool has_changed = false;
+
+    ARRAY_EACH (j, &s->journals) {
+        const char *group = group_of(s, j);
+        uint64_t version = action_file_version(j->path, file);
+
+        if (version && group) /* each line is given the group */
+            version = stable_hash(version, group, strlen(group));
+        has_changed |= version != j->versions[file];
+        j->versions[file] = version;
+    }
+    if (!has_changed)
+        return;
+    *problem = (struct err){0};
+    s->good_for_ms = 0;
+    actions_release(all);
+    ARRAY_EACH (j, &s->journals) {
+        all->present_group = group_of(s, j);
+        action_file_read(j->path, file, all, problem);
+    }
+    all->present_group = NULL;
+}
+
+/* Returns false if the line names no order of the store. */
+static bool mark_order(struct store *s, const struct action *a)
+{
+    char key[ORDER_ID_SIZE];
+    int64_t order;
+
+    if (a->kind == ACTION_CLOSED)
+        statuses_get(&s->catalog.statuses, NULL, STATUS_CLOSED);
+    fact_key_of(key, a->id ? a->id : "");
+    order = db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(key));
+    if (order)
+        db_run(&s->db, "INSERT OR IGNORE INTO stale VALUES (?)", DB_INT(order));
+    return order != 0;
+}
+
+/* The state remembers the last line that the orders have seen. If that is no longer there, or other
+ * lines come before it, somebody has edited a file. */
+static bool mark_new_lines(struct store *s, const struct actions *all, const char *state)
+{
+    uint64_t seen = (uint64_t)store_state(&s->db, state);
+    size_t next = all->lines.count;
+    bool are_all_known = true;
+
+    store_set_state(&s->db, state, next > 0 ? all->lines.items[next - 1]->hash : 0);
+    while (next > 0 && all->lines.items[next - 1]->hash != seen)
+        are_all_known &= mark_order(s, all->lines.items[--next]);
+    if (next > 0 || !seen)
+        return !are_all_known;
+    if (s->catalog.statuses.closed)
+        db_run(&s->db, "INSERT OR IGNORE INTO stale SELECT n FROM order_rows WHERE status = ?",
+               DB_INT(s->catalog.statuses.closed->number));
+    return true;
+}
+
+bool store_actions_read(struct store *s)
+{
+    bool concerns_others;
+
+    read_files(s, FILE_OF_DISMISSALS, &s->catalog.dismissals, &s->status.dismissals);
+    read_files(s, FILE_OF_ACTIONS, &s->catalog.actions, &s->status.actions);
+    concerns_others = mark_new_lines(s, &s->catalog.dismissals, "dismissals");
+    return mark_new_lines(s, &s->catalog.actions, "actions") || concerns_others;
+}

@@ -1,0 +1,254 @@
+/* The sums over all orders are tallies. An order takes out what it has added before, and adds
+ * again. The changes wait in memory until store_tallies_save. */
+
+#include "history/store/store_internal.h"
+
+#include <math.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/histogram.h"
+
+#define DAY_SECONDS 86400
+#define TOTAL_MAX   1e13 /* a larger total is no price, and would not fit into a sum */
+
+static void tally(struct store *s, struct tally_key key, int by, int64_t amount)
+{
+    struct tally_change *change = hash_table_get(&s->tallies, &key, sizeof(key), sizeof(*change));
+
+    if (s->tallies.count > s->changes.count) {
+        change->key = key;
+        *array_add(&s->changes) = change;
+    }
+    change->count += by;
+    change->amount += (uint64_t)(by * amount);
+}
+
+/* The column `past` has what an order has gone through. Each entry is two packed numbers: its kind
+ * together with a status, and a value. */
+enum past_kind {
+    PAST_BEGINNING, /* with this step, in the second `value` since 1970 */
+    PAST_REACHED,   /* this step, `value` seconds after the beginning */
+    PAST_FAILED,    /* the same for a failed status */
+    PAST_SECOND_EVENT,
+    PAST_FIRST_CHANGE,
+    PAST_CHANGE, /* `value` ms after the change before */
+    PAST_STEP,   /* these come last */
+    PAST_KINDS,
+};
+
+/* Most orders have the same steps, so the pairs are counted once for all of them. */
+struct step_list {
+    int64_t count;
+    size_t len;
+    unsigned char entries[];
+};
+
+static void note_steps(struct store *s, const unsigned char *entries, size_t len, int by)
+{
+    struct step_list *list = hash_table_get(&s->steps, entries, len, sizeof(*list) + len);
+
+    if (list->len == 0) {
+        memcpy(list->entries, entries, list->len = len);
+        *array_add(&s->step_lists) = list;
+    }
+    list->count += by;
+}
+
+static void tally_pairs(struct store *s, const struct step_list *list)
+{
+    for (struct unpacker a = unpack_begin(list->entries, list->len); unpack_has_more(&a);) {
+        struct unpacker b = a;
+        int64_t step = unpack_number(&a) / PAST_KINDS;
+
+        for (unpack_number(&a); unpack_has_more(&b); unpack_number(&b))
+            tally(s, (struct tally_key){step, unpack_number(&b) / PAST_KINDS, .kind = TALLY_PAIRS},
+                  (int)list->count, 0);
+    }
+}
+
+static int64_t slot_of(int64_t seconds)
+{
+    return MAX(seconds, 0) * 1000 / SLOT_MS;
+}
+
+void store_tally_past(struct store *s, const void *bytes, size_t len, int64_t order_kind, int by)
+{
+    int64_t first = 0;
+    int64_t began = 0;
+    int64_t changes = 0;
+    int64_t before = 0;
+
+    for (struct unpacker past = unpack_begin(bytes, len); unpack_has_more(&past);) {
+        const unsigned char *entry = past.at;
+        int64_t head = unpack_number(&past);
+        int64_t value = unpack_number(&past);
+        int64_t kind = head % PAST_KINDS;
+        int64_t status = head / PAST_KINDS;
+
+        if (kind == PAST_BEGINNING) {
+            first = status;
+            began = value;
+            tally(s, (struct tally_key){first, .c = slot_of(began), .kind = TALLY_BEGAN}, by, 0);
+        }
+        if (kind == PAST_REACHED || kind == PAST_FAILED)
+            tally(s, (struct tally_key){status, .c = slot_of(began + value), .kind = TALLY_REACHED},
+                  by, 0);
+        if (kind == PAST_REACHED && value > DAY_SECONDS / 2)
+            tally(s, (struct tally_key){status, value / DAY_SECONDS + 1, .kind = TALLY_AGES}, by,
+                  0);
+        if (kind == PAST_FAILED)
+            tally(s, (struct tally_key){status, first, slot_of(began), .kind = TALLY_FAILED}, by,
+                  value);
+        if (kind == PAST_SECOND_EVENT)
+            tally(s, (struct tally_key){.kind = TALLY_MOVING}, by, 0);
+        if (kind == PAST_FIRST_CHANGE || kind == PAST_CHANGE)
+            tally(s, (struct tally_key){status, .kind = TALLY_ENTERED}, by, changes++);
+        if (kind == PAST_CHANGE)
+            tally(s, (struct tally_key){before, status, value, .kind = TALLY_WAITS}, by, 0);
+        if (kind == PAST_CHANGE && order_kind)
+            tally(s, (struct tally_key){before, order_kind, value, .kind = TALLY_KIND_WAITS}, by,
+                  0);
+        if (kind == PAST_STEP) {
+            note_steps(s, entry, (size_t)(past.end - entry), by);
+            return;
+        }
+        before = status;
+    }
+}
+
+void store_tallies_save(struct store *s)
+{
+    size_t slots = 0;
+
+    ARRAY_EACH (list, &s->step_lists)
+        tally_pairs(s, *list);
+    s->step_lists.count = 0;
+    hash_table_release(&s->steps);
+    ARRAY_EACH (each, &s->changes) {
+        const struct tally_change *c = *each;
+
+        if (c->count == 0 && c->amount == 0)
+            continue;
+        if (c->key.kind >= TALLY_BEGAN) {
+            s->changes.items[slots++] = *each;
+            continue;
+        }
+        db_run(&s->db,
+               "INSERT INTO tallies VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)"
+               " ON CONFLICT (kind, a, b, c, currency)"
+               " DO UPDATE SET count = count + ?6, amount = amount + ?7",
+               DB_INT(c->key.kind), DB_INT(c->key.a), DB_INT(c->key.b), DB_INT(c->key.c),
+               DB_TEXT(c->key.currency), DB_INT(c->count), DB_INT(c->amount));
+        if (c->count < 0)
+            db_run(&s->db,
+                   "DELETE FROM tallies WHERE kind = ? AND a = ? AND b = ? AND c = ? AND count = 0",
+                   DB_INT(c->key.kind), DB_INT(c->key.a), DB_INT(c->key.b), DB_INT(c->key.c));
+    }
+    store_slots_save(s, s->changes.items, slots);
+    s->changes.count = 0;
+    hash_table_release(&s->tallies);
+}
+
+void store_tally_order(struct store *s, int64_t status, double total, const char *currency, int by)
+{
+    struct tally_key key = {status,
+                            .kind = fabs(total) < TOTAL_MAX ? TALLY_ORDERS : TALLY_NO_TOTAL};
+
+    for (size_t i = 0; key.kind == TALLY_ORDERS && currency && i < 11 && currency[i]; i++)
+        key.currency[i] = currency[i];
+    tally(s, key, by, key.kind == TALLY_ORDERS ? llround(total * MONEY_UNITS) : 0);
+}
+
+void store_tally_kind(struct store *s, int64_t status, int64_t kind, int by)
+{
+    if (kind)
+        tally(s, (struct tally_key){status, kind, .kind = TALLY_KINDS}, by, 0);
+}
+
+void store_tally_route(struct store *s, int64_t route, int64_t status, int by)
+{
+    tally(s, (struct tally_key){route, status, .kind = TALLY_ROUTES}, by, 0);
+}
+
+void store_tally_fields(struct store *s, const char *names, int by)
+{
+    tally(s, (struct tally_key){store_names_fields(names), .kind = TALLY_FIELDS}, by, 0);
+}
+
+static void add_entry(struct strbuf *past, enum past_kind kind, const struct status *step,
+                      int64_t value)
+{
+    PACK_NUMBERS(past, (int64_t)status_number(step) * PAST_KINDS + kind, value);
+}
+
+/* An event that a tracker has refused counts, too: the shop has sent it. */
+static size_t find_steps(const struct story *story, const struct fact *steps[PAST_STEPS_MAX])
+{
+    size_t count = 0;
+
+    ARRAY_EACH (f, &story->facts) {
+        size_t known = 0;
+
+        if (!(*f)->is_step || !fact_step(*f) || fact_is(*f, FACT_IS_TOMBSTONE))
+            continue;
+        while (known < count && fact_step(steps[known]) != fact_step(*f))
+            known++;
+        if (known == count && count < PAST_STEPS_MAX)
+            steps[count++] = *f;
+    }
+    return count;
+}
+
+/* Returns when the order began. Without a step, that is the time of its first line. */
+static int64_t add_steps(const struct story *story, struct strbuf *past)
+{
+    const struct fact *steps[PAST_STEPS_MAX];
+    size_t count = find_steps(story, steps);
+    int64_t began_ms = count > 0 ? steps[0]->at_ms : story->facts.items[0]->at_ms;
+
+    if (story->changes.count == 0 && !story->exists)
+        return began_ms;
+    add_entry(past, PAST_BEGINNING, count > 0 ? fact_step(steps[0]) : NULL, began_ms / 1000);
+    for (size_t i = 0; i < count; i++) {
+        const struct status *step = fact_step(steps[i]);
+
+        add_entry(past, step->ending == ENDING_FAILED ? PAST_FAILED : PAST_REACHED, step,
+                  MAX(steps[i]->at_ms / 1000 - began_ms / 1000, 0));
+    }
+    return began_ms;
+}
+
+int64_t store_past_write(const struct story *story, struct strbuf *past)
+{
+    int64_t last_ms = story->changes.count ? story->changes.items[0].since_ms : story->now.since_ms;
+    int64_t began_ms = add_steps(story, past);
+
+    if (story->event_count > 1)
+        add_entry(past, PAST_SECOND_EVENT, NULL, 0);
+    ARRAY_EACH (change, &story->changes) {
+        add_entry(past, change->is_first ? PAST_FIRST_CHANGE : PAST_CHANGE, change->step,
+                  histogram_round(change->since_ms - last_ms));
+        last_ms = change->since_ms;
+    }
+    ARRAY_EACH (step, &story->steps)
+        add_entry(past, PAST_STEP, *step, 0);
+    return began_ms;
+}
+
+void store_past_read(const void *bytes, size_t len, struct order_past *out)
+{
+    struct unpacker past = unpack_begin(bytes, len);
+    int64_t began;
+
+    out->first = unpack_number(&past) / PAST_KINDS;
+    began = unpack_number(&past);
+    for (out->count = 0; unpack_has_more(&past) && out->count < PAST_STEPS_MAX; out->count++) {
+        int64_t head = unpack_number(&past);
+
+        if (head % PAST_KINDS != PAST_REACHED && head % PAST_KINDS != PAST_FAILED)
+            return;
+        out->steps[out->count].status = head / PAST_KINDS;
+        out->steps[out->count].at_ms = 1000 * (began + unpack_number(&past));
+    }
+}

@@ -1,0 +1,149 @@
+/* The table `records`: which order lies at which offset. A commit is an offset, so this table says
+ * what waits for a service.
+ *
+ * The offsets of a log are divided into spans. A row has records of one span, as they came in one
+ * file. Several rows may belong to a span, and may repeat each other if a journal is there
+ * twice. */
+
+#include "history/store/store_internal.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#define SPAN_OFFSETS    256
+#define ROW_BYTES_USUAL 3000
+
+/* ---- adding ---- */
+
+static void save_row(struct store *s, struct unsaved_records *row)
+{
+    if (row->bytes.len > 0)
+        db_run(&s->db, "INSERT INTO records VALUES (?, ?, ?, ?)", DB_INT(row->line),
+               DB_INT(row - s->unsaved_records.items), DB_INT(row->last.offset / SPAN_OFFSETS),
+               DB_BLOB(row->bytes.data, row->bytes.len));
+    strbuf_release(&row->bytes);
+    *row = (struct unsaved_records){0};
+}
+
+void store_records_add(struct store *s, const struct fact *f, int64_t skipped, int64_t pack,
+                       int64_t order)
+{
+    struct stored_record r = {.offset = f->offset,
+                              .order = order,
+                              .pack = pack,
+                              .record_ms = f->record_ms,
+                              .line_ms = f->line_ms,
+                              .skipped = MIN(MAX(skipped, 0), INT64_MAX / 2),
+                              .is_live = fact_is(f, FACT_IS_LIVE)};
+    struct unsaved_records *row;
+
+    while (s->unsaved_records.count <= (size_t)f->log->number)
+        array_add(&s->unsaved_records)->line = 0;
+    row = &s->unsaved_records.items[f->log->number];
+    if (LINE_FILE(row->line) != LINE_FILE(f->line) ||
+        row->last.offset / SPAN_OFFSETS != r.offset / SPAN_OFFSETS) {
+        save_row(s, row);
+        row->line = f->line;
+        strbuf_reserve(&row->bytes, ROW_BYTES_USUAL);
+    }
+    PACK_NUMBERS(&row->bytes, r.offset - row->last.offset, r.order - row->last.order,
+                 r.pack - row->last.pack, r.record_ms - row->last.record_ms,
+                 r.line_ms - r.record_ms, 2 * r.skipped + r.is_live);
+    row->last = r;
+}
+
+void store_records_save(struct store *s)
+{
+    ARRAY_EACH (row, &s->unsaved_records)
+        save_row(s, row);
+}
+
+/* ---- reading ---- */
+
+static int by_offset(const void *left, const void *right)
+{
+    const struct stored_record *a = left;
+    const struct stored_record *b = right;
+
+    return a->offset != b->offset ? COMPARE(a->offset, b->offset) : COMPARE(a->line_ms, b->line_ms);
+}
+
+static void load_row(struct record_cursor *c, struct db_rows *rows)
+{
+    size_t len;
+    const void *bytes = db_blob(rows, &len);
+    struct unpacker u = unpack_begin(bytes, len);
+    struct stored_record r = {0};
+
+    while (unpack_has_more(&u)) {
+        int64_t both;
+
+        r.offset += unpack_number(&u);
+        r.order += unpack_number(&u);
+        r.pack += unpack_number(&u);
+        r.record_ms += unpack_number(&u);
+        r.line_ms = r.record_ms + unpack_number(&u);
+        both = unpack_number(&u);
+        r.skipped = both / 2;
+        r.is_live = both % 2;
+        if (r.offset >= c->from && r.offset < c->to)
+            *array_add(&c->loaded) = r;
+    }
+    if (u.is_damaged)
+        db_fail(rows->db, DB_DAMAGED, "a saved record makes no sense");
+}
+
+/* Loads the next span that has rows, and takes it out of the range. False if there is none. */
+static bool load_span(struct record_cursor *c)
+{
+    struct db_rows rows = db_select(
+        &c->store->db,
+        c->is_backwards ? "SELECT span, packed FROM records WHERE log = ?1 AND span = (SELECT"
+                          " max(span) FROM records WHERE log = ?1 AND span BETWEEN ?2 AND ?3)"
+                        : "SELECT span, packed FROM records WHERE log = ?1 AND span = (SELECT"
+                          " min(span) FROM records WHERE log = ?1 AND span BETWEEN ?2 AND ?3)",
+        DB_INT(c->log), DB_INT(c->from / SPAN_OFFSETS), DB_INT((c->to - 1) / SPAN_OFFSETS));
+    int64_t start = -1;
+
+    c->loaded.count = c->taken = 0;
+    while (db_next(&rows)) {
+        start = db_int(&rows) * SPAN_OFFSETS;
+        load_row(c, &rows);
+    }
+    if (start < 0)
+        return false;
+    array_sort(&c->loaded, by_offset);
+    if (c->is_backwards)
+        c->to = start;
+    else
+        c->from = c->to - start > SPAN_OFFSETS ? start + SPAN_OFFSETS : c->to;
+    return true;
+}
+
+const struct stored_record *store_records_next(struct record_cursor *c)
+{
+    for (;;) {
+        const struct stored_record *r;
+
+        while (c->taken == c->loaded.count)
+            if (c->from >= c->to || !load_span(c))
+                return NULL;
+        r = &c->loaded.items[c->is_backwards ? c->loaded.count - ++c->taken : c->taken++];
+        if (r->record_ms < c->since_ms)
+            continue;
+        if (c->has_repeats || r == c->loaded.items || r[-1].offset != r->offset)
+            return r;
+    }
+}
+
+void store_records_release(struct record_cursor *c)
+{
+    free(c->loaded.items);
+}
+
+int64_t store_records_order(struct store *s, const struct stored_record *r)
+{
+    return r->order
+               ? r->order
+               : db_number(&s->db, "SELECT order_n FROM packs WHERE line = ?", DB_INT(r->pack));
+}

@@ -1,0 +1,353 @@
+#include "monitor/counts/figures.h"
+
+#include <math.h>
+#include <string.h>
+#include <sys/param.h>
+
+#define EVENT_FRESH_MS 60000
+#define MOVED_MS       2000
+#define STEADY_SECONDS 3    /* seconds with events, of 10 */
+#define MISSING_EVENTS 20   /* expected since the newest one, at the rate before it */
+#define QUEUE_MS       1000 /* so long a queue is no chance */
+#define BACKLOG_MS     INT64_C(30000)
+#define SAME_TIME_MS   1000 /* of a journal and a log line that are closer, either may be first */
+
+/* True if the lag has grown twice in a row while orders waited for the handler, which needs more
+ * than half a minute for them. A burst may do the first, but is soon done. */
+static bool is_overloaded(const struct lag_reading r[3], int64_t waiting)
+{
+    return waiting > 0 && r[0].lag > 0 && r[1].lag > r[0].lag && r[2].lag > r[1].lag &&
+           r[2].offsets > r[0].offsets &&
+           (r[2].at_ms - r[0].at_ms) * r[2].lag > BACKLOG_MS * (r[2].offsets - r[0].offsets);
+}
+
+/* Compares the last readings of lag and offsets, as Burrow does, instead of setting a limit. */
+static void take_trend(struct figure_lag *lag, const struct activity_log *log)
+{
+    const struct lag_reading *r = log->readings;
+    int last = log->reading_count - 1;
+    bool shrank = false;
+    double per_second;
+
+    if (last < 1)
+        return;
+    for (int i = 1; i <= last; i++)
+        shrank |= r[i].lag < r[i - 1].lag;
+    lag->trend = r[last].lag < r[0].lag   ? TREND_DRAINING
+                 : r[last].lag > r[0].lag ? TREND_GROWING
+                                          : TREND_STEADY;
+    per_second = (double)(r[0].lag - r[last].lag) * 1000.0 / (double)(r[last].at_ms - r[0].at_ms);
+    if (lag->trend == TREND_DRAINING && isfinite(per_second) && per_second > 0)
+        lag->clear_seconds = (double)r[last].lag / per_second;
+    lag->is_outpaced = last >= 2 && is_overloaded(&r[last - 2], log->metrics.processor.waiting);
+    if (last < ACTIVITY_READINGS - 1)
+        return;
+    lag->is_outpaced |= !shrank && r[0].lag > 0 && r[last].lag > r[0].lag &&
+                        r[last].offsets > r[0].offsets; /* a rise from 0 is no trend yet */
+    lag->is_frozen = r[last].lag > 0 && r[0].lag > 0 && r[last].offsets == r[0].offsets;
+}
+
+static void take_lag(struct figures *f, const struct activity_log *log)
+{
+    const struct log_metrics *m = &log->metrics;
+    struct figure_lag *lag = &f->lag;
+
+    *lag = (struct figure_lag){.messages = -1,
+                               .max_partition = -1,
+                               .age_ms = figures_age_or_unknown(f->now_ms, log->metrics_ms),
+                               .clear_seconds = NAN};
+    if (!log->metrics_ms || m->lag < 0)
+        return;
+    lag->messages = m->lag;
+    for (int i = 0; i < m->partition_count; i++) {
+        if (m->partitions[i].lag > lag->max_messages) {
+            lag->max_messages = m->partitions[i].lag;
+            lag->max_partition = m->partitions[i].partition;
+        }
+    }
+    take_trend(lag, log);
+    if (log->has_watch_report) { /* the lag of a group that commits rarely rises and falls */
+        lag->is_frozen &= log->watch.state == GROUP_STUCK;
+        lag->is_outpaced &= m->lag > m->offsets - log->readings[0].offsets;
+    }
+    if (m->lag == 0)
+        lag->clear_seconds = 0;
+}
+
+/* True if a newer metrics line of another tracker has the partition. Of two lines of the same
+ * moment, nobody knows which one is right; the next ones tell. */
+static bool has_moved(const struct activity *d, int32_t partition)
+{
+    for (int i = 0; i < d->whole->part_count; i++) {
+        const struct activity *other = d->whole->parts[i];
+        const struct log_metrics *m = &other->log.metrics;
+
+        if (other->log.metrics_ms < d->log.metrics_ms + MOVED_MS ||
+            strcmp(other->topic, d->topic) != 0)
+            continue;
+        for (int k = 0; k < m->partition_count; k++)
+            if (m->partitions[k].partition == partition)
+                return true;
+    }
+    return false;
+}
+
+/* Takes partitions that moved to another tracker out of the lag. The rest has no trend yet. */
+static void leave_out_moved(struct figure_lag *lag, const struct activity *d)
+{
+    const struct log_metrics *m = &d->log.metrics;
+    int64_t moved = 0;
+
+    for (int i = 0; i < m->partition_count; i++) {
+        if (m->partitions[i].lag <= 0 || !has_moved(d, m->partitions[i].partition))
+            continue;
+        moved += m->partitions[i].lag;
+        if (m->partitions[i].partition == lag->max_partition) {
+            lag->max_partition = -1;
+            lag->max_messages = 0;
+        }
+    }
+    if (moved == 0 || lag->messages < 0)
+        return;
+    lag->messages = moved < lag->messages ? lag->messages - moved : 0;
+    lag->trend = TREND_UNKNOWN;
+    lag->is_outpaced = lag->is_frozen = false;
+    lag->clear_seconds = NAN;
+}
+
+static void take_log(struct figures *f, const struct activity_log *log)
+{
+    static const struct processor_metrics unknown = {-1, -1, -1, -1, -1, (double)NAN, -1,
+                                                     -1, -1, -1, -1, "", false};
+    int64_t now = f->now_ms / 1000;
+    int n = log->reading_count;
+    const struct log_metrics *m = log->metrics_ms && !log->stopped_ms ? &log->metrics : NULL;
+
+    f->log_age_ms = figures_age_or_unknown(f->now_ms, log->newest_ms);
+    f->kafka_down_ms = figures_age_or_unknown(f->now_ms, log->kafka.first_ms);
+    f->has_failed = log->has_failed;
+    f->start_age_ms = figures_age_or_unknown(f->now_ms, log->started_ms);
+    f->stop_age_ms = figures_age_or_unknown(f->now_ms, log->stopped_ms);
+    f->gone_age_ms = -1;
+    f->errors_60s =
+        log->newest_ms ? tally_sum(&log->errors, now - FIGURES_MINUTE + 1, now + 1).count : -1;
+    f->log_interval_ms = n > 1 ? log->readings[n - 1].at_ms - log->readings[n - 2].at_ms : -1;
+    f->processor_down_ms = figures_age_or_unknown(f->now_ms, log->processor.first_ms);
+    f->log_metrics = m;
+    f->processor = m ? m->processor : unknown;
+    f->needs_workers = f->processor.workers > 0 &&
+                       f->processor.workers_busy == f->processor.workers &&
+                       f->processor.handler_ms * (double)f->processor.waiting >
+                           QUEUE_MS * (double)f->processor.workers;
+    f->arriving = m ? log->arriving : NAN;
+    take_lag(f, log);
+    f->lag.is_outdated =
+        f->lag.age_ms > (f->log_interval_ms > 0 ? 2 * f->log_interval_ms : f->settings->stale_ms);
+    if (f->needs_workers && f->lag.messages > f->processor.waiting) /* some are not read yet */
+        f->processor.waiting = f->lag.messages;
+}
+
+/* All attempts have failed since the last order that was processed. */
+static void take_failing(struct figures *f, const struct activity *d)
+{
+    const struct spell *retries = &d->log.retries;
+    int64_t since_ms = MAX(retries->first_ms, d->processed_ms);
+    bool is_failing =
+        retries->last_ms > d->processed_ms && f->now_ms - retries->last_ms < ACTIVITY_SPELL_MS;
+
+    f->failing_ms = is_failing ? figures_age(f->now_ms, since_ms) : -1;
+}
+
+/* ---- of several trackers ---- */
+
+/* For figures that are -1 while they are unknown. */
+static void add_known(int64_t *sum, int64_t value)
+{
+    if (value >= 0)
+        *sum = value + (*sum < 0 ? 0 : *sum);
+}
+
+/* True if the state of each tracker is one from FLOW_STOPPED to `last`: it has ended. */
+static bool all_have_ended(const struct figures *f, enum flow_state last)
+{
+    for (int i = 0; i < f->tracker_count; i++) {
+        if (f->trackers[i].state < FLOW_STOPPED || f->trackers[i].state > last)
+            return false;
+    }
+    return true;
+}
+
+/* Sums the lag up, with the worst trend. The partitions of a tracker that ended have moved to the
+ * others: its lag counts only if all have ended. */
+static void take_lag_of_all(struct figures *f)
+{
+    bool counts_ended = all_have_ended(f, FLOW_STALE);
+    struct figure_lag *sum = &f->lag;
+
+    for (int i = 0; i < f->tracker_count; i++) {
+        const struct figure_lag *lag = &f->trackers[i].lag;
+
+        if (lag->messages < 0 || (f->trackers[i].state >= FLOW_STOPPED && !counts_ended))
+            continue;
+        add_known(&sum->messages, lag->messages);
+        if (lag->max_messages > sum->max_messages) {
+            sum->max_messages = lag->max_messages;
+            sum->max_partition = lag->max_partition;
+        }
+        sum->age_ms = MAX(sum->age_ms, lag->age_ms);
+        sum->trend = MAX(sum->trend, lag->trend);
+        sum->is_frozen |= lag->is_frozen;
+        sum->is_outdated |= lag->is_outdated;
+        if (isfinite(lag->clear_seconds) && !(sum->clear_seconds > lag->clear_seconds))
+            sum->clear_seconds = lag->clear_seconds;
+    }
+    if (sum->trend == TREND_GROWING)
+        sum->clear_seconds = NAN;
+}
+
+/* Adds what only the files of one tracker say to the figures of all. */
+static void add_tracker(struct figures *f, const struct figures *t)
+{
+    add_known(&f->dups, t->dups);
+    add_known(&f->rewinds, t->rewinds);
+    f->is_rewound |= t->is_rewound;
+    f->log_age_ms = figures_min_known(f->log_age_ms, t->log_age_ms);
+    f->log_interval_ms = MAX(f->log_interval_ms, t->log_interval_ms);
+    f->start_age_ms = figures_min_known(f->start_age_ms, t->start_age_ms);
+    f->stop_age_ms = figures_min_known(f->stop_age_ms, t->stop_age_ms);
+    f->gone_age_ms = figures_min_known(f->gone_age_ms, t->gone_age_ms);
+    f->has_failed |= t->has_failed;
+    add_known(&f->errors_60s, t->errors_60s);
+    add_known(&f->processor.in_flight, t->processor.in_flight);
+    add_known(&f->processor.answers_ignored, t->processor.answers_ignored);
+    if (t->processor.p99 > f->processor.p99) {
+        f->processor.p50 = t->processor.p50;
+        f->processor.p99 = t->processor.p99;
+    }
+    f->processor.handler_ms = fmax(f->processor.handler_ms, t->processor.handler_ms);
+    add_known(&f->processor.waiting, t->processor.waiting);
+    add_known(&f->processor.workers, t->processor.workers);
+    add_known(&f->processor.workers_busy, t->processor.workers_busy);
+    f->needs_workers |= t->needs_workers;
+    if (isfinite(t->arriving))
+        f->arriving = t->arriving + (isfinite(f->arriving) ? f->arriving : 0);
+    if (t->processor.head_ms > f->processor.head_ms) {
+        f->processor.head_ms = t->processor.head_ms;
+        f->processor.head_partition = t->processor.head_partition;
+        f->processor.head_offset = t->processor.head_offset;
+        memcpy(f->processor.head_order, t->processor.head_order, sizeof(f->processor.head_order));
+    }
+    f->processor_down_ms = MAX(f->processor_down_ms, t->processor_down_ms);
+}
+
+/* ---- does the tracker live? ---- */
+
+static bool has_stopped(const struct figures *f, const struct activity *d)
+{
+    if (f->tracker_count)
+        return all_have_ended(f, FLOW_STOPPED);
+    return d->log.stopped_ms && d->newest_ms <= d->log.stopped_ms + SAME_TIME_MS;
+}
+
+/* The tracker released its lock. If events or metrics lines came after that, another tracker writes
+ * the files, and its lock cannot be seen from here: then nothing is gone. */
+static int64_t gone_age(const struct figures *f, const struct activity *d)
+{
+    int64_t end_ms = f->now_ms - d->events_reader.writer_gone_ms + SAME_TIME_MS;
+    bool is_log_read = d->log_reader.behind == 0;
+
+    if (has_stopped(f, d) || d->events_reader.writer != WRITER_GONE || !is_log_read ||
+        d->log.metrics_ms > end_ms)
+        return -1;
+    return d->has_event && d->newest_ms > end_ms ? -1 : d->events_reader.writer_gone_ms;
+}
+
+/* A tracker that runs would have written a metrics line by now. */
+static bool is_log_late(const struct figures *f)
+{
+    return f->log_interval_ms > 0 && f->log_age_ms > 2 * f->log_interval_ms;
+}
+
+/* True if records wait, according to a metrics line that is newer than the last event. If it says
+ * since when, or without an event, for instance after a rotation, it must be for some time. */
+static bool is_stuck(const struct figures *f)
+{
+    bool has_waited =
+        f->processor.head_ms >= 0 && f->processor.head_ms + f->lag.age_ms >= EVENT_FRESH_MS;
+
+    if (f->lag.messages <= 0)
+        return false;
+    if (f->activity->log.has_watch_report)
+        return f->activity->log.watch.state != GROUP_KEEPS_UP;
+    return f->event_age_ms < 0
+               ? f->lag.is_frozen || has_waited
+               : f->lag.age_ms <= f->event_age_ms && (f->processor.head_ms < 0 || has_waited);
+}
+
+static enum flow_state state_of(const struct figures *f, const struct activity *d)
+{
+    int64_t stale_ms = f->settings->stale_ms;
+    /* tracker.metrics_interval_seconds may be longer than that. */
+    bool is_in_time = f->writer == WRITER_THERE && f->log_interval_ms > 0 && !is_log_late(f);
+    bool log_fresh = f->log_age_ms >= 0 && (f->log_age_ms < stale_ms || is_in_time);
+    int64_t fresh_ms = log_fresh ? EVENT_FRESH_MS : stale_ms;
+
+    if (f->event_age_ms < 0 && f->log_age_ms < 0)
+        return FLOW_WAITING;
+    if (has_stopped(f, d))
+        return FLOW_STOPPED;
+    if (f->gone_age_ms >= 0)
+        return FLOW_GONE;
+    if (f->event_age_ms >= 0 && f->event_age_ms < fresh_ms)
+        return FLOW_LIVE;
+    if (f->log_age_ms < 0 && f->writer == WRITER_THERE)
+        return FLOW_QUIET;
+    if (!log_fresh)
+        return FLOW_STALE;
+    if (f->lag.messages < 0)
+        return f->is_part && d->log.metrics.has_no_partition ? FLOW_IDLE : FLOW_QUIET;
+    return is_stuck(f) ? FLOW_STUCK : FLOW_IDLE;
+}
+
+/* A steady flow that breaks off, with no new log line either, means that the tracker hangs or is
+ * gone, long before the files are stale, but means nothing after a burst or a trickle. If the log
+ * has newer lines, or is in time and the tracker holds its lock, there are just no orders. */
+static void take_silence(struct figures *f, const struct activity *d)
+{
+    struct window_sum before = window_sum(&d->window, d->newest_ms, 10);
+    bool is_steady = before.busy >= STEADY_SECONDS;
+    double rate = before.seconds ? (double)before.records.received / before.seconds : NAN;
+    bool has_later_log = f->log_age_ms >= 0 && f->log_age_ms + SAME_TIME_MS < f->event_age_ms;
+
+    f->silence_ms = -1;
+    f->rate_before_silence = NAN;
+    if (!d->has_event || f->event_age_ms < f->settings->silence_ms || !is_steady || has_later_log ||
+        f->is_catching_up || f->events_reader.behind + f->log_reader.behind > 0 ||
+        (f->writer == WRITER_THERE && !is_log_late(f)))
+        return;
+    if (rate * (double)f->event_age_ms >= MISSING_EVENTS * 1000.0) {
+        f->silence_ms = f->event_age_ms;
+        f->rate_before_silence = rate;
+    }
+}
+
+void figures_take_log(struct figures *f, const struct activity *d)
+{
+    take_log(f, &d->log); /* of several trackers, this one is empty */
+    take_failing(f, d);
+    if (d->whole)
+        leave_out_moved(&f->lag, d);
+    for (int i = 0; i < f->tracker_count; i++)
+        add_tracker(f, &f->trackers[i]);
+    if (f->tracker_count)
+        take_lag_of_all(f);
+    f->writer = d->events_reader.writer;
+    if (!f->tracker_count)
+        f->gone_age_ms = gone_age(f, d);
+    else if (!all_have_ended(f, FLOW_GONE))
+        f->gone_age_ms = -1;
+    f->state = state_of(f, d);
+    if (f->state >= FLOW_GONE && f->lag.messages == 0) /* others may have come since */
+        f->lag.messages = -1;
+    take_silence(f, d);
+}

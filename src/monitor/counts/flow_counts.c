@@ -1,0 +1,424 @@
+/* Counts the lines of a journal. activity_event gives each line to the parts that remember
+ * something of it:
+ *
+ *   its offset       partition.c, which finds gaps and duplicates
+ *   its order        the order table
+ *   its time         the windows of time_counts.c, and the histograms of latency
+ *   the line itself  the list of recent rows, unless the line belongs to the history
+ *
+ * What the lines of the log mean is decided in tracker_log.c. */
+
+#include "monitor/counts/flow_counts.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+#include "base/utf8.h"
+#include "record/cause.h"
+
+struct activity *activity_new(size_t events_kept, size_t logs_kept)
+{
+    struct activity *d = mem_alloc(sizeof(*d));
+
+    d->events.kept = events_kept;
+    d->logs.kept = logs_kept;
+    d->latency = mem_alloc_array(ACTIVITY_LATENCY_SECONDS, sizeof(*d->latency));
+    d->events_reader.behind_ms = d->log_reader.behind_ms = -1;
+    return d;
+}
+
+void activity_free(struct activity *d)
+{
+    if (!d)
+        return;
+    partition_table_release(&d->partitions);
+    ring_release(&d->events);
+    ring_release(&d->logs);
+    free(d->latency);
+    free(d);
+}
+
+/* ---- several trackers ---- */
+
+void activity_join(struct activity *whole, struct activity *part)
+{
+    part->whole = whole;
+    part->number = whole->part_count;
+    whole->parts[whole->part_count++] = part;
+}
+
+static void add_reader(struct reader *sum, const struct reader *r)
+{
+    if (sum->writer != WRITER_THERE && r->writer != WRITER_UNKNOWN)
+        sum->writer = r->writer; /* THERE if any is, else GONE if any is */
+    if (r->state == READER_FAILED || sum->state == READER_NONE ||
+        (sum->state == READER_WAITING && r->state != READER_NONE)) {
+        sum->path = r->path;
+        sum->state = r->state;
+        sum->error = r->error;
+    }
+    sum->was_at_end &= r->was_at_end || r->state != READER_OPEN; /* a missing file may never come */
+    sum->size += r->size;
+    sum->behind += r->behind;
+    sum->unfinished += r->unfinished;
+    sum->behind_ms = MAX(sum->behind_ms, r->behind_ms);
+    sum->rotations += r->rotations;
+    sum->truncations += r->truncations;
+    sum->oversized += r->oversized;
+    sum->malformed += r->malformed;
+    sum->torn += r->torn;
+}
+
+void activity_sum_readers(struct activity *whole)
+{
+    struct activity_history *h = &whole->history;
+
+    whole->events_reader = whole->log_reader =
+        (struct reader){.state = READER_NONE, .was_at_end = true, .behind_ms = -1};
+    *h = (struct activity_history){0};
+    for (int i = 0; i < whole->part_count; i++) {
+        const struct activity *part = whole->parts[i];
+
+        add_reader(&whole->events_reader, &part->events_reader);
+        add_reader(&whole->log_reader, &part->log_reader);
+        h->is_reading |= part->history.is_reading;
+        h->is_skipped |= part->history.is_skipped;
+        h->position += part->history.position;
+        h->size += part->history.size;
+    }
+}
+
+/* ---- the rows of recent events ---- */
+
+static void add_gap_row(struct activity *d, const struct journal_line *line, int64_t from,
+                        int64_t to, const struct place *place)
+{
+    struct row *row = activity_add_row(d, false, line->timestamp_ms, place);
+
+    row->kind = line->kind == JOURNAL_REPLAY ? ROW_REPLAY : ROW_GAP;
+    scan_text(&line->topic, row->topic, sizeof(row->topic));
+    row->partition = line->partition;
+    row->offset = from;
+    if (line->is_recreated)
+        snprintf(row->text, sizeof(row->text), "another log: its records are new");
+    else
+        snprintf(row->text, sizeof(row->text), "%" PRId64 " offsets %s, up to @%" PRId64, to - from,
+                 row->kind == ROW_GAP ? "missing" : "reprocessed on purpose", to - 1);
+}
+
+static void describe_copy(struct row *row, const struct journal_line *line)
+{
+    struct arena arena = {0};
+    struct trace_copy copy;
+    char topic[PARTITION_TOPIC];
+    const char *error;
+    size_t len;
+
+    trace_line_read_copy(line, &arena, &copy);
+    error = cause_message(copy.error, &len);
+    scan_text(&line->topic, topic, sizeof(topic));
+    row->kind = copy.role == TOPIC_RETRY ? ROW_RETRY : ROW_DEAD_LETTER;
+    row->has_order = false;
+    snprintf(row->text, sizeof(row->text), "%s in %.100s%s%.*s",
+             copy.role == TOPIC_RETRY ? "retry" : "REFUSED", topic, len ? ": " : "",
+             (int)MIN(len, 130), error);
+    utf8_trim(row->text);
+    arena_release(&arena);
+}
+
+static void add_message_row(struct activity *d, const struct journal_line *line,
+                            const struct journal_order *order,
+                            const struct partition_change *change, const struct place *place)
+{
+    struct row *row = activity_add_row(d, false, line->timestamp_ms, place);
+    char id[ORDER_ID_SIZE];
+
+    row->kind = line->is_failed   ? ROW_FAILED
+                : line->is_replay ? ROW_REPLAY
+                : change->is_dup  ? ROW_DUP
+                                  : ROW_OK;
+    scan_text(&line->topic, row->topic, sizeof(row->topic));
+    row->partition = line->partition;
+    row->offset = line->offset;
+    row->attempts = (int)line->attempts;
+    row->has_latency = line->has_latency;
+    row->latency_ms = line->latency_ms;
+    journal_line_id(line, id);
+    utf8_copy(row->order_id, sizeof(row->order_id), id);
+    row->has_order = !line->is_failed;
+    if (row->has_order)
+        row->order = *order;
+    else if (scan_text(&line->error, row->text, sizeof(row->text)) == 0)
+        scan_text(&line->reason, row->text, sizeof(row->text));
+    if (line->trace == TRACE_COPY)
+        describe_copy(row, line);
+    /* When the trace has read a record says nothing about the order. */
+    if (line->trace && line->kafka_timestamp_ms > 0 &&
+        line->kafka_timestamp_ms < line->timestamp_ms)
+        row->at_ms = line->kafka_timestamp_ms;
+}
+
+/* ---- counters ---- */
+
+#define SENT_LATE_MS 10000
+
+/* True if the latency tells how long the order waited here. One that was sent again, or whose
+ * events all have the time of the order, is older than its record. */
+static bool has_own_latency(const struct journal_line *line)
+{
+    int64_t made_ms = line->timestamp_ms - line->latency_ms;
+    bool is_old = line->kafka_timestamp_ms > made_ms + SENT_LATE_MS;
+
+    return line->has_latency && line->is_deserialized && line->first_timestamp_ms <= 0 && !is_old;
+}
+
+static void count_latency(struct activity *d, const struct journal_line *line, bool is_in_window)
+{
+    int64_t second = line->timestamp_ms / 1000;
+    struct latency_second *l = &d->latency[(uint64_t)second % ACTIVITY_LATENCY_SECONDS];
+
+    histogram_add(&d->latency_total, line->latency_ms);
+    d->latency_total_ms += MAX(line->latency_ms, 0);
+    d->with_whole_second += (line->timestamp_ms - line->latency_ms) % 1000 == 0;
+    d->largest_skew_ms = MAX(d->largest_skew_ms, -line->latency_ms);
+    if (!is_in_window)
+        return;
+    if (l->second < second) {
+        memset(l, 0, sizeof(*l));
+        l->second = second;
+    }
+    if (l->second != second)
+        return;
+    histogram_add(&l->histogram, line->latency_ms);
+    l->max = MAX(l->max, line->latency_ms);
+}
+
+#define ORDERS_MS 62000 /* order_sums reports the last 60 complete seconds */
+
+static void count_message(struct activity *d, const struct journal_line *line,
+                          struct window_second *second, const struct place *place, int64_t now_ms)
+{
+    struct window_second *minute = window_slot(&d->minutes, line->timestamp_ms / 60, now_ms / 60);
+    const bool has_latency = has_own_latency(line);
+    const bool is_late = d->late_ms && has_latency && line->latency_ms > d->late_ms;
+
+    record_counts_add(&d->total, line);
+    if (minute)
+        record_counts_add(&minute->records, line);
+    if (second)
+        record_counts_add(&second->records, line);
+    d->knows_outcome |= line->has_outcome;
+    if (line->is_failed) {
+        d->failed_by[record_reason_find(line->reason.text, line->reason.len)]++;
+        error_groups_count(&d->errors, line, place);
+    } else if (line->timestamp_ms > d->processed_ms) {
+        d->processed_ms = line->timestamp_ms;
+    }
+    if (line->has_outcome && line->outcome == RECORD_DEAD_LETTERED)
+        spell_add(&d->refused, line->timestamp_ms, 1);
+    if (line->is_taken && line->timestamp_ms > d->taken_ms)
+        d->taken_ms = line->timestamp_ms;
+    if (line->is_assumed)
+        spell_add(&d->assumed, line->timestamp_ms, 1);
+    if (is_late && line->timestamp_ms - line->latency_ms >= d->log.begin_ms)
+        spell_add(&d->late, line->timestamp_ms - line->latency_ms, 1);
+    if (has_latency && line->timestamp_ms - line->latency_ms >= d->log.begin_ms)
+        delays_count(&d->delays, line->timestamp_ms - line->latency_ms, line->timestamp_ms,
+                     is_late);
+    if (place) {
+        d->last[d->live % ACTIVITY_LAST].at_ms = line->timestamp_ms;
+        d->last[d->live % ACTIVITY_LAST].latency_ms = has_latency ? line->latency_ms : -1;
+        d->last[d->live++ % ACTIVITY_LAST].is_failed = line->is_failed;
+        if (d->late_ms && has_latency)
+            d->in_time = is_late ? 0 : d->in_time + 1;
+        if (line->has_outcome && !line->is_failed)
+            d->is_simulated = line->processor.kind == JSON_NONE;
+        d->is_watched = line->is_watched;
+    }
+    if (has_latency)
+        count_latency(d, line, second != NULL);
+}
+
+/* A time in the future, of a clock that was wrong, counts until the next line only. */
+static void note_time(struct activity *d, int64_t at_ms, int64_t now_ms)
+{
+    if (!d->has_event || at_ms < d->first_ms)
+        d->first_ms = at_ms;
+    if (!d->has_event || at_ms > d->newest_ms || d->newest_ms > now_ms)
+        d->newest_ms = at_ms;
+    d->has_event = true;
+}
+
+static struct partition *partition_of(struct partition_table *t, const struct journal_line *line)
+{
+    size_t topic_len = line->topic.kind == JSON_STRING ? line->topic.len : 0;
+
+    return partition_get(t, line->topic.text, topic_len, line->partition);
+}
+
+/* Counts all but the offsets of a line. */
+static void count_line(struct activity *d, const struct journal_line *line,
+                       const struct journal_order *order, const char *topic,
+                       const struct place *place, int64_t now_ms)
+{
+    struct window_second *slot = window_slot(&d->window, line->timestamp_ms, now_ms);
+
+    if (place && (line->timestamp_ms >= d->log.started_ms || !*d->log.topic))
+        memcpy(d->topic, topic, sizeof(d->topic));
+    if (place || !d->has_event || line->timestamp_ms < d->newest_ms)
+        note_time(d, line->timestamp_ms, !place ? INT64_MAX : now_ms);
+    if (line->kind != JOURNAL_MESSAGE)
+        return;
+    count_message(d, line, slot, place, now_ms);
+    if (!order || line->is_failed || line->timestamp_ms < now_ms - ORDERS_MS ||
+        (line->trace &&
+         (line->trace == TRACE_COPY || line->kafka_timestamp_ms < now_ms - ORDERS_MS)))
+        return;
+    if (order->has_total)
+        order_sums_value(&d->orders, line->timestamp_ms, order->currency, order->total);
+    order_sums_items(&d->orders, line->timestamp_ms, &line->order);
+}
+
+static void add_rows(struct activity *d, const struct journal_line *line,
+                     const struct journal_order *order, const struct partition_change *change,
+                     const struct place *place)
+{
+    if (line->kind == JOURNAL_GAP || line->kind == JOURNAL_REPLAY)
+        add_gap_row(d, line, line->gap_from, line->gap_to, place);
+    else if (change->gap_to > change->gap_from)
+        add_gap_row(d, line, change->gap_from, change->gap_to, place);
+    if (line->kind == JOURNAL_MESSAGE)
+        add_message_row(d, line, order, change, place);
+}
+
+/* What was not read may hold what seems to be missing, here and in the other journals. */
+static void skip_unread(struct activity *d, struct partition *p)
+{
+    partition_skip_unread(p, p->old_end, p->begin);
+    if (d->whole) {
+        struct partition *q =
+            partition_get(&d->whole->partitions, p->topic, strlen(p->topic), p->number);
+
+        partition_skip_unread(q, p->old_end, p->begin < 0 ? q->offsets.highest + 1 : p->begin);
+    }
+}
+
+/* Without `order`, the line gets no row, and adds nothing to the value of the orders. */
+static void count_placed(struct activity *d, const struct journal_line *line,
+                         const struct journal_order *order, const struct place *place,
+                         int64_t now_ms)
+{
+    struct partition *p = partition_of(&d->partitions, line);
+    uint64_t dups = p->dups;
+    int64_t begin = p->begin;
+    struct partition_change change = partition_count(p, line, d->number, !place, false);
+
+    count_line(d, line, order, p->topic, place, now_ms);
+    if (line->kind == JOURNAL_MESSAGE && p->is_rewound)
+        spell_add(&d->repeated, line->timestamp_ms, 1);
+    if (d->whole) {
+        struct partition *q = partition_of(&d->whole->partitions, line);
+
+        partition_count(q, line, d->number, !place, true);
+        q->dups += p->dups - dups;
+        count_line(d->whole, line, order, p->topic, place, now_ms);
+    }
+    if (d->history.is_skipped && begin < 0)
+        skip_unread(d, p);
+    if (order)
+        add_rows(d, line, order, &change, place);
+}
+
+static void count_any(struct activity *d, const struct journal_line *line,
+                      const struct journal_order *order, const struct place *place, int64_t now_ms)
+{
+    d->is_trace |= line->trace != TRACE_NONE;
+    if (d->whole)
+        d->whole->is_trace |= d->is_trace;
+    if (line->kind != JOURNAL_STATE)
+        count_placed(d, line, order, place, now_ms);
+}
+
+void activity_event(struct activity *d, const struct journal_line *line, const struct place *place,
+                    int64_t now_ms)
+{
+    struct journal_order order = {.has_total = false};
+
+    if (line->kind == JOURNAL_MESSAGE && place && !line->is_failed)
+        journal_line_order(line, &order);
+    count_any(d, line, place ? &order : NULL, place, now_ms);
+}
+
+void activity_recall(struct activity *d, const struct journal_line *line, const struct place *place,
+                     int64_t now_ms)
+{
+    count_any(d, line, NULL, place, now_ms);
+}
+
+void activity_end_history(struct activity *d)
+{
+    d->history.is_reading = false;
+    for (size_t i = 0; d->history.is_skipped && i < d->partitions.count; i++)
+        skip_unread(d, d->partitions.items[i]);
+}
+
+void activity_bad_event(struct activity *d, const char *text, size_t len, const struct place *place,
+                        bool is_torn, int64_t now_ms)
+{
+    struct row *row = activity_add_row(d, false, now_ms, place);
+    int shown = len < 100 ? (int)len : 100;
+
+    d->events_reader.malformed += !is_torn;
+    d->events_reader.torn += is_torn;
+    row->kind = ROW_BAD;
+    row->partition = -1;
+    row->offset = place->offset;
+    snprintf(row->text, sizeof(row->text), "%s at byte %" PRId64 ": %.*s",
+             is_torn ? "unfinished line," : "not a journal line,", place->offset, shown, text);
+}
+
+/* ---- the log ---- */
+
+/* A partition of which no record is done has no journal line. It may be the one to look at. */
+static void add_waiting(struct activity *d)
+{
+    const struct log_metrics *m = &d->log.metrics;
+    struct partition *p;
+
+    for (int i = 0; i < m->partition_count && *d->topic; i++) {
+        if (m->partitions[i].lag <= 0)
+            continue;
+        partition_get(&d->partitions, d->topic, strlen(d->topic), m->partitions[i].partition);
+        if (!d->whole)
+            continue;
+        p = partition_get(&d->whole->partitions, d->topic, strlen(d->topic),
+                          m->partitions[i].partition);
+        if (!p->newest_ms)
+            p->newest_journal = d->number;
+    }
+}
+
+void activity_log_line(struct activity *d, const struct log_line *line, const struct place *place)
+{
+    struct row *row = activity_add_row(d, true, line->timestamp_ms, place);
+
+    row->level = line->level;
+    log_line_summary(line, row->text, sizeof(row->text));
+    activity_log_take(&d->log, line, row->text);
+    if (line->event == EVENT_TRACKER_STARTED) {
+        d->is_watched = strcmp(d->log.kind, "watch") == 0;
+        utf8_copy(d->topic, sizeof(d->topic), line->topic);
+    }
+    if (line->event == EVENT_TRACKER_STOPPED || line->event == EVENT_TRACKER_METRICS)
+        add_waiting(d);
+}
+
+void activity_bad_log_line(struct activity *d, bool is_torn)
+{
+    d->log_reader.malformed += !is_torn;
+    d->log_reader.torn += is_torn;
+}

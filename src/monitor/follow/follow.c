@@ -1,0 +1,295 @@
+/* Health counts each line of the journal once, and gets it from the store wherever it can:
+ *
+ *   the store has read it before we began    from a digest, in recall
+ *   the store reads it now                   parsed, by trackers_offer
+ *   the store is busy, behind or broken      the tail reads it
+ *
+ * The position of the tail says which line comes next, so the three never overlap. A digest has
+ * nothing to show in a list, so the last lines before our start are read by the tail, too. */
+
+#include "monitor/follow/follow.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+#include "base/utf8.h"
+#include "journal/state_file.h"
+#include "journal/tracker_paths.h"
+#include "monitor/follow/tail_source.h"
+#include "monitor/follow/trackers.h"
+#include "record/log_line.h"
+
+#define RECENT_MS   ((WINDOW_LONGEST + 5) * INT64_C(1000))
+#define MINUTE_MS   65000 /* the values and items of these orders are summed up */
+#define LAST_MS     12000 /* for the rate of ten seconds */
+#define RECENT_ROWS 2000
+#define WEEK_MS     INT64_C(604800000)
+#define END_MS      300000
+#define END_ROWS    100
+#define SLICE_MS    20
+
+/* ---- lines ---- */
+
+static struct place place_of(const struct follow *f, const struct tail_line *line)
+{
+    return (struct place){.file = line->file,
+                          .tracker = f->activity->number,
+                          .offset = line->offset,
+                          .len = line->len};
+}
+
+void follow_count(struct follow *f, const struct tail_line *line, const struct journal_line *parsed)
+{
+    struct place place = place_of(f, line);
+    int64_t now_ms = clock_wall_ms(f->all->clock);
+
+    /* A line about a group holds until the next one, however old it is. */
+    if (!parsed)
+        activity_bad_event(f->activity, line->text, line->len, &place, line->is_torn, now_ms);
+    else if (parsed->timestamp_ms >= f->activity->since_ms || parsed->kind == JOURNAL_STATE)
+        activity_event(f->activity, parsed, &place, now_ms);
+}
+
+static void on_event(void *self, const struct tail_line *line)
+{
+    struct journal_line parsed;
+
+    follow_count(self, line,
+                 journal_line_parse(&parsed, line->text, line->len) == 0 ? &parsed : NULL);
+}
+
+static void on_log_line(void *self, const struct tail_line *line)
+{
+    struct follow *f = self;
+    struct place place = place_of(f, line);
+    struct log_line parsed;
+
+    if (log_line_parse(&parsed, line->text, line->len) == 0)
+        activity_log_line(f->activity, &parsed, &place);
+    else
+        activity_bad_log_line(f->activity, line->is_torn);
+    log_line_release(&parsed);
+}
+
+/* ---- life ---- */
+
+/* A log that is never rotated may grow for years. An outage is logged at its begin only. */
+static void skip_old_log(struct follow *f)
+{
+    struct tail_source *s = tail_open(f->log, f->all->clock);
+    int64_t now_ms = clock_wall_ms(f->all->clock);
+
+    if (s && f->all->needs_only_log_end)
+        tail_source_seek(s, tail_find_start(s->fd, now_ms - END_MS, END_ROWS));
+    else if (s)
+        tail_source_seek(s, tail_find_start(s->fd, now_ms - WEEK_MS, RECENT_ROWS));
+}
+
+struct follow *follow_new(const struct trackers *all, const char *journal, const char *log)
+{
+    struct activity *activity = activity_new(all->events_kept, all->logs_kept);
+    struct follow *f = mem_alloc(sizeof(*f));
+    struct checkpoint state = {0};
+
+    *f = (struct follow){.activity = activity, .all = all};
+    f->events = tail_new(journal, &activity->events_reader);
+    if (strcmp(log, "-") != 0) {
+        f->log = tail_new(log, &activity->log_reader);
+    } else {
+        activity->log_reader.path = "-";
+        activity->log_reader.state = READER_NONE;
+    }
+    if (state_file_read(journal, &state, NULL) > 0 && state.group) /* the log may begin later */
+        utf8_copy(activity->log.group, sizeof(activity->log.group), state.group);
+    checkpoint_release(&state);
+    activity->name = f->name = tracker_path_name(journal);
+    activity->since_ms = all->since_ms;
+    activity->late_ms = all->late_ms;
+    activity->answers = all->answers;
+    if (f->log && all->need >= NEED_RECENT)
+        skip_old_log(f);
+    return f;
+}
+
+void follow_free(struct follow *f)
+{
+    if (!f)
+        return;
+    journal_files_release(&f->older);
+    tail_free(f->events);
+    tail_free(f->log);
+    activity_free(f->activity);
+    free(f->name);
+    free(f);
+}
+
+/* ---- history ---- */
+
+static void on_old_event(void *self, const struct tail_line *line)
+{
+    struct follow *f = self;
+    struct journal_line parsed;
+
+    if (journal_line_parse(&parsed, line->text, line->len) == 0)
+        activity_event(f->activity, &parsed, NULL, clock_wall_ms(f->all->clock));
+    else
+        f->activity->events_reader.malformed++;
+}
+
+bool follow_poll_history(struct follow *f)
+{
+    const struct tail_sink sink = {.line = on_old_event, .self = f};
+    struct activity_history *h = &f->activity->history;
+    bool more = !f->activity->since_ms && journal_files_poll(&f->older, f->all->clock, &sink);
+
+    if (h->is_reading && f->older.at > 0)
+        activity_end_history(f->activity);
+    else if (h->is_reading)
+        h->position = journal_files_position(&f->older, NULL);
+    return more;
+}
+
+void follow_skip_history(struct follow *f)
+{
+    if (!f->activity->history.is_reading)
+        return;
+    f->activity->history.is_skipped = true;
+    activity_end_history(f->activity);
+    journal_files_release(&f->older);
+}
+
+/* ---- digests ---- */
+
+static void on_digested_line(void *self, int64_t at, size_t len, const struct journal_line *line)
+{
+    struct follow *f = self;
+    struct place place = {f->recall.file->number, f->activity->number, .offset = at, .len = len};
+
+    if (at < f->recall.from || at >= f->recall.to)
+        return;
+    f->recall.from = at + (int64_t)len;
+    if (len > TAIL_LINE_MAX)
+        f->activity->events_reader.oversized++;
+    else if (line)
+        activity_recall(f->activity, line, &place, f->recall.now_ms);
+    else
+        f->activity->events_reader.malformed++;
+}
+
+/* Returns true if more remains. The tail begins where the digests end, also if they end early. */
+static bool recall(struct follow *f)
+{
+    const struct digest_source *source = &f->all->digests;
+    const struct digest_sink sink = {on_digested_line, f};
+    int64_t until_ms = clock_mono_ms(f->all->clock) + SLICE_MS;
+
+    f->recall.now_ms = clock_wall_ms(f->all->clock);
+    while (f->recall.from < f->recall.to) {
+        int64_t from = f->recall.from;
+        int64_t end = source->recall(source->self, &f->recall.file->file, from, &sink);
+
+        if (end <= from)
+            break;
+        f->recall.from = MIN(end, f->recall.to);
+        if (clock_mono_ms(f->all->clock) > until_ms)
+            return true;
+    }
+    tail_source_seek(f->recall.file, f->recall.from);
+    f->recall.file = NULL;
+    return false;
+}
+
+/* ---- where to begin ---- */
+
+int64_t follow_find_recent(int fd, int64_t now_ms)
+{
+    return tail_find_start(fd, now_ms - RECENT_MS, RECENT_ROWS);
+}
+
+static void begin_since(struct follow *f, struct tail_source *s)
+{
+    const char *path = f->activity->events_reader.path;
+
+    journal_files_add(&f->older, path, NULL); /* the store reports what cannot be read */
+    journal_files_sort(&f->older, path, f->all->since_ms);
+    if (s)
+        tail_source_seek(s, tail_find_start(s->fd, f->all->since_ms, 0));
+}
+
+static void begin_at(struct follow *f, struct tail_source *s)
+{
+    const struct trackers *all = f->all;
+    struct activity_history *h = &f->activity->history;
+    int64_t now_ms = clock_wall_ms(all->clock);
+    int64_t known = all->digests.self ? all->digests.known_to(all->digests.self, &s->file) : 0;
+    int64_t shown =
+        tail_find_start(s->fd, now_ms - MINUTE_MS, (int)MAX(all->events_kept, RECENT_ROWS));
+    int64_t start = all->need == NEED_LAST ? tail_find_start(s->fd, now_ms - LAST_MS, RECENT_ROWS)
+                                           : follow_find_recent(s->fd, now_ms);
+
+    if (all->need == NEED_ALL || (all->need == NEED_RECENT_FIRST && known >= start))
+        start = 0;
+    f->recall.file = s;
+    f->recall.from = h->size = start;
+    f->recall.to = MIN(known, shown);
+    h->is_reading = start > 0;
+    if (all->need >= NEED_RECENT)
+        follow_skip_history(f);
+    if (h->is_reading)
+        journal_files_begin_with(&f->older, f->activity->events_reader.path,
+                                 fcntl(s->fd, F_DUPFD_CLOEXEC, 0), start);
+}
+
+static void begin(struct follow *f)
+{
+    struct tail_source *s = tail_open(f->events, f->all->clock);
+
+    f->has_begun = true;
+    if (f->all->since_ms && f->all->need != NEED_LAST)
+        begin_since(f, s);
+    else if (s)
+        begin_at(f, s);
+}
+
+/* ---- following ---- */
+
+/* Counts what comes before the tail's first line, for a moment. Returns true if more remains. */
+static bool catch_up(struct follow *f, const struct tail_sink *sink)
+{
+    struct reader *r = &f->activity->events_reader;
+    int64_t position;
+
+    if (f->recall.file && recall(f)) {
+        r->size = f->recall.file->file.st_size;
+        position = f->recall.from;
+    } else if (f->all->since_ms && journal_files_poll(&f->older, f->all->clock, sink)) {
+        position = journal_files_position(&f->older, &r->size);
+    } else {
+        return false;
+    }
+    r->state = READER_OPEN;
+    r->behind = r->size - position;
+    return true;
+}
+
+bool follow_poll_log(struct follow *f)
+{
+    const struct tail_sink sink = {.line = on_log_line, .self = f};
+
+    return f->log && tail_poll(f->log, f->all->clock, &sink);
+}
+
+bool follow_poll(struct follow *f)
+{
+    const struct tail_sink sink = {.line = on_event, .self = f};
+    bool more = follow_poll_log(f);
+
+    if (more && !f->activity->log_reader.was_at_end) /* it says which orders waited for the start */
+        return true;
+    if (!f->has_begun)
+        begin(f);
+    return catch_up(f, &sink) || tail_poll(f->events, f->all->clock, &sink) || more;
+}

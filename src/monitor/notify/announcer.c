@@ -1,0 +1,373 @@
+/* The life of an episode:
+ *
+ *   noticed --present for hold_ms--> open --gone for hold_ms--> ended --an hour--> forgotten
+ *                                     | ^                         |
+ *                                     | +------ comes back -------+
+ *                                     +--hidden for a day, or lapsed--> ended, but not "over"
+ *
+ * An open episode is announced again when its level has risen or its count has grown tenfold.
+ *
+ * Three things keep the chat quiet:
+ *
+ *   Flapping:  a problem that comes back must stay away for twice its pause, and for at least
+ *              HERALD_CALM_MS, before its next end is announced.
+ *   Together:  news waits a moment for other news that is about to be due.
+ *   Busy:      a source with many messages gets one only after HERALD_BUSY_WAIT_MS, unless its news
+ *              is worse than all its open problems. A fault may have a new cause in each order.
+ *
+ * Scripts act on the verdict in a message. So a verdict that becomes CRIT or OK gets a message even
+ * if no problem has news, as when a rule only remembers for 15 minutes what is over. */
+
+#include "monitor/notify/announcer.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+#include "monitor/health/finding.h"
+
+#define HOUR_MS     (INT64_C(60) * 60 * 1000)
+#define DAY_MS      (24 * HOUR_MS)
+#define CALM_MAX_MS (4 * HOUR_MS)
+#define GATHER_MS   15000
+#define GROWTH      10
+#define NEVER       INT64_MAX
+
+/* What an episode will have to say if nothing changes. */
+struct outlook {
+    enum news news;
+    int64_t wait_ms; /* 0 or less: it is due */
+};
+
+static bool is_listed(const struct episode *e)
+{
+    return e->sighting == SEEN_PRESENT || e->sighting == SEEN_REPEAT;
+}
+
+static void episode_release(struct episode *e)
+{
+    free(e->key);
+    free(e->name);
+    free(e->text);
+    free(e->list);
+}
+
+/* ---- observing ---- */
+
+static struct episode *episode_of(struct herald *h, const struct problem *p)
+{
+    struct episode *added;
+
+    ARRAY_EACH (e, &h->episodes) {
+        if (strcmp(e->key, p->key) == 0)
+            return e;
+    }
+    added = array_add(&h->episodes);
+    *added = (struct episode){
+        .source = p->source, .key = mem_strdup(p->key), .sighting = SEEN_GONE, .news = NEWS_NONE};
+    return added;
+}
+
+static void count_time(struct herald *h, struct episode *e, int64_t passed_ms)
+{
+    if (e->sighting == SEEN_PRESENT) {
+        e->present_ms += passed_ms;
+        e->gone_ms = 0;
+    } else if (e->sighting == SEEN_GONE || !e->is_open) {
+        e->gone_ms += passed_ms;
+    } else if (e->sighting == SEEN_REPEAT) {
+        e->gone_ms = 0;
+    }
+    if (e->gone_ms >= h->hold_ms && e->sighting != SEEN_PRESENT)
+        e->present_ms = 0;
+}
+
+static void see_listed(struct herald *h, const struct problem *p, int rank)
+{
+    struct episode *e = episode_of(h, p);
+    LOCAL_STRBUF text = {0};
+
+    if (e->has_ended && !e->is_open && !p->finding.is_repeat)
+        e->calm_ms = MIN(MAX(MAX(e->calm_ms, HERALD_CALM_MS), 2 * e->gone_ms), CALM_MAX_MS);
+    if (e->level != p->finding.level)
+        e->level_ms = h->now_ms;
+    e->sighting = p->finding.is_repeat ? SEEN_REPEAT : SEEN_PRESENT;
+    e->listed_ms = h->now_ms;
+    e->rank = rank;
+    e->level = p->finding.level;
+    e->count = p->finding.count;
+    e->reported_until_ms = p->reported_until_ms;
+    mem_replace(&e->name, p->name);
+    finding_add_for_chat(&p->finding, &text);
+    mem_replace(&e->text, strbuf_text(&text));
+    mem_replace(&e->list, p->list ? p->list : "");
+
+    /* A fall is no news, but a rise after a long one is. */
+    if (e->level < e->announced_level && h->now_ms - e->level_ms >= HERALD_CALM_MS)
+        e->announced_level = e->level;
+}
+
+static enum sighting why_missing(const struct episode *e, const struct problems *list,
+                                 int64_t wall_ms)
+{
+    if (e->sighting != SEEN_GONE && e->reported_until_ms && wall_ms >= e->reported_until_ms)
+        return SEEN_LAPSED;
+    if (problems_may_hide(list, &(struct problem){.source = e->source, .key = e->key}))
+        return SEEN_HIDDEN;
+    return SEEN_GONE;
+}
+
+/* While the chat is down, a problem that it has never heard of is kept for a day after its end. */
+static bool is_forgotten(const struct herald *h, const struct episode *e)
+{
+    if (e->is_open || is_listed(e))
+        return false;
+    if (e->news != NEWS_NONE)
+        return !e->is_known && e->gone_ms >= DAY_MS;
+    if (!e->has_ended)
+        return e->gone_ms >= h->hold_ms;
+    return e->gone_ms >= MAX(h->hold_ms, e->calm_ms) + HOUR_MS;
+}
+
+static void forget(struct herald *h)
+{
+    size_t kept = 0;
+
+    ARRAY_EACH (e, &h->episodes) {
+        if (is_forgotten(h, e))
+            episode_release(e);
+        else
+            h->episodes.items[kept++] = *e;
+    }
+    h->episodes.count = kept;
+}
+
+/* The level closest to `found` that has lasted long enough. On the way between OK and WARN the
+ * verdict does not pass through UNKNOWN. */
+static enum level lasting_level(const struct herald *h)
+{
+    bool rises = h->found > h->lasting;
+
+    for (int level = (int)h->found; level != (int)h->lasting; level += rises ? -1 : 1) {
+        if (level == LEVEL_UNKNOWN && h->found != LEVEL_UNKNOWN)
+            continue;
+        if (h->now_ms - h->crossed_ms[rises ? level : level + 1] >= h->hold_ms)
+            return (enum level)level;
+    }
+    return h->lasting;
+}
+
+static void see_verdict(struct herald *h, const struct figures *f)
+{
+    for (int i = LEVEL_OK; i < LEVELS; i++)
+        if (((int)f->health.level >= i) != ((int)h->found >= i))
+            h->crossed_ms[i] = h->now_ms;
+    h->found = f->health.level;
+    h->lasting = lasting_level(h);
+    h->lacks_history = f->coverage.has_hole || f->coverage.level == COVERAGE_READING;
+}
+
+void herald_observe(struct herald *h, const struct problems *list, const struct figures *f,
+                    int64_t now_ms)
+{
+    int ranks[PROBLEM_SOURCES] = {0};
+
+    ARRAY_EACH (e, &h->episodes) {
+        count_time(h, e, now_ms - h->now_ms);
+        if (!problems_find(list, e->key))
+            e->sighting = why_missing(e, list, f->now_ms);
+    }
+    h->now_ms = now_ms;
+    ARRAY_EACH (p, &list->all)
+        see_listed(h, p, ranks[p->source]++);
+    forget(h);
+    see_verdict(h, f);
+}
+
+/* ---- what is due ---- */
+
+static struct outlook outlook_of_present(const struct herald *h, const struct episode *e)
+{
+    if (!e->is_open)
+        return (struct outlook){NEWS_BEGAN, h->hold_ms - e->present_ms};
+    if (e->count / GROWTH >= MAX(e->announced_count, 1))
+        return (struct outlook){NEWS_GREW, 0};
+    if (e->level > e->announced_level)
+        return (struct outlook){NEWS_WORSE, e->level_ms + h->hold_ms - h->now_ms};
+    return (struct outlook){NEWS_NONE, NEVER};
+}
+
+static struct outlook outlook_of(const struct herald *h, const struct episode *e)
+{
+    int64_t missing_ms = h->now_ms - e->listed_ms;
+
+    if (e->sighting == SEEN_PRESENT)
+        return outlook_of_present(h, e);
+    if (!e->is_open || e->sighting == SEEN_REPEAT)
+        return (struct outlook){NEWS_NONE, NEVER};
+    if (e->sighting == SEEN_GONE)
+        return (struct outlook){NEWS_OVER, MAX(h->hold_ms, e->calm_ms) - e->gone_ms};
+    if (e->sighting == SEEN_LAPSED)
+        return (struct outlook){NEWS_UNREPORTED, h->hold_ms - missing_ms};
+    return (struct outlook){NEWS_UNREPORTED, DAY_MS - missing_ms};
+}
+
+static bool is_worst_of_source(const struct herald *h, const struct episode *e)
+{
+    ARRAY_EACH (other, &h->episodes) {
+        if (other->is_open && other->source == e->source && other->announced_level >= e->level)
+            return false;
+    }
+    return true;
+}
+
+/* Returns how long it takes until the episode asks for a message. */
+static int64_t wait_of(const struct herald *h, const struct episode *e)
+{
+    const int64_t *sent_ms = h->sent_ms[e->source];
+    int64_t oldest_ms = sent_ms[HERALD_BUSY_COUNT - 1];
+    int64_t wait_ms = outlook_of(h, e).wait_ms;
+
+    if (!oldest_ms || h->now_ms - oldest_ms >= HOUR_MS || is_worst_of_source(h, e))
+        return wait_ms;
+    return MAX(wait_ms, sent_ms[0] + HERALD_BUSY_WAIT_MS - h->now_ms);
+}
+
+/* An open problem keeps the verdict up during a pause, and while history is missing. UNKNOWN is not
+ * replaced for that, because it says that something is missing. */
+static bool counts_for_verdict(const struct herald *h, const struct episode *e)
+{
+    if (!e->is_open || is_listed(e))
+        return e->is_open;
+    return h->lasting != LEVEL_UNKNOWN && (e->sighting == SEEN_GONE || h->lacks_history);
+}
+
+static enum level verdict_of(const struct herald *h)
+{
+    enum level level = h->lasting;
+
+    ARRAY_EACH (e, &h->episodes) {
+        if (counts_for_verdict(h, e))
+            level = MAX(level, MIN(e->level, e->announced_level));
+    }
+    return level;
+}
+
+static bool has_open_alarm(const struct herald *h)
+{
+    ARRAY_EACH (e, &h->episodes) {
+        if (e->is_open && e->level != LEVEL_OK)
+            return true;
+    }
+    return false;
+}
+
+static bool is_verdict_news(const struct herald *h)
+{
+    enum level level = verdict_of(h);
+
+    return level != h->last.level &&
+           (level == LEVEL_CRIT || (level == LEVEL_OK && !has_open_alarm(h)));
+}
+
+static bool has_due_news(const struct herald *h)
+{
+    ARRAY_EACH (e, &h->episodes) {
+        if (wait_of(h, e) <= 0)
+            return true;
+    }
+    return is_verdict_news(h);
+}
+
+static bool expects_news(const struct herald *h, int64_t within_ms)
+{
+    ARRAY_EACH (e, &h->episodes) {
+        int64_t wait_ms = outlook_of(h, e).wait_ms;
+
+        if (wait_ms > 0 && wait_ms <= within_ms)
+            return true;
+    }
+    return h->found == LEVEL_OK && h->lasting != LEVEL_OK &&
+           h->crossed_ms[LEVEL_UNKNOWN] + h->hold_ms - h->now_ms <= within_ms;
+}
+
+/* ---- announcing ---- */
+
+static void announce_episode(struct episode *e, enum news news)
+{
+    e->is_open = news < NEWS_OVER;
+    e->has_ended = e->has_ended || news == NEWS_OVER;
+    if (!e->is_open || e->news != NEWS_BEGAN) /* a beginning that is not delivered remains one */
+        e->news = news;
+    e->announced_level = news == NEWS_BEGAN ? e->level : MAX(e->level, e->announced_level);
+    e->announced_count = news == NEWS_BEGAN ? e->count : MAX(e->count, e->announced_count);
+}
+
+static void count_message(struct herald *h, int source)
+{
+    int64_t *sent_ms = h->sent_ms[source];
+
+    if (sent_ms[0] == h->now_ms)
+        return;
+    memmove(sent_ms + 1, sent_ms, (HERALD_BUSY_COUNT - 1) * sizeof(*sent_ms));
+    sent_ms[0] = h->now_ms;
+}
+
+/* A change of the verdict that is not delivered stays in the message. */
+static void announce_verdict(struct herald *h)
+{
+    struct announcement *a = &h->last;
+    enum level level = verdict_of(h);
+
+    a->missed = h->is_waiting ? a->missed + 1 : 0;
+    if (level != a->level) {
+        a->previous = a->level;
+        a->previous_ms = h->changed_ms ? h->now_ms - h->changed_ms : -1;
+        a->level = level;
+        h->changed_ms = h->now_ms;
+    } else if (!h->is_waiting) {
+        a->previous = level;
+    }
+    h->is_waiting = true;
+}
+
+bool herald_announce(struct herald *h)
+{
+    if (!has_due_news(h)) {
+        h->ready_ms = 0;
+        return false;
+    }
+    if (!h->ready_ms)
+        h->ready_ms = h->now_ms;
+    if (expects_news(h, h->ready_ms + GATHER_MS - h->now_ms))
+        return false;
+    h->ready_ms = 0;
+    ARRAY_EACH (e, &h->episodes) {
+        struct outlook next = outlook_of(h, e);
+
+        if (next.wait_ms > 0)
+            continue;
+        announce_episode(e, next.news);
+        count_message(h, e->source);
+    }
+    announce_verdict(h);
+    return true;
+}
+
+void herald_delivered(struct herald *h)
+{
+    ARRAY_EACH (e, &h->episodes) {
+        e->is_known = e->is_known || e->news != NEWS_NONE;
+        e->news = NEWS_NONE;
+    }
+    h->is_waiting = false;
+}
+
+void herald_release(struct herald *h)
+{
+    ARRAY_EACH (e, &h->episodes)
+        episode_release(e);
+    free(h->episodes.items);
+    *h = (struct herald){0};
+}

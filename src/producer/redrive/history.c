@@ -1,0 +1,342 @@
+#include "producer/redrive/history_internal.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/disk.h"
+#include "base/mem.h"
+#include "base/stable_hash.h"
+#include "base/stop.h"
+#include "journal/action_file.h"
+#include "journal/redrive_lock.h"
+#include "journal/state_file.h"
+#include "monitor/follow/staleness.h"
+
+#define SLICE_MS 1000
+#define WAIT_MS  2 /* for a monitor that is writing into the store */
+
+/* ---- one redrive at a time ---- */
+
+static void unlock_journals(struct history *h)
+{
+    while (h->locks.count > 0)
+        disk_close(&h->locks.items[--h->locks.count]);
+}
+
+/* Takes all locks or none, so that two redrives cannot wait for each other. */
+bool history_lock(struct history *h)
+{
+    if (h->missing.kind != ERR_NONE)
+        return true;
+    ARRAY_EACH (path, &h->journals) {
+        if (!redrive_lock_take(*path, array_add(&h->locks))) {
+            unlock_journals(h);
+            return false;
+        }
+    }
+    return true;
+}
+
+static void mark(void *self, const struct refusal *r, bool is_on_its_way)
+{
+    const struct history *h = self;
+    char place[DISMISSAL_PLACE_SIZE];
+
+    if ((size_t)r->journal < h->locks.count)
+        redrive_lock_mark(h->locks.items[r->journal], h->journals.items[r->journal],
+                          refusal_position(r, place), is_on_its_way);
+}
+
+/* ---- reading ---- */
+
+/* With the same settings and journals as a monitor, this is the store of that monitor. */
+struct history *history_open(const struct config *cfg, const struct arg_list *events)
+{
+    struct history *h = mem_alloc(sizeof(*h));
+    int count = events->count > 0 ? events->count : 1;
+    struct trackers t = {
+        .source_count = count, .events_kept = 1, .logs_kept = 1, .clock = clock_system()};
+
+    h->cfg = cfg;
+    h->paths = mem_alloc_array((size_t)count, sizeof(*h->paths));
+    for (int i = 0; i < count; i++) {
+        h->paths[i] = events->count > 0 ? events->items[i] : cfg->monitor.events_file;
+        *array_add(&h->sources) = (struct tracker_source){.events = h->paths[i], .log = "-"};
+    }
+    t.sources = h->sources.items;
+    field_list_parse(&h->fields, cfg->monitor.fields);
+    h->store = store_new(&(struct store_options){
+        .folder = cfg->monitor.index_folder,
+        .max_mb = cfg->monitor.index_max_mb,
+        .sources = h->paths,
+        .source_count = count,
+        .final_statuses = cfg->order.final_statuses,
+        .done = cfg->order.done,
+        .failed = cfg->order.failed,
+        .waits = {.overdue_after = cfg->order.overdue_after, .kind_field = cfg->order.kind_field},
+        .trace = &cfg->trace,
+        .fields = &h->fields,
+        .clock = t.clock});
+    h->failures.store = h->store;
+    trackers_open(&t);
+    trackers_check(&t, "--redrive", &h->missing);
+    for (int i = 0; i < t.count; i++) {
+        const char *path = t.items[i]->activity->events_reader.path;
+
+        store_name_journal(h->store, path, t.items[i]->activity->log.group);
+        if (!trace_names_has(&h->journals, path))
+            trace_names_add(&h->journals, path, strlen(path));
+    }
+    trackers_release(&t);
+    /* Only history_warn_if_stale needs the logs. Without a name, they are next to the journals. */
+    ARRAY_EACH (s, &h->sources)
+        s->log = events->count == 0 ? cfg->monitor.log_file : NULL;
+    return h;
+}
+
+static uint64_t version_of(const struct history *h, enum action_file file)
+{
+    uint64_t version = 0;
+
+    ARRAY_EACH (path, &h->journals)
+        version = stable_hash_number(version) + action_file_version(*path, file);
+    return version;
+}
+
+static void catch_up(struct history *h)
+{
+    h->versions[FILE_OF_DISMISSALS] = version_of(h, FILE_OF_DISMISSALS);
+    h->versions[FILE_OF_ACTIONS] = version_of(h, FILE_OF_ACTIONS);
+    h->signature = store_signature(h->store);
+    while (stop_count() == 0 && store_update(h->store, SLICE_MS))
+        poll(NULL, 0, store_status(h->store)->is_waiting ? WAIT_MS : 0);
+    store_failures_release(&h->failures);
+    h->read_ms = clock_wall_ms(clock_system());
+    if (store_status(h->store)->coverage.level == COVERAGE_HOLE)
+        h->read_ms = 0;
+}
+
+bool history_recovers(struct history *h)
+{
+    if (stop_count() > 0 || !store_must_recover(h->store))
+        return false;
+    catch_up(h);
+    return true;
+}
+
+/* Without all dismissals, a redrive would send what somebody has ruled out. */
+static int check_store(const struct history *h, struct err *e)
+{
+    const struct store_status *status = store_status(h->store);
+
+    *e = status->failure.kind != ERR_NONE ? status->failure : status->dismissals;
+    return e->kind == ERR_NONE ? 0 : -1;
+}
+
+static int update(void *self, bool is_thorough, struct err *e)
+{
+    struct history *h = self;
+    bool has_news = version_of(h, FILE_OF_DISMISSALS) != h->versions[FILE_OF_DISMISSALS];
+
+    if (is_thorough)
+        has_news |= version_of(h, FILE_OF_ACTIONS) != h->versions[FILE_OF_ACTIONS] ||
+                    store_signature(h->store) != h->signature;
+    if (!has_news)
+        return 0;
+    catch_up(h);
+    return check_store(h, e) < 0 ? err_wrap(e, "stopped") : 1;
+}
+
+/* Only the journal knows the order of a dead letter. */
+static int check_filters(const struct history *h, const struct selection *selection, struct err *e)
+{
+    for (enum selection_key key = 0; key < SELECT_KEYS && h->missing.kind != ERR_NONE; key++)
+        if (selection_uses(selection, key) && filter_table[key].needs_journal)
+            return err_set(e, ERR_USAGE, "--%s: %s; --events names the journal",
+                           selection_option_name(key), h->missing.text);
+    return field_gaps_check(&store_answers(h->store)->field_gaps, selection, e);
+}
+
+/* Perhaps only its owner may read a state file. The id is unknown then. */
+static void read_clusters(struct history *h)
+{
+    ARRAY_EACH (path, &h->journals) {
+        struct checkpoint state = {0};
+        const char *id = state_file_read(*path, &state, NULL) > 0 ? state.cluster_id : "";
+
+        trace_names_add(&h->clusters, id, strlen(id));
+        checkpoint_release(&state);
+    }
+}
+
+int history_read(struct history *h, const struct selection *selection, struct err *e)
+{
+    do {
+        int64_t now_ms;
+
+        catch_up(h);
+        now_ms = clock_wall_ms(clock_system());
+        store_take(h->store, STORE_NO_REFUSALS, now_ms, now_ms);
+    } while (stop_count() == 0 && store_must_recover(h->store));
+    if (h->missing.kind == ERR_NONE)
+        h->missing = store_status(h->store)->journals;
+    if (check_store(h, e) < 0 || check_filters(h, selection, e) < 0)
+        return -1;
+    if (h->missing.kind == ERR_NONE)
+        read_clusters(h);
+    if (!history_is_whole(h))
+        strbuf_adds(
+            &h->problem,
+            "a file of the journal cannot be read or is missing; monitor --refused names it");
+    else if (h->missing.kind != ERR_NONE)
+        strbuf_addf(&h->problem, "%s; --events names the journal", h->missing.text);
+    else
+        strbuf_addf(&h->problem, "%s has no line about them", h->paths[0]);
+    return 0;
+}
+
+void history_free(struct history *h)
+{
+    if (!h)
+        return;
+    store_failures_release(&h->failures);
+    store_free(h->store);
+    unlock_journals(h);
+    free(h->locks.items);
+    free(h->sources.items);
+    free(h->paths);
+    trace_names_release(&h->journals);
+    trace_names_release(&h->clusters);
+    strbuf_release(&h->problem);
+    free(h);
+}
+
+const char *history_path(const struct history *h)
+{
+    return h->journals.count > 0 ? h->journals.items[0] : h->paths[0];
+}
+
+bool history_is_whole(const struct history *h)
+{
+    return h->read_ms != 0;
+}
+
+static void list_open(void *self, struct order_list *out)
+{
+    struct history *h = self;
+    const struct answers *a = store_answers(h->store);
+    const struct list_spec *query =
+        LIST_OLDEST(SIZE_MAX, .of_refusals = true, LIST_WHERE(SELECT_OPEN, ""));
+
+    a->list(a->self, query, out);
+    while (history_recovers(h)) {
+        order_list_release(out);
+        a->list(a->self, query, out);
+    }
+}
+
+static void list_astray(void *self, struct order_list *out)
+{
+    struct history *h = self;
+
+    store_list_sent_astray(h->store, out);
+    while (history_recovers(h)) {
+        order_list_release(out);
+        store_list_sent_astray(h->store, out);
+    }
+}
+
+const char *history_problem(const struct history *h)
+{
+    return strbuf_text(&h->problem);
+}
+
+void history_warn_if_stale(const struct history *h, struct strbuf *out)
+{
+    const struct config *cfg = h->cfg;
+
+    if (h->missing.kind != ERR_NONE)
+        return;
+    staleness_warn(&(struct staleness_question){.sources = h->sources.items,
+                                                .source_count = (int)h->sources.count,
+                                                .silence_ms = cfg->monitor.silence_seconds * 1000,
+                                                .stale_ms = cfg->monitor.stale_seconds * 1000,
+                                                .answers = store_answers(h->store),
+                                                .clock = clock_system()},
+                   out);
+}
+
+void history_add_topics(const struct history *h, struct trace_settings *out)
+{
+    ARRAY_EACH (t, &store_answers(h->store)->services.topics) {
+        struct trace_topic *added;
+
+        if (t->is_dropped || t->role == TOPIC_ORDERS || *t->problem ||
+            trace_settings_find(&h->cfg->trace, t->name))
+            continue;
+        added = trace_settings_add(out, t->name, t->role, "the trace");
+        mem_replace(&added->source, t->source);
+        mem_replace(&added->service, t->service);
+    }
+}
+
+/* ---- the file of actions ---- */
+
+static int check_file(const char *journal, bool is_dry, struct err *e)
+{
+    LOCAL_STRBUF path = {0};
+
+    if (!is_dry)
+        return action_file_append(journal, FILE_OF_ACTIONS, &(struct strbuf){0}, e);
+    if (access(action_file_path(journal, FILE_OF_ACTIONS, &path), W_OK) == 0 ||
+        (errno == ENOENT && disk_folder_allows(path.data, W_OK)))
+        return 0;
+    return err_set(e, ERR_RUNTIME, "%s: %s", path.data, strerror(errno));
+}
+
+int history_check_actions(const struct history *h, bool is_dry, struct err *e)
+{
+    if (h->missing.kind != ERR_NONE)
+        return err_set(e, ERR_USAGE, "%s; --events names the journal", h->missing.text);
+    *e = store_status(h->store)->actions;
+    if (e->kind != ERR_NONE)
+        return -1;
+    ARRAY_EACH (path, &h->journals) {
+        if (check_file(*path, is_dry, e) < 0)
+            return -1;
+    }
+    return 0;
+}
+
+/* The redrive knows its own sends, so they alone are no reason to read the files again. */
+static int append(void *self, int journal, const struct strbuf *lines, struct err *e)
+{
+    struct history *h = self;
+    bool has_news = version_of(h, FILE_OF_ACTIONS) != h->versions[FILE_OF_ACTIONS];
+
+    if (action_file_append(h->journals.items[journal], FILE_OF_ACTIONS, lines, e) < 0)
+        return -1;
+    if (!has_news)
+        h->versions[FILE_OF_ACTIONS] = version_of(h, FILE_OF_ACTIONS);
+    return 0;
+}
+
+struct redrive_journal history_journal(struct history *h, bool can_record)
+{
+    struct redrive_journal journal = {.self = h,
+                                      .dismissals = store_dismissals(h->store),
+                                      .actions = store_actions(h->store),
+                                      .clusters = &h->clusters,
+                                      .list_open = list_open,
+                                      .list_astray = list_astray,
+                                      .update = h->missing.kind == ERR_NONE ? update : NULL,
+                                      .mark = mark,
+                                      .append = can_record ? append : NULL};
+
+    history_letters_fill(&journal);
+    return journal;
+}

@@ -1,0 +1,329 @@
+/* What the journals know about one dead letter, and about the records around it. */
+
+#include "producer/redrive/history_internal.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/stable_hash.h"
+
+/* ---- a failure that the journal has ---- */
+
+/* The journal has only a hash of a key. Most keys are an id, and that can be checked. */
+static const char *key_of(const struct fact *original, const char *id)
+{
+    const char *const guesses[] = {id, original->part, original->customer};
+
+    for (size_t i = 0; i < sizeof(guesses) / sizeof(*guesses); i++)
+        if (guesses[i] && stable_hash(0, guesses[i], strlen(guesses[i])) == original->key)
+            return guesses[i];
+    return NULL;
+}
+
+static struct redrive_original original_of(const struct fact *record)
+{
+    return (struct redrive_original){
+        .place = fact_place(record), .hash = record->value, .key_hash = record->key};
+}
+
+static bool is_matched_by_id(const struct fact *letter)
+{
+    if (letter->names_original || letter->value == letter->original->value)
+        return false;
+    if (fact_is(letter, FACT_IS_UNREAD) || fact_has_own_status(letter))
+        return false;
+    return fact_has_own_status(letter->original);
+}
+
+static void take_copy(struct history *h, const struct fact *letter, struct redrive_history *known)
+{
+    const struct fact *original = letter->original;
+
+    known->letter_hash = letter->value;
+    if (!original)
+        return;
+    known->original = original_of(original);
+    known->is_matched_by_id = is_matched_by_id(letter);
+    known->original_place = record_place_text(h->original, known->original.place);
+    known->has_other_key = original->key && original->key != letter->key;
+    known->key = key_of(original, known->listed.id);
+}
+
+static int32_t latest_epoch(const struct topic *topic, int64_t partition)
+{
+    int32_t epoch = 0;
+
+    ARRAY_EACH (log, &topic->logs) {
+        if ((*log)->partition == partition && (*log)->epoch > epoch)
+            epoch = (*log)->epoch;
+    }
+    return epoch;
+}
+
+/* A record that was sent again keeps the place of its first writing. If the journal lacks the
+ * record, its dead letter may name that place, and otherwise counts with its own. */
+static struct redrive_sequence sequence_of(const struct fact *f, const char *id)
+{
+    const struct topic *topic = f->log->topic;
+    struct record_place place = fact_place(f);
+    int32_t epoch = f->log->epoch;
+
+    if (f->first_ms && f->first_offset >= 0) {
+        place = (struct record_place){place.topic, f->first_partition, f->first_offset};
+    } else if (f->kind == FACT_COPY && f->source && f->refusal && f->refusal->origin) {
+        topic = f->source;
+        place = f->detail->other;
+        epoch = latest_epoch(topic, place.partition);
+    }
+    return (struct redrive_sequence){.order = id ? stable_hash(0, id, strlen(id)) : 0,
+                                     .partition =
+                                         redrive_partition_hash(topic->facts.name, place.partition),
+                                     .epoch = epoch,
+                                     .rank = topic_rules_of(topic)->rank,
+                                     .offset = place.offset,
+                                     .ms = fact_first_ms(f)};
+}
+
+static struct redrive_history describe(struct history *h, const struct fact *failure)
+{
+    const struct refusal *r = failure->refusal;
+    const struct fact *record = failure->original ? failure->original : failure;
+    /* Only the latest dead letter of a record counts for its refusal. */
+    bool is_replaced = r->line != failure->line && r->dead_letter.topic;
+    bool has_come_again = r->resent_ms && !r->is_send_unseen;
+    struct redrive_history known = {.read_ms = h->read_ms,
+                                    .listed = refusal_selectable(r, h->letter),
+                                    .refusal = r,
+                                    .journal =
+                                        store_journal_of_row(h->failures.store, failure->journal),
+                                    .outdated_ms = r->outdated_ms,
+                                    .is_closed = refusal_is_processed(r),
+                                    .is_refused = r->state == REFUSAL_REFUSED,
+                                    .sequence = sequence_of(record->first, r->id),
+                                    .topic = r->topic};
+
+    known.is_resent = !known.is_closed && (has_come_again || is_replaced);
+    known.evidence.topic = r->topic_evidence;
+    if ((size_t)known.journal < h->clusters.count)
+        known.evidence.journal_cluster = h->clusters.items[known.journal];
+    if (failure->kind == FACT_COPY)
+        take_copy(h, failure, &known);
+    else if (fact_is(failure, FACT_IS_WATCHED))
+        known.original =
+            (struct redrive_original){fact_place(failure), failure->value, .is_watched = true};
+    return known;
+}
+
+/* ---- by a dead letter in Kafka ---- */
+
+struct letter_search {
+    const struct letter_marks *marks;
+    const char *group;
+    int64_t other_ms; /* of the newest line about another dead letter at its place; or 0 */
+};
+
+static bool accepts_letter(void *ctx, const struct fact *failure)
+{
+    struct letter_search *search = ctx;
+
+    if (proof_is_same_letter(failure, search->marks))
+        return true;
+    search->other_ms = MAX(search->other_ms, failure->line_ms);
+    return false;
+}
+
+/* After a crash, a tracker writes a dead letter again, and its line names only the second one. */
+static bool accepts_twin(void *ctx, const struct fact *failure)
+{
+    const struct letter_search *search = ctx;
+    const char *service = failure->refusal->service;
+
+    if (failure->kind != FACT_OUTCOME)
+        return false;
+    if (search->group && service && strcmp(service, search->group) != 0)
+        return false;
+    return proof_is_same_letter(failure, search->marks);
+}
+
+static struct redrive_history ask_about_letter(struct history *h, const struct redrive_traits *t,
+                                               const struct letter_marks *marks)
+{
+    struct letter_search search = {.marks = marks, .group = t->group};
+    const struct failure_query by_letter = {
+        .place = t->place, .accepts = accepts_letter, .ctx = &search};
+    const struct failure_query by_record = {.place = t->original_place,
+                                            .is_record = true,
+                                            .since_ms = t->timestamp_ms - PROOF_SKEW_MS,
+                                            .accepts = accepts_twin,
+                                            .ctx = &search};
+    const struct fact *failure = store_failures_find(&h->failures, &by_letter);
+    struct redrive_history known = {0};
+
+    if (!failure && t->original_place)
+        failure = store_failures_find(&h->failures, &by_record);
+    if (failure) {
+        known = describe(h, failure);
+        known.evidence.place = store_failures_place_of(&h->failures, known.refusal);
+        return known;
+    }
+    known.other_letter_ms = search.other_ms;
+    known.evidence.place =
+        store_failures_look_at(&h->failures, t->original_place, t->timestamp_ms, NULL);
+    return known;
+}
+
+static struct redrive_history find(void *self, const struct redrive_traits *traits,
+                                   const struct letter_marks *marks)
+{
+    struct redrive_history known;
+
+    do
+        known = ask_about_letter(self, traits, marks);
+    while (history_recovers(self));
+    return known;
+}
+
+/* ---- by a refusal of a list ---- */
+
+static const struct fact *find_failure_of(struct history *h, const struct refusal *r)
+{
+    char text[DISMISSAL_PLACE_SIZE];
+    const char *letter = record_place_text(text, r->dead_letter);
+    const struct fact *failure;
+
+    do
+        failure = store_failures_find_known(&h->failures, letter ? letter : r->origin, !letter,
+                                            r->refused_ms, r->id);
+    while (history_recovers(h));
+    return failure;
+}
+
+static struct redrive_history find_refusal(void *self, const struct refusal *r)
+{
+    struct history *h = self;
+    const struct fact *failure = find_failure_of(h, r);
+    struct redrive_history known = {0};
+
+    if (failure) {
+        known = describe(h, failure);
+        known.evidence.place = store_failures_place_of(&h->failures, known.refusal);
+    }
+    return known;
+}
+
+static bool is_replaced(void *self, const struct refusal *r)
+{
+    return store_failures_is_replaced(&((struct history *)self)->failures, r);
+}
+
+static struct scan_value read_line(struct history *h, int64_t number, struct arena *arena)
+{
+    const struct fact_line *line = store_failures_read(&h->failures, number, arena);
+
+    return line ? (struct scan_value){JSON_OBJECT, line->text, line->len} : (struct scan_value){0};
+}
+
+static struct journal_copy read_copy(void *self, const struct refusal *r, struct arena *arena)
+{
+    struct history *h = self;
+    const struct fact *letter = r->refused_by ? find_failure_of(h, r) : NULL;
+    const struct fact *original = letter ? letter->original : NULL;
+    int64_t original_line = original && !letter->refusal->lacks_original ? original->line : 0;
+    struct journal_copy copy = {.value_hash = original ? original->value : 0};
+
+    if (!r->refused_by)
+        return (struct journal_copy){.record = read_line(h, r->line, arena)};
+    if (original_line)
+        copy.record = read_line(h, original_line, arena);
+    copy.letter = read_line(h, r->line, arena);
+    return copy;
+}
+
+/* ---- around a dead letter that the journal lacks ---- */
+
+static bool is_order_closed(void *self, const char *id)
+{
+    struct history *h = self;
+    bool is_closed;
+
+    do
+        is_closed = store_failures_is_order_closed(&h->failures, id);
+    while (history_recovers(h));
+    return is_closed;
+}
+
+static void match(void *self, const struct redrive_clues *clues, struct redrive_history *known)
+{
+    struct history *h = self;
+    struct copy_match found;
+
+    do
+        found = store_failures_match(&h->failures, clues->of_letter, &clues->names);
+    while (history_recovers(h));
+    if (clues->names.topic) {
+        known->original =
+            found.original ? original_of(found.original) : (struct redrive_original){0};
+        return;
+    }
+    known->topic = found.topic ? found.topic->facts.name : NULL;
+    known->evidence.topic = found.evidence;
+    if (!found.original)
+        return;
+    known->sequence = sequence_of(found.original->first, NULL);
+    known->is_matched_by_id = found.fit == FITS_ORDER && clues->of_letter.has_id &&
+                              !clues->of_letter.status && fact_has_own_status(found.original);
+}
+
+/* ---- the records of a compacted topic ---- */
+
+struct key_search {
+    const struct actions *actions;
+    void (*visit)(void *ctx, const struct redrive_keyed *record);
+    void *ctx;
+};
+
+static bool is_repeat(const struct fact *record, const struct actions *actions)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+    const struct action *send =
+        actions_sent_to(actions, record_place_text(place, fact_place(record)));
+
+    if (record->first_ms)
+        return true;
+    return send && !send->is_edited && send->at_ms + PROOF_SKEW_MS >= record->record_ms;
+}
+
+static void take_keyed(void *ctx, const struct fact *record)
+{
+    const struct key_search *search = ctx;
+    bool is_traced = record->kind == FACT_RECORD;
+
+    if (record->log->is_replaced || is_repeat(record, search->actions))
+        return;
+    search->visit(search->ctx, &(struct redrive_keyed){.sequence = sequence_of(record, NULL),
+                                                       .is_traced = is_traced,
+                                                       .key = record->key,
+                                                       .value = is_traced ? record->value : 0});
+}
+
+static void visit_keyed(void *self, const char *topic,
+                        void (*visit)(void *ctx, const struct redrive_keyed *record), void *ctx)
+{
+    struct history *h = self;
+
+    do
+        store_failures_visit_records(&h->failures, topic, take_keyed,
+                                     &(struct key_search){store_actions(h->store), visit, ctx});
+    while (history_recovers(h));
+}
+
+void history_letters_fill(struct redrive_journal *journal)
+{
+    journal->find = find;
+    journal->find_refusal = find_refusal;
+    journal->is_replaced = is_replaced;
+    journal->read_copy = read_copy;
+    journal->is_order_closed = is_order_closed;
+    journal->match = match;
+    journal->visit_keyed = visit_keyed;
+}

@@ -1,0 +1,166 @@
+#include "story/story_actions.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "story/story_steps.h"
+
+/* A record with a time further from that of the send is another one, in a recreated topic. */
+#define SEND_TAKES_MS 3600000
+
+/* ---- records that were sent again ---- */
+
+static bool is_at(struct record_place place, const char *named)
+{
+    char text[DISMISSAL_PLACE_SIZE];
+
+    return named && record_place_text(text, place) && strcmp(text, named) == 0;
+}
+
+bool story_send_is_of(const struct action *send, const struct fact *f)
+{
+    if (f->kind == FACT_COPY)
+        return is_at(fact_place(f), send->dead_letter);
+    return is_at(fact_place(f), send->record) ||
+           (f->detail && is_at(f->detail->other, send->dead_letter));
+}
+
+static const struct action *send_of(const struct story *s, const struct fact *f)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+    const struct action *send =
+        actions_sent_to(&s->catalog->actions, record_place_text(place, fact_place(f)));
+
+    if (!send || llabs(send->at_ms - f->record_ms) >= SEND_TAKES_MS)
+        return NULL;
+    /* An edit may have given an unreadable record its id. */
+    if (!send->is_edited && send->id && s->id && strcasecmp(send->id, s->id) != 0)
+        return NULL;
+    return send;
+}
+
+void story_join_sends(struct story *s)
+{
+    bool has_failed = false;
+
+    if (s->catalog->actions.lines.count == 0)
+        return;
+    ARRAY_EACH (f, &s->facts)
+        has_failed |= fact_is(*f, FACT_IS_REFUSAL);
+    for (size_t at = 0; has_failed && at < s->facts.count; at++) {
+        struct fact *f = s->facts.items[at];
+
+        f->first = f->first->first;
+        f->send = f->kind == FACT_COPY ? NULL : send_of(s, f);
+        for (size_t i = at; f->send && f->first == f && i-- > 0;) {
+            const struct fact *before = s->facts.items[i];
+
+            if (before->log->topic == f->log->topic && story_send_is_of(f->send, before))
+                f->first = before->first;
+        }
+    }
+}
+
+/* ---- the actions of an order ---- */
+
+static bool is_on(const char *place, const char *topic)
+{
+    size_t len = strlen(topic);
+
+    return place && strncmp(place, topic, len) == 0 && (place[len] == '/' || !place[len]);
+}
+
+/* Two shops may use the same id, each on a topic of its own. */
+static bool is_about(const struct action *a, const struct story *s)
+{
+    ARRAY_EACH (f, &s->facts) {
+        const char *topic = (*f)->log->topic->facts.name;
+
+        if ((*f)->kind != FACT_OUTCOME || is_on(a->topic, topic) || is_on(a->record, topic))
+            return true;
+    }
+    return s->facts.count == 0 || (!a->topic && !a->record);
+}
+
+static int64_t newest_event_ms(const struct story *s)
+{
+    int64_t newest_ms = 0;
+
+    ARRAY_EACH (f, &s->facts) {
+        if ((*f)->is_step)
+            newest_ms = MAX(newest_ms, fact_first_ms((*f)->first));
+    }
+    return newest_ms;
+}
+
+void story_address_action(const struct story *s, struct action *a)
+{
+    a->id = s->id;
+    a->topic = s->facts.items[s->facts.count - 1]->log->topic->facts.name;
+    a->event_ms = newest_event_ms(s);
+}
+
+/* An event that still waited in Kafka is newer, too, since the person could not see it. But a known
+ * one may get a slightly later time when a trace reads it again. */
+static bool has_newer_event(const struct story *s, const struct action *closing)
+{
+    int64_t newest_ms = newest_event_ms(s);
+
+    return newest_ms > MAX(closing->at_ms, closing->event_ms) ||
+           (closing->event_ms && newest_ms > closing->event_ms + FACT_SKEW_MS);
+}
+
+const struct action *story_closing(const struct story *s)
+{
+    for (const struct action_link *l = actions_of_order(&s->catalog->actions, s->id); l;
+         l = l->older) {
+        const struct action *a = l->action;
+
+        if ((a->kind == ACTION_CLOSED || a->kind == ACTION_UNCLOSED) && is_about(a, s))
+            return a->kind == ACTION_CLOSED && !has_newer_event(s, a) ? a : NULL;
+    }
+    return NULL;
+}
+
+const struct action *story_note(const struct story *s)
+{
+    for (const struct action_link *l = actions_of_order(&s->catalog->actions, s->id); l;
+         l = l->older)
+        if (l->action->kind == ACTION_NOTED && is_about(l->action, s))
+            return l->action;
+    return NULL;
+}
+
+/* The dismissals that a closing brings with it have its time, and say nothing new. */
+static bool is_side_effect(const struct action *dismissal, const struct action_link *others)
+{
+    while (others && others->action->at_ms > dismissal->at_ms)
+        others = others->older;
+    return others && others->action->at_ms == dismissal->at_ms &&
+           (others->action->kind == ACTION_CLOSED || others->action->kind == ACTION_UNCLOSED);
+}
+
+static int by_time(const void *left, const void *right)
+{
+    const struct action *a = *(const struct action *const *)left;
+    const struct action *b = *(const struct action *const *)right;
+
+    return a->at_ms != b->at_ms
+               ? COMPARE(a->at_ms, b->at_ms)
+               : strverscmp(a->record ? a->record : "", b->record ? b->record : "");
+}
+
+void story_actions(const struct story *s, struct story_actions *out)
+{
+    const struct action_link *others = actions_of_order(&s->catalog->actions, s->id);
+
+    for (const struct action_link *l = others; l; l = l->older)
+        if (is_about(l->action, s))
+            *array_add(out) = l->action;
+    for (const struct action_link *l = actions_of_order(&s->catalog->dismissals, s->id); l;
+         l = l->older)
+        if (is_about(l->action, s) && !is_side_effect(l->action, others))
+            *array_add(out) = l->action;
+    array_sort(out, by_time);
+}

@@ -1,0 +1,117 @@
+#include "tracker/consume/consume_internal.h"
+
+#define FLUSH_MS   2000  /* max. wait for the journal at the end */
+#define EMPTY_MS   5000  /* a group gives a new member nothing until others have released it */
+#define REFUSED_MS 60000 /* of --drain, for orders that alone are refused */
+
+bool drain_is_at_end(const struct consume *c, const struct lane *lane)
+{
+    bool is_draining = c->policy.lane.is_drain || c->phase == CONSUME_DRAINING;
+
+    return lane->has_stopped || (is_draining && lane->position >= 0 && lane->position >= lane->end);
+}
+
+static void begin_flushing(struct consume *c)
+{
+    c->phase = CONSUME_FLUSHING;
+    c->phase_deadline_ms = c->env.now_ms + FLUSH_MS;
+    c->are_ends_unknown = c->policy.lane.is_drain && !c->was_assigned;
+    for (size_t i = 0; i < c->lane_count; i++) {
+        struct lane *lane = c->lanes[i];
+
+        lane_abandon(lane, &c->env);
+        if (lane->position < 0)
+            c->are_ends_unknown = true;
+        else if (lane->end > lane->position)
+            c->remaining += lane->end - lane->position;
+    }
+}
+
+void consume_stop(struct consume *c)
+{
+    const struct source *s = c->ports.source;
+
+    if (c->phase != CONSUME_RUNNING)
+        return;
+    c->env.now_ms = clock_mono_ms(c->ports.clock);
+    c->phase = CONSUME_DRAINING;
+    c->phase_deadline_ms = c->env.stop_at_ms = c->env.now_ms + c->policy.drain_timeout_ms;
+    if (c->env.pace.down_ms > 0)
+        c->env.pace.paused_to_ms = 0; /* the processor gets one more attempt */
+    for (size_t i = 0; i < c->lane_count && !c->policy.lane.is_drain; i++) {
+        int64_t high = s->high_watermark(s->self, c->lanes[i]->partition);
+
+        if (high > c->lanes[i]->end)
+            c->lanes[i]->end = high;
+    }
+}
+
+void consume_abort(struct consume *c)
+{
+    consume_stop(c);
+    c->env.now_ms = clock_mono_ms(c->ports.clock);
+    if (c->phase == CONSUME_DRAINING)
+        begin_flushing(c);
+}
+
+/* A stop does not wait for partitions of which it is not known yet where they start. */
+static bool has_reached_ends(const struct consume *c)
+{
+    for (size_t i = 0; i < c->lane_count; i++) {
+        const struct lane *lane = c->lanes[i];
+        bool is_over = drain_is_at_end(c, lane) && lane_is_idle(lane);
+
+        if (!is_over && !(lane->position < 0 && c->phase == CONSUME_DRAINING))
+            return false;
+    }
+    return !c->is_revoking;
+}
+
+static bool are_lines_durable(const struct consume *c)
+{
+    for (size_t i = 0; i < c->lane_count; i++)
+        if (!watermark_is_durable(&c->lanes[i]->watermark))
+            return false;
+    return true;
+}
+
+/* With --drain no further order comes that could show whether those that are refused are to blame.
+ * The next run tries them again. */
+static void end_if_refused(struct consume *c)
+{
+    const struct pace *p = &c->env.pace;
+
+    if (p->down_ms == 0 || !p->is_alone || c->env.now_ms - p->down_ms < REFUSED_MS)
+        return;
+    err_set(&c->failure, ERR_RUNTIME, "the handler accepts none of the remaining orders: %s",
+            c->env.unavailable_why);
+    consume_abort(c);
+}
+
+void drain_serve(struct consume *c)
+{
+    switch (c->phase) {
+    case CONSUME_RUNNING:
+        if (c->policy.lane.is_drain && c->was_assigned && has_reached_ends(c) &&
+            (c->lane_count > 0 || c->env.now_ms - c->assigned_ms >= EMPTY_MS))
+            begin_flushing(c);
+        else if (c->policy.lane.is_drain)
+            end_if_refused(c);
+        break;
+    case CONSUME_DRAINING:
+        if (has_reached_ends(c) || c->env.now_ms >= c->phase_deadline_ms)
+            begin_flushing(c);
+        break;
+    case CONSUME_FLUSHING:
+        if (!are_lines_durable(c) && c->env.now_ms < c->phase_deadline_ms) {
+            c->ports.journal->flush_soon(c->ports.journal->self);
+            break;
+        }
+        c->phase = CONSUME_DONE;
+        for (size_t i = 0; i < c->lane_count; i++)
+            c->remaining += watermark_remaining(&c->lanes[i]->watermark);
+        break;
+    case CONSUME_DONE:
+        break;
+    }
+}

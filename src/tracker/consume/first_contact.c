@@ -1,0 +1,73 @@
+/* The first contact with a topic. Until one of its records has fitted the settings, a record that
+ * does not fit says more about the settings than about the record. So the lanes park such records
+ * instead of making dead letters of them. If the first hundred records are all like that, the
+ * tracker ends without a commit, and the user can correct the settings. */
+
+#include "tracker/consume/consume_internal.h"
+
+#define FIRST_RECORDS 100
+
+#define EMPTY_FILE                                                                               \
+    "if you wanted a trace, check that the settings file is not empty, as it is after a failed " \
+    "tracker --discover; otherwise "
+#define DETECT                                                                                  \
+    "tracker --detect proposes the order.* settings that fit the newest records; to make dead " \
+    "letters of them after all, run once with -s dlq.wait_for_first_order=false"
+
+bool first_contact_is_unasked(const struct consume *c)
+{
+    return c->env.is_first_contact && c->policy.lane.format.kind == ORDER_BUILTIN;
+}
+
+const char *first_contact_remedy(const struct consume *c)
+{
+    return first_contact_is_unasked(c) ? EMPTY_FILE DETECT : DETECT;
+}
+
+/* Even a commit of the first offset would leave a group behind that seems to lag for ever. So it
+ * waits until a record has fitted, unless the partitions are empty. */
+static void commit_starts(struct consume *c)
+{
+    const struct source *s = c->ports.source;
+
+    for (size_t i = 0; c->env.is_first_contact && i < c->lane_count; i++)
+        if (c->lanes[i]->is_start_deferred && c->lanes[i]->end > c->lanes[i]->watermark.durable)
+            return;
+    for (size_t i = 0; i < c->lane_count; i++) {
+        struct lane *lane = c->lanes[i];
+
+        if (lane->is_start_deferred && !lane->is_revoked)
+            s->store(s->self, lane->partition, lane->watermark.durable, &lane->watermark.last);
+        lane->is_start_deferred = false;
+    }
+}
+
+void first_contact_check(struct consume *c)
+{
+    const struct slot *slot = NULL;
+    bool can_read = false;
+    size_t waiting = 0;
+
+    if (!c->policy.is_first_contact)
+        return;
+    commit_starts(c);
+    if (!c->env.is_first_contact) {
+        c->ports.journal->note_order(c->ports.journal->self);
+        c->policy.is_first_contact = false;
+    }
+    if (!c->env.is_first_contact || c->phase != CONSUME_RUNNING)
+        return;
+    for (size_t i = 0; i < c->lane_count; i++) {
+        const struct lane *lane = c->lanes[i];
+
+        waiting += lane->slots.counts[SLOT_PARKED];
+        can_read |= !drain_is_at_end(c, lane) && lane_has_room(lane, &c->env);
+        if (!slot)
+            slot = slots_first(&lane->slots, SLOT_PARKED);
+    }
+    if (!slot || (waiting < FIRST_RECORDS && can_read))
+        return;
+    err_set(&c->failure, ERR_USAGE, "none of %zu records fits the settings: %s; %s", waiting,
+            slot->error, first_contact_remedy(c));
+    consume_abort(c);
+}

@@ -1,0 +1,472 @@
+#include "tracker/consume/lane.h"
+
+#include <assert.h>
+#include <stdio.h>
+
+#include "record/log_event.h"
+#include "tracker/consume/fate.h"
+#include "tracker/consume/give_up.h"
+
+void lane_init(struct lane *lane, int32_t partition, uint32_t epoch)
+{
+    *lane = (struct lane){.partition = partition,
+                          .epoch = epoch,
+                          .position = -1,
+                          .expected = -1,
+                          .end = -1,
+                          .same_log = same_log_begin(&(struct same_log){.last.offset = -1})};
+    watermark_init(&lane->watermark);
+    lane->watermark.mark.partition = partition;
+}
+
+void lane_release(struct lane *lane)
+{
+    slots_release(&lane->slots);
+    watermark_release(&lane->watermark);
+    *lane = (struct lane){0};
+}
+
+uint64_t lane_tag(const struct lane *lane, const struct slot *slot)
+{
+    return (uint64_t)lane->epoch << 32 | slot->serial;
+}
+
+bool lane_has_room(const struct lane *lane, const struct lane_env *env)
+{
+    const struct slots *s = &lane->slots;
+    bool is_looking = s->counts[SLOT_PARKED] > 0; /* for an order that is processed */
+    size_t open = is_looking ? s->counts[SLOT_READY] + s->counts[SLOT_ATTEMPTING] +
+                                   s->counts[SLOT_WAITING] + s->counts[SLOT_SENDING]
+                             : s->count;
+
+    if (s->count == 0)
+        return true;
+    if (env->policy->ordering == LANE_ORDER_PARTITION && !(is_looking && env->is_first_contact))
+        return false;
+    /* All wait for an order that is processed. Without room for one more, none would be. */
+    if (is_looking && open == 0 && s->held_bytes < 2 * env->window_bytes)
+        return true;
+    return open < env->policy->window &&
+           (env->window_bytes == 0 || s->held_bytes < env->window_bytes);
+}
+
+/* If its oldest record is settled, the line follows in this turn and makes room. */
+bool lane_is_stuck(const struct lane *lane, const struct lane_env *env)
+{
+    return env->window_bytes > 0 && lane->slots.held_bytes >= env->window_bytes &&
+           slots_at(&lane->slots, 0)->state != SLOT_SETTLED;
+}
+
+bool lane_is_leaving(const struct lane *lane)
+{
+    return lane->is_revoked && !lane->is_ending;
+}
+
+bool lane_is_idle(const struct lane *lane)
+{
+    return lane->slots.count == 0;
+}
+
+bool lane_waits_for_processor(const struct lane *lane, const struct lane_env *env)
+{
+    return env->pace.down_ms > 0 && !lane_is_idle(lane);
+}
+
+/* ---- journal lines ---- */
+
+/* Since the order's own timestamp, or else the record's. 0 if neither is known. */
+static int64_t latency_ms(const struct slot *slot, int64_t wall_ms)
+{
+    int64_t begin = slot->order.time_ms >= 0 ? slot->order.time_ms : slot->message.timestamp_ms;
+
+    return begin < 0 ? 0 : wall_ms - begin;
+}
+
+static void complete_line(const struct lane *lane, struct slot *slot, const struct lane_env *env)
+{
+    struct record_line *r = &slot->line;
+    const struct message *m = &slot->message;
+    enum lane_payload payload = env->policy->payload;
+    bool is_failure = r->outcome != RECORD_PROCESSED;
+
+    r->timestamp_ms = env->wall_ms;
+    r->message = *m;
+    r->order = &slot->order;
+    r->error = slot->error[0] ? slot->error : NULL;
+    r->replay = m->offset < lane->watermark.mark.rewind_end;
+    /* Markers, aborted and compacted records. */
+    r->skipped = lane->expected < 0 ? 0 : m->offset - lane->expected;
+    r->elsewhere = lane->elsewhere;
+    r->latency_ms = latency_ms(slot, env->wall_ms);
+    r->dlq_topic = r->outcome == RECORD_DEAD_LETTERED ? env->policy->dlq_topic : NULL;
+    r->watched_group = env->policy->watched_group;
+    r->with_order =
+        payload == LANE_PAYLOAD_BOTH || (payload == LANE_PAYLOAD_FAILURES && is_failure);
+    r->with_raw = r->with_order || payload == LANE_PAYLOAD_RAW;
+    r->with_fields = payload == LANE_PAYLOAD_FIELDS;
+    r->fields = env->policy->fields;
+}
+
+static void release_last(struct lane *lane, const struct lane_env *env)
+{
+    if (lane->last.handle)
+        env->source->release(env->source->self, &lane->last);
+    lane->last.handle = NULL;
+}
+
+/* Only one record of each batch is hashed, so the last one stays until the batch is closed. */
+uint64_t lane_take_hash(struct lane *lane, const struct lane_env *env)
+{
+    uint64_t hash = lane->last.handle ? message_mark(&lane->last).hash : 0;
+
+    release_last(lane, env);
+    return hash;
+}
+
+/* This order is invariant 2 of docs/internals.md. */
+void lane_write_lines(struct lane *lane, struct lane_env *env)
+{
+    struct metrics *metrics = &env->metrics;
+
+    while (lane->slots.count > 0 && slots_at(&lane->slots, 0)->state == SLOT_SETTLED) {
+        struct slot *slot = slots_at(&lane->slots, 0);
+        const struct record_line *r = &slot->line;
+
+        assert(slot->message.offset >= lane->expected); /* invariant 3 */
+        complete_line(lane, slot, env);
+        journal_line_write(r, &env->lines);
+        lane->expected = lane->watermark.mark.next = slot->message.offset + 1;
+        lane->watermark.mark.timestamp_ms = slot->message.timestamp_ms;
+        if (r->processor && !env->policy->watches)
+            lane->watermark.mark.processor = r->processor;
+        lane->elsewhere = 0;
+        metrics->received++;
+        metrics->outcomes[r->outcome]++;
+        histogram_add(&metrics->latency, r->latency_ms);
+        if (env->observe)
+            env->observe(env->observe_ctx, r);
+        release_last(lane, env);
+        lane->last = slot->message;
+        lane->last.header_count = 0; /* they go with the slot */
+        slots_pop(&lane->slots, &env->pool);
+    }
+}
+
+/* ---- reading orders ---- */
+
+/* Returns RECORD_REASON_NONE, or why the record can never be processed, with `e`. */
+static enum record_reason decode(struct slot *slot, struct lane_env *env, struct err *e)
+{
+    const struct lane_policy *policy = env->policy;
+    struct message *m = &slot->message;
+
+    /* The headers would take a tenth of the time of a simulated order. */
+    if (policy->processor || policy->format.reads_headers)
+        env->source->read_headers(env->source->self, m, &slot->arena);
+    if (policy->processor) {
+        slot->id = arena_alloc(&slot->arena, sizeof(*slot->id));
+        *slot->id = record_id_of(m);
+        slot->line.first_timestamp_ms = slot->id->first_timestamp_ms;
+        slot->line.first_partition = slot->id->first_partition;
+        slot->line.first_offset = slot->id->first_offset;
+    }
+    if (m->value && m->value_len > policy->max_message_bytes) {
+        slot->order = (struct order_facts){.kind = policy->format.kind, .time_ms = -1};
+        err_set(e, ERR_RUNTIME, "value of %zu bytes is larger than tracker.max_message_bytes (%zu)",
+                m->value_len, policy->max_message_bytes);
+        return RECORD_TOO_LARGE;
+    }
+    return policy->format.read(&policy->format, m, &slot->arena, &slot->order, e);
+}
+
+/* Whoever has set no format may not have meant to start a consumer at all. Then no invalid record
+ * is taken for a broken order, unless our own producer has written it. */
+static enum order_fit fit_of(struct slot *slot, const struct lane_env *env,
+                             enum record_reason reason)
+{
+    const struct order_format *format = &env->policy->format;
+    struct message *m = &slot->message;
+
+    if (format->kind == ORDER_BUILTIN && reason != RECORD_REASON_NONE) {
+        env->source->read_headers(env->source->self, m, &slot->arena);
+        if (!header_is(header_find(m->headers, m->header_count, "ce_source"), "producer-service"))
+            return ORDER_IS_FOREIGN;
+    }
+    return order_format_fit(format, m, reason);
+}
+
+/* Returns false if the record can never be processed. Then its fate is decided, but it waits while
+ * the settings may be wrong for the whole topic. */
+static bool read_order(struct lane *lane, struct slot *slot, struct lane_env *env)
+{
+    struct err why;
+    enum record_reason reason = decode(slot, env, &why);
+    enum order_fit fit = ORDER_FITS;
+
+    slots_count_order(&lane->slots, &env->pool, slot, env->window_bytes);
+    slot->is_forgotten = false;
+    if (env->is_first_contact)
+        fit = fit_of(slot, env, reason);
+    if (fit == ORDER_FITS || env->policy->watches)
+        env->is_first_contact = false;
+    if (reason == RECORD_REASON_NONE || env->policy->watches)
+        return true;
+    slot->line.attempts = 1;
+    if (why.kind == ERR_USAGE)
+        fate_halt(lane, slot, env, reason, why.text);
+    else if (fit == ORDER_IS_FOREIGN)
+        fate_park_unfit(lane, slot, env, reason, why.text);
+    else
+        fate_refuse(lane, slot, env, reason, why.text);
+    return false;
+}
+
+/* ---- attempts ---- */
+
+static bool begin_attempt(struct lane *lane, struct slot *slot, struct lane_env *env)
+{
+    struct attempt_result result;
+    struct attempt attempt = {
+        .tag = lane_tag(lane, slot),
+        .message = &slot->message,
+        .order = &slot->order,
+        .number = slot->line.attempts + 1,
+    };
+    enum attempt_start started;
+
+    if (slot->is_forgotten && !read_order(lane, slot, env))
+        return true;
+    attempt.id = slot->id;
+    slot->started_ms = env->now_ms;
+    started = env->processor->start(env->processor->self, &attempt, env->now_ms, &result);
+    if (started == ATTEMPT_FULL)
+        return false;
+    slot->line.attempts++;
+    breaker_note_attempt(&env->breaker, &slot->evidence);
+    if (started == ATTEMPT_ANSWERED) {
+        fate_decide(lane, slot, env, &result);
+        return true;
+    }
+    slot->in_flight = ++env->in_flight;
+    slots_set(&lane->slots, slot, SLOT_ATTEMPTING);
+    return true;
+}
+
+/* A lane may exceed its share only while half a share stays free. Otherwise one partition with slow
+ * answers would leave nothing for the others (invariant 8). */
+static bool has_attempts_left(const struct lane *lane, const struct lane_env *env)
+{
+    size_t max = pace_limit(&env->pace);
+
+    if (lane_is_leaving(lane) || env->now_ms < env->pace.paused_to_ms)
+        return false;
+    if (max == 0)
+        return true;
+    if (env->in_flight >= max)
+        return false;
+    return lane->slots.counts[SLOT_ATTEMPTING] < env->share ||
+           max - env->in_flight > (env->share + 1) / 2;
+}
+
+static bool is_less_suspicious(const struct slot *a, const struct slot *b)
+{
+    if (a->letter.last_failure_ms != b->letter.last_failure_ms)
+        return a->letter.last_failure_ms < b->letter.last_failure_ms;
+    return a->started_ms <= b->started_ms;
+}
+
+/* Returns the ready slot whose order has not failed for the longest time, or NULL. If many have
+ * never been tried, the newest: bad orders often come together, and hold up those after them. */
+static struct slot *least_suspicious(const struct slots *s)
+{
+    struct slot *found = NULL;
+
+    for (size_t i = s->ready_from; s->counts[SLOT_READY] > 0 && i < s->count; i++) {
+        struct slot *slot = slots_at(s, i);
+
+        if (slot->state == SLOT_READY && (!found || is_less_suspicious(slot, found)))
+            found = slot;
+    }
+    return found;
+}
+
+static void begin_ready(struct lane *lane, struct lane_env *env)
+{
+    struct slots *s = &lane->slots;
+    size_t i, still_ready;
+
+    /* The processor may have refused some orders for themselves: they must not hold up others that
+     * would show that it is available. */
+    while (pace_prefers_untried(&env->pace, env->now_ms) && has_attempts_left(lane, env)) {
+        struct slot *slot = least_suspicious(s);
+
+        if (!slot || !begin_attempt(lane, slot, env))
+            return;
+    }
+    i = s->ready_from;
+    still_ready = s->count;
+    for (; s->counts[SLOT_READY] > 0 && i < s->count && has_attempts_left(lane, env); i++) {
+        struct slot *slot = slots_at(s, i);
+
+        if (slot->state == SLOT_READY)
+            begin_attempt(lane, slot, env);
+        if (slot->state == SLOT_READY && i < still_ready)
+            still_ready = i;
+    }
+    s->ready_from = i < still_ready ? i : still_ready;
+}
+
+/* ---- new records ---- */
+
+void lane_take(struct lane *lane, struct lane_env *env, const struct message *m)
+{
+    struct slot *slot = slots_push(&lane->slots, &env->pool, m);
+
+    slot->taken_ms = env->now_ms;
+    slot->message.has_short_id =
+        env->policy->has_short_ids || m->offset < lane->watermark.mark.short_id_end;
+    lane->position = m->offset + 1;
+    if (read_order(lane, slot, env) &&
+        (env->policy->ordering != LANE_ORDER_KEY || !slots_hold_by_key(&lane->slots)))
+        begin_ready(lane, env);
+    lane_write_lines(lane, env);
+}
+
+/* ---- deadlines ---- */
+
+static bool sleeps(const struct slot *slot)
+{
+    return slot->state == SLOT_WAITING || slot->state == SLOT_PARKED || slot->state == SLOT_BLOCKED;
+}
+
+static bool has_sleepers(const struct lane *lane)
+{
+    const size_t *counts = lane->slots.counts;
+
+    return counts[SLOT_WAITING] + counts[SLOT_PARKED] + counts[SLOT_BLOCKED] > 0;
+}
+
+int64_t lane_due_ms(const struct lane *lane)
+{
+    int64_t due = INT64_MAX;
+
+    for (size_t i = 0; has_sleepers(lane) && i < lane->slots.count; i++) {
+        const struct slot *slot = slots_at(&lane->slots, i);
+
+        if (sleeps(slot) && slot->deadline_ms < due)
+            due = slot->deadline_ms;
+    }
+    return due;
+}
+
+static void wake_sleepers(struct lane *lane, struct lane_env *env)
+{
+    for (size_t i = 0; has_sleepers(lane) && i < lane->slots.count; i++) {
+        struct slot *slot = slots_at(&lane->slots, i);
+
+        if (!sleeps(slot) || slot->deadline_ms > env->now_ms)
+            continue;
+        if (slot->state == SLOT_BLOCKED)
+            give_up_send(lane, slot, env);
+        else
+            slots_set(&lane->slots, slot, SLOT_READY);
+    }
+}
+
+void lane_run(struct lane *lane, struct lane_env *env)
+{
+    if (lane_is_leaving(lane))
+        return;
+    wake_sleepers(lane, env);
+    begin_ready(lane, env);
+}
+
+/* ---- abandoning records ---- */
+
+/* Abandons all records from the i-th slot on: they are read again, if Kafka has them. */
+static void abandon_from(struct lane *lane, struct lane_env *env, size_t i)
+{
+    struct slots *s = &lane->slots;
+    char which[24];
+    int64_t from;
+
+    if (i >= s->count)
+        return;
+    from = slots_at(s, i)->message.offset;
+    snprintf(which, sizeof(which), "partition %d", (int)lane->partition); /* or lines are omitted */
+    if (lane->is_ending && !env->policy->watches)
+        log_with(env->log, EVENT_PARTITION_ABANDONED, which, LOG_INT("partition", lane->partition),
+                 LOG_INT("from", from), LOG_INT("to", lane->position));
+    lane->position = from;
+    while (s->count > i) {
+        struct slot *slot = slots_at(s, s->count - 1);
+
+        breaker_forget(&env->breaker, &slot->evidence);
+        env->in_flight -= slot->state == SLOT_ATTEMPTING;
+        if (slot->state == SLOT_ATTEMPTING && env->processor->cancel)
+            env->processor->cancel(env->processor->self, lane_tag(lane, slot));
+        env->source->release(env->source->self, &slot->message);
+        slots_drop_newest(s, &env->pool);
+    }
+}
+
+static bool is_in_progress(const struct slot *slot)
+{
+    return slot->state == SLOT_ATTEMPTING || slot->state == SLOT_SENDING ||
+           slot->state == SLOT_SETTLED;
+}
+
+void lane_cut_waiting(struct lane *lane, struct lane_env *env)
+{
+    size_t i = 0;
+
+    while (i < lane->slots.count && is_in_progress(slots_at(&lane->slots, i)))
+        i++;
+    abandon_from(lane, env, i);
+}
+
+/* True if the record cannot be settled before the stop. */
+static bool is_too_late(const struct lane_env *env, const struct slot *slot)
+{
+    if (slot->state == SLOT_READY)
+        return env->pace.down_ms > 0 && env->now_ms < env->pace.paused_to_ms;
+    return (slot->state == SLOT_WAITING && slot->had_last_chance) || slot->state == SLOT_PARKED;
+}
+
+void lane_finish(struct lane *lane, struct lane_env *env)
+{
+    struct slots *s = &lane->slots;
+    size_t first = 0;
+
+    for (size_t i = 0; s->counts[SLOT_WAITING] > 0 && i < s->count; i++) {
+        struct slot *slot = slots_at(s, i);
+
+        if (slot->state != SLOT_WAITING || slot->had_last_chance)
+            continue;
+        if (slot->must_wait && slot->deadline_ms < env->stop_at_ms)
+            continue;
+        slot->had_last_chance = true;
+        if (!slot->must_wait)
+            slot->deadline_ms = env->now_ms;
+    }
+    lane_run(lane, env);
+    while (first < s->count && !is_too_late(env, slots_at(s, first)))
+        first++;
+    if (first == s->count)
+        return;
+    abandon_from(lane, env, first);
+    lane->has_stopped = true;
+}
+
+void lane_end(struct lane *lane, struct lane_env *env)
+{
+    lane->is_ending = true;
+    if (env->policy->watches) /* the commits for which they wait would be those of another log */
+        abandon_from(lane, env, 0);
+}
+
+void lane_abandon(struct lane *lane, struct lane_env *env)
+{
+    release_last(lane, env);
+    abandon_from(lane, env, 0);
+}

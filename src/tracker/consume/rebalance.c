@@ -1,0 +1,354 @@
+#include "tracker/consume/consume_internal.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+#include "base/shell_word.h"
+#include "record/commit_text.h"
+#include "record/log_event.h"
+#include "tracker/consume/placement.h"
+
+#define REVOKE_MS       2000  /* max. time for the records in progress of revoked partitions */
+#define ENDING_MS       30000 /* more, for those that nobody can read again */
+#define DOUBT_REPORT_MS 60000 /* between two log lines about the same doubt */
+
+/* How a start is logged and journaled. */
+static const struct {
+    enum log_event_id event;
+    enum journal_kind line;
+    const char *skip_cause; /* why offsets that Kafka still has were skipped */
+    bool is_other_log;      /* the journaled offsets mean other records */
+} starts[START_KIND_COUNT] = {
+    [START_GAP] = {EVENT_OFFSETS_EXPIRED, JOURNAL_GAP, NULL, false},
+    [START_SKIPPED] = {EVENT_OFFSETS_SKIPPED, JOURNAL_GAP, "foreign_commit", false},
+    [START_SET_BACK] = {EVENT_JOURNAL_SET_BACK, JOURNAL_GAP, "journal_set_back", false},
+    [START_REWIND] = {EVENT_OFFSETS_REWOUND, JOURNAL_REPLAY, NULL, false},
+    [START_OTHER_GROUP] = {EVENT_JOURNAL_OTHER_GROUP, JOURNAL_REPLAY, NULL, false},
+    [START_OTHER_CLUSTER] = {EVENT_JOURNAL_OTHER_CLUSTER, JOURNAL_REPLAY, NULL, true},
+    [START_RECREATED] = {EVENT_TOPIC_RECREATED, JOURNAL_REPLAY, NULL, true},
+    [START_CUT] = {EVENT_TOPIC_RECORDS_LOST, JOURNAL_REPLAY, NULL, true},
+};
+
+/* Each partition has a text of its own: the log omits lines with the same one. */
+static void log_skip(const struct consume *c, const struct lane *lane, const struct start *start)
+{
+    LOCAL_STRBUF range = {0};
+    LOCAL_STRBUF remedy = {0};
+    LOCAL_STRBUF group = {0};
+
+    shell_word_add(&group, c->policy.lane.group);
+    strbuf_addf(&range, "partition %" PRId32 ", offsets %" PRId64 " to %" PRId64, lane->partition,
+                start->from, start->to - 1);
+    strbuf_addf(
+        &remedy,
+        "if your code lacks them, stop the group, then kafka-consumer-groups --bootstrap-server %s "
+        "--group %s --topic %s:%" PRId32 " --reset-offsets --to-offset %" PRId64 " --execute",
+        c->policy.broker, group.data, c->policy.topic, lane->partition, start->from);
+    log_with(c->ports.log, starts[start->kind].event, range.data,
+             LOG_INT("partition", lane->partition), LOG_INT("from", start->from),
+             LOG_INT("to", start->to), LOG_TEXT("remedy", remedy.data));
+}
+
+/* Journals and logs a start that does not simply continue, before all records that follow. */
+static void write_start_line(struct consume *c, struct lane *lane, const struct start *start)
+{
+    bool is_other_log = starts[start->kind].is_other_log;
+
+    if (start->kind == START_NORMAL)
+        return;
+    journal_line_write_range(&(struct range_line){.kind = starts[start->kind].line,
+                                                  .timestamp_ms = c->env.wall_ms,
+                                                  .topic = c->policy.topic,
+                                                  .partition = lane->partition,
+                                                  .from = start->from,
+                                                  .to = start->to,
+                                                  .cause = starts[start->kind].skip_cause,
+                                                  .is_recreated = is_other_log},
+                             &c->env.lines);
+    if (starts[start->kind].skip_cause)
+        log_skip(c, lane, start);
+    else
+        log_with(c->ports.log, starts[start->kind].event, NULL,
+                 LOG_INT("partition", lane->partition), LOG_INT("from", start->from),
+                 LOG_INT(is_other_log ? "journal" : "to", start->to));
+    lane->watermark.mark.next = start->offset;
+}
+
+/* ---- lanes ---- */
+
+static struct lane *lane_of(const struct consume *c, int32_t partition)
+{
+    return (size_t)partition < c->partition_end ? c->lane_of[partition] : NULL;
+}
+
+static struct lane *add_lane(struct consume *c, int32_t partition)
+{
+    struct lane *lane = mem_alloc(sizeof(*lane));
+
+    assert(!lane_of(c, partition));
+    lane_init(lane, partition, ++c->last_epoch);
+    lane->came_later = c->has_begun;
+    c->lanes = mem_realloc_array(c->lanes, c->lane_count + 1, sizeof(struct lane *));
+    while (c->partition_end <= (size_t)partition) {
+        c->lane_of = mem_realloc_array(c->lane_of, c->partition_end + 1, sizeof(struct lane *));
+        c->lane_of[c->partition_end++] = NULL;
+    }
+    return c->lanes[c->lane_count++] = c->lane_of[partition] = lane;
+}
+
+static void remove_lane(struct consume *c, size_t i)
+{
+    struct lane *lane = c->lanes[i];
+
+    memmove(&c->lanes[i], &c->lanes[i + 1], (--c->lane_count - i) * sizeof(struct lane *));
+    c->lane_of[lane->partition] = NULL;
+    lane_abandon(lane, &c->env);
+    lane_release(lane);
+    free(lane);
+}
+
+void rebalance_remove_lanes(struct consume *c, bool are_all)
+{
+    for (size_t i = c->lane_count; i-- > 0;)
+        if (are_all || c->lanes[i]->is_revoked)
+            remove_lane(c, i);
+}
+
+/* Replaces a lane by a new one, which keeps only what is known about Kafka's log. */
+static struct lane *renew_lane(struct consume *c, const struct lane *old)
+{
+    const struct lane before = *old;
+    struct lane *lane;
+    size_t i = 0;
+
+    while (c->lanes[i] != old) /* near the front: those that were renewed are at the end */
+        i++;
+    remove_lane(c, i);
+    lane = add_lane(c, before.partition);
+    lane->came_later = before.came_later;
+    lane->placement = before.placement;
+    lane->same_log = same_log_begin(&before.same_log);
+    return lane;
+}
+
+/* ---- assignment ---- */
+
+/* Another tracker had the partition in between, and committed beyond our last line and commit.
+ * Returns how many offsets it has processed since. */
+static int64_t processed_elsewhere(const struct placement_facts *f, const struct start *start)
+{
+    int64_t from = MAX(f->journal.next, f->journal.committed);
+
+    if (start->kind != START_NORMAL || f->journal.next < 0 || start->offset <= from)
+        return 0;
+    return start->offset - from;
+}
+
+/* Records that were in progress on a tracker of 0.1.0 keep their short ids, or they would be
+ * processed twice. It has committed without a text, as does whoever resets the offset: so it must
+ * also have written our state file, or have left us a partition that is new to us. */
+static int64_t short_id_end(const struct lane *lane, const struct placement_facts *f)
+{
+    const struct assigned_partition *a = f->kafka;
+    bool was_left = lane->came_later && a->committed >= 0 && !f->journal.run;
+
+    if (starts[lane->placement.start.kind].is_other_log)
+        return 0;
+    if (a->author != COMMIT_BY_OTHERS)
+        return a->commit.short_id_end;
+    return was_left || !f->journal.has_marks ? a->high : f->journal.short_id_end;
+}
+
+static void start_lane(struct consume *c, struct lane *lane, const struct placement_facts *f)
+{
+    const struct source *s = c->ports.source;
+    const struct assigned_partition *a = f->kafka;
+    const struct start start = lane->placement.start;
+    bool is_other_log = starts[start.kind].is_other_log;
+
+    /* A rewind may still be in progress after a restart. The records of another log are new. */
+    if (!is_other_log)
+        lane->watermark.mark.rewind_end =
+            starts[start.kind].line == JOURNAL_REPLAY ? start.to : f->journal.rewind_end;
+    lane->watermark.durable = start.offset;
+    write_start_line(c, lane, &start);
+    if (start.kind == START_NORMAL && start.offset == f->journal.next)
+        lane->watermark.last = placement_last(&(struct placement){0}, &f->journal);
+    /* Commits the start even if no record follows: after a crash between journal and commit, at the
+     * very first start, since auto.offset.reset=latest would give a later one next time, and if a
+     * commit lacks a text, by which others see that this release was here. */
+    if (first_contact_is_unasked(c) && start.kind == START_NORMAL && a->committed < 0 &&
+        start.offset == a->low)
+        lane->is_start_deferred = true;
+    else if ((start.kind == START_NORMAL && start.offset > a->committed) ||
+             a->author == COMMIT_BY_OTHERS)
+        watermark_add(&lane->watermark, c->last_batch + (c->env.lines.len > 0), start.offset);
+    lane->watermark.mark.begins_again = start.kind != START_NORMAL && start.kind != START_GAP;
+    lane->watermark.mark.committed = is_other_log ? -1 : start.offset;
+    lane->watermark.mark.run = lane->placement.run;
+    lane->watermark.mark.short_id_end = short_id_end(lane, f);
+    s->set_start(s->self, a->partition, start.offset, lane->watermark.mark.run,
+                 lane->watermark.mark.short_id_end);
+    if (start.kind == START_NORMAL && lane->placement.has_last)
+        lane->same_log.last = lane->placement.last;
+    /* Nobody else had it, so the last record may be of another log that we have not noticed. After
+     * DOUBT_REPLACED compaction has removed it, and the next check has to know that one. */
+    if (start.kind == START_NORMAL && start.offset == f->journal.next &&
+        a->doubt != DOUBT_REPLACED && (a->author == COMMIT_BY_US || a->committed < 0) &&
+        record_mark_is_known(&f->journal.checked))
+        lane->same_log.last = f->journal.checked;
+    lane->placement = (struct placement){0};
+    lane->position = lane->expected = start.offset;
+    lane->elsewhere = processed_elsewhere(f, &start);
+    lane->end = a->readable_end;
+    log_with(c->ports.log, EVENT_PARTITION_ASSIGNED, NULL, LOG_INT("partition", a->partition),
+             LOG_INT("start", start.offset), LOG_INT("journal_offset", f->journal.next),
+             LOG_INT("committed_offset", a->committed), LOG_INT("low_watermark", a->low),
+             LOG_INT("high_watermark", a->high));
+}
+
+/* From time to time, as long as it is not certain where the lane starts. */
+static void log_uncertain_start(const struct consume *c, struct lane *lane,
+                                const struct placement_facts *f)
+{
+    const struct assigned_partition *a = f->kafka;
+    struct placement *p = &lane->placement;
+
+    if (!p->is_doubtful || (p->reported_ms > 0 && f->now_ms - p->reported_ms < DOUBT_REPORT_MS))
+        return;
+    p->reported_ms = f->now_ms;
+    log_with(c->ports.log, EVENT_OFFSETS_DOUBTFUL, NULL, LOG_INT("partition", lane->partition),
+             LOG_INT("journal_offset", f->journal.next), LOG_INT("committed_offset", a->committed),
+             LOG_INT("low_watermark", a->low), LOG_INT("high_watermark", a->high));
+}
+
+static void log_missing_commit(const struct consume *c, const struct placement_facts *f)
+{
+    if (f->journal.committed >= 0 && f->kafka->committed < 0)
+        log_with(c->ports.log, EVENT_OFFSETS_COMMIT_MISSING, NULL,
+                 LOG_INT("partition", f->kafka->partition),
+                 LOG_INT("acknowledged", f->journal.committed),
+                 LOG_INT("journal_offset", f->journal.next));
+}
+
+/* Takes an answer of Kafka about a partition that has to start, and does what is next. */
+static void place_lane(struct consume *c, struct lane *lane, const struct assigned_partition *a)
+{
+    const struct source *s = c->ports.source;
+    const struct journal_port *j = c->ports.journal;
+    struct record_mark last;
+    struct placement_facts f = {.kafka = a,
+                                .new_run = run_new(c->env.wall_ms, rng_next(&c->env.rng)),
+                                .now_ms = c->env.now_ms,
+                                .is_drain = c->policy.lane.is_drain};
+
+    f.journal = j->position(j->self, a->partition);
+    switch (placement_next(&lane->placement, &f)) {
+    case PLACEMENT_WAIT:
+        log_with(c->ports.log, EVENT_PARTITION_LEADERLESS, NULL,
+                 LOG_INT("partition", lane->partition));
+        break;
+    case PLACEMENT_REPLACE_COMMIT:
+        s->replace_commit(s->self, a->partition, lane->placement.start.offset, lane->placement.run);
+        /* fall through */
+    case PLACEMENT_ASK:
+        last = placement_last(&lane->placement, &f.journal);
+        last.offset = MAX(last.offset, 0);
+        s->check(s->self, a->partition, &last);
+        log_uncertain_start(c, lane, &f);
+        break;
+    case PLACEMENT_START:
+        if (!starts[lane->placement.start.kind].is_other_log)
+            log_missing_commit(c, &f);
+        /* To recognize a lower one later. A skipped range is noted with its line, and what another
+         * tracker has committed counts as processed elsewhere until our next line. */
+        if (a->committed >= 0 && !starts[lane->placement.start.kind].skip_cause &&
+            !processed_elsewhere(&f, &lane->placement.start))
+            j->note_commit(j->self, a->partition, a->committed);
+        j->note_start(j->self, a->partition, a->generation);
+        start_lane(c, lane, &f);
+        break;
+    }
+}
+
+void rebalance_assign(struct consume *c, const struct source_event *ev)
+{
+    c->was_assigned = true;
+    c->assigned_ms = c->env.now_ms;
+    for (size_t i = 0; i < ev->count; i++)
+        place_lane(c, add_lane(c, ev->assigned[i].partition), &ev->assigned[i]);
+    c->has_begun = true;
+}
+
+void rebalance_stop(struct consume *c, const struct assigned_partition *a)
+{
+    lane_end(lane_of(c, a->partition), &c->env);
+    rebalance_answer(c, a);
+}
+
+void rebalance_answer(struct consume *c, const struct assigned_partition *a)
+{
+    struct lane *lane = lane_of(c, a->partition);
+    struct record_mark newest;
+
+    assert(lane && !lane->is_revoked && (lane->position < 0 || lane->is_ending));
+    if (lane_is_idle(lane)) {
+        place_lane(c, lane->is_ending ? renew_lane(c, lane) : lane, a);
+        return;
+    }
+    /* The records in progress get their lines first: nobody may be able to read them again. */
+    newest = message_mark(&slots_at(&lane->slots, lane->slots.count - 1)->message);
+    c->ports.source->check(c->ports.source->self, lane->partition, &newest);
+}
+
+/* ---- revocation ---- */
+
+void rebalance_revoke(struct consume *c, const struct source_event *ev)
+{
+    for (size_t i = 0; i < ev->count; i++) {
+        struct lane *lane = lane_of(c, ev->revoked[i]);
+
+        if (lane)
+            lane->is_revoked = true;
+        if (lane && ev->is_deleted)
+            lane_end(lane, &c->env);
+    }
+    c->is_revoking = true;
+    c->is_lost = ev->is_lost;
+    c->revoke_deadline_ms = c->env.now_ms + REVOKE_MS;
+    log_with(c->ports.log, ev->is_lost ? EVENT_PARTITION_LOST : EVENT_PARTITION_REVOKED, NULL,
+             LOG_INT("count", (int64_t)ev->count));
+}
+
+void rebalance_release(struct consume *c)
+{
+    bool is_late = c->is_lost || c->env.now_ms >= c->revoke_deadline_ms;
+    bool is_waiting = false;
+
+    if (!c->is_revoking)
+        return;
+    for (size_t i = 0; i < c->lane_count; i++) {
+        struct lane *lane = c->lanes[i];
+
+        if (!lane->is_revoked)
+            continue;
+        if (lane_is_leaving(lane))
+            lane_cut_waiting(lane, &c->env);
+        else if (!lane_is_idle(lane) && c->env.now_ms < c->revoke_deadline_ms + ENDING_MS)
+            return;
+        is_waiting |= !lane_is_idle(lane) || !watermark_is_durable(&lane->watermark);
+    }
+    if (!is_late && is_waiting) {
+        c->ports.journal->flush_soon(c->ports.journal->self);
+        return;
+    }
+    rebalance_remove_lanes(c, false);
+    if (c->lane_count == 0)
+        c->was_assigned = false; /* not the end of --drain: more partitions may be assigned */
+    c->is_revoking = false;
+    c->ports.source->release_partitions(c->ports.source->self);
+}

@@ -1,0 +1,230 @@
+/* What the flow tells the log about records that do not advance: the processor is unavailable,
+ * orders are parked, Kafka will soon delete orders that wait, or dead letters are not acknowledged.
+ * Each condition is logged when it begins and when it ends. Nothing here changes the flow. */
+
+#include "tracker/consume/consume_internal.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "record/log_event.h"
+#include "tracker/consume/parking.h"
+
+#define DELAYED_MS   10000  /* a healthy broker acknowledges in milliseconds */
+#define LOOK_MS      1000   /* no line about records that wait if it is over sooner */
+#define RETENTION_MS 300000 /* between two comparisons with the age of what waits */
+
+/* ---- the processor ---- */
+
+/* Logs an outage once for each reason, and once when it is over. Only the beginning of a reason
+ * counts, up to a colon: the rest may differ each time, like a body. */
+static void warn_of_outage(struct consume *c)
+{
+    int64_t down_ms = c->env.pace.down_ms;
+    const char *why = c->env.unavailable_why;
+    char reason[sizeof(c->down_why)];
+    int64_t count = 0;
+
+    if (down_ms == 0 && c->down_ms > 0 && c->env.pace.is_silent)
+        return; /* it is tried again, and nothing was answered yet */
+    if (down_ms == 0 && c->down_ms > 0)
+        log_with(c->ports.log, EVENT_PROCESSOR_AVAILABLE, NULL,
+                 LOG_INT("lasted_ms", c->env.now_ms - c->down_ms));
+    snprintf(reason, sizeof(reason), "%.*s", (int)strcspn(why, ":"), why);
+    if (down_ms > 0 && (c->down_ms == 0 || strcmp(c->down_why, reason) != 0)) {
+        for (size_t i = 0; i < c->lane_count; i++)
+            count += lane_waits_for_processor(c->lanes[i], &c->env);
+        log_with(
+            c->ports.log, EVENT_PROCESSOR_UNAVAILABLE, why, LOG_INT("partitions", count),
+            LOG_TEXT("remedy", c->policy.lane.watches
+                                   ? "see whether its consumers run and commit, and whether "
+                                     "kafka.consumer_group and kafka.topic are right"
+                                   : "correct the processor.* settings, or repair the command or "
+                                     "endpoint that they name; the orders wait until then"));
+        memcpy(c->down_why, reason, sizeof(reason));
+    }
+    c->down_ms = down_ms;
+}
+
+/* ---- orders that wait ---- */
+
+/* Only the beginning of an error counts as its cause: the rest may differ from order to order. */
+static void cause_of(const struct slot *slot, char *out, size_t size)
+{
+    snprintf(out, size, "%.*s", (int)strcspn(slot->error, ":;"), slot->error);
+}
+
+/* Says what happens to the parked orders, and when. */
+static void log_parked(const struct consume *c, const struct lane *lane, const struct slot *slot,
+                       const char *error)
+{
+    const struct breaker_policy *p = &c->policy.lane.breaker;
+    int64_t max_s = (p->max_ms + 999) / 1000;
+    bool is_hours = max_s % 3600 == 0;
+    LOCAL_STRBUF remedy = {0};
+
+    strbuf_addf(&remedy,
+                "repair the handler, or let it reject bad orders; the failing orders are parked, "
+                "one of them is tried every %" PRId64 " s, and the others follow when it succeeds",
+                (p->pause_ms + 999) / 1000);
+    if (!slot->evidence.was_shut_out)
+        strbuf_addf(&remedy, "; they become dead letters if no order succeeds for %" PRId64 " %s",
+                    is_hours ? max_s / 3600 : max_s, is_hours ? "h" : "s");
+    log_with(c->ports.log, EVENT_CIRCUIT_BREAKER_OPENED, error,
+             LOG_INT("partition", lane->partition), LOG_INT("offset", slot->message.offset),
+             LOG_INT("pause_ms", p->pause_ms),
+             LOG_INT("waiting", (int64_t)lane->slots.counts[SLOT_PARKED]),
+             LOG_TEXT("remedy",
+                      slot->line.reason < RECORD_PROCESS ? first_contact_remedy(c) : remedy.data));
+}
+
+/* Logs once that the partition has parked orders, and once that all of them have ended.
+ * Returns true if it has written a line. */
+static bool warn_of_parked_in(struct consume *c, struct lane *lane)
+{
+    const struct slot *first = slots_first(&lane->slots, SLOT_PARKED);
+
+    if (lane->is_parking_logged && !parking_is_used(lane))
+        log_with(c->ports.log, EVENT_CIRCUIT_BREAKER_CLOSED, NULL,
+                 LOG_INT("partition", lane->partition));
+    else if (!lane->is_parking_logged && first &&
+             lane_up_ms(&c->env) - first->evidence.failing_since_up_ms >= LOOK_MS)
+        log_parked(c, lane, first, first->error);
+    else
+        return false;
+    lane->is_parking_logged = !lane->is_parking_logged;
+    if (first)
+        cause_of(first, c->parked_why, sizeof(c->parked_why));
+    return true;
+}
+
+/* The monitor's alarm repeats the latest such error, so the error names the order. */
+static void name_suspect(struct consume *c)
+{
+    struct parked worst = parking_worst(c->lanes, c->lane_count);
+    LOCAL_STRBUF error = {0};
+
+    if (!worst.slot || !breaker_is_suspect(&worst.slot->evidence) ||
+        !worst.lane->is_parking_logged || c->named_suspect == lane_tag(worst.lane, worst.slot))
+        return;
+    c->named_suspect = lane_tag(worst.lane, worst.slot);
+    strbuf_addf(&error,
+                "order %s%sat offset %" PRId64 " of partition %" PRId32
+                " keeps failing, also after others have succeeded: %s",
+                worst.slot->parked_id, *worst.slot->parked_id ? " " : "",
+                worst.slot->message.offset, worst.lane->partition, worst.slot->error);
+    log_parked(c, worst.lane, worst.slot, error.data);
+}
+
+/* An outage may change its cause, and whoever has repaired the first one needs to hear of the next.
+ * The probes show it. */
+static void name_new_cause(struct consume *c)
+{
+    struct parked probe = parking_last_probe(c->lanes, c->lane_count);
+    char cause[sizeof(c->parked_why)];
+
+    if (!probe.slot || !probe.lane->is_parking_logged)
+        return;
+    cause_of(probe.slot, cause, sizeof(cause));
+    if (strcmp(cause, c->parked_why) == 0)
+        return;
+    memcpy(c->parked_why, cause, sizeof(cause));
+    log_parked(c, probe.lane, probe.slot, probe.slot->error);
+    c->named_suspect = 0;
+}
+
+static void warn_of_parked(struct consume *c)
+{
+    c->has_parked = false;
+    for (size_t i = 0; i < c->lane_count; i++) {
+        if (warn_of_parked_in(c, c->lanes[i]))
+            c->named_suspect = 0; /* another line is now the latest */
+        c->has_parked |= c->lanes[i]->is_parking_logged;
+    }
+    /* While orders still succeed, the choice changes from turn to turn. */
+    if (!c->has_parked || !c->env.breaker.is_open)
+        return;
+    name_new_cause(c);
+    name_suspect(c);
+}
+
+/* ---- retention ---- */
+
+/* Kafka also deletes orders that wait. Says so while there is time to keep them longer. */
+static void warn_of_retention(struct consume *c)
+{
+    const struct source *s = c->ports.source;
+    const struct message *oldest = NULL;
+    int64_t age_ms, kept_ms;
+    LOCAL_STRBUF remedy = {0};
+
+    if (c->env.now_ms < c->retention_due_ms)
+        return;
+    c->retention_due_ms = c->env.now_ms + RETENTION_MS;
+    for (size_t i = 0; i < c->lane_count; i++) {
+        const struct slots *window = &c->lanes[i]->slots;
+        const struct slot *first = window->count > 0 ? slots_at(window, 0) : NULL;
+
+        if (first && c->env.now_ms - first->taken_ms >= RETENTION_MS &&
+            first->message.timestamp_ms >= 0 &&
+            (!oldest || first->message.timestamp_ms < oldest->timestamp_ms))
+            oldest = &first->message;
+    }
+    kept_ms = oldest ? s->retention_ms(s->self) : 0;
+    age_ms = oldest ? c->env.wall_ms - oldest->timestamp_ms : 0;
+    if (oldest && kept_ms == 0) /* Kafka is asked */
+        c->retention_due_ms = c->env.now_ms + LOOK_MS;
+    if (kept_ms == 0 || age_ms < kept_ms / 10 * 8)
+        return;
+    strbuf_addf(&remedy,
+                "keep them longer: kafka-configs --bootstrap-server %s --topic %s --alter "
+                "--add-config retention.ms=%" PRId64,
+                c->policy.broker, c->policy.topic, 3 * kept_ms);
+    log_with(c->ports.log, EVENT_OFFSETS_EXPIRING, NULL, LOG_INT("partition", oldest->partition),
+             LOG_INT("offset", oldest->offset), LOG_INT("age_ms", age_ms),
+             LOG_INT("retention_ms", kept_ms), LOG_TEXT("remedy", remedy.data));
+}
+
+/* ---- dead letters ---- */
+
+/* Logs once when dead letters wait too long for their acknowledgement, and once when none does any
+ * more. The sink may report nothing in between: librdkafka repeats what brokers refuse for the
+ * moment, for instance with too few in-sync replicas. */
+static void warn_of_delayed(struct consume *c)
+{
+    const struct slot *oldest = NULL;
+    int64_t count = 0;
+
+    for (size_t i = 0; i < c->lane_count; i++) {
+        const struct slots *s = &c->lanes[i]->slots;
+        size_t sent = s->counts[SLOT_SENDING] + s->counts[SLOT_BLOCKED];
+
+        for (size_t k = 0; sent > 0 && k < s->count; k++) {
+            const struct slot *slot = slots_at(s, k);
+
+            if (slot->sends == 0 || slot->state == SLOT_SETTLED ||
+                c->env.now_ms - slot->sending_since_ms < DELAYED_MS)
+                continue;
+            count++;
+            if (!oldest || slot->sending_since_ms < oldest->sending_since_ms)
+                oldest = slot;
+        }
+    }
+    if (oldest && !c->is_dlq_delayed)
+        log_with(c->ports.log, EVENT_DEAD_LETTER_DELAYED, NULL, LOG_INT("count", count),
+                 LOG_INT("partition", oldest->message.partition),
+                 LOG_INT("offset", oldest->message.offset),
+                 LOG_INT("waiting_ms", c->env.now_ms - oldest->sending_since_ms));
+    else if (!oldest && c->is_dlq_delayed)
+        log_plain(c->ports.log, EVENT_DEAD_LETTER_NOT_DELAYED, NULL);
+    c->is_dlq_delayed = oldest != NULL;
+}
+
+void warnings_log(struct consume *c)
+{
+    warn_of_delayed(c);
+    warn_of_outage(c);
+    warn_of_parked(c);
+    warn_of_retention(c);
+}

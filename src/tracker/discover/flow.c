@@ -1,0 +1,251 @@
+/* What the histories of the orders say about the topics: in which order they come, and which of
+ * them only report about orders. */
+
+#include <ctype.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/param.h>
+
+#include "order/detect/status_places.h"
+#include "tracker/discover/stages.h"
+#include "tracker/discover/windows.h"
+#include "tracker/trace/topic_name.h"
+
+#define FLOW_RECORDS 20000 /* of each topic with orders */
+#define BUSY_RECORDS 100   /* the oldest of fewer does not tell when the deleted ones end */
+#define STEM_LEN     5
+
+/* ---- reading ---- */
+
+/* How one topic is read, and how far back. */
+struct flow_reader {
+    struct order_format format;
+    int64_t *taken; /* for each partition: see find_taken */
+    size_t records;
+    int64_t oldest_ms;
+    bool lacks_oldest; /* they were deleted, or are too many */
+};
+
+struct flow_reading {
+    struct discovery *d;
+    struct flow_reader *readers; /* of each topic */
+    struct arena scratch;
+};
+
+/* Returns for each partition the offset up to which a service has taken the records. Without any
+ * commit on the topic, nobody is known to be late. */
+static int64_t *find_taken(struct discovery *d, const struct found_topic *t)
+{
+    int64_t *taken = discovery_make_array(d, t->partition_count, sizeof(*taken));
+    bool has_commit = false;
+
+    for (const struct found_group *g = d->groups; g < d->groups + d->group_count; g++) {
+        for (size_t i = 0; i < g->group->commit_count; i++) {
+            const struct cluster_place *c = &g->group->commits[i];
+
+            if (strcmp(c->topic, t->name) != 0 || (size_t)c->partition >= t->partition_count ||
+                !discovery_is_service(d, g))
+                continue;
+            taken[c->partition] = MAX(taken[c->partition], c->offset);
+            has_commit = true;
+        }
+    }
+    for (size_t i = 0; i < t->partition_count && !has_commit; i++)
+        taken[i] = INT64_MAX;
+    return taken;
+}
+
+static void add_to_flow(void *ctx, struct found_topic *t, const struct message *m)
+{
+    struct flow_reading *r = ctx;
+    struct flow_reader *reader = &r->readers[t - r->d->topics];
+    struct order_facts facts;
+
+    if (reader->records++ == 0 || m->timestamp_ms < reader->oldest_ms)
+        reader->oldest_ms = m->timestamp_ms;
+    if (reader->format.read(&reader->format, m, &r->scratch, &facts, NULL) == RECORD_REASON_NONE) {
+        found_flow_add(&r->d->flow, t, m, &facts, m->offset >= reader->taken[m->partition],
+                       discovery_read_kinds(r->d, m, &facts, &r->scratch));
+        t->with_several += facts.count > 1;
+    }
+    arena_reset(&r->scratch);
+}
+
+int discovery_read_flow(const struct discover_options *o, struct discovery *d, struct err *e)
+{
+    struct flow_reading r = {.d = d};
+    struct windows w = {0};
+    int rc;
+
+    r.readers = discovery_make_array(d, d->topic_count, sizeof(*r.readers));
+    for (size_t i = 0; i < d->topic_count; i++) {
+        struct found_topic *t = &d->topics[i];
+
+        if (!discovery_has_orders(t))
+            continue;
+        r.readers[i].taken = find_taken(d, t);
+        r.readers[i].format = order_format_make(t->guess.format, t->paths);
+        r.readers[i].format.is_in_cents = t->guess.is_in_cents;
+        r.readers[i].format.ignores_leading_zeros = t->ignores_zeros;
+        windows_add_topic(&w, t, WINDOW_NEWEST, FLOW_RECORDS);
+    }
+    for (size_t i = 0; i < w.count; i++)
+        r.readers[w.items[i].topic - d->topics].lacks_oldest |= w.items[i].from > 0;
+    rc = windows_read(&w, o, "the flow", add_to_flow, &r, e);
+    arena_release(&r.scratch);
+    for (const struct flow_reader *reader = r.readers; reader < r.readers + d->topic_count;
+         reader++)
+        if (reader->lacks_oldest && reader->records >= BUSY_RECORDS &&
+            reader->oldest_ms > d->flow.complete_from_ms)
+            d->flow.complete_from_ms = reader->oldest_ms;
+    return rc;
+}
+
+/* ---- the order of the topics ---- */
+
+/* The group "validator" probably writes to the topic orders-validated. */
+static bool is_named_after(const struct found_topic *t, const char *group,
+                           const struct found_topic *input)
+{
+    for (const char *p = group; *p; p++) {
+        char stem[STEM_LEN + 1] = "";
+        size_t len = 0;
+
+        for (; len < STEM_LEN && isalpha((unsigned char)p[len]); len++)
+            stem[len] = p[len];
+        if (len == STEM_LEN && (p == group || !isalpha((unsigned char)p[-1])) &&
+            strcasestr(t->name, stem) && !strcasestr(input->name, stem))
+            return true;
+    }
+    return false;
+}
+
+static bool feeds(const struct discovery *d, const struct found_topic *from,
+                  const struct found_topic *to)
+{
+    for (const struct found_group *g = d->groups; g < d->groups + d->group_count; g++)
+        if (discovery_group_reads(g->group, from->name) &&
+            !discovery_group_reads(g->group, to->name) && is_named_after(to, g->group->name, from))
+            return true;
+    return false;
+}
+
+static bool comes_before(const struct discovery *d, const struct found_topic *a,
+                         const struct found_topic *b)
+{
+    if (a->delay_ms != b->delay_ms)
+        return a->delay_ms < b->delay_ms;
+    return b != d->start && (a == d->start || b->request == a || feeds(d, a, b));
+}
+
+/* Returns the topic without a rank that has the fewest such topics before it, or NULL. */
+static struct found_topic *next_topic(const struct discovery *d)
+{
+    struct found_topic *end = d->topics + d->topic_count, *best = NULL;
+    size_t fewest = SIZE_MAX;
+
+    for (struct found_topic *t = d->topics; t < end; t++) {
+        size_t before = 0;
+
+        if (!discovery_has_orders(t) || t->rank > 0)
+            continue;
+        for (const struct found_topic *o = d->topics; o < end; o++)
+            before += o != t && discovery_has_orders(o) && o->rank == 0 && comes_before(d, o, t);
+        if (before < fewest) {
+            best = t;
+            fewest = before;
+        }
+    }
+    return best;
+}
+
+static void rank_topics(struct discovery *d)
+{
+    for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
+        if (discovery_has_orders(t))
+            t->delay_ms = found_flow_delay_ms(&d->flow, d->start, t);
+    for (struct found_topic *t; (t = next_topic(d));) {
+        *array_add(&d->ranked) = t;
+        t->rank = d->ranked.count;
+    }
+}
+
+/* ---- topics that set no status ---- */
+
+/* True for a field such as templateId, and for a channel that is mostly EMAIL or SMS. */
+static bool is_field_of_messages(const struct sample *s, const struct sample_field *f)
+{
+    static const char *const channels[] = {"email", "EMAIL", "sms", "SMS", "push", "PUSH"};
+    size_t count = 0;
+
+    if (strcasestr(f->path, "template"))
+        return f->count * 2 > s->count;
+    if (!strcasestr(f->path, "channel") && !strcasestr(f->path, "kanal") &&
+        !strcasestr(f->path, "canal"))
+        return false;
+    for (size_t k = 0; k < sizeof(channels) / sizeof(channels[0]); k++) {
+        uint32_t code = sample_code(channels[k], strlen(channels[k]));
+
+        for (size_t i = 0; i < s->count; i++)
+            count += f->codes[i] == code;
+    }
+    return count * 10 >= s->count * 9;
+}
+
+static bool has_messages(const struct found_topic *t)
+{
+    for (size_t i = 0; i < t->sample.field_count; i++)
+        if (is_field_of_messages(&t->sample, &t->sample.fields[i]))
+            return true;
+    return topic_name_is_of_messages(t->name);
+}
+
+static enum silence silence_of(const struct discovery *d, const struct found_topic *t)
+{
+    if (t == d->start)
+        return SILENCE_NONE;
+    if (found_flow_is_echo(&d->flow, t))
+        return SILENCE_ECHO;
+    if (has_messages(t))
+        return SILENCE_MESSAGES;
+    return !*t->paths[ORDER_PATH_STATUS] && topic_name_is_of_details(t->name) ? SILENCE_DETAILS
+                                                                              : SILENCE_NONE;
+}
+
+/* The id of each mail would only make the story longer. */
+static void drop_idle_part(struct found_topic *t)
+{
+    const char *id = t->match.field->path;
+
+    if (t->silence != SILENCE_NONE && t->silence != SILENCE_DETAILS && t->part_count > 0 &&
+        *id == '/' && t->match.field->count == t->sample.count)
+        t->paths[ORDER_PATH_PART] = "";
+}
+
+bool discovery_lacks_status(const struct found_topic *t)
+{
+    return !*t->paths[ORDER_PATH_STATUS] && t->guess.format != ORDER_BUILTIN &&
+           t->silence == SILENCE_NONE && !status_places_is_outcome(t->name);
+}
+
+/* The price of an item or of a label must not become the total of an order whose first event comes
+ * later, or is gone. */
+static void drop_other_total(const struct discovery *d, struct found_topic *t)
+{
+    if (t->silence == SILENCE_NONE &&
+        (t->rank <= d->start->rank || !found_flow_has_other_totals(&d->flow, d->start, t)))
+        return;
+    t->paths[ORDER_PATH_TOTAL] = t->paths[ORDER_PATH_CURRENCY] = "";
+}
+
+void discovery_judge_flow(struct discovery *d, int64_t now_ms)
+{
+    found_flow_gather(&d->flow);
+    rank_topics(d);
+    ARRAY_EACH (t, &d->ranked) {
+        (*t)->silence = silence_of(d, *t);
+        drop_other_total(d, *t);
+        drop_idle_part(*t);
+    }
+    found_flow_count(&d->flow, d->start, now_ms);
+}

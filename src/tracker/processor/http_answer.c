@@ -1,0 +1,333 @@
+#include "tracker/processor/http_answer.h"
+
+#include <ctype.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/param.h>
+
+#include "base/scan.h"
+#include "base/url.h"
+#include "base/utf8.h"
+
+#define BODY_SHOWN    256 /* in the error text */
+#define VALUE_MAX     64  /* longest order-result */
+#define PROXY_TIMEOUT 524 /* Cloudflare's status for a service that has not answered in time */
+#define LOCATION_MAX  200
+
+static void trim(struct header *h)
+{
+    for (; h->value_len > 0 && isspace((unsigned char)*h->value); h->value_len--)
+        h->value++;
+    while (h->value_len > 0 && isspace((unsigned char)h->value[h->value_len - 1]))
+        h->value_len--;
+}
+
+/* Returns the last header of that name, with an empty value if there is none. Those of interim
+ * responses (1xx) do not count: each response begins with a status line. */
+static struct header find_answered(const struct http_answer *a, const char *name)
+{
+    struct header found = {.name = name, .value = ""};
+    const char *line = strbuf_text(&a->head);
+    const char *end = line + a->head.len;
+    size_t name_len = strlen(name);
+
+    while (line < end) {
+        const char *newline = memchr(line, '\n', (size_t)(end - line));
+        const char *next = newline ? newline + 1 : end;
+
+        if (strncmp(line, "HTTP/", 5) == 0)
+            found.value_len = 0;
+        if (strncasecmp(line, name, name_len) == 0 && line[name_len] == ':') {
+            found.value = line + name_len + 1;
+            found.value_len = (size_t)(next - found.value);
+            trim(&found);
+        }
+        line = next;
+    }
+    return found;
+}
+
+static bool header_has(const struct header *h, const char *word)
+{
+    for (size_t i = 0; i + strlen(word) <= h->value_len; i++)
+        if (strncasecmp(h->value + i, word, strlen(word)) == 0)
+            return true;
+    return false;
+}
+
+/* ---- the body ---- */
+
+/* Skips a byte order mark and white space. */
+static const char *beginning(const struct strbuf *body)
+{
+    return strbuf_text(body) + strspn(strbuf_text(body), "\xef\xbb\xbf \t\r\n");
+}
+
+/* JSON and XML may repeat any text of the order, so no words are looked for in them. */
+static bool is_data(const struct strbuf *body)
+{
+    const char *text = beginning(body);
+
+    return *text == '{' || *text == '[' || *text == '"' || strncmp(text, "<?xml", 5) == 0;
+}
+
+/* The content type alone does not say it: PHP calls all output text/html unless the script objects,
+ * and prints its errors as HTML also after the script has announced another type, or has printed
+ * half of its data. Such an error is recognized by the exact line break with which it begins. */
+static bool is_html(const struct http_answer *a)
+{
+    const struct header type = find_answered(a, "content-type");
+
+    if (strstr(strbuf_text(&a->body), "<br />\n<b>"))
+        return true;
+    if (is_data(&a->body))
+        return false;
+    if (header_has(&type, "html"))
+        return true;
+    return *beginning(&a->body) == '<' && (type.value_len == 0 || header_has(&type, "json"));
+}
+
+/* A whole page for people, which older shops answer when they have booked an order. */
+static bool is_page(const struct strbuf *body)
+{
+    const char *text = beginning(body);
+
+    return strncasecmp(text, "<!doctype html", 14) == 0 || strncasecmp(text, "<html", 5) == 0;
+}
+
+static bool has_html(const struct http_answer *a, const char *text)
+{
+    return strstr(strbuf_text(&a->body), text) && is_html(a);
+}
+
+/* A page that asks for a password has booked nothing. */
+static bool is_login(const struct strbuf *body)
+{
+    const char *at = is_page(body) ? strbuf_text(body) : "";
+
+    while ((at = strcasestr(at, "type="))) {
+        at += 5 + strspn(at + 5, "\"'");
+        if (strncasecmp(at, "password", 8) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* An API that answers 200 whatever happens says in the body that it refused the order. PHP warns if
+ * a script looks for the order in $_POST, where it is not. This guess only makes the order
+ * unconfirmed. */
+static bool tells_failure(const struct http_answer *a)
+{
+    const struct strbuf *body = &a->body;
+    struct scan s;
+    struct scan_value key, v;
+
+    if (has_html(a, "<b>Warning</b>:"))
+        return true;
+    if (scan_begin(&s, strbuf_text(body), body->len) < 0)
+        return false;
+    while (scan_next(&s, &key, &v) == 1) {
+        if (v.kind == JSON_FALSE && (scan_is(&key, "success") || scan_is(&key, "ok")))
+            return true;
+        if (scan_is(&key, "status") && (scan_is(&v, "error") || scan_is(&v, "fail")))
+            return true;
+        if (v.kind > JSON_FALSE && (scan_is(&key, "error") || scan_is(&key, "errors")) &&
+            strspn(v.text, "[{ \r\n\t}]0") < v.len) /* not "" or [] */
+            return true;
+    }
+    return false;
+}
+
+/* nginx, Apache and Go answer 400 if TLS or a client certificate is missing. */
+static bool is_about_tls(const struct strbuf *body)
+{
+    const char *text = is_data(body) ? "" : strbuf_text(body);
+
+    return strstr(text, "was sent to HTTPS port") || strstr(text, "SSL-enabled server port") ||
+           strstr(text, "request to an HTTPS server") ||
+           strstr(text, "No required SSL certificate") || strstr(text, "The SSL certificate error");
+}
+
+/* ---- the status ---- */
+
+/* ATTEMPT_UNAVAILABLE: the answer is about the address, the login or the moment, not the order. */
+static enum result_kind kind_of_status(const struct http_answer *a)
+{
+    static const struct {
+        int status;
+        enum result_kind kind;
+    } exceptions[] = {
+        {401, ATTEMPT_UNAVAILABLE}, {403, ATTEMPT_UNAVAILABLE}, {407, ATTEMPT_UNAVAILABLE},
+        {511, ATTEMPT_UNAVAILABLE}, {404, ATTEMPT_RETRY},       {405, ATTEMPT_RETRY},
+        {408, ATTEMPT_RETRY},       {409, ATTEMPT_RETRY},       {421, ATTEMPT_RETRY},
+        {423, ATTEMPT_RETRY},       {425, ATTEMPT_RETRY},       {426, ATTEMPT_RETRY},
+        {429, ATTEMPT_RETRY},       {501, ATTEMPT_REJECT},      {505, ATTEMPT_REJECT}};
+
+    for (size_t i = 0; i < sizeof(exceptions) / sizeof(exceptions[0]); i++)
+        if (exceptions[i].status == a->status)
+            return exceptions[i].kind;
+    /* PHP answers 200 to an order that ends its script, unless display_errors is off. */
+    if (a->status / 100 == 2 && has_html(a, " error</b>:"))
+        return ATTEMPT_RETRY;
+    if (a->status / 100 == 2)
+        return is_login(&a->body) ? ATTEMPT_UNAVAILABLE : ATTEMPT_OK;
+    if (a->status == 400 && is_about_tls(&a->body))
+        return ATTEMPT_UNAVAILABLE;
+    if (a->status == 413 && a->retry_after_ms > 0)
+        return ATTEMPT_RETRY;
+    return a->status >= 400 && a->status < 500 ? ATTEMPT_REJECT : ATTEMPT_RETRY;
+}
+
+/* By the draft on the Idempotency-Key header, a 409 with a problem document says that the first
+ * request is still running, and that one may yet fail. Simpler endpoints answer a bare 409 for an
+ * order that they have booked. */
+static enum result_hint hint_of_conflict(const struct http_answer *a, enum assume_success assume)
+{
+    const struct header type = find_answered(a, "content-type");
+    bool is_bare = !header_has(&type, "application/problem+") &&
+                   find_answered(a, "retry-after").value_len == 0;
+
+    if (assume == ASSUME_ANY_409 || (assume == ASSUME_BARE_409 && is_bare))
+        return HINT_HAS_ORDER;
+    return HINT_STILL_RUNNING;
+}
+
+/* `is_explicit`: the header order-result has decided the result. */
+static enum result_hint hint_of_status(const struct http_answer *a, enum result_kind kind,
+                                       bool is_explicit, enum assume_success assume)
+{
+    bool is_about_order = a->status == 400 || a->status == 413 || a->status == 422;
+
+    if (kind == ATTEMPT_REJECT && !is_explicit && !is_about_order)
+        return HINT_DOUBTFUL_REFUSAL;
+    if (kind != ATTEMPT_RETRY)
+        return HINT_NONE;
+    if (a->status == 429 || a->status == 503)
+        return HINT_BUSY;
+    if (a->status == 504) /* a proxy got no answer */
+        return HINT_NO_ANSWER;
+    return a->status == 409 && !is_explicit ? hint_of_conflict(a, assume) : HINT_NONE;
+}
+
+/* ---- the error text ---- */
+
+/* Appends the text as one line: with a space for each run of white space, perhaps also of tags. The
+ * content of the tags style and script is left out, too. */
+static void add_as_line(const struct strbuf *text, bool without_tags, struct strbuf *line)
+{
+    bool is_tag = false, is_code = false, is_gap = false;
+
+    for (size_t i = 0; i < text->len; i++) {
+        char c = text->data[i];
+
+        if (without_tags && c == '<' && (!is_code || text->data[i + 1] == '/')) {
+            is_tag = true;
+            is_code = strncasecmp(text->data + i, "<style", strlen("<style")) == 0 ||
+                      strncasecmp(text->data + i, "<script", strlen("<script")) == 0;
+        }
+        if (!is_tag && !isspace((unsigned char)c)) {
+            strbuf_adds(line, is_gap && line->len > 0 ? " " : "");
+            strbuf_addc(line, c);
+        }
+        is_gap = is_tag || isspace((unsigned char)c);
+        is_tag &= is_code || c != '>';
+    }
+}
+
+/* A redirect repeats the key that the query of processor.url has. */
+static void add_masked(struct strbuf *out, const char *text, size_t len, size_t max)
+{
+    LOCAL_STRBUF shown = {0};
+
+    printable_add(&shown, text, len, max);
+    url_mask_in_text(out, strbuf_text(&shown));
+}
+
+/* Appends the beginning of the body. The reason is far behind the first tags of a page. */
+static void add_body(const struct strbuf *body, struct strbuf *out)
+{
+    LOCAL_STRBUF line = {0};
+
+    if (is_page(body))
+        add_as_line(body, true, &line);
+    if (line.len == 0)
+        add_as_line(body, false, &line);
+    if (line.len > 0) {
+        strbuf_adds(out, ": ");
+        add_masked(out, line.data, line.len, BODY_SHOWN);
+    }
+}
+
+static void describe(const struct http_answer *a, const struct header *result, char *out,
+                     size_t size)
+{
+    const struct header location = find_answered(a, "location");
+    LOCAL_STRBUF text = {0};
+
+    strbuf_addf(&text, "answered %d", a->status);
+    if (result->value_len > 0) {
+        strbuf_adds(&text, " (header order-result: ");
+        printable_add(&text, result->value, result->value_len, VALUE_MAX);
+        strbuf_addc(&text, ')');
+    }
+    if (a->status / 100 == 3 && location.value_len > 0) {
+        strbuf_adds(&text, ", the address is ");
+        add_masked(&text, location.value, location.value_len, LOCATION_MAX);
+    }
+    add_body(&a->body, &text);
+    utf8_copy(out, size, text.data);
+}
+
+/* ---- the result ---- */
+
+static void judge_answer(const struct http_answer *a, enum assume_success assume,
+                         struct attempt_result *r)
+{
+    const struct header result = find_answered(a, "order-result");
+    const struct header receipt = find_answered(a, "order-receipt");
+
+    /* The header order-result overrides the status. An unknown value must not count as success. */
+    r->kind = result.value_len == 0          ? kind_of_status(a)
+              : header_is(&result, "ok")     ? ATTEMPT_OK
+              : header_is(&result, "reject") ? ATTEMPT_REJECT
+                                             : ATTEMPT_RETRY;
+    r->hint = hint_of_status(a, r->kind, result.value_len > 0, assume);
+    if (receipt.value_len > 0) {
+        r->receipt = receipt.value;
+        r->receipt_len = receipt.value_len;
+    }
+    if (r->kind == ATTEMPT_OK && result.value_len > 0)
+        return;
+    if (r->kind == ATTEMPT_OK && tells_failure(a))
+        r->hint = HINT_SAYS_FAILED;
+    else if (r->kind == ATTEMPT_OK && !is_page(&a->body))
+        return;
+    describe(a, &result, r->text, sizeof(r->text));
+    if (r->kind == ATTEMPT_RETRY)
+        r->retry_after_ms = a->retry_after_ms;
+}
+
+void http_answer_judge(const struct http_answer *a, enum assume_success assume,
+                       struct attempt_result *r)
+{
+    int repeats = MAX(a->requests - (a->end != HTTP_UNREACHABLE), 0);
+
+    *r = (struct attempt_result){.tag = r->tag,
+                                 .handler_ms = a->ms,
+                                 .repeats = repeats,
+                                 .has_lost_request =
+                                     repeats > a->answers || a->status == PROXY_TIMEOUT};
+    if (a->end == HTTP_ANSWERED) {
+        r->status = a->status;
+        judge_answer(a, assume, r);
+        r->is_alone = r->kind == ATTEMPT_UNAVAILABLE;
+    } else {
+        r->kind = a->end == HTTP_UNREACHABLE ? ATTEMPT_UNAVAILABLE : ATTEMPT_RETRY;
+        r->hint = a->end == HTTP_UNREACHABLE ? HINT_NONE : HINT_NO_ANSWER;
+        snprintf(r->text, sizeof(r->text), "%s", a->why);
+    }
+    if (r->kind != ATTEMPT_OK && a->end != HTTP_UNREACHABLE)
+        r->reason = a->end == HTTP_TIMED_OUT ? RECORD_TIMEOUT : RECORD_PROCESS;
+}

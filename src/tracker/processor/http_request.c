@@ -1,0 +1,123 @@
+#include "tracker/processor/http_request.h"
+
+#include <ctype.h>
+#include <stdbool.h>
+#include <string.h>
+
+#include "base/rfc3339.h"
+#include "base/uuid.h"
+#include "base/version.h"
+
+#define OWN_MAX_BYTES 1024 /* longest value that a record or its order can put into a header */
+
+/* Returns the record's own header, or NULL if it is missing, empty or too long: libcurl refuses
+ * requests with very large headers, so such a record would never be processed. */
+static const struct header *find_own(const struct message *m, const char *name)
+{
+    const struct header *own = header_find(m->headers, m->header_count, name);
+
+    return own && own->value_len > 0 && own->value_len <= OWN_MAX_BYTES ? own : NULL;
+}
+
+/* Adds a line, if possible with the record's own value. It is percent-encoded, as CloudEvents
+ * requires. So no value can start a new line. */
+static void add_line(struct strbuf *out, const char *name, const struct header *own,
+                     const char *otherwise)
+{
+    const char *value = own ? own->value : otherwise;
+    size_t len = own ? own->value_len : strlen(otherwise);
+
+    strbuf_adds(out, name);
+    for (size_t from = 0, i = 0; i <= len; i++) {
+        if (i < len && isgraph((unsigned char)value[i]) && value[i] != '"' && value[i] != '%')
+            continue;
+        strbuf_add(out, value + from, i - from);
+        if (i < len)
+            strbuf_addf(out, "%%%02X", (unsigned)(unsigned char)value[i]);
+        from = i + 1;
+    }
+    strbuf_addc(out, '\0');
+}
+
+/* Adds the record's own header as it is. Returns false if there is none, or if it has a character
+ * below `lowest` or above ASCII. */
+static bool add_own(struct strbuf *out, const char *name, const struct header *own, char lowest)
+{
+    if (!own)
+        return false;
+    for (size_t i = 0; i < own->value_len; i++)
+        if (own->value[i] < lowest || own->value[i] > '~')
+            return false;
+    strbuf_adds(out, name);
+    strbuf_add(out, own->value, own->value_len);
+    strbuf_addc(out, '\0');
+    return true;
+}
+
+/* Adds the last header of each name that has no line yet. An escaped byte takes up to three. */
+static void add_others(const struct header *headers, size_t count, struct strbuf *out)
+{
+    static const struct header known[] = {{"ce_specversion", "", 0}, {"ce_id", "", 0},
+                                          {"ce_source", "", 0},      {"ce_type", "", 0},
+                                          {"ce_subject", "", 0},     {"content-type", "", 0},
+                                          {"traceparent", "", 0},    {"tracestate", "", 0}};
+    size_t end = out->len + HTTP_OTHERS_MAX_BYTES;
+
+    for (size_t i = count; i-- > 0;) {
+        const struct header *h = &headers[i];
+
+        if (h->value_len == 0 ||
+            out->len + sizeof(HTTP_OTHERS) + strlen(h->name) + 3 * h->value_len + 2 > end ||
+            header_find(known, sizeof(known) / sizeof(known[0]), h->name) ||
+            header_find(h + 1, count - i - 1, h->name))
+            continue;
+        strbuf_adds(out, HTTP_OTHERS);
+        for (const char *p = h->name; *p; p++)
+            strbuf_addc(out, isalnum((unsigned char)*p) ? *p : '-');
+        add_line(out, ": ", h, "");
+    }
+}
+
+/* An empty `expect` header stops libcurl from asking the endpoint (100-continue) before it sends a
+ * large body. User-Agent is among the lines since CURLOPT_USERAGENT is slower. */
+void http_request_headers(const struct attempt *a, struct strbuf *out)
+{
+    static const char fixed[] =
+        "User-Agent: order-tracker/" SUITE_VERSION "\0expect:\0ce-specversion: 1.0";
+    const struct message *m = a->message;
+    const struct order_facts *o = a->order;
+    const struct header *event_id = find_own(m, "ce_id");
+    const struct header *source = find_own(m, "ce_source");
+    const struct header *subject = find_own(m, "ce_subject");
+    const struct header key = {.value = m->key, .value_len = m->key_len};
+    bool has_type = o->event_type && *o->event_type && strlen(o->event_type) <= OWN_MAX_BYTES;
+    char time[RFC3339_SIZE], traceparent[TRACEPARENT_SIZE];
+
+    strbuf_add(out, fixed, sizeof(fixed));
+    if (o->is_json)
+        add_line(out, "content-type: ", NULL, "application/json");
+    else if (!add_own(out, "content-type: ", find_own(m, "content-type"), ' '))
+        add_line(out, "content-type: ", NULL, "application/octet-stream");
+    add_line(out, "ce-id: ", NULL, a->id->text);
+    add_line(out, source ? "ce-source: " : "ce-source: kafka:", source, m->topic);
+    add_line(out, "ce-type: ", find_own(m, "ce_type"), has_type ? o->event_type : "order");
+    if (m->timestamp_ms >= 0) {
+        rfc3339_format(m->timestamp_ms, time);
+        add_line(out, "ce-time: ", NULL, time);
+    }
+    add_line(out, "idempotency-key: ", NULL, a->id->text);
+    /* An outbox may publish an event twice: then two records have one event id. */
+    if (event_id || (event_id = find_own(m, "id")))
+        add_line(out, "order-event-id: ", event_id, "");
+    strbuf_addf(out, "order-attempt: %d", a->number);
+    strbuf_addc(out, '\0');
+    if (m->key_len > 0 && m->key_len <= OWN_MAX_BYTES)
+        add_line(out, "order-key: ", &key, "");
+    if (subject)
+        add_line(out, "ce-subject: ", subject, "");
+    if (add_own(out, "traceparent: ", find_own(m, "traceparent"), '!'))
+        add_own(out, "tracestate: ", find_own(m, "tracestate"), ' ');
+    else if (o->correlation_id && uuid_traceparent(o->correlation_id, traceparent))
+        add_line(out, "traceparent: ", NULL, traceparent);
+    add_others(m->headers, m->header_count, out);
+}

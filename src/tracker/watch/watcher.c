@@ -1,0 +1,409 @@
+/* A record gets its line when the group has committed it. A consumer writes its dead letter before
+ * it commits, so whoever has read the dead letter topic to an end that was asked for after a commit
+ * knows all that the group refused before that commit. Such a commit is called covered here.
+ *
+ * Only our own trackers promise to work like that, so only their commits mean "processed". Any
+ * other commit means "taken", and so does theirs while the dead letters cannot be known. */
+
+#include "tracker/watch/watcher.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+#include "base/rfc3339.h"
+#include "base/utf8.h"
+#include "record/log_event.h"
+
+#define CLOCKS_MS    60000   /* by which the clocks of two machines may differ */
+#define FAILING_MS   20000   /* for so long Kafka may give no answer without an alarm */
+#define HELD_BACK_MS 5000    /* a shorter transaction is not worth a word */
+#define RETAINED_MS  3600000 /* no dead letter topic of trackers keeps its records for less */
+
+#define NO_OFFSETS "share groups and Spark commit no offsets that can be read"
+
+void watcher_release(struct watcher *w)
+{
+    watched_letters_release(&w->letters);
+    watched_group_release(&w->group);
+    free(w->partitions);
+    *w = (struct watcher){0};
+}
+
+/* ---- the report ---- */
+
+static void explain_trouble(const struct watcher *w, const struct group_judgement *j, char *out,
+                            size_t size)
+{
+    const struct watched_partition *p = &w->group.partitions[j->partition];
+    const char *group = w->letters.group;
+
+    switch (j->trouble) {
+    case TROUBLE_NONE:
+        break;
+    case TROUBLE_BEYOND_END:
+        snprintf(out, size,
+                 "the commit %" PRId64 " is beyond the end of partition %" PRId32
+                 " (consumer group %s); the group may skip orders: reset its offsets",
+                 p->commit.beyond, j->partition, group);
+        break;
+    case TROUBLE_NO_GROUP:
+        snprintf(out, size, "the group does not exist (consumer group %s); " NO_OFFSETS, group);
+        break;
+    case TROUBLE_NO_MEMBERS:
+        snprintf(out, size, "the group has no members (consumer group %s)", group);
+        break;
+    case TROUBLE_NO_COMMIT:
+        snprintf(out, size,
+                 "the group has committed nothing of this topic (consumer group %s); " NO_OFFSETS,
+                 group);
+        break;
+    case TROUBLE_STANDS_STILL:
+        snprintf(out, size,
+                 "the group does not get past offset %" PRId64 " of partition %" PRId32
+                 " (consumer group %s)",
+                 watched_group_position(&w->group, j->partition), j->partition, group);
+        break;
+    }
+}
+
+static void explain_unknown_refusals(const struct watcher *w, char *out, size_t size)
+{
+    char time[RFC3339_SIZE];
+
+    rfc3339_format(w->deleted_ms, time);
+    if (w->letters_state == LETTERS_DISABLED)
+        snprintf(out, size, "dlq.enabled is false");
+    else if (w->letters_state == LETTERS_MISSING)
+        snprintf(out, size, "the dead letter topic %s does not exist; check dlq.topic",
+                 w->dlq_topic);
+    else if (w->letters_state == LETTERS_DENIED)
+        snprintf(out, size,
+                 "this user may not read the dead letter topic %s, or it does not exist; check "
+                 "dlq.topic, or allow READ on it",
+                 w->dlq_topic);
+    else if (w->letters.foreign > 0 && w->letters.own == 0)
+        snprintf(out, size,
+                 "the dead letters in %s are all about other topics or groups; check dlq.topic",
+                 w->dlq_topic);
+    else if (w->letters.without_place > 0)
+        snprintf(out, size,
+                 "dead letters in %s do not name their record, and count only if they repeat its "
+                 "value",
+                 w->dlq_topic);
+    else if (w->has_doubt)
+        snprintf(out, size, "Kafka has deleted the dead letters in %s from before %.19sZ",
+                 w->dlq_topic, time);
+}
+
+static void explain_missing_lines(const struct watcher *w, int64_t now_ms, char *out, size_t size)
+{
+    int32_t first = -1;
+    int count = 0;
+
+    for (int i = 0; i < w->group.partition_count; i++) {
+        const struct watched_partition *p = &w->group.partitions[i];
+
+        if (p->commit.offset < 0 && p->waiting_count > 0 && count++ == 0)
+            first = i;
+    }
+    if (w->held_ms && now_ms - w->held_ms >= HELD_BACK_MS)
+        snprintf(out, size, "an open transaction in %s may hide dead letters", w->dlq_topic);
+    else if (count > 0 && !watched_group_has_commit(&w->group))
+        snprintf(out, size, "the group has committed nothing of this topic; " NO_OFFSETS);
+    else if (count == 1)
+        snprintf(out, size, "the group has no commit in partition %" PRId32, first);
+    else if (count > 1)
+        snprintf(out, size, "the group has no commit in %d partitions", count);
+}
+
+static bool waits_for_permission(const struct watcher *w)
+{
+    return w->letters_state == LETTERS_DENIED && w->group.is_of_trackers;
+}
+
+static void judge(struct watcher *w, const struct sighting *s, struct watch_report *r)
+{
+    struct group_judgement j;
+
+    if (w->failing_ms && s->at_ms - w->failing_ms >= FAILING_MS) {
+        r->state = GROUP_STUCK;
+        r->since_ms = w->failing_ms;
+        snprintf(r->why, sizeof(r->why), "%s", *s->error ? s->error : r->refusals_unknown);
+        w->is_unavailable = true;
+        return;
+    }
+    if (*s->error) { /* old commits are no reason for a new alarm */
+        r->state = w->report.state;
+        r->since_ms = w->report.since_ms;
+        memcpy(r->why, w->report.why, sizeof(r->why));
+        return;
+    }
+    j = watched_group_judge(&w->group, s->at_ms);
+    r->state = j.state;
+    r->since_ms = j.since_ms;
+    if (j.state == GROUP_KEEPS_UP)
+        explain_missing_lines(w, s->at_ms, r->lines_missing, sizeof(r->lines_missing));
+    else
+        explain_trouble(w, &j, r->why, sizeof(r->why));
+    /* That pauses all partitions, so it is not for trouble with one of them. */
+    w->is_unavailable = j.state == GROUP_STUCK && j.trouble != TROUBLE_STANDS_STILL &&
+                        j.trouble != TROUBLE_BEYOND_END;
+}
+
+static void count_late(struct watcher *w, int64_t now_ms, struct watch_report *r)
+{
+    int64_t count = w->letters.late - w->late_logged;
+
+    if (now_ms - w->report.late_last_ms < WATCH_LATE_MS) {
+        r->late_count = w->report.late_count;
+        r->late_first_ms = w->report.late_first_ms;
+        r->late_last_ms = w->report.late_last_ms;
+    }
+    if (count == 0)
+        return;
+    if (r->late_count == 0)
+        r->late_first_ms = now_ms;
+    r->late_count += count;
+    r->late_last_ms = now_ms;
+    w->late_logged = w->letters.late;
+    log_with(w->log, EVENT_DEAD_LETTER_LATE, NULL, LOG_TEXT("topic", w->dlq_topic),
+             LOG_INT("count", count), LOG_INT("partition", w->letters.late_partition),
+             LOG_INT("offset", w->letters.late_offset),
+             LOG_TEXT("remedy", "a trace shows such refusals: start.sh --trace"));
+}
+
+static void log_report(const struct watcher *w)
+{
+    LOCAL_STRBUF text = {0};
+    struct json_writer json = json_writer_on(&text);
+
+    json_begin_object(&json, NULL);
+    watch_report_write(&w->report, &json);
+    json_end_object(&json);
+    log_with(w->log, EVENT_GROUP_CHECKED, NULL, LOG_JSON(NULL, strbuf_text(&text)));
+}
+
+/* The metrics line repeats the report, so a count that only grows can wait for it. */
+static void renew_report(struct watcher *w, const struct sighting *s, bool is_first)
+{
+    struct watch_report r = {0};
+    bool has_new_trouble, has_new_doubt, has_news;
+
+    explain_unknown_refusals(w, r.refusals_unknown, sizeof(r.refusals_unknown));
+    judge(w, s, &r);
+    count_late(w, s->at_ms, &r);
+    has_new_trouble = r.state != w->report.state || strcmp(r.why, w->report.why) != 0;
+    has_new_doubt = strcmp(r.refusals_unknown, w->report.refusals_unknown) != 0;
+    has_news = is_first || has_new_trouble || has_new_doubt ||
+               strcmp(r.lines_missing, w->report.lines_missing) != 0 ||
+               (r.late_count > 0) != (w->report.late_count > 0);
+    w->report = r;
+    if (has_new_trouble && r.state != GROUP_KEEPS_UP)
+        log_plain(w->log, EVENT_GROUP_STUCK, r.why);
+    if (has_new_doubt && *r.refusals_unknown)
+        log_plain(w->log, EVENT_DEAD_LETTER_HIDDEN, r.refusals_unknown);
+    if (has_news)
+        log_report(w);
+}
+
+/* ---- rounds ---- */
+
+bool watcher_prepare(struct watcher *w, int64_t now_ms)
+{
+    bool must_begin = w->must_begin;
+    int64_t oldest_ms = w->has_waiting ? w->oldest_ms : now_ms;
+
+    if (must_begin) /* an order may have a time in the future, but its dead letter has not */
+        w->since_ms = oldest_ms <= now_ms ? oldest_ms - CLOCKS_MS : -1;
+    for (int i = 0; i < MIN(w->group.partition_count, w->letters.window_count); i++)
+        w->letters.windows[i].journaled = w->group.partitions[i].journaled;
+    w->must_begin = w->can_answer = w->has_waiting = w->is_unavailable = false;
+    return must_begin;
+}
+
+static void note_lost(struct watcher_partition *p, const struct sighted_partition *now)
+{
+    if (now->first >= 0 && now->first < p->lost_to) /* the topic was created again */
+        p->lost_to = p->logged_to = 0;
+    if (now->commit >= 0 && now->commit < now->first) {
+        p->lost_from = now->commit;
+        p->lost_to = now->first;
+    }
+}
+
+static void note_partitions(struct watcher *w, const struct sighting *s)
+{
+    bool is_held = s->letters == LETTERS_HELD_BACK || s->letters == LETTERS_ADVANCED;
+    bool is_held_anew = is_held && (!w->held_ms || s->letters == LETTERS_ADVANCED);
+
+    if (s->partition_count > w->group.partition_count)
+        w->partitions =
+            mem_realloc_array(w->partitions, (size_t)s->partition_count, sizeof(*w->partitions));
+    for (int i = 0; i < s->partition_count; i++) {
+        struct watcher_partition *p = &w->partitions[i];
+        struct covered_commit now = {s->partitions[i].commit, s->partitions[i].is_by_tracker};
+
+        if (i >= w->group.partition_count)
+            *p = (struct watcher_partition){0};
+        note_lost(p, &s->partitions[i]);
+        if (s->letters != LETTERS_HELD_BACK)
+            p->covered = is_held ? p->held : now;
+        if (is_held_anew || !is_held)
+            p->held = now;
+    }
+    if (is_held_anew || !is_held)
+        w->held_ms = is_held ? s->at_ms : 0;
+}
+
+static void log_sighting(struct watcher *w, const struct sighting *s)
+{
+    if (strcmp(s->member_names, w->members_logged) != 0)
+        log_with(w->log, EVENT_GROUP_MEMBERS, NULL, LOG_TEXT("others", s->member_names));
+    memcpy(w->members_logged, s->member_names, sizeof(w->members_logged));
+    if (w->letters.without_place > 0 && !w->is_without_place_logged)
+        log_with(w->log, EVENT_DEAD_LETTER_UNKNOWN, NULL, LOG_TEXT("topic", w->dlq_topic));
+    w->is_without_place_logged = w->letters.without_place > 0;
+}
+
+void watcher_note(struct watcher *w, const struct sighting *s)
+{
+    bool is_first = w->group.partition_count == 0 && !w->failing_ms;
+
+    if (!*s->error) {
+        note_partitions(w, s);
+        watched_group_note(&w->group, s);
+        w->letters_state = s->letters;
+        w->deleted_ms = s->letters_deleted_ms;
+        log_sighting(w, s);
+    }
+    /* A permission can be granted, and the journal of trackers is worth waiting for. */
+    w->can_answer = !*s->error && !waits_for_permission(w);
+    if (w->can_answer || !w->failing_ms)
+        w->failing_ms = w->can_answer ? 0 : s->at_ms;
+    renew_report(w, s, is_first);
+}
+
+/* ---- records ---- */
+
+void watcher_note_journaled(struct watcher *w, int32_t partition, int64_t offset)
+{
+    if (partition < w->group.partition_count && w->partitions[partition].answered_to == 0 &&
+        offset < w->group.partitions[partition].end)
+        w->group.partitions[partition].journaled = offset;
+}
+
+/* Only a record shows a loss: a range without one is the end of a transaction. */
+static bool check_loss(const struct watcher *w, struct watcher_partition *p,
+                       const struct message *m)
+{
+    bool is_lost = m->offset >= p->lost_from && m->offset < p->lost_to;
+
+    if (is_lost && m->offset >= p->logged_to) {
+        log_with(w->log, EVENT_OFFSETS_EXPIRED, NULL, LOG_INT("partition", m->partition),
+                 LOG_INT("from", MAX(p->lost_from, p->logged_to)), LOG_INT("to", p->lost_to));
+        p->logged_to = p->lost_to;
+    }
+    return is_lost;
+}
+
+/* True if the record's dead letter may have been written and deleted before the tracker began.
+ * Trackers commit right after a dead letter. Other programs may do so much later, and may give it
+ * the time of their own clock or of its record. */
+static bool is_in_doubt(const struct watcher *w, const struct message *m, int64_t now_ms)
+{
+    const struct watched_partition *seen = &w->group.partitions[m->partition];
+
+    if (w->deleted_ms == 0)
+        return false;
+    if (w->partitions[m->partition].covered.is_by_tracker)
+        return m->timestamp_ms < w->deleted_ms && m->offset < seen->first_commit &&
+               now_ms - m->timestamp_ms >= RETAINED_MS;
+    return m->timestamp_ms < w->deleted_ms + CLOCKS_MS && m->offset < seen->first_end;
+}
+
+static void fill_answer(struct watcher *w, const struct message *m, bool is_lost, int64_t now_ms,
+                        struct attempt_result *r)
+{
+    bool is_by_tracker = w->partitions[m->partition].covered.is_by_tracker;
+    struct watched_refusal refusal;
+
+    *r = (struct attempt_result){.kind = ATTEMPT_REJECT};
+    if (watched_letters_take(&w->letters, m, !is_by_tracker, &refusal)) {
+        r->reason = refusal.reason;
+        r->dlq_partition = refusal.dlq_partition;
+        r->dlq_offset = refusal.dlq_offset;
+        utf8_copy(r->text, sizeof(r->text), refusal.error);
+    } else if (is_lost) {
+        r->reason = RECORD_TIMEOUT;
+        r->dlq_offset = -1;
+        utf8_copy(r->text, sizeof(r->text), "Kafka deleted it before the group took it");
+    } else {
+        bool has_doubt = is_in_doubt(w, m, now_ms);
+
+        w->has_doubt |= has_doubt;
+        r->kind = ATTEMPT_OK;
+        r->is_taken = !is_by_tracker || has_doubt || w->letters_state >= LETTERS_DISABLED;
+    }
+}
+
+static bool take_answer(struct watcher *w, const struct message *m, int64_t now_ms,
+                        struct attempt_result *r)
+{
+    struct watcher_partition *p = &w->partitions[m->partition];
+    struct watched_partition *seen = &w->group.partitions[m->partition];
+    bool is_lost;
+
+    if (m->offset < p->answered_to) { /* the topic may be another one */
+        watched_group_forget(&w->group, m->partition);
+        p->covered.offset = p->held.offset = -1;
+        p->answered_to = 0;
+        w->must_begin = true;
+        return false;
+    }
+    is_lost = check_loss(w, p, m);
+    if (m->offset >= MIN(p->covered.offset, seen->commit.offset) ||
+        group_commit_is_beyond(&seen->commit))
+        return false;
+    w->must_begin |= !watched_letters_reach(&w->letters, m);
+    w->must_begin |= m->timestamp_ms < w->since_ms;
+    if (w->must_begin)
+        return false;
+    if (p->was_by_tracker && !p->covered.is_by_tracker) /* somebody has moved the group forward */
+        log_with(w->log, EVENT_OFFSETS_SKIPPED, NULL, LOG_INT("partition", m->partition),
+                 LOG_INT("from", m->offset), LOG_INT("to", p->covered.offset));
+    p->was_by_tracker = p->covered.is_by_tracker;
+    p->answered_to = m->offset + 1;
+    seen->journaled = m->offset;
+    fill_answer(w, m, is_lost, now_ms, r);
+    return true;
+}
+
+bool watcher_answer(struct watcher *w, const struct message *m, int64_t now_ms,
+                    struct attempt_result *r)
+{
+    if (w->can_answer && m->partition < w->group.partition_count && take_answer(w, m, now_ms, r))
+        return true;
+    watched_group_note_record(&w->group, m->partition, m->offset, m->timestamp_ms, now_ms);
+    w->oldest_ms = w->has_waiting ? MIN(w->oldest_ms, m->timestamp_ms) : m->timestamp_ms;
+    w->has_waiting = true;
+    if (!w->is_unavailable)
+        return false;
+    *r = (struct attempt_result){.kind = ATTEMPT_UNAVAILABLE};
+    utf8_copy(r->text, sizeof(r->text), w->report.why);
+    return true;
+}
+
+bool watcher_lag(const struct watcher *w, int32_t partition, int64_t *offset, int64_t *end)
+{
+    int64_t position = watched_group_position(&w->group, partition);
+
+    if (position < 0 || w->group.partitions[partition].end < 0 || w->failing_ms)
+        return false;
+    *offset = position;
+    *end = w->group.partitions[partition].end;
+    return true;
+}

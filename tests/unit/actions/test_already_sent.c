@@ -1,0 +1,34 @@
+#include "actions/already_sent.h"
+#include "base/disk.h"
+#include "journal/redrive_lock.h"
+#include "support/stored_journal.h"
+#include "support/test.h"
+
+TEST(a_record_is_on_its_way_while_it_is_marked_and_sent_once_that_is_recorded)
+{
+    const struct refusal a = {.id = "A", .dead_letter = {"dlq", 0, 1}, .refused_ms = 1000};
+    const struct refusal b = {.id = "B", .dead_letter = {"dlq", 0, 2}, .refused_ms = 1000};
+    const struct refusal c = {.id = "C", .dead_letter = {"dlq", 0, 3}, .refused_ms = 1000};
+    const struct refusal no_id = {.place = "orders/0 @4", .refused_ms = 1000};
+    struct stored_journal j;
+    LOCAL_TOO_LATE late = {0};
+    LOCAL_STRBUF text = {0};
+    LOCAL_FD lock = -1;
+
+    stored_journal_open(&j, NULL);
+    assert_true(redrive_lock_take(j.path, &lock));
+    redrive_lock_mark(lock, j.path, "dlq/0 @1", true);
+    redrive_lock_mark(lock, j.path, "dlq/0 @2", true);
+    redrive_lock_mark(lock, j.path, "orders/0 @4", true);
+    stored_journal_act(
+        &j, (struct action){.kind = ACTION_SENT, .at_ms = 2000, .dead_letter = "dlq/0 @1"});
+
+    too_late_find(&late, j.path, (const struct refusal *const[]){&a, &b, &b, &c, &no_id}, 5);
+    too_late_write(&late, "> ", &text);
+    assert_string_equal(
+        strbuf_text(&text),
+        "> too late for A: the record was already sent again, and cannot be called back\n"
+        "> too late for B, orders/0 @4: a redrive has already handed the record to Kafka, so it "
+        "may still arrive\n");
+    stored_journal_close(&j);
+}

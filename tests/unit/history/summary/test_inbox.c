@@ -1,0 +1,204 @@
+#include "history/summary/inbox.h"
+
+#include "actions/inbox_commands.h"
+#include "monitor/health/finding.h"
+#include "monitor/health/refusal_alarm.h"
+#include "monitor/report/refused_list.h"
+#include "support/test.h"
+#include "support/tracked_shop.h"
+#include "support/usual_settings.h"
+
+EACH_TEST(tracked_begin, tracked_end)
+
+static struct inbox *box(void)
+{
+    return &store_answers(tracked.stored.store)->inbox;
+}
+
+static const char *causes(void)
+{
+    refused_list_causes(&tracked_take()->inbox, NULL, true, tracked_utc, false, &tracked.answer);
+    return tracked.answer.data;
+}
+
+/* The clocks are set back ten seconds after the start. */
+static int offset_at(int64_t ms)
+{
+    return ms < SHOP_START_MS + SECONDS(10) ? 3600 : 0;
+}
+
+static const char *list(bool as_json)
+{
+    refused_list(&tracked_take()->inbox, 0, offset_at, as_json, &tracked.answer);
+    return tracked.answer.data;
+}
+
+/* ---- by cause ---- */
+
+TEST(five_causes_that_differ_in_a_quoted_value_are_one_entry_for_people_only)
+{
+    EVENT("SO-1", "paid", .error = "no zone for `Lyon`");
+    EVENT("SO-2", "paid", .error = "no zone for `Bonn`");
+    EVENT("SO-3", "paid", .error = "no zone for `Gent`");
+    EVENT("SO-4", "paid", .error = "no zone for `Graz`");
+    EVENT("SO-5", "paid", .error = "no zone for `Graz`");
+    EVENT("SO-6", "paid", .error = "no zone for `Cork`", .journal = 1);
+    assert_int_equal(tracked_take()->inbox.entry_count, 5);
+    EVENT("SO-7", "paid", .error = "no zone for `Pisa`");
+    assert_has(causes(), "6 open at billing: no zone for `#` (similar causes)\n");
+    assert_has(causes(), "--dismiss --service billing --exact-cause 'no zone for `Pisa`' "
+                         "--exact-cause 'no zone for `Graz`' --exact-cause 'no zone for `Gent`' "
+                         "--exact-cause 'no zone for `Bonn`' --exact-cause 'no zone for `Lyon`'\n");
+    assert_has(causes(), "1 open at mail: no zone for `Cork`\n");
+    assert_int_equal(box()->cause_count, 6);
+    assert_string_equal(box()->causes[0].cause, "no zone for `Pisa`");
+}
+
+TEST(each_cause_has_its_own_count_and_value_and_the_newest_comes_first)
+{
+    EVENT("SO-1", "paid", .error = "address of SO-1 has no postal code", .total = "10.50");
+    EVENT("SO-1", "shipped", .error = "address of SO-1 has no postal code", .total = "10.50");
+    EVENT("SO-2", "paid", .error = "address of SO-2 has no postal code", .total = "2");
+    EVENT("SO-3", "paid", .error = "SO-3: unknown product LAMP-9");
+    EVENT("SO-4", "paid", .error = "SO-4: unknown product LAMP-9");
+    assert_string_equal(
+        causes(),
+        "2 open at billing: #: unknown product LAMP-9\n"
+        "    refused     first 2026-11-22 10:00, latest 2026-11-22 10:00\n"
+        "    example     SO-4 paid: SO-4: unknown product LAMP-9\n"
+        "    send again  producer --redrive --exact-cause '#: unknown product #' --skip-outdated\n"
+        "    dismiss     monitor --dismiss --exact-cause '#: unknown product #'\n\n"
+        "3 open at billing: address of # has no postal code\n"
+        "    value       12.50 EUR\n"
+        "    refused     first 2026-11-22 10:00, latest 2026-11-22 10:00\n"
+        "    example     SO-2 paid: address of SO-2 has no postal code\n"
+        "    send again  producer --redrive --exact-cause 'address of # has no postal code' "
+        "--skip-outdated\n"
+        "    dismiss     monitor --dismiss --exact-cause 'address of # has no postal code'\n\n"
+        "In a cause, # stands for a value that varies.\n"
+        "5 refusals are open, with 2 causes\n");
+}
+
+TEST(a_number_sign_in_the_error_itself_needs_no_legend)
+{
+    EVENT("A", "paid", .error = "item #7 is unknown");
+    assert_lacks(causes(), "stands for");
+}
+
+TEST(the_numbers_in_an_alarm_add_up_to_the_open_refusals)
+{
+    struct activity *d = activity_new(1, 1);
+    struct figures f = {.activity = d, .settings = &usual_settings};
+    struct health_finding found;
+
+    EVENT("A", "paid", .error = "no stock");
+    EVENT("B", "paid", .error = "B1 has no postcode");
+    EVENT("B", "packed", .error = "B1 has no postcode");
+    EVENT("C", "paid", .error = "C2 has no postcode");
+    f.inbox = &tracked_take()->inbox;
+    f.now_ms = tracked.now_ms;
+    found = refusal_alarm(&f, f.inbox->causes, LEVEL_WARN, false);
+    assert_string_equal(found.what, "2 orders (3 events) have been refused");
+    assert_has(found.cause, "# has no postcode (# stands for a value that varies); 1 more refusal "
+                            "is open with another cause");
+    activity_free(d);
+}
+
+TEST(a_command_keeps_the_text_of_a_handler_as_text)
+{
+    struct invocation invocation = {0};
+
+    invocation_add(&invocation, "-c", "my shop.yaml");
+    box()->commands.invocation = &invocation;
+    EVENT("A", "paid", .error = "-it's $(gone)\x1b");
+    assert_has(causes(), "producer -c 'my shop.yaml' --redrive --exact-cause='-it'\\''s $(gone)");
+    assert_lacks(causes(), "\x1b");
+    invocation_release(&invocation);
+}
+
+TEST(the_command_for_a_chat_has_no_text_of_an_order)
+{
+    struct activity *d = activity_new(1, 1);
+    struct figures f = {.activity = d, .settings = &usual_settings};
+    struct health_finding found;
+    LOCAL_STRBUF text = {0};
+
+    EVENT("A", "paid", .error = "unknown variant `$(touch x)`");
+    f.inbox = &tracked_take()->inbox;
+    f.now_ms = tracked.now_ms;
+    found = refusal_alarm(&f, f.inbox->causes, LEVEL_WARN, false);
+    finding_add_for_chat(&found, &text);
+    assert_has(found.remedy, "--exact-cause");
+    assert_has(text.data, "producer --redrive --refusal 'orders-dlq/0 @0' --skip-outdated sends");
+    activity_free(d);
+}
+
+TEST(a_command_names_the_service_if_there_are_several)
+{
+    EVENT("A", "paid", .error = "no stock");
+    EVENT("B", "paid", .error = "no stock", .journal = 1);
+    assert_has(causes(), "--redrive --service billing --exact-cause 'no stock'");
+    assert_has(causes(), "--dismiss --service mail --exact-cause 'no stock'");
+}
+
+TEST(commands_have_the_folder_of_a_checkout_but_not_that_of_an_installed_monitor)
+{
+    struct invocation invocation = {0};
+
+    box()->commands.invocation = &invocation;
+    EVENT("A", "paid", .error = "no stock");
+    invocation_set_name(&invocation, "./bin/monitor");
+    assert_has(causes(), "send again  ./bin/producer --redrive ");
+    assert_has(causes(), "dismiss     ./bin/monitor --dismiss ");
+    invocation_set_name(&invocation, "my shop/bin/monitor");
+    assert_has(causes(), "send again  'my shop/bin/'producer --redrive ");
+    invocation_set_name(&invocation, "/usr/bin/monitor");
+    assert_has(causes(), "send again  producer --redrive ");
+    invocation_set_name(&invocation, "monitor");
+    assert_has(causes(), "send again  producer --redrive ");
+    invocation_release(&invocation);
+}
+
+/* ---- one by one ---- */
+
+TEST(each_refused_order_says_what_became_of_it)
+{
+    EVENT("A", "paid", .error = "no VAT number");
+    EVENT("B", "paid", .error = "no VAT number");
+    EVENT("C", "paid");
+    tracked.now_ms += MINUTES(20);
+    EVENT("A", "paid");
+    EVENT("B", "shipped");
+    assert_string_equal(list(false),
+                        "B  paid  refused 2026-11-22 11:00: no VAT number  STILL REFUSED\n"
+                        "A  paid  refused 2026-11-22 11:00: no VAT number  processed in the end "
+                        "2026-11-22 10:20\n"
+                        "2 orders refused, 1 of them processed in the end\n");
+}
+
+TEST(the_list_says_that_a_success_is_only_assumed_and_who_has_dismissed)
+{
+    EVENT("A", "paid", .error = "no stock");
+    EVENT("A", "paid", .assumed = "status 409");
+    assert_has(list(false),
+               "no stock  STILL OPEN: the success at 2026-11-22 11:00 is only assumed");
+    stored_journal_dismiss(&tracked.stored, box()->refusals.items[0], tracked.now_ms, false);
+    assert_has(list(false), "by anna");
+    assert_string_equal(causes(), "No refusal is open; 1 dismissed\n");
+}
+
+TEST(the_list_for_programs_has_the_order_as_it_came)
+{
+    EVENT("A", "paid", .error = "no stock", .json = "{\"id\":\"A\"}");
+    assert_has(list(true), ",\"order_full\":{\"id\":\"A\"}}");
+}
+
+TEST(what_was_refused_for_its_missing_id_is_named_by_its_place)
+{
+    EVENT(NULL, .error = "no JSON", .partition = 2);
+    assert_string_equal(list(false),
+                        "orders/2 @0    refused 2026-11-22 11:00: no JSON  STILL REFUSED\n"
+                        "1 order refused, 0 of them processed in the end\n");
+    assert_has(list(true), "{\"id\":null,\"record\":\"orders/2 @0\",\"status\":\"\",");
+    assert_int_equal(tracked_take()->orders.orders, 0);
+}

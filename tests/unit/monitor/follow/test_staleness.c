@@ -1,0 +1,52 @@
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/disk.h"
+#include "base/json_writer.h"
+#include "monitor/follow/staleness.h"
+#include "support/stored_journal.h"
+#include "support/test.h"
+
+/* The tracker has logged this event so long ago, and nothing since. */
+static void warn_after(const char *event, int64_t age_ms, struct strbuf *out)
+{
+    int64_t now_ms = clock_wall_ms(clock_system());
+    LOCAL_STRBUF log = {0}, line = {0};
+    struct json_writer w = json_writer_on(&line);
+    struct stored_journal j;
+
+    stored_journal_open(&j, NULL);
+    json_begin_object(&w, NULL);
+    json_time(&w, "timestamp", now_ms - age_ms);
+    json_string(&w, "level", "INFO");
+    json_string(&w, "message", event);
+    json_string(&w, "event", event);
+    json_end_object(&w);
+    strbuf_addc(&line, '\n');
+    strbuf_addf(&log, "%s.log", j.path);
+    assert_int_equal(disk_replace(log.data, &line, 0600), 0);
+    staleness_warn(
+        &(struct staleness_question){.sources = &(struct tracker_source){j.path, log.data},
+                                     .source_count = 1,
+                                     .silence_ms = 60000,
+                                     .stale_ms = 120000,
+                                     .answers = stored_journal_take(&j, now_ms),
+                                     .clock = clock_system()},
+        out);
+    unlink(log.data);
+    stored_journal_close(&j);
+}
+
+TEST(only_a_tracker_that_is_stopped_or_silent_gets_a_warning)
+{
+    LOCAL_STRBUF running = {0}, stopped = {0}, silent = {0};
+
+    warn_after("tracker.started", 1000, &running);
+    warn_after("tracker.stopped", 1000, &stopped);
+    warn_after("tracker.started", 600000, &silent);
+    assert_string_equal(strbuf_text(&running), "");
+    assert_non_null(strstr(strbuf_text(&stopped), "warning: the tracker is stopped"));
+    assert_non_null(strstr(strbuf_text(&silent), "no sign of life, so events of the last 10m"));
+}
