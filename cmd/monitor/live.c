@@ -148,10 +148,10 @@ static void notice_files(struct monitor *m, struct loop *l)
     l->holes = holes->texts.count;
     for (int i = 0; i < m->trackers.count; i++)
         notice_file(m, m->trackers.items[i], until);
-    if (m->trackers.left_out > l->left_out)
+    if (m->trackers.found.left_out > l->left_out)
         ui_notice(&m->ui, until, "%d journals beyond the first %d are left out   Esc dismisses",
-                  m->trackers.left_out, ACTIVITY_PARTS);
-    l->left_out = m->trackers.left_out;
+                  m->trackers.found.left_out, JOURNALS_MAX);
+    l->left_out = m->trackers.found.left_out;
 }
 
 /* ---- actions ---- */

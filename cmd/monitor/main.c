@@ -139,7 +139,8 @@ static void open_journals(struct monitor *m, const char **paths)
                                     .answers = store_answers(m->store),
                                     .clock = m->clock};
     trackers_open(&m->trackers);
-    store_share_with(m->store, &m->trackers);
+    store_set_listener(m->store, (struct store_listener){trackers_offer, &m->trackers});
+    m->trackers.digests = store_digest_source(m->store);
     m->activity = trackers_activity(&m->trackers);
 }
 
@@ -163,9 +164,9 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     if (*limit)
         duration_read(limit, strlen(limit), &m.settings.refused_warn_ms);
     open_journals(&m, paths);
-    if (m.trackers.left_out && !monitor_has_trait(&m, NEEDS_JOURNALS))
+    if (m.trackers.found.left_out && !monitor_has_trait(&m, NEEDS_JOURNALS))
         fprintf(stderr, "monitor: %d journals beyond the first %d are left out\n",
-                m.trackers.left_out, ACTIVITY_PARTS);
+                m.trackers.found.left_out, JOURNALS_MAX);
     ui_init(&m.ui);
     status = o->question->run ? o->question->run(&m, e) : ask_run(&m, e);
     notifier_free(m.notifier);

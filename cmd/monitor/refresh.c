@@ -7,9 +7,9 @@
 #include <unistd.h>
 
 #include "base/stop.h"
-#include "monitor/counts/known_until.h"
 #include "monitor/follow/merge.h"
 #include "monitor/health/health.h"
+#include "monitor/health/known_until.h"
 
 #define LIVE_SLICE_MS   60 /* keys and requests wait for so long at most */
 #define SHORT_SLICE_MS  10 /* while the figures have lines to count */

@@ -11,11 +11,11 @@
 
 #include "base/clock.h"
 #include "base/utf8.h"
-#include "monitor/report/story_report.h"
 #include "order/status/route_report.h"
 #include "story/story_route.h"
 #include "text/format.h"
 #include "text/money.h"
+#include "text/screen.h"
 
 #define TEXT_MAX   80 /* bytes of a text from Kafka */
 #define COLUMN_MAX 40
@@ -112,13 +112,13 @@ static void add_events(const struct story *s, struct strbuf *out)
         const struct fact *f = *each;
         LOCAL_STRBUF status = {0};
 
-        story_report_add_status(f, &status);
+        fact_add_status(f, &status);
         strbuf_adds(&rows, format_time(f->at_ms, clock_utc_offset(f->at_ms)).text);
         add_text(&rows, "\t", strbuf_text(&status));
         strbuf_addf(&rows, "\t%s/%" PRId32 " @%" PRId64 "\n", f->log->topic->facts.name,
                     f->log->partition, f->offset);
     }
-    story_report_align(&rows, COLUMN_MAX, out);
+    text_align_rows(&rows, COLUMN_MAX, out);
 }
 
 /* Returns true if the order has a status. */

@@ -13,10 +13,7 @@
  * from 1979 on. A time without a zone is none: nobody knows its zone. */
 int64_t order_time_read(const char *text, size_t len);
 
-/* How many digits the amounts of a currency have after the point (ISO 4217): 2 if it is unknown. */
-int currency_decimals(const char *currency);
-
-/* The same as a payment provider counts them. */
+/* Like currency_decimals, but as a payment provider counts them. */
 int currency_decimals_of(enum minor_units units, const char *currency);
 
 /* Returns true for a decimal number: an optional minus, digits, and a point with digits. */

@@ -103,8 +103,9 @@ struct source {
     /* Asks Kafka for the partition's first record, for the first one at or after last->offset,
      * which is 0 or more, and for those newer than `last`. A SOURCE_ANSWERED has the answer. */
     void (*check)(void *self, int32_t partition, const struct record_mark *last);
-    /* True if Kafka may hold another log than the one that was read so far: see tracker/consume/same_log.h.
-     * Call it first in each turn, and `fetch` nothing while it is true. */
+    /* True if Kafka may hold another log than the one that was read so far: see
+     * tracker/consume/same_log.h. Call it first in each turn, and `fetch` nothing while it is
+     * true. */
     bool (*must_check_log)(void *self, int32_t partition);
     /* Ends the check. If it is another log, SOURCE_STOPPED follows, with DOUBT_REPLACED. */
     void (*set_same_log)(void *self, int32_t partition, bool is_same);

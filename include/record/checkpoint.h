@@ -38,8 +38,8 @@ struct checkpoint_entry {
     int64_t other_next;   /* `next` in the previous cluster, 0 if none */
     uint64_t run;         /* see run_new; 0: f785677a or an earlier release has journaled it */
     int64_t short_id_end; /* records before it have a short id, see struct record_id; 0: none */
-    /* The newest record at the last check of the log (tracker/consume/same_log.h). Those after it may
-     * already be of another log. Offset -1: none. */
+    /* The newest record at the last check of the log (tracker/consume/same_log.h). Those after it
+     * may already be of another log. Offset -1: none. */
     struct record_mark checked;
     int32_t epoch; /* how often the offsets began to mean other records: see trace_line.h */
 };
@@ -86,7 +86,7 @@ struct checkpoint {
      * CHECKPOINT_SIMULATE only as long as no code has had one. */
     char processor[CHECKPOINT_PROCESSOR_SIZE];
     char *groups;     /* a trace's lines about all its groups, for its next start; or NULL */
-    char *old_topics; /* the topics that are not new to a trace: see tracker/trace/new_topics.h; or NULL */
+    char *old_topics; /* the topics that are not new to a trace: see new_topics.h; or NULL */
     struct checkpoint_entry *entries; /* sorted by partition and topic */
     size_t entry_count;
 };

@@ -202,3 +202,6 @@ uint64_t fact_key_hash(const char *key, size_t len);
 /* Returns the `value` of an outcome. */
 uint64_t fact_outcome_value(const char *topic, size_t topic_len, int64_t timestamp_ms,
                             int64_t size);
+
+/* Appends the status of an event, and its part: "DELIVERED P-17". It is not safe to print. */
+void fact_add_status(const struct fact *f, struct strbuf *out);

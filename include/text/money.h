@@ -58,3 +58,6 @@ struct text_buffer money_digits(double total);
 
 /* For people: "12.50 EUR"; "1500 JPY", which has no hundredths. */
 struct text_buffer money_text(double total, const char *currency);
+
+/* How many digits the amounts of a currency have after the point (ISO 4217): 2 if it is unknown. */
+int currency_decimals(const char *currency);

@@ -109,3 +109,7 @@ void screen_mark_row(struct screen *s, struct rect r, int y);
 
 /* Appends the grid as text, one line per row, without trailing blanks. */
 void screen_text(const struct screen *s, struct strbuf *out);
+
+/* Appends rows of cells that end in tabs, lined up, and returns the width of the widest. A cell
+ * wider than `max` moves only its own row. Changes `rows`. */
+int text_align_rows(struct strbuf *rows, int max, struct strbuf *out);

@@ -1,6 +1,6 @@
-/* Asks Kafka for a tracker that watches, and gives the answers to the rules in tracker/watch/watcher.h. A
- * round of questions runs in a thread of its own, also while no record waits, since the group may
- * be set back or end at any time.
+/* Asks Kafka for a tracker that watches, and gives the answers to the rules in
+ * tracker/watch/watcher.h. A round of questions runs in a thread of its own, also while no record
+ * waits, since the group may be set back or end at any time.
  *
  * There are two clients. One asks for offsets as a reader of uncommitted records would, because
  * only then Kafka tells the true end of a partition. The other one reads the committed dead

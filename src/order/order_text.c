@@ -6,6 +6,7 @@
 
 #include "base/decimal.h"
 #include "base/rfc3339.h"
+#include "text/money.h"
 
 #define NUMBER_LONGEST 48
 
@@ -53,17 +54,6 @@ int64_t order_time_read(const char *text, size_t len)
     memcpy(count, text, len);
     count[len] = '\0';
     return read_count(count);
-}
-
-int currency_decimals(const char *currency)
-{
-    char code[] = "---"; /* in capitals: strcasestr is too slow for each line of a journal */
-
-    for (size_t i = 0; strlen(currency) == 3 && i < 3; i++)
-        code[i] = (char)toupper((unsigned char)currency[i]);
-    if (strstr("BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF", code))
-        return 0;
-    return strstr("BHD IQD JOD KWD LYD OMR TND", code) ? 3 : 2;
 }
 
 int currency_decimals_of(enum minor_units units, const char *currency)

@@ -304,3 +304,13 @@ bool fact_is_same_status(const struct fact *a, const struct fact *b)
 {
     return fact_has_own_status(a) && fact_has_own_status(b) && a->status->key == b->status->key;
 }
+
+void fact_add_status(const struct fact *f, struct strbuf *out)
+{
+    if (fact_is(f, FACT_IS_TOMBSTONE))
+        strbuf_adds(out, "deleted");
+    else if (f->status)
+        strbuf_adds(out, status_without_package(f->status->name));
+    if (f->part)
+        strbuf_addf(out, " %s", f->part);
+}

@@ -1,10 +1,10 @@
 #include "text/money.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <string.h>
 
 #include "base/stable_hash.h"
-#include "order/order_text.h"
 
 #define DECIMALS_MAX 3
 
@@ -105,4 +105,15 @@ struct text_buffer money_text(double total, const char *currency)
 {
     return format_text("%.*f%s%.11s", money_decimals(total, currency_decimals(currency)), total,
                        *currency ? " " : "", currency);
+}
+
+int currency_decimals(const char *currency)
+{
+    char code[] = "---"; /* in capitals: strcasestr is too slow for each line of a journal */
+
+    for (size_t i = 0; strlen(currency) == 3 && i < 3; i++)
+        code[i] = (char)toupper((unsigned char)currency[i]);
+    if (strstr("BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF", code))
+        return 0;
+    return strstr("BHD IQD JOD KWD LYD OMR TND", code) ? 3 : 2;
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <wchar.h>
 
 #include "base/mem.h"
@@ -271,4 +272,26 @@ void text_align(const char *text, const int widths[TEXT_CELLS], struct strbuf *o
         strbuf_addf(out, "%*s", room < 0 ? 2 : widths[i] ? room + 2 : 0, "");
     }
     strbuf_adds(out, text);
+}
+
+int text_align_rows(struct strbuf *rows, int max, struct strbuf *out)
+{
+    const char *end = strbuf_text(rows) + rows->len;
+    int widths[TEXT_CELLS] = {0};
+    int widest = 0;
+
+    for (size_t i = 0; i < rows->len; i++)
+        rows->data[i] = rows->data[i] == '\n' ? '\0' : rows->data[i];
+    for (const char *row = strbuf_text(rows); row < end; row += strlen(row) + 1)
+        text_measure(row, max, widths);
+    for (const char *row = strbuf_text(rows); row < end; row += strlen(row) + 1) {
+        size_t from = out->len;
+
+        text_align(row, widths, out);
+        while (out->len > from && out->data[out->len - 1] == ' ')
+            strbuf_cut(out, out->len - 1);
+        widest = MAX(widest, text_width(out->data + from, out->len - from, false));
+        strbuf_addc(out, '\n');
+    }
+    return widest;
 }

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "monitor/counts/known_until.h"
+#include "monitor/health/known_until.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "monitor/report/search_report.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 
 /* The defaults of the monitor's settings. */
 static const struct figures_settings usual_settings = {.success_warn = 95,

@@ -9,7 +9,7 @@
 #include "base/strbuf.h"
 #include "history/files/completeness.h"
 #include "history/files/line_file.h"
-#include "monitor/follow/tail.h"
+#include "history/files/file_line.h"
 
 /* All files of the journals that the monitor was given: the journals themselves and what rotation
  * has made of them, also if it was compressed with gzip. */
@@ -60,11 +60,11 @@ void journal_files_sort(struct journal_files *f, const char *journal, int64_t si
 
 /* Reads the next block of at most a megabyte and passes its lines on, which are of the file `at`.
  * Returns false when all is read. An error is noted in `holes`. */
-bool journal_files_read(struct journal_files *f, const struct tail_sink *sink);
+bool journal_files_read(struct journal_files *f, const struct line_sink *sink);
 
 /* The same, for 20 ms. */
 bool journal_files_poll(struct journal_files *f, const struct clock *clock,
-                        const struct tail_sink *sink);
+                        const struct line_sink *sink);
 
 /* How many bytes of the files, as they are on disk, were read. `size`, which may be NULL, gets that
  * of all. */

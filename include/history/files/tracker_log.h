@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 #include "history/files/period.h"
-#include "monitor/counts/time_counts.h"
+#include "base/tally.h"
 #include "record/log_line.h"
 #include "record/watch_report.h"
 

@@ -7,9 +7,10 @@
 #include "base/clock.h"
 #include "base/err.h"
 #include "history/answers.h"
+#include "history/files/digest.h"
+#include "history/files/file_line.h"
 #include "history/search/search.h"
-#include "monitor/follow/trackers.h"
-#include "monitor/report/sql_report.h"
+#include "history/sql_result.h"
 
 /* The store: all that the journals say about orders, in one SQLite file. Reports, screen, page and
  * redrive all ask here. It is a cache. Every answer follows from the journal files, the dismissals
@@ -46,9 +47,16 @@ const char *store_journal_path(const struct store *s, size_t number);
 /* The facts and refusals of a story have the row of their journal. Returns its number. */
 int store_journal_of_row(const struct store *s, int row);
 
-/* From now on, the trackers count the lines that the store reads, or has read before, and need not
- * read them themselves. `t` is borrowed. */
-void store_share_with(struct store *s, struct trackers *t);
+/* Whoever else needs the lines of the journals need not read them again. The listener gets each
+ * whole line that the store reads from now on, with `parsed` NULL if it is no journal line. The
+ * digests have those that it has read before. */
+struct store_listener {
+    void (*line)(void *self, const struct stat *file, struct file_line *line,
+                 const struct journal_line *parsed);
+    void *self;
+};
+void store_set_listener(struct store *s, struct store_listener listener);
+struct digest_source store_digest_source(struct store *s);
 
 /* Continues in a temporary store that has no rotated file, and only the end of a large journal; or
  * with false returns to the whole history. */

@@ -106,9 +106,9 @@ struct store {
     int repairs, failures;
     int64_t busy_since_ms, retry_ms, sweep_ms; /* monotonic */
     bool skips_history;
-    struct store_check *check; /* the daily one, while it runs */
-    int64_t check_ms;          /* monotonic: when to look whether it is due */
-    struct trackers *trackers; /* may be NULL */
+    struct store_check *check;      /* the daily one, while it runs */
+    int64_t check_ms;               /* monotonic: when to look whether it is due */
+    struct store_listener listener; /* may be zeroed */
     int64_t busy_version;
     ARRAY(struct store_journal) journals;
 

@@ -6,6 +6,7 @@
 
 #include "base/histogram.h"
 #include "history/answers.h"
+#include "history/files/journal_search.h"
 #include "history/files/period.h"
 #include "history/files/tracker_log.h"
 #include "monitor/counts/delay.h"
@@ -43,9 +44,9 @@ struct activity_history {
 };
 
 struct activity {
-    const char *name;                       /* of the tracker; borrowed. NULL for a whole */
-    struct activity *whole;                 /* of a part; else NULL */
-    struct activity *parts[ACTIVITY_PARTS]; /* of a whole; borrowed */
+    const char *name;                     /* of the tracker; borrowed. NULL for a whole */
+    struct activity *whole;               /* of a part; else NULL */
+    struct activity *parts[JOURNALS_MAX]; /* of a whole; borrowed */
     int part_count;
     int number;                    /* of a part: its index in `parts` */
     int64_t since_ms;              /* the caller leaves out earlier lines; 0: none */
@@ -102,7 +103,7 @@ struct activity {
 struct activity *activity_new(size_t events_kept, size_t logs_kept);
 void activity_free(struct activity *d);
 
-/* Makes `part` a part of `whole`, which takes at most ACTIVITY_PARTS and no lines of its own. Call
+/* Makes `part` a part of `whole`, which takes at most JOURNALS_MAX and no lines of its own. Call
  * it before the first line of the part. While lines are counted, both must exist. */
 void activity_join(struct activity *whole, struct activity *part);
 

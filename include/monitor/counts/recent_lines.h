@@ -51,11 +51,9 @@ struct row {
  * in `buffer`. Few rows are ever shown, so it is not made before. */
 const char *row_text(const struct row *row, char buffer[ROW_TEXT_SIZE]);
 
-#define ACTIVITY_PARTS 64
-
 /* The last rows of a list, those of several trackers by time. */
 struct ring {
-    struct row **rows; /* room for those of ACTIVITY_PARTS + 1 trackers; */
+    struct row **rows; /* room for those of JOURNALS_MAX + 1 trackers; */
     size_t first;      /* the oldest one is here, and the others follow */
     size_t count;
     size_t kept;    /* so many for each tracker */

@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #include "base/scan.h"
+#include "base/tally.h"
 #include "record/journal_line.h"
 #include "text/money.h"
 
@@ -54,29 +55,6 @@ struct window_sum window_sum(const struct window *w, int64_t now_ms, int seconds
 /* The counters of one second, or NULL if nothing was counted in it. */
 const struct window_second *window_at(const struct window *w, int64_t second);
 
-/* ---- anything else ---- */
-
-/* Counters for each of the last TALLY_PERIODS periods of time. A period is a number since 1970, for
- * example of a second: the user chooses the length. */
-
-#define TALLY_PERIODS 64
-
-struct tally_slot {
-    int64_t period;
-    int64_t count;
-    int64_t amount; /* another number to sum up, such as a value */
-};
-
-struct tally {
-    struct tally_slot slots[TALLY_PERIODS];
-};
-
-/* Adds to the counters of a period, unless a later one has taken its slot. */
-void tally_add(struct tally *t, int64_t period, int64_t count, int64_t amount);
-
-/* Sums up the periods from `first` to `last`, both included. */
-struct tally_slot tally_sum(const struct tally *t, int64_t first, int64_t last);
-
 /* ---- errors ---- */
 
 /* Failed records grouped by error text. Each number in a text becomes '#', so that "at byte 17" and
@@ -88,7 +66,7 @@ struct tally_slot tally_sum(const struct tally *t, int64_t first, int64_t last);
 
 /* Where a line is, so that the detail view can read it again. */
 struct place {
-    uint32_t file; /* as in struct tail_line */
+    uint32_t file; /* as in struct file_line */
     int tracker;   /* the number of its activity */
     bool is_log;   /* it is in the log, not in the journal */
     int64_t offset;

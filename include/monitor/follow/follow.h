@@ -45,8 +45,5 @@ bool follow_poll_history(struct follow *f);
 void follow_skip_history(struct follow *f);
 
 /* Counts a line of the journal. `parsed` is NULL if it is no journal line. */
-void follow_count(struct follow *f, const struct tail_line *line,
+void follow_count(struct follow *f, const struct file_line *line,
                   const struct journal_line *parsed);
-
-/* Returns the offset in a journal from which on the rules need its lines. */
-int64_t follow_find_recent(int fd, int64_t now_ms);

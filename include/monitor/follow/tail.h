@@ -6,33 +6,12 @@
 
 #include "base/clock.h"
 #include "base/strbuf.h"
+#include "history/files/file_line.h"
 #include "monitor/counts/file_state.h"
 
 /* Follows a file of lines to which another program appends, like `tail -F`. The file may not exist
  * yet, and may be renamed and created again, copied and truncated, or deleted. A line is passed on
  * once, when its newline has been written. */
-
-struct tail_line {
-    const char *text; /* without newline; borrowed during the call */
-    size_t len;       /* > 0 */
-    uint32_t file;    /* which file it came from, for tail_read_at; 0: not one of a tail */
-    int64_t offset;   /* of its first byte */
-    bool is_torn;     /* the unfinished last line of a file to which nobody writes any more */
-};
-
-/* A file that was truncated under a writer without O_APPEND begins with a hole of NULs. Takes these
- * off the line, and returns false if nothing remains. */
-static inline bool tail_line_skip_hole(struct tail_line *line)
-{
-    for (; line->len > 0 && *line->text == '\0'; line->len--, line->offset++)
-        line->text++;
-    return line->len > 0;
-}
-
-struct tail_sink {
-    void (*line)(void *self, const struct tail_line *line);
-    void *self;
-};
 
 struct tail;
 
@@ -44,7 +23,7 @@ void tail_free(struct tail *t);
 /* Reads new lines, at most 16 MiB and for at most 20 ms, and passes them to `sink`. Returns 1 when
  * more is waiting (call again soon), 0 at the end. Failures are in the status. The path is tried
  * again every 500 ms. An unreadable file is dropped 12 s after another took its name. */
-int tail_poll(struct tail *t, const struct clock *clock, const struct tail_sink *sink);
+int tail_poll(struct tail *t, const struct clock *clock, const struct line_sink *sink);
 
 /* Opens the file before the first tail_poll, to choose where to begin. Returns NULL if there is no
  * file yet. The source belongs to the tail. */
@@ -52,13 +31,13 @@ struct tail_source *tail_open(struct tail *t, const struct clock *clock);
 
 /* Somebody else has read this whole line of `file`. If it is the tail's next line, the tail goes
  * past it, sets `line->file`, and returns true. */
-bool tail_pass(struct tail *t, const struct stat *file, struct tail_line *line);
+bool tail_pass(struct tail *t, const struct stat *file, struct file_line *line);
 
 /* Says that this other reader has come to the end of the file. If the tail has passed a line since
  * its last poll, the next poll leaves the newer lines to that reader. */
 void tail_leave_to_other(struct tail *t);
 
-/* Appends `len` bytes at `offset` of the file `number` (see struct tail_line) to `out`. Returns 0,
+/* Appends `len` bytes at `offset` of the file `number` (see struct file_line) to `out`. Returns 0,
  * or -1 when that file is no longer open or the bytes are gone. */
 int tail_read_at(const struct tail *t, uint32_t number, int64_t offset, size_t len,
                  struct strbuf *out);

@@ -10,8 +10,8 @@
 
 /* One open file and how far it was read. */
 
-struct tail_line;
-struct tail_sink;
+struct file_line;
+struct line_sink;
 
 #define TAIL_MARK     64                 /* bytes */
 #define TAIL_LINE_MAX ((size_t)16 << 20) /* longer lines are skipped and counted */
@@ -19,7 +19,7 @@ struct tail_sink;
 struct tail_source {
     int fd;
     struct stat file;         /* as it was when it was opened */
-    uint32_t number;          /* see struct tail_line */
+    uint32_t number;          /* see struct file_line */
     int64_t pos;              /* bytes read, those in `carry` included */
     struct line_reader carry; /* the unfinished last line */
     bool is_skipping;         /* within an oversized line */
@@ -35,7 +35,7 @@ struct tail_turn {
     const struct clock *clock;
     int64_t until_ms;
     int64_t budget; /* bytes */
-    const struct tail_sink *sink;
+    const struct line_sink *sink;
     uint64_t oversized; /* lines skipped, see TAIL_LINE_MAX */
 };
 
@@ -61,9 +61,4 @@ int tail_source_has_mark_of(const struct tail_source *s, const struct tail_sourc
 void tail_source_seek(struct tail_source *s, int64_t offset);
 
 /* Goes past a whole line and returns true, if that is the next one. */
-bool tail_source_pass(struct tail_source *s, const struct tail_line *line);
-
-/* Returns an offset near the end of a journal or log: all lines since `since_ms`, and at least
- * `rows` lines, follow it. Returns 0 in a file of up to 4 MiB, or if the file cannot be
- * examined. */
-int64_t tail_find_start(int fd, int64_t since_ms, int rows);
+bool tail_source_pass(struct tail_source *s, const struct file_line *line);

@@ -6,18 +6,10 @@
 #include "base/clock.h"
 #include "base/err.h"
 #include "history/files/digest.h"
+#include "history/files/journal_search.h"
 #include "monitor/follow/follow.h"
 
-/* The trackers that the monitor follows: one for each journal that was named, and one for each that
- * matches a pattern, now or later. A pattern may also match the other files of a tracker, like its
- * rotated files and its log; these are ignored. */
-
-/* A journal and its log as the user gave them: paths or patterns (journal/tracker_paths.h). If
- * `log` is NULL, the log is the .log file next to the journal; if it is "-", there is none. */
-struct tracker_source {
-    const char *events;
-    const char *log;
-};
+/* The trackers that the monitor follows: one for each journal that it finds, now or later. */
 
 /* Which lines of a large journal are counted. */
 enum trackers_need {
@@ -32,20 +24,18 @@ struct trackers {
     int source_count;
     size_t events_kept, logs_kept; /* rows that each list keeps */
     enum trackers_need need;
-    bool needs_only_log_end; /* what is going on now, without its beginning and its cause */
     struct digest_source digests;
     int64_t since_ms;              /* ignore older journal lines (wall clock); 0: none */
     int64_t late_ms;               /* an order that takes longer is delayed */
     const struct answers *answers; /* for the activities; may be NULL */
     const struct clock *clock;
 
-    struct follow *items[ACTIVITY_PARTS];
+    struct found_journals found;
+    struct follow *items[JOURNALS_MAX]; /* in the same order */
     int count;
     struct follow *placeholder; /* shown while there is no journal; its path is the pattern */
     struct activity *whole;     /* the sum of several trackers; NULL if there can be only one */
     int64_t next_search_ms;     /* monotonic */
-    int left_out;               /* journals that match, beyond ACTIVITY_PARTS */
-    int search_error;           /* errno of a folder that cannot be searched; 0: none */
 };
 
 /* Searches for the journals once. The caller has set the fields above the empty line. */
@@ -69,7 +59,7 @@ bool trackers_poll_logs(struct trackers *t);
 
 /* The store has read this whole line of `file`; `parsed` is NULL if it is no journal line. The
  * tracker whose next line it is counts it. */
-void trackers_offer(struct trackers *t, const struct stat *file, struct tail_line *line,
+void trackers_offer(void *trackers, const struct stat *file, struct file_line *line,
                     const struct journal_line *parsed);
 
 /* Says that the store has come to the end of the journals: see tail_leave_to_other. */

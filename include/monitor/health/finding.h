@@ -3,7 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 
 /* How the rules word what they have found. Pure. */
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 #include "monitor/health/finding.h"
 
 /* Is the pipeline healthy, and if not, why? Each rule finds a level; the worst counts. Pure. */

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 
 /* What a hole in the history means for the rules. A rule that finds nothing has not passed if its
  * alarm may lie in the hole, and the verdict is UNKNOWN then. An old hole that no rule depends on

@@ -2,7 +2,7 @@
 
 #include <stdbool.h>
 
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 #include "monitor/health/problems.h"
 
 /* What the verdict says about the incidents that have not ended. With monitor.incidents, that is a

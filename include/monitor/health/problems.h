@@ -5,7 +5,7 @@
 
 #include "base/arena.h"
 #include "base/array.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 
 /* The present problems. A problem is a rule together with its service, status or cause. So each
  * stuck service is a problem of its own, although the rule's finding names only the worst. Pure.

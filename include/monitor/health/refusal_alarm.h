@@ -2,7 +2,7 @@
 
 #include <stdint.h>
 
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 
 /* What the rule `dlq` says about open refusals, for a tracker and for a trace. Pure. */
 

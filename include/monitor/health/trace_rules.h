@@ -1,6 +1,6 @@
 #pragma once
 
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 
 /* The rules that only a trace has, or that mean something else there. A trace processes nothing, so
  * they ask two things: does the trace still see Kafka, and do the services keep up? All times are

@@ -2,7 +2,7 @@
 
 #include <stdbool.h>
 
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 
 /* How the verdict differs for a tracker that watches another consumer group. Records always wait
  * for such a group, so their waiting is no alarm here: the tracker compares the group with its

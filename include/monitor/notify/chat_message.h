@@ -4,7 +4,7 @@
 
 #include "base/arena.h"
 #include "base/array.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 #include "monitor/notify/announcer.h"
 
 /* The words of a message, for whichever chat. chat_body.h makes JSON of them. Pure. */

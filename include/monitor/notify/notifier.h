@@ -6,7 +6,7 @@
 #include "base/err.h"
 #include "base/strbuf.h"
 #include "config/config.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 
 /* Sends the news about the problems to monitor.notify_url. Only notifier_test waits for the
  * network. */

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/strbuf.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 
 /* The figures as metrics for Prometheus. Pure. */
 

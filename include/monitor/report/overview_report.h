@@ -4,7 +4,7 @@
 
 #include "base/strbuf.h"
 #include "history/answers.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 #include "settings/field_list.h"
 
 /* What the page's overview needs beyond --json: the steps between statuses with their usual times,

@@ -2,7 +2,7 @@
 
 #include "base/json_writer.h"
 #include "base/strbuf.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 #include "order/status/route_table.h"
 
 /* The figures as text, for use without a screen. All functions append to `out`. */

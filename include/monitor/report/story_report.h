@@ -15,12 +15,5 @@ void story_report_text(const struct search *s, int width, int64_t now_ms,
 /* What became of a tracker's record: "processed", "simulated", "refused", and so on. */
 const char *story_report_outcome(const struct journal_line *line);
 
-/* Appends the status of an event, and its part: "DELIVERED P-17". It is not safe to print. */
-void story_report_add_status(const struct fact *f, struct strbuf *out);
-
-/* Appends rows of cells that end in tabs, lined up, and returns the width of the widest. A cell
- * wider than `max` moves only its own row. Changes `rows`. */
-int story_report_align(struct strbuf *rows, int max, struct strbuf *out);
-
 /* Appends a line that begins with `prefix` if the search has left something out. */
 void story_report_cut(const struct search *s, const char *prefix, struct strbuf *out);

@@ -2,7 +2,7 @@
 
 #include <stdint.h>
 
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 #include "monitor/health/health.h"
 #include "monitor/screen/ui.h"
 #include "text/format.h"

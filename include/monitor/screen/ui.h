@@ -4,8 +4,8 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
-#include "monitor/counts/figures.h"
 #include "monitor/counts/flow_counts.h"
+#include "monitor/health/figures.h"
 #include "monitor/screen/dialog.h"
 #include "monitor/screen/worklist.h"
 

@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 #include "history/search/search.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 
 /* A list that a key has opened, and that covers the screen until Escape. It asks the store what the
  * page asks: a selection and a sort. It owns the rows of the last answer, so a key is always about

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "history/store/store.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 #include "monitor/web/httpd.h"
 #include "monitor/web/login.h"
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "history/files/journal_search.h"
 #include "history/store/ask/store_failures.h"
 #include "producer/redrive/history.h"
 #include "record/checkpoint.h"
@@ -8,7 +9,7 @@
 
 struct history {
     const struct config *cfg;
-    ARRAY(struct tracker_source) sources;
+    struct found_journals found;
     const char **paths;
     struct trace_names journals; /* the paths, by their numbers */
     struct trace_names clusters; /* the id that the state file of each has; may be "" */

@@ -11,8 +11,8 @@
  *
  *     not-text:no+postcode&reason:PROCESS
  *
- * They are committed with the progress (producer/redrive/redrive_progress.h), so a condition must mean the
- * same for a dead letter in every later run, and in every later version. Pure. */
+ * They are committed with the progress (producer/redrive/redrive_progress.h), so a condition must
+ * mean the same for a dead letter in every later run, and in every later version. Pure. */
 
 /* The times of all sends that the files of actions have, in ascending order. By these, a later run
  * sees whether it has all the lines on which an earlier one has relied. */

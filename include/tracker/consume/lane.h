@@ -88,7 +88,8 @@ struct lane {
     bool is_parking_logged; /* that there are records in SLOT_PARKED */
 };
 
-/* What the tracker counts, for the metrics in the log (tracker/consume/metrics.c). Times are monotonic. */
+/* What the tracker counts, for the metrics in the log (tracker/consume/metrics.c). Times are
+ * monotonic. */
 struct metrics {
     int64_t started_ms;
     int64_t received; /* records that have a line */

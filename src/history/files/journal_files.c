@@ -239,24 +239,24 @@ int64_t journal_files_position(const struct journal_files *f, int64_t *size)
     return f->at == f->count ? sum : position;
 }
 
-static void pass_lines(struct journal_files *f, const struct tail_sink *sink)
+static void pass_lines(struct journal_files *f, const struct line_sink *sink)
 {
-    struct tail_line line = {0};
+    struct file_line line = {0};
 
     while (line_reader_next(&f->text->text, &line.text, &line.len)) {
         line.offset = f->offset;
         f->offset += (int64_t)line.len + 1;
-        if (tail_line_skip_hole(&line))
+        if (file_line_skip_hole(&line))
             sink->line(sink->self, &line);
     }
 }
 
 /* An editor may save a file without its last newline. A line that a tracker is still writing cannot
  * be parsed, and is left out. */
-static void pass_last_line(const struct journal_files *f, const struct tail_sink *sink)
+static void pass_last_line(const struct journal_files *f, const struct line_sink *sink)
 {
     const struct line_reader *r = &f->text->text;
-    struct tail_line line = {.offset = f->offset, .len = r->text.len - r->taken};
+    struct file_line line = {.offset = f->offset, .len = r->text.len - r->taken};
     struct journal_line parsed;
 
     if (line.len == 0)
@@ -267,7 +267,7 @@ static void pass_last_line(const struct journal_files *f, const struct tail_sink
 }
 
 /* Returns 1, 0 if the file has ended, or -1 with `e`. */
-static int read_block(struct journal_files *f, const struct tail_sink *sink, struct err *e)
+static int read_block(struct journal_files *f, const struct line_sink *sink, struct err *e)
 {
     const struct journal_file *file = &f->items[f->at];
     int64_t max = BLOCK;
@@ -282,7 +282,7 @@ static int read_block(struct journal_files *f, const struct tail_sink *sink, str
     return rc;
 }
 
-bool journal_files_read(struct journal_files *f, const struct tail_sink *sink)
+bool journal_files_read(struct journal_files *f, const struct line_sink *sink)
 {
     struct journal_file *file = &f->items[f->at];
     struct err e = {0};
@@ -306,7 +306,7 @@ bool journal_files_read(struct journal_files *f, const struct tail_sink *sink)
 }
 
 bool journal_files_poll(struct journal_files *f, const struct clock *clock,
-                        const struct tail_sink *sink)
+                        const struct line_sink *sink)
 {
     int64_t until = clock_mono_ms(clock) + SLICE_MS;
 

@@ -7,7 +7,6 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "monitor/counts/flow_counts.h"
-#include "order/order_text.h"
 #include "order/status/status_words.h"
 #include "text/money.h"
 
@@ -56,7 +55,7 @@ struct row *activity_add_row(struct activity *d, bool is_log, int64_t at_ms,
     struct row *row;
 
     if (!r->rows)
-        r->rows = mem_alloc_array(r->kept * (ACTIVITY_PARTS + 1), sizeof(*r->rows));
+        r->rows = mem_alloc_array(r->kept * (JOURNALS_MAX + 1), sizeof(*r->rows));
     if (r->count < r->kept * (size_t)(all->part_count + !all->part_count)) {
         row = mem_alloc(sizeof(*row));
         r->count++;

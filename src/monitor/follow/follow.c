@@ -16,24 +16,23 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
+#include "history/files/file_end.h"
 #include "journal/state_file.h"
 #include "journal/tracker_paths.h"
 #include "monitor/follow/tail_source.h"
 #include "monitor/follow/trackers.h"
 #include "record/log_line.h"
 
-#define RECENT_MS   ((WINDOW_LONGEST + 5) * INT64_C(1000))
-#define MINUTE_MS   65000 /* the values and items of these orders are summed up */
-#define LAST_MS     12000 /* for the rate of ten seconds */
-#define RECENT_ROWS 2000
-#define WEEK_MS     INT64_C(604800000)
-#define END_MS      300000
-#define END_ROWS    100
-#define SLICE_MS    20
+#define SUMS_MS  65000 /* the values and items of these orders are summed up */
+#define LAST_MS  12000 /* for the rate of ten seconds */
+#define WEEK_MS  INT64_C(604800000)
+#define SLICE_MS 20
+
+_Static_assert(FILE_END_RECENT_MS > WINDOW_LONGEST * 1000, "the rules need all these seconds");
 
 /* ---- lines ---- */
 
-static struct place place_of(const struct follow *f, const struct tail_line *line)
+static struct place place_of(const struct follow *f, const struct file_line *line)
 {
     return (struct place){.file = line->file,
                           .tracker = f->activity->number,
@@ -41,7 +40,7 @@ static struct place place_of(const struct follow *f, const struct tail_line *lin
                           .len = line->len};
 }
 
-void follow_count(struct follow *f, const struct tail_line *line, const struct journal_line *parsed)
+void follow_count(struct follow *f, const struct file_line *line, const struct journal_line *parsed)
 {
     struct place place = place_of(f, line);
     int64_t now_ms = clock_wall_ms(f->all->clock);
@@ -53,7 +52,7 @@ void follow_count(struct follow *f, const struct tail_line *line, const struct j
         activity_event(f->activity, parsed, &place, now_ms);
 }
 
-static void on_event(void *self, const struct tail_line *line)
+static void on_event(void *self, const struct file_line *line)
 {
     struct journal_line parsed;
 
@@ -61,7 +60,7 @@ static void on_event(void *self, const struct tail_line *line)
                  journal_line_parse(&parsed, line->text, line->len) == 0 ? &parsed : NULL);
 }
 
-static void on_log_line(void *self, const struct tail_line *line)
+static void on_log_line(void *self, const struct file_line *line)
 {
     struct follow *f = self;
     struct place place = place_of(f, line);
@@ -82,10 +81,8 @@ static void skip_old_log(struct follow *f)
     struct tail_source *s = tail_open(f->log, f->all->clock);
     int64_t now_ms = clock_wall_ms(f->all->clock);
 
-    if (s && f->all->needs_only_log_end)
-        tail_source_seek(s, tail_find_start(s->fd, now_ms - END_MS, END_ROWS));
-    else if (s)
-        tail_source_seek(s, tail_find_start(s->fd, now_ms - WEEK_MS, RECENT_ROWS));
+    if (s)
+        tail_source_seek(s, file_end_find(s->fd, now_ms - WEEK_MS, FILE_END_RECENT_ROWS));
 }
 
 struct follow *follow_new(const struct trackers *all, const char *journal, const char *log)
@@ -128,7 +125,7 @@ void follow_free(struct follow *f)
 
 /* ---- history ---- */
 
-static void on_old_event(void *self, const struct tail_line *line)
+static void on_old_event(void *self, const struct file_line *line)
 {
     struct follow *f = self;
     struct journal_line parsed;
@@ -141,7 +138,7 @@ static void on_old_event(void *self, const struct tail_line *line)
 
 bool follow_poll_history(struct follow *f)
 {
-    const struct tail_sink sink = {.line = on_old_event, .self = f};
+    const struct line_sink sink = {.line = on_old_event, .self = f};
     struct activity_history *h = &f->activity->history;
     bool more = !f->activity->since_ms && journal_files_poll(&f->older, f->all->clock, &sink);
 
@@ -204,11 +201,6 @@ static bool recall(struct follow *f)
 
 /* ---- where to begin ---- */
 
-int64_t follow_find_recent(int fd, int64_t now_ms)
-{
-    return tail_find_start(fd, now_ms - RECENT_MS, RECENT_ROWS);
-}
-
 static void begin_since(struct follow *f, struct tail_source *s)
 {
     const char *path = f->activity->events_reader.path;
@@ -216,7 +208,7 @@ static void begin_since(struct follow *f, struct tail_source *s)
     journal_files_add(&f->older, path, NULL); /* the store reports what cannot be read */
     journal_files_sort(&f->older, path, f->all->since_ms);
     if (s)
-        tail_source_seek(s, tail_find_start(s->fd, f->all->since_ms, 0));
+        tail_source_seek(s, file_end_find(s->fd, f->all->since_ms, 0));
 }
 
 static void begin_at(struct follow *f, struct tail_source *s)
@@ -226,9 +218,10 @@ static void begin_at(struct follow *f, struct tail_source *s)
     int64_t now_ms = clock_wall_ms(all->clock);
     int64_t known = all->digests.self ? all->digests.known_to(all->digests.self, &s->file) : 0;
     int64_t shown =
-        tail_find_start(s->fd, now_ms - MINUTE_MS, (int)MAX(all->events_kept, RECENT_ROWS));
-    int64_t start = all->need == NEED_LAST ? tail_find_start(s->fd, now_ms - LAST_MS, RECENT_ROWS)
-                                           : follow_find_recent(s->fd, now_ms);
+        file_end_find(s->fd, now_ms - SUMS_MS, (int)MAX(all->events_kept, FILE_END_RECENT_ROWS));
+    int64_t start = all->need == NEED_LAST
+                        ? file_end_find(s->fd, now_ms - LAST_MS, FILE_END_RECENT_ROWS)
+                        : file_end_find_recent(s->fd, now_ms);
 
     if (all->need == NEED_ALL || (all->need == NEED_RECENT_FIRST && known >= start))
         start = 0;
@@ -257,7 +250,7 @@ static void begin(struct follow *f)
 /* ---- following ---- */
 
 /* Counts what comes before the tail's first line, for a moment. Returns true if more remains. */
-static bool catch_up(struct follow *f, const struct tail_sink *sink)
+static bool catch_up(struct follow *f, const struct line_sink *sink)
 {
     struct reader *r = &f->activity->events_reader;
     int64_t position;
@@ -277,14 +270,14 @@ static bool catch_up(struct follow *f, const struct tail_sink *sink)
 
 bool follow_poll_log(struct follow *f)
 {
-    const struct tail_sink sink = {.line = on_log_line, .self = f};
+    const struct line_sink sink = {.line = on_log_line, .self = f};
 
     return f->log && tail_poll(f->log, f->all->clock, &sink);
 }
 
 bool follow_poll(struct follow *f)
 {
-    const struct tail_sink sink = {.line = on_event, .self = f};
+    const struct line_sink sink = {.line = on_event, .self = f};
     bool more = follow_poll_log(f);
 
     if (more && !f->activity->log_reader.was_at_end) /* it says which orders waited for the start */

@@ -56,7 +56,7 @@ struct merge {
 
 /* ---- reading ---- */
 
-static void add_line(void *self, const struct tail_line *text)
+static void add_line(void *self, const struct file_line *text)
 {
     struct merge *m = self;
     struct journal_line line;
@@ -108,7 +108,7 @@ static int read_files(struct merge *m, struct err *e)
         m->sources[i].fd = dup(file->fd);
     }
     while (stop_count() == 0 &&
-           journal_files_read(&m->files, &(struct tail_sink){.line = add_line, .self = m}))
+           journal_files_read(&m->files, &(struct line_sink){.line = add_line, .self = m}))
         ;
     for (size_t i = 0; i < m->files.count; i++)
         if (m->sources[i].malformed)

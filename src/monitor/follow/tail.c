@@ -376,7 +376,7 @@ struct tail_source *tail_open(struct tail *t, const struct clock *clock)
 }
 
 /* Around a rotation, the tail reads by itself, which keeps the lines of the files in order. */
-bool tail_pass(struct tail *t, const struct stat *file, struct tail_line *line)
+bool tail_pass(struct tail *t, const struct stat *file, struct file_line *line)
 {
     struct tail_source *s = t->files[0];
 
@@ -392,7 +392,7 @@ void tail_leave_to_other(struct tail *t)
     t->leaves_to_other = t->has_passed;
 }
 
-int tail_poll(struct tail *t, const struct clock *clock, const struct tail_sink *sink)
+int tail_poll(struct tail *t, const struct clock *clock, const struct line_sink *sink)
 {
     int64_t now = clock_mono_ms(clock);
     struct tail_turn turn = {

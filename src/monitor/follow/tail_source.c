@@ -10,11 +10,8 @@
 #include "base/disk.h"
 #include "base/mem.h"
 #include "monitor/follow/tail.h"
-#include "record/journal_line.h"
 
-#define BLOCK       ((int64_t)256 << 10)
-#define SMALL_BYTES ((int64_t)4 << 20) /* a file up to this size is read at once */
-#define PROBE_BYTES ((size_t)64 << 10)
+#define BLOCK ((int64_t)256 << 10)
 
 /* O_NONBLOCK: opening a named pipe must not wait for a writer. */
 struct tail_source *tail_source_open(const char *path)
@@ -55,10 +52,10 @@ static int64_t line_start(const struct tail_source *s)
 static void pass_on(const struct tail_source *s, struct tail_turn *turn, const char *text,
                     size_t len, bool is_torn)
 {
-    struct tail_line line = {text, len, s->number, line_start(s) + (text - s->carry.text.data),
+    struct file_line line = {text, len, s->number, line_start(s) + (text - s->carry.text.data),
                              is_torn};
 
-    if (tail_line_skip_hole(&line))
+    if (file_line_skip_hole(&line))
         turn->sink->line(turn->sink->self, &line);
 }
 
@@ -177,7 +174,7 @@ void tail_source_seek(struct tail_source *s, int64_t offset)
     s->pos = offset;
 }
 
-bool tail_source_pass(struct tail_source *s, const struct tail_line *line)
+bool tail_source_pass(struct tail_source *s, const struct file_line *line)
 {
     if (line->offset != line_start(s) || s->is_skipping || line->len > TAIL_LINE_MAX)
         return false;
@@ -185,44 +182,4 @@ bool tail_source_pass(struct tail_source *s, const struct tail_line *line)
     remember_mark(s, line->text + line->len + 1, line->len + 1);
     s->pos = line->offset + (int64_t)line->len + 1;
     return true;
-}
-
-/* Binary search for `since_ms`. Returns the start of a line not far before that time. If no line
- * with a time starts within PROBE_BYTES, the search continues before it, which is harmless. */
-static int64_t bisect(int fd, int64_t size, int64_t since_ms)
-{
-    char *block = mem_alloc(PROBE_BYTES);
-    int64_t low = 0; /* the start of the file, or of a line before `since_ms` */
-    int64_t high = size;
-
-    while (high - low > (int64_t)PROBE_BYTES) {
-        int64_t middle = low + (high - low) / 2;
-        ssize_t n = pread(fd, block, PROBE_BYTES, middle);
-        const char *newline = n > 0 ? memchr(block, '\n', (size_t)n) : NULL;
-        int64_t start = newline ? middle + (newline + 1 - block) : high;
-        int64_t time =
-            start < high ? journal_line_time(newline + 1, (size_t)(middle + n - start)) : -1;
-
-        if (time >= 0 && time < since_ms)
-            low = start;
-        else
-            high = middle;
-    }
-    free(block);
-    return low;
-}
-
-int64_t tail_find_start(int fd, int64_t since_ms, int rows)
-{
-    struct stat st;
-    int64_t by_time;
-    int64_t by_rows;
-
-    if (fstat(fd, &st) < 0 || st.st_size <= SMALL_BYTES)
-        return 0;
-    by_time = bisect(fd, st.st_size, since_ms);
-    by_rows = disk_find_row(fd, st.st_size, rows);
-    if (by_rows < 0)
-        return 0;
-    return by_time < by_rows ? by_time : by_rows;
 }

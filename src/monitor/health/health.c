@@ -1,5 +1,6 @@
 #include "monitor/health/health.h"
 
+#include "history/files/staleness.h"
 #include "monitor/health/hole_rules.h"
 #include "monitor/health/refusal_alarm.h"
 #include "monitor/health/watch_rules.h"
@@ -146,27 +147,15 @@ bool health_is_cause(const struct health *h, int rule)
            (rule == h->reason || (found->level >= LEVEL_WARN && !found->is_repeat));
 }
 
-static const char *why_stale(enum flow_state state)
-{
-    if (state == FLOW_STALE)
-        return "gives no sign of life";
-    return state >= FLOW_STOPPED ? "is stopped" : "is behind";
-}
-
 void health_warn_if_stale(const struct figures *f, struct strbuf *out)
 {
-    if (f->coverage.has_hole)
-        strbuf_addf(out,
-                    "warning: the history has a hole, in which an order may have moved on or been "
-                    "corrected: %s\n",
-                    f->coverage.why);
-    if (!f->health.stale_since_ms)
-        return;
-    strbuf_addf(out,
-                "warning: the %s %s, so events of the last %s may be unknown: an order may have "
-                "moved on or been corrected\n",
-                f->services ? "trace" : "tracker", why_stale(f->state),
-                format_duration(figures_age(f->now_ms, f->health.stale_since_ms)).text);
+    struct staleness staleness = {f->health.stale_since_ms, STALE_IS_BEHIND};
+
+    if (f->state >= FLOW_STOPPED)
+        staleness.cause = STALE_IS_STOPPED;
+    if (f->state == FLOW_STALE)
+        staleness.cause = STALE_IS_SILENT;
+    staleness_warn(staleness, &f->coverage, f->services != NULL, f->now_ms, out);
 }
 
 struct alarm_part health_guide(const struct figures *f, int rule)

@@ -8,8 +8,8 @@
 #include "base/utf8.h"
 #include "history/summary/inbox.h"
 #include "history/summary/overdue.h"
-#include "monitor/counts/figures.h"
 #include "monitor/health/change_note.h"
+#include "monitor/health/figures.h"
 #include "monitor/health/incident_alarm.h"
 #include "monitor/health/watch_rules.h"
 

@@ -9,6 +9,7 @@
 #include "monitor/report/money_report.h"
 #include "monitor/report/story_report.h"
 #include "text/format.h"
+#include "text/screen.h"
 
 static void add_printable(struct strbuf *out, const char *text)
 {
@@ -177,7 +178,7 @@ void miss_report_matches(const struct search *s, int (*offset_at)(int64_t ms), s
                 s->matches.count == 1 ? " matches" : "s match");
     ARRAY_EACH (match, &s->matches)
         add_match(s, match, offset_at, &rows);
-    story_report_align(&rows, ORDER_ID_SIZE, out);
+    text_align_rows(&rows, ORDER_ID_SIZE, out);
 }
 
 static void put_suggested(struct json_writer *w, const struct search *s, const char *id,

@@ -1,6 +1,6 @@
 #include "monitor/report/money_report.h"
 
-#include "order/order_text.h"
+#include "text/money.h"
 
 void money_report_put(struct json_writer *w, const char *key, double total)
 {

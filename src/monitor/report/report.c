@@ -11,7 +11,7 @@
 #include "base/json_writer.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 #include "monitor/health/health.h"
 #include "monitor/health/problems.h"
 #include "monitor/report/money_report.h"

@@ -12,13 +12,6 @@
 
 #define COLUMN_MAX 60 /* a wider text moves only the rest of its own row */
 
-void sql_result_release(struct sql_result *r)
-{
-    free(r->cells.items);
-    arena_release(&r->arena);
-    *r = (struct sql_result){0};
-}
-
 /* Writes the cell as one printable line, and returns its width. */
 static int show(const struct sql_cell *cell, struct strbuf *text)
 {

@@ -63,15 +63,6 @@ const char *story_report_outcome(const struct journal_line *line)
     return line->has_outcome ? names[line->outcome] : line->is_failed ? "refused" : "processed";
 }
 
-void story_report_add_status(const struct fact *f, struct strbuf *out)
-{
-    strbuf_adds(out, fact_is(f, FACT_IS_TOMBSTONE) ? "deleted"
-                     : f->status                   ? status_without_package(f->status->name)
-                                                   : "");
-    if (f->part)
-        strbuf_addf(out, " %s", f->part);
-}
-
 static void add_place(struct strbuf *out, struct record_place place)
 {
     char text[DISMISSAL_PLACE_SIZE];
@@ -207,7 +198,7 @@ static void add_row(struct table *t, const struct story *s, const struct fact *f
         strbuf_adds(&text,
                     status_without_package(order_summary_name(&answers->orders, s->now.step)));
     else
-        story_report_add_status(f, &text);
+        fact_add_status(f, &text);
     add_printable(&t->rows, strbuf_text(&text));
     strbuf_addc(&t->rows, '\t');
     if (story_is_traced(s)) {
@@ -221,28 +212,6 @@ static void add_row(struct table *t, const struct story *s, const struct fact *f
     if (t->is_related && story_note(s))
         strbuf_adds(begin_remark(t), "note");
     strbuf_addc(&t->rows, '\n');
-}
-
-int story_report_align(struct strbuf *rows, int max, struct strbuf *out)
-{
-    const char *end = strbuf_text(rows) + rows->len;
-    int widths[TEXT_CELLS] = {0};
-    int widest = 0;
-
-    for (size_t i = 0; i < rows->len; i++)
-        rows->data[i] = rows->data[i] == '\n' ? '\0' : rows->data[i];
-    for (const char *row = strbuf_text(rows); row < end; row += strlen(row) + 1)
-        text_measure(row, max, widths);
-    for (const char *row = strbuf_text(rows); row < end; row += strlen(row) + 1) {
-        size_t from = out->len;
-
-        text_align(row, widths, out);
-        while (out->len > from && out->data[out->len - 1] == ' ')
-            strbuf_cut(out, out->len - 1);
-        widest = MAX(widest, text_width(out->data + from, out->len - from, false));
-        strbuf_addc(out, '\n');
-    }
-    return widest;
 }
 
 /* Appends the events of an order, or with NULL the related orders. */
@@ -260,7 +229,7 @@ static void add_table(struct table t, const struct story *s, int width, struct s
 
         add_row(&t, related, related->facts.items[search_latest(related)]);
     }
-    t.is_short = story_report_align(&t.rows, COLUMN_MAX, out) > width && width > 0;
+    t.is_short = text_align_rows(&t.rows, COLUMN_MAX, out) > width && width > 0;
     strbuf_release(&t.rows);
     if (!t.is_short)
         return;

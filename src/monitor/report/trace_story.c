@@ -316,7 +316,7 @@ static void add_event_cells(struct table *table, const struct fact *f)
         strbuf_addf(&table->rows, "%.10s\n", format_minute(f->at_ms, offset_s).text);
     table->day = day;
     add_cell(table, format_time(f->at_ms, offset_s).text, '\t');
-    story_report_add_status(f, &text);
+    fact_add_status(f, &text);
     if (f->kind != FACT_COPY && fact_is_repeat(f))
         strbuf_adds(&text, f->send && f->send->is_edited ? " (edited repeat)" : " (repeat)");
     add_cell(table, strbuf_text(&text), '\t');
@@ -413,7 +413,7 @@ static int add_table(struct table table, const struct trace_story *t, struct str
             add_stray(&table, t, s->facts.items[i]);
         add_reason(&table, s, s->facts.items[i]);
     }
-    width = story_report_align(&table.rows, COLUMN_MAX, out);
+    width = text_align_rows(&table.rows, COLUMN_MAX, out);
     strbuf_release(&table.rows);
     return width;
 }

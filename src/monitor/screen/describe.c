@@ -8,7 +8,7 @@
 #include "actions/preview.h"
 #include "base/json_reader.h"
 #include "base/utf8.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 #include "monitor/report/report.h"
 #include "monitor/screen/panel_trace.h"
 #include "record/cause.h"

@@ -8,7 +8,6 @@
 
 #include "monitor/report/orders_text.h"
 #include "monitor/screen/fields.h"
-#include "order/order_text.h"
 #include "text/money.h"
 
 #define BAR_MAX 40

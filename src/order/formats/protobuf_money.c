@@ -8,6 +8,7 @@
 #include "base/decimal.h"
 #include "base/json_writer.h"
 #include "order/order_text.h"
+#include "text/money.h"
 
 #define NANOS_DIGITS 9
 #define NANOS_MAX    999999999

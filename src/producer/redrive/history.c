@@ -11,10 +11,10 @@
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "base/stop.h"
+#include "history/files/staleness.h"
 #include "journal/action_file.h"
 #include "journal/redrive_lock.h"
 #include "journal/state_file.h"
-#include "monitor/follow/staleness.h"
 
 #define SLICE_MS 1000
 #define WAIT_MS  2 /* for a monitor that is writing into the store */
@@ -53,21 +53,37 @@ static void mark(void *self, const struct refusal *r, bool is_on_its_way)
 
 /* ---- reading ---- */
 
+/* Perhaps only its owner may read a state file. The group and the cluster are unknown then. */
+static void add_journal(struct history *h, const char *path)
+{
+    struct checkpoint state = {0};
+    bool has_state = state_file_read(path, &state, NULL) > 0;
+    const char *cluster = has_state ? state.cluster_id : "";
+
+    store_name_journal(h->store, path, has_state && state.group ? state.group : "");
+    trace_names_add(&h->journals, path, strlen(path));
+    trace_names_add(&h->clusters, cluster, strlen(cluster));
+    checkpoint_release(&state);
+}
+
 /* With the same settings and journals as a monitor, this is the store of that monitor. */
 struct history *history_open(const struct config *cfg, const struct arg_list *events)
 {
     struct history *h = mem_alloc(sizeof(*h));
     int count = events->count > 0 ? events->count : 1;
-    struct trackers t = {
-        .source_count = count, .events_kept = 1, .logs_kept = 1, .clock = clock_system()};
+    /* Without a name, the logs are next to the journals. */
+    const char *log = events->count == 0 ? cfg->monitor.log_file : NULL;
+    struct tracker_source *sources = mem_alloc_array((size_t)count, sizeof(*sources));
 
     h->cfg = cfg;
     h->paths = mem_alloc_array((size_t)count, sizeof(*h->paths));
     for (int i = 0; i < count; i++) {
         h->paths[i] = events->count > 0 ? events->items[i] : cfg->monitor.events_file;
-        *array_add(&h->sources) = (struct tracker_source){.events = h->paths[i], .log = "-"};
+        sources[i] = (struct tracker_source){.events = h->paths[i], .log = log};
     }
-    t.sources = h->sources.items;
+    journal_search(&h->found, sources, count);
+    free(sources);
+    found_journals_check(&h->found, "--redrive", h->paths[0], &h->missing);
     field_list_parse(&h->fields, cfg->monitor.fields);
     h->store = store_new(&(struct store_options){
         .folder = cfg->monitor.index_folder,
@@ -80,21 +96,10 @@ struct history *history_open(const struct config *cfg, const struct arg_list *ev
         .waits = {.overdue_after = cfg->order.overdue_after, .kind_field = cfg->order.kind_field},
         .trace = &cfg->trace,
         .fields = &h->fields,
-        .clock = t.clock});
+        .clock = clock_system()});
     h->failures.store = h->store;
-    trackers_open(&t);
-    trackers_check(&t, "--redrive", &h->missing);
-    for (int i = 0; i < t.count; i++) {
-        const char *path = t.items[i]->activity->events_reader.path;
-
-        store_name_journal(h->store, path, t.items[i]->activity->log.group);
-        if (!trace_names_has(&h->journals, path))
-            trace_names_add(&h->journals, path, strlen(path));
-    }
-    trackers_release(&t);
-    /* Only history_warn_if_stale needs the logs. Without a name, they are next to the journals. */
-    ARRAY_EACH (s, &h->sources)
-        s->log = events->count == 0 ? cfg->monitor.log_file : NULL;
+    ARRAY_EACH (journal, &h->found)
+        add_journal(h, journal->path);
     return h;
 }
 
@@ -161,18 +166,6 @@ static int check_filters(const struct history *h, const struct selection *select
     return field_gaps_check(&store_answers(h->store)->field_gaps, selection, e);
 }
 
-/* Perhaps only its owner may read a state file. The id is unknown then. */
-static void read_clusters(struct history *h)
-{
-    ARRAY_EACH (path, &h->journals) {
-        struct checkpoint state = {0};
-        const char *id = state_file_read(*path, &state, NULL) > 0 ? state.cluster_id : "";
-
-        trace_names_add(&h->clusters, id, strlen(id));
-        checkpoint_release(&state);
-    }
-}
-
 int history_read(struct history *h, const struct selection *selection, struct err *e)
 {
     do {
@@ -186,8 +179,8 @@ int history_read(struct history *h, const struct selection *selection, struct er
         h->missing = store_status(h->store)->journals;
     if (check_store(h, e) < 0 || check_filters(h, selection, e) < 0)
         return -1;
-    if (h->missing.kind == ERR_NONE)
-        read_clusters(h);
+    if (h->missing.kind != ERR_NONE) /* a state file without its journal proves nothing */
+        trace_names_release(&h->clusters);
     if (!history_is_whole(h))
         strbuf_adds(
             &h->problem,
@@ -207,7 +200,7 @@ void history_free(struct history *h)
     store_free(h->store);
     unlock_journals(h);
     free(h->locks.items);
-    free(h->sources.items);
+    found_journals_release(&h->found);
     free(h->paths);
     trace_names_release(&h->journals);
     trace_names_release(&h->clusters);
@@ -257,17 +250,13 @@ const char *history_problem(const struct history *h)
 
 void history_warn_if_stale(const struct history *h, struct strbuf *out)
 {
-    const struct config *cfg = h->cfg;
+    const struct answers *a = store_answers(h->store);
+    int64_t now_ms = clock_wall_ms(clock_system());
 
     if (h->missing.kind != ERR_NONE)
         return;
-    staleness_warn(&(struct staleness_question){.sources = h->sources.items,
-                                                .source_count = (int)h->sources.count,
-                                                .silence_ms = cfg->monitor.silence_seconds * 1000,
-                                                .stale_ms = cfg->monitor.stale_seconds * 1000,
-                                                .answers = store_answers(h->store),
-                                                .clock = clock_system()},
-                   out);
+    staleness_warn(staleness_read(&h->found, h->cfg->monitor.stale_seconds * 1000, now_ms),
+                   &a->coverage, a->is_traced, now_ms, out);
 }
 
 void history_add_topics(const struct history *h, struct trace_settings *out)

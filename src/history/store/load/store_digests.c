@@ -78,8 +78,7 @@ static int64_t recall(void *self, const struct stat *file, int64_t from,
     return db_end(&s->db) ? to : 0;
 }
 
-void store_share_with(struct store *s, struct trackers *t)
+struct digest_source store_digest_source(struct store *s)
 {
-    s->trackers = t;
-    t->digests = (struct digest_source){known_to, recall, s};
+    return (struct digest_source){known_to, recall, s};
 }

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/stable_hash.h"
+#include "history/files/file_end.h"
 
 #define BLOCK_BYTES ((size_t)384 << 10) /* a search unpacks that in about a millisecond */
 #define LINE_BYTES  ((size_t)16 << 10)
@@ -100,16 +101,21 @@ static void store_line(struct store *s, struct store_file *f, const struct fact_
     arena_reset(&s->story.arena);
 }
 
-/* Parses the line at `text_offset` once, for the store and for health. `is_whole`: a newline
+void store_set_listener(struct store *s, struct store_listener listener)
+{
+    s->listener = listener;
+}
+
+/* Parses the line at `text_offset` once, for the store and its listener. `is_whole`: a newline
  * follows it. Returns false if it cannot be parsed. */
 static bool take_line(struct store *s, struct store_file *f, const char *text, size_t len,
                       bool is_whole, struct block *block)
 {
-    struct tail_line raw = {.text = text, .len = len, .offset = s->text_offset};
+    struct file_line raw = {.text = text, .len = len, .offset = s->text_offset};
     const struct journal_line *parsed;
     struct fact_line line;
 
-    if (!tail_line_skip_hole(&raw))
+    if (!file_line_skip_hole(&raw))
         return true;
     line.text = raw.text;
     line.len = raw.len;
@@ -118,8 +124,8 @@ static bool take_line(struct store *s, struct store_file *f, const char *text, s
         store_line(s, f, &line, raw.offset, block);
     if (block->has_digest && (parsed || is_whole))
         digest_add(&block->digest, raw.offset, raw.len, parsed);
-    if (s->trackers && is_whole && !f->is_packed)
-        trackers_offer(s->trackers, &f->file->st, &raw, parsed);
+    if (s->listener.line && is_whole && !f->is_packed)
+        s->listener.line(s->listener.self, &f->file->st, &raw, parsed);
     return parsed != NULL;
 }
 
@@ -220,7 +226,7 @@ static void skip_history(struct store *s, struct store_file *f)
 {
     const struct fact_line *first = store_read_line(s, LINE_NUMBER(f->number, 0), &s->story.arena);
 
-    f->read_to = follow_find_recent(f->file->fd, s->listed_ms);
+    f->read_to = file_end_find_recent(f->file->fd, s->listed_ms);
     if (f->read_to > 0 && first && first->parsed.trace == TRACE_TOPICS)
         store_chapter_add_state(s, f, 0, first);
 }

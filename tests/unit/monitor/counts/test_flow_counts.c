@@ -8,7 +8,7 @@
 
 #include "base/mem.h"
 #include "base/strbuf.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 #include "monitor/health/health.h"
 #include "record/journal_line_write.h"
 #include "support/facts.h"

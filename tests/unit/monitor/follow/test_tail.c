@@ -33,7 +33,7 @@ struct stage {
     int64_t torn;
     int64_t other;
     struct strbuf last;
-    struct tail_line last_line;
+    struct file_line last_line;
 };
 
 /* errno of each read; 0: reading works */
@@ -65,7 +65,7 @@ static int64_t stage_ms(void *self)
     return ((struct stage *)self)->now_ms;
 }
 
-static void on_line(void *self, const struct tail_line *line)
+static void on_line(void *self, const struct file_line *line)
 {
     struct stage *s = self;
     long long n;
@@ -160,7 +160,7 @@ static void copy_and_truncate(struct stage *s, const char *suffix)
 static void read_now(struct stage *s)
 {
     const struct clock clock = {.wall_ms = stage_ms, .mono_ms = stage_ms, .self = s};
-    const struct tail_sink sink = {.line = on_line, .self = s};
+    const struct line_sink sink = {.line = on_line, .self = s};
 
     for (int i = 0; tail_poll(s->tail, &clock, &sink) == 1; i++)
         assert_true(i < 100000);
@@ -767,7 +767,7 @@ TEST(a_line_of_a_rotated_or_truncated_file_can_be_read_too)
 {
     struct stage *s = *state;
     struct strbuf line = {0};
-    struct tail_line old;
+    struct file_line old;
 
     open_writer(s);
     put_lines(s, 10);

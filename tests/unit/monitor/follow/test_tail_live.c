@@ -44,7 +44,7 @@ struct result {
     int64_t torn;
 };
 
-static void on_line(void *self, const struct tail_line *line)
+static void on_line(void *self, const struct file_line *line)
 {
     struct result *r = self;
     char text[64] = "";
@@ -181,7 +181,7 @@ static void write_and_freeze(const char *path)
 static int64_t run(const char *folder, void (*writer)(const char *path), int64_t idle_ms,
                    struct result *r, int64_t until)
 {
-    const struct tail_sink sink = {.line = on_line, .self = r};
+    const struct line_sink sink = {.line = on_line, .self = r};
     int64_t give_up = clock_now_ms() + DEADLINE_MS;
     struct reader reader = {0};
     bool is_writing = true;
@@ -287,7 +287,7 @@ TEST(more_rotations_than_are_kept_open_lose_nothing)
 TEST(a_writer_that_is_frozen_within_a_line_is_waited_for)
 {
     struct result r = {0};
-    const struct tail_sink sink = {.line = on_line, .self = &r};
+    const struct line_sink sink = {.line = on_line, .self = &r};
     struct reader reader = {0};
     char path[128];
     struct tail *tail;

@@ -10,6 +10,7 @@
 #include "base/rfc3339.h"
 #include "base/rng.h"
 #include "base/strbuf.h"
+#include "history/files/file_end.h"
 #include "monitor/follow/tail.h"
 #include "monitor/follow/tail_source.h"
 #include "support/test.h"
@@ -61,7 +62,7 @@ static void remove_file(struct file *f)
 static int64_t check(const struct file *f, int64_t since, int rows)
 {
     int fd = open(f->path, O_RDONLY);
-    int64_t start = tail_find_start(fd, since, rows);
+    int64_t start = file_end_find(fd, since, rows);
     int64_t before = 0;
 
     close(fd);

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 #include "monitor/health/health.h"
 #include "support/test.h"
 #include "support/usual_settings.h"

@@ -10,7 +10,7 @@
 #include "base/rng.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 #include "monitor/health/health.h"
 #include "monitor/screen/paint.h"
 #include "monitor/screen/panel.h"

@@ -5,7 +5,7 @@
 
 #include "base/disk.h"
 #include "base/json_writer.h"
-#include "monitor/follow/staleness.h"
+#include "history/files/staleness.h"
 #include "support/stored_journal.h"
 #include "support/test.h"
 
@@ -16,6 +16,7 @@ static void warn_after(const char *event, int64_t age_ms, struct strbuf *out)
     LOCAL_STRBUF log = {0}, line = {0};
     struct json_writer w = json_writer_on(&line);
     struct stored_journal j;
+    struct found_journals journals;
 
     stored_journal_open(&j, NULL);
     json_begin_object(&w, NULL);
@@ -27,14 +28,9 @@ static void warn_after(const char *event, int64_t age_ms, struct strbuf *out)
     strbuf_addc(&line, '\n');
     strbuf_addf(&log, "%s.log", j.path);
     assert_int_equal(disk_replace(log.data, &line, 0600), 0);
-    staleness_warn(
-        &(struct staleness_question){.sources = &(struct tracker_source){j.path, log.data},
-                                     .source_count = 1,
-                                     .silence_ms = 60000,
-                                     .stale_ms = 120000,
-                                     .answers = stored_journal_take(&j, now_ms),
-                                     .clock = clock_system()},
-        out);
+    journals = (struct found_journals){&(struct found_journal){j.path, log.data}, .count = 1};
+    staleness_warn(staleness_read(&journals, 120000, now_ms), &(struct coverage){0}, false, now_ms,
+                   out);
     unlink(log.data);
     stored_journal_close(&j);
 }
@@ -49,4 +45,14 @@ TEST(only_a_tracker_that_is_stopped_or_silent_gets_a_warning)
     assert_string_equal(strbuf_text(&running), "");
     assert_non_null(strstr(strbuf_text(&stopped), "warning: the tracker is stopped"));
     assert_non_null(strstr(strbuf_text(&silent), "no sign of life, so events of the last 10m"));
+}
+
+TEST(a_tracker_that_cannot_get_its_records_is_behind)
+{
+    LOCAL_STRBUF without_kafka = {0}, without_handler = {0};
+
+    warn_after("kafka.unavailable", 5000, &without_kafka);
+    warn_after("processor.unavailable", 5000, &without_handler);
+    assert_non_null(strstr(strbuf_text(&without_kafka), "is behind, so events of the last 5.0 s"));
+    assert_string_equal(strbuf_text(&without_handler), without_kafka.data);
 }

@@ -1,4 +1,4 @@
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "monitor/counts/known_until.h"
+#include "monitor/health/known_until.h"
 
 #include <sys/param.h>
 

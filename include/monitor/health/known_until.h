@@ -1,7 +1,7 @@
 #pragma once
 
 #include "history/incidents/traffic.h"
-#include "monitor/counts/figures.h"
+#include "monitor/health/figures.h"
 
 /* Up to when the journals have all that happened. After that time, a lack of orders may be the
  * tracker's fault, and not the shop's. Pure. */

@@ -1,0 +1,179 @@
+#include "history/files/journal_search.h"
+
+#include <errno.h>
+#include <glob.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/array.h"
+#include "base/disk.h"
+#include "base/mem.h"
+#include "journal/state_file.h"
+#include "journal/tracker_paths.h"
+
+/* ---- what a pattern matches ---- */
+
+/* The files that match a pattern and may be journals, sorted by name. */
+struct matches {
+    char **paths;
+    size_t count;
+};
+
+/* errno of a folder that could not be read, or 0. Static: glob(3) passes no pointer of ours. */
+static int folder_error;
+
+static int note_folder_error(const char *path, int error)
+{
+    (void)path;
+    if (error != ENOENT && error != ENOTDIR)
+        folder_error = error;
+    return 0;
+}
+
+/* A path in a folder that we may not search counts as a file: its reader will report the error. */
+static void add_match(struct matches *m, const char *path, const char *rest)
+{
+    LOCAL_STRBUF whole = {0};
+    struct stat st;
+
+    strbuf_addf(&whole, "%s%s", path, rest);
+    if ((stat(whole.data, &st) < 0 ? errno != EACCES : !S_ISREG(st.st_mode)) ||
+        tracker_path_is_other_file(whole.data))
+        return;
+    m->paths = mem_realloc_array(m->paths, m->count + 1, sizeof(char *));
+    m->paths[m->count++] = strbuf_take(&whole);
+}
+
+/* If the last part of the pattern has no wildcard, glob searches only for the folders, and the last
+ * part is added here: in a folder that we may not search, glob would take the file for missing. */
+static void find_matches(struct matches *m, const char *pattern)
+{
+    const char *slash = strrchr(pattern, '/');
+    bool has_plain_name = slash && slash > pattern && !tracker_path_is_pattern(slash);
+    size_t len = has_plain_name ? (size_t)(slash - pattern) : strlen(pattern);
+    LOCAL_STRBUF text = {0};
+    glob_t found = {0};
+
+    for (size_t i = 0; i < len; i++) {
+        if (pattern[i] == '[' || pattern[i] == '\\') /* special for glob(3) only */
+            strbuf_addc(&text, '\\');
+        strbuf_addc(&text, pattern[i]);
+    }
+    if (glob(strbuf_text(&text), 0, note_folder_error, &found) == 0) {
+        for (size_t i = 0; i < found.gl_pathc; i++)
+            add_match(m, found.gl_pathv[i], has_plain_name ? slash : "");
+    }
+    globfree(&found);
+}
+
+/* ---- which of them are journals ---- */
+
+static bool is_known(const struct found_journals *found, const char *path)
+{
+    struct stat st;
+    struct stat other;
+    bool is_there = stat(path, &st) == 0;
+
+    ARRAY_EACH (j, found) {
+        if (strcmp(j->path, path) == 0)
+            return true;
+        if (is_there && stat(j->path, &other) == 0 && disk_is_same_file(&st, &other))
+            return true;
+    }
+    return false;
+}
+
+static void add(struct found_journals *found, const struct tracker_source *source, const char *path)
+{
+    if (found->count == JOURNALS_MAX) {
+        found->left_out++;
+        return;
+    }
+    *array_add(found) = (struct found_journal){
+        .path = mem_strdup(path), .log = tracker_path_log(source->events, path, source->log)};
+}
+
+/* A rotated file of the journal, or its log? */
+static bool belongs_to(const char *path, const struct tracker_source *source, const char *journal)
+{
+    char *log = tracker_path_log(source->events, journal, source->log);
+    bool is_log = strcmp(path, log) == 0 && strcmp(path, journal) != 0;
+
+    free(log);
+    return is_log || tracker_path_is_older(path, journal);
+}
+
+/* Does the file belong to a journal, instead of being one? */
+static bool is_companion(const struct found_journals *found, const struct tracker_source *source,
+                         const struct matches *m, const char *path)
+{
+    if (state_file_exists(path)) /* only a journal has one */
+        return false;
+    ARRAY_EACH (j, found) {
+        if (belongs_to(path, source, j->path))
+            return true;
+    }
+    for (size_t i = 0; i < m->count; i++) {
+        if (belongs_to(path, source, m->paths[i]))
+            return true;
+    }
+    /* Rotation renames a journal before the new one is created. In between, the state file alone
+     * shows that there is a journal of the old name, to which `path` belongs. */
+    for (size_t len = strlen(path); len > 0 && path[len] != '/'; len--) {
+        char *journal = mem_strndup(path, len);
+        bool is_renamed = tracker_path_is_older(path, journal) && state_file_exists(journal);
+
+        free(journal);
+        if (is_renamed)
+            return true;
+    }
+    return false;
+}
+
+static void add_matches(struct found_journals *found, const struct tracker_source *source)
+{
+    struct matches m = {0};
+
+    find_matches(&m, source->events);
+    for (size_t i = 0; i < m.count; i++) {
+        if (!is_known(found, m.paths[i]) && !is_companion(found, source, &m, m.paths[i]))
+            add(found, source, m.paths[i]);
+    }
+    for (size_t i = 0; i < m.count; i++)
+        free(m.paths[i]);
+    free(m.paths);
+}
+
+void journal_search(struct found_journals *found, const struct tracker_source *sources, int count)
+{
+    found->left_out = 0;
+    folder_error = 0;
+    for (const struct tracker_source *source = sources; source < sources + count; source++) {
+        if (tracker_path_is_pattern(source->events))
+            add_matches(found, source);
+        else if (!is_known(found, source->events))
+            add(found, source, source->events);
+    }
+    found->folder_error = folder_error;
+}
+
+void found_journals_release(struct found_journals *found)
+{
+    ARRAY_EACH (j, found) {
+        free(j->path);
+        free(j->log);
+    }
+    free(found->items);
+    *found = (struct found_journals){0};
+}
+
+int found_journals_check(const struct found_journals *found, const char *purpose,
+                         const char *pattern, struct err *e)
+{
+    if (found->left_out)
+        return err_set(e, ERR_USAGE, "%s: more than %d journals", purpose, JOURNALS_MAX);
+    if (found->count == 0)
+        return err_set(e, ERR_RUNTIME, "%s: no journal matches", pattern);
+    return 0;
+}
