@@ -9,10 +9,10 @@
 
 #include "base/standard.h"
 #include "base/stop.h"
+#include "base/time_units.h"
 #include "text/format.h"
+#include "text/plural.h"
 #include "trace_hint.h"
-
-#define MINUTE_MS 60000
 
 /* ---- what keeps an answer from being right ---- */
 
@@ -104,23 +104,23 @@ static void report_gaps(const struct monitor *m, const struct err *e)
     LOCAL_STRBUF losses = {0};
 
     monitor_report_holes(m, e);
-    if (status->journals.kind != ERR_NONE && !status->coverage.has_hole && e->kind == ERR_NONE &&
-        m->figures.events_reader.state == READER_OPEN)
+    if (status->journals.kind != ERR_NONE && !status->completeness.has_hole &&
+        e->kind == ERR_NONE && m->figures.events_reader.state == READER_OPEN)
         fprintf(stderr, "monitor: %s\n", status->journals.text);
-    coverage_add_losses(&status->coverage, &losses);
+    completeness_add_losses(&status->completeness, &losses);
     if (losses.len > 0)
         fprintf(stderr, "monitor: %s\n", losses.data);
     if (status->dismissals.kind != ERR_NONE && !monitor_has_trait(m, NEEDS_DISMISSALS))
         fprintf(stderr, "monitor: %s\n", status->dismissals.text);
     if (status->actions.kind != ERR_NONE)
         fprintf(stderr, "monitor: %s\n", status->actions.text);
-    if (m->figures.coverage.is_recent_only)
+    if (m->figures.completeness.is_recent_only)
         fputs("monitor: with --no-history, only the latest orders are counted\n", stderr);
     if (status->bad_lines > 0)
         fprintf(stderr,
                 "monitor: %" PRId64 " line%s cannot be read, so orders may be missing; a journal "
                 "has one JSON object on each line\n",
-                status->bad_lines, status->bad_lines == 1 ? "" : "s");
+                status->bad_lines, PLURAL_S(status->bad_lines));
     if (!monitor_has_trait(m, IGNORES_LAG) && (!is_about_refusals || m->figures.services))
         report_waiting(&m->figures);
 }
@@ -213,7 +213,7 @@ static int ask(struct monitor *m, struct err *e)
     if (q->without_journal && !monitor_has_trait(m, NEEDS_JOURNALS) &&
         m->figures.state == FLOW_WAITING && m->figures.events_reader.state == READER_WAITING)
         return report_no_journal(m, e); /* an empty list is no good news */
-    return fails_with_hole(m) ? store_status(m->store)->coverage.has_hole : stop_exit_status();
+    return fails_with_hole(m) ? store_status(m->store)->completeness.has_hole : stop_exit_status();
 }
 
 int ask_run(struct monitor *m, struct err *e)

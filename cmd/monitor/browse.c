@@ -18,12 +18,12 @@ static int64_t next_time(const struct monitor *m, int64_t began_ms, int64_t paus
     return began_ms + MAX(50 * (clock_mono_ms(m->clock) - began_ms), pause_ms);
 }
 
-static void add_progress(const struct coverage *coverage, struct strbuf *lines)
+static void add_progress(const struct completeness *completeness, struct strbuf *lines)
 {
-    if (coverage->lacks_store)
-        strbuf_addf(lines, "%s\n", coverage->why);
+    if (completeness->lacks_store)
+        strbuf_addf(lines, "%s\n", completeness->why);
     else
-        strbuf_addf(lines, "reading history, %d %%\n", coverage->percent);
+        strbuf_addf(lines, "reading history, %d %%\n", completeness->percent);
 }
 
 /* ---- the story of an order ---- */
@@ -40,7 +40,7 @@ static void add_story(struct monitor *m, struct strbuf *lines)
 
         memcpy(id, found.similar.items[0].id, sizeof(id));
         strbuf_adds(lines, "No order ");
-        printable_add(lines, found.id, strlen(found.id), SIZE_MAX);
+        printable_adds(lines, found.id);
         strbuf_adds(lines, " is known. This is the only similar id:\n");
         search_release(&found);
         store_search(m->store, id, m->trackers.since_ms, &found);
@@ -57,10 +57,10 @@ static void update_story(struct monitor *m)
     int64_t began_ms = clock_mono_ms(m->clock);
     LOCAL_STRBUF lines = {0};
 
-    if (coverage_is_read(&status->coverage))
+    if (completeness_is_read(&status->completeness))
         add_story(m, &lines);
     else
-        add_progress(&status->coverage, &lines);
+        add_progress(&status->completeness, &lines);
     holes_report(&status->holes, NULL, &lines);
     ui_show_story(&m->ui, strbuf_text(&lines));
     m->story_due_ms = next_time(m, began_ms, 0);
@@ -97,9 +97,9 @@ static void update_list(struct monitor *m, struct worklist *w)
     const struct store_status *status = store_status(m->store);
     int64_t began_ms = clock_mono_ms(m->clock);
 
-    if (!coverage_is_read(&m->figures.coverage)) {
+    if (!completeness_is_read(&m->figures.completeness)) {
         strbuf_reset(&w->remarks);
-        add_progress(&status->coverage, &w->remarks);
+        add_progress(&status->completeness, &w->remarks);
         return;
     }
     take_rows(m, w);
@@ -156,7 +156,7 @@ void browse_search(struct monitor *m)
 {
     struct ui *ui = &m->ui;
     bool has_rows =
-        ui->panel == PANEL_REFUSED ? ui->row_count > 0 : ui_chosen_place(ui, m->activity) != NULL;
+        ui->panel == PANEL_REFUSED ? ui->row_count > 0 : ui_chosen_place(ui, m->flow) != NULL;
     struct worklist *w;
 
     if (has_rows && ui->panel == PANEL_REFUSED)

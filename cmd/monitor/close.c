@@ -10,16 +10,17 @@
 #include "base/utf8.h"
 #include "journal/action_file.h"
 #include "actions/plan.h"
+#include "text/plural.h"
 
 static int report(const char *id, enum action_kind kind, int64_t changed, struct err *e)
 {
     LOCAL_STRBUF out = {0};
 
     strbuf_adds(&out, "order ");
-    printable_add(&out, id, strlen(id), SIZE_MAX);
+    printable_adds(&out, id);
     strbuf_addf(&out, " %s", kind == ACTION_NOTED ? "has your note" : action_kind_name(kind));
     if (changed > 0)
-        strbuf_addf(&out, ", %" PRId64 " refusal%s %s", changed, changed == 1 ? "" : "s",
+        strbuf_addf(&out, ", %" PRId64 " refusal%s %s", changed, PLURAL_S(changed),
                     kind == ACTION_CLOSED ? "dismissed" : "reopened");
     strbuf_adds(&out,
                 kind == ACTION_CLOSED ? "; --unclose instead of --close takes this back\n" : "\n");
@@ -55,7 +56,7 @@ static int act(const struct monitor *m, const char *id, struct err *e)
     if (plan_order(&plan, m->store, id, &preview, e) < 0)
         return -1;
     rc = plan_carry_out(&plan, m->store, NULL, what, &result, e);
-    too_late_write(&result.late, "monitor: ", &warning);
+    already_sent_write(&result.late, "monitor: ", &warning);
     fputs(strbuf_text(&warning), stderr);
     if (rc < 0)
         return -1;

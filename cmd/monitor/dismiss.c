@@ -10,13 +10,14 @@
 #include "base/utf8.h"
 #include "journal/action_file.h"
 #include "actions/plan.h"
+#include "text/plural.h"
 
 /* A text may be a part of more causes than its author has thought of. */
 static void add_causes(const struct inbox *s, struct strbuf *out)
 {
     for (const struct inbox_cause *c = s->causes; c < s->causes + s->cause_count; c++) {
         strbuf_addf(out, "%7zu  ", c->open);
-        printable_add(out, c->text, strlen(c->text), SIZE_MAX);
+        printable_adds(out, c->text);
         strbuf_addc(out, '\n');
     }
 }
@@ -80,7 +81,7 @@ int dismiss_run(struct monitor *m, struct err *e)
 
     name_unmatched(o, box);
     rc = change_all(m, box, &result, e);
-    too_late_write(&result.late, "monitor: ", &warning);
+    already_sent_write(&result.late, "monitor: ", &warning);
     fputs(strbuf_text(&warning), stderr);
     if (rc < 0)
         return -1;
@@ -88,9 +89,8 @@ int dismiss_run(struct monitor *m, struct err *e)
     open += o->reopen ? count : -count;
     if (!o->reopen)
         add_causes(box, &out);
-    strbuf_addf(&out, "%s refusal%s %s, %s open%s\n", format_count(count).text,
-                count == 1 ? "" : "s", o->reopen ? "reopened" : "dismissed",
-                open ? format_count(open).text : "none",
+    strbuf_addf(&out, "%s refusal%s %s, %s open%s\n", format_count(count).text, PLURAL_S(count),
+                o->reopen ? "reopened" : "dismissed", open ? format_count(open).text : "none",
                 o->reopen ? "" : "; --reopen instead of --dismiss takes this back");
     return standard_print(&out, e);
 }

@@ -17,6 +17,7 @@
 #include "monitor/report/report.h"
 #include "order/status/route_report.h"
 #include "text/format.h"
+#include "text/plural.h"
 
 #define NEEDS_TRACE "needs the settings of the trace, as in -c trace.yaml"
 #define ONE_EACH    "each order needs its own --ending, as in --ending 1=done --ending 2=open"
@@ -162,12 +163,10 @@ static void add_changes(const struct config *cfg, const struct correction *c, st
     }
     ARRAY_EACH (row, &c->moved.rows)
         orders += (*row)->orders;
-    strbuf_addf(out, "\n%s order%s %s %s ending:\n", format_count(orders).text,
-                orders == 1 ? "" : "s",
+    strbuf_addf(out, "\n%s order%s %s %s ending:\n", format_count(orders).text, PLURAL_S(orders),
                 c->needs_force ? "would change"
-                : orders == 1  ? "has changed"
-                               : "have changed",
-                orders == 1 ? "its" : "their");
+                               : ONE_OR_MANY(orders, "has changed", "have changed"),
+                ONE_OR_MANY(orders, "its", "their"));
     route_report_table(&c->moved, out);
     if (c->moves_others)
         strbuf_adds(

@@ -88,7 +88,7 @@ void monitor_screen_text(const struct monitor *m, int width, int height, struct 
 /* How many lines have come so far. */
 static uint64_t count_rows(const struct monitor *m)
 {
-    return activity_ring(m->activity, false)->total + activity_ring(m->activity, true)->total;
+    return recent_lines_ring(m->flow, false)->total + recent_lines_ring(m->flow, true)->total;
 }
 
 static void draw(struct monitor *m, struct loop *l)
@@ -126,7 +126,7 @@ static bool is_due(const struct monitor *m, const struct loop *l)
 /* Shows a notice until `until` if the journal was rotated or truncated since the last call. */
 static void notice_file(struct monitor *m, struct follow *t, int64_t until)
 {
-    const struct reader *r = &t->activity->events_reader;
+    const struct reader *r = &t->flow->events_reader;
     bool is_truncated = r->truncations > t->truncations_noticed;
 
     if (is_truncated || r->rotations > t->rotations_noticed)
@@ -197,7 +197,7 @@ static const char *find_chosen_order(const struct monitor *m, char id[ORDER_ID_S
     bool has_row = read_chosen(m, &description, &line) || description.len;
     struct journal_line parsed;
 
-    if (!line.len && ui_chosen_order(&m->ui, m->activity, id)) /* it may be in a rotated file */
+    if (!line.len && ui_chosen_order(&m->ui, m->flow, id)) /* it may be in a rotated file */
         return NULL;
     if (has_row)
         return journal_line_parse(&parsed, strbuf_text(&line), line.len) == 0 &&
@@ -389,7 +389,7 @@ static bool take_keys(struct monitor *m, struct loop *l)
             dialog_return(&m->ui.dialog, NULL);
         if (key == TERM_RESIZE)
             term_redraw();
-        else if (!act(m, l, ui_press(&m->ui, m->activity, key, page)))
+        else if (!act(m, l, ui_press(&m->ui, m->flow, key, page)))
             return false;
         paint_limit_detail(size.width, size.height, m->ascii, &m->view, &m->ui);
     }
@@ -419,7 +419,7 @@ static int run_loop(struct monitor *m, struct operator_desk *desk)
         if (!wait_for_input(loop.wait_ms) || !take_keys(m, &loop))
             break;
         loop.wait_ms = monitor_poll(m);
-        m->activity = trackers_activity(&m->trackers);
+        m->flow = trackers_flow(&m->trackers);
         notice_files(m, &loop);
         if (desk)
             operate_poll(desk);

@@ -141,7 +141,7 @@ static void open_journals(struct monitor *m, const char **paths)
     trackers_open(&m->trackers);
     store_set_listener(m->store, (struct store_listener){trackers_offer, &m->trackers});
     m->trackers.digests = store_digest_source(m->store);
-    m->activity = trackers_activity(&m->trackers);
+    m->flow = trackers_flow(&m->trackers);
 }
 
 static int run_monitor(const struct config *cfg, const struct options *o, struct err *e)

@@ -16,7 +16,7 @@ struct monitor {
     struct invocation invocation; /* of the commands that it prints */
     struct store *store;
     enum store_scope scope;    /* of the refusals that are shown */
-    struct activity *activity; /* what is shown: the result of trackers_activity */
+    struct flow_summary *flow; /* what is shown: the result of trackers_flow */
     struct figures figures;
     struct figures at_stop;
     struct figures_settings settings;

@@ -12,6 +12,7 @@
 #include "journal/action_file.h"
 #include "monitor/health/health.h"
 #include "story/story_actions.h"
+#include "text/plural.h"
 
 #define NOTICE_MS   5000
 #define OUTCOME_MS  60000 /* for which an outcome that needs no attention is shown */
@@ -38,7 +39,7 @@ struct operator_desk *operate_open(struct monitor *m, struct err *e)
     d->child.store = m->store;
     if (options_check_acting(o, e) == 0 &&
         redrive_child_open(&d->child, m->cfg, &o->settings, o->sources[0].events, e) == 0 &&
-        action_log_prepare(o->sources[0].events, e) == 0)
+        action_write_prepare(o->sources[0].events, e) == 0)
         return d;
     err_wrap(e, "--act");
     operate_close(d);
@@ -162,11 +163,10 @@ static void report(struct operator_desk *d, const struct plan_result *result)
     int64_t count = result->refusals;
     int64_t gone = result->gone;
     LOCAL_STRBUF text = {0};
-    LOCAL_STRBUF too_late = {0};
+    LOCAL_STRBUF already_sent = {0};
 
     if (d->plan.kind == ACTION_DISMISSED)
-        strbuf_addf(&text, "%s refusal%s dismissed", format_count(count).text,
-                    count == 1 ? "" : "s");
+        strbuf_addf(&text, "%s refusal%s dismissed", format_count(count).text, PLURAL_S(count));
     else if (d->plan.kind != ACTION_SENT)
         strbuf_addf(&text, "order %s %s", d->order,
                     d->plan.kind == ACTION_NOTED ? "has your note"
@@ -176,11 +176,11 @@ static void report(struct operator_desk *d, const struct plan_result *result)
     show_outcome(d, strbuf_text(&text), false);
     if (gone > 0)
         notice(d, format_text("%s had changed since the preview, and %s left out",
-                              format_count(gone).text, gone == 1 ? "was" : "were")
+                              format_count(gone).text, ONE_OR_MANY(gone, "was", "were"))
                       .text);
-    too_late_write(&result->late, "", &too_late);
-    if (too_late.len > 0)
-        ui_show_detail(&d->m->ui, too_late.data);
+    already_sent_write(&result->late, "", &already_sent);
+    if (already_sent.len > 0)
+        ui_show_detail(&d->m->ui, already_sent.data);
 }
 
 /* After a failure the dialog stays, so that one can shorten the note or wait for a redrive. */

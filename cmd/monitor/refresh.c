@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/stop.h"
+#include "base/time_units.h"
 #include "monitor/follow/merge.h"
 #include "monitor/health/health.h"
 #include "monitor/health/known_until.h"
@@ -15,7 +16,6 @@
 #define SHORT_SLICE_MS  10 /* while the figures have lines to count */
 #define REPORT_SLICE_MS 1000
 #define WAIT_MS         2 /* for another monitor that is writing into the store */
-#define DAY_MS          86400000
 
 bool monitor_update_store(struct monitor *m, int64_t slice_ms)
 {
@@ -23,7 +23,7 @@ bool monitor_update_store(struct monitor *m, int64_t slice_ms)
     bool has_more;
 
     for (int i = 0; i < m->trackers.count; i++) {
-        const struct activity *a = m->trackers.items[i]->activity;
+        const struct flow_summary *a = m->trackers.items[i]->flow;
 
         store_name_journal(m->store, a->events_reader.path, a->log.group);
     }
@@ -68,7 +68,7 @@ static void read_store(struct monitor *m, int64_t until_ms)
             poll(NULL, 0, WAIT_MS);
         if (clock_mono_ms(m->clock) < quiet_until_ms || !isatty(STDERR_FILENO))
             continue;
-        fprintf(stderr, "\rmonitor: reading the journals, %d %%", status->coverage.percent);
+        fprintf(stderr, "\rmonitor: reading the journals, %d %%", status->completeness.percent);
         quiet_until_ms = clock_mono_ms(m->clock) + REPORT_SLICE_MS / 2;
         has_shown = true;
     }
@@ -88,7 +88,8 @@ bool monitor_read_all(struct monitor *m, int64_t patience_ms)
         while (stop_count() == 0 && trackers_poll(&m->trackers) != TRACKERS_IDLE_MS)
             ;
         /* A long reading has left out what came meanwhile. */
-        if (coverage_is_read(&store_status(m->store)->coverage) || store_must_recover(m->store))
+        if (completeness_is_read(&store_status(m->store)->completeness) ||
+            store_must_recover(m->store))
             read_store(m, until_ms);
         monitor_take(m);
         if (!store_must_recover(m->store))
@@ -102,7 +103,7 @@ bool monitor_read_quickly(struct monitor *m)
     store_skip_history(m->store, false);
     if (!monitor_read_all(m, MONITOR_QUICK_MS))
         return false;
-    if (coverage_is_read(&store_status(m->store)->coverage))
+    if (completeness_is_read(&store_status(m->store)->completeness))
         return true;
     store_skip_history(m->store, true);
     return monitor_read_all(m, 0);
@@ -126,18 +127,18 @@ void monitor_take(struct monitor *m)
     int64_t midnight = now - (now + offset_ms) % DAY_MS;
 
     midnight += offset_ms - INT64_C(1000) * clock_utc_offset(midnight); /* summer time */
-    m->activity = trackers_activity(&m->trackers);
+    m->flow = trackers_flow(&m->trackers);
     store_take(m->store, m->scope, now, midnight);
-    if (coverage_is_read(&answers->coverage))
+    if (completeness_is_read(&answers->completeness))
         trackers_find_lacks(&m->trackers, orders->had_others, orders->lacks, sizeof(orders->lacks));
     else
         snprintf(orders->lacks, sizeof(orders->lacks), "older lines, which are being read");
-    figures_take(&m->figures, m->activity, &m->settings, now);
+    figures_take(&m->figures, m->flow, &m->settings, now);
     figures_take_services(&m->figures, answers);
     if (monitor_has_trait(m, SHOWS_NO_VERDICT))
-        store_set_horizon(m->store, horizon_of(&m->figures));
+        store_set_known_until(m->store, known_until_of(&m->figures));
     else
-        store_take_incidents(m->store, horizon_of(&m->figures));
+        store_take_incidents(m->store, known_until_of(&m->figures));
     m->figures.store_given_up = status->lacks_room ? status->warning : NULL;
     health_take(&m->figures);
     m->ui.is_trace = m->figures.services != NULL;

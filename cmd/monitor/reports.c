@@ -48,7 +48,7 @@ static void follow_for(struct monitor *m, int64_t seconds)
  * alarm of something old. */
 static bool needs_history(const struct monitor *m)
 {
-    return m->activity->is_trace || *m->cfg->order.overdue_after || m->settings.refused_warn_ms ||
+    return m->flow->is_trace || *m->cfg->order.overdue_after || m->settings.refused_warn_ms ||
            m->settings.incidents == INCIDENTS_WARN;
 }
 
@@ -59,7 +59,7 @@ static bool read_for_report(struct monitor *m)
         return monitor_read_quickly(m);
     if (!monitor_read_all(m, monitor_has_trait(m, IS_PLUGIN) ? MONITOR_QUICK_MS : 0))
         return false;
-    return coverage_is_read(&store_status(m->store)->coverage) || !needs_history(m) ||
+    return completeness_is_read(&store_status(m->store)->completeness) || !needs_history(m) ||
            monitor_read_all(m, 0);
 }
 

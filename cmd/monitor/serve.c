@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/stop.h"
+#include "base/time_units.h"
 #include "monitor/web/acting.h"
 #include "monitor/web/list_request.h"
 #include "monitor/web/routes.h"
@@ -18,7 +19,6 @@
 #define FIRST_MS      500 /* and for so long for the store */
 
 #define KEYS_EVERY_MS 1000
-#define DAY_MS        INT64_C(86400000)
 
 #define NO_PAGE "; outside a terminal, the page needs an access key: set monitor.page_key"
 
@@ -121,7 +121,7 @@ static int begin_acting(const struct monitor *m, struct site *site, struct httpd
 static bool read_to_present(struct trackers *t)
 {
     while (stop_count() == 0 && trackers_poll(t) == 0)
-        if (t->since_ms && trackers_activity(t)->events_reader.behind > AWAITED_BYTES)
+        if (t->since_ms && trackers_flow(t)->events_reader.behind > AWAITED_BYTES)
             return false;
     return true;
 }

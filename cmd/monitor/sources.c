@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "journal/tracker_paths.h"
+#include "text/plural.h"
 
 static int check_files(const struct arg_list *files, const char *option, struct err *e)
 {
@@ -111,7 +112,7 @@ int sources_choose(struct options *o, const struct config *cfg, struct err *e)
             e, ERR_USAGE,
             "--events is given %d times and --log %d time%s: give as many --log as "
             "--events, or no --log (each journal's log is then the .log file next to it)",
-            events->count, o->logs.count, o->logs.count == 1 ? "" : "s");
+            events->count, o->logs.count, PLURAL_S(o->logs.count));
     if (is_one && o->logs.count > 1)
         return err_set(e, ERR_USAGE, "--log: given %d times for one --events", o->logs.count);
     if (is_one && !o->logs.count &&

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/time_units.h"
 #include "choose_question.h"
 #include "history/summary/overdue.h"
 #include "monitor.h"
@@ -17,8 +18,6 @@
 #include "monitor/report/services_report.h"
 #include "monitor/report/sql_doubts.h"
 #include "monitor/report/story_report.h"
-
-#define DAY_MS INT64_C(86400000)
 
 /* ---- one order ---- */
 
@@ -138,7 +137,7 @@ static int check_names(const struct monitor *m, const struct request *r, bool ma
 /* Standard error names the hole, but a text is often read without it, as in a mail from cron. */
 static void close_text(const struct monitor *m, struct reply *out)
 {
-    if (store_status(m->store)->coverage.has_hole)
+    if (store_status(m->store)->completeness.has_hole)
         strbuf_adds(out->body, "This covers only the history that could be read.\n");
 }
 

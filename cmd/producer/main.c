@@ -15,6 +15,7 @@
 #include "kafka/kafka_admin.h"
 #include "kafka/kafka_conf.h"
 #include "options.h"
+#include "text/plural.h"
 
 /* ---- --init ---- */
 
@@ -37,7 +38,7 @@ static int report_topics(const struct kafka_cluster *cluster, bool is_quiet, str
             printf("topic %s: missing (kafka.create_topics is false)\n", t->name);
         else
             printf("topic %s: %s, %d partition%s\n", t->name, t->was_created ? "created" : "exists",
-                   t->partitions, t->partitions == 1 ? "" : "s");
+                   t->partitions, PLURAL_S(t->partitions));
     }
     return 0;
 }

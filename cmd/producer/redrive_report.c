@@ -4,15 +4,11 @@
 #include <string.h>
 
 #include "base/utf8.h"
-
-static const char *plural(int64_t count)
-{
-    return count == 1 ? "" : "s";
-}
+#include "text/plural.h"
 
 static const char *are(int64_t count)
 {
-    return count == 1 ? " is" : "s are";
+    return ONE_OR_MANY(count, " is", "s are");
 }
 
 void redrive_report_topics(const struct redrive_tally *t, struct strbuf *out)
@@ -98,7 +94,7 @@ void redrive_report_unjudged(const struct redrive_tally *t, const char *journal_
         return;
     strbuf_addf(out, "producer: cannot tell whether %" PRId64 " event%s outdated: ", count,
                 are(count));
-    printable_add(out, journal_problem, strlen(journal_problem), SIZE_MAX);
+    printable_adds(out, journal_problem);
     strbuf_addc(out, '\n');
     if (held > 0)
         strbuf_addf(out,
@@ -133,7 +129,7 @@ static void add_foreign(const struct redrive_source *s, struct strbuf *out)
         strbuf_addf(out,
                     "producer: %" PRId64 " dead letter%s no headers of the original; that matters "
                     "only if your records have headers, which are then not sent again\n",
-                    t->headerless, t->headerless == 1 ? " has" : "s have");
+                    t->headerless, ONE_OR_MANY(t->headerless, " has", "s have"));
 }
 
 static void add_guessed_headers(const struct redrive_tally *t, struct strbuf *out)
@@ -159,9 +155,9 @@ static void add_over_limit(const struct redrive_source *s, struct strbuf *out)
         strbuf_addf(out,
                     "producer: %" PRId64 " dead letter%s already sent again %s%" PRId64
                     " time%s; add --max-replays %" PRIu64 " to send %s\n",
-                    count, count == 1 ? " was" : "s were", may_differ ? "up to " : "",
-                    t->most_replays, plural(t->most_replays), (uint64_t)t->most_replays + 1,
-                    count == 1 ? "it" : "them");
+                    count, ONE_OR_MANY(count, " was", "s were"), may_differ ? "up to " : "",
+                    t->most_replays, PLURAL_S(t->most_replays), (uint64_t)t->most_replays + 1,
+                    ONE_OR_MANY(count, "it", "them"));
 }
 
 void redrive_report_left_out(const struct redrive *r, const struct redrive_source *s, bool is_quiet,
@@ -220,12 +216,12 @@ void redrive_report_failures(const struct redrive_source *s, struct strbuf *out)
         const struct redrive_place *failed = &(*topic)->failed;
 
         if (failed->count > 0)
-            strbuf_addf(out,
-                        "producer: %" PRId64
-                        " dead letter%s not acknowledged: %s partition %" PRId32 " offset %" PRId64
-                        ": topic %s: %s\n",
-                        failed->count, failed->count == 1 ? " was" : "s were", s->policy.dlq_topic,
-                        failed->partition, failed->offset, (*topic)->name, (*topic)->why);
+            strbuf_addf(
+                out,
+                "producer: %" PRId64 " dead letter%s not acknowledged: %s partition %" PRId32
+                " offset %" PRId64 ": topic %s: %s\n",
+                failed->count, ONE_OR_MANY(failed->count, " was", "s were"), s->policy.dlq_topic,
+                failed->partition, failed->offset, (*topic)->name, (*topic)->why);
     }
 }
 
@@ -248,7 +244,8 @@ void redrive_report_copies(const struct redrive *r, struct strbuf *remarks, stru
 
         if (count > 0)
             strbuf_addf(out, "producer: %" PRId64 " %s not acknowledged: topic %s: %s\n", count,
-                        count == 1 ? "copy was" : "copies were", (*topic)->name, (*topic)->why);
+                        ONE_OR_MANY(count, "copy was", "copies were"), (*topic)->name,
+                        (*topic)->why);
     }
 }
 
@@ -266,7 +263,7 @@ void redrive_report_end(const struct redrive *r, struct strbuf *out)
                     "producer: %" PRId64
                     " more dead letter%s had no answer in time and may be sent again by the next "
                     "run\n",
-                    r->in_flight, plural(r->in_flight));
+                    r->in_flight, PLURAL_S(r->in_flight));
     if (r->is_unsaved)
         strbuf_adds(out, "producer: stopped, because this redrive must record its sends; what was "
                          "sent last may be sent again\n");

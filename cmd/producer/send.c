@@ -16,6 +16,7 @@
 #include "producer/produce/order_gen.h"
 #include "producer/produce/produce.h"
 #include "record/log_event.h"
+#include "text/plural.h"
 
 #define MAX_ORDER_BYTES ((size_t)64 << 20)
 #define TURN_MS         100
@@ -185,7 +186,7 @@ static int report(const struct run *run)
     }
     if (lost > 0)
         fprintf(stderr, "producer: %" PRId64 " order%s not acknowledged%s%s\n", lost,
-                lost == 1 ? " was" : "s were", *why ? ": " : "", why);
+                ONE_OR_MANY(lost, " was", "s were"), *why ? ": " : "", why);
     return lost > 0 ? 1 : 0;
 }
 

@@ -43,7 +43,7 @@ void console_say(struct console *c, const char *fmt, ...)
     if (vasprintf(&line, fmt, ap) < 0)
         mem_die();
     va_end(ap);
-    printable_add(&text, line, strlen(line), SIZE_MAX);
+    printable_adds(&text, line);
     strbuf_addc(&text, '\n');
     put(c, &text);
     free(line);

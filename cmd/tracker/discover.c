@@ -168,7 +168,7 @@ static void add_setting(struct strbuf *yaml, int indent, const char *name, const
     if (strcmp(strbuf_text(&shown), value) != 0 && !(strchr(origin, ':') && is_output_private())) {
         strbuf_addf(yaml, "%*s# %s is left out because it contains a secret. Copy it from ", indent,
                     "", name);
-        printable_add(yaml, origin, strlen(origin), SIZE_MAX);
+        printable_adds(yaml, origin);
         strbuf_adds(yaml, ".\n");
         return;
     }
@@ -340,7 +340,7 @@ int discover_print_failure(const char *reason, struct err *e)
 
     if (isatty(STDOUT_FILENO))
         return 0;
-    printable_add(&text, reason, strlen(reason), SIZE_MAX);
+    printable_adds(&text, reason);
     strbuf_adds(&yaml, "# tracker --discover has failed. The next line stops each program that "
                        "reads this file.\n" TRACE_DISCOVERY_FAILED ": ");
     yaml_string(&yaml, strbuf_text(&text));

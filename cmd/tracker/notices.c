@@ -5,6 +5,7 @@
 
 #include "files.h"
 #include "record/log_event.h"
+#include "text/plural.h"
 
 #define WITHOUT_ID_MAX 100
 
@@ -37,9 +38,9 @@ void notice_refused(const struct config *cfg, const int64_t outcomes[RECORD_OUTC
         return;
     if (letters > 0)
         fprintf(stderr, "tracker: %" PRId64 " %s in %s; monitor --refused says why\n", letters,
-                letters == 1 ? "order became a dead letter" : "orders became dead letters",
+                ONE_OR_MANY(letters, "order became a dead letter", "orders became dead letters"),
                 cfg->dlq.topic);
     if (dropped > 0)
         fprintf(stderr, "tracker: %" PRId64 " %s dropped; monitor --refused says why\n", dropped,
-                dropped == 1 ? "order was" : "orders were");
+                ONE_OR_MANY(dropped, "order was", "orders were"));
 }

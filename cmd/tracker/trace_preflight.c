@@ -10,6 +10,7 @@
 #include "kafka/kafka_observer.h"
 #include "path_check.h"
 #include "record/dialect.h"
+#include "text/plural.h"
 
 #define SAMPLE_MAX     100 /* the newest records of one partition */
 #define REACH_TURN_MS  2000
@@ -168,7 +169,7 @@ static void check_topic(struct preflight *p, const struct trace_topic *t)
         preflight_say(p->report, PREFLIGHT_UNKNOWN, "topic.read", what, "Kafka did not answer");
     else
         preflight_say(p->report, PREFLIGHT_OK, "topic.read", what, "can be read (%d partition%s)",
-                      (int)found.partition_count, found.partition_count == 1 ? "" : "s");
+                      (int)found.partition_count, PLURAL_S(found.partition_count));
     check_records(p, &sample, what);
     snprintf(what, sizeof(what), "trace.topics.%s", t->name);
     path_check_report(&sample.paths, &sample.format, t->paths, what, p->report);

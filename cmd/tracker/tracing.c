@@ -15,6 +15,7 @@
 #include "kafka/kafka_topic_id.h"
 #include "record/log_event.h"
 #include "restart.h"
+#include "text/plural.h"
 #include "tracker/trace/trace.h"
 
 #define REACH_TURN_MS  100
@@ -104,7 +105,7 @@ static void start_trace(struct tracing *t)
              LOG_INT("topics", (int64_t)cfg->trace.topic_count), LOG_TEXT("cluster", t->cluster_id),
              LOG_TEXT("librdkafka", kafka_library_version()), LOG_TEXT("processor", "trace"));
     console_say(&t->console, "tracker: traces %zu topic%s, broker %s; journal %s, log %s",
-                cfg->trace.topic_count, cfg->trace.topic_count == 1 ? "" : "s", cfg->kafka.broker,
+                cfg->trace.topic_count, PLURAL_S(cfg->trace.topic_count), cfg->kafka.broker,
                 cfg->tracker.events_file, cfg->tracker.log_file);
 }
 
@@ -127,7 +128,7 @@ static bool report_caught_up(struct tracing *t)
                     topic->name);
     }
     console_say(&t->console, "caught up: %" PRId64 " new record%s, %zu consumer group%s",
-                t->trace.records, t->trace.records == 1 ? "" : "s", groups, groups == 1 ? "" : "s");
+                t->trace.records, PLURAL_S(t->trace.records), groups, PLURAL_S(groups));
     return has_orders;
 }
 
@@ -221,7 +222,7 @@ static void report_stop(struct tracing *t, const struct strbuf *metrics, int64_t
     files_log_stop(&t->files, metrics, t->trace.is_caught_up && remaining == 0, remaining, failure);
     if (failure->kind == ERR_NONE && t->is_tracing && !t->options.drain)
         console_say(&t->console, "stopped: %" PRId64 " new record%s", t->trace.records,
-                    t->trace.records == 1 ? "" : "s");
+                    PLURAL_S(t->trace.records));
 }
 
 int tracing_run(struct config *cfg, const struct tracing_options *options, struct err *e)

@@ -10,20 +10,21 @@
  * return 0, or -1 with `e`. They add to `late` what the person must be warned of. */
 
 /* Creates the two files of a journal if they are missing, and checks that they can be written. */
-int action_log_prepare(const char *journal, struct err *e);
+int action_write_prepare(const char *journal, struct err *e);
 
 /* Dismisses or reopens these refusals of an inbox or a list. */
-int action_log_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
-                        struct action what, struct too_late *late, struct err *e);
+int action_write_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
+                          struct action what, struct already_sent *late, struct err *e);
 
 /* Returns the one order that a search has found, if it can be closed, unclosed or noted as `kind`
  * says. Otherwise it returns NULL with `e`. */
-const struct story *action_log_check(const struct search *found, enum action_kind kind,
-                                     struct err *e);
+const struct story *action_write_check(const struct search *found, enum action_kind kind,
+                                       struct err *e);
 
 /* True if this action on an order dismisses or reopens this refusal of it. */
-bool action_log_changes(const struct story *order, enum action_kind kind, const struct refusal *r);
+bool action_write_changes(const struct story *order, enum action_kind kind,
+                          const struct refusal *r);
 
-/* Closes, uncloses or notes an order that action_log_check has returned. */
-int action_log_order(struct store *s, const struct story *order, struct action what,
-                     struct too_late *late, struct err *e);
+/* Closes, uncloses or notes an order that action_write_check has returned. */
+int action_write_order(struct store *s, const struct story *order, struct action what,
+                       struct already_sent *late, struct err *e);

@@ -51,7 +51,7 @@ struct plan_preview {
 struct plan_result {
     int64_t refusals;
     int64_t gone; /* planned refusals that had changed since the preview */
-    struct too_late late;
+    struct already_sent late;
 };
 
 void plan_release(struct plan *p);

@@ -60,3 +60,6 @@ bool printable_is(uint32_t code);
  * unprintable character and each byte that is not valid UTF-8. Appends at most `max` bytes and cuts
  * no character. Returns how many bytes of `text` that covers: `len` unless `max` was too small. */
 size_t printable_add(struct strbuf *out, const char *text, size_t len, size_t max);
+
+/* The same for a whole string. */
+void printable_adds(struct strbuf *out, const char *text);

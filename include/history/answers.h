@@ -11,7 +11,7 @@
 /* What the store knows of the orders, in the form in which verdict, screen and reports take it. The
  * store fills it (store_take), so those rooms know no SQL. */
 struct answers {
-    struct coverage coverage;
+    struct completeness completeness;
     struct order_summary orders;
     struct inbox inbox;
     struct service_summary services;

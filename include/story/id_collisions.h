@@ -11,4 +11,4 @@
 /* Takes a story with all facts of an id, in any order, and keeps those of one shop. The shops are
  * numbered from 0 by the time of their first line. Shop 0 also has the lines of a topic that has
  * not named a customer yet. Returns how many shops there are, which is at least 1. */
-int shops_keep(struct story *s, int shop);
+int id_collisions_keep_shop(struct story *s, int shop);

@@ -27,7 +27,7 @@ struct of_journal {
 
 /* Dismisses or reopens the refusals, and releases their array. */
 static int change(const char *journal, struct of_journal *refusals, const struct action *what,
-                  struct too_late *late, struct err *e)
+                  struct already_sent *late, struct err *e)
 {
     LOCAL_STRBUF lines = {0};
     int rc;
@@ -38,7 +38,7 @@ static int change(const char *journal, struct of_journal *refusals, const struct
         add_line(*r, *what, &lines);
     rc = action_file_append(journal, FILE_OF_DISMISSALS, &lines, e);
     if (rc == 0 && what->kind == ACTION_DISMISSED)
-        too_late_find(late, journal, refusals->items, refusals->count);
+        already_sent_find(late, journal, refusals->items, refusals->count);
     free(refusals->items);
     return rc;
 }
@@ -48,15 +48,15 @@ static int check_file(const char *journal, enum action_file file, struct err *e)
     return action_file_append(journal, file, &(struct strbuf){0}, e);
 }
 
-int action_log_prepare(const char *journal, struct err *e)
+int action_write_prepare(const char *journal, struct err *e)
 {
     if (check_file(journal, FILE_OF_ACTIONS, e) < 0)
         return -1;
     return check_file(journal, FILE_OF_DISMISSALS, e);
 }
 
-int action_log_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
-                        struct action what, struct too_late *late, struct err *e)
+int action_write_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
+                          struct action what, struct already_sent *late, struct err *e)
 {
     what.at_ms = actions_next_ms(store_dismissals(s), what.at_ms);
     for (size_t journal = 0; journal < store_journal_count(s); journal++) {
@@ -73,8 +73,8 @@ int action_log_refusals(struct store *s, const struct refusal *const *refusals, 
 
 /* ---- a whole order ---- */
 
-const struct story *action_log_check(const struct search *found, enum action_kind kind,
-                                     struct err *e)
+const struct story *action_write_check(const struct search *found, enum action_kind kind,
+                                       struct err *e)
 {
     const struct story *order = found->orders.items;
 
@@ -97,7 +97,7 @@ const struct story *action_log_check(const struct search *found, enum action_kin
 }
 
 /* What somebody had dismissed before the order was closed stays dismissed. */
-bool action_log_changes(const struct story *order, enum action_kind kind, const struct refusal *r)
+bool action_write_changes(const struct story *order, enum action_kind kind, const struct refusal *r)
 {
     if (kind == ACTION_UNCLOSED)
         return r->dismissal && r->dismissal->at_ms == story_closing(order)->at_ms;
@@ -114,7 +114,7 @@ static bool is_journal(const struct store *s, int row, size_t journal)
  * released programs respect it. These lines come first: after a failure, the same command can be
  * given again. */
 static int record_in(const struct store *s, size_t journal, const struct story *order,
-                     const struct action *what, struct too_late *late, struct err *e)
+                     const struct action *what, struct already_sent *late, struct err *e)
 {
     const char *path = store_journal_path(s, journal);
     struct of_journal own = {0};
@@ -125,7 +125,7 @@ static int record_in(const struct store *s, size_t journal, const struct story *
         return -1;
     each.kind = what->kind == ACTION_CLOSED ? ACTION_DISMISSED : ACTION_REOPENED;
     ARRAY_EACH (r, &order->refusals) {
-        if (is_journal(s, (*r)->journal, journal) && action_log_changes(order, what->kind, *r))
+        if (is_journal(s, (*r)->journal, journal) && action_write_changes(order, what->kind, *r))
             *array_add(&own) = *r;
     }
     if (change(path, &own, &each, late, e) < 0)
@@ -135,8 +135,8 @@ static int record_in(const struct store *s, size_t journal, const struct story *
 }
 
 /* Each journal that has the order gets the line, since a redrive may read only one of them. */
-int action_log_order(struct store *s, const struct story *order, struct action what,
-                     struct too_late *late, struct err *e)
+int action_write_order(struct store *s, const struct story *order, struct action what,
+                       struct already_sent *late, struct err *e)
 {
     what.at_ms =
         actions_next_ms(store_actions(s), actions_next_ms(store_dismissals(s), what.at_ms));

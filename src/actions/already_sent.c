@@ -11,7 +11,7 @@
 
 #define NAMED_MAX 50
 
-static void add_name(struct late_names *names, const struct refusal *r)
+static void add_name(struct sent_names *names, const struct refusal *r)
 {
     const char *name = r->id ? r->id : r->place;
 
@@ -22,8 +22,8 @@ static void add_name(struct late_names *names, const struct refusal *r)
 }
 
 /* The marks come first: a redrive removes a mark only after it has recorded the send. */
-void too_late_find(struct too_late *late, const char *journal,
-                   const struct refusal *const *refusals, size_t count)
+void already_sent_find(struct already_sent *late, const char *journal,
+                       const struct refusal *const *refusals, size_t count)
 {
     LOCAL_FD marks = redrive_lock_open_marks(journal);
     bool *is_marked = mem_alloc_array(count, sizeof(*is_marked));
@@ -44,7 +44,7 @@ void too_late_find(struct too_late *late, const char *journal,
     free(is_marked);
 }
 
-static void write_line(const struct late_names *names, const char *prefix, const char *why,
+static void write_line(const struct sent_names *names, const char *prefix, const char *why,
                        struct strbuf *out)
 {
     if (names->count == 0)
@@ -52,14 +52,14 @@ static void write_line(const struct late_names *names, const char *prefix, const
     strbuf_addf(out, "%stoo late for ", prefix);
     for (size_t i = 0; i < names->count && i < NAMED_MAX; i++) {
         strbuf_adds(out, i > 0 ? ", " : "");
-        printable_add(out, names->items[i], strlen(names->items[i]), SIZE_MAX);
+        printable_adds(out, names->items[i]);
     }
     if (names->count > NAMED_MAX)
         strbuf_addf(out, " and %zu more", names->count - NAMED_MAX);
     strbuf_addf(out, ": %s\n", why);
 }
 
-void too_late_write(const struct too_late *late, const char *prefix, struct strbuf *out)
+void already_sent_write(const struct already_sent *late, const char *prefix, struct strbuf *out)
 {
     write_line(&late->sent, prefix, "the record was already sent again, and cannot be called back",
                out);
@@ -67,13 +67,13 @@ void too_late_write(const struct too_late *late, const char *prefix, struct strb
                "a redrive has already handed the record to Kafka, so it may still arrive", out);
 }
 
-static void release_names(struct late_names *names)
+static void release_names(struct sent_names *names)
 {
     free(names->items);
     hash_table_release(&names->seen);
 }
 
-void too_late_release(struct too_late *late)
+void already_sent_release(struct already_sent *late)
 {
     release_names(&late->sent);
     release_names(&late->on_the_way);

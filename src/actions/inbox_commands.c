@@ -25,7 +25,7 @@ static bool can_type(const struct filter *f, const char *value)
 
     if (f->may_be_empty) /* the service, which is also found by its printed name */
         return true;
-    printable_add(&printed, value, strlen(value), SIZE_MAX);
+    printable_adds(&printed, value);
     return *value && strcmp(printed.data, value) == 0;
 }
 

@@ -28,7 +28,7 @@ void plan_preview_release(struct plan_preview *preview)
 
 void plan_result_release(struct plan_result *result)
 {
-    too_late_release(&result->late);
+    already_sent_release(&result->late);
 }
 
 int plan_catch_up(struct store *store, const struct clock *clock, struct err *e)
@@ -39,7 +39,8 @@ int plan_catch_up(struct store *store, const struct clock *clock, struct err *e)
     int64_t until_ms = clock_mono_ms(clock) + CATCH_UP_MS;
     bool has_more = true;
 
-    while (has_more && coverage_is_read(&status->coverage) && clock_mono_ms(clock) < until_ms) {
+    while (has_more && completeness_is_read(&status->completeness) &&
+           clock_mono_ms(clock) < until_ms) {
         has_more = store_update(store, CATCH_UP_MS);
         poll(NULL, 0, status->is_waiting);
     }
@@ -240,7 +241,7 @@ static const struct story *find_order(struct store *store, const char *id, enum 
     store_search(store, id, 0, found);
     if (check_store(store, e) < 0)
         return NULL;
-    return action_log_check(found, kind, e);
+    return action_write_check(found, kind, e);
 }
 
 int plan_order(struct plan *p, struct store *store, const char *id, struct plan_preview *out,
@@ -255,7 +256,7 @@ int plan_order(struct plan *p, struct store *store, const char *id, struct plan_
     p->event_count = order->event_count;
     trace_names_add(&out->examples, order->id, strlen(order->id));
     ARRAY_EACH (r, &order->refusals) {
-        if (!action_log_changes(order, p->kind, *r))
+        if (!action_write_changes(order, p->kind, *r))
             continue;
         add_key(&p->refusals, *r);
         out->refusals++;
@@ -288,7 +289,7 @@ static int act_on_refusals(const struct plan *p, struct store *store, struct red
     if (p->refusals.count > c.count)
         out->gone = (int64_t)(p->refusals.count - c.count);
     if (p->kind != ACTION_SENT)
-        return action_log_refusals(store, c.items, c.count, *what, &out->late, e);
+        return action_write_refusals(store, c.items, c.count, *what, &out->late, e);
     task.refusals = c.items;
     task.count = c.count;
     return redrive_child_start(child, &task, e);
@@ -307,7 +308,7 @@ static int act_on_order(const struct plan *p, struct store *store, const struct 
                        "nothing was done: the order has had a new event since the preview");
     /* A service's dead letter is no event of the order, so the count of events does not show it. */
     ARRAY_EACH (r, &order->refusals) {
-        if (!action_log_changes(order, p->kind, *r))
+        if (!action_write_changes(order, p->kind, *r))
             continue;
         if (!has_key(&p->refusals, *r))
             return err_set(
@@ -315,7 +316,7 @@ static int act_on_order(const struct plan *p, struct store *store, const struct 
                 "nothing was done: the order has a refusal that the preview did not show");
         out->refusals++;
     }
-    return action_log_order(store, order, *what, &out->late, e);
+    return action_write_order(store, order, *what, &out->late, e);
 }
 
 int plan_carry_out(const struct plan *p, struct store *store, struct redrive_child *child,

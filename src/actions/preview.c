@@ -9,13 +9,9 @@
 #include "base/utf8.h"
 #include "text/format.h"
 #include "text/money.h"
+#include "text/plural.h"
 
 #define NAMED_MAX 10
-
-static void add_printable(struct strbuf *out, const char *text)
-{
-    printable_add(out, text, strlen(text), SIZE_MAX);
-}
 
 static void add_once(struct trace_names *names, const char *name)
 {
@@ -81,7 +77,7 @@ static void add_to_list(struct preview_list *list, const struct refusal *r)
         return;
     strbuf_addf(&line, "    %s  %.100s%s%s", refusal_position(r, place), r->id ? r->id : "-",
                 *r->status ? "  " : "", r->status);
-    add_printable(&list->names, line.data);
+    printable_adds(&list->names, line.data);
     strbuf_addc(&list->names, '\n');
 }
 
@@ -180,14 +176,14 @@ void preview_release(struct preview *p)
 
 static struct text_buffer counted(int64_t count, const char *noun)
 {
-    return format_text("%" PRId64 " %s%s", count, noun, count == 1 ? "" : "s");
+    return format_text("%" PRId64 " %s%s", count, noun, PLURAL_S(count));
 }
 
 static void write_names(const char *before, const struct trace_names *names, struct strbuf *out)
 {
     ARRAY_EACH (name, names) {
         strbuf_adds(out, name == names->items ? before : ", ");
-        add_printable(out, *name);
+        printable_adds(out, *name);
     }
 }
 
@@ -197,10 +193,10 @@ static void write_records(const struct preview_topic *t, struct strbuf *out)
                 counted(t->orders, "order").text);
     MONEY_EACH (m, &t->value) {
         strbuf_adds(out, m == money_sum_first(&t->value) ? " (" : ", ");
-        add_printable(out, money_text(money_total(m), m->currency).text);
+        printable_adds(out, money_text(money_total(m), m->currency).text);
     }
     strbuf_addf(out, "%s would go to ", t->value.count > 0 ? ")" : "");
-    add_printable(out, *t->name ? t->name : "a topic that the journal does not name");
+    printable_adds(out, *t->name ? t->name : "a topic that the journal does not name");
     strbuf_addc(out, '\n');
 }
 
@@ -210,7 +206,7 @@ static void write_readers(const struct preview_topic *t, const char *indent, con
     if (t->others.count == 0)
         return;
     strbuf_addf(out, "%sthese groups read ", indent);
-    add_printable(out, t->name);
+    printable_adds(out, t->name);
     strbuf_addf(out, ", and %s records that they have not refused", verb);
     write_names(": ", &t->others, out);
     strbuf_addc(out, '\n');
@@ -222,11 +218,11 @@ static void write_resent(const struct preview *p, const char *would_be, int64_t 
     int64_t count = p->counts[PREVIEW_RESENT];
 
     strbuf_addf(out, "%s %sleft out: the record%s sent again already",
-                counted(count, "dead letter").text, would_be, count == 1 ? " is" : "s are");
+                counted(count, "dead letter").text, would_be, ONE_OR_MANY(count, " is", "s are"));
     if (p->resent_ms)
-        strbuf_addf(out, " (%s%s ago)", count == 1 ? "" : "the latest ",
+        strbuf_addf(out, " (%s%s ago)", ONE_OR_MANY(count, "", "the latest "),
                     format_wait(MAX(now_ms - p->resent_ms, 0)).text);
-    write_names(count == 1 ? ", and waits for " : ", and wait for ", &p->awaited, out);
+    write_names(ONE_OR_MANY(count, ", and waits for ", ", and wait for "), &p->awaited, out);
     strbuf_addc(out, '\n');
 }
 
@@ -367,7 +363,7 @@ void preview_write(const struct preview *p, int64_t now_ms, struct strbuf *out)
 {
     if (p->topics.count > 0 && p->broker) {
         strbuf_adds(out, "the broker is ");
-        add_printable(out, p->broker);
+        printable_adds(out, p->broker);
         strbuf_addc(out, '\n');
     }
     ARRAY_EACH (t, &p->topics) {

@@ -82,7 +82,7 @@ static void look_up_all(struct send_results *s, struct store *store, const struc
     struct store_failures failures = {.store = store};
     int64_t began_ms = clock_mono_ms(clock);
 
-    if (began_ms < s->next_look_ms || !coverage_is_read(&store_status(store)->coverage))
+    if (began_ms < s->next_look_ms || !completeness_is_read(&store_status(store)->completeness))
         return;
     ARRAY_EACH (f, &s->refusals) {
         if (find_send(s, f, store_actions(store)))

@@ -315,3 +315,8 @@ size_t printable_add(struct strbuf *out, const char *text, size_t len, size_t ma
     }
     return len;
 }
+
+void printable_adds(struct strbuf *out, const char *text)
+{
+    printable_add(out, text, strlen(text), SIZE_MAX);
+}

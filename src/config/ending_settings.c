@@ -160,7 +160,7 @@ void ending_settings_left_out(const struct config *cfg, struct strbuf *out)
     rest = strstr(strbuf_text(&text), "\n# " TRACE_LEFT_OUT);
     for (char *line; rest && (line = strtok_r(rest, "\r\n", &rest)) && *line == '#';) {
         strbuf_addc(out, ' ');
-        printable_add(out, line + 1, strlen(line + 1), SIZE_MAX);
+        printable_adds(out, line + 1);
         strbuf_addc(out, '\n');
     }
 }

@@ -583,7 +583,7 @@ static int refuse_failed_discovery(struct file *f, const yaml_node_t *value)
     LOCAL_STRBUF shown = {0};
 
     if (reason) {
-        printable_add(&shown, reason, strlen(reason), SIZE_MAX);
+        printable_adds(&shown, reason);
         err_set(f->e, ERR_USAGE, "run tracker --discover again, because it has failed: %s",
                 strbuf_text(&shown));
     }

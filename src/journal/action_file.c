@@ -11,6 +11,7 @@
 
 #include "base/disk.h"
 #include "base/stable_hash.h"
+#include "text/plural.h"
 
 const char *action_file_path(const char *journal, enum action_file file, struct strbuf *out)
 {
@@ -95,9 +96,9 @@ int action_file_read(const char *journal, enum action_file file, struct actions 
         return err_set(e, ERR_RUNTIME, "%s: this is UTF-16; save it as UTF-8", path.data);
     if (unread > 0)
         return err_set(e, ERR_RUNTIME, "%s: %zu line%s no %s; correct or delete %s", path.data,
-                       unread, unread == 1 ? " is" : "s are",
+                       unread, ONE_OR_MANY(unread, " is", "s are"),
                        file == FILE_OF_DISMISSALS ? "dismissal" : "action",
-                       unread == 1 ? "it" : "them");
+                       ONE_OR_MANY(unread, "it", "them"));
     return 0;
 }
 

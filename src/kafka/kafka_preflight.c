@@ -14,6 +14,7 @@
 #include "kafka/kafka_client.h"
 #include "kafka/kafka_internal.h"
 #include "kafka/kafka_scan.h"
+#include "text/plural.h"
 
 #define METADATA_MS   5000 /* for one request, which a stop cannot interrupt */
 #define SERVE_MS      50
@@ -217,7 +218,7 @@ static void check_topic(struct preflight *p, struct topic_check *t, const char *
         preflight_say(p->report, PREFLIGHT_WRONG, t->access, resource, "%s", rd_kafka_err2str(err));
     else
         preflight_say(p->report, PREFLIGHT_OK, t->exists, resource, "exists, %d partition%s",
-                      t->partitions, t->partitions == 1 ? "" : "s");
+                      t->partitions, PLURAL_S(t->partitions));
     if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
         note_similar(p->client.rk, p->client.cfg, t->name, t->similar, p->report);
 }

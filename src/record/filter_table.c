@@ -145,7 +145,7 @@ static bool is_of_service(const struct selection *s, const char *value, const st
 
     (void)s;
     if (strchr(value, '?'))
-        printable_add(&printed, name, strlen(name), SIZE_MAX);
+        printable_adds(&printed, name);
     return is_same(name, value) || is_same(printed.data, value);
 }
 

@@ -2,7 +2,7 @@
 
 #include <sys/param.h>
 
-#define MINUTE_MS INT64_C(60000)
+#include "base/time_units.h"
 
 /* When orders are rare, each waits for a random part of the commit interval. So many commits are
  * needed until the longest waits are close to the interval. */

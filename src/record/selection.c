@@ -179,7 +179,7 @@ void selection_write_unmatched(const struct selection_matches *m, const struct s
                 count++ >= NAMED_MAX)
                 continue;
             strbuf_addf(out, "%s%s ", prefix, noun);
-            printable_add(out, *value, strlen(*value), SIZE_MAX);
+            printable_adds(out, *value);
             strbuf_addf(out, " %s\n", text);
         }
         if (count > NAMED_MAX)

@@ -5,9 +5,9 @@
 
 #include "base/duration.h"
 #include "base/list.h"
+#include "base/time_units.h"
 
-#define DAY_MS INT64_C(86400000)
-#define FOR    " for "
+#define FOR " for "
 
 static bool read_working_days(const char *word, size_t len, int64_t *ms)
 {

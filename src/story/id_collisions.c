@@ -93,7 +93,7 @@ static int join_by_customers(struct story *s, struct shop_topics *all)
     return count;
 }
 
-int shops_keep(struct story *s, int shop)
+int id_collisions_keep_shop(struct story *s, int shop)
 {
     struct shop_topics all;
     size_t kept = 0;

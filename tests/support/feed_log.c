@@ -14,13 +14,13 @@ static const char *event_with(const char *message)
     return NULL;
 }
 
-void feed_log(struct activity *d, int64_t at_ms, const char *level, const char *message,
+void feed_log(struct flow_summary *d, int64_t at_ms, const char *level, const char *message,
               const char *metadata)
 {
     feed_log_error(d, at_ms, level, message, "", metadata);
 }
 
-void feed_log_error(struct activity *d, int64_t at_ms, const char *level, const char *message,
+void feed_log_error(struct flow_summary *d, int64_t at_ms, const char *level, const char *message,
                     const char *error, const char *metadata)
 {
     char time[RFC3339_SIZE];
@@ -38,7 +38,7 @@ void feed_log_error(struct activity *d, int64_t at_ms, const char *level, const 
         strbuf_addf(&text, "\"error\":\"%s\",", error);
     strbuf_addf(&text, "\"metadata\":%s}", metadata);
     assert_int_equal(log_line_parse(&line, text.data, text.len), 0);
-    activity_log_line(d, &line, &place);
+    flow_summary_log_line(d, &line, &place);
     log_line_release(&line);
     strbuf_release(&text);
 }

@@ -26,7 +26,7 @@ static int utc(int64_t ms)
 static void forget(void)
 {
     figures_release(&shop.figures);
-    activity_free(shop.activity);
+    flow_summary_free(shop.flow);
     stored_journal_close(&shop.stored);
 }
 
@@ -37,16 +37,16 @@ static void read_lines(const char *text)
         struct journal_line line;
 
         assert_int_equal(journal_line_parse(&line, text, (size_t)(end - text)), 0);
-        activity_event(shop.activity, &line, &(struct place){0}, shop.now_ms);
+        flow_summary_event(shop.flow, &line, &(struct place){0}, shop.now_ms);
     }
 }
 
 void shop_read(const char *lines, const struct store_options *options)
 {
-    struct activity *d;
+    struct flow_summary *d;
 
     forget();
-    d = shop.activity = activity_new(100, 100);
+    d = shop.flow = flow_summary_new(100, 100);
     stored_journal_open(&shop.stored, options);
     d->answers = store_answers(shop.stored.store);
     d->events_reader = (struct reader){.path = "./trace.events",
@@ -192,13 +192,13 @@ void shop_group_line(const char *name, int members, const char *topic, const int
 
 const struct figures *shop_take(void)
 {
-    if (!shop.activity->log.stopped_ms && shop.activity->log.metrics_ms < shop.now_ms)
-        feed_log(shop.activity, shop.now_ms, "INFO", log_events[EVENT_TRACKER_METRICS].message,
+    if (!shop.flow->log.stopped_ms && shop.flow->log.metrics_ms < shop.now_ms)
+        feed_log(shop.flow, shop.now_ms, "INFO", log_events[EVENT_TRACKER_METRICS].message,
                  "{\"lag\":0,\"caught_up\":true,\"groups_age_ms\":1000}");
     stored_journal_take(&shop.stored, shop.now_ms);
-    figures_take(&shop.figures, shop.activity, &usual_settings, shop.now_ms);
+    figures_take(&shop.figures, shop.flow, &usual_settings, shop.now_ms);
     figures_take_services(&shop.figures, store_answers(shop.stored.store));
-    store_take_incidents(shop.stored.store, horizon_of(&shop.figures));
+    store_take_incidents(shop.stored.store, known_until_of(&shop.figures));
     health_take(&shop.figures);
     strbuf_reset(&shop.answer);
     return &shop.figures;

@@ -25,7 +25,7 @@ struct traced_shop {
     struct shop_topic topics[8];
     struct strbuf journal;
     struct stored_journal stored;
-    struct activity *activity;
+    struct flow_summary *flow;
     struct figures figures;
     struct strbuf answer;
 };

@@ -31,20 +31,20 @@ struct losses {
     int64_t refusals, waiting;
 };
 
-enum coverage_level {
-    COVERAGE_WHOLE,   /* nothing is missing but the lines of the last moment */
-    COVERAGE_HOLE,    /* all is read that will be, and that is not all */
-    COVERAGE_READING, /* the answer will be better in a while */
-    COVERAGE_MISSING, /* there is no journal or no store, so the answer is empty */
+enum completeness_level {
+    COMPLETENESS_WHOLE,   /* nothing is missing but the lines of the last moment */
+    COMPLETENESS_HOLE,    /* all is read that will be, and that is not all */
+    COMPLETENESS_READING, /* the answer will be better in a while */
+    COMPLETENESS_MISSING, /* there is no journal or no store, so the answer is empty */
 };
 
-#define COVERAGE_WHY_SIZE 600
+#define COMPLETENESS_WHY_SIZE 600
 
 /* A zeroed struct is whole. */
-struct coverage {
-    enum coverage_level level;
-    char why[COVERAGE_WHY_SIZE]; /* of a hole, or of what is missing; otherwise "" */
-    int percent;                 /* of the reading; 100 only if it has ended */
+struct completeness {
+    enum completeness_level level;
+    char why[COMPLETENESS_WHY_SIZE]; /* of a hole, or of what is missing; otherwise "" */
+    int percent;                     /* of the reading; 100 only if it has ended */
 
     /* The answers have all that the journals said at this time, so a rule judges as of it. If
      * there is no such time, they are partial. */
@@ -60,7 +60,7 @@ struct coverage {
 };
 
 /* What the store knows of itself. The pointers are borrowed. */
-struct coverage_facts {
+struct completeness_facts {
     const char *no_store;   /* why there is none; or NULL */
     const char *no_journal; /* why not one file can be opened; or NULL */
     const struct holes *holes;
@@ -71,24 +71,24 @@ struct coverage_facts {
     struct losses losses;
 };
 
-struct coverage coverage_judge(const struct coverage_facts *facts);
+struct completeness completeness_judge(const struct completeness_facts *facts);
 
 /* "whole", "hole", "reading" or "missing", for programs. */
-const char *coverage_name(const struct coverage *c);
+const char *completeness_name(const struct completeness *c);
 
-static inline bool coverage_is_whole(const struct coverage *c)
+static inline bool completeness_is_whole(const struct completeness *c)
 {
-    return c->level == COVERAGE_WHOLE;
+    return c->level == COMPLETENESS_WHOLE;
 }
 
 /* True if the store has all that it can get, so that waiting would not help. */
-static inline bool coverage_is_read(const struct coverage *c)
+static inline bool completeness_is_read(const struct completeness *c)
 {
-    return c->level != COVERAGE_READING && !c->lacks_store;
+    return c->level != COMPLETENESS_READING && !c->lacks_store;
 }
 
 /* True if the rules may raise an alarm by the answers. */
-static inline bool coverage_can_judge(const struct coverage *c)
+static inline bool completeness_can_judge(const struct completeness *c)
 {
     return !c->is_partial;
 }
@@ -96,7 +96,7 @@ static inline bool coverage_can_judge(const struct coverage *c)
 /* Returns a count of the store's for a graph or an alert, or -1 if it would look like a recovery. A
  * hole may stay for weeks, and alerts must still fire for what is known. So only a zero is left out
  * then. Whoever asks with --no-history wants the counts of the latest orders, and gets them. */
-int64_t coverage_count(const struct coverage *c, int64_t count);
+int64_t completeness_count(const struct completeness *c, int64_t count);
 
 /* Appends a sentence without its full stop about the losses, if there are any. */
-void coverage_add_losses(const struct coverage *c, struct strbuf *out);
+void completeness_add_losses(const struct completeness *c, struct strbuf *out);

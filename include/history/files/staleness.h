@@ -20,5 +20,5 @@ struct staleness staleness_read(const struct found_journals *journals, int64_t s
                                 int64_t now_ms);
 
 /* Appends a line if the journals are stale, and one if the history has a hole. */
-void staleness_warn(struct staleness s, const struct coverage *history, bool is_trace,
+void staleness_warn(struct staleness s, const struct completeness *history, bool is_trace,
                     int64_t now_ms, struct strbuf *out);

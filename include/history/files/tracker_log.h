@@ -11,8 +11,8 @@
 /* What the log of one tracker says about it: whether it runs, its latest metrics, and which of
  * Kafka, the handler and the journal is unavailable. Pure. All times are wall clock. */
 
-#define ACTIVITY_READINGS  6
-#define ACTIVITY_OUTAGE_MS 10000 /* a shorter outage is forgotten when it is over */
+#define TRACKER_LOG_READINGS  6
+#define TRACKER_LOG_OUTAGE_MS 10000 /* a shorter outage is forgotten when it is over */
 
 /* The lag in one metrics line of the log. */
 struct lag_reading {
@@ -21,36 +21,36 @@ struct lag_reading {
     int64_t offsets; /* sum over the partitions: it grows while the tracker advances */
 };
 
-struct activity_log {
-    int64_t newest_ms;  /* 0: no line so far */
-    int64_t started_ms; /* the last start of the tracker; 0: not in the lines read */
-    int64_t stopped_ms; /* when the tracker stopped; 0 unless the newest line says so */
-    bool has_failed;    /* it stopped because of an error, */
-    char failure[240];  /* which is this */
-    struct spell kafka; /* since when it is unavailable, and why; this ends with the outage */
-    struct spell processor;
-    struct spell journal;  /* since when it cannot be written, and why */
-    struct spell outage;   /* the last one that is over: `why` is "Kafka was unavailable" */
+struct tracker_log {
+    int64_t newest_ms;   /* 0: no line so far */
+    int64_t started_ms;  /* the last start of the tracker; 0: not in the lines read */
+    int64_t stopped_ms;  /* when the tracker stopped; 0 unless the newest line says so */
+    bool has_failed;     /* it stopped because of an error, */
+    char failure[240];   /* which is this */
+    struct period kafka; /* since when it is unavailable, and why; this ends with the outage */
+    struct period processor;
+    struct period journal; /* since when it cannot be written, and why */
+    struct period outage;  /* the last one that is over: `why` is "Kafka was unavailable" */
     int64_t down_ms;       /* the end of the tracker's last run, while it starts again; else 0 */
     int64_t revoked_ms;    /* when it last lost partitions, or started without one */
     int64_t begin_ms;      /* the first start of the tracker; 0: not in the lines read */
     bool is_registry_down; /* then `processor` is about the schema registry */
     bool is_unassigned;    /* the outage is a refusal: Kafka does not let the tracker read */
     bool is_assigned;      /* it got partitions after that */
-    struct spell retries;  /* failed attempts */
-    struct spell skips;    /* records that were not processed, or are again, by the log */
+    struct period retries; /* failed attempts */
+    struct period skips;   /* records that were not processed, or are again, by the log */
     int64_t expired_to[LOG_METRICS_PARTITIONS]; /* by partition, modulo their number */
     int64_t dlq_lost_ms;    /* when the dead letter topic was found to be a new one; 0: never */
     int64_t expiring_ms;    /* when retention last came close to orders that wait; 0: never */
     int64_t only_simulated; /* orders in the user's format that the handler has not got; or 0 */
     char simulated_remedy[600];
     int errors_in_a_row;
-    char error[240];                  /* the text of the newest ERROR line */
-    const struct spell *error_outage; /* the outage that it reports; NULL: none */
-    int64_t fatal_ms;                 /* of the last FATAL line; 0: none */
-    struct tally errors;              /* ERROR lines per second */
+    char error[240];                   /* the text of the newest ERROR line */
+    const struct period *error_outage; /* the outage that it reports; NULL: none */
+    int64_t fatal_ms;                  /* of the last FATAL line; 0: none */
+    struct tally errors;               /* ERROR lines per second */
     struct log_metrics metrics;
-    struct lag_reading readings[ACTIVITY_READINGS]; /* newest last */
+    struct lag_reading readings[TRACKER_LOG_READINGS]; /* newest last */
     int reading_count;
     int64_t metrics_ms;    /* of the last metrics line; 0: none */
     double arriving;       /* new records per second between the last two; NAN: unknown */
@@ -63,4 +63,4 @@ struct activity_log {
 };
 
 /* Takes the next line of the log. `summary` is what log_line_summary makes of it. */
-void activity_log_take(struct activity_log *log, const struct log_line *line, const char *summary);
+void tracker_log_take(struct tracker_log *log, const struct log_line *line, const char *summary);

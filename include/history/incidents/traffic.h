@@ -69,7 +69,7 @@ struct traffic {
 };
 
 /* Up to when the journals have all that happened. */
-struct horizon {
+struct known_until {
     int64_t until_ms;
     bool is_behind;  /* a backlog is being read, so one topic may be further than another */
     bool is_current; /* it is about the present, and not behind */

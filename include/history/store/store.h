@@ -79,7 +79,8 @@ bool store_check(struct store *s);
 void store_check_daily(struct store *s);
 
 struct store_status {
-    struct coverage coverage; /* as it is now; the answers have that of the last store_take */
+    struct completeness
+        completeness; /* as it is now; the answers have that of the last store_take */
     struct holes holes;
 
     bool is_waiting;    /* another program is writing into the store */
@@ -115,10 +116,10 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
 
 /* Call it after store_take. It gives the answers the silences and the failures of the last day,
  * which may be a few seconds old. Only a sample of the orders describes the ongoing ones. */
-void store_take_incidents(struct store *s, struct horizon horizon);
+void store_take_incidents(struct store *s, struct known_until known_until);
 
 /* Replaces store_take_incidents for a caller that needs only the functions below. */
-void store_set_horizon(struct store *s, struct horizon horizon);
+void store_set_known_until(struct store *s, struct known_until known_until);
 
 /* These two reach as far as the last horizon. The first finds the newest `max`
  * incidents that had not ended at `since_ms`, and describes them. The caller releases `out`. */

@@ -60,7 +60,7 @@ struct store_file {
 /* A traced record, as the table `records` has it. */
 struct stored_record {
     int64_t offset;
-    int64_t order; /* 0 for a guest, whose order may change: see store_records_order */
+    int64_t order; /* 0 for a guest, whose order may change: see offset_index_order */
     int64_t pack;  /* the row of `packs` that has its fact */
     int64_t record_ms, line_ms;
     int64_t skipped; /* so many offsets right before it hold no record */
@@ -84,7 +84,7 @@ enum mention_kind {
     MENTION_KINDS,
 };
 
-struct chapter {
+struct file_summary {
     int64_t file;
     struct groups groups;
     ARRAY(int64_t) mentions[MENTION_KINDS]; /* since they were last saved, by number */
@@ -118,7 +118,7 @@ struct store {
     struct arena journal_texts;
     int64_t data_version;
     size_t saved_statuses;
-    struct chapter chapter;
+    struct file_summary file_summary;
     bool has_settled; /* some guests have been matched, and a new line may change that */
     bool has_values;  /* the table `by_value` is in use */
 
@@ -147,7 +147,7 @@ struct store {
     int64_t deadline_ms;
     struct hash_table recent_orders;
     int64_t last_order;       /* the highest number of an id; 0: not looked up yet */
-    int64_t last_saved_order; /* the same at the last store_lines_save */
+    int64_t last_saved_order; /* the same at the last store_facts_save */
     ARRAY(struct unsaved_pack *) unsaved_packs;
     ARRAY(struct unsaved_records) unsaved_records; /* by the number of the log */
     struct hash_table extents;
@@ -165,7 +165,7 @@ struct store {
     struct answers answers;
     int64_t now_ms, taken_ms, good_for_ms;
     struct hash_table oldest; /* by status: see store_oldest.c */
-    struct horizon horizon;
+    struct known_until known_until;
     int64_t incidents_due_ms; /* monotonic */
     bool was_overtaken; /* a question has found that another program is building the store again */
     struct db_function functions[4];
@@ -223,13 +223,13 @@ char *store_folder_absolute(const char *path);
 /* ---- store_space.c ---- */
 
 /* How many more bytes stores may take on the disk of this path; negative if they take too many. */
-int64_t store_room_on_disk(const char *path);
+int64_t store_space_on_disk(const char *path);
 
 /* Returns the folder for a temporary store, or NULL if the memory has more room. */
-const char *store_room_temporary_folder(void);
+const char *store_space_temporary_folder(void);
 
 /* Sets the limit for the present transaction. */
-void store_room_limit(struct store *s);
+void store_space_limit(struct store *s);
 
 /* ---- store_erase.c ---- */
 
@@ -271,7 +271,7 @@ void store_catalog_release(struct store *s);
 void store_catalog_load(struct store *s);
 void store_catalog_save(struct store *s);
 
-/* The groups of a file's chapter, or those of the catalog. */
+/* The groups of a file's summary, or those of the catalog. */
 #define ALL_FILES 0
 void store_catalog_load_groups(struct store *s, int64_t file, struct groups *out);
 void store_catalog_save_groups(struct store *s, int64_t file, const struct groups *groups);
@@ -293,19 +293,19 @@ bool store_actions_read(struct store *s);
 
 /* ---- file_summaries.c ---- */
 
-/* The two `add` functions write into the chapter of this file. */
-void store_chapter_open(struct store *s, const struct store_file *f);
-void store_chapter_save(struct store *s);
-void store_chapter_release(struct store *s);
+/* The two `add` functions write into the summary of this file. */
+void file_summary_open(struct store *s, const struct store_file *f);
+void file_summary_save(struct store *s);
+void file_summary_release(struct store *s);
 
-void store_chapter_add_fact(struct store *s, const struct fact *f, const struct journal_line *line);
+void file_summary_add_fact(struct store *s, const struct fact *f, const struct journal_line *line);
 
 /* Takes a line about the topics or about a group, also for the catalog. */
-void store_chapter_add_state(struct store *s, const struct store_file *f, int64_t offset,
-                             const struct fact_line *line);
+void file_summary_add_state(struct store *s, const struct store_file *f, int64_t offset,
+                            const struct fact_line *line);
 
-void store_chapters_drop(struct store *s, int64_t file);
-void store_chapters_sum_up(struct store *s);
+void file_summaries_drop(struct store *s, int64_t file);
+void file_summaries_sum_up(struct store *s);
 
 /* ---- store_files.c and store_read.c ---- */
 
@@ -354,32 +354,32 @@ void store_losses_sum_up(struct store *s);
 
 /* ---- store_facts.c ---- */
 
-/* Takes a line about a record. The tables have it only after store_lines_save. */
-void store_lines_add(struct store *s, const struct store_file *file, int64_t offset,
+/* Takes a line about a record. The tables have it only after store_facts_save. */
+void store_facts_add(struct store *s, const struct store_file *file, int64_t offset,
                      const struct journal_line *line);
-void store_lines_save(struct store *s);
+void store_facts_save(struct store *s);
 
 /* Returns the order of this key, which is added if it is new, and makes it stale. */
-int64_t store_lines_order(struct store *s, const char *key);
+int64_t store_facts_order(struct store *s, const char *key);
 
-/* Reads the column `facts` of a pack into the arena. store_lines_next returns NULL after the last
- * fact. store_lines_fact returns the first one, for a pack that has only one. */
+/* Reads the column `facts` of a pack into the arena. store_facts_next returns NULL after the last
+ * fact. store_facts_fact returns the first one, for a pack that has only one. */
 struct pack_reader {
     struct store *store;
     struct arena *arena;
     struct unpacker bytes;
     struct fact last;
 };
-struct pack_reader store_lines_open(struct store *s, struct db_rows *rows, struct arena *arena);
-struct fact *store_lines_next(struct pack_reader *r);
-struct fact *store_lines_fact(struct store *s, struct db_rows *rows, struct arena *arena);
+struct pack_reader store_facts_open(struct store *s, struct db_rows *rows, struct arena *arena);
+struct fact *store_facts_next(struct pack_reader *r);
+struct fact *store_facts_fact(struct store *s, struct db_rows *rows, struct arena *arena);
 
 /* Fills a story that is empty with the facts of an order, but not those before `since_ms`, and
  * decides it. Returns 0 if there are none, and otherwise how many shops use the order's id. */
-int store_lines_story(struct store *s, int64_t order, int64_t since_ms, struct story *story);
+int store_facts_story(struct store *s, int64_t order, int64_t since_ms, struct story *story);
 
-/* The same for many orders, whose packs one query has loaded. store_lines_load takes rows of
- * STORED_PACKS, and store_lines_decide the packs of the order's id. The story borrows from them. */
+/* The same for many orders, whose packs one query has loaded. store_facts_load takes rows of
+ * STORED_PACKS, and store_facts_decide the packs of the order's id. The story borrows from them. */
 struct stored_pack {
     int64_t id;
     const char *key;
@@ -391,24 +391,24 @@ struct stored_packs {
     size_t count, capacity;
 };
 #define STORED_PACKS "SELECT ids.n, key, facts FROM ids CROSS JOIN packs ON order_n = ids.n"
-void store_lines_load(struct db_rows rows, struct arena *arena, struct stored_packs *out);
-int store_lines_decide(struct store *s, const struct stored_packs *packs, int64_t order,
+void store_facts_load(struct db_rows rows, struct arena *arena, struct stored_packs *out);
+int store_facts_decide(struct store *s, const struct stored_packs *packs, int64_t order,
                        int64_t since_ms, struct story *story);
 
 /* Lets SQL look into a pack: "FROM packs, facts_in(facts)". */
-void store_lines_add_table(struct store *s);
+void store_facts_add_table(struct store *s);
 
 /* ---- offset_index.c ---- */
 
-void store_records_add(struct store *s, const struct fact *f, int64_t skipped, int64_t pack,
-                       int64_t order);
-void store_records_save(struct store *s);
+void offset_index_add(struct store *s, const struct fact *f, int64_t skipped, int64_t pack,
+                      int64_t order);
+void offset_index_save(struct store *s);
 
 /* Goes through the records of a log with offsets in [from, to):
  *
  *     LOCAL_RECORDS c = {s, log->number, .from = 17, .to = INT64_MAX};
  *
- *     while ((r = store_records_next(&c))) */
+ *     while ((r = offset_index_next(&c))) */
 struct record_cursor {
     struct store *store;
     int log;
@@ -420,11 +420,11 @@ struct record_cursor {
     ARRAY(struct stored_record) loaded;
     size_t taken;
 };
-#define LOCAL_RECORDS __attribute__((cleanup(store_records_release))) struct record_cursor
-const struct stored_record *store_records_next(struct record_cursor *c);
-void store_records_release(struct record_cursor *c);
+#define LOCAL_RECORDS __attribute__((cleanup(offset_index_release))) struct record_cursor
+const struct stored_record *offset_index_next(struct record_cursor *c);
+void offset_index_release(struct record_cursor *c);
 
-int64_t store_records_order(struct store *s, const struct stored_record *r);
+int64_t offset_index_order(struct store *s, const struct stored_record *r);
 
 /* Since when the record has been in Kafka. */
 static inline int64_t stored_record_since_ms(const struct stored_record *r)
@@ -443,12 +443,12 @@ struct status_sample store_sample_statuses(void *store, const struct topic *topi
 /* Notes a new line. A guest may belong to another order than its own, and a host may draw
  * guests. */
 enum match_role { MATCH_NONE, MATCH_HOST, MATCH_GUEST };
-enum match_role store_match_note(struct store *s, const struct fact *f, const char *key);
-void store_match_note_pack(struct store *s, int64_t line); /* only with `has_values` */
-void store_match_note_order(struct store *s, const char *key);
+enum match_role store_join_note(struct store *s, const struct fact *f, const char *key);
+void store_join_note_pack(struct store *s, int64_t line); /* only with `has_values` */
+void store_join_note_order(struct store *s, const char *key);
 
 /* Works for the rest of the slice. Returns true if all lines have their order. */
-bool store_match(struct store *s);
+bool store_join(struct store *s);
 
 /* ---- store_names.c ---- */
 
@@ -467,10 +467,10 @@ void store_names_add_table(struct store *s);
 void store_suggest(struct store *s, struct search *out);
 
 /* Sorts `chosen`. The second function is for the inbox, and has its own transaction. */
-void store_common(struct store *s, struct order_numbers *chosen, struct selection_values filters,
-                  struct common_values *out);
-void store_common_of_refusals(void *self, const struct refusal *const *refusals, size_t count,
-                              struct selection_values filters, struct common_values *out);
+void store_compare(struct store *s, struct order_numbers *chosen, struct selection_values filters,
+                   struct common_values *out);
+void store_compare_of_refusals(void *self, const struct refusal *const *refusals, size_t count,
+                               struct selection_values filters, struct common_values *out);
 
 /* ---- store_kinds.c ---- */
 

@@ -47,7 +47,7 @@ struct inbox {
     ARRAY(struct assumption) assumptions; /* only with all refusals; the latest first */
     int64_t unconfirmed;                  /* their number */
     int64_t dismissed;
-    bool is_complete; /* as coverage_is_whole says */
+    bool is_complete; /* as completeness_is_whole says */
     bool is_trace;
     char problem[400]; /* why dismissals are missing; "" if none are */
 

@@ -42,12 +42,12 @@ struct status_summary {
     int64_t oldest_since_ms;
     char oldest_id[ORDER_ID_SIZE];
     struct money_sum value;
-    int64_t entered;              /* how often an order has entered it, */
-    int64_t steps_before;         /* and how many statuses these orders had before */
-    struct usual_wait usual;      /* of all kinds */
-    ARRAY(struct peers) peers;    /* the first are those without a kind */
-    struct histogram *past_waits; /* how long orders were in it before they left, */
-    struct histogram *waits;      /* and how long the open ones have been */
+    int64_t entered;                /* how often an order has entered it, */
+    int64_t steps_before;           /* and how many statuses these orders had before */
+    struct usual_wait usual;        /* of all kinds */
+    ARRAY(struct wait_group) peers; /* the first are those without a kind */
+    struct histogram *past_waits;   /* how long orders were in it before they left, */
+    struct histogram *waits;        /* and how long the open ones have been */
 };
 
 /* What orders did after one status, with regard to another. */
@@ -61,7 +61,7 @@ struct order_summary {
     int64_t orders, open, done; /* `done` are all that are finished, also those that have failed */
     int64_t endings[ENDING_COUNT];
     bool has_guessed_endings;
-    bool is_complete; /* as coverage_is_whole says */
+    bool is_complete; /* as completeness_is_whole says */
     struct money_sum value, open_value;
     int64_t moving;             /* orders with more than one event */
     int64_t midnight_ms;        /* from which `today` counts */
@@ -108,7 +108,7 @@ const struct status_summary *order_summary_status(const struct order_summary *r,
 const char *order_summary_name(const struct order_summary *r, const struct status *step);
 
 /* The peers of this kind, or else those without a kind. */
-const struct peers *order_summary_peers(const struct status_summary *row, int64_t kind);
+const struct wait_group *order_summary_peers(const struct status_summary *row, int64_t kind);
 
 /* Finds the steps that an open order waits for: the next ones that it lacks, and that most other
  * orders with its status have reached. Returns how many rows it has written. */

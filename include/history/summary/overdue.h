@@ -42,7 +42,7 @@ enum standing overdue_judge_story(const struct order_summary *r, const struct st
                                   int64_t now_ms);
 
 /* The peers of an order, whatever its standing. */
-const struct peers *overdue_peers(const struct order_summary *r, const struct story *s);
+const struct wait_group *overdue_peers(const struct order_summary *r, const struct story *s);
 
 /* True if the order is open, has its beginning, and its peers usually go on. */
 bool overdue_expects_more(const struct order_summary *r, const struct story *s);

@@ -89,7 +89,7 @@ struct former_service {
 
 /* It owns all that it points to. A zeroed struct is empty. */
 struct service_summary {
-    bool is_complete;                    /* as coverage_is_whole says */
+    bool is_complete;                    /* as completeness_is_whole says */
     ARRAY(struct service) all;           /* by name */
     ARRAY(struct former_service) former; /* by name; in `all` too while refusals are open */
     ARRAY(struct topic_facts) topics;    /* of the trace, by name */

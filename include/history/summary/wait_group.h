@@ -58,7 +58,7 @@ struct oldest_order {
     int64_t since_ms;
 };
 
-struct peers {
+struct wait_group {
     int64_t kind;
     struct usual_wait usual;
     enum limit_basis basis;
@@ -72,12 +72,12 @@ struct peers {
 };
 
 /* Sets `basis`, `setting` and `limit_ms`. No estimate is shorter than `min_ms`. */
-void peers_find_limit(struct peers *p, const struct wait_rules *rules, const char *label,
-                      int64_t min_ms, int64_t now_ms);
+void wait_group_find_limit(struct wait_group *p, const struct wait_rules *rules, const char *label,
+                           int64_t min_ms, int64_t now_ms);
 
 /* Returns 0 unless the limit is in working days. `limit_ms` then includes the days off. */
-int peers_working_days(const struct peers *p);
+int wait_group_working_days(const struct wait_group *p);
 
 /* Appends where the limit comes from, or why there is none: "only 3 orders have left this status,
  * and an estimate needs 20". */
-void peers_add_reason(const struct peers *p, struct strbuf *out);
+void wait_group_add_reason(const struct wait_group *p, struct strbuf *out);

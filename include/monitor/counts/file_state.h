@@ -38,6 +38,6 @@ struct reader {
     uint64_t rotations;
     uint64_t truncations;
     uint64_t oversized; /* lines too long to be read */
-    uint64_t malformed; /* lines that could not be parsed; counted by the activity */
-    uint64_t torn;      /* unfinished last lines of old files; counted by the activity */
+    uint64_t malformed; /* lines that could not be parsed; counted by the flow summary */
+    uint64_t torn;      /* unfinished last lines of old files; counted by the flow summary */
 };

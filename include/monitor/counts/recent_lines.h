@@ -8,9 +8,9 @@
 #include "record/journal_line.h"
 #include "record/log_line.h"
 
-/* The two lists of an activity: the most recent lines of the journals, and of the logs. Pure. */
+/* The two lists of a flow summary: the most recent lines of the journals, and of the logs. Pure. */
 
-struct activity;
+struct flow_summary;
 
 enum row_kind {
     ROW_OK,
@@ -63,12 +63,12 @@ struct ring {
 void ring_release(struct ring *r);
 
 /* Adds a row to the list of the log, or of the journal. */
-struct row *activity_add_row(struct activity *d, bool is_log, int64_t at_ms,
+struct row *recent_lines_add(struct flow_summary *d, bool is_log, int64_t at_ms,
                              const struct place *place);
 
 /* The list of the log, or of the journal. */
-const struct ring *activity_ring(const struct activity *d, bool is_log);
+const struct ring *recent_lines_ring(const struct flow_summary *d, bool is_log);
 
 /* Goes through the rows of a list, newest first; `at` begins with 0. NULL after the last one.
  * Leaves out a tracker's gap if another one has recorded those offsets. */
-const struct row *activity_next(const struct activity *d, bool is_log, size_t *at);
+const struct row *recent_lines_next(const struct flow_summary *d, bool is_log, size_t *at);

@@ -1,18 +1,18 @@
 #pragma once
 
 #include "history/files/journal_files.h"
-#include "monitor/counts/flow_counts.h"
+#include "monitor/counts/flow_summary.h"
 #include "monitor/follow/tail.h"
 
-/* One tracker: the lines of its journal and its log are counted in its activity. */
+/* One tracker: the lines of its journal and its log are counted in its flow summary. */
 
 struct trackers;
 
 struct follow {
     struct tail *events;
     struct tail *log; /* NULL if the tracker has no log file */
-    char *name;       /* of the tracker; the activity has the path instead if others share it */
-    struct activity *activity;
+    char *name;       /* of the tracker; the flow summary has the path instead if others share it */
+    struct flow_summary *flow;
     const struct trackers *all;
     bool has_begun;
 
@@ -24,7 +24,7 @@ struct follow {
     } recall;
 
     /* With `since_ms` the rotated files, which are read before the journal. Otherwise the history
-     * of the activity: a part of the journal that has no digests. */
+     * of the flow summary: a part of the journal that has no digests. */
     struct journal_files older;
 
     uint64_t rotations_noticed; /* rotations of the journal that the screen has announced */

@@ -27,14 +27,14 @@ struct trackers {
     struct digest_source digests;
     int64_t since_ms;              /* ignore older journal lines (wall clock); 0: none */
     int64_t late_ms;               /* an order that takes longer is delayed */
-    const struct answers *answers; /* for the activities; may be NULL */
+    const struct answers *answers; /* for the flow summaries; may be NULL */
     const struct clock *clock;
 
     struct found_journals found;
     struct follow *items[JOURNALS_MAX]; /* in the same order */
     int count;
     struct follow *placeholder; /* shown while there is no journal; its path is the pattern */
-    struct activity *whole;     /* the sum of several trackers; NULL if there can be only one */
+    struct flow_summary *whole; /* the sum of several trackers; NULL if there can be only one */
     int64_t next_search_ms;     /* monotonic */
 };
 
@@ -42,9 +42,9 @@ struct trackers {
 void trackers_open(struct trackers *t);
 void trackers_release(struct trackers *t);
 
-/* Returns what to show: the activity of the only tracker, or the sum of several. It belongs to `t`
- * and may be another one after the next poll. */
-struct activity *trackers_activity(const struct trackers *t);
+/* Returns what to show: the flow summary of the only tracker, or the sum of several. It belongs to
+ * `t` and may be another one after the next poll. */
+struct flow_summary *trackers_flow(const struct trackers *t);
 
 #define TRACKERS_IDLE_MS 100
 

@@ -5,14 +5,14 @@
 #include <stdint.h>
 
 #include "history/files/completeness.h"
-#include "monitor/counts/flow_counts.h"
+#include "monitor/counts/flow_summary.h"
 #include "monitor/health/notes.h"
 #include "settings/settings.h"
 #include "text/format.h"
 
 #define FIGURES_MINUTE 60 /* seconds */
 
-/* Every figure that the monitor shows, computed once from the activity for the screen and all
+/* Every figure that the monitor shows, computed once from the flow summary for the screen and all
  * reports. An unknown count or time is -1, an unknown rate or share NAN; never 0. Times are in
  * milliseconds, ages count back from `now_ms`. */
 
@@ -135,7 +135,7 @@ struct figure_lag {
     double clear_seconds; /* until the lag is 0; NAN while it does not shrink */
     bool is_outdated;     /* a newer metrics line is overdue, so more records may wait by now */
     bool is_outpaced;     /* it grows although offsets advance: see take_trend */
-    bool is_frozen; /* above 0 over ACTIVITY_READINGS metrics lines, while no offset advanced */
+    bool is_frozen; /* above 0 over TRACKER_LOG_READINGS metrics lines, while no offset advanced */
 };
 
 struct figure_partition {
@@ -156,7 +156,7 @@ struct figure_partition {
 };
 
 struct figures {
-    const struct activity *activity; /* the source */
+    const struct flow_summary *flow; /* the source */
     int64_t now_ms;
     const char *name;         /* of the tracker; NULL if these are the figures of several */
     bool is_part;             /* of one tracker among several */
@@ -168,7 +168,7 @@ struct figures {
     double read_share;   /* of the journal */
     int64_t read_bytes;  /* of `read_size`: the newest lines until all are read, then the history */
     int64_t read_size;
-    struct coverage coverage;   /* of the answers about orders */
+    struct completeness completeness; /* of the answers about orders */
     const char *store_given_up; /* why a temporary store is used, or NULL; set by the caller */
     int64_t groups_seen_ms;     /* until when a trace has seen its groups */
 
@@ -184,13 +184,13 @@ struct figures {
     struct figure_window total; /* of the whole journal, or since `since_ms` */
     int64_t ok;                 /* records of `total` that did not fail */
     bool totals_complete;       /* false: the totals are minimums, as some history is not counted */
-    int64_t since_ms;           /* as in the activity */
+    int64_t since_ms;           /* as in the flow summary */
     int64_t span_ms;            /* from the first event to the newest */
     int64_t journal_bytes;
     int64_t disk_free; /* bytes, where the journal is; of several trackers unknown */
 
-    bool is_simulated;    /* the last started tracker has no code; as in the activity if unknown */
-    double success_last;  /* of the last ACTIVITY_LAST records, of a day at most */
+    bool is_simulated; /* the last started tracker has no code; as in the flow summary if unknown */
+    double success_last;  /* of the last FLOW_SUMMARY_LAST records, of a day at most */
     int64_t latency_last; /* of those since the last start: p95, or -1 below 20 */
     int last_count;       /* how many these are */
     double late_share;    /* of the orders that `latency.p99`, or else `latency_last`, is about */
@@ -209,7 +209,7 @@ struct figures {
 
     struct figure_lag lag;
     int64_t gaps, gaps_15m, dups, rewinds;
-    bool has_large_gap; /* one of gaps_15m has more than ACTIVITY_LARGE_GAP offsets */
+    bool has_large_gap; /* one of gaps_15m has more than FLOW_SUMMARY_LARGE_GAP offsets */
     bool is_rewound;    /* a partition was rewound and has not caught up yet */
 
     int64_t event_age_ms, log_age_ms, stop_age_ms;
@@ -246,7 +246,7 @@ struct figures {
 /* Computes all figures except `health`, which health_take fills; for a whole also those of each
  * tracker. `f` must be zeroed or filled by an earlier call; release it with figures_release. It
  * borrows from `d` and is valid until the next line is counted there. */
-void figures_take(struct figures *f, const struct activity *d,
+void figures_take(struct figures *f, const struct flow_summary *d,
                   const struct figures_settings *settings, int64_t now_ms);
 void figures_release(struct figures *f);
 
@@ -257,7 +257,7 @@ void figures_take_services(struct figures *f, struct answers *answers);
 /* Computes the figures as they were when the tracker ended. Tiles and charts show these from then
  * on: a minute later, when somebody comes to look, the current time windows are empty. `now` are
  * the current figures; `at_stop` is as `f` above. Returns `at_stop`, or `now` while a tracker runs
- * or when the activity no longer has the last seconds before the end. */
+ * or when the flow summary no longer has the last seconds before the end. */
 const struct figures *figures_take_at_stop(struct figures *at_stop, const struct figures *now);
 
 /* The figures of each tracker, with only one tracker `f`; NULL after the last one. */
@@ -296,7 +296,7 @@ static inline int64_t figures_min_known(int64_t a, int64_t b)
 
 /* The last step of figures_take: what the log says, and whether the tracker lives. Of several
  * trackers, also what only the journal of each one shows. */
-void figures_take_log(struct figures *f, const struct activity *d);
+void figures_take_log(struct figures *f, const struct flow_summary *d);
 
 /* For people, by the enum of the same name. */
 extern const char *const flow_state_names[]; /* "LIVE" */

@@ -5,4 +5,4 @@
 
 /* Up to when the journals have all that happened. After that time, a lack of orders may be the
  * tracker's fault, and not the shop's. Pure. */
-struct horizon horizon_of(const struct figures *f);
+struct known_until known_until_of(const struct figures *f);

@@ -9,9 +9,9 @@
 /* Decides which news about the problems is worth a message, and remembers that news until it is
  * delivered. announcer.c has the rules. All times are monotonic. Pure. */
 
-#define HERALD_CALM_MS      (INT64_C(15) * 60 * 1000)
-#define HERALD_BUSY_COUNT   8 /* messages about one source within an hour */
-#define HERALD_BUSY_WAIT_MS (INT64_C(10) * 60 * 1000)
+#define ANNOUNCER_CALM_MS      (INT64_C(15) * 60 * 1000)
+#define ANNOUNCER_BUSY_COUNT   8 /* messages about one source within an hour */
+#define ANNOUNCER_BUSY_WAIT_MS (INT64_C(10) * 60 * 1000)
 
 /* In the order in which a message lists them. */
 enum news {
@@ -65,7 +65,7 @@ struct announcement {
 };
 
 /* Set `hold_ms` in a zeroed struct. It begins with OK, so a healthy start is no news. */
-struct herald {
+struct announcer {
     int64_t hold_ms; /* for how long a beginning, a higher level and an end must last */
     ARRAY(struct episode) episodes;
     struct announcement last;
@@ -78,18 +78,18 @@ struct herald {
     bool lacks_history;         /* so a hidden problem still counts for the verdict */
     int64_t changed_ms;         /* when a message last had a new verdict; 0: never */
     int64_t ready_ms;           /* since when news has been waiting for other news; 0: none is */
-    int64_t sent_ms[PROBLEM_SOURCES][HERALD_BUSY_COUNT]; /* the newest first; 0: never */
+    int64_t sent_ms[PROBLEM_SOURCES][ANNOUNCER_BUSY_COUNT]; /* the newest first; 0: never */
 };
 
 /* Call it about once a second with the problems of the figures. `now_ms` must be above 0. */
-void herald_observe(struct herald *h, const struct problems *list, const struct figures *f,
-                    int64_t now_ms);
+void announcer_observe(struct announcer *h, const struct problems *list, const struct figures *f,
+                       int64_t now_ms);
 
 /* Returns true if it is time for a message. `last` and the `news` of the episodes then say what it
  * is about, including all that has not been delivered. */
-bool herald_announce(struct herald *h);
+bool announcer_announce(struct announcer *h);
 
 /* The chat has got all that was announced. */
-void herald_delivered(struct herald *h);
+void announcer_delivered(struct announcer *h);
 
-void herald_release(struct herald *h);
+void announcer_release(struct announcer *h);

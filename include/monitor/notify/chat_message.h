@@ -32,9 +32,9 @@ struct chat_sender {
     const char *page_url; /* monitor.page_url */
 };
 
-/* Replaces the message by all that the herald has announced and that is not delivered. */
-void chat_message_of_news(struct chat_message *m, const struct herald *h, const struct figures *f,
-                          struct chat_sender from);
+/* Replaces the message by all that the announcer has announced and that is not delivered. */
+void chat_message_of_news(struct chat_message *m, const struct announcer *h,
+                          const struct figures *f, struct chat_sender from);
 
 /* Replaces the message by a test. It has the present verdict, and no change of it. */
 void chat_message_of_test(struct chat_message *m, const struct figures *f, struct chat_sender from);

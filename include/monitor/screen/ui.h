@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
-#include "monitor/counts/flow_counts.h"
+#include "monitor/counts/flow_summary.h"
 #include "monitor/health/figures.h"
 #include "monitor/screen/dialog.h"
 #include "monitor/screen/worklist.h"
@@ -126,7 +126,7 @@ void ui_release(struct ui *ui);
 
 /* Handles one key, a character or an ui_key. `page` is how many rows a page key moves: paint_page.
  * Returns what the caller has to do. */
-enum ui_action ui_press(struct ui *ui, const struct activity *d, int key, int page);
+enum ui_action ui_press(struct ui *ui, const struct flow_summary *d, int key, int page);
 
 /* The rows of a table change places while it is shown. This moves the cursor to where its row is;
  * if that has gone, or a key has moved the cursor, another row is chosen. */
@@ -162,18 +162,18 @@ const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t);
 
 /* False for the trackers if there is only one, and for the orders if they are not followed. Only a
  * trace has the services. */
-bool ui_has_list(const struct activity *d, enum panel panel);
+bool ui_has_list(const struct flow_summary *d, enum panel panel);
 
 /* The id of the chosen event or order, as ui_keep_row has found it; of a status, the order that
  * waits longest; of a service, see service_example; of a cause, its latest order. Returns
  * false if there is none, or another list is active. */
-bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDER_ID_SIZE]);
+bool ui_chosen_order(const struct ui *ui, const struct flow_summary *d, char id[ORDER_ID_SIZE]);
 
 /* Fills `rows` with the rows to show, newest first, at most `height`, and `chosen` with the index
  * of the chosen one, or -1. Returns their number. */
-int ui_rows(const struct ui *ui, const struct activity *d, bool is_log, const struct row **rows,
+int ui_rows(const struct ui *ui, const struct flow_summary *d, bool is_log, const struct row **rows,
             int height, int *chosen);
 
 /* The place of the chosen line, or of the newest one shown if none is chosen; NULL if the list is
  * empty or a table. */
-const struct place *ui_chosen_place(const struct ui *ui, const struct activity *d);
+const struct place *ui_chosen_place(const struct ui *ui, const struct flow_summary *d);

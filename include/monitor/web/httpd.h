@@ -52,10 +52,10 @@ struct httpd_arguments {
 HTTPD_FUNCTION void httpd_arguments(const struct httpd_request *r, struct httpd_arguments *out);
 
 struct httpd_answer {
-    int status;              /* default 200 */
-    const char *type;        /* Content-Type; default text/plain */
-    const char *disposition; /* Content-Disposition, or NULL */
-    const char *coverage;    /* History-Coverage, or NULL */
+    int status;               /* default 200 */
+    const char *type;         /* Content-Type; default text/plain */
+    const char *disposition;  /* Content-Disposition, or NULL */
+    const char *completeness; /* History-Coverage, or NULL */
     struct strbuf body;
     struct strbuf location; /* the headers Location and Set-Cookie; none if empty */
     struct strbuf cookie;

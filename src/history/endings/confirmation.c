@@ -99,7 +99,7 @@ static void confirm_topic(struct confirmation *c, const struct catalog *catalog,
 
 static void remark_on_held(struct confirmation *c, const struct status *status)
 {
-    printable_add(&c->remarks, status->name, strlen(status->name), SIZE_MAX);
+    printable_adds(&c->remarks, status->name);
     strbuf_addf(&c->remarks,
                 " on %s leaves its orders open. If it finishes them, use --ending ORDER=done.\n",
                 status->topic->facts.name);

@@ -8,12 +8,13 @@
 
 #include "base/utf8.h"
 #include "text/format.h"
+#include "text/plural.h"
 
 /* ---- holes ---- */
 
 void holes_add(struct holes *h, int64_t until_ms, const char *fmt, ...)
 {
-    char text[COVERAGE_WHY_SIZE];
+    char text[COMPLETENESS_WHY_SIZE];
     va_list ap;
 
     va_start(ap, fmt);
@@ -41,18 +42,19 @@ void holes_report(const struct holes *h, const struct err *failure, struct strbu
 
 /* ---- the judgement ---- */
 
-static enum coverage_level level_of(const struct coverage_facts *facts)
+static enum completeness_level level_of(const struct completeness_facts *facts)
 {
     if (facts->no_store)
-        return COVERAGE_MISSING;
+        return COMPLETENESS_MISSING;
     if (!facts->as_of_ms || facts->is_far_behind)
-        return COVERAGE_READING;
+        return COMPLETENESS_READING;
     if (facts->no_journal)
-        return COVERAGE_MISSING;
-    return facts->holes->texts.count > 0 || facts->is_recent_only ? COVERAGE_HOLE : COVERAGE_WHOLE;
+        return COMPLETENESS_MISSING;
+    return facts->holes->texts.count > 0 || facts->is_recent_only ? COMPLETENESS_HOLE
+                                                                  : COMPLETENESS_WHOLE;
 }
 
-static const char *why_of(const struct coverage_facts *facts)
+static const char *why_of(const struct completeness_facts *facts)
 {
     if (facts->no_store)
         return facts->no_store;
@@ -63,35 +65,35 @@ static const char *why_of(const struct coverage_facts *facts)
     return facts->is_recent_only ? "with --no-history, only the latest orders are counted" : "";
 }
 
-struct coverage coverage_judge(const struct coverage_facts *facts)
+struct completeness completeness_judge(const struct completeness_facts *facts)
 {
-    struct coverage c = {.level = level_of(facts),
-                         .as_of_ms = facts->as_of_ms,
-                         .is_partial = facts->as_of_ms == 0,
-                         .has_hole = facts->holes->texts.count > 0,
-                         .hole_until_ms = facts->holes->until_ms,
-                         .is_recent_only = facts->is_recent_only,
-                         .lacks_store = facts->no_store != NULL,
-                         .losses = facts->losses};
+    struct completeness c = {.level = level_of(facts),
+                             .as_of_ms = facts->as_of_ms,
+                             .is_partial = facts->as_of_ms == 0,
+                             .has_hole = facts->holes->texts.count > 0,
+                             .hole_until_ms = facts->holes->until_ms,
+                             .is_recent_only = facts->is_recent_only,
+                             .lacks_store = facts->no_store != NULL,
+                             .losses = facts->losses};
 
-    c.percent = coverage_is_read(&c) ? 100 : MIN(facts->percent, 99);
+    c.percent = completeness_is_read(&c) ? 100 : MIN(facts->percent, 99);
     utf8_copy(c.why, sizeof(c.why), why_of(facts));
     return c;
 }
 
-const char *coverage_name(const struct coverage *c)
+const char *completeness_name(const struct completeness *c)
 {
-    static const char *const names[] = {[COVERAGE_WHOLE] = "whole",
-                                        [COVERAGE_HOLE] = "hole",
-                                        [COVERAGE_READING] = "reading",
-                                        [COVERAGE_MISSING] = "missing"};
+    static const char *const names[] = {[COMPLETENESS_WHOLE] = "whole",
+                                        [COMPLETENESS_HOLE] = "hole",
+                                        [COMPLETENESS_READING] = "reading",
+                                        [COMPLETENESS_MISSING] = "missing"};
 
     return names[c->level];
 }
 
-int64_t coverage_count(const struct coverage *c, int64_t count)
+int64_t completeness_count(const struct completeness *c, int64_t count)
 {
-    if (c->level == COVERAGE_READING || c->level == COVERAGE_MISSING)
+    if (c->level == COMPLETENESS_READING || c->level == COMPLETENESS_MISSING)
         return -1;
     return c->has_hole && count <= 0 ? -1 : count;
 }
@@ -99,10 +101,10 @@ int64_t coverage_count(const struct coverage *c, int64_t count)
 static void add_count(int64_t count, const char *noun, struct strbuf *out)
 {
     if (count > 0)
-        strbuf_addf(out, "%s %s%s", format_count(count).text, noun, count == 1 ? "" : "s");
+        strbuf_addf(out, "%s %s%s", format_count(count).text, noun, PLURAL_S(count));
 }
 
-void coverage_add_losses(const struct coverage *c, struct strbuf *out)
+void completeness_add_losses(const struct completeness *c, struct strbuf *out)
 {
     const struct losses *l = &c->losses;
 

@@ -2,11 +2,11 @@
 
 #include <sys/param.h>
 
-void spell_add(struct spell *s, int64_t at_ms, int64_t count)
+void period_add(struct period *s, int64_t at_ms, int64_t count)
 {
-    if (at_ms > s->last_ms + ACTIVITY_SPELL_MS)
-        *s = (struct spell){.first_ms = at_ms};
-    if (at_ms <= s->first_ms - ACTIVITY_SPELL_MS)
+    if (at_ms > s->last_ms + PERIOD_GAP_MS)
+        *s = (struct period){.first_ms = at_ms};
+    if (at_ms <= s->first_ms - PERIOD_GAP_MS)
         return;
     s->first_ms = MIN(s->first_ms, at_ms);
     s->last_ms = MAX(s->last_ms, at_ms);

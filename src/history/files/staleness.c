@@ -25,7 +25,7 @@
 /* ---- what the files of one tracker show ---- */
 
 struct signs {
-    struct activity_log log;
+    struct tracker_log log;
     int64_t event_ms;     /* of the newest line about a record; 0: there is none */
     int64_t processed_ms; /* the same for one that has succeeded */
     /* For each partition of the log's metrics: the time of its latest record, if that has waited
@@ -39,7 +39,7 @@ static void take_log_line(struct signs *s, const char *text, size_t len)
     struct log_line line;
 
     if (log_line_parse(&line, text, len) == 0)
-        activity_log_take(&s->log, &line, "");
+        tracker_log_take(&s->log, &line, "");
     log_line_release(&line);
 }
 
@@ -95,7 +95,7 @@ static void read_signs(const struct found_journal *j, int64_t now_ms, struct sig
 /* ---- has it ended? ---- */
 
 /* tracker.metrics_interval_seconds may be longer than the limit for a silence. */
-static bool is_log_in_time(const struct activity_log *log, int64_t now_ms)
+static bool is_log_in_time(const struct tracker_log *log, int64_t now_ms)
 {
     const struct lag_reading *last = log->readings + log->reading_count;
 
@@ -129,7 +129,7 @@ static void lower(int64_t *since_ms, int64_t ms)
 
 static bool is_stuck(const struct signs *s, int64_t now_ms)
 {
-    const struct activity_log *log = &s->log;
+    const struct tracker_log *log = &s->log;
 
     if (log->metrics.lag <= 0 || log->metrics.processor.head_ms >= 0)
         return false;
@@ -139,7 +139,7 @@ static bool is_stuck(const struct signs *s, int64_t now_ms)
 /* Returns since when records have waited, or NEVER. */
 static int64_t find_waiting(const struct signs *s, int64_t now_ms)
 {
-    const struct activity_log *log = &s->log;
+    const struct tracker_log *log = &s->log;
     const struct log_metrics *m = &log->metrics;
     bool has_caught_up = log->metrics_ms && m->lag == 0;
     int64_t since_ms = NEVER;
@@ -149,7 +149,7 @@ static int64_t find_waiting(const struct signs *s, int64_t now_ms)
     lower(&since_ms, log->kafka.first_ms);
     lower(&since_ms, log->processor.first_ms);
     lower(&since_ms, log->journal.first_ms);
-    if (log->retries.last_ms > s->processed_ms && now_ms - log->retries.last_ms < ACTIVITY_SPELL_MS)
+    if (log->retries.last_ms > s->processed_ms && now_ms - log->retries.last_ms < PERIOD_GAP_MS)
         lower(&since_ms, MAX(log->retries.first_ms, s->processed_ms));
     if (log->has_watch_report)
         lower(&since_ms, log->watch.since_ms);
@@ -194,7 +194,7 @@ struct staleness staleness_read(const struct found_journals *journals, int64_t s
     return (struct staleness){waiting_ms == NEVER ? 0 : waiting_ms, STALE_IS_BEHIND};
 }
 
-void staleness_warn(struct staleness s, const struct coverage *history, bool is_trace,
+void staleness_warn(struct staleness s, const struct completeness *history, bool is_trace,
                     int64_t now_ms, struct strbuf *out)
 {
     static const char *const causes[] = {[STALE_IS_BEHIND] = "is behind",

@@ -3,9 +3,9 @@
  *
  *   available --"unavailable"--> outage --"available", or the tracker starts or stops--> available
  *
- * An outage that lasted ACTIVITY_OUTAGE_MS is remembered when it is over, so that the verdict can
- * say why orders were late. The log counts repeated lines and writes their number later, when the
- * outage may be over already, so most of these counts are ignored. */
+ * An outage that lasted TRACKER_LOG_OUTAGE_MS is remembered when it is over, so that the verdict
+ * can say why orders were late. The log counts repeated lines and writes their number later, when
+ * the outage may be over already, so most of these counts are ignored. */
 
 #include "history/files/tracker_log.h"
 
@@ -16,13 +16,13 @@
 #include "base/json_doc.h"
 #include "base/utf8.h"
 
-static void add_reading(struct activity_log *log, int64_t at_ms)
+static void add_reading(struct tracker_log *log, int64_t at_ms)
 {
     if (log->metrics.lag < 0)
         return;
-    if (log->reading_count == ACTIVITY_READINGS)
+    if (log->reading_count == TRACKER_LOG_READINGS)
         memmove(&log->readings[0], &log->readings[1],
-                (ACTIVITY_READINGS - 1) * sizeof(log->readings[0]));
+                (TRACKER_LOG_READINGS - 1) * sizeof(log->readings[0]));
     else
         log->reading_count++;
     log->readings[log->reading_count - 1] = (struct lag_reading){
@@ -47,7 +47,7 @@ static double arriving(const struct log_metrics *before, const struct log_metric
 }
 
 /* The line of a stop has the last metrics, unless the tracker never knew its lag. */
-static void take_metrics(struct activity_log *log, const struct log_line *line)
+static void take_metrics(struct tracker_log *log, const struct log_line *line)
 {
     struct log_metrics metrics = {0};
 
@@ -60,20 +60,20 @@ static void take_metrics(struct activity_log *log, const struct log_line *line)
     add_reading(log, line->timestamp_ms);
 }
 
-static void remember(struct activity_log *log, const char *what, int64_t first_ms, int64_t last_ms)
+static void remember(struct tracker_log *log, const char *what, int64_t first_ms, int64_t last_ms)
 {
-    struct spell *o = &log->outage;
+    struct period *o = &log->outage;
 
-    if (strcmp(o->why, what) == 0 && first_ms - o->last_ms < ACTIVITY_SPELL_MS / 15)
+    if (strcmp(o->why, what) == 0 && first_ms - o->last_ms < PERIOD_GAP_MS / 15)
         first_ms = o->first_ms;
-    if (last_ms - first_ms < ACTIVITY_OUTAGE_MS)
+    if (last_ms - first_ms < TRACKER_LOG_OUTAGE_MS)
         return;
-    *o = (struct spell){.first_ms = first_ms, .last_ms = last_ms};
+    *o = (struct period){.first_ms = first_ms, .last_ms = last_ms};
     utf8_copy(o->why, sizeof(o->why), what);
 }
 
 /* Several Kafka clients report the same outage, and only some know why: the last reason counts. */
-static void take_why(struct spell *o, const struct log_line *line)
+static void take_why(struct period *o, const struct log_line *line)
 {
     size_t size = sizeof(o->why);
     size_t len = 0;
@@ -87,14 +87,14 @@ static void take_why(struct spell *o, const struct log_line *line)
 }
 
 /* `what` is for the time after it. An outage also ends with the tracker. */
-static void take_outage(struct activity_log *log, struct spell *o, const char *what,
+static void take_outage(struct tracker_log *log, struct period *o, const char *what,
                         const struct log_line *line, bool is_over, bool is_out)
 {
     is_over |= line->event == EVENT_TRACKER_STARTED || line->event == EVENT_TRACKER_STOPPED;
     if (is_over && o->first_ms)
         remember(log, what, o->first_ms, line->timestamp_ms);
     if (is_over)
-        *o = (struct spell){0};
+        *o = (struct period){0};
     if (is_out && o->first_ms == 0)
         o->first_ms = line->timestamp_ms;
     if (is_out)
@@ -103,7 +103,7 @@ static void take_outage(struct activity_log *log, struct spell *o, const char *w
         log->error_outage = o;
 }
 
-static void take_kafka(struct activity_log *log, const struct log_line *line)
+static void take_kafka(struct tracker_log *log, const struct log_line *line)
 {
     bool is_late = log->is_assigned && log_line_is_count(line); /* see take_processor */
     bool is_denied = line->event == EVENT_KAFKA_READ_DENIED && !is_late;
@@ -119,7 +119,7 @@ static void take_kafka(struct activity_log *log, const struct log_line *line)
 
 /* The log counts repeated lines and writes their number later, when the outage may be over: such a
  * line is ignored. A metrics line has the current state. */
-static void take_processor(struct activity_log *log, const struct log_line *line)
+static void take_processor(struct tracker_log *log, const struct log_line *line)
 {
     bool is_metrics = line->event == EVENT_TRACKER_METRICS;
     bool is_registry = line->event == EVENT_REGISTRY_UNAVAILABLE;
@@ -138,12 +138,12 @@ static void take_processor(struct activity_log *log, const struct log_line *line
                     line->event == EVENT_REGISTRY_AVAILABLE || (is_metrics && !is_out),
                 is_out);
     if (is_out && !is_registry && !is_metrics) { /* it is not over before an order succeeds */
-        spell_add(&log->retries, line->timestamp_ms, 1);
+        period_add(&log->retries, line->timestamp_ms, 1);
         utf8_copy(log->retries.why, sizeof(log->retries.why), log->processor.why);
     }
 }
 
-static void take_journal(struct activity_log *log, const struct log_line *line)
+static void take_journal(struct tracker_log *log, const struct log_line *line)
 {
     bool is_out = (line->event == EVENT_JOURNAL_BLOCKED || line->event == EVENT_JOURNAL_NO_SPACE) &&
                   !log_line_is_count(line);
@@ -155,7 +155,7 @@ static void take_journal(struct activity_log *log, const struct log_line *line)
 }
 
 /* A tracker that watches may log the same loss twice: as that of the group, then as its own. */
-static int64_t count_skipped(struct activity_log *log, const struct log_line *line)
+static int64_t count_skipped(struct tracker_log *log, const struct log_line *line)
 {
     int64_t *known = &log->expired_to[(uint64_t)line->partition % LOG_METRICS_PARTITIONS];
     int64_t from = line->from;
@@ -168,7 +168,7 @@ static int64_t count_skipped(struct activity_log *log, const struct log_line *li
 }
 
 /* What matters for longer than it lasts. */
-static void take_memory(struct activity_log *log, const struct log_line *line)
+static void take_memory(struct tracker_log *log, const struct log_line *line)
 {
     bool is_skip =
         line->event == EVENT_OFFSETS_EXPIRED || line->event == EVENT_OFFSETS_SKIPPED ||
@@ -178,7 +178,7 @@ static void take_memory(struct activity_log *log, const struct log_line *line)
                       line->event == EVENT_PARTITION_LOST || line->event == EVENT_TRACKER_STARTED;
 
     if (line->event == EVENT_RECORD_RETRIED && !log_line_is_count(line)) {
-        spell_add(&log->retries, line->timestamp_ms, 1);
+        period_add(&log->retries, line->timestamp_ms, 1);
         utf8_copy(log->retries.why, sizeof(log->retries.why), line->error);
     }
     if (line->event == EVENT_DEAD_LETTER_TOPIC_RECREATED)
@@ -196,7 +196,7 @@ static void take_memory(struct activity_log *log, const struct log_line *line)
         remember(log, "The tracker did not run", log->down_ms, line->timestamp_ms);
     log->down_ms = line->event == EVENT_TRACKER_STARTED ? 0 : log->down_ms;
     if (is_skip && !log_line_is_count(line)) {
-        spell_add(&log->skips, line->timestamp_ms, count_skipped(log, line));
+        period_add(&log->skips, line->timestamp_ms, count_skipped(log, line));
         snprintf(log->skips.why, sizeof(log->skips.why), "%s%s%s", log_events[line->event].message,
                  *line->remedy ? "; " : "", line->remedy);
     }
@@ -204,7 +204,7 @@ static void take_memory(struct activity_log *log, const struct log_line *line)
 
 /* The tracker says this once, when the handler first starts. It holds until the orders are read
  * again: after a reset of the offsets, or by another group. */
-static void take_simulated(struct activity_log *log, const struct log_line *line)
+static void take_simulated(struct tracker_log *log, const struct log_line *line)
 {
     const char *format = json_doc_text(line->metadata, "format");
 
@@ -216,7 +216,7 @@ static void take_simulated(struct activity_log *log, const struct log_line *line
     utf8_copy(log->simulated_remedy, sizeof(log->simulated_remedy), line->remedy);
 }
 
-static void take_error(struct activity_log *log, const struct log_line *line, const char *summary)
+static void take_error(struct tracker_log *log, const struct log_line *line, const char *summary)
 {
     log->errors_in_a_row = line->level == LOG_ERROR ? log->errors_in_a_row + 1 : 0;
     if (line->level == LOG_ERROR) {
@@ -231,7 +231,7 @@ static void take_error(struct activity_log *log, const struct log_line *line, co
 }
 
 /* Notes when the tracker started and stopped, and how it is set up. */
-static void take_run(struct activity_log *log, const struct log_line *line)
+static void take_run(struct tracker_log *log, const struct log_line *line)
 {
     bool is_stop = line->event == EVENT_TRACKER_STOPPED;
 
@@ -251,7 +251,7 @@ static void take_run(struct activity_log *log, const struct log_line *line)
     utf8_copy(log->failure, sizeof(log->failure), log->has_failed ? line->error : "");
 }
 
-static void take_watch_report(struct activity_log *log, const struct log_line *line)
+static void take_watch_report(struct tracker_log *log, const struct log_line *line)
 {
     if (line->event == EVENT_TRACKER_STARTED)
         log->has_watch_report = false;
@@ -259,7 +259,7 @@ static void take_watch_report(struct activity_log *log, const struct log_line *l
         log->has_watch_report |= watch_report_read(&log->watch, line->metadata);
 }
 
-void activity_log_take(struct activity_log *log, const struct log_line *line, const char *summary)
+void tracker_log_take(struct tracker_log *log, const struct log_line *line, const char *summary)
 {
     take_error(log, line, summary);
     take_run(log, line);

@@ -5,9 +5,8 @@
 #include <sys/param.h>
 
 #include "base/stable_hash.h"
+#include "base/time_units.h"
 
-#define HOUR_MS     INT64_C(3600000)
-#define DAY_MS      (24 * HOUR_MS)
 #define LEAD_MAX_MS (7 * DAY_MS)
 #define STEP_SHARE  5  /* a step is judged if a fifth of the orders reach it */
 #define EXCESS_MIN  10 /* so many failed orders in a row can silence a step */

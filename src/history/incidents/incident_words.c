@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/url.h"
+#include "text/plural.h"
 
 /* "were declined", but "reached payment failed". */
 static void add_status(const struct incident *i, bool is_one, struct strbuf *out)
@@ -26,8 +27,7 @@ static void add_silence(const struct incident *i, struct strbuf *out)
     if (i->count == 0)
         strbuf_addf(out, "no %s", what);
     else
-        strbuf_addf(out, "only %s %s%s", format_count(i->count).text, what,
-                    i->count == 1 ? "" : "s");
+        strbuf_addf(out, "only %s %s%s", format_count(i->count).text, what, PLURAL_S(i->count));
     if (i->label)
         add_status(i, i->count <= 1, out);
     else

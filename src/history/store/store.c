@@ -64,8 +64,8 @@ struct store *store_new(const struct store_options *options)
     s->catalog.kind_field = store_kind_field(options);
     s->answers.list = store_list;
     s->answers.self = s;
-    s->status.coverage = s->answers.coverage =
-        coverage_judge(&(struct coverage_facts){.holes = &s->status.holes});
+    s->status.completeness = s->answers.completeness =
+        completeness_judge(&(struct completeness_facts){.holes = &s->status.holes});
     order_summary_begin(&s->answers.orders, options->final_statuses, &options->waits);
     return s;
 }
@@ -93,7 +93,7 @@ static void note_progress(struct store *s)
 {
     struct store_status *status = &s->status;
 
-    status->coverage = coverage_judge(&(struct coverage_facts){
+    status->completeness = completeness_judge(&(struct completeness_facts){
         .no_store = status->failure.kind != ERR_NONE ? status->failure.text : NULL,
         .no_journal = why_no_journal(s),
         .holes = &status->holes,
@@ -218,7 +218,7 @@ void store_connect(struct store *s, const char *path)
 {
     db_open(&s->db, path);
     store_list_add_functions(s);
-    store_lines_add_table(s);
+    store_facts_add_table(s);
     store_names_add_table(s);
 }
 
@@ -228,7 +228,7 @@ static void open_db(struct store *s)
         choose_kept_store(s);
     s->status.failure = (struct err){0};
     s->as_of_ms = 0;
-    s->disk = s->status.path ? s->path : store_room_temporary_folder();
+    s->disk = s->status.path ? s->path : store_space_temporary_folder();
     if (!s->status.path) {
         store_connect(s, s->disk ? "" : NULL);
         return;
@@ -301,7 +301,7 @@ void store_doubt(struct store *s)
 
 void store_save(struct store *s)
 {
-    store_lines_save(s);
+    store_facts_save(s);
     store_holes_save(s);
     store_catalog_save(s);
 }
@@ -388,7 +388,7 @@ static bool work(struct store *s)
     if (!s->knows_holes)
         store_holes_find(s);
     s->knows_holes = true;
-    if (!store_match(s))
+    if (!store_join(s))
         return false;
     store_changes_find(s);
     if (s->round_orders == 0)
@@ -412,7 +412,7 @@ static void wait_for_writer(struct store *s, int64_t now_ms)
 
 static bool is_due(const struct store *s, int64_t now_ms)
 {
-    return s->is_in_round || s->is_caught_up || !coverage_is_read(&s->status.coverage) ||
+    return s->is_in_round || s->is_caught_up || !completeness_is_read(&s->status.completeness) ||
            !s->round_ms || now_ms - s->round_ms >= ROUND_EVERY_MS ||
            signature_of_files(s) != s->signature;
 }
@@ -435,7 +435,7 @@ static bool run_slice(struct store *s, int64_t now_ms, int64_t slice_ms)
     }
     s->busy_since_ms = 0;
     s->deadline_ms = now_ms + slice_ms;
-    store_room_limit(s);
+    store_space_limit(s);
     is_done = work(s);
     store_save(s);
     if (db_end(&s->db) && is_done)
@@ -468,22 +468,22 @@ struct answers *store_answers(struct store *s)
 /* False if the last answers cover more or less than new ones would. */
 static bool is_taken(const struct store *s)
 {
-    const struct coverage *then = &s->answers.coverage;
-    const struct coverage *now = &s->status.coverage;
+    const struct completeness *then = &s->answers.completeness;
+    const struct completeness *now = &s->status.completeness;
 
     return then->level == now->level && then->has_hole == now->has_hole &&
            then->losses.refusals == now->losses.refusals &&
            then->losses.waiting == now->losses.waiting;
 }
 
-static void take_coverage(struct store *s, struct answers *a)
+static void take_completeness(struct store *s, struct answers *a)
 {
     note_progress(s);
-    a->coverage = s->status.coverage;
-    if (coverage_can_judge(&a->coverage))
-        a->coverage.as_of_ms = s->now_ms;
+    a->completeness = s->status.completeness;
+    if (completeness_can_judge(&a->completeness))
+        a->completeness.as_of_ms = s->now_ms;
     a->orders.is_complete = a->inbox.is_complete = a->services.is_complete =
-        coverage_is_whole(&a->coverage);
+        completeness_is_whole(&a->completeness);
 }
 
 void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t midnight_ms)
@@ -507,7 +507,7 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
         store_take_fields(s);
         db_end(&s->db);
     }
-    take_coverage(s, a);
+    take_completeness(s, a);
     utf8_copy(a->inbox.problem, sizeof(a->inbox.problem),
               *s->status.dismissals.text ? s->status.dismissals.text : s->status.actions.text);
     s->taken_ms = clock_mono_ms(s->options.clock);

@@ -2,9 +2,9 @@
 
 #include <stdbool.h>
 
+#include "base/time_units.h"
 #include "settings/date_list.h"
 
-#define DAY_MS   INT64_C(86400000)
 #define DAYS_MAX 3653 /* the holidays may leave no working day at all */
 
 static int64_t offset_ms(const struct calendar *c, int64_t ms)

@@ -4,6 +4,7 @@
 
 #include "record/field_filter.h"
 #include "story/story_names.h"
+#include "text/plural.h"
 
 #define NO_VALUE " cannot be searched: the journal has no text or number there"
 #define ADVICE   " (see the settings tracker.events_payload and monitor.fields)"
@@ -28,7 +29,7 @@ void field_gaps_explain(const struct field_gaps *gaps, const struct field_list *
     else if (gaps->bare_orders > 0 && !has_only_reason)
         strbuf_addf(
             out, "%" PRId64 " order%s no fields in the journal, and cannot be found by them" ADVICE,
-            gaps->bare_orders, gaps->bare_orders == 1 ? " has" : "s have");
+            gaps->bare_orders, ONE_OR_MANY(gaps->bare_orders, " has", "s have"));
 }
 
 int field_gaps_check(const struct field_gaps *gaps, const struct selection *s, struct err *e)

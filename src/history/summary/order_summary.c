@@ -5,11 +5,11 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/time_units.h"
 #include "base/utf8.h"
 
 #define MANY_ORDERS 20
 #define TRACED_MS   30000 /* no estimated limit of a trace is shorter */
-#define HOUR_MS     3600000
 
 /* The histograms are large, so only the rows in use have them. */
 static void begin_row(struct order_summary *r, struct status_summary *s)
@@ -100,7 +100,7 @@ static void fill_status(const struct order_summary *r, struct status_summary *s,
     ARRAY_EACH (p, &s->peers) {
         if (!p->kind)
             p->usual = s->usual;
-        peers_find_limit(p, &r->rules, s->label, s->min_limit_ms, now_ms);
+        wait_group_find_limit(p, &r->rules, s->label, s->min_limit_ms, now_ms);
     }
 }
 
@@ -245,7 +245,7 @@ const char *order_summary_name(const struct order_summary *r, const struct statu
     return step && s == &r->statuses[STATUS_ROW_OTHER] ? step->step_name : s->name;
 }
 
-const struct peers *order_summary_peers(const struct status_summary *row, int64_t kind)
+const struct wait_group *order_summary_peers(const struct status_summary *row, int64_t kind)
 {
     ARRAY_EACH (p, &row->peers)
         if (p->kind == kind)

@@ -6,6 +6,7 @@
 #include "base/utf8.h"
 #include "story/story_names.h"
 #include "text/format.h"
+#include "text/plural.h"
 
 struct order_wait order_wait_of(const struct story *s)
 {
@@ -50,7 +51,7 @@ enum standing overdue_judge_story(const struct order_summary *r, const struct st
     return overdue_judge(r, order_summary_status(r, order.step), &order, now_ms);
 }
 
-const struct peers *overdue_peers(const struct order_summary *r, const struct story *s)
+const struct wait_group *overdue_peers(const struct order_summary *r, const struct story *s)
 {
     return order_summary_peers(order_summary_status(r, s->now.step), order_wait_of(s).kind);
 }
@@ -67,12 +68,12 @@ bool overdue_expects_more(const struct order_summary *r, const struct story *s)
 
 /* ---- words ---- */
 
-static struct text_buffer limit_text(const struct peers *p)
+static struct text_buffer limit_text(const struct wait_group *p)
 {
-    int days = peers_working_days(p);
+    int days = wait_group_working_days(p);
 
     if (days > 0)
-        return format_text("%d working day%s", days, days == 1 ? "" : "s");
+        return format_text("%d working day%s", days, PLURAL_S(days));
     return format_bound(p->limit_ms);
 }
 
@@ -86,7 +87,7 @@ void overdue_explain(const struct order_summary *r, const struct story *s, int64
                      struct strbuf *out)
 {
     enum standing standing = overdue_judge_story(r, s, now_ms);
-    const struct peers *p = overdue_peers(r, s);
+    const struct wait_group *p = overdue_peers(r, s);
     char kind[ORDER_ID_SIZE];
 
     if (standing == STANDING_FINISHED || (standing == STANDING_NO_LIMIT && r->shown_count < 2))
@@ -102,25 +103,25 @@ void overdue_explain(const struct order_summary *r, const struct story *s, int64
     if (p->limit_ms > 0)
         strbuf_addf(out, " is %s", limit_text(p).text);
     strbuf_adds(out, ": ");
-    peers_add_reason(p, out);
+    wait_group_add_reason(p, out);
     strbuf_addc(out, '.');
     if (misses_kinds(r))
         strbuf_addf(out, " The field %s has more than %d values, so it gives no kinds.",
                     r->rules.kind_field, KINDS_MAX);
 }
 
-static void add_peers(const struct status_summary *row, const struct peers *p, int64_t now_ms,
+static void add_peers(const struct status_summary *row, const struct wait_group *p, int64_t now_ms,
                       struct strbuf *out)
 {
     LOCAL_STRBUF line = {0};
 
     strbuf_addf(&line, "not judged: %s order%s in %s", format_count(p->orders).text,
-                p->orders == 1 ? "" : "s", row->label);
+                PLURAL_S(p->orders), row->label);
     if (p->kind)
         strbuf_addf(&line, " for %s", p->kind_name);
     strbuf_addf(&line, " (oldest %s, %s): ", p->oldest.id,
                 format_wait(now_ms - p->oldest.since_ms).text);
-    peers_add_reason(p, &line);
+    wait_group_add_reason(p, &line);
     printable_add(out, line.data, line.len, SIZE_MAX);
     strbuf_addc(out, '\n');
 }
@@ -197,6 +198,6 @@ void overdue_sum_up(const struct order_summary *r, int64_t now_ms, char *out, si
 
     overdue_name_longest(r, now_ms, longest, sizeof(longest));
     snprintf(out, size, "%s order%s overdue: %s", format_count(r->overdue).text,
-             r->overdue == 1 ? " is" : "s are", longest);
+             ONE_OR_MANY(r->overdue, " is", "s are"), longest);
     utf8_trim(out);
 }

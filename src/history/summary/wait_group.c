@@ -3,11 +3,10 @@
 #include <sys/param.h>
 
 #include "base/stable_hash.h"
+#include "base/time_units.h"
 #include "base/utf8.h"
 #include "order/status/status_words.h"
 
-#define HOUR_MS   3600000
-#define DAY_MS    86400000
 #define LOADED_MS 10 /* orders that leave a status faster were loaded from a file */
 
 int64_t kind_key(const char *name, size_t len)
@@ -56,7 +55,7 @@ static int fit_of(const struct limit *limit, const char *label, int64_t kind)
     return 1 + (limit->kind_len > 0) + 2 * (*named != '\0');
 }
 
-static void take_setting(struct peers *p, const struct wait_rules *rules, const char *label,
+static void take_setting(struct wait_group *p, const struct wait_rules *rules, const char *label,
                          int64_t now_ms)
 {
     const char *rest = rules->overdue_after;
@@ -88,8 +87,8 @@ static enum limit_basis basis_of_estimate(const struct usual_wait *usual)
     return usual->is_last ? LIMIT_NEVER_LEFT : LIMIT_ESTIMATED;
 }
 
-void peers_find_limit(struct peers *p, const struct wait_rules *rules, const char *label,
-                      int64_t min_ms, int64_t now_ms)
+void wait_group_find_limit(struct wait_group *p, const struct wait_rules *rules, const char *label,
+                           int64_t min_ms, int64_t now_ms)
 {
     if (*rules->overdue_after) {
         take_setting(p, rules, label, now_ms);
@@ -100,12 +99,12 @@ void peers_find_limit(struct peers *p, const struct wait_rules *rules, const cha
         p->limit_ms = MAX(wait_estimate_ms(p->usual.sample), min_ms);
 }
 
-int peers_working_days(const struct peers *p)
+int wait_group_working_days(const struct wait_group *p)
 {
     return p->setting.is_working_time ? (int)(p->setting.ms / DAY_MS) : 0;
 }
 
-void peers_add_reason(const struct peers *p, struct strbuf *out)
+void wait_group_add_reason(const struct wait_group *p, struct strbuf *out)
 {
     const struct wait_sample *s = &p->usual.sample;
     const char *like = p->kind ? " of this kind" : "";

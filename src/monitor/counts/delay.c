@@ -3,8 +3,9 @@
 #include <stddef.h>
 #include <sys/param.h>
 
-#define MINUTE_MS INT64_C(60000)
-#define IDLE_MAX  15 /* so many minutes without any order end a delay, too */
+#include "base/time_units.h"
+
+#define IDLE_MAX 15 /* so many minutes without any order end a delay, too */
 
 void delays_count(struct delays *d, int64_t made_ms, int64_t done_ms, bool is_late)
 {

@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
-#include "monitor/counts/flow_counts.h"
+#include "monitor/counts/flow_summary.h"
 #include "order/status/status_words.h"
 #include "text/money.h"
 
@@ -40,16 +40,16 @@ void ring_release(struct ring *r)
     free(r->rows);
 }
 
-const struct ring *activity_ring(const struct activity *d, bool is_log)
+const struct ring *recent_lines_ring(const struct flow_summary *d, bool is_log)
 {
     d = d->whole ? d->whole : d;
     return is_log ? &d->logs : &d->events;
 }
 
-struct row *activity_add_row(struct activity *d, bool is_log, int64_t at_ms,
+struct row *recent_lines_add(struct flow_summary *d, bool is_log, int64_t at_ms,
                              const struct place *place)
 {
-    struct activity *all = d->whole ? d->whole : d;
+    struct flow_summary *all = d->whole ? d->whole : d;
     struct ring *r = is_log ? &all->logs : &all->events;
     size_t i = r->count;
     struct row *row;
@@ -80,7 +80,7 @@ struct row *activity_add_row(struct activity *d, bool is_log, int64_t at_ms,
 }
 
 /* True for a gap of one tracker whose first offset another tracker has recorded. */
-static bool is_recorded_elsewhere(const struct activity *d, const struct row *row)
+static bool is_recorded_elsewhere(const struct flow_summary *d, const struct row *row)
 {
     if (d->part_count == 0 || row->kind != ROW_GAP)
         return false;
@@ -93,9 +93,9 @@ static bool is_recorded_elsewhere(const struct activity *d, const struct row *ro
     return true;
 }
 
-const struct row *activity_next(const struct activity *d, bool is_log, size_t *at)
+const struct row *recent_lines_next(const struct flow_summary *d, bool is_log, size_t *at)
 {
-    const struct ring *r = activity_ring(d, is_log);
+    const struct ring *r = recent_lines_ring(d, is_log);
 
     while (*at < r->count) {
         const struct row *row = *row_at(r, r->count - ++*at);

@@ -15,6 +15,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "base/time_units.h"
 #include "base/utf8.h"
 #include "history/files/file_end.h"
 #include "journal/state_file.h"
@@ -25,7 +26,6 @@
 
 #define SUMS_MS  65000 /* the values and items of these orders are summed up */
 #define LAST_MS  12000 /* for the rate of ten seconds */
-#define WEEK_MS  INT64_C(604800000)
 #define SLICE_MS 20
 
 _Static_assert(FILE_END_RECENT_MS > WINDOW_LONGEST * 1000, "the rules need all these seconds");
@@ -34,10 +34,8 @@ _Static_assert(FILE_END_RECENT_MS > WINDOW_LONGEST * 1000, "the rules need all t
 
 static struct place place_of(const struct follow *f, const struct file_line *line)
 {
-    return (struct place){.file = line->file,
-                          .tracker = f->activity->number,
-                          .offset = line->offset,
-                          .len = line->len};
+    return (struct place){
+        .file = line->file, .tracker = f->flow->number, .offset = line->offset, .len = line->len};
 }
 
 void follow_count(struct follow *f, const struct file_line *line, const struct journal_line *parsed)
@@ -47,9 +45,9 @@ void follow_count(struct follow *f, const struct file_line *line, const struct j
 
     /* A line about a group holds until the next one, however old it is. */
     if (!parsed)
-        activity_bad_event(f->activity, line->text, line->len, &place, line->is_torn, now_ms);
-    else if (parsed->timestamp_ms >= f->activity->since_ms || parsed->kind == JOURNAL_STATE)
-        activity_event(f->activity, parsed, &place, now_ms);
+        flow_summary_bad_event(f->flow, line->text, line->len, &place, line->is_torn, now_ms);
+    else if (parsed->timestamp_ms >= f->flow->since_ms || parsed->kind == JOURNAL_STATE)
+        flow_summary_event(f->flow, parsed, &place, now_ms);
 }
 
 static void on_event(void *self, const struct file_line *line)
@@ -67,9 +65,9 @@ static void on_log_line(void *self, const struct file_line *line)
     struct log_line parsed;
 
     if (log_line_parse(&parsed, line->text, line->len) == 0)
-        activity_log_line(f->activity, &parsed, &place);
+        flow_summary_log_line(f->flow, &parsed, &place);
     else
-        activity_bad_log_line(f->activity, line->is_torn);
+        flow_summary_bad_log_line(f->flow, line->is_torn);
     log_line_release(&parsed);
 }
 
@@ -87,25 +85,25 @@ static void skip_old_log(struct follow *f)
 
 struct follow *follow_new(const struct trackers *all, const char *journal, const char *log)
 {
-    struct activity *activity = activity_new(all->events_kept, all->logs_kept);
+    struct flow_summary *flow = flow_summary_new(all->events_kept, all->logs_kept);
     struct follow *f = mem_alloc(sizeof(*f));
     struct checkpoint state = {0};
 
-    *f = (struct follow){.activity = activity, .all = all};
-    f->events = tail_new(journal, &activity->events_reader);
+    *f = (struct follow){.flow = flow, .all = all};
+    f->events = tail_new(journal, &flow->events_reader);
     if (strcmp(log, "-") != 0) {
-        f->log = tail_new(log, &activity->log_reader);
+        f->log = tail_new(log, &flow->log_reader);
     } else {
-        activity->log_reader.path = "-";
-        activity->log_reader.state = READER_NONE;
+        flow->log_reader.path = "-";
+        flow->log_reader.state = READER_NONE;
     }
     if (state_file_read(journal, &state, NULL) > 0 && state.group) /* the log may begin later */
-        utf8_copy(activity->log.group, sizeof(activity->log.group), state.group);
+        utf8_copy(flow->log.group, sizeof(flow->log.group), state.group);
     checkpoint_release(&state);
-    activity->name = f->name = tracker_path_name(journal);
-    activity->since_ms = all->since_ms;
-    activity->late_ms = all->late_ms;
-    activity->answers = all->answers;
+    flow->name = f->name = tracker_path_name(journal);
+    flow->since_ms = all->since_ms;
+    flow->late_ms = all->late_ms;
+    flow->answers = all->answers;
     if (f->log && all->need >= NEED_RECENT)
         skip_old_log(f);
     return f;
@@ -118,7 +116,7 @@ void follow_free(struct follow *f)
     journal_files_release(&f->older);
     tail_free(f->events);
     tail_free(f->log);
-    activity_free(f->activity);
+    flow_summary_free(f->flow);
     free(f->name);
     free(f);
 }
@@ -131,19 +129,19 @@ static void on_old_event(void *self, const struct file_line *line)
     struct journal_line parsed;
 
     if (journal_line_parse(&parsed, line->text, line->len) == 0)
-        activity_event(f->activity, &parsed, NULL, clock_wall_ms(f->all->clock));
+        flow_summary_event(f->flow, &parsed, NULL, clock_wall_ms(f->all->clock));
     else
-        f->activity->events_reader.malformed++;
+        f->flow->events_reader.malformed++;
 }
 
 bool follow_poll_history(struct follow *f)
 {
     const struct line_sink sink = {.line = on_old_event, .self = f};
-    struct activity_history *h = &f->activity->history;
-    bool more = !f->activity->since_ms && journal_files_poll(&f->older, f->all->clock, &sink);
+    struct flow_summary_history *h = &f->flow->history;
+    bool more = !f->flow->since_ms && journal_files_poll(&f->older, f->all->clock, &sink);
 
     if (h->is_reading && f->older.at > 0)
-        activity_end_history(f->activity);
+        flow_summary_end_history(f->flow);
     else if (h->is_reading)
         h->position = journal_files_position(&f->older, NULL);
     return more;
@@ -151,10 +149,10 @@ bool follow_poll_history(struct follow *f)
 
 void follow_skip_history(struct follow *f)
 {
-    if (!f->activity->history.is_reading)
+    if (!f->flow->history.is_reading)
         return;
-    f->activity->history.is_skipped = true;
-    activity_end_history(f->activity);
+    f->flow->history.is_skipped = true;
+    flow_summary_end_history(f->flow);
     journal_files_release(&f->older);
 }
 
@@ -163,17 +161,17 @@ void follow_skip_history(struct follow *f)
 static void on_digested_line(void *self, int64_t at, size_t len, const struct journal_line *line)
 {
     struct follow *f = self;
-    struct place place = {f->recall.file->number, f->activity->number, .offset = at, .len = len};
+    struct place place = {f->recall.file->number, f->flow->number, .offset = at, .len = len};
 
     if (at < f->recall.from || at >= f->recall.to)
         return;
     f->recall.from = at + (int64_t)len;
     if (len > TAIL_LINE_MAX)
-        f->activity->events_reader.oversized++;
+        f->flow->events_reader.oversized++;
     else if (line)
-        activity_recall(f->activity, line, &place, f->recall.now_ms);
+        flow_summary_recall(f->flow, line, &place, f->recall.now_ms);
     else
-        f->activity->events_reader.malformed++;
+        f->flow->events_reader.malformed++;
 }
 
 /* Returns true if more remains. The tail begins where the digests end, also if they end early. */
@@ -203,7 +201,7 @@ static bool recall(struct follow *f)
 
 static void begin_since(struct follow *f, struct tail_source *s)
 {
-    const char *path = f->activity->events_reader.path;
+    const char *path = f->flow->events_reader.path;
 
     journal_files_add(&f->older, path, NULL); /* the store reports what cannot be read */
     journal_files_sort(&f->older, path, f->all->since_ms);
@@ -214,7 +212,7 @@ static void begin_since(struct follow *f, struct tail_source *s)
 static void begin_at(struct follow *f, struct tail_source *s)
 {
     const struct trackers *all = f->all;
-    struct activity_history *h = &f->activity->history;
+    struct flow_summary_history *h = &f->flow->history;
     int64_t now_ms = clock_wall_ms(all->clock);
     int64_t known = all->digests.self ? all->digests.known_to(all->digests.self, &s->file) : 0;
     int64_t shown =
@@ -232,7 +230,7 @@ static void begin_at(struct follow *f, struct tail_source *s)
     if (all->need >= NEED_RECENT)
         follow_skip_history(f);
     if (h->is_reading)
-        journal_files_begin_with(&f->older, f->activity->events_reader.path,
+        journal_files_begin_with(&f->older, f->flow->events_reader.path,
                                  fcntl(s->fd, F_DUPFD_CLOEXEC, 0), start);
 }
 
@@ -252,7 +250,7 @@ static void begin(struct follow *f)
 /* Counts what comes before the tail's first line, for a moment. Returns true if more remains. */
 static bool catch_up(struct follow *f, const struct line_sink *sink)
 {
-    struct reader *r = &f->activity->events_reader;
+    struct reader *r = &f->flow->events_reader;
     int64_t position;
 
     if (f->recall.file && recall(f)) {
@@ -280,7 +278,7 @@ bool follow_poll(struct follow *f)
     const struct line_sink sink = {.line = on_event, .self = f};
     bool more = follow_poll_log(f);
 
-    if (more && !f->activity->log_reader.was_at_end) /* it says which orders waited for the start */
+    if (more && !f->flow->log_reader.was_at_end) /* it says which orders waited for the start */
         return true;
     if (!f->has_begun)
         begin(f);

@@ -12,7 +12,7 @@
 
 static const char *path_of(const struct follow *f)
 {
-    return f->activity->events_reader.path;
+    return f->flow->events_reader.path;
 }
 
 static void add(struct trackers *t, const struct found_journal *journal)
@@ -21,13 +21,13 @@ static void add(struct trackers *t, const struct found_journal *journal)
 
     for (int i = 0; i < t->count; i++) {
         if (strcmp(t->items[i]->name, f->name) == 0) { /* both are shown with their paths instead */
-            t->items[i]->activity->name = path_of(t->items[i]);
-            f->activity->name = path_of(f);
+            t->items[i]->flow->name = path_of(t->items[i]);
+            f->flow->name = path_of(f);
         }
     }
     t->items[t->count++] = f;
     if (t->whole)
-        activity_join(t->whole, f->activity);
+        flow_summary_join(t->whole, f->flow);
     follow_free(t->placeholder);
     t->placeholder = NULL;
 }
@@ -55,7 +55,7 @@ static struct follow *follow_pattern(const struct trackers *t, const struct trac
 void trackers_open(struct trackers *t)
 {
     if (t->source_count > 1 || tracker_path_is_pattern(t->sources[0].events)) {
-        t->whole = activity_new(t->events_kept, t->logs_kept);
+        t->whole = flow_summary_new(t->events_kept, t->logs_kept);
         t->whole->since_ms = t->since_ms;
         t->whole->late_ms = t->late_ms;
         t->whole->answers = t->answers;
@@ -70,15 +70,15 @@ void trackers_release(struct trackers *t)
     for (int i = 0; i < t->count; i++)
         follow_free(t->items[i]);
     follow_free(t->placeholder);
-    activity_free(t->whole);
+    flow_summary_free(t->whole);
     found_journals_release(&t->found);
 }
 
-struct activity *trackers_activity(const struct trackers *t)
+struct flow_summary *trackers_flow(const struct trackers *t)
 {
     if (t->placeholder)
-        return t->placeholder->activity;
-    return t->count == 1 ? t->items[0]->activity : t->whole;
+        return t->placeholder->flow;
+    return t->count == 1 ? t->items[0]->flow : t->whole;
 }
 
 void trackers_find_lacks(const struct trackers *t, bool had_others, char *out, size_t size)
@@ -90,7 +90,7 @@ void trackers_find_lacks(const struct trackers *t, bool had_others, char *out, s
     int64_t all = 0;
 
     for (int i = 0; i < t->count; i++) {
-        const struct activity_log *log = &t->items[i]->activity->log;
+        const struct tracker_log *log = &t->items[i]->flow->log;
 
         is_behind |= log->metrics.is_catching_up;
         runs |= !log->stopped_ms;
@@ -117,15 +117,15 @@ int trackers_poll(struct trackers *t)
     if (t->placeholder)
         follow_poll(t->placeholder);
     if (t->placeholder && t->found.folder_error) { /* shown instead of "waiting for a journal" */
-        t->placeholder->activity->events_reader.state = READER_FAILED;
-        t->placeholder->activity->events_reader.error = t->found.folder_error;
+        t->placeholder->flow->events_reader.state = READER_FAILED;
+        t->placeholder->flow->events_reader.error = t->found.folder_error;
     }
     for (int i = 0; i < t->count; i++)
         is_behind |= follow_poll(t->items[i]);
     for (int i = 0; !is_behind && i < t->count; i++)
         has_history |= follow_poll_history(t->items[i]);
     if (t->whole)
-        activity_sum_readers(t->whole);
+        flow_summary_sum_readers(t->whole);
     return is_behind ? 0 : has_history ? HISTORY_MS : TRACKERS_IDLE_MS;
 }
 
@@ -171,6 +171,6 @@ int trackers_open_files(const struct trackers *t, const char *purpose, struct jo
     int rc = trackers_check(t, purpose, e);
 
     for (int i = 0; rc == 0 && i < t->count; i++)
-        rc = journal_files_add(f, t->items[i]->activity->events_reader.path, e);
+        rc = journal_files_add(f, t->items[i]->flow->events_reader.path, e);
     return rc;
 }

@@ -24,7 +24,7 @@ static double share(uint64_t part, uint64_t whole)
     return whole ? (double)part / (double)whole : NAN;
 }
 
-static struct figure_window window_of(const struct activity *d, const struct record_counts *sum)
+static struct figure_window window_of(const struct flow_summary *d, const struct record_counts *sum)
 {
     return (struct figure_window){
         .received = d->has_event ? (int64_t)sum->received : -1,
@@ -35,7 +35,7 @@ static struct figure_window window_of(const struct activity *d, const struct rec
     };
 }
 
-static void take_rates(struct figures *f, const struct activity *d)
+static void take_rates(struct figures *f, const struct flow_summary *d)
 {
     struct window_sum ten = window_sum(&d->window, f->now_ms, 10);
     struct window_sum minute = window_sum(&d->window, f->now_ms, FIGURES_MINUTE);
@@ -57,7 +57,7 @@ static void take_rates(struct figures *f, const struct activity *d)
 #define COMPARED_MINUTES 5
 
 /* Known only if the journal is read whole and goes back further than the compared minutes. */
-static void take_hour(struct figures *f, const struct activity *d)
+static void take_hour(struct figures *f, const struct flow_summary *d)
 {
     int64_t hour_ago_ms = f->now_ms - 60 * INT64_C(60000);
     struct window_sum recent = window_sum(&d->minutes, f->now_ms / 60, COMPARED_MINUTES);
@@ -81,9 +81,9 @@ static int64_t percentile(const struct histogram *h, double share, uint64_t min_
 }
 
 /* The log of the tracker that was started last. */
-static const struct activity_log *last_started(const struct activity *d)
+static const struct tracker_log *last_started(const struct flow_summary *d)
 {
-    const struct activity_log *last = &d->log;
+    const struct tracker_log *last = &d->log;
 
     for (int i = 0; i < d->part_count; i++)
         if (d->parts[i]->log.started_ms > last->started_ms)
@@ -98,11 +98,11 @@ static double late_share(const struct figures *f, const struct histogram *h)
 
 /* The last records, for a flow that is too slow to be judged by its last minute. The latency is
  * that of records which did not wait for the start of the tracker. */
-static void take_last(struct figures *f, const struct activity *d)
+static void take_last(struct figures *f, const struct flow_summary *d)
 {
-    int kept = d->live < ACTIVITY_LAST ? (int)d->live : ACTIVITY_LAST;
+    int kept = d->live < FLOW_SUMMARY_LAST ? (int)d->live : FLOW_SUMMARY_LAST;
     int64_t start_ms = last_started(d)->started_ms;
-    int newest = (int)((d->live + ACTIVITY_LAST - 1) % ACTIVITY_LAST);
+    int newest = (int)((d->live + FLOW_SUMMARY_LAST - 1) % FLOW_SUMMARY_LAST);
     struct histogram latency = {0};
     int failed = 0;
 
@@ -121,7 +121,7 @@ static void take_last(struct figures *f, const struct activity *d)
     f->late_share = late_share(f, &latency);
 }
 
-static void take_totals(struct figures *f, const struct activity *d)
+static void take_totals(struct figures *f, const struct flow_summary *d)
 {
     const char *kind = last_started(d)->kind;
 
@@ -132,14 +132,14 @@ static void take_totals(struct figures *f, const struct activity *d)
     take_last(f, d);
 }
 
-static void take_latency(struct figures *f, const struct activity *d)
+static void take_latency(struct figures *f, const struct flow_summary *d)
 {
     struct histogram sum = {0};
     int64_t now = f->now_ms / 1000;
     struct figure_latency *l = &f->latency;
 
     *l = (struct figure_latency){.max = -1, .resolution = 1};
-    for (int i = 0; i < ACTIVITY_LATENCY_SECONDS; i++) {
+    for (int i = 0; i < FLOW_SUMMARY_LATENCY_SECONDS; i++) {
         const struct latency_second *s = &d->latency[i];
 
         if (s->second >= now || s->second < now - FIGURES_MINUTE || s->histogram.count == 0)
@@ -157,7 +157,7 @@ static void take_latency(struct figures *f, const struct activity *d)
         l->resolution = 1000;
 }
 
-static void take_orders(struct figures *f, const struct activity *d)
+static void take_orders(struct figures *f, const struct flow_summary *d)
 {
     const struct order_report *o = &f->orders;
 
@@ -167,7 +167,7 @@ static void take_orders(struct figures *f, const struct activity *d)
     f->top_share = share(o->top_quantity, o->quantity);
 }
 
-static void take_readers(struct figures *f, const struct activity *d)
+static void take_readers(struct figures *f, const struct flow_summary *d)
 {
     const struct reader *e = &d->events_reader;
     const struct reader *l = &d->log_reader;
@@ -186,7 +186,7 @@ static void take_readers(struct figures *f, const struct activity *d)
 }
 
 /* Takes lag and high watermark from the last metrics line. False: it lacks the partition. */
-static bool take_reported(struct figure_partition *out, const struct activity *d)
+static bool take_reported(struct figure_partition *out, const struct flow_summary *d)
 {
     const struct log_metrics *m = &d->log.metrics;
 
@@ -207,7 +207,7 @@ static bool take_reported(struct figure_partition *out, const struct activity *d
 }
 
 static void take_partition(struct figure_partition *out, const struct figures *f,
-                           const struct activity *d, const struct partition *p)
+                           const struct flow_summary *d, const struct partition *p)
 {
     int64_t now = f->now_ms / 1000;
     struct tally_slot sum = tally_sum(&p->seconds, now - FIGURES_MINUTE, now - 1);
@@ -240,7 +240,7 @@ static void take_partition(struct figure_partition *out, const struct figures *f
 }
 
 /* Gaps show only in all journals together, duplicates and rewinds in each: see figures_take_log. */
-static void take_partitions(struct figures *f, const struct activity *d)
+static void take_partitions(struct figures *f, const struct flow_summary *d)
 {
     int64_t since_ms = f->now_ms - INT64_C(1000) * WINDOW_LONGEST;
     uint64_t largest_gap = 0;
@@ -258,7 +258,7 @@ static void take_partitions(struct figures *f, const struct activity *d)
         f->rewinds += (int64_t)p->rewinds;
         f->is_rewound |= p->is_rewound && f->partitions[i].age_ms < REWOUND_MS;
         f->gaps_15m += (int64_t)offset_gaps_missing_since(&p->offsets, since_ms, &largest_gap);
-        f->has_large_gap |= largest_gap > ACTIVITY_LARGE_GAP;
+        f->has_large_gap |= largest_gap > FLOW_SUMMARY_LARGE_GAP;
     }
     if (d->part_count)
         f->dups = f->rewinds = -1;
@@ -268,7 +268,7 @@ static void take_partitions(struct figures *f, const struct activity *d)
         f->gaps_15m = -1;
 }
 
-static void take_trackers(struct figures *f, const struct activity *d)
+static void take_trackers(struct figures *f, const struct flow_summary *d)
 {
     if (d->part_count > f->tracker_count)
         f->trackers = mem_realloc_array(f->trackers, (size_t)d->part_count, sizeof(*f->trackers));
@@ -279,21 +279,21 @@ static void take_trackers(struct figures *f, const struct activity *d)
 }
 
 static const struct inbox no_inbox = {.is_complete = true};
-static const struct coverage nothing_lacks = {.percent = 100};
+static const struct completeness nothing_lacks = {.percent = 100};
 
-void figures_take(struct figures *f, const struct activity *d,
+void figures_take(struct figures *f, const struct flow_summary *d,
                   const struct figures_settings *settings, int64_t now_ms)
 {
     const bool is_part = d->whole && d->whole->part_count > 1;
 
-    *f = (struct figures){.activity = d,
+    *f = (struct figures){.flow = d,
                           .now_ms = now_ms,
                           .settings = settings,
                           .name = d->name,
                           .since_ms = d->since_ms,
                           .largest_skew_ms = d->largest_skew_ms,
                           .is_part = is_part,
-                          .coverage = d->answers ? d->answers->coverage : nothing_lacks,
+                          .completeness = d->answers ? d->answers->completeness : nothing_lacks,
                           .inbox = d->answers ? &d->answers->inbox : &no_inbox,
                           .order_summary = d->answers && !is_part ? &d->answers->orders : NULL,
                           .incidents = d->answers && !is_part ? &d->answers->incidents : NULL,
@@ -320,12 +320,12 @@ static int64_t known_until(const struct figures *f, int64_t groups_ms)
 {
     int64_t sign_ms = figures_min_known(f->log_age_ms, f->event_age_ms);
 
-    if (groups_ms > 0 && groups_ms < last_started(f->activity)->started_ms)
+    if (groups_ms > 0 && groups_ms < last_started(f->flow)->started_ms)
         return groups_ms; /* this run has not looked at them yet */
     if (f->kafka_down_ms >= 0)
         return f->now_ms - f->kafka_down_ms;
     if (f->log_metrics && f->log_metrics->groups_age_ms > GROUPS_LATE_MS)
-        return f->activity->log.metrics_ms - f->log_metrics->groups_age_ms;
+        return f->flow->log.metrics_ms - f->log_metrics->groups_age_ms;
     if (f->state < FLOW_STOPPED && (f->writer == WRITER_THERE || f->log_age_ms >= 0))
         return f->now_ms;
     return MIN(MAX(sign_ms < 0 ? 0 : f->now_ms - sign_ms, groups_ms), f->now_ms);
@@ -333,16 +333,16 @@ static int64_t known_until(const struct figures *f, int64_t groups_ms)
 
 void figures_take_services(struct figures *f, struct answers *answers)
 {
-    if (!answers->is_traced && !(!coverage_can_judge(&f->coverage) && f->activity->is_trace))
+    if (!answers->is_traced && !(!completeness_can_judge(&f->completeness) && f->flow->is_trace))
         return;
     f->groups_seen_ms =
-        known_until(f, !coverage_can_judge(&f->coverage) ? 0 : answers->services.groups_ms);
-    service_summary_judge(&answers->services, MIN(f->groups_seen_ms, f->coverage.as_of_ms));
-    if (!coverage_can_judge(&f->coverage)) /* then no service was found to be stuck */
+        known_until(f, !completeness_can_judge(&f->completeness) ? 0 : answers->services.groups_ms);
+    service_summary_judge(&answers->services, MIN(f->groups_seen_ms, f->completeness.as_of_ms));
+    if (!completeness_can_judge(&f->completeness)) /* then no service was found to be stuck */
         answers->services.known_until_ms = f->groups_seen_ms;
     f->services = &answers->services;
     for (int i = 0; i < f->tracker_count; i++) {
-        f->trackers[i].services = f->trackers[i].activity->is_trace ? f->services : NULL;
+        f->trackers[i].services = f->trackers[i].flow->is_trace ? f->services : NULL;
         f->trackers[i].groups_seen_ms = f->groups_seen_ms;
     }
 }
@@ -351,7 +351,7 @@ void figures_take_services(struct figures *f, struct answers *answers)
 
 const struct figures *figures_take_at_stop(struct figures *at_stop, const struct figures *now)
 {
-    const struct activity *d = now->activity;
+    const struct flow_summary *d = now->flow;
     int64_t age_ms = now->state == FLOW_STOPPED ? now->stop_age_ms : now->gone_age_ms;
     int64_t at_ms = now->now_ms - age_ms;
 

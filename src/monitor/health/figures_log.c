@@ -22,7 +22,7 @@ static bool is_overloaded(const struct lag_reading r[3], int64_t waiting)
 }
 
 /* Compares the last readings of lag and offsets, as Burrow does, instead of setting a limit. */
-static void take_trend(struct figure_lag *lag, const struct activity_log *log)
+static void take_trend(struct figure_lag *lag, const struct tracker_log *log)
 {
     const struct lag_reading *r = log->readings;
     int last = log->reading_count - 1;
@@ -40,14 +40,14 @@ static void take_trend(struct figure_lag *lag, const struct activity_log *log)
     if (lag->trend == TREND_DRAINING && isfinite(per_second) && per_second > 0)
         lag->clear_seconds = (double)r[last].lag / per_second;
     lag->is_outpaced = last >= 2 && is_overloaded(&r[last - 2], log->metrics.processor.waiting);
-    if (last < ACTIVITY_READINGS - 1)
+    if (last < TRACKER_LOG_READINGS - 1)
         return;
     lag->is_outpaced |= !shrank && r[0].lag > 0 && r[last].lag > r[0].lag &&
                         r[last].offsets > r[0].offsets; /* a rise from 0 is no trend yet */
     lag->is_frozen = r[last].lag > 0 && r[0].lag > 0 && r[last].offsets == r[0].offsets;
 }
 
-static void take_lag(struct figures *f, const struct activity_log *log)
+static void take_lag(struct figures *f, const struct tracker_log *log)
 {
     const struct log_metrics *m = &log->metrics;
     struct figure_lag *lag = &f->lag;
@@ -76,10 +76,10 @@ static void take_lag(struct figures *f, const struct activity_log *log)
 
 /* True if a newer metrics line of another tracker has the partition. Of two lines of the same
  * moment, nobody knows which one is right; the next ones tell. */
-static bool has_moved(const struct activity *d, int32_t partition)
+static bool has_moved(const struct flow_summary *d, int32_t partition)
 {
     for (int i = 0; i < d->whole->part_count; i++) {
-        const struct activity *other = d->whole->parts[i];
+        const struct flow_summary *other = d->whole->parts[i];
         const struct log_metrics *m = &other->log.metrics;
 
         if (other->log.metrics_ms < d->log.metrics_ms + MOVED_MS ||
@@ -93,7 +93,7 @@ static bool has_moved(const struct activity *d, int32_t partition)
 }
 
 /* Takes partitions that moved to another tracker out of the lag. The rest has no trend yet. */
-static void leave_out_moved(struct figure_lag *lag, const struct activity *d)
+static void leave_out_moved(struct figure_lag *lag, const struct flow_summary *d)
 {
     const struct log_metrics *m = &d->log.metrics;
     int64_t moved = 0;
@@ -115,7 +115,7 @@ static void leave_out_moved(struct figure_lag *lag, const struct activity *d)
     lag->clear_seconds = NAN;
 }
 
-static void take_log(struct figures *f, const struct activity_log *log)
+static void take_log(struct figures *f, const struct tracker_log *log)
 {
     static const struct processor_metrics unknown = {-1, -1, -1, -1, -1, (double)NAN, -1,
                                                      -1, -1, -1, -1, "", false};
@@ -148,12 +148,12 @@ static void take_log(struct figures *f, const struct activity_log *log)
 }
 
 /* All attempts have failed since the last order that was processed. */
-static void take_failing(struct figures *f, const struct activity *d)
+static void take_failing(struct figures *f, const struct flow_summary *d)
 {
-    const struct spell *retries = &d->log.retries;
+    const struct period *retries = &d->log.retries;
     int64_t since_ms = MAX(retries->first_ms, d->processed_ms);
     bool is_failing =
-        retries->last_ms > d->processed_ms && f->now_ms - retries->last_ms < ACTIVITY_SPELL_MS;
+        retries->last_ms > d->processed_ms && f->now_ms - retries->last_ms < PERIOD_GAP_MS;
 
     f->failing_ms = is_failing ? figures_age(f->now_ms, since_ms) : -1;
 }
@@ -242,7 +242,7 @@ static void add_tracker(struct figures *f, const struct figures *t)
 
 /* ---- does the tracker live? ---- */
 
-static bool has_stopped(const struct figures *f, const struct activity *d)
+static bool has_stopped(const struct figures *f, const struct flow_summary *d)
 {
     if (f->tracker_count)
         return all_have_ended(f, FLOW_STOPPED);
@@ -251,7 +251,7 @@ static bool has_stopped(const struct figures *f, const struct activity *d)
 
 /* The tracker released its lock. If events or metrics lines came after that, another tracker writes
  * the files, and its lock cannot be seen from here: then nothing is gone. */
-static int64_t gone_age(const struct figures *f, const struct activity *d)
+static int64_t gone_age(const struct figures *f, const struct flow_summary *d)
 {
     int64_t end_ms = f->now_ms - d->events_reader.writer_gone_ms + SAME_TIME_MS;
     bool is_log_read = d->log_reader.behind == 0;
@@ -277,14 +277,14 @@ static bool is_stuck(const struct figures *f)
 
     if (f->lag.messages <= 0)
         return false;
-    if (f->activity->log.has_watch_report)
-        return f->activity->log.watch.state != GROUP_KEEPS_UP;
+    if (f->flow->log.has_watch_report)
+        return f->flow->log.watch.state != GROUP_KEEPS_UP;
     return f->event_age_ms < 0
                ? f->lag.is_frozen || has_waited
                : f->lag.age_ms <= f->event_age_ms && (f->processor.head_ms < 0 || has_waited);
 }
 
-static enum flow_state state_of(const struct figures *f, const struct activity *d)
+static enum flow_state state_of(const struct figures *f, const struct flow_summary *d)
 {
     int64_t stale_ms = f->settings->stale_ms;
     /* tracker.metrics_interval_seconds may be longer than that. */
@@ -312,7 +312,7 @@ static enum flow_state state_of(const struct figures *f, const struct activity *
 /* A steady flow that breaks off, with no new log line either, means that the tracker hangs or is
  * gone, long before the files are stale, but means nothing after a burst or a trickle. If the log
  * has newer lines, or is in time and the tracker holds its lock, there are just no orders. */
-static void take_silence(struct figures *f, const struct activity *d)
+static void take_silence(struct figures *f, const struct flow_summary *d)
 {
     struct window_sum before = window_sum(&d->window, d->newest_ms, 10);
     bool is_steady = before.busy >= STEADY_SECONDS;
@@ -331,7 +331,7 @@ static void take_silence(struct figures *f, const struct activity *d)
     }
 }
 
-void figures_take_log(struct figures *f, const struct activity *d)
+void figures_take_log(struct figures *f, const struct flow_summary *d)
 {
     take_log(f, &d->log); /* of several trackers, this one is empty */
     take_failing(f, d);

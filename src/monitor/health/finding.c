@@ -6,6 +6,7 @@
 
 #include "base/strbuf.h"
 #include "base/utf8.h"
+#include "text/plural.h"
 
 #define QUARTER_MS (INT64_C(15) * 60 * 1000)
 
@@ -82,7 +83,7 @@ static void add_text(const struct figures *f, const struct alarm *a, struct strb
         add_time(f, a, text);
     if (a->waits)
         strbuf_addf(text, ", %s%s order%s%s", a->is_minimum ? "at least " : "",
-                    format_count(a->count).text, a->count == 1 ? " waits" : "s wait",
+                    format_count(a->count).text, ONE_OR_MANY(a->count, " waits", "s wait"),
                     a->service ? " for it" : "");
     if (a->cause && *a->cause)
         strbuf_addf(text, ": %s", a->cause);
@@ -101,7 +102,7 @@ static void keep_parts(struct health_finding *found, const struct alarm *a)
     found->is_minimum = a->is_minimum;
 }
 
-static bool is_expiring(const struct activity_log *log)
+static bool is_expiring(const struct tracker_log *log)
 {
     return log->expiring_ms > 0 && log->newest_ms - log->expiring_ms < QUARTER_MS;
 }
@@ -119,7 +120,7 @@ struct health_finding finding_alarm(const struct figures *f, struct alarm alarm)
             f->lag.messages > 0 && !f->services; /* a trace's lag keeps no order waiting */
         alarm.count = alarm.waits ? f->lag.messages : 0;
         alarm.is_minimum = alarm.waits && *finding_at_least(f);
-        if (alarm.waits && is_expiring(&f->activity->log))
+        if (alarm.waits && is_expiring(&f->flow->log))
             strbuf_addf(&remedy, "%sKafka will soon delete the first: raise retention.ms",
                         remedy.len ? "; " : "");
     }

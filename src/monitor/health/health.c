@@ -1,11 +1,10 @@
 #include "monitor/health/health.h"
 
+#include "base/time_units.h"
 #include "history/files/staleness.h"
 #include "monitor/health/hole_rules.h"
 #include "monitor/health/refusal_alarm.h"
 #include "monitor/health/watch_rules.h"
-
-#define MINUTE_MS 60000
 
 const char *const level_names[] = {"OK", "UNKNOWN", "WARN", "CRIT"};
 const char *const level_symbols[] = {"+", "?", "!", "X"};
@@ -155,7 +154,7 @@ void health_warn_if_stale(const struct figures *f, struct strbuf *out)
         staleness.cause = STALE_IS_STOPPED;
     if (f->state == FLOW_STALE)
         staleness.cause = STALE_IS_SILENT;
-    staleness_warn(staleness, &f->coverage, f->services != NULL, f->now_ms, out);
+    staleness_warn(staleness, &f->completeness, f->services != NULL, f->now_ms, out);
 }
 
 struct alarm_part health_guide(const struct figures *f, int rule)

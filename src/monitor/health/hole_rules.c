@@ -17,7 +17,7 @@ static bool may_wait_in_hole(const struct service_partition *p, int64_t until_ms
 bool hole_rules_may_hide_waiting(const struct figures *f, const struct service *v)
 {
     ARRAY_EACH (p, &v->partitions) {
-        if (f->coverage.has_hole && may_wait_in_hole(p, f->coverage.hole_until_ms))
+        if (f->completeness.has_hole && may_wait_in_hole(p, f->completeness.hole_until_ms))
             return true;
     }
     return false;
@@ -36,13 +36,13 @@ static bool hides_waiting(const struct figures *f)
 static bool hides_refusals(const struct figures *f)
 {
     return f->settings->refused_warn_ms ||
-           (f->services && f->coverage.hole_until_ms > f->now_ms - TRACE_RULES_RECENT_MS);
+           (f->services && f->completeness.hole_until_ms > f->now_ms - TRACE_RULES_RECENT_MS);
 }
 
 /* True if a hole may hide an alarm of this rule. */
 static bool hides_alarm(const struct figures *f, int rule)
 {
-    if (!f->coverage.has_hole || f->is_part)
+    if (!f->completeness.has_hole || f->is_part)
         return false;
     if (rule == HEALTH_SERVICES)
         return f->services && hides_waiting(f);
@@ -67,8 +67,8 @@ struct health_finding hole_rules_reader(const struct figures *f)
 {
     struct health_finding found = finding_make(LEVEL_UNKNOWN, "the history has a hole");
 
-    if (f->coverage.level == COVERAGE_MISSING) {
-        found = finding_make(LEVEL_UNKNOWN, "cannot read %s", f->coverage.why);
+    if (f->completeness.level == COMPLETENESS_MISSING) {
+        found = finding_make(LEVEL_UNKNOWN, "cannot read %s", f->completeness.why);
         found.is_blind = true;
     }
     for (int rule = 0; rule < HEALTH_RULES; rule++)

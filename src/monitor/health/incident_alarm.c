@@ -6,12 +6,13 @@
 #include "base/utf8.h"
 #include "history/incidents/incident_words.h"
 #include "monitor/health/finding.h"
+#include "text/plural.h"
 
 #define REMEDY "see monitor incidents"
 
 static bool can_judge(const struct figures *f)
 {
-    return f->incidents && f->incidents->is_current && coverage_can_judge(&f->coverage) &&
+    return f->incidents && f->incidents->is_current && completeness_can_judge(&f->completeness) &&
            f->settings->incidents != INCIDENTS_IGNORE;
 }
 
@@ -91,7 +92,7 @@ static struct health_finding finding_of(const struct figures *f, const struct in
     incident_add_usual(i, &cause);
     add_common(i, &cause);
     if (others > 0)
-        strbuf_addf(&cause, "; %d more incident%s", others, others == 1 ? "" : "s");
+        strbuf_addf(&cause, "; %d more incident%s", others, PLURAL_S(others));
     alarm.what = what.data;
     alarm.cause = cause.data;
     return finding_alarm(f, alarm);
@@ -120,7 +121,7 @@ struct health_finding incident_alarm_judge(const struct figures *f)
 
     if (f->settings->incidents != INCIDENTS_WARN || !f->incidents)
         return found;
-    if (!coverage_can_judge(&f->coverage))
+    if (!completeness_can_judge(&f->completeness))
         return finding_partial();
     if (!can_judge(f))
         return finding_unjudged(finding_make(LEVEL_OK, "the latest orders are not known"));

@@ -2,7 +2,8 @@
 
 #include <sys/param.h>
 
-#define MINUTE_MS  INT64_C(60000)
+#include "base/time_units.h"
+
 #define PRESENT_MS (5 * MINUTE_MS)
 
 static int64_t newest_record_ms(const struct figures *t)
@@ -19,16 +20,16 @@ static int64_t newest_record_ms(const struct figures *t)
 }
 
 /* In a steady flow, some records always wait. But old ones that were just read are a backlog. */
-static struct horizon while_records_wait(const struct figures *t)
+static struct known_until while_records_wait(const struct figures *t)
 {
-    struct horizon h = {.until_ms = newest_record_ms(t),
-                        .is_behind = t->activity->log.metrics.is_catching_up};
+    struct known_until h = {.until_ms = newest_record_ms(t),
+                            .is_behind = t->flow->log.metrics.is_catching_up};
 
     for (int i = 0; i < t->partition_count; i++) {
         const struct partition *p = t->partitions[i].partition;
 
         if (p->record_ms > 0 && p->newest_ms > p->record_ms + MINUTE_MS &&
-            p->newest_ms > t->activity->newest_ms - MINUTE_MS) {
+            p->newest_ms > t->flow->newest_ms - MINUTE_MS) {
             h.until_ms = MIN(h.until_ms, p->record_ms);
             h.is_behind = true;
         }
@@ -37,16 +38,16 @@ static struct horizon while_records_wait(const struct figures *t)
 }
 
 /* Only the log can say that nothing waited in Kafka at a time without records. */
-static struct horizon of_tracker(const struct figures *t)
+static struct known_until of_tracker(const struct figures *t)
 {
-    const struct activity_log *log = &t->activity->log;
+    const struct tracker_log *log = &t->flow->log;
     const struct lag_reading *last = &log->readings[MAX(log->reading_count - 1, 0)];
     bool has_ended = t->state >= FLOW_STOPPED;
-    struct horizon h = {.until_ms = last->at_ms};
+    struct known_until h = {.until_ms = last->at_ms};
 
-    if (log->reading_count == 0 || (has_ended && t->activity->newest_ms > last->at_ms + MINUTE_MS))
-        h = (struct horizon){.until_ms = newest_record_ms(t),
-                             .is_behind = !has_ended && t->log_age_ms >= 0};
+    if (log->reading_count == 0 || (has_ended && t->flow->newest_ms > last->at_ms + MINUTE_MS))
+        h = (struct known_until){.until_ms = newest_record_ms(t),
+                                 .is_behind = !has_ended && t->log_age_ms >= 0};
     else if (last->lag > 0)
         h = while_records_wait(t);
     else if (has_ended)
@@ -63,17 +64,17 @@ static struct horizon of_tracker(const struct figures *t)
  * none. */
 static bool has_work(const struct figures *t)
 {
-    return t->state < FLOW_STOPPED && !t->activity->log.metrics.has_no_partition;
+    return t->state < FLOW_STOPPED && !t->flow->log.metrics.has_no_partition;
 }
 
-struct horizon horizon_of(const struct figures *f)
+struct known_until known_until_of(const struct figures *f)
 {
-    struct horizon working = {.until_ms = INT64_MAX, .is_current = true};
-    struct horizon latest = {0};
+    struct known_until working = {.until_ms = INT64_MAX, .is_current = true};
+    struct known_until latest = {0};
     const struct figures *t;
 
     for (int i = 0; (t = figures_tracker(f, i)); i++) {
-        struct horizon own = of_tracker(t);
+        struct known_until own = of_tracker(t);
 
         if (own.until_ms >= latest.until_ms)
             latest = own;

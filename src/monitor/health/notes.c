@@ -12,6 +12,7 @@
 #include "monitor/health/figures.h"
 #include "monitor/health/incident_alarm.h"
 #include "monitor/health/watch_rules.h"
+#include "text/plural.h"
 
 /* Writes the text. Returns true, so that a rule can end with it. */
 __attribute__((format(printf, 2, 3))) static bool say(struct note *note, const char *fmt, ...)
@@ -30,7 +31,7 @@ __attribute__((format(printf, 2, 3))) static bool say(struct note *note, const c
 /* The topic that a tracker reads, by its log. Returns NULL if that is unknown or it has ended. */
 static const char *topic_of(const struct figures *tracker)
 {
-    const char *topic = tracker->activity->log.topic;
+    const char *topic = tracker->flow->log.topic;
 
     return *topic && tracker->state < FLOW_STOPPED ? topic : NULL;
 }
@@ -61,7 +62,7 @@ static bool has_never_had_a_record(const struct figures *f, const char *topic)
     int64_t all = 1;
 
     for (int i = 0; (t = figures_tracker(f, i)); i++) {
-        const struct activity_log *log = &t->activity->log;
+        const struct tracker_log *log = &t->flow->log;
 
         if (!topic_of(t) || strcmp(topic_of(t), topic) != 0 || log->metrics_ms < log->started_ms)
             continue;
@@ -174,10 +175,9 @@ static bool find_open_refusals(const struct figures *f, struct note *note)
     if (s->open == 0 || f->is_part || f->health.findings[HEALTH_DLQ].level >= LEVEL_WARN)
         return false;
     return say(note, "%s refusal%s %s; monitor --refused --by-cause lists them",
-               format_count(s->open).text, s->open == 1 ? "" : "s",
+               format_count(s->open).text, PLURAL_S(s->open),
                !s->is_complete ? "may be open, as far as the journal is read"
-               : s->open == 1  ? "is open"
-                               : "are open");
+                               : ONE_OR_MANY(s->open, "is open", "are open"));
 }
 
 static bool find_unread_dismissals(const struct figures *f, struct note *note)
@@ -188,33 +188,34 @@ static bool find_unread_dismissals(const struct figures *f, struct note *note)
 
 static bool find_no_store(const struct figures *f, struct note *note)
 {
-    return f->coverage.lacks_store &&
-           say(note, "Orders and refusals are unknown: %s", f->coverage.why);
+    return f->completeness.lacks_store &&
+           say(note, "Orders and refusals are unknown: %s", f->completeness.why);
 }
 
 static bool find_store_given_up(const struct figures *f, struct note *note)
 {
-    return f->store_given_up && !f->coverage.lacks_store &&
+    return f->store_given_up && !f->completeness.lacks_store &&
            say(note, "The store was removed, and a temporary one is used: %s", f->store_given_up);
 }
 
 static bool find_unread_file(const struct figures *f, struct note *note)
 {
-    return f->coverage.has_hole && f->coverage.level != COVERAGE_MISSING && !f->is_part &&
-           say(note, "Orders may be missing, or further than shown: %s", f->coverage.why);
+    return f->completeness.has_hole && f->completeness.level != COMPLETENESS_MISSING &&
+           !f->is_part &&
+           say(note, "Orders may be missing, or further than shown: %s", f->completeness.why);
 }
 
 static bool find_losses(const struct figures *f, struct note *note)
 {
     LOCAL_STRBUF text = {0};
 
-    coverage_add_losses(&f->coverage, &text);
+    completeness_add_losses(&f->completeness, &text);
     return text.len > 0 && !f->is_part && say(note, "%s", text.data);
 }
 
 static bool find_no_history(const struct figures *f, struct note *note)
 {
-    return f->coverage.is_recent_only && !f->is_part &&
+    return f->completeness.is_recent_only && !f->is_part &&
            say(note, "With --no-history, only the latest orders are counted");
 }
 
@@ -331,7 +332,7 @@ static bool find_overdue_orders(const struct figures *f, struct note *note)
 
     return orders && orders->overdue > 0 && !*orders->rules.overdue_after && !*orders->lacks &&
            say(note, "%s order%s overdue by an estimate; see monitor --overdue",
-               format_count(orders->overdue).text, orders->overdue == 1 ? " is" : "s are");
+               format_count(orders->overdue).text, ONE_OR_MANY(orders->overdue, " is", "s are"));
 }
 
 static bool find_shop_changed(const struct figures *f, struct note *note)
@@ -411,14 +412,14 @@ static bool find_missing_lines(const struct figures *f, struct note *note)
 /* Such records count as processed in all figures. */
 static bool find_assumed(const struct figures *f, struct note *note)
 {
-    const struct spell *assumed = &f->activity->assumed;
+    const struct period *assumed = &f->flow->assumed;
     int64_t open = f->inbox->unconfirmed;
-    bool is_recent = assumed->count > 0 && f->now_ms - assumed->last_ms < ACTIVITY_SPELL_MS;
+    bool is_recent = assumed->count > 0 && f->now_ms - assumed->last_ms < PERIOD_GAP_MS;
 
     return open > 0 && !f->is_part &&
            say(note,
                "%s order%s unconfirmed: the success was only assumed%s; see monitor --refused",
-               format_count(open).text, open == 1 ? " is" : "s are",
+               format_count(open).text, ONE_OR_MANY(open, " is", "s are"),
                is_recent ? ", also in the last 15 minutes" : "");
 }
 
@@ -434,7 +435,7 @@ static bool find_unread_lines(const struct figures *f, struct note *note)
             return say(note,
                        "%" PRIu64 " line%s of %.400s cannot be read, so orders may be missing; a "
                        "journal has one JSON object on each line, of at most 16 MiB",
-                       count, count == 1 ? "" : "s", r->path);
+                       count, PLURAL_S(count), r->path);
         /* A tracker that runs is about to finish the line. */
         if (r->unfinished > 0 && r->behind == 0 && r->writer != WRITER_THERE)
             return say(note, "The last line of %.400s has no newline and is not counted", r->path);
@@ -464,20 +465,20 @@ static bool find_only_simulated(const struct figures *f, struct note *note)
     const struct figures *t;
 
     for (int i = 0; (t = figures_tracker(f, i)); i++) {
-        const struct activity_log *log = &t->activity->log;
+        const struct tracker_log *log = &t->flow->log;
 
         if (log->only_simulated > 0)
             return say(note, "%s order%s only simulated before the handler started; %s",
                        format_count(log->only_simulated).text,
-                       log->only_simulated == 1 ? " was" : "s were", log->simulated_remedy);
+                       ONE_OR_MANY(log->only_simulated, " was", "s were"), log->simulated_remedy);
     }
     return false;
 }
 
 static bool find_progress(const struct figures *f, struct note *note)
 {
-    return f->coverage.level == COVERAGE_READING && !f->is_part &&
-           say(note, "Reading the history, %d %%", f->coverage.percent);
+    return f->completeness.level == COMPLETENESS_READING && !f->is_part &&
+           say(note, "Reading the history, %d %%", f->completeness.percent);
 }
 
 static bool find_notify_fails(const struct figures *f, struct note *note)
@@ -571,7 +572,7 @@ void notes_take(struct notes *notes, const struct figures *f)
         struct note *note = &notes->items[notes->count];
 
         note->kind = (enum note_kind)kind;
-        if (coverage_can_judge(&f->coverage) || !note_rules[kind].needs_history)
+        if (completeness_can_judge(&f->completeness) || !note_rules[kind].needs_history)
             notes->count += note_rules[kind].find(f, note);
     }
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/stable_hash.h"
+#include "base/time_units.h"
 #include "base/url.h"
 #include "monitor/health/change_note.h"
 #include "monitor/health/health.h"
@@ -12,8 +13,7 @@
 #include "monitor/health/incident_alarm.h"
 #include "monitor/health/refusal_alarm.h"
 #include "monitor/health/trace_rules.h"
-
-#define MINUTE_MS 60000
+#include "text/plural.h"
 
 /* The addresses are those of monitor/page/address.js, with the names of record/filter_table.c. */
 #define REFUSED "?refused"
@@ -79,7 +79,7 @@ static void add_rest(struct problems *list, int rule)
     }
     rest.finding = finding_make(list->all.items[list->all.count - 1].finding.level,
                                 "The rule %s finds %s more problem%s", health_rules[rule].name,
-                                format_count(count).text, count == 1 ? "" : "s");
+                                format_count(count).text, PLURAL_S(count));
     rest.finding.count = count;
     rest.list = rule == HEALTH_DLQ ? REFUSED : NULL;
     keep(list, &rest);
@@ -142,15 +142,16 @@ static bool is_blind(const struct figures *f, int rule)
 
 static bool lacks_history(const struct figures *f)
 {
-    return !coverage_can_judge(&f->coverage) || !coverage_is_read(&f->coverage) ||
-           f->coverage.level == COVERAGE_MISSING;
+    return !completeness_can_judge(&f->completeness) || !completeness_is_read(&f->completeness) ||
+           f->completeness.level == COMPLETENESS_MISSING;
 }
 
 /* True if the store may lack what has happened to the orders lately. */
 static bool lacks_orders(const struct figures *f)
 {
     return lacks_history(f) || f->health.stale_since_ms ||
-           (f->coverage.has_hole && f->coverage.hole_until_ms > f->now_ms - TRACE_RULES_RECENT_MS);
+           (f->completeness.has_hole &&
+            f->completeness.hole_until_ms > f->now_ms - TRACE_RULES_RECENT_MS);
 }
 
 /* ---- a rule as a whole, or at one tracker of several ---- */
@@ -342,10 +343,10 @@ static void list_refusals(struct problems *list, const struct figures *f, int ru
     struct problem whole = problem_of_rule(f, rule);
 
     list->is_blind[rule] |=
-        lacks_orders(f) || (f->coverage.has_hole && f->settings->refused_warn_ms);
+        lacks_orders(f) || (f->completeness.has_hole && f->settings->refused_warn_ms);
     if (whole.finding.level < LEVEL_WARN)
         return;
-    if (coverage_can_judge(&f->coverage))
+    if (completeness_can_judge(&f->completeness))
         add_causes(list, f);
     whole.finding.is_repeat |= lacks_history(f); /* the causes will soon be known */
     if (list->listed[rule] == 0)
@@ -363,7 +364,7 @@ static void add_status(struct problems *list, const struct figures *f, int row)
     struct alarm_part name = finding_part("orders are overdue in the status %s", s->label);
     struct alarm_part what =
         finding_part("%s order%s overdue in the status %s", format_count(s->overdue).text,
-                     s->overdue == 1 ? " is" : "s are", s->label);
+                     ONE_OR_MANY(s->overdue, " is", "s are"), s->label);
     struct text_buffer cause = format_text(
         "the longest wait is %s", format_wait(f->now_ms - s->longest_overdue.since_ms).text);
     struct alarm alarm = {
@@ -383,7 +384,7 @@ static void list_overdue(struct problems *list, const struct figures *f, int rul
 {
     const struct order_summary *orders = f->order_summary;
 
-    list->is_blind[rule] |= lacks_history(f) || f->coverage.has_hole;
+    list->is_blind[rule] |= lacks_history(f) || f->completeness.has_hole;
     for (int row = 0; f->health.findings[rule].level >= LEVEL_WARN && row < STATUS_ROWS; row++)
         if (orders->statuses[row].overdue > 0)
             add_status(list, f, row);

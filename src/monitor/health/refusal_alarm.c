@@ -6,6 +6,7 @@
 #include "actions/inbox_commands.h"
 #include "monitor/health/finding.h"
 #include "record/cause.h"
+#include "text/plural.h"
 
 #define COMMAND_MAX 200 /* bytes; a longer one may not fit into the finding */
 #define PLACES_MAX  10  /* more refusals never fit into such a command */
@@ -14,11 +15,11 @@
 
 const struct inbox_cause *refusal_alarm_cause(const struct figures *f, int64_t since_ms)
 {
-    for (size_t i = 0; coverage_can_judge(&f->coverage) && i < f->inbox->cause_count; i++) {
+    for (size_t i = 0; completeness_can_judge(&f->completeness) && i < f->inbox->cause_count; i++) {
         const struct inbox_cause *c = &f->inbox->causes[i];
 
         for (size_t k = 0; k < c->open && c->refusals[k]->refused_ms >= since_ms; k++)
-            if (!f->is_part || c->refusals[k]->journal == f->activity->number)
+            if (!f->is_part || c->refusals[k]->journal == f->flow->number)
                 return c;
     }
     return NULL;
@@ -37,21 +38,20 @@ int refusal_alarm_tracker(const struct figures *f)
 struct text_buffer refusal_alarm_open(const struct figures *f, const struct inbox_cause *named)
 {
     int64_t count = f->inbox->open - (named ? (int64_t)named->open : 0);
-    const char *verb = !f->inbox->is_complete ? "may be" : count == 1 ? "is" : "are";
+    const char *verb = !f->inbox->is_complete ? "may be" : ONE_OR_MANY(count, "is", "are");
 
     if (count == 0)
         return (struct text_buffer){""};
     return format_text("; %s %s refusal%s %s open%s", format_count(count).text,
-                       named ? "more" : "older", count == 1 ? "" : "s", verb,
-                       !named       ? ""
-                       : count == 1 ? " with another cause"
-                                    : " with other causes");
+                       named ? "more" : "older", PLURAL_S(count), verb,
+                       !named ? ""
+                              : ONE_OR_MANY(count, " with another cause", " with other causes"));
 }
 
 static bool offers_redrive(const struct figures *f, const struct inbox_cause *c, bool is_for_chat,
                            struct strbuf *out)
 {
-    if (c->is_shape || c->refusals[0]->is_foreign || f->activity->log.dlq_lost_ms >= c->first_ms)
+    if (c->is_shape || c->refusals[0]->is_foreign || f->flow->log.dlq_lost_ms >= c->first_ms)
         return false;
     if (is_for_chat && (c->open > PLACES_MAX || !inbox_add_redrive_by_places(f->inbox, c, out)))
         return false;
@@ -76,7 +76,7 @@ static struct alarm_part advise(const struct figures *f, const struct inbox_caus
     const struct refusal *example = c->refusals[0];
     LOCAL_STRBUF command = {0};
     bool can_resend = offers_redrive(f, c, is_for_chat, &command);
-    bool runs_command = strcmp(f->activity->log.kind, "command") == 0;
+    bool runs_command = strcmp(f->flow->log.kind, "command") == 0;
 
     if (example->is_by_handler && can_resend)
         return finding_part("once that is corrected%s, %s sends them again",
@@ -117,11 +117,12 @@ static struct health_finding describe(const struct figures *f, const struct inbo
     LOCAL_STRBUF what = {0};
 
     strbuf_addf(&what, "%s %s%s", format_count(count).text, is_traced ? "record" : "order",
-                count == 1 ? "" : "s");
+                PLURAL_S(count));
     if (count != (int64_t)c->open) /* the inbox counts each refused event */
         strbuf_addf(&what, " (%s events)", format_count((int64_t)c->open).text);
     strbuf_addf(&what, " %s refused",
-                is_over ? (count == 1 ? "was" : "were") : (count == 1 ? "has been" : "have been"));
+                is_over ? (ONE_OR_MANY(count, "was", "were"))
+                        : (ONE_OR_MANY(count, "has been", "have been")));
     if (c->service && (is_traced || f->inbox->has_several_services))
         strbuf_addf(&what, " by %s", c->service);
     return explain(f, c,
@@ -166,17 +167,18 @@ struct health_finding refusal_alarm_overdue(const struct figures *f, struct heal
     if (!limit_ms || f->is_part)
         return quiet;
     if (!s->open || f->now_ms - s->oldest_ms < limit_ms)
-        return !coverage_can_judge(&f->coverage) || f->coverage.is_recent_only ? unknown : quiet;
+        return !completeness_can_judge(&f->completeness) || f->completeness.is_recent_only ? unknown
+                                                                                           : quiet;
     /* A line that was not read may have closed them. */
-    if (!coverage_can_judge(&f->coverage) ||
-        !has_open_between(s, f->coverage.hole_until_ms, f->now_ms - limit_ms))
+    if (!completeness_can_judge(&f->completeness) ||
+        !has_open_between(s, f->completeness.hole_until_ms, f->now_ms - limit_ms))
         return unknown;
     while (oldest->first_ms != s->oldest_ms)
         oldest++;
     for (size_t i = 0; i < oldest->open; i++)
         count += f->now_ms - oldest->refusals[i]->first_ms >= limit_ms;
     what = format_text("%s refusal%s been open for more than %s", format_count(count).text,
-                       count == 1 ? " has" : "s have", format_wait(limit_ms).text);
+                       ONE_OR_MANY(count, " has", "s have"), format_wait(limit_ms).text);
     return explain(f, oldest,
                    (struct alarm){.level = LEVEL_WARN, .what = what.text, .count = count},
                    refusal_alarm_open(f, oldest).text);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/time_units.h"
 #include "history/summary/overdue.h"
 #include "monitor/health/finding.h"
 #include "monitor/health/health.h"
@@ -14,10 +15,10 @@
 #include "monitor/health/trace_rules.h"
 #include "monitor/health/watch_rules.h"
 #include "text/format.h"
+#include "text/plural.h"
 
 #define MIN_SAMPLE   20
 #define QUARTER_MS   (INT64_C(15) * 60 * 1000)
-#define MINUTE_MS    60000
 #define READ_LAG_MS  2000
 #define BURST_MIN    5
 #define BURST_SIGMAS 3.0
@@ -43,7 +44,7 @@ static struct health_finding halt(const struct figures *f, enum level level, con
 
 static struct health_finding judge_ended(const struct figures *f)
 {
-    const char *why = f->activity->log.failure;
+    const char *why = f->flow->log.failure;
     int64_t sign_ms = figures_min_known(f->log_age_ms, f->event_age_ms);
 
     if (f->state == FLOW_GONE)
@@ -73,13 +74,13 @@ static struct health_finding judge_waiting(const struct figures *f)
 /* Who else is in the group may explain where orders are. Returns "" if nobody is. */
 static struct alarm_part others_in_group(const struct figures *f)
 {
-    const struct activity_log *log = &f->activity->log;
+    const struct tracker_log *log = &f->flow->log;
     bool has_all =
         log->metrics.assigned > 0 && log->metrics.assigned == log->metrics.topic_partitions;
 
     if (!*log->others)
         return (struct alarm_part){""};
-    if (f->activity->is_watched)
+    if (f->flow->is_watched)
         return finding_part("in the group: %s", log->others);
     return finding_part("also in the group%s: %s", has_all ? ", without orders" : "", log->others);
 }
@@ -87,7 +88,7 @@ static struct alarm_part others_in_group(const struct figures *f)
 /* It may be there for the case that another one fails, or somebody has started one too many. */
 static struct health_finding judge_standby(const struct figures *f)
 {
-    const struct activity_log *log = &f->activity->log;
+    const struct tracker_log *log = &f->flow->log;
     struct health_finding found =
         halt(f, LEVEL_WARN, "Another tracker of the group has got all orders",
              f->now_ms - log->revoked_ms, log->others,
@@ -149,12 +150,11 @@ static struct health_finding judge_signs(const struct figures *f)
         return halt(f, LEVEL_WARN, "No order has been handled", f->event_age_ms, NULL,
                     "whether some wait is unknown");
     case FLOW_STUCK:
-        if (f->activity->is_watched) /* some programs commit every few minutes only */
+        if (f->flow->is_watched) /* some programs commit every few minutes only */
             return halt(f, age_ms / MINUTE_MS < 5 ? LEVEL_WARN : level,
                         "The group has committed nothing", age_ms, NULL, others_in_group(f).text);
         if (f->errors_60s > 0)
-            return halt(f, level, "No order has been handled", age_ms, f->activity->log.error,
-                        NULL);
+            return halt(f, level, "No order has been handled", age_ms, f->flow->log.error, NULL);
         return halt(f, level, "No order has been handled", age_ms, NULL,
                     finding_part("the log says more: %s", f->log_reader.path).text);
     case FLOW_STOPPED:
@@ -174,7 +174,7 @@ static struct health_finding judge_freshness(const struct figures *f)
 
     if (found.level >= LEVEL_WARN) /* a stop is final, and a silence has lasted long enough */
         found.at_once = found.level;
-    if (found.level == LEVEL_OK && *f->activity->log.others)
+    if (found.level == LEVEL_OK && *f->flow->log.others)
         snprintf(found.text + len, sizeof(found.text) - len, "; %s", others_in_group(f).text);
     return found;
 }
@@ -199,7 +199,7 @@ static int64_t down_ms(const struct figures *f)
 {
     int64_t longest_ms = f->processor_down_ms;
 
-    for (int i = 0; i < f->partition_count && f->activity->is_watched; i++) {
+    for (int i = 0; i < f->partition_count && f->flow->is_watched; i++) {
         const struct partition *p = f->partitions[i].partition;
         int64_t age_ms = p->record_ms > 0 ? f->now_ms - p->record_ms : 0;
 
@@ -211,7 +211,7 @@ static int64_t down_ms(const struct figures *f)
 
 static struct health_finding judge_processor(const struct figures *f)
 {
-    const struct activity_log *log = &f->activity->log;
+    const struct tracker_log *log = &f->flow->log;
 
     if (f->state == FLOW_GONE)
         return finding_unjudged(finding_make(LEVEL_OK, "the tracker does not run"));
@@ -257,16 +257,16 @@ static struct health_finding symptom(struct health_finding f)
 }
 
 /* What is over, but matters: WARN for 15 minutes. */
-static bool is_recent(const struct figures *f, const struct spell *s)
+static bool is_recent(const struct figures *f, const struct period *s)
 {
     return s->last_ms > 0 && f->now_ms - s->last_ms < QUARTER_MS;
 }
 
 static struct health_finding judge_progress(const struct figures *f)
 {
-    const struct activity_log *log = &f->activity->log;
-    const struct spell *again = &f->activity->repeated;
-    const struct spell *skips = &log->skips;
+    const struct tracker_log *log = &f->flow->log;
+    const struct period *again = &f->flow->repeated;
+    const struct period *skips = &log->skips;
     struct health_finding found;
     struct text_buffer what;
 
@@ -341,8 +341,8 @@ static bool is_burst(int64_t bad, int64_t received, double limit)
 /* How many orders were refused lately, and how many still are. */
 static int64_t refused_lately(const struct figures *f, int64_t *still)
 {
-    return inbox_count_orders(f->inbox, f->activity->refused.first_ms,
-                              f->is_part ? f->activity->number : -1, still);
+    return inbox_count_orders(f->inbox, f->flow->refused.first_ms,
+                              f->is_part ? f->flow->number : -1, still);
 }
 
 static struct health_finding judge_success(const struct figures *f)
@@ -365,7 +365,7 @@ static struct health_finding judge_success(const struct figures *f)
     struct health_finding found;
     int64_t still;
 
-    if ((level > LEVEL_OK || burst > LEVEL_OK) && is_recent(f, &f->activity->refused) &&
+    if ((level > LEVEL_OK || burst > LEVEL_OK) && is_recent(f, &f->flow->refused) &&
         refused_lately(f, &still) > 0 && still == 0)
         found = finding_make(LEVEL_OK, "all refused orders have been processed since");
     else if (burst > level)
@@ -387,7 +387,7 @@ static struct health_finding judge_success(const struct figures *f)
 
 static struct health_finding judge_errors(const struct figures *f)
 {
-    const struct activity_log *log = &f->activity->log;
+    const struct tracker_log *log = &f->flow->log;
 
     if (f->errors_60s < 0)
         return finding_make(LEVEL_UNKNOWN,
@@ -411,19 +411,19 @@ static struct health_finding judge_closed(const struct figures *f)
     int64_t unprocessed;
     int64_t orders = refused_lately(f, &unprocessed);
 
-    if (!coverage_can_judge(&f->coverage) ||
+    if (!completeness_can_judge(&f->completeness) ||
         orders == 0) /* the store does not know yet what has become of them */
         return finding_alarm(f, (struct alarm){.level = LEVEL_WARN,
                                                .what = "Orders have been refused",
-                                               .since_ms = f->activity->refused.first_ms,
+                                               .since_ms = f->flow->refused.first_ms,
                                                .remedy = "monitor --refused lists them"});
     return finding_alarm(
         f, (struct alarm){.level = LEVEL_WARN,
                           .what = format_text("%s order%s refused", format_count(orders).text,
-                                              orders == 1 ? " was" : "s were")
+                                              ONE_OR_MANY(orders, " was", "s were"))
                                       .text,
-                          .since_ms = f->activity->refused.first_ms,
-                          .until_ms = f->activity->refused.last_ms,
+                          .since_ms = f->flow->refused.first_ms,
+                          .until_ms = f->flow->refused.last_ms,
                           .count = orders,
                           .cause = finding_part("all %s since%s",
                                                 unprocessed ? "dealt with" : "processed",
@@ -438,18 +438,18 @@ static struct health_finding judge_dlq(const struct figures *f)
                      (double)f->minute.dlq * 100 > limit * (double)f->minute.received;
     bool has_burst = is_burst(f->last_10s.dlq, f->last_10s.received, limit / 100);
     bool is_over = f->minute.dlq == 0;
-    const struct inbox_cause *cause = refusal_alarm_cause(f, f->activity->refused.first_ms);
+    const struct inbox_cause *cause = refusal_alarm_cause(f, f->flow->refused.first_ms);
     struct health_finding found;
 
     if (f->minute.dlq < 0)
         return refusal_alarm_overdue(f, finding_make(LEVEL_UNKNOWN, "not known"));
-    if (is_over && !is_recent(f, &f->activity->refused))
+    if (is_over && !is_recent(f, &f->flow->refused))
         return refusal_alarm_overdue(f, finding_make(LEVEL_OK, "none in 15 min"));
     found = cause ? refusal_alarm(f, cause,
                                   !is_over && (is_minute || has_burst) ? LEVEL_CRIT : LEVEL_WARN,
                                   is_over)
                   : refusal_alarm_overdue(f, judge_closed(f));
-    if (!coverage_can_judge(&f->coverage) && !is_over &&
+    if (!completeness_can_judge(&f->completeness) && !is_over &&
         (is_minute || has_burst)) /* the counts alone show that */
         found.level = LEVEL_CRIT;
     found.at_once = has_burst && cause ? LEVEL_CRIT : LEVEL_OK;
@@ -463,7 +463,7 @@ static struct health_finding judge_dlq(const struct figures *f)
 static bool is_delay_over(const struct figures *f)
 {
     return (f->lag.messages == 0 && f->lag.age_ms < f->event_age_ms) ||
-           (double)f->activity->in_time * f->late_share >= 3;
+           (double)f->flow->in_time * f->late_share >= 3;
 }
 
 /* Orders that are older than the tracker's run waited for its start. Their latency says nothing
@@ -483,13 +483,13 @@ static struct health_finding judge_delay(const struct figures *f)
     if (level > LEVEL_OK && is_minute && f->start_age_ms >= 0 &&
         (f->is_backlog || f->start_age_ms < LATENCY_MS))
         return finding_make(LEVEL_OK, "orders from before the start are processed");
-    if (f->activity->is_watched) /* other programs commit every few seconds */
+    if (f->flow->is_watched) /* other programs commit every few seconds */
         return finding_make(LEVEL_OK, "orders are committed within %s", format_latency(p99).text);
     if (level == LEVEL_OK)
         return finding_make(level, "orders are handled within %s", format_latency(p99).text);
     if (is_delay_over(f))
         return finding_make(LEVEL_OK, "the newest orders are in time");
-    delay = delays_latest(&f->activity->delays, f->now_ms, 0);
+    delay = delays_latest(&f->flow->delays, f->now_ms, 0);
     return halt(f, level, "Orders are delayed", delay.first_ms ? f->now_ms - delay.first_ms : p99,
                 format_text("they are handled %s after they were made%s%s",
                             format_latency(p99).text,
@@ -505,7 +505,7 @@ static struct health_finding judge_delay(const struct figures *f)
 static bool is_caught_up(const struct figures *f)
 {
     return f->lag.messages == 0 ||
-           (f->activity->in_time >= 3 && (double)f->lag.messages <= 2 + 2 * f->rate_10s);
+           (f->flow->in_time >= 3 && (double)f->lag.messages <= 2 + 2 * f->rate_10s);
 }
 
 #define REMAINS "the warning ends 15 minutes after that time"
@@ -524,8 +524,8 @@ static const char *after_delay(const struct figures *f, bool was_outage)
 static struct health_finding judge_latency(const struct figures *f)
 {
     struct health_finding found = judge_delay(f);
-    const struct spell *late = &f->activity->late;
-    const struct spell *o = &f->activity->log.outage;
+    const struct period *late = &f->flow->late;
+    const struct period *o = &f->flow->log.outage;
     const char *what = o->why;
     struct delay when = {0};
 
@@ -533,12 +533,12 @@ static struct health_finding judge_latency(const struct figures *f)
         o = late;
         what = late->count * 100 > f->quarter.received ? "Orders were delayed" : "";
     }
-    if (found.level > LEVEL_UNKNOWN || f->tracker_count || f->activity->is_watched || !*what ||
-        !is_recent(f, o) || o->last_ms - o->first_ms < ACTIVITY_OUTAGE_MS ||
+    if (found.level > LEVEL_UNKNOWN || f->tracker_count || f->flow->is_watched || !*what ||
+        !is_recent(f, o) || o->last_ms - o->first_ms < TRACKER_LOG_OUTAGE_MS ||
         late->last_ms < o->first_ms)
         return found;
     if (o == late)
-        when = delays_latest(&f->activity->delays, f->now_ms, ACTIVITY_OUTAGE_MS);
+        when = delays_latest(&f->flow->delays, f->now_ms, TRACKER_LOG_OUTAGE_MS);
     if (when.last_ms < o->first_ms) /* an outage, or late orders that are spread evenly */
         when = (struct delay){o->first_ms, o->last_ms};
     return symptom(finding_alarm(f, (struct alarm){LEVEL_WARN, what, when.first_ms, when.last_ms,
@@ -581,8 +581,9 @@ static struct health_finding judge_reader(const struct figures *f)
         found.is_blind = true;
         return found;
     }
-    if (f->coverage.lacks_store && (f->services || f->settings->refused_warn_ms ||
-                                    (f->order_summary && *f->order_summary->rules.overdue_after))) {
+    if (f->completeness.lacks_store &&
+        (f->services || f->settings->refused_warn_ms ||
+         (f->order_summary && *f->order_summary->rules.overdue_after))) {
         found = finding_make(LEVEL_UNKNOWN, "some rules cannot judge without a store");
         found.is_blind = true;
         return found;
@@ -590,7 +591,7 @@ static struct health_finding judge_reader(const struct figures *f)
     if (f->read_lag_ms > READ_LAG_MS)
         return finding_make(LEVEL_WARN, "The monitor is %.1f s behind the journal",
                             (double)f->read_lag_ms / 1000.0);
-    if (f->coverage.has_hole && !f->coverage.lacks_store && !f->is_part)
+    if (f->completeness.has_hole && !f->completeness.lacks_store && !f->is_part)
         return hole_rules_reader(f);
     return finding_make(LEVEL_OK, "the monitor has read everything");
 }
@@ -599,7 +600,7 @@ static struct health_finding judge_reader(const struct figures *f)
 static struct health_finding judge_disk(const struct figures *f)
 {
     struct text_buffer left = format_bytes((double)f->disk_free);
-    const struct spell *blocked = &f->activity->log.journal;
+    const struct period *blocked = &f->flow->log.journal;
 
     if (blocked->first_ms && f->state < FLOW_STOPPED)
         return halt(f, LEVEL_CRIT,
@@ -622,14 +623,14 @@ static struct health_finding judge_disk(const struct figures *f)
 
 static bool has_overdue_after_hole(const struct figures *f)
 {
-    const struct answers *a = f->activity->answers;
+    const struct answers *a = f->flow->answers;
     struct order_list list;
     bool has_any;
 
     a->list(a->self,
             LIST_OLDEST(1, LIST_WHERE(SELECT_OVERDUE, ""),
                         LIST_WHERE(SELECT_AFTER, rfc3339_text(&(struct rfc3339_text){0},
-                                                              f->coverage.hole_until_ms))),
+                                                              f->completeness.hole_until_ms))),
             &list);
     has_any = list.rows.count > 0;
     order_list_release(&list);
@@ -647,9 +648,10 @@ static struct health_finding judge_overdue(const struct figures *f)
     if (*f->order_summary->lacks)
         return finding_unjudged(
             finding_make(LEVEL_OK, "unknown, as these journals lack %s", f->order_summary->lacks));
-    if (f->coverage.is_recent_only && !f->order_summary->overdue)
+    if (f->completeness.is_recent_only && !f->order_summary->overdue)
         return finding_partial();
-    if (f->coverage.hole_until_ms > 0 && f->order_summary->overdue && !has_overdue_after_hole(f))
+    if (f->completeness.hole_until_ms > 0 && f->order_summary->overdue &&
+        !has_overdue_after_hole(f))
         return finding_unjudged(
             finding_make(LEVEL_OK, "unknown, as a journal file cannot be read"));
     if (!f->order_summary->overdue && *f->order_summary->unknown_limit)
@@ -663,7 +665,7 @@ static struct health_finding judge_overdue(const struct figures *f)
         (struct alarm){
             .level = is_set ? LEVEL_WARN : LEVEL_OK,
             .what = format_text("%s order%s overdue", format_count(f->order_summary->overdue).text,
-                                f->order_summary->overdue == 1 ? " is" : "s are")
+                                ONE_OR_MANY(f->order_summary->overdue, " is", "s are"))
                         .text,
             .count = f->order_summary->overdue,
             .cause = text,

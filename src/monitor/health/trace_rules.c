@@ -4,17 +4,13 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/time_units.h"
 #include "monitor/health/finding.h"
 #include "monitor/health/refusal_alarm.h"
+#include "text/plural.h"
 
-#define MINUTE_MS    60000
 #define BURST_MIN    5 /* one refused order is no emergency */
 #define OTHERS_NAMED 3
-
-static const char *plural(int64_t count)
-{
-    return count == 1 ? "" : "s";
-}
 
 /* ---- the trace itself ---- */
 
@@ -53,14 +49,14 @@ static bool lacks_all_orders(const struct service_summary *s)
 
 struct health_finding trace_rules_progress(const struct figures *f)
 {
-    const struct activity_log *log = &f->activity->log;
+    const struct tracker_log *log = &f->flow->log;
     int64_t blind_ms = f->now_ms - f->groups_seen_ms;
 
     if (f->processor_down_ms >= 0 && f->state < FLOW_STOPPED)
         return finding_alarm(f, (struct alarm){LEVEL_CRIT, "The trace cannot read records",
                                                f->now_ms - f->processor_down_ms, .waits = true,
                                                .cause = log->processor.why});
-    if (coverage_can_judge(&f->coverage) && lacks_all_orders(f->services) &&
+    if (completeness_can_judge(&f->completeness) && lacks_all_orders(f->services) &&
         f->state < FLOW_STOPPED)
         return blindness(f, "The trace has been unable to read any topic with orders",
                          figures_age(f->now_ms, f->services->listed_ms));
@@ -75,7 +71,7 @@ struct health_finding trace_rules_progress(const struct figures *f)
         return finding_make(LEVEL_UNKNOWN, "lag not reported%s",
                             f->log_reader.state == READER_NONE ? ": there is no log" : "");
     return finding_make(LEVEL_OK, "%s record%s not read yet", format_count(f->lag.messages).text,
-                        plural(f->lag.messages));
+                        PLURAL_S(f->lag.messages));
 }
 
 /* ---- do the services keep up? ---- */
@@ -140,7 +136,7 @@ static void add_others(const struct figures *f, const struct service *worst, str
         const struct service *v = &f->services->all.items[i];
 
         if (v != worst && trace_rules_service_level(f, v) > LEVEL_OK && count++ < OTHERS_NAMED)
-            strbuf_addf(out, "%s%s", count == 1 ? "; also in trouble: " : ", ", v->name);
+            strbuf_addf(out, "%s%s", ONE_OR_MANY(count, "; also in trouble: ", ", "), v->name);
     }
     if (count > OTHERS_NAMED)
         strbuf_addf(out, " and %d more", count - OTHERS_NAMED);
@@ -191,16 +187,16 @@ struct health_finding trace_rules_services(const struct figures *f)
     size_t count = f->services->all.count;
     struct health_finding found;
 
-    if (!coverage_can_judge(&f->coverage) ||
-        (f->coverage.is_recent_only && (!worst || trace_rules_service_level(f, worst) == LEVEL_OK)))
+    if (!completeness_can_judge(&f->completeness) ||
+        (f->completeness.is_recent_only &&
+         (!worst || trace_rules_service_level(f, worst) == LEVEL_OK)))
         return finding_partial();
     if (!worst)
         return finding_unjudged(finding_make(LEVEL_OK, "no service is known"));
     if (trace_rules_service_level(f, worst) == LEVEL_OK && f->state >= FLOW_STOPPED)
         return finding_unjudged(finding_make(LEVEL_OK, "the trace does not run"));
     if (trace_rules_service_level(f, worst) == LEVEL_OK)
-        return finding_make(LEVEL_OK, "none of %zu service%s is stuck", count,
-                            plural((int64_t)count));
+        return finding_make(LEVEL_OK, "none of %zu service%s is stuck", count, PLURAL_S(count));
     found = judge_service(f, worst, true);
     found.at_once = found.level; /* it has lasted long enough */
     return found;
@@ -245,7 +241,7 @@ struct health_finding trace_rules_refusals(const struct figures *f)
 {
     const struct inbox_cause *c = refusal_alarm_cause(f, f->now_ms - TRACE_RULES_RECENT_MS + 1);
 
-    if (!coverage_can_judge(&f->coverage))
+    if (!completeness_can_judge(&f->completeness))
         return finding_partial();
     if (c)
         return refusal_alarm(f, c, trace_rules_refusal_level(f, c), false);

@@ -1,13 +1,13 @@
 #include "monitor/health/watch_rules.h"
 
 #include "monitor/health/finding.h"
+#include "text/plural.h"
 
 const struct watch_report *watch_rules_report(const struct figures *f, int i)
 {
     const struct figures *tracker = figures_tracker(f, i);
 
-    return tracker && tracker->activity->log.has_watch_report ? &tracker->activity->log.watch
-                                                              : NULL;
+    return tracker && tracker->flow->log.has_watch_report ? &tracker->flow->log.watch : NULL;
 }
 
 static bool has_unknown_refusals(const struct figures *f)
@@ -20,16 +20,16 @@ static bool has_unknown_refusals(const struct figures *f)
 
 bool watch_rules_only_takes(const struct figures *f)
 {
-    const struct activity *d = f->activity;
+    const struct flow_summary *d = f->flow;
 
-    return (d->taken_ms > 0 && d->processed_ms - d->taken_ms < ACTIVITY_SPELL_MS) ||
+    return (d->taken_ms > 0 && d->processed_ms - d->taken_ms < PERIOD_GAP_MS) ||
            has_unknown_refusals(f);
 }
 
 static struct health_finding judge_group(const struct figures *f, const struct watch_report *r)
 {
     bool is_stuck = r->state == GROUP_STUCK;
-    const char *members = f->activity->log.others;
+    const char *members = f->flow->log.others;
     struct alarm_part cause;
     struct health_finding found;
 
@@ -47,7 +47,7 @@ static struct health_finding judge_group(const struct figures *f, const struct w
 /* The rule processor says whether orders wait for too long. */
 static struct health_finding judge_waiting(const struct figures *f)
 {
-    const char *members = f->activity->log.others;
+    const char *members = f->flow->log.others;
 
     return finding_make(LEVEL_OK, "the lag of the group is %s%s%s",
                         format_count(f->lag.messages).text, *members ? "; in the group: " : "",
@@ -58,7 +58,7 @@ static struct health_finding judge_late(const struct figures *f, const struct wa
 {
     struct text_buffer what =
         format_text("%s dead letter%s come after the commit", format_count(r->late_count).text,
-                    r->late_count == 1 ? " has" : "s have");
+                    ONE_OR_MANY(r->late_count, " has", "s have"));
 
     return finding_alarm(f, (struct alarm){LEVEL_WARN, what.text, r->late_first_ms,
                                            .count = r->late_count,
@@ -73,8 +73,7 @@ struct health_finding watch_rules_revise(const struct figures *f, int rule,
 
     if (f->tracker_count && rule == HEALTH_PROCESSOR && watch_rules_report(f, 0))
         return finding_make(LEVEL_OK, "each tracker is judged by itself");
-    if (r && rule == HEALTH_PROCESSOR && f->state < FLOW_STOPPED &&
-        !f->activity->log.is_registry_down)
+    if (r && rule == HEALTH_PROCESSOR && f->state < FLOW_STOPPED && !f->flow->log.is_registry_down)
         return judge_group(f, r);
     if (r && rule == HEALTH_FRESHNESS && f->lag.messages > 0 &&
         (f->state == FLOW_IDLE || f->state == FLOW_STUCK) && usual.level != LEVEL_UNKNOWN)

@@ -10,9 +10,9 @@
  * Three things keep the chat quiet:
  *
  *   Flapping:  a problem that comes back must stay away for twice its pause, and for at least
- *              HERALD_CALM_MS, before its next end is announced.
+ *              ANNOUNCER_CALM_MS, before its next end is announced.
  *   Together:  news waits a moment for other news that is about to be due.
- *   Busy:      a source with many messages gets one only after HERALD_BUSY_WAIT_MS, unless its news
+ *   Busy:      a source with many messages gets one only after ANNOUNCER_BUSY_WAIT_MS, unless its news
  *              is worse than all its open problems. A fault may have a new cause in each order.
  *
  * Scripts act on the verdict in a message. So a verdict that becomes CRIT or OK gets a message even
@@ -25,10 +25,9 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "base/time_units.h"
 #include "monitor/health/finding.h"
 
-#define HOUR_MS     (INT64_C(60) * 60 * 1000)
-#define DAY_MS      (24 * HOUR_MS)
 #define CALM_MAX_MS (4 * HOUR_MS)
 #define GATHER_MS   15000
 #define GROWTH      10
@@ -55,7 +54,7 @@ static void episode_release(struct episode *e)
 
 /* ---- observing ---- */
 
-static struct episode *episode_of(struct herald *h, const struct problem *p)
+static struct episode *episode_of(struct announcer *h, const struct problem *p)
 {
     struct episode *added;
 
@@ -69,7 +68,7 @@ static struct episode *episode_of(struct herald *h, const struct problem *p)
     return added;
 }
 
-static void count_time(struct herald *h, struct episode *e, int64_t passed_ms)
+static void count_time(struct announcer *h, struct episode *e, int64_t passed_ms)
 {
     if (e->sighting == SEEN_PRESENT) {
         e->present_ms += passed_ms;
@@ -83,13 +82,13 @@ static void count_time(struct herald *h, struct episode *e, int64_t passed_ms)
         e->present_ms = 0;
 }
 
-static void see_listed(struct herald *h, const struct problem *p, int rank)
+static void see_listed(struct announcer *h, const struct problem *p, int rank)
 {
     struct episode *e = episode_of(h, p);
     LOCAL_STRBUF text = {0};
 
     if (e->has_ended && !e->is_open && !p->finding.is_repeat)
-        e->calm_ms = MIN(MAX(MAX(e->calm_ms, HERALD_CALM_MS), 2 * e->gone_ms), CALM_MAX_MS);
+        e->calm_ms = MIN(MAX(MAX(e->calm_ms, ANNOUNCER_CALM_MS), 2 * e->gone_ms), CALM_MAX_MS);
     if (e->level != p->finding.level)
         e->level_ms = h->now_ms;
     e->sighting = p->finding.is_repeat ? SEEN_REPEAT : SEEN_PRESENT;
@@ -104,7 +103,7 @@ static void see_listed(struct herald *h, const struct problem *p, int rank)
     mem_replace(&e->list, p->list ? p->list : "");
 
     /* A fall is no news, but a rise after a long one is. */
-    if (e->level < e->announced_level && h->now_ms - e->level_ms >= HERALD_CALM_MS)
+    if (e->level < e->announced_level && h->now_ms - e->level_ms >= ANNOUNCER_CALM_MS)
         e->announced_level = e->level;
 }
 
@@ -119,7 +118,7 @@ static enum sighting why_missing(const struct episode *e, const struct problems 
 }
 
 /* While the chat is down, a problem that it has never heard of is kept for a day after its end. */
-static bool is_forgotten(const struct herald *h, const struct episode *e)
+static bool is_forgotten(const struct announcer *h, const struct episode *e)
 {
     if (e->is_open || is_listed(e))
         return false;
@@ -130,7 +129,7 @@ static bool is_forgotten(const struct herald *h, const struct episode *e)
     return e->gone_ms >= MAX(h->hold_ms, e->calm_ms) + HOUR_MS;
 }
 
-static void forget(struct herald *h)
+static void forget(struct announcer *h)
 {
     size_t kept = 0;
 
@@ -145,7 +144,7 @@ static void forget(struct herald *h)
 
 /* The level closest to `found` that has lasted long enough. On the way between OK and WARN the
  * verdict does not pass through UNKNOWN. */
-static enum level lasting_level(const struct herald *h)
+static enum level lasting_level(const struct announcer *h)
 {
     bool rises = h->found > h->lasting;
 
@@ -158,18 +157,18 @@ static enum level lasting_level(const struct herald *h)
     return h->lasting;
 }
 
-static void see_verdict(struct herald *h, const struct figures *f)
+static void see_verdict(struct announcer *h, const struct figures *f)
 {
     for (int i = LEVEL_OK; i < LEVELS; i++)
         if (((int)f->health.level >= i) != ((int)h->found >= i))
             h->crossed_ms[i] = h->now_ms;
     h->found = f->health.level;
     h->lasting = lasting_level(h);
-    h->lacks_history = f->coverage.has_hole || f->coverage.level == COVERAGE_READING;
+    h->lacks_history = f->completeness.has_hole || f->completeness.level == COMPLETENESS_READING;
 }
 
-void herald_observe(struct herald *h, const struct problems *list, const struct figures *f,
-                    int64_t now_ms)
+void announcer_observe(struct announcer *h, const struct problems *list, const struct figures *f,
+                       int64_t now_ms)
 {
     int ranks[PROBLEM_SOURCES] = {0};
 
@@ -187,7 +186,7 @@ void herald_observe(struct herald *h, const struct problems *list, const struct 
 
 /* ---- what is due ---- */
 
-static struct outlook outlook_of_present(const struct herald *h, const struct episode *e)
+static struct outlook outlook_of_present(const struct announcer *h, const struct episode *e)
 {
     if (!e->is_open)
         return (struct outlook){NEWS_BEGAN, h->hold_ms - e->present_ms};
@@ -198,7 +197,7 @@ static struct outlook outlook_of_present(const struct herald *h, const struct ep
     return (struct outlook){NEWS_NONE, NEVER};
 }
 
-static struct outlook outlook_of(const struct herald *h, const struct episode *e)
+static struct outlook outlook_of(const struct announcer *h, const struct episode *e)
 {
     int64_t missing_ms = h->now_ms - e->listed_ms;
 
@@ -213,7 +212,7 @@ static struct outlook outlook_of(const struct herald *h, const struct episode *e
     return (struct outlook){NEWS_UNREPORTED, DAY_MS - missing_ms};
 }
 
-static bool is_worst_of_source(const struct herald *h, const struct episode *e)
+static bool is_worst_of_source(const struct announcer *h, const struct episode *e)
 {
     ARRAY_EACH (other, &h->episodes) {
         if (other->is_open && other->source == e->source && other->announced_level >= e->level)
@@ -223,27 +222,27 @@ static bool is_worst_of_source(const struct herald *h, const struct episode *e)
 }
 
 /* Returns how long it takes until the episode asks for a message. */
-static int64_t wait_of(const struct herald *h, const struct episode *e)
+static int64_t wait_of(const struct announcer *h, const struct episode *e)
 {
     const int64_t *sent_ms = h->sent_ms[e->source];
-    int64_t oldest_ms = sent_ms[HERALD_BUSY_COUNT - 1];
+    int64_t oldest_ms = sent_ms[ANNOUNCER_BUSY_COUNT - 1];
     int64_t wait_ms = outlook_of(h, e).wait_ms;
 
     if (!oldest_ms || h->now_ms - oldest_ms >= HOUR_MS || is_worst_of_source(h, e))
         return wait_ms;
-    return MAX(wait_ms, sent_ms[0] + HERALD_BUSY_WAIT_MS - h->now_ms);
+    return MAX(wait_ms, sent_ms[0] + ANNOUNCER_BUSY_WAIT_MS - h->now_ms);
 }
 
 /* An open problem keeps the verdict up during a pause, and while history is missing. UNKNOWN is not
  * replaced for that, because it says that something is missing. */
-static bool counts_for_verdict(const struct herald *h, const struct episode *e)
+static bool counts_for_verdict(const struct announcer *h, const struct episode *e)
 {
     if (!e->is_open || is_listed(e))
         return e->is_open;
     return h->lasting != LEVEL_UNKNOWN && (e->sighting == SEEN_GONE || h->lacks_history);
 }
 
-static enum level verdict_of(const struct herald *h)
+static enum level verdict_of(const struct announcer *h)
 {
     enum level level = h->lasting;
 
@@ -254,7 +253,7 @@ static enum level verdict_of(const struct herald *h)
     return level;
 }
 
-static bool has_open_alarm(const struct herald *h)
+static bool has_open_alarm(const struct announcer *h)
 {
     ARRAY_EACH (e, &h->episodes) {
         if (e->is_open && e->level != LEVEL_OK)
@@ -263,7 +262,7 @@ static bool has_open_alarm(const struct herald *h)
     return false;
 }
 
-static bool is_verdict_news(const struct herald *h)
+static bool is_verdict_news(const struct announcer *h)
 {
     enum level level = verdict_of(h);
 
@@ -271,7 +270,7 @@ static bool is_verdict_news(const struct herald *h)
            (level == LEVEL_CRIT || (level == LEVEL_OK && !has_open_alarm(h)));
 }
 
-static bool has_due_news(const struct herald *h)
+static bool has_due_news(const struct announcer *h)
 {
     ARRAY_EACH (e, &h->episodes) {
         if (wait_of(h, e) <= 0)
@@ -280,7 +279,7 @@ static bool has_due_news(const struct herald *h)
     return is_verdict_news(h);
 }
 
-static bool expects_news(const struct herald *h, int64_t within_ms)
+static bool expects_news(const struct announcer *h, int64_t within_ms)
 {
     ARRAY_EACH (e, &h->episodes) {
         int64_t wait_ms = outlook_of(h, e).wait_ms;
@@ -304,18 +303,18 @@ static void announce_episode(struct episode *e, enum news news)
     e->announced_count = news == NEWS_BEGAN ? e->count : MAX(e->count, e->announced_count);
 }
 
-static void count_message(struct herald *h, int source)
+static void count_message(struct announcer *h, int source)
 {
     int64_t *sent_ms = h->sent_ms[source];
 
     if (sent_ms[0] == h->now_ms)
         return;
-    memmove(sent_ms + 1, sent_ms, (HERALD_BUSY_COUNT - 1) * sizeof(*sent_ms));
+    memmove(sent_ms + 1, sent_ms, (ANNOUNCER_BUSY_COUNT - 1) * sizeof(*sent_ms));
     sent_ms[0] = h->now_ms;
 }
 
 /* A change of the verdict that is not delivered stays in the message. */
-static void announce_verdict(struct herald *h)
+static void announce_verdict(struct announcer *h)
 {
     struct announcement *a = &h->last;
     enum level level = verdict_of(h);
@@ -332,7 +331,7 @@ static void announce_verdict(struct herald *h)
     h->is_waiting = true;
 }
 
-bool herald_announce(struct herald *h)
+bool announcer_announce(struct announcer *h)
 {
     if (!has_due_news(h)) {
         h->ready_ms = 0;
@@ -355,7 +354,7 @@ bool herald_announce(struct herald *h)
     return true;
 }
 
-void herald_delivered(struct herald *h)
+void announcer_delivered(struct announcer *h)
 {
     ARRAY_EACH (e, &h->episodes) {
         e->is_known = e->is_known || e->news != NEWS_NONE;
@@ -364,10 +363,10 @@ void herald_delivered(struct herald *h)
     h->is_waiting = false;
 }
 
-void herald_release(struct herald *h)
+void announcer_release(struct announcer *h)
 {
     ARRAY_EACH (e, &h->episodes)
         episode_release(e);
     free(h->episodes.items);
-    *h = (struct herald){0};
+    *h = (struct announcer){0};
 }

@@ -7,13 +7,9 @@
 #include "base/strbuf.h"
 #include "monitor/health/finding.h"
 #include "monitor/health/health.h"
+#include "text/plural.h"
 
 static const char *const signs[LEVELS] = {"🟢", "⚪", "🟡", "🔴"};
-
-static const char *plural(int count)
-{
-    return count == 1 ? "" : "s";
-}
 
 static struct chat_line *add_line(struct chat_message *m, const char *label, const char *text)
 {
@@ -29,7 +25,7 @@ static struct chat_line *add_line(struct chat_message *m, const char *label, con
 
 static void begin(struct chat_message *m, const struct figures *f, struct chat_sender from)
 {
-    const char *topic = *f->activity->topic ? f->activity->topic : f->settings->topic;
+    const char *topic = *f->flow->topic ? f->flow->topic : f->settings->topic;
     struct alarm_part name = finding_part("%s on %s", f->services ? "trace" : topic, from.host);
     LOCAL_STRBUF url = {0};
 
@@ -45,7 +41,7 @@ static void begin(struct chat_message *m, const struct figures *f, struct chat_s
 }
 
 /* An incident may leave the verdict OK, but must not look like good news. */
-static const char *sign_of(const struct herald *h)
+static const char *sign_of(const struct announcer *h)
 {
     enum level level = h->last.level;
 
@@ -58,7 +54,7 @@ static const char *sign_of(const struct herald *h)
     return signs[level];
 }
 
-static void add_summary(const struct herald *h, struct strbuf *out)
+static void add_summary(const struct announcer *h, struct strbuf *out)
 {
     int counts[NEWS_NONE + 1] = {0};
     int began, worse;
@@ -68,16 +64,17 @@ static void add_summary(const struct herald *h, struct strbuf *out)
     began = counts[NEWS_BEGAN];
     worse = counts[NEWS_WORSE] + counts[NEWS_GREW];
     if (began > 0)
-        strbuf_addf(out, " has %d new problem%s.", began, plural(began));
+        strbuf_addf(out, " has %d new problem%s.", began, PLURAL_S(began));
     else if (worse > 0)
-        strbuf_addf(out, " has %d problem%s that got worse.", worse, plural(worse));
+        strbuf_addf(out, " has %d problem%s that got worse.", worse, PLURAL_S(worse));
     else if (counts[NEWS_OVER] > 0)
-        strbuf_addf(out, " has %d problem%s fewer.", counts[NEWS_OVER], plural(counts[NEWS_OVER]));
+        strbuf_addf(out, " has %d problem%s fewer.", counts[NEWS_OVER],
+                    PLURAL_S(counts[NEWS_OVER]));
     else
         strbuf_adds(out, " has stopped reporting a problem.");
 }
 
-static void add_headline(const struct herald *h, struct strbuf *out)
+static void add_headline(const struct announcer *h, struct strbuf *out)
 {
     const struct announcement *a = &h->last;
 
@@ -93,7 +90,7 @@ static void add_headline(const struct herald *h, struct strbuf *out)
     }
     if (a->missed > 0)
         strbuf_addf(out, " %d earlier message%s could not be delivered.", a->missed,
-                    plural(a->missed));
+                    PLURAL_S(a->missed));
 }
 
 /* ---- the problems ---- */
@@ -160,7 +157,7 @@ static int most_important_first(const void *left, const void *right)
 }
 
 /* Returns true if a problem is open. */
-static bool add_episodes(struct chat_message *m, const struct herald *h, const struct figures *f)
+static bool add_episodes(struct chat_message *m, const struct announcer *h, const struct figures *f)
 {
     ARRAY(struct episode) named = {0}; /* they borrow their texts */
     bool has_guide[PROBLEM_SOURCES] = {[PROBLEM_OF_NOTE] = true};
@@ -190,7 +187,7 @@ static bool add_episodes(struct chat_message *m, const struct herald *h, const s
     return has_open;
 }
 
-static bool has_problem_at(const struct herald *h, enum level level)
+static bool has_problem_at(const struct announcer *h, enum level level)
 {
     ARRAY_EACH (e, &h->episodes) {
         if (e->is_open && e->announced_level >= level)
@@ -200,7 +197,7 @@ static bool has_problem_at(const struct herald *h, enum level level)
 }
 
 /* Names the finding behind a verdict that no problem explains. */
-static void add_reason(struct chat_message *m, const struct herald *h, const struct figures *f)
+static void add_reason(struct chat_message *m, const struct announcer *h, const struct figures *f)
 {
     const struct health_finding *worst = &f->health.findings[f->health.ranking[0]];
     LOCAL_STRBUF text = {0};
@@ -222,8 +219,8 @@ static void add_notes(struct chat_message *m, const struct notes *notes)
             add_line(m, "Note", n->text);
 }
 
-void chat_message_of_news(struct chat_message *m, const struct herald *h, const struct figures *f,
-                          struct chat_sender from)
+void chat_message_of_news(struct chat_message *m, const struct announcer *h,
+                          const struct figures *f, struct chat_sender from)
 {
     LOCAL_STRBUF says = {0};
     bool has_open;

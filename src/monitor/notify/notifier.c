@@ -1,6 +1,6 @@
 /* The way of a message:
  *
- *   herald has news --> waiting --begin_attempt--> on its way --end_attempt--> delivered
+ *   announcer has news --> waiting --begin_attempt--> on its way --end_attempt--> delivered
  *                          ^                                        |
  *                          +------------ failed: back off ----------+
  *
@@ -43,7 +43,7 @@ struct attempt {
 };
 
 struct notifier {
-    struct herald herald;
+    struct announcer announcer;
     struct problems problems;
     char host[HOST_SIZE];
     const char *page_url;
@@ -105,7 +105,7 @@ static void end_attempt(struct notifier *n, int64_t now_ms)
 
     utf8_copy(n->error, sizeof(n->error), a->error.text);
     if (a->error.kind == ERR_NONE) {
-        herald_delivered(&n->herald);
+        announcer_delivered(&n->announcer);
         n->backoff.ms = 0;
         return;
     }
@@ -117,7 +117,7 @@ static void begin_attempt(struct notifier *n, const struct figures *f, int64_t n
 {
     struct attempt *a = &n->attempt;
 
-    chat_message_of_news(&a->message, &n->herald, f, (struct chat_sender){n->host, n->page_url});
+    chat_message_of_news(&a->message, &n->announcer, f, (struct chat_sender){n->host, n->page_url});
     a->error = (struct err){0};
     a->wait_ms = 0;
     n->call = async_call_begin(post, a, -1);
@@ -136,11 +136,11 @@ bool notifier_turn(struct notifier *n, const struct figures *f, int64_t now_ms)
         end_attempt(n, now_ms);
     if (!f->is_catching_up) { /* until then, the rules judge the past */
         problems_take(&n->problems, f);
-        herald_observe(&n->herald, &n->problems, f, now_ms);
+        announcer_observe(&n->announcer, &n->problems, f, now_ms);
         if (!n->call) /* a delivery must not count for news that its message lacks */
-            herald_announce(&n->herald);
+            announcer_announce(&n->announcer);
     }
-    if (!n->call && n->herald.is_waiting && now_ms >= n->due_ms)
+    if (!n->call && n->announcer.is_waiting && now_ms >= n->due_ms)
         begin_attempt(n, f, now_ms);
     return strcmp(before, n->error) != 0;
 }
@@ -157,7 +157,7 @@ struct notifier *notifier_new(const struct config *cfg)
     struct err e = {0};
 
     *n =
-        (struct notifier){.herald = {.hold_ms = cfg->monitor.notify_after_seconds * 1000},
+        (struct notifier){.announcer = {.hold_ms = cfg->monitor.notify_after_seconds * 1000},
                           .page_url = cfg->monitor.page_url,
                           .attempt = {.url = mem_strdup(url), .format = cfg->monitor.notify_format},
                           .backoff = {.first_ms = RETRY_FIRST_MS, .max_ms = RETRY_MAX_MS}};
@@ -171,7 +171,7 @@ void notifier_free(struct notifier *n)
 {
     if (!n || (n->call && !async_call_end(n->call, LAST_WAIT_MS)))
         return;
-    herald_release(&n->herald);
+    announcer_release(&n->announcer);
     problems_release(&n->problems);
     chat_message_release(&n->attempt.message);
     free(n->attempt.url);

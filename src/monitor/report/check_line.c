@@ -27,7 +27,7 @@ struct line {
 
 static void add_text(struct line *l, const char *text)
 {
-    printable_add(&l->text, text, strlen(text), SIZE_MAX);
+    printable_adds(&l->text, text);
 }
 
 /* Appends `before` and the text if there is room for them. */
@@ -182,10 +182,11 @@ static void check_services(const struct figures *f, struct strbuf *out)
         retrying += f->services->all.items[i].retrying;
     }
     check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
-    check_number(out, "waiting", (double)coverage_count(&f->coverage, waiting), 0, ";;;0");
-    check_number(out, "retrying", (double)coverage_count(&f->coverage, retrying), 0, ";;;0");
-    check_number(out, "refused", (double)coverage_count(&f->coverage, f->services->refused), 0,
+    check_number(out, "waiting", (double)completeness_count(&f->completeness, waiting), 0, ";;;0");
+    check_number(out, "retrying", (double)completeness_count(&f->completeness, retrying), 0,
                  ";;;0");
+    check_number(out, "refused", (double)completeness_count(&f->completeness, f->services->refused),
+                 0, ";;;0");
 }
 
 static void add_figures(const struct figures *f, struct strbuf *out)

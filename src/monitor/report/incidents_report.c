@@ -10,6 +10,7 @@
 #include "history/incidents/incident_words.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/money_report.h"
+#include "text/plural.h"
 
 #define INDENT "    "
 
@@ -49,7 +50,7 @@ static void add_orders(const struct incident *i, struct strbuf *out)
 {
     const char *noun = i->kind == INCIDENT_REFUSALS ? "record" : "order";
 
-    strbuf_addf(out, "%s %s%s", format_count(i->orders).text, noun, i->orders == 1 ? "" : "s");
+    strbuf_addf(out, "%s %s%s", format_count(i->orders).text, noun, PLURAL_S(i->orders));
     if (i->kind == INCIDENT_SILENCE)
         strbuf_adds(out, " had to wait");
     if (i->value.count > 0) {

@@ -9,25 +9,21 @@
 #include "monitor/report/money_report.h"
 #include "monitor/report/story_report.h"
 #include "text/format.h"
+#include "text/plural.h"
 #include "text/screen.h"
-
-static void add_printable(struct strbuf *out, const char *text)
-{
-    printable_add(out, text, strlen(text), SIZE_MAX);
-}
 
 static void add_similar_ids(const struct search *s, struct strbuf *out)
 {
     for (int i = 0; i < s->similar.count; i++) {
         strbuf_adds(out, i ? ", " : "; similar: ");
-        add_printable(out, s->similar.items[i].id);
+        printable_adds(out, s->similar.items[i].id);
     }
 }
 
 static void add_older(const struct search *s, int (*offset_at)(int64_t ms), struct strbuf *out)
 {
     strbuf_adds(out, "All events of ");
-    add_printable(out, s->id);
+    printable_adds(out, s->id);
     strbuf_addf(out, " are from before %s, and --since leaves them out",
                 format_minute(s->since_ms, offset_at(s->since_ms)).text);
 }
@@ -78,14 +74,14 @@ void miss_report_text(const struct search *s, int (*offset_at)(int64_t ms), stru
     strbuf_adds(out, may_exist(s) ? "No order has the id "
                      : is_name    ? "No order "
                                   : "No order and no customer ");
-    add_printable(out, s->id);
+    printable_adds(out, s->id);
     strbuf_adds(out, may_exist(s) ? "" : " is known");
     if (s->since_ms)
         strbuf_addf(out, " since %s, and --since leaves out older events",
                     format_minute(s->since_ms, offset_at(s->since_ms)).text);
     if (has_example) {
         strbuf_adds(out, ". Customers are found by their number, as ");
-        add_printable(out, s->similar.example);
+        printable_adds(out, s->similar.example);
         strbuf_adds(out, fields->count > 0 ? "." : ", not by name or e-mail address.");
     }
     if (has_example)
@@ -149,14 +145,14 @@ static void add_match(const struct search *s, const struct search_match *match,
     struct order_list list;
 
     look_up(s, match->id, match->since_ms, &list);
-    add_printable(rows, match->id);
+    printable_adds(rows, match->id);
     strbuf_addc(rows, '\t');
-    add_printable(rows, list.rows.count ? list.rows.items[0].label : "");
+    printable_adds(rows, list.rows.count ? list.rows.items[0].label : "");
     strbuf_addf(rows, "\t%s\t",
                 list.rows.count ? format_minute(match->since_ms, offset_at(match->since_ms)).text
                                 : "");
     for (struct order_name name; order_names_next(&rest, &name);) {
-        add_printable(rows, search_kind_name(s, name.kind));
+        printable_adds(rows, search_kind_name(s, name.kind));
         strbuf_addc(rows, ' ');
         printable_add(rows, name.text, name.len, SIZE_MAX);
         strbuf_adds(rows, rest[1] ? ", " : "\t");
@@ -175,7 +171,7 @@ void miss_report_matches(const struct search *s, int (*offset_at)(int64_t ms), s
         return;
     strbuf_addf(out, "%s%zu %sorder%s:\n", s->has_more_matches ? "More than " : "",
                 s->matches.count, s->related.count > 0 ? "other " : "",
-                s->matches.count == 1 ? " matches" : "s match");
+                ONE_OR_MANY(s->matches.count, " matches", "s match"));
     ARRAY_EACH (match, &s->matches)
         add_match(s, match, offset_at, &rows);
     text_align_rows(&rows, ORDER_ID_SIZE, out);

@@ -141,7 +141,7 @@ static void add_outcomes(struct writer *w, const struct figures *t)
 
 static void add_failures(struct writer *w, const struct figures *t)
 {
-    const uint64_t *failed_by = t->activity->failed_by;
+    const uint64_t *failed_by = t->flow->failed_by;
 
     if (t->total.received < 0 || t->services)
         return;
@@ -160,7 +160,7 @@ static void add_latency(struct writer *w, const struct figures *t)
                   {"0.1", 100},    {"0.25", 250},    {"0.5", 500},    {"1.0", 1000},
                   {"2.5", 2500},   {"5.0", 5000},    {"10.0", 10000}, {"30.0", 30000},
                   {"60.0", 60000}, {"300.0", 300000}};
-    const struct histogram *h = &t->activity->latency_total;
+    const struct histogram *h = &t->flow->latency_total;
 
     if (t->services)
         return;
@@ -171,7 +171,7 @@ static void add_latency(struct writer *w, const struct figures *t)
     w->suffix = "_count";
     add_int(w, (int64_t)h->count);
     w->suffix = "_sum";
-    add_seconds(w, (double)t->activity->latency_total_ms);
+    add_seconds(w, (double)t->flow->latency_total_ms);
 }
 
 static void write_records(struct writer *w)
@@ -299,17 +299,18 @@ static void write_orders(struct writer *w)
           "Orders that have not reached a final status. Labels: status.");
     for (int i = 0; i < count; i++)
         add_labelled(w, "status", open[i]->name,
-                     coverage_count(&w->all->coverage, open[i]->orders));
+                     completeness_count(&w->all->completeness, open[i]->orders));
     begin(w, "overdue_orders", "gauge",
           "Open orders that have stayed in one status for too long. Labels: status.");
     for (int i = 0; i < count; i++)
         add_labelled(w, "status", open[i]->name,
-                     coverage_count(&w->all->coverage, open[i]->overdue));
+                     completeness_count(&w->all->completeness, open[i]->overdue));
     begin(w, "finished_orders", "gauge",
           "Orders in the journals that have finished, by their ending, such as `done` or `failed`. "
           "Labels: ending.");
     for (enum ending e = ENDING_DONE; r && !*r->lacks && e < ENDING_COUNT; e++)
-        add_labelled(w, "ending", ending_name(e), coverage_count(&w->all->coverage, r->endings[e]));
+        add_labelled(w, "ending", ending_name(e),
+                     completeness_count(&w->all->completeness, r->endings[e]));
     begin(w, "open_orders_value", "gauge",
           "Sum of the totals of the open orders. Labels: status, currency.");
     if (count == 0)
@@ -393,9 +394,9 @@ static const struct {
 /* A refusal stays open for long, so the latest lines alone say nothing about the number. */
 static int64_t open_refusals_of(const struct figures *f)
 {
-    if (f->coverage.is_recent_only || (f->services && !f->totals_complete))
+    if (f->completeness.is_recent_only || (f->services && !f->totals_complete))
         return -1;
-    return coverage_count(&f->coverage, f->inbox->open);
+    return completeness_count(&f->completeness, f->inbox->open);
 }
 
 /* Only the members of a group do not depend on the history. */
@@ -403,8 +404,9 @@ static int64_t service_gauge(const struct writer *w, size_t gauge, const struct 
 {
     int64_t value = service_gauges[gauge].value(v);
 
-    return service_gauges[gauge].value == members_of ? value
-                                                     : coverage_count(&w->all->coverage, value);
+    return service_gauges[gauge].value == members_of
+               ? value
+               : completeness_count(&w->all->completeness, value);
 }
 
 /* A trace that has not caught up with Kafka has too small counts, too. */
@@ -428,11 +430,12 @@ static void write_services(struct writer *w)
             v->oldest_waiting_ms ? figures_age(s->known_until_ms, v->oldest_waiting_ms) : 0;
 
         add_label(w, "service", v->name);
-        add_seconds(w, v->knows_progress ? (double)coverage_count(&w->all->coverage, age_ms) : -1);
+        add_seconds(w, v->knows_progress ? (double)completeness_count(&w->all->completeness, age_ms)
+                                         : -1);
     }
     begin(w, "trace_refused_records", "gauge",
           "All open refusals, including those whose service is unknown.");
-    add_int(w, is_whole ? coverage_count(&w->all->coverage, s->refused) : -1);
+    add_int(w, is_whole ? completeness_count(&w->all->completeness, s->refused) : -1);
     begin(w, "trace_lag_records", "gauge", "Records that the trace itself has not read yet.");
     add_int(w, w->all->state < FLOW_STOPPED ? w->all->lag.messages : -1);
 }
@@ -471,7 +474,7 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
           "1 if the tracker only watches another consumer group, otherwise 0. Leave such a tracker "
           "out of sums, because it repeats the records of other trackers. Labels: tracker.");
     while ((t = next_tracker(&w)))
-        add_int(&w, t->activity->is_watched);
+        add_int(&w, t->flow->is_watched);
     write_records(&w);
     write_lag(&w);
     write_logged(&w);

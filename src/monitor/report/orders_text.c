@@ -9,6 +9,7 @@
 #include "history/summary/overdue.h"
 #include "text/format.h"
 #include "text/money.h"
+#include "text/plural.h"
 #include "text/screen.h"
 
 #define TABLE_WIDTH 75
@@ -29,7 +30,8 @@ struct text_buffer orders_text_and_currencies(struct text_buffer amount, int oth
 {
     if (others <= 0)
         return amount;
-    return format_text("%s + %d %s", amount.text, others, others == 1 ? "currency" : "currencies");
+    return format_text("%s + %d %s", amount.text, others,
+                       ONE_OR_MANY(others, "currency", "currencies"));
 }
 
 struct text_buffer orders_text_money(const struct order_summary *r, const struct money_sum *value)
@@ -161,7 +163,7 @@ static void add_summary(const struct order_summary *r, int64_t now_ms, struct st
     LOCAL_STRBUF others = {0};
 
     if (r->shown_count < 2) {
-        strbuf_addf(out, "%s order%s%s\n", format_count(orders).text, orders == 1 ? "" : "s",
+        strbuf_addf(out, "%s order%s%s\n", format_count(orders).text, PLURAL_S(orders),
                     r->shown_count ? "; all have the same status, so there is no life cycle to show"
                     : r->orders    ? "; none has a status (the setting order.status_path names it)"
                                    : "");
@@ -247,7 +249,7 @@ void orders_text_add_order(const struct list_row *order, int64_t now_ms, int utc
         strbuf_adds(&line, ", its beginning is no longer known");
     if (order->working_days > 0)
         strbuf_addf(&line, ", limit %d working day%s", order->working_days,
-                    order->working_days == 1 ? "" : "s");
+                    PLURAL_S(order->working_days));
     else if (order->limit_ms > 0)
         strbuf_addf(&line, ", limit %s", format_wait(order->limit_ms).text);
     strbuf_addc(&line, ')');

@@ -13,6 +13,7 @@
 #include "monitor/report/report.h"
 #include "record/cause.h"
 #include "text/format.h"
+#include "text/plural.h"
 
 #define CAUSES_IN_JSON 20
 
@@ -151,10 +152,10 @@ static void add_sum(const struct inbox *s, struct strbuf *out)
         resent += was_resent(s->refusals.items[i]);
     if (s->is_trace)
         strbuf_addf(out, "%" PRId64 " refusal%s, %" PRId64 " of them sent again", count,
-                    count == 1 ? "" : "s", resent);
+                    PLURAL_S(count), resent);
     else
         strbuf_addf(out, "%" PRId64 " order%s refused, %" PRId64 " of them processed in the end",
-                    orders, orders == 1 ? "" : "s", orders - unprocessed);
+                    orders, PLURAL_S(orders), orders - unprocessed);
     if (s->dismissed > 0)
         strbuf_addf(out, "; %" PRId64 " dismissed, %" PRId64 " open", s->dismissed, s->open);
     strbuf_addc(out, '\n');
@@ -293,7 +294,7 @@ void refused_list_causes(const struct inbox *s, const struct service_summary *se
                              : "No refusal is open");
     else
         strbuf_addf(out, "%" PRId64 " refusal%s open, with %zu cause%s", s->open,
-                    s->open == 1 ? " is" : "s are", s->entry_count, s->entry_count == 1 ? "" : "s");
+                    ONE_OR_MANY(s->open, " is", "s are"), s->entry_count, PLURAL_S(s->entry_count));
     if (s->dismissed > 0)
         strbuf_addf(out, "; %" PRId64 " dismissed", s->dismissed);
     strbuf_addc(out, '\n');
@@ -339,5 +340,5 @@ void refused_list_unconfirmed(const struct inbox *s, int (*offset_at)(int64_t ms
     }
     strbuf_addf(out,
                 "%zu unconfirmed: the success is only assumed; check that your system has %s\n",
-                count, count == 1 ? "this order" : "these orders");
+                count, ONE_OR_MANY(count, "this order", "these orders"));
 }

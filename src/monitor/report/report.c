@@ -88,7 +88,7 @@ static void text_flow(const struct figures *f, struct strbuf *out)
 static void text_errors(const struct figures *f, struct strbuf *out)
 {
     const struct error_group *ranked[ERROR_GROUPS_MAX];
-    int count = error_groups_rank(&f->activity->errors, f->now_ms, ranked);
+    int count = error_groups_rank(&f->flow->errors, f->now_ms, ranked);
 
     for (int i = 0; i < count && i < LISTED_MAX; i++) {
         const struct error_group *g = ranked[i];
@@ -286,10 +286,10 @@ void report_put_problems(struct json_writer *w, const struct figures *f)
     problems_release(&list);
 }
 
-static void add_coverage(struct json_writer *w, const struct coverage *c)
+static void add_completeness(struct json_writer *w, const struct completeness *c)
 {
     json_begin_object(w, "coverage");
-    json_string(w, "level", coverage_name(c));
+    json_string(w, "level", completeness_name(c));
     json_text(w, "why", c->why);
     json_int(w, "percent", c->percent);
     json_int(w, "lost_refusals", c->losses.refusals);
@@ -428,7 +428,7 @@ static void add_order_summary(struct json_writer *w, const char *key, const stru
 static void add_errors(struct json_writer *w, const struct figures *f)
 {
     const struct error_group *ranked[ERROR_GROUPS_MAX];
-    int count = error_groups_rank(&f->activity->errors, f->now_ms, ranked);
+    int count = error_groups_rank(&f->flow->errors, f->now_ms, ranked);
 
     json_begin_array(w, "errors_60s");
     for (int i = 0; i < count; i++) {
@@ -460,7 +460,7 @@ void report_json(const struct figures *f, struct strbuf *out)
     add_lower(&w, "health", level_names[f->health.level]);
     add_reasons(&w, f);
     add_note_objects(&w, &f->health.notes);
-    add_coverage(&w, &f->coverage);
+    add_completeness(&w, &f->completeness);
     json_text(&w, "contact", f->settings->contact);
     add_figures(&w, figures_of_flow, f);
     json_begin_object(&w, "windows");

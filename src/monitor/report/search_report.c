@@ -78,7 +78,7 @@ static void put_status(const struct writing *x)
 {
     const struct story *s = x->order.story;
     const struct order_summary *orders = &x->search->answers->orders;
-    const struct peers *peers = overdue_peers(orders, s);
+    const struct wait_group *peers = overdue_peers(orders, s);
     enum standing standing = overdue_judge_story(orders, s, x->order.now_ms);
     bool waits = standing != STANDING_FINISHED;
     bool has_limit = standing == STANDING_IN_TIME || standing == STANDING_OVERDUE;

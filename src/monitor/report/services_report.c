@@ -8,6 +8,7 @@
 #include "monitor/report/report.h"
 #include "record/cause.h"
 #include "text/format.h"
+#include "text/plural.h"
 #include "text/screen.h"
 
 #define NAME_MAX_WIDTH 40
@@ -72,7 +73,7 @@ static struct widths widths_of(const struct service_summary *s)
 
 static void add_padded(const char *text, int width, struct strbuf *out)
 {
-    printable_add(out, text, strlen(text), SIZE_MAX);
+    printable_adds(out, text);
     strbuf_addf(out, "%*s", MAX(width - width_of(text), 0), "");
 }
 
@@ -206,10 +207,11 @@ static void add_table(const struct service_summary *s, int64_t now_ms, struct st
     if (s->all.count + s->former.count == 0)
         strbuf_adds(out, "The trace has seen no consumer group that reads its topics.\n");
     if (s->refused_by_nobody > 0)
-        strbuf_addf(out, "%s refused by a service that the dead letter does not name\n",
-                    format_text(s->refused_by_nobody == 1 ? "%s record was" : "%s records were",
-                                format_count(s->refused_by_nobody).text)
-                        .text);
+        strbuf_addf(
+            out, "%s refused by a service that the dead letter does not name\n",
+            format_text(ONE_OR_MANY(s->refused_by_nobody, "%s record was", "%s records were"),
+                        format_count(s->refused_by_nobody).text)
+                .text);
     add_legend(s, out);
 }
 

@@ -17,7 +17,7 @@ static int show(const struct sql_cell *cell, struct strbuf *text)
 {
     strbuf_reset(text);
     if (cell->text)
-        printable_add(text, cell->text, strlen(cell->text), SIZE_MAX);
+        printable_adds(text, cell->text);
     for (size_t i = 0; i < text->len; i++)
         text->data[i] = strchr("\t\n", text->data[i]) ? ' ' : text->data[i];
     return text_width(strbuf_text(text), text->len, false);

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/rfc3339.h"
+#include "base/time_units.h"
 #include "base/utf8.h"
 #include "history/summary/overdue.h"
 #include "monitor/report/action_report.h"
@@ -20,7 +21,6 @@
 #define CELL_MAX   400 /* bytes of a text from the journal */
 #define COLUMN_MAX 60  /* room for a long topic with partition and offset */
 #define GAP        "   "
-#define DAY_MS     INT64_C(86400000)
 
 struct table {
     const struct search *search;

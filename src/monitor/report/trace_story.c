@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/json_reader.h"
+#include "base/time_units.h"
 #include "base/utf8.h"
 #include "history/search/search.h"
 #include "history/summary/holdup.h"
@@ -18,12 +19,12 @@
 #include "story/story_actions.h"
 #include "story/story_names.h"
 #include "text/format.h"
+#include "text/plural.h"
 #include "text/screen.h"
 
 #define CELL_MAX   400 /* bytes of a text from the journal */
 #define COLUMN_MAX 60
 #define ERROR_SIZE 300
-#define DAY_MS     INT64_C(86400000)
 
 /* ---- words ---- */
 
@@ -87,7 +88,8 @@ static void add_state(const struct trace_story *t, const struct service_view *v,
     case SERVICE_TAKEN:
         strbuf_adds(out, v->state == SERVICE_TAKEN ? "taken" : "refused");
         if (v->retries > 0 && v->state != SERVICE_RESENT)
-            strbuf_addf(out, " after %d %s", v->retries, v->retries == 1 ? "retry" : "retries");
+            strbuf_addf(out, " after %d %s", v->retries,
+                        ONE_OR_MANY(v->retries, "retry", "retries"));
         if (v->state != SERVICE_TAKEN)
             add_fate(v->copy, out);
         break;
@@ -152,7 +154,7 @@ static void add_lacking(const struct trace_story *t, struct strbuf *out)
                     : i + 1 == count ? " and "
                                      : ", ",
                     status_without_package(rows[i]->name));
-    strbuf_addf(out, " usually follow%s", count == 1 ? "s" : "");
+    strbuf_addf(out, " usually follow%s", ONE_OR_MANY(count, "s", ""));
     if (!wait_history_is_short(waits))
         strbuf_addf(out, " within %s", format_bound(MAX(waits.p95_ms, 1000)).text);
 }

@@ -34,7 +34,7 @@ static const char *at_least(const struct figures *f)
 static void add_line(struct strbuf *out, const char *name, const char *text)
 {
     strbuf_adds(out, name);
-    printable_add(out, text, strlen(text), SIZE_MAX);
+    printable_adds(out, text);
     strbuf_addc(out, '\n');
 }
 
@@ -65,7 +65,7 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
         const struct refusal *r = c->refusals[i];
 
         strbuf_addf(out, "%s  ", figures_moment(f, r->refused_ms, TO_SECONDS).text);
-        printable_add(out, r->id ? r->id : r->place, strlen(r->id ? r->id : r->place), SIZE_MAX);
+        printable_adds(out, r->id ? r->id : r->place);
         add_line(out, "  ", r->status);
     }
     if (c->open > REFUSALS_MAX)
@@ -124,7 +124,7 @@ const struct place *describe_chosen(const struct view *v, struct strbuf *out)
         return NULL;
     }
     if (panel <= PANEL_LOGS || panel == PANEL_ORDERS)
-        return ui_chosen_place(v->ui, v->figures->activity);
+        return ui_chosen_place(v->ui, v->figures->flow);
     t = ui_table(v->ui, v->figures, panel);
     row = ui_table_chosen(v->ui, &t);
     ui_table_release(&t);

@@ -6,6 +6,7 @@
 #include "base/utf8.h"
 #include "monitor/screen/ui.h"
 #include "text/format.h"
+#include "text/plural.h"
 
 #define NOTE_BYTES_MAX ((size_t)4 * ACTION_NOTE_MAX) /* action_check counts the characters */
 
@@ -13,13 +14,13 @@
 
 static struct text_buffer plural(int64_t count, const char *noun)
 {
-    return format_text("%s %s%s", format_count(count).text, noun, count == 1 ? "" : "s");
+    return format_text("%s %s%s", format_count(count).text, noun, PLURAL_S(count));
 }
 
 static void add_id(struct strbuf *out, const char *before, const char *id)
 {
     strbuf_adds(out, before);
-    printable_add(out, id, strlen(id), SIZE_MAX);
+    printable_adds(out, id);
 }
 
 static void describe_refusals(struct dialog *d, const struct plan_preview *preview)
@@ -30,7 +31,7 @@ static void describe_refusals(struct dialog *d, const struct plan_preview *previ
         strbuf_adds(&d->text, strbuf_text(&preview->text));
     else
         strbuf_addf(&d->text, "%s will be closed, and no redrive will send %s.\n",
-                    plural(count, "refusal").text, count == 1 ? "it" : "them");
+                    plural(count, "refusal").text, ONE_OR_MANY(count, "it", "them"));
     ARRAY_EACH (id, &preview->examples)
         add_id(&d->text, id == preview->examples.items ? "\nOrders: " : ", ", *id);
     if (preview->more_examples > 0)

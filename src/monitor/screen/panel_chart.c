@@ -196,7 +196,7 @@ void panel_chart(struct screen *s, const struct view *v, struct rect r)
     plot.width -= SCALE_WIDTH;
     if (plot.width < 1 || plot.height < 1)
         return;
-    c = chart_take(&v->figures->activity->window, chart_time(v->tiles), plot.width * DOT_COLUMNS);
+    c = chart_take(&v->figures->flow->window, chart_time(v->tiles), plot.width * DOT_COLUMNS);
     panel_frame(s, r, STYLE_FRAME, c.is_slow ? "Events per minute" : "Events per second", "");
     if (c.has_refused)
         screen_put_right(s, r.x + r.width - 2, r.y, r.width / 2, STYLE_ERROR, " · refused ");

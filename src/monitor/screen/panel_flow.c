@@ -7,6 +7,7 @@
 
 #include "monitor/health/watch_rules.h"
 #include "monitor/screen/fields.h"
+#include "text/plural.h"
 
 /* The colour of the rule that judges a figure. */
 static enum style judged(const struct view *v, int rule)
@@ -132,7 +133,7 @@ static void add_totals(struct fields *t, const struct view *v)
 
     field_add(row, "%s%s event%s",
               f->totals_complete ? "" : ">= ", format_count(f->total.received).text,
-              f->total.received == 1 ? "" : "s");
+              PLURAL_S(f->total.received));
     if (!f->services)
         add_outcomes(row, v->tiles, &f->total);
     field_add(row, f->services ? "read in %s" : "in %s", format_duration(f->span_ms).text);
@@ -147,7 +148,7 @@ static void add_journal(struct fields *t, const struct view *v)
     struct field *row = fields_add(t, bad ? 5 : 1, "journal");
 
     if (bad)
-        field_add(row, "%" PRIu64 " bad line%s", bad, bad == 1 ? "" : "s");
+        field_add(row, "%" PRIu64 " bad line%s", bad, PLURAL_S(bad));
     field_add(row, "%s", format_bytes((double)f->journal_bytes).text);
     if (f->disk_free >= 0)
         field_add(row, "%s free", format_bytes((double)f->disk_free).text);

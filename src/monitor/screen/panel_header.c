@@ -102,18 +102,18 @@ static int put_refused(struct screen *s, const struct figures *f, int end)
 
 static void put_source(struct screen *s, const struct figures *f, int end)
 {
-    const char *topic = *f->activity->topic ? f->activity->topic : f->settings->topic;
-    const char *group = *f->activity->log.group ? f->activity->log.group : f->settings->group;
+    const char *topic = *f->flow->topic ? f->flow->topic : f->settings->topic;
+    const char *group = *f->flow->log.group ? f->flow->log.group : f->settings->group;
     int x = 1 + screen_put_cut(s, 1, 0, end - 1, STYLE_TITLE, f->services ? "trace" : topic);
     char text[600];
 
     if (f->is_simulated && x + 11 <= end)
         x += screen_put(s, x, 0, end - x, STYLE_NOTE, "  SIMULATED");
     snprintf(text, sizeof(text), "  group %s%s%s  %s  %s", group,
-             !*f->activity->log.others ? ""
-             : f->activity->is_watched ? ", in it: "
-                                       : ", also in it: ",
-             f->activity->log.others, f->events_reader.path, f->log_reader.path);
+             !*f->flow->log.others ? ""
+             : f->flow->is_watched ? ", in it: "
+                                   : ", also in it: ",
+             f->flow->log.others, f->events_reader.path, f->log_reader.path);
     if (f->services)
         snprintf(text, sizeof(text), "  %s  %s", f->events_reader.path, f->log_reader.path);
     else if (f->tracker_count > 1)

@@ -139,8 +139,8 @@ int panel_lines_put(struct screen *s, const struct view *v, struct rect r, bool 
     struct table t = is_log ? TABLE_ON(log_columns) : TABLE_ON(event_columns);
     const struct row *rows[ROWS_MAX];
     int chosen;
-    int count = ui_rows(v->ui, v->figures->activity, is_log, rows,
-                        MIN(r.height - has_titles, ROWS_MAX), &chosen);
+    int count = ui_rows(v->ui, v->figures->flow, is_log, rows, MIN(r.height - has_titles, ROWS_MAX),
+                        &chosen);
 
     for (int i = 0; i < count && !is_log; i++)
         add_event(&t, v, rows[i], r.width);

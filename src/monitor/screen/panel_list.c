@@ -7,6 +7,7 @@
 
 #include "monitor/health/health.h"
 #include "monitor/screen/panel_tables.h"
+#include "text/plural.h"
 
 /* ---- empty lists say why ---- */
 
@@ -34,8 +35,7 @@ static void say_hidden(const struct ui *ui, bool is_log, size_t rows, struct str
         strbuf_addf(out, " with \"%s\"%s", ui->filter,
                     ui->is_typing && !is_log ? "   Enter searches all orders" : "");
     else
-        strbuf_addf(out, " among %s %s%s", format_count((int64_t)rows).text, name,
-                    rows == 1 ? "" : "s");
+        strbuf_addf(out, " among %s %s%s", format_count((int64_t)rows).text, name, PLURAL_S(rows));
     strbuf_adds(out, "   Esc shows all");
 }
 
@@ -58,7 +58,7 @@ static void put_empty(struct screen *s, const struct view *v, struct rect r, enu
 {
     const struct figures *f = v->figures;
     bool is_log = panel == PANEL_LOGS;
-    size_t rows = is_log || panel == PANEL_EVENTS ? activity_ring(f->activity, is_log)->count : 0;
+    size_t rows = is_log || panel == PANEL_EVENTS ? recent_lines_ring(f->flow, is_log)->count : 0;
     LOCAL_STRBUF text = {0};
 
     if (panel == PANEL_ORDERS)
@@ -118,7 +118,7 @@ static void put_rows(struct screen *s, const struct view *v, struct rect r, enum
 static struct text_buffer position(const struct view *v, bool is_log)
 {
     const struct ui_list *list = &v->ui->lists[is_log];
-    uint64_t fresh = activity_ring(v->figures->activity, is_log)->total - list->total;
+    uint64_t fresh = recent_lines_ring(v->figures->flow, is_log)->total - list->total;
 
     if (!list->held)
         return format_text("following");
@@ -162,7 +162,7 @@ static void add_title(const struct view *v, enum panel panel, unsigned placed, s
     for (int i = 0; i < PANEL_COUNT; i++) {
         bool is_here = panel == PANEL_EVENTS ? !(placed >> i & 1) : i == (int)panel;
 
-        if (is_here && ui_has_list(v->figures->activity, (enum panel)i))
+        if (is_here && ui_has_list(v->figures->flow, (enum panel)i))
             strbuf_addf(out, i == (int)v->ui->panel ? "%s[%s]" : "%s%s", out->len ? "  " : "",
                         names[i] + (i == (int)v->ui->panel ? 2 : 0));
     }

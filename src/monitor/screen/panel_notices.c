@@ -101,7 +101,7 @@ static void collect(struct notices *all, const struct view *v, bool only_answer)
             v->ui->outcome);
     if (only_answer)
         return;
-    if (f->is_catching_up || f->activity->history.is_reading)
+    if (f->is_catching_up || f->flow->history.is_reading)
         add_history(all, v);
     if (!f->is_catching_up)
         add_verdict(all, v);

@@ -9,6 +9,7 @@
 #include "monitor/report/orders_text.h"
 #include "monitor/screen/fields.h"
 #include "text/money.h"
+#include "text/plural.h"
 
 #define BAR_MAX 40
 
@@ -225,7 +226,7 @@ static void put_sales(struct screen *s, const struct view *v, struct rect r)
     struct fields fields = {.count = 0};
 
     field_add(fields_add(&fields, 9, "last 60 s"), "%s order%s",
-              o->orders ? format_count(o->orders).text : "no", o->orders == 1 ? "" : "s");
+              o->orders ? format_count(o->orders).text : "no", PLURAL_S(o->orders));
     for (int i = 0; i < o->currency_count; i++)
         field_add(fields_add(&fields, i ? 1 : 8, i ? "" : "value"), "%s %.7s",
                   format_count((int64_t)money_total(&o->currencies[i])).text,
@@ -236,7 +237,7 @@ static void put_sales(struct screen *s, const struct view *v, struct rect r)
         field_add(fields_add(&fields, 2, "best seller"), "%s", o->top_item);
     if (all && all->orders)
         field_add(fields_add(&fields, 7, "known"), "%s order%s", format_count(all->orders).text,
-                  all->orders == 1 ? "" : "s");
+                  PLURAL_S(all->orders));
     r = panel_frame(s, r, STYLE_FRAME, is_frozen ? "Orders at stop" : "Orders", "");
     fields_put(&fields, s, r);
 }

@@ -165,7 +165,7 @@ static unsigned current(const struct view *v)
            (ui->panel == PANEL_REFUSED || ui->panel == PANEL_SERVICES ? DETAILS : 0) |
            (ui->is_trace ? TRACE : 0) | (v->figures->tracker_count > 1 ? SEVERAL : 0) |
            (order_table && order_table->shown_count > 1 ? CYCLE : 0) |
-           (v->figures->activity->history.is_reading ? READING : 0) |
+           (v->figures->flow->history.is_reading ? READING : 0) |
            (ui->is_paused ? PAUSED : RUNNING | (ui->lists[ui->panel].held ? HELD : 0));
 }
 

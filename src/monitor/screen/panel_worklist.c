@@ -12,6 +12,7 @@
 #include "order/status/status_words.h"
 #include "record/order_names.h"
 #include "text/money.h"
+#include "text/plural.h"
 
 #define ROWS_MIN 13 /* that the remarks leave to the rows and their titles */
 
@@ -153,8 +154,7 @@ static void add_note(const struct view *v, struct strbuf *out)
     if (w->mark_count > 0)
         strbuf_addf(out, "%s marked of ", format_count((int64_t)w->mark_count).text);
     strbuf_addf(out, "%s %s%s", format_count((int64_t)w->orders.count).text,
-                w->kind == WORKLIST_REFUSALS ? "refusal" : "order",
-                w->orders.count == 1 ? "" : "s");
+                w->kind == WORKLIST_REFUSALS ? "refusal" : "order", PLURAL_S(w->orders.count));
     if (all && w->orders.value.count > 0)
         strbuf_addf(out, ", %s", orders_text_money(all, &w->orders.value).text);
     strbuf_addf(out, ", %s", worklist_sort_name(w));

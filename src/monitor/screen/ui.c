@@ -99,7 +99,7 @@ static bool wants_log(const struct ui *ui, const struct row *row)
 }
 
 /* Fills `rows`, unless it is NULL, with up to `max` matching rows after the first `skip`. */
-static int collect(const struct ui *ui, const struct activity *d, bool is_log, int skip,
+static int collect(const struct ui *ui, const struct flow_summary *d, bool is_log, int skip,
                    const struct row **rows, int max)
 {
     const struct ui_list *list = &ui->lists[is_log];
@@ -107,7 +107,7 @@ static int collect(const struct ui *ui, const struct activity *d, bool is_log, i
     int count = 0;
 
     for (int i = 0; count < max; i++) {
-        const struct row *row = !list->held            ? activity_next(d, is_log, &at)
+        const struct row *row = !list->held            ? recent_lines_next(d, is_log, &at)
                                 : i < list->held_count ? &list->held[i]
                                                        : NULL;
 
@@ -124,14 +124,14 @@ static int collect(const struct ui *ui, const struct activity *d, bool is_log, i
 
 /* ---- keys ---- */
 
-bool ui_has_list(const struct activity *d, enum panel panel)
+bool ui_has_list(const struct flow_summary *d, enum panel panel)
 {
     if (panel == PANEL_SERVICES)
         return d->answers && d->answers->is_traced;
     return panel == PANEL_TRACKERS ? d->part_count > 1 : panel != PANEL_ORDERS || d->answers;
 }
 
-static void choose_panel(struct ui *ui, const struct activity *d, enum panel panel)
+static void choose_panel(struct ui *ui, const struct flow_summary *d, enum panel panel)
 {
     if (!ui_has_list(d, panel))
         return;
@@ -144,7 +144,7 @@ static void choose_panel(struct ui *ui, const struct activity *d, enum panel pan
     ui->row_count = TO_THE_END;
 }
 
-static void step_panel(struct ui *ui, const struct activity *d, int step)
+static void step_panel(struct ui *ui, const struct flow_summary *d, int step)
 {
     int to = (int)ui->panel;
 
@@ -155,20 +155,20 @@ static void step_panel(struct ui *ui, const struct activity *d, int step)
 }
 
 /* Copies the rows of a list of lines. */
-static void hold(struct ui_list *list, const struct activity *d, bool is_log)
+static void hold(struct ui_list *list, const struct flow_summary *d, bool is_log)
 {
     const struct row *row;
     size_t at = 0;
 
     release(list);
-    list->total = activity_ring(d, is_log)->total;
-    list->held = mem_alloc_array(activity_ring(d, is_log)->count + 1, sizeof(*row));
-    while ((row = activity_next(d, is_log, &at)) != NULL)
+    list->total = recent_lines_ring(d, is_log)->total;
+    list->held = mem_alloc_array(recent_lines_ring(d, is_log)->count + 1, sizeof(*row));
+    while ((row = recent_lines_next(d, is_log, &at)) != NULL)
         list->held[list->held_count++] = *row;
 }
 
 /* Moves the cursor. The first move stops the list, so that new lines do not move the chosen one. */
-static void move(struct ui *ui, const struct activity *d, int step)
+static void move(struct ui *ui, const struct flow_summary *d, int step)
 {
     struct ui_list *list = &ui->lists[ui->panel];
     int to = list->cursor + step;
@@ -196,7 +196,7 @@ static void follow(struct ui *ui)
         release(list);
 }
 
-static void pause_or_resume(struct ui *ui, const struct activity *d)
+static void pause_or_resume(struct ui *ui, const struct flow_summary *d)
 {
     ui->is_paused = !ui->is_paused;
     for (int is_log = 0; is_log <= 1; is_log++) {
@@ -323,7 +323,8 @@ static void close_detail(struct ui *ui)
     ui->shows_detail = ui->shows_story = false;
 }
 
-static enum ui_action press_in_detail(struct ui *ui, const struct activity *d, int key, int page)
+static enum ui_action press_in_detail(struct ui *ui, const struct flow_summary *d, int key,
+                                      int page)
 {
     enum ui_action action = key == UI_KEY_ENTER ? UI_DETAIL : action_of(key);
     enum ui_action shown = ui->shows_story ? UI_STORY : UI_DETAIL;
@@ -376,7 +377,7 @@ static void begin_filter(struct ui *ui)
         ui->lists[i].cursor = MIN(ui->lists[i].cursor, 0);
 }
 
-static void press_in_lists(struct ui *ui, const struct activity *d, int key, int page)
+static void press_in_lists(struct ui *ui, const struct flow_summary *d, int key, int page)
 {
     const char *list = key > 0 && key < 128 ? strchr(list_keys, key) : NULL;
 
@@ -443,7 +444,8 @@ static void toggle_incidents(struct ui *ui)
         ui_open(ui, worklist_new(WORKLIST_INCIDENTS, "", NULL));
 }
 
-static enum ui_action press_in_worklist(struct ui *ui, const struct activity *d, int key, int page)
+static enum ui_action press_in_worklist(struct ui *ui, const struct flow_summary *d, int key,
+                                        int page)
 {
     enum ui_action action = action_of(key);
     bool has_marks = ui->can_act && ui->work->kind == WORKLIST_REFUSALS;
@@ -464,7 +466,7 @@ static enum ui_action press_in_worklist(struct ui *ui, const struct activity *d,
 }
 
 /* Enter leads to the orders of a row if it stands for some, and otherwise to its details. */
-static enum ui_action enter(struct ui *ui, const struct activity *d)
+static enum ui_action enter(struct ui *ui, const struct flow_summary *d)
 {
     if (ui->panel != PANEL_ORDERS && ui->panel != PANEL_REFUSED && ui->panel != PANEL_SERVICES)
         return UI_DETAIL;
@@ -495,7 +497,7 @@ static enum ui_action press_in_dialog(struct ui *ui, int key)
     return actions[dialog_press(&ui->dialog, key)];
 }
 
-enum ui_action ui_press(struct ui *ui, const struct activity *d, int key, int page)
+enum ui_action ui_press(struct ui *ui, const struct flow_summary *d, int key, int page)
 {
     enum ui_action action = action_of(key);
 
@@ -536,7 +538,7 @@ enum ui_action ui_press(struct ui *ui, const struct activity *d, int key, int pa
 
 /* ---- the rows that the lists show ---- */
 
-int ui_rows(const struct ui *ui, const struct activity *d, bool is_log, const struct row **rows,
+int ui_rows(const struct ui *ui, const struct flow_summary *d, bool is_log, const struct row **rows,
             int height, int *chosen)
 {
     int cursor = ui->lists[is_log].cursor;
@@ -703,14 +705,14 @@ bool ui_open_row(struct ui *ui, const struct figures *f)
     return w != NULL;
 }
 
-static const char *example_of(const char *service, const struct activity *d)
+static const char *example_of(const char *service, const struct flow_summary *d)
 {
     const struct service *v = service_summary_find(&d->answers->services, service);
 
     return v ? service_example(v) : "";
 }
 
-bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDER_ID_SIZE])
+bool ui_chosen_order(const struct ui *ui, const struct flow_summary *d, char id[ORDER_ID_SIZE])
 {
     const struct order_summary *r = d->answers ? &d->answers->orders : NULL;
     const struct row *event;
@@ -735,7 +737,7 @@ bool ui_chosen_order(const struct ui *ui, const struct activity *d, char id[ORDE
     return *id;
 }
 
-const struct place *ui_chosen_place(const struct ui *ui, const struct activity *d)
+const struct place *ui_chosen_place(const struct ui *ui, const struct flow_summary *d)
 {
     const struct row *row;
     int chosen;

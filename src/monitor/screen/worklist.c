@@ -398,7 +398,7 @@ void worklist_copy(const struct worklist *w, const struct figures *f, struct str
     const struct list_row *row = worklist_row(w);
 
     if (row)
-        printable_add(out, row->id, strlen(row->id), SIZE_MAX);
+        printable_adds(out, row->id);
     else
         worklist_describe(w, f, out);
 }

@@ -36,7 +36,7 @@ struct acting *acting_open(struct site *site, const struct config *cfg,
     a->child.store = site->store;
     if (operators_init(&a->operators, cfg, &site->login, e) == 0) {
         if (redrive_child_open(&a->child, cfg, own_settings, journal, e) == 0 &&
-            action_log_prepare(journal, e) == 0)
+            action_write_prepare(journal, e) == 0)
             return a;
         err_wrap(e, "monitor.operator_key is set, but the page cannot act");
     }
@@ -243,7 +243,7 @@ static int read_rate(const struct cJSON *body, int64_t *rate, struct err *e)
     return 0;
 }
 
-static void put_names(struct json_writer *w, const char *key, const struct late_names *names)
+static void put_names(struct json_writer *w, const char *key, const struct sent_names *names)
 {
     json_begin_array(w, key);
     ARRAY_EACH (name, names)
@@ -254,18 +254,18 @@ static void put_names(struct json_writer *w, const char *key, const struct late_
 static void put_result(struct json_writer *w, const struct plan *p,
                        const struct plan_result *result)
 {
-    LOCAL_STRBUF too_late = {0};
+    LOCAL_STRBUF already_sent = {0};
 
     json_int(w, "refusals", result->refusals);
     if (!*p->order)
         json_int(w, "gone", result->gone);
-    too_late_write(&result->late, "", &too_late);
-    if (too_late.len == 0)
+    already_sent_write(&result->late, "", &already_sent);
+    if (already_sent.len == 0)
         return;
     json_begin_object(w, "too_late");
     put_names(w, "sent", &result->late.sent);
     put_names(w, "on_the_way", &result->late.on_the_way);
-    json_text(w, "text", too_late.data);
+    json_text(w, "text", already_sent.data);
     json_end_object(w);
 }
 

@@ -133,7 +133,7 @@ static int check_journals(const struct site *site, const struct selection *s, st
 {
     if (selection_uses(s, SELECT_REASON) && site->trace->topic_count > 0)
         return err_set(e, ERR_USAGE, "reason: the journal of a trace has no reasons; use cause");
-    if (!coverage_is_read(&store_status(site->store)->coverage) ||
+    if (!completeness_is_read(&store_status(site->store)->completeness) ||
         field_gaps_check(&store_answers(site->store)->field_gaps, s, e) == 0)
         return 0;
     e->kind = ERR_USAGE;

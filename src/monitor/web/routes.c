@@ -28,7 +28,7 @@
 
 static int percent_of(const struct site *site)
 {
-    return MIN(store_status(site->store)->coverage.percent, 99);
+    return MIN(store_status(site->store)->completeness.percent, 99);
 }
 
 static void answer_later(const struct site *site, struct httpd_answer *answer)
@@ -110,9 +110,9 @@ void routes_causes(struct site *site, const struct httpd_request *r, struct http
 }
 
 /* A CSV file has no place for a note, except in its name. */
-static const char *name_csv(bool of_refusals, const struct coverage *coverage)
+static const char *name_csv(bool of_refusals, const struct completeness *completeness)
 {
-    if (coverage->has_hole)
+    if (completeness->has_hole)
         return of_refusals ? "attachment; filename=refused-incomplete.csv"
                            : "attachment; filename=orders-incomplete.csv";
     return of_refusals ? "attachment; filename=refused.csv" : "attachment; filename=orders.csv";
@@ -133,19 +133,19 @@ static void answer_list(struct site *site, const struct httpd_request *r, bool i
         return;
     }
     a->list(a->self, &request.spec, &list);
-    if (list.lacks_incident && coverage_is_read(&status->coverage)) {
+    if (list.lacks_incident && completeness_is_read(&status->completeness)) {
         httpd_refuse(answer, 404, UNKNOWN_INCIDENT);
     } else if (is_csv &&
-               (!coverage_is_read(&status->coverage) || store_must_recover(site->store))) {
+               (!completeness_is_read(&status->completeness) || store_must_recover(site->store))) {
         httpd_refuse(answer, 503,
-                     status->coverage.lacks_store
-                         ? status->coverage.why
+                     status->completeness.lacks_store
+                         ? status->completeness.why
                          : "the journals are still being read, so the file would lack orders");
     } else if (is_csv) {
         struct csv csv = csv_begin(&answer->body, request.has_decimal_comma);
 
         answer->type = "text/csv; charset=utf-8";
-        answer->disposition = name_csv(request.spec.of_refusals, &status->coverage);
+        answer->disposition = name_csv(request.spec.of_refusals, &status->completeness);
         list_report_csv(&list, &request.spec, request.offset_s, &csv);
     } else {
         answer->type = "application/json";
@@ -216,13 +216,13 @@ static void answer_data(struct site *site, const struct web_route *route,
         httpd_refuse(answer, 401, "this needs the key of monitor.page_key");
         return;
     }
-    if (needs_history && status->coverage.lacks_store)
-        httpd_refuse(answer, 503, status->coverage.why);
-    else if (needs_history && (site->is_in_past || !coverage_is_read(&status->coverage)))
+    if (needs_history && status->completeness.lacks_store)
+        httpd_refuse(answer, 503, status->completeness.why);
+    else if (needs_history && (site->is_in_past || !completeness_is_read(&status->completeness)))
         answer_later(site, answer);
     else
         route->answer(site, r, answer);
-    answer->coverage = coverage_name(&status->coverage);
+    answer->completeness = completeness_name(&status->completeness);
     if (needs_history && store_must_recover(site->store)) {
         strbuf_reset(&answer->body);
         answer_later(site, answer);

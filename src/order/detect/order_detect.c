@@ -16,6 +16,7 @@
 #include "order/order_text.h"
 #include "order/status/status_path.h"
 #include "order/status/status_words.h"
+#include "text/plural.h"
 
 /* Notes every place in the records that has a text or a number, lets order_choice.c choose among
  * them, and writes the result as settings. */
@@ -817,7 +818,7 @@ static void report_bytes(const struct order_detect *d, struct strbuf *yaml)
             "\n#   tracker --detect -s order.format=protobuf -s order.descriptor_file=orders.desc");
     if (d->why.kind != ERR_NONE) {
         strbuf_adds(yaml, "\n# They cannot be read by their schema: ");
-        printable_add(yaml, d->why.text, strlen(d->why.text), SIZE_MAX);
+        printable_adds(yaml, d->why.text);
     }
     strbuf_adds(yaml, "\n# With this format, your handler gets the records unchanged, and the key "
                       "of the record is used as the id:\n"
@@ -831,7 +832,7 @@ enum order_detect_result order_detect_report(struct order_detect *d, const char 
     size_t values = d->seen.records - d->nulls;
 
     strbuf_addf(yaml, "# The newest %zu record%s of the topic %s", d->seen.records,
-                d->seen.records == 1 ? "" : "s", topic);
+                PLURAL_S(d->seen.records), topic);
     if (d->nulls > 0)
         strbuf_addf(yaml, ", %zu of them with a null value", d->nulls);
     strbuf_addc(yaml, '\n');

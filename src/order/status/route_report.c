@@ -107,9 +107,9 @@ static void add_new_steps(const struct route_table *t, struct strbuf *out)
                 continue;
             hash_table_get(&seen, &s->key, sizeof(s->key), 1);
             strbuf_adds(out, "  ");
-            printable_add(out, s->status, strlen(s->status), SIZE_MAX);
+            printable_adds(out, s->status);
             strbuf_adds(out, " on ");
-            printable_add(out, s->topic, strlen(s->topic), SIZE_MAX);
+            printable_adds(out, s->topic);
             strbuf_addf(out, ", as in the %s order ", ending_name(row->ending));
             shell_word_add(out, row->examples[0].id);
             strbuf_addc(out, '\n');

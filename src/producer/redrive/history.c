@@ -121,7 +121,7 @@ static void catch_up(struct history *h)
         poll(NULL, 0, store_status(h->store)->is_waiting ? WAIT_MS : 0);
     store_failures_release(&h->failures);
     h->read_ms = clock_wall_ms(clock_system());
-    if (store_status(h->store)->coverage.level == COVERAGE_HOLE)
+    if (store_status(h->store)->completeness.level == COMPLETENESS_HOLE)
         h->read_ms = 0;
 }
 
@@ -256,7 +256,7 @@ void history_warn_if_stale(const struct history *h, struct strbuf *out)
     if (h->missing.kind != ERR_NONE)
         return;
     staleness_warn(staleness_read(&h->found, h->cfg->monitor.stale_seconds * 1000, now_ms),
-                   &a->coverage, a->is_traced, now_ms, out);
+                   &a->completeness, a->is_traced, now_ms, out);
 }
 
 void history_add_topics(const struct history *h, struct trace_settings *out)

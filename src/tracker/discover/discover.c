@@ -25,6 +25,7 @@
 #include <string.h>
 
 #include "base/list.h"
+#include "text/plural.h"
 #include "tracker/discover/sampling.h"
 #include "tracker/discover/stages.h"
 #include "tracker/trace/topic_name.h"
@@ -95,7 +96,7 @@ static int list_topics(const struct discover_options *o, struct discovery *d, st
                        "--topics matches none of the %zu topics that this user may DESCRIBE; the "
                        "wildcards are * and ?",
                        count);
-    discovery_say(o, "searching %zu topic%s%s", d->topic_count, d->topic_count == 1 ? "" : "s",
+    discovery_say(o, "searching %zu topic%s%s", d->topic_count, PLURAL_S(d->topic_count),
                   o->topics ? " that --topics names" : "");
     read_ranges(o, d, partitions);
     return 0;

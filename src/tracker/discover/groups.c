@@ -1,5 +1,6 @@
 /* Who reads the topics with orders, and who has long stopped doing so. */
 
+#include "text/plural.h"
 #include "tracker/discover/stages.h"
 #include "tracker/discover/windows.h"
 
@@ -56,7 +57,7 @@ int discovery_list_groups(const struct discover_options *o, struct discovery *d,
         return -1;
     d->lacks_groups = rc > 0;
     discovery_say(o, "asking %zu group%s for their commits", d->group_count,
-                  d->group_count == 1 ? "" : "s");
+                  PLURAL_S(d->group_count));
     c->read_commits(c->self, &d->arena, listed, d->group_count, DISCOVERY_TIMEOUT_MS);
     c->read_members(c->self, &d->arena, listed, d->group_count, DISCOVERY_TIMEOUT_MS);
     d->groups = discovery_make_array(d, d->group_count, sizeof(*d->groups));

@@ -42,7 +42,7 @@ static bool pads_differently(const struct discovery *d, const struct sample_fiel
 
 /* ---- the paths as the settings have them ---- */
 
-static const char *spell(struct discovery *d, const char *pointer)
+static const char *period(struct discovery *d, const char *pointer)
 {
     LOCAL_STRBUF path = {0};
 
@@ -61,7 +61,7 @@ static const char *spell_all(struct discovery *d, const char *pointers)
     LOCAL_STRBUF list = {0};
 
     for (const char *pointer; (pointer = strsep(&rest, ","));)
-        strbuf_addf(&list, "%s%s", list.len > 0 ? ", " : "", spell(d, pointer));
+        strbuf_addf(&list, "%s%s", list.len > 0 ? ", " : "", period(d, pointer));
     return arena_strdup(&d->arena, list.data);
 }
 
@@ -90,7 +90,7 @@ static void set_paths(struct discovery *d, struct found_topic *t, const struct s
     };
 
     for (int i = 0; i < ORDER_PATH_COUNT; i++)
-        t->paths[i] = spell(d, order_kind_has_paths(g->format) ? pointers[i] : NULL);
+        t->paths[i] = period(d, order_kind_has_paths(g->format) ? pointers[i] : NULL);
     if (!order_kind_has_paths(g->format))
         return;
     t->paths[ORDER_PATH_STATUS] = g->status_path;

@@ -7,8 +7,10 @@
 
 #include "base/duration.h"
 #include "base/json_writer.h"
+#include "base/time_units.h"
 #include "base/utf8.h"
 #include "settings/trace_settings.h"
+#include "text/plural.h"
 #include "tracker/discover/report.h"
 #include "tracker/discover/stages.h"
 #include "tracker/trace/topic_name.h"
@@ -19,12 +21,6 @@
 #define LIMITS_MAX_BYTES 3500 /* with one more limit, the setting still takes them */
 #define SEEN_TOPICS_MAX  40
 #define SEEN_FIELDS_MAX  6
-#define DAY_MS           INT64_C(86400000)
-
-static const char *plural(size_t count)
-{
-    return count == 1 ? "" : "s";
-}
 
 void discovery_add_name(struct strbuf *out, const char *name)
 {
@@ -137,7 +133,7 @@ static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
     if (t->with_several > 0)
         strbuf_addf(&text,
                     " %zu record%s several orders, of which the trace follows only the first.",
-                    t->with_several, t->with_several == 1 ? " has" : "s have");
+                    t->with_several, ONE_OR_MANY(t->with_several, " has", "s have"));
     add_comment(yaml, 4, text.data);
 }
 
@@ -149,8 +145,8 @@ static void add_evidence(struct strbuf *out, const struct found_topic *t, enum o
     else if (path == ORDER_PATH_NUMBER)
         strbuf_adds(out, "  # each order has one, and can be found by it");
     else if (path == ORDER_PATH_PART && t->part_count > 0)
-        strbuf_addf(out, "  # %zu such id%s in %zu order%s", t->part_count, plural(t->part_count),
-                    t->part_orders, plural(t->part_orders));
+        strbuf_addf(out, "  # %zu such id%s in %zu order%s", t->part_count, PLURAL_S(t->part_count),
+                    t->part_orders, PLURAL_S(t->part_orders));
     else if (path == ORDER_PATH_PART)
         strbuf_adds(out, "  # it ties requests and replies together");
     else if (t->guess.examples[path])
@@ -193,7 +189,7 @@ static void add_step_evidence(struct strbuf *text, const struct found_step *s)
 {
     strbuf_adds(text, text->len > 0 ? " " : "");
     if (s->go_on == 0)
-        strbuf_addf(text, "None of %zu order%s went on after ", s->orders, plural(s->orders));
+        strbuf_addf(text, "None of %zu order%s went on after ", s->orders, PLURAL_S(s->orders));
     else
         strbuf_addf(text, "%zu of %zu orders went on after ", s->go_on, s->orders);
     discovery_add_name(text, s->status);
@@ -462,7 +458,7 @@ static void add_ignored_group(struct strbuf *yaml, const struct found_group *g)
     strbuf_adds(yaml, "    - ");
     yaml_string(yaml, strbuf_text(&pattern));
     strbuf_addf(yaml, "  # it has no members and is %" PRId64 " day%s behind\n",
-                g->behind_ms / DAY_MS, plural((size_t)(g->behind_ms / DAY_MS)));
+                g->behind_ms / DAY_MS, PLURAL_S((size_t)(g->behind_ms / DAY_MS)));
 }
 
 static void add_groups(struct strbuf *yaml, const struct discovery *d)
@@ -473,7 +469,7 @@ static void add_groups(struct strbuf *yaml, const struct discovery *d)
                 "Each consumer group that reads one of these topics counts as a service, unless it "
                 "is listed here. %zu group%s visible%s. Kafka hides the groups that this user may "
                 "not DESCRIBE.",
-                d->group_count, d->group_count == 1 ? " was" : "s were",
+                d->group_count, ONE_OR_MANY(d->group_count, " was", "s were"),
                 d->lacks_groups ? ", but not every broker answered" : "");
     add_comment(yaml, 2, text.data);
     strbuf_adds(yaml, "  ignore_groups:\n");
@@ -607,11 +603,11 @@ void discovery_summarize(const struct discovery *d, struct strbuf *out)
 
     for (size_t i = 0; i < d->group_count; i++)
         services += discovery_is_service(d, &d->groups[i]);
-    strbuf_addf(out, "%zu topic%s with orders, %zu service%s, ", orders, plural(orders), services,
-                plural(services));
+    strbuf_addf(out, "%zu topic%s with orders, %zu service%s, ", orders, PLURAL_S(orders), services,
+                PLURAL_S(services));
     if (retries > 0)
-        strbuf_addf(out, "%zu retry topic%s, ", retries, plural(retries));
-    strbuf_addf(out, "%zu dead letter topic%s", dead, plural(dead));
+        strbuf_addf(out, "%zu retry topic%s, ", retries, PLURAL_S(retries));
+    strbuf_addf(out, "%zu dead letter topic%s", dead, PLURAL_S(dead));
 }
 
 void discovery_print(const struct discovery *d, const char *connection, struct strbuf *yaml)
@@ -651,7 +647,7 @@ static void add_seen(struct strbuf *out, const struct discovery *d, const struct
         strbuf_addf(out, "%s\n", t->problem ? t->problem : "empty");
         return;
     }
-    strbuf_addf(out, "%zu record%s read", s->count, plural(s->count));
+    strbuf_addf(out, "%zu record%s read", s->count, PLURAL_S(s->count));
     for (size_t i = 0; i < s->field_count && i < SEEN_FIELDS_MAX; i++) {
         strbuf_adds(out, i ? ", " : ", with ");
         add_place(out, &s->fields[i]);
@@ -666,7 +662,8 @@ static void add_seen(struct strbuf *out, const struct discovery *d, const struct
 void discovery_explain_failure(const struct discovery *d, struct strbuf *out)
 {
     strbuf_addf(out, "%zu topic%s visible; Kafka hides those that this user may not DESCRIBE%s\n",
-                d->topic_count, d->topic_count == 1 ? " is" : "s are", d->topic_count ? ":" : ".");
+                d->topic_count, ONE_OR_MANY(d->topic_count, " is", "s are"),
+                d->topic_count ? ":" : ".");
     for (size_t i = 0; i < d->topic_count && i < SEEN_TOPICS_MAX; i++)
         add_seen(out, d, &d->topics[i]);
     if (d->topic_count > SEEN_TOPICS_MAX)

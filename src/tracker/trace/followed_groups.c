@@ -4,14 +4,12 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/time_units.h"
 #include "record/log_event.h"
 #include "record/trace_line.h"
 #include "tracker/trace/group_name.h"
 #include "tracker/trace/internal_lag.h"
 #include "tracker/trace/topic_use.h"
-
-#define MINUTE_MS 60000
-#define DAY_MS    INT64_C(86400000)
 
 #define ENDS_MS    30000 /* between two lines of a group for which only the ends have grown */
 #define EXPIRES_MS (6 * DAY_MS) /* Kafka expires commits after seven days */

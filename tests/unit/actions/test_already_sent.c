@@ -11,7 +11,7 @@ TEST(a_record_is_on_its_way_while_it_is_marked_and_sent_once_that_is_recorded)
     const struct refusal c = {.id = "C", .dead_letter = {"dlq", 0, 3}, .refused_ms = 1000};
     const struct refusal no_id = {.place = "orders/0 @4", .refused_ms = 1000};
     struct stored_journal j;
-    LOCAL_TOO_LATE late = {0};
+    LOCAL_ALREADY_SENT late = {0};
     LOCAL_STRBUF text = {0};
     LOCAL_FD lock = -1;
 
@@ -23,8 +23,8 @@ TEST(a_record_is_on_its_way_while_it_is_marked_and_sent_once_that_is_recorded)
     stored_journal_act(
         &j, (struct action){.kind = ACTION_SENT, .at_ms = 2000, .dead_letter = "dlq/0 @1"});
 
-    too_late_find(&late, j.path, (const struct refusal *const[]){&a, &b, &b, &c, &no_id}, 5);
-    too_late_write(&late, "> ", &text);
+    already_sent_find(&late, j.path, (const struct refusal *const[]){&a, &b, &b, &c, &no_id}, 5);
+    already_sent_write(&late, "> ", &text);
     assert_string_equal(
         strbuf_text(&text),
         "> too late for A: the record was already sent again, and cannot be called back\n"

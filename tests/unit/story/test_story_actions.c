@@ -10,15 +10,15 @@ EACH_TEST(tracked_begin, tracked_end)
 static const char *act(enum action_kind kind, const char *id, const char *note)
 {
     static struct err e;
-    LOCAL_TOO_LATE late = {0};
+    LOCAL_ALREADY_SENT late = {0};
     const struct story *order;
 
     e = (struct err){0};
-    order = action_log_check(tracked_search(id), kind, &e);
+    order = action_write_check(tracked_search(id), kind, &e);
     if (order)
-        action_log_order(tracked.stored.store, order,
-                         (struct action){kind, tracked.now_ms, .by = "anna", .note = note}, &late,
-                         &e);
+        action_write_order(tracked.stored.store, order,
+                           (struct action){kind, tracked.now_ms, .by = "anna", .note = note}, &late,
+                           &e);
     tracked.now_ms += 1000;
     return e.text;
 }

@@ -7,9 +7,9 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "base/time_units.h"
 
 #define SAMPLE_ORDERS 100 /* the latest ones of a status show whether orders begin with it */
-#define DAY_MS        INT64_C(86400000)
 
 /* Of the status in one row of the summary. */
 struct sample {

@@ -139,8 +139,8 @@ static void choose_others(struct comparison *c)
     order_numbers_sort(&c->others);
 }
 
-void store_common(struct store *s, struct order_numbers *chosen, struct selection_values filters,
-                  struct common_values *out)
+void store_compare(struct store *s, struct order_numbers *chosen, struct selection_values filters,
+                   struct common_values *out)
 {
     struct comparison c = {s, chosen, filters,
                            .reason_field = story_reason_field(s->options.fields)};
@@ -157,8 +157,8 @@ void store_common(struct store *s, struct order_numbers *chosen, struct selectio
     free(c.others.items);
 }
 
-void store_common_of_refusals(void *self, const struct refusal *const *refusals, size_t count,
-                              struct selection_values filters, struct common_values *out)
+void store_compare_of_refusals(void *self, const struct refusal *const *refusals, size_t count,
+                               struct selection_values filters, struct common_values *out)
 {
     struct store *s = self;
     struct order_numbers orders = {0};
@@ -168,7 +168,7 @@ void store_common_of_refusals(void *self, const struct refusal *const *refusals,
         return;
     for (size_t i = 0; i < count; i++)
         *array_add(&orders) = refusals[i]->order_number;
-    store_common(s, &orders, filters, out);
+    store_compare(s, &orders, filters, out);
     db_end(&s->db);
     free(orders.items);
 }

@@ -45,7 +45,7 @@ static const struct story *story_of(struct store_failures *f, int64_t order, int
         }
     }
     story_reset(&f->short_story);
-    *shops = store_lines_story(f->store, order, 0, &f->short_story);
+    *shops = store_facts_story(f->store, order, 0, &f->short_story);
     if (f->short_story.facts.count < LONG_FACTS)
         return &f->short_story;
     added = array_add(&f->long_stories);
@@ -150,7 +150,7 @@ static bool read_record_from(struct store *s, const struct partition_log *log, i
                              struct stored_record *out)
 {
     LOCAL_RECORDS records = {s, log->number, .from = offset, .to = INT64_MAX};
-    const struct stored_record *r = store_records_next(&records);
+    const struct stored_record *r = offset_index_next(&records);
 
     if (r)
         *out = *r;
@@ -306,9 +306,9 @@ void store_failures_visit_records(struct store_failures *f, const char *topic,
     wanted = topics_find(&s->catalog.topics, topic);
     rows = db_select(&s->db, "SELECT facts FROM packs", );
     while (wanted && db_next(&rows)) {
-        struct pack_reader pack = store_lines_open(s, &rows, &arena);
+        struct pack_reader pack = store_facts_open(s, &rows, &arena);
 
-        for (const struct fact *record; (record = store_lines_next(&pack));)
+        for (const struct fact *record; (record = store_facts_next(&pack));)
             if (record->log->topic == wanted && record->kind != FACT_COPY && record->key)
                 visit(ctx, record);
         arena_reset(&arena);

@@ -9,9 +9,9 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/time_units.h"
 #include "record/cause.h"
 
-#define DAY_MS         INT64_C(86400000)
 #define HISTORY_MAX_MS (3660 * DAY_MS) /* an older time is a mistake */
 #define COMPARED_MS    (44 * DAY_MS)   /* two incidents of a week, and four weeks before them */
 #define REFUSALS_MIN   5
@@ -89,9 +89,9 @@ static const char *why_unjudged(const struct store *s)
 
     if (s->options.ignores_incidents)
         return "monitor.incidents is set to ignore";
-    if (!coverage_can_judge(&a->coverage) || a->coverage.lacks_store)
+    if (!completeness_can_judge(&a->completeness) || a->completeness.lacks_store)
         return "the history is not read";
-    if (a->coverage.is_recent_only)
+    if (a->completeness.is_recent_only)
         return "the history is left out";
     return *a->orders.lacks ? "these journals have only a part of the orders" : NULL;
 }
@@ -111,7 +111,7 @@ static void find_in_traffic(struct store *s, int64_t since_ms, struct incidents 
     store_traffic_load(s, MAX(since_ms, 0), &traffic);
     incidents_find(&traffic, &s->answers.incidents, out);
     traffic_release(&traffic);
-    out->is_current = s->horizon.is_current;
+    out->is_current = s->known_until.is_current;
     if (usual)
         out->usual_order = (struct money){arena_strdup(&out->arena, usual->currency), 1,
                                           usual->units / (double)usual->orders};
@@ -241,7 +241,7 @@ static void describe(struct store *s, struct incidents *all, struct incident *i,
     struct hits h = {s, all, i, .arena = &all->arena};
 
     find_hits(&h, max_orders);
-    store_common(s, &h.orders, (struct selection_values){0}, &i->common);
+    store_compare(s, &h.orders, (struct selection_values){0}, &i->common);
     free(h.orders.items);
 }
 
@@ -277,20 +277,20 @@ bool store_incidents_pack_orders(struct store *s, const char *id, struct strbuf 
     return h.incident != NULL;
 }
 
-void store_set_horizon(struct store *s, struct horizon horizon)
+void store_set_known_until(struct store *s, struct known_until known_until)
 {
-    s->horizon = horizon;
+    s->known_until = known_until;
 }
 
-void store_take_incidents(struct store *s, struct horizon horizon)
+void store_take_incidents(struct store *s, struct known_until known_until)
 {
     struct incidents *all = &s->answers.incidents;
     struct incidents found = {0};
     int64_t began_ms = clock_mono_ms(s->options.clock);
-    bool can_judge = !why_unjudged(s) && horizon.is_current;
+    bool can_judge = !why_unjudged(s) && known_until.is_current;
     int64_t pause_ms;
 
-    s->horizon = horizon;
+    s->known_until = known_until;
     if (began_ms < s->incidents_due_ms && can_judge == all->is_current)
         return;
     if (!store_begin(s, false)) {

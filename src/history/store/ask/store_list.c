@@ -336,7 +336,7 @@ static const struct action *latest_note(struct store *s, int64_t order, const ch
         link = link->older;
     if (!link)
         return NULL;
-    if (store_lines_story(s, order, 0, &story))
+    if (store_facts_story(s, order, 0, &story))
         note = story_note(&story);
     story_release(&story);
     return action_copy(note, arena);
@@ -368,7 +368,7 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
     int64_t order = db_int(rows);
     int64_t status = db_int(rows);
     const struct status_summary *summary = store_row_of(s, status);
-    const struct peers *peers = order_summary_peers(summary, db_int(rows));
+    const struct wait_group *peers = order_summary_peers(summary, db_int(rows));
     enum standing judged = db_int(rows);
     struct db_rows refusals;
 
@@ -386,7 +386,7 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
     row->is_overdue = judged == STANDING_OVERDUE;
     row->lacks_beginning = judged == STANDING_NO_BEGINNING;
     row->limit_ms = row->is_open && !row->lacks_beginning ? peers->limit_ms : 0;
-    row->working_days = row->limit_ms > 0 ? peers_working_days(peers) : 0;
+    row->working_days = row->limit_ms > 0 ? wait_group_working_days(peers) : 0;
     row->note = latest_note(s, order, row->id, &out->arena);
     if (!db_int(rows))
         return;
@@ -457,7 +457,7 @@ static void take_common(const struct query *q, struct order_list *out)
     while (db_next(&rows))
         *array_add(&orders) = db_int(&rows);
     db_free(&rows);
-    store_common(q->store, &orders, s->values[SELECT_FIELD], &out->common);
+    store_compare(q->store, &orders, s->values[SELECT_FIELD], &out->common);
     free(orders.items);
 }
 

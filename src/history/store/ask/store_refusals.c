@@ -189,7 +189,7 @@ static void take_unconfirmed(struct store *s, struct inbox *box)
         const char *id = db_keep(&rows, arena);
         const char *names = db_keep(&rows, arena);
         double total = db_real(&rows);
-        const struct fact *f = store_lines_fact(s, &rows, arena);
+        const struct fact *f = store_facts_fact(s, &rows, arena);
 
         if (f && f->detail)
             *array_add(&box->assumptions) =
@@ -223,7 +223,7 @@ void store_take_inbox(struct store *s, enum store_scope scope)
     if (scope >= STORE_ALL_REFUSALS)
         take_unconfirmed(s, box);
     box->fields = s->options.fields;
-    box->find_common = store_common_of_refusals;
+    box->find_common = store_compare_of_refusals;
     box->store = s;
     box->is_trace = s->answers.is_traced;
     box->unconfirmed = db_number(&s->db, "SELECT count(*) FROM unconfirmed", );

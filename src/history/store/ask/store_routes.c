@@ -24,7 +24,7 @@ static struct route_sample *add_sample(struct store *s, struct route_samples *ou
 {
     struct story story = {0};
 
-    if (store_lines_story(s, order, 0, &story) && story.exists)
+    if (store_facts_story(s, order, 0, &story) && story.exists)
         return route_samples_add(out, &story, orders);
     story_release(&story);
     return NULL;
@@ -130,7 +130,7 @@ static void count_moved(struct store *s, const enum ending *former, struct route
         int64_t order = db_int(&rows);
         int status = status_number(statuses_at(&s->catalog.statuses, db_int(&rows)));
 
-        if (store_lines_story(s, order, 0, &story) && story.exists &&
+        if (store_facts_story(s, order, 0, &story) && story.exists &&
             story_ending(&story) != former[status])
             story_route_add(&story, 1, moved);
         story_reset(&story);

@@ -32,11 +32,11 @@ static void count_record(struct store *s, const struct sampled *r, struct arena 
         db_select(&s->db, "SELECT facts FROM packs WHERE line = ?", DB_INT(r->record.pack));
 
     while (db_next(&rows)) {
-        struct pack_reader pack = store_lines_open(s, &rows, arena);
-        const struct fact *f = store_lines_next(&pack);
+        struct pack_reader pack = store_facts_open(s, &rows, arena);
+        const struct fact *f = store_facts_next(&pack);
 
         while (f && (f->log != r->log || f->offset != r->record.offset))
-            f = store_lines_next(&pack);
+            f = store_facts_next(&pack);
         if (!f || fact_is(f, FACT_IS_TOMBSTONE) || fact_is(f, FACT_IS_UNREAD))
             continue;
         out->with += fact_has_own_status(f);
@@ -55,7 +55,7 @@ struct status_sample store_sample_statuses(void *store, const struct topic *topi
         LOCAL_RECORDS records = {store, (*log)->number, .to = INT64_MAX, .is_backwards = of_newest};
         const struct stored_record *r;
 
-        for (size_t i = 0; i < count && (r = store_records_next(&records)); i++)
+        for (size_t i = 0; i < count && (r = offset_index_next(&records)); i++)
             *array_add(&all) = (struct sampled){*log, *r};
     }
     array_sort(&all, by_time);

@@ -26,7 +26,7 @@ static struct story *add_story(struct store *s, struct search *out, struct stori
     struct story *story = array_add(to);
 
     story->arena.block_bytes = STORY_BLOCK_BYTES;
-    if (store_lines_story(s, order, out->since_ms, story) && story->facts.count > 0)
+    if (store_facts_story(s, order, out->since_ms, story) && story->facts.count > 0)
         return story;
     out->is_older |= out->since_ms > 0;
     story_release(story);

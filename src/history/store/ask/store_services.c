@@ -43,7 +43,7 @@ static int64_t count_records(struct store *s, const struct partition_log *log, i
     LOCAL_RECORDS records = {s, log->number, from, to, .since_ms = since_ms};
     int64_t count = 0;
 
-    while (store_records_next(&records))
+    while (offset_index_next(&records))
         count++;
     return count;
 }
@@ -71,7 +71,7 @@ static struct waiting begin_waiting(struct store *s, const struct group *g,
 /* A record of which the service has made a copy does not wait for it, even above its commit. */
 static const struct stored_record *next_waiting(struct waiting *w)
 {
-    for (const struct stored_record *r; (r = store_records_next(&w->records));) {
+    for (const struct stored_record *r; (r = offset_index_next(&w->records));) {
         while (w->copy < r->offset)
             w->copy = db_next(&w->copies) ? db_int(&w->copies) : INT64_MAX;
         if (w->copy != r->offset)
@@ -91,8 +91,8 @@ void store_services_pack_waiting(struct store *s, const char *service, struct st
             continue;
         w = begin_waiting(s, g, *log);
         for (const struct stored_record *r; (r = next_waiting(&w));)
-            PACK_NUMBERS(out, store_records_order(s, r));
-        store_records_release(&w.records);
+            PACK_NUMBERS(out, offset_index_order(s, r));
+        offset_index_release(&w.records);
     }
 }
 
@@ -109,7 +109,7 @@ static struct offset_range waiting_in(struct store *s, const struct group *g,
             range.first = r->offset;
         range.next = r->offset + 1;
     }
-    store_records_release(&w.records);
+    offset_index_release(&w.records);
     return range;
 }
 
@@ -146,13 +146,13 @@ static void take_waiting(struct store *s, struct service *v, const struct group 
     struct waiting w = begin_waiting(s, g, log);
 
     for (const struct stored_record *r; (r = next_waiting(&w)); p->waiting++) {
-        int64_t order = store_records_order(s, r);
+        int64_t order = offset_index_order(s, r);
 
         v->waiting_orders += add_order(orders, order);
         if (p->waiting < 2)
             p->oldest[p->waiting] = describe(s, r, order);
     }
-    store_records_release(&w.records);
+    offset_index_release(&w.records);
     v->waiting += p->waiting;
 }
 
@@ -163,7 +163,7 @@ static void take_partition(struct store *s, struct service *v, const struct grou
     struct group_debt debt = group_debt(g, log);
     struct service_partition *p = array_add(&v->partitions);
     LOCAL_RECORDS before = {s, log->number, .to = position->commit.offset, .is_backwards = true};
-    const struct stored_record *passed = store_records_next(&before);
+    const struct stored_record *passed = offset_index_next(&before);
 
     *p = (struct service_partition){.topic = v->topics.items[v->topics.count - 1],
                                     .partition = log->partition,
@@ -191,8 +191,8 @@ static void take_unread(struct store *s, struct service *v, const struct group *
     LOCAL_RECORDS unread = {s, log->number, c->offset, INT64_MAX,
                             .since_ms = c->offset < 0 ? t->first_seen_ms : 0};
     LOCAL_RECORDS all = {s, log->number, .to = INT64_MAX, .is_backwards = true};
-    const struct stored_record *first = store_records_next(&unread);
-    const struct stored_record *last = first ? store_records_next(&all) : NULL;
+    const struct stored_record *first = offset_index_next(&unread);
+    const struct stored_record *last = first ? offset_index_next(&all) : NULL;
 
     if (!last)
         return;

@@ -92,7 +92,7 @@ static int64_t covered_since_ms(struct store *s, const struct topic *topic)
 
     ARRAY_EACH (log, &topic->logs) {
         LOCAL_RECORDS cursor = {.store = s, .log = (*log)->number, .to = INT64_MAX};
-        const struct stored_record *first = store_records_next(&cursor);
+        const struct stored_record *first = offset_index_next(&cursor);
 
         if (first)
             since_ms = MIN(since_ms, first->offset == 0 || first->is_live ? 0 : first->record_ms);
@@ -132,7 +132,7 @@ static void drop_first_step(const struct loading *l)
             r->counts->orders.to = r->counts->orders.from;
 }
 
-static void limit_to_horizon(struct traffic *t)
+static void limit_to_known(struct traffic *t)
 {
     series_end_at_last(&t->new_orders);
     ARRAY_EACH (step, &t->steps)
@@ -142,8 +142,8 @@ static void limit_to_horizon(struct traffic *t)
 /* Just after a rotation, the current journal and log may both say nothing about the horizon. */
 int64_t store_traffic_until_ms(struct store *s)
 {
-    if (s->horizon.until_ms > 0)
-        return s->horizon.until_ms;
+    if (s->known_until.until_ms > 0)
+        return s->known_until.until_ms;
     return db_number(&s->db, "SELECT max(began_ms) FROM order_rows WHERE began_ms <= ?",
                      DB_INT(s->now_ms));
 }
@@ -169,7 +169,7 @@ void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out)
     traffic_finish(out);
     limit_to_topics(&l);
     drop_first_step(&l);
-    if (s->horizon.is_behind)
-        limit_to_horizon(out);
+    if (s->known_until.is_behind)
+        limit_to_known(out);
     free(l.roles);
 }

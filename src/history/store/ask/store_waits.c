@@ -53,7 +53,7 @@ static void add_peers(struct store *s, struct status_summary *row, int64_t statu
                      DB_INT(TALLY_KINDS), DB_INT(status));
     while (db_next(&rows)) {
         int64_t kind = db_int(&rows);
-        struct peers *p;
+        struct wait_group *p;
 
         if (!store_kinds_counts(s, kind))
             continue;
@@ -100,7 +100,7 @@ void store_take_waits(struct store *s, int64_t status, int64_t orders)
     if (row->past_waits->count > 0) /* the present waits are only compared with those */
         take_present(s, status, waits);
     for (size_t i = 1; i < row->peers.count; i++) {
-        struct peers *p = &row->peers.items[i];
+        struct wait_group *p = &row->peers.items[i];
 
         take_past(s, status, p->kind, &waits[i].past);
         p->usual = usual_wait_of(&waits[i].past, &waits[i].present, row->history_ms);
@@ -150,7 +150,7 @@ static void take_longest_overdue(struct store *s, int64_t status, struct status_
 }
 
 /* The peers without a kind are the orders that have none of the other kinds. */
-static void take_oldest_unjudged(struct store *s, int64_t status, struct peers *p)
+static void take_oldest_unjudged(struct store *s, int64_t status, struct wait_group *p)
 {
     LOCAL_STRBUF kinds = {0};
     struct db_rows rows;

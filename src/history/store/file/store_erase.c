@@ -43,7 +43,7 @@ static void drop_gone_files(struct store *s)
     if (!store_state(&s->db, "dropped_file"))
         return;
     s->deadline_ms = INT64_MAX;
-    store_match(s);
+    store_join(s);
     store_derive_nothing(s);
     store_doubt(s);
 }

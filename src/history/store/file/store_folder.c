@@ -368,7 +368,7 @@ static bool copy_facts(const char *path, const char *to)
         struct stat st;
 
         if (!is_copied && share_hashes(other->path, path, 2) && stat(other->path, &st) == 0 &&
-            st.st_size < store_room_on_disk(to) / 2) {
+            st.st_size < store_space_on_disk(to) / 2) {
             LOCAL_FD in_use = lock_file(with_end(other->path, LOCK).text, LOCK_SH, LOCK_WAIT_MS);
 
             is_copied = in_use >= 0 && db_copy(other->path, to);

@@ -13,7 +13,7 @@
 #define MEMORY_BYTES  ((int64_t)160 << 20) /* a container that needs more may get killed */
 #define MB            1000000
 
-int64_t store_room_on_disk(const char *path)
+int64_t store_space_on_disk(const char *path)
 {
     struct statvfs disk;
 
@@ -23,25 +23,25 @@ int64_t store_room_on_disk(const char *path)
            MIN(RESERVE_BYTES, (int64_t)(disk.f_blocks * disk.f_frsize) / RESERVE_SHARE);
 }
 
-const char *store_room_temporary_folder(void)
+const char *store_space_temporary_folder(void)
 {
     const char *folder = db_temporary_folder();
 
-    return folder && store_room_on_disk(folder) > 2 * MEMORY_BYTES ? folder : NULL;
+    return folder && store_space_on_disk(folder) > 2 * MEMORY_BYTES ? folder : NULL;
 }
 
 /* Stores that nobody uses go first. */
 static int64_t make_room(const struct store *s)
 {
-    int64_t room = store_room_on_disk(s->disk);
+    int64_t room = store_space_on_disk(s->disk);
 
     if (room >= TIGHT_BYTES || !s->status.path)
         return room;
     store_folder_sweep(s->path, NULL, NULL);
-    return store_room_on_disk(s->disk);
+    return store_space_on_disk(s->disk);
 }
 
-void store_room_limit(struct store *s)
+void store_space_limit(struct store *s)
 {
     const char *why = "it would need more than 160 MiB of memory";
     int64_t size = db_size(&s->db);

@@ -1,12 +1,12 @@
 /* The catalog sums up all lines, and a line cannot be taken out of such a sum. So the store also
- * keeps what each file alone says about topics, groups and statuses. That is the file's chapter:
+ * keeps what each file alone says about topics, groups and statuses. That is the file's summary:
  *
  *   headings   its lists of topics, and its first line about each group, as they are
  *   groups     what was learned of each group from this file alone
  *   mentions   how many of its records have each status, lie in each topic, and so on
  *
- * When logrotate deletes the oldest of 30 files, store_chapters_sum_up makes the catalog again from
- * the other 29 chapters, and reads no journal. A group's heading ties its chapter to the one
+ * When logrotate deletes the oldest of 30 files, file_summaries_sum_up makes the catalog again from
+ * the other 29 summaries, and reads no journal. A group's heading ties its summary to the one
  * before: it shows what the group did between the two files. */
 
 #include "history/store/store_internal.h"
@@ -15,21 +15,21 @@
 #include <string.h>
 #include <sys/param.h>
 
-/* ---- the chapter of the file that is being read ---- */
+/* ---- the summary of the file that is being read ---- */
 
-void store_chapter_release(struct store *s)
+void file_summary_release(struct store *s)
 {
-    groups_release(&s->chapter.groups);
+    groups_release(&s->file_summary.groups);
     for (int kind = 0; kind < MENTION_KINDS; kind++)
-        free(s->chapter.mentions[kind].items);
-    s->chapter = (struct chapter){0};
+        free(s->file_summary.mentions[kind].items);
+    s->file_summary = (struct file_summary){0};
 }
 
-void store_chapter_save(struct store *s)
+void file_summary_save(struct store *s)
 {
-    struct chapter *c = &s->chapter;
+    struct file_summary *c = &s->file_summary;
 
-    store_records_save(s); /* the moves of the groups refer to them */
+    offset_index_save(s); /* the moves of the groups refer to them */
     store_catalog_save_groups(s, c->file, &c->groups);
     for (int kind = 0; kind < MENTION_KINDS; kind++) {
         ARRAY_EACH (count, &c->mentions[kind]) {
@@ -44,26 +44,26 @@ void store_chapter_save(struct store *s)
     }
 }
 
-void store_chapter_open(struct store *s, const struct store_file *f)
+void file_summary_open(struct store *s, const struct store_file *f)
 {
-    if (s->chapter.file == f->number)
+    if (s->file_summary.file == f->number)
         return;
-    store_chapter_save(s);
-    store_chapter_release(s);
-    s->chapter.file = f->number;
-    store_catalog_load_groups(s, f->number, &s->chapter.groups);
+    file_summary_save(s);
+    file_summary_release(s);
+    s->file_summary.file = f->number;
+    store_catalog_load_groups(s, f->number, &s->file_summary.groups);
 }
 
-static void mention(struct chapter *c, enum mention_kind kind, int number)
+static void mention(struct file_summary *c, enum mention_kind kind, int number)
 {
     while (c->mentions[kind].count <= (size_t)number)
         *array_add(&c->mentions[kind]) = 0;
     c->mentions[kind].items[number]++;
 }
 
-void store_chapter_add_fact(struct store *s, const struct fact *f, const struct journal_line *line)
+void file_summary_add_fact(struct store *s, const struct fact *f, const struct journal_line *line)
 {
-    struct chapter *c = &s->chapter;
+    struct file_summary *c = &s->file_summary;
     int topic = f->log->topic->number;
 
     mention(c, MENTION_STATUS, status_number(f->status));
@@ -98,11 +98,11 @@ static bool add_to_catalog(struct store *s, const struct store_file *f,
     return true;
 }
 
-/* A chapter has the ignored groups, too, since that setting may change. */
-void store_chapter_add_state(struct store *s, const struct store_file *f, int64_t offset,
-                             const struct fact_line *line)
+/* A summary has the ignored groups, too, since that setting may change. */
+void file_summary_add_state(struct store *s, const struct store_file *f, int64_t offset,
+                            const struct fact_line *line)
 {
-    struct groups *groups = &s->chapter.groups;
+    struct groups *groups = &s->file_summary.groups;
     size_t known = groups->all.count;
     struct trace_group group;
 
@@ -115,10 +115,10 @@ void store_chapter_add_state(struct store *s, const struct store_file *f, int64_
                DB_BLOB(line->text, line->len));
 }
 
-/* ---- all chapters ---- */
+/* ---- all summaries ---- */
 
 /* A status keeps its number, because the numbers have no gaps. */
-void store_chapters_drop(struct store *s, int64_t file)
+void file_summaries_drop(struct store *s, int64_t file)
 {
     db_run(&s->db, "DELETE FROM groups WHERE file = ?", DB_INT(file));
     db_run(&s->db, "DELETE FROM mentions WHERE file = ?", DB_INT(file));
@@ -192,9 +192,9 @@ static void add_groups(struct store *s, const struct store_file *f)
     groups_release(&ignored);
 }
 
-void store_chapters_sum_up(struct store *s)
+void file_summaries_sum_up(struct store *s)
 {
-    store_chapter_save(s);
+    file_summary_save(s);
     groups_release(&s->catalog.groups);
     db_run(&s->db, "DELETE FROM groups WHERE file = ?", DB_INT(ALL_FILES));
     ARRAY_EACH (t, &s->catalog.topics.all)

@@ -14,7 +14,7 @@ static uint64_t add_text(uint64_t hash, const char *text)
     return stable_hash(hash, text ? text : "", text ? strlen(text) : 0);
 }
 
-/* Never 0, which makes the store sum up its chapters again. */
+/* Never 0, which makes the store sum up its summaries again. */
 static uint64_t hash_of_ignored_groups(const struct trace_settings *trace)
 {
     uint64_t hash = 0;
@@ -124,7 +124,7 @@ void store_changes_find(struct store *s)
     bool has_other_actions;
 
     if (store_set_state(&s->db, "summed_up", hash_of_ignored_groups(s->options.trace)))
-        store_chapters_sum_up(s);
+        file_summaries_sum_up(s);
     has_other_actions = store_actions_read(s);
     store_catalog_save(s);
     if (store_set_state(&s->db, "topics", hash_of_topics(&s->catalog)))

@@ -205,11 +205,11 @@ static void drop_older_refusals(struct story *story, int64_t since_ms)
     story->refusals.count = kept;
 }
 
-/* Returns what store_lines_decide does. */
+/* Returns what store_facts_decide does. */
 static int derive_order(struct store *s, struct deriving *d, const struct stored_packs *packs,
                         int64_t order, bool has_row)
 {
-    int shops = store_lines_decide(s, packs, order, 0, &s->story);
+    int shops = store_facts_decide(s, packs, order, 0, &s->story);
 
     strbuf_reset(&d->names);
     strbuf_reset(&d->past);
@@ -252,7 +252,7 @@ static void load_packs(struct store *s, const int64_t *ids, size_t count, struct
     for (size_t from = 0, to = 1; from < count; from = to++) {
         while (to < count && ids[to] == ids[to - 1] + SHOPS_MAX)
             to++;
-        store_lines_load(db_select(&s->db,
+        store_facts_load(db_select(&s->db,
                                    STORED_PACKS " WHERE ids.n BETWEEN ? AND ? ORDER BY ids.n",
                                    DB_INT(ids[from]), DB_INT(ids[to - 1])),
                          arena, out);

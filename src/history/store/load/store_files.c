@@ -104,7 +104,7 @@ void store_files_save(struct store *s, const struct store_file *f)
            DB_INT(f->checksum), DB_INT(f->last_ms), DB_INT(f->number));
 }
 
-/* The logs, and which topics can be read, follow from the newest lines. No chapter has that. */
+/* The logs, and which topics can be read, follow from the newest lines. No summary has that. */
 static bool needs_new_start(const struct store *s, const struct store_file *gone)
 {
     ARRAY_EACH (f, &s->files) {
@@ -137,7 +137,7 @@ static void drop_rows(struct store *s, int64_t file)
         db_run(&s->db, steps[i], LINES_OF(file));
     db_run(&s->db, "DELETE FROM files WHERE n = ?", DB_INT(file));
     db_run(&s->db, "DELETE FROM extents WHERE file = ?", DB_INT(file));
-    store_chapters_drop(s, file);
+    file_summaries_drop(s, file);
     db_script(&s->db, "INSERT OR IGNORE INTO unmatched SELECT kind, line FROM guests"
                       " CROSS JOIN packs USING (line) WHERE +order_n IN stale;"
                       "DELETE FROM watched WHERE order_n IN stale");

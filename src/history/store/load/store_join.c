@@ -108,7 +108,7 @@ static bool note_guest(struct store *s, const struct fact *f, const char *key)
     return true;
 }
 
-enum match_role store_match_note(struct store *s, const struct fact *f, const char *key)
+enum match_role store_join_note(struct store *s, const struct fact *f, const char *key)
 {
     bool is_guest = note_guest(s, f, key);
     bool hosts_part = f->kind != FACT_COPY && f->part && !has_only_part(f, key);
@@ -131,12 +131,12 @@ static void index_values(struct store *s, int64_t first_line, int64_t last_line)
            DB_INT(first_line), DB_INT(last_line));
 }
 
-void store_match_note_pack(struct store *s, int64_t line)
+void store_join_note_pack(struct store *s, int64_t line)
 {
     index_values(s, line, line);
 }
 
-void store_match_note_order(struct store *s, const char *key)
+void store_join_note_order(struct store *s, const char *key)
 {
     call_guests(s, clue_of_part(key));
 }
@@ -199,9 +199,9 @@ static void offer_rows(struct store *s, struct choice *c, struct db_rows rows)
 {
     while (db_next(&rows)) {
         int64_t order = db_int(&rows);
-        struct pack_reader pack = store_lines_open(s, &rows, &s->story.arena);
+        struct pack_reader pack = store_facts_open(s, &rows, &s->story.arena);
 
-        for (const struct fact *f; (f = store_lines_next(&pack));)
+        for (const struct fact *f; (f = store_facts_next(&pack));)
             offer_fact(c, order, f);
     }
 }
@@ -220,7 +220,7 @@ static void offer_named_record(struct store *s, struct choice *c, const struct p
     int64_t offset = c->guest->detail->other.offset;
     LOCAL_RECORDS records = {s, log->number, .from = offset, .to = offset + 1, .has_repeats = true};
 
-    for (const struct stored_record *r; (r = store_records_next(&records));)
+    for (const struct stored_record *r; (r = offset_index_next(&records));)
         offer_rows(
             s, c,
             db_select(&s->db, "SELECT order_n, facts FROM packs WHERE line = ?", DB_INT(r->pack)));
@@ -303,7 +303,7 @@ static int64_t find_order(struct store *s, const struct fact *guest, const char 
         offer_hosts(s, &c, clue_of_outcome(guest));
         offer_hosts(s, &c, clue_of_numbers(guest->value, -1));
     }
-    return c.order ? c.order : store_lines_order(s, key);
+    return c.order ? c.order : store_facts_order(s, key);
 }
 
 static void match(struct store *s, int64_t line)
@@ -320,7 +320,7 @@ static void match(struct store *s, int64_t line)
         return;
     before = db_int(&rows);
     key = db_keep(&rows, &s->story.arena);
-    guest = store_lines_fact(s, &rows, &s->story.arena);
+    guest = store_facts_fact(s, &rows, &s->story.arena);
     order = guest && key ? find_order(s, guest, key) : before;
     if (order == before)
         return;
@@ -331,7 +331,7 @@ static void match(struct store *s, int64_t line)
 }
 
 /* Records come before copies, since a copy goes where its original has gone. */
-bool store_match(struct store *s)
+bool store_join(struct store *s)
 {
     int64_t line;
 
@@ -346,6 +346,6 @@ bool store_match(struct store *s)
         if (!store_has_time(s))
             return false;
     }
-    store_lines_save(s);
+    store_facts_save(s);
     return true;
 }

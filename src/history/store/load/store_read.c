@@ -95,9 +95,9 @@ static void store_line(struct store *s, struct store_file *f, const struct fact_
     block->first_ms = MIN(block->first_ms, MAX(parsed->timestamp_ms, s->options.since_ms));
     block->had_others |= parsed->elsewhere > 0;
     if (parsed->kind == JOURNAL_STATE)
-        store_chapter_add_state(s, f, offset, line);
+        file_summary_add_state(s, f, offset, line);
     if (parsed->kind == JOURNAL_MESSAGE)
-        store_lines_add(s, f, offset, parsed);
+        store_facts_add(s, f, offset, parsed);
     arena_reset(&s->story.arena);
 }
 
@@ -228,7 +228,7 @@ static void skip_history(struct store *s, struct store_file *f)
 
     f->read_to = file_end_find_recent(f->file->fd, s->listed_ms);
     if (f->read_to > 0 && first && first->parsed.trace == TRACE_TOPICS)
-        store_chapter_add_state(s, f, 0, first);
+        file_summary_add_state(s, f, 0, first);
 }
 
 /* Reads one block, and returns what take_block does. */
@@ -238,7 +238,7 @@ static bool read_block(struct store *s, struct store_file *f)
     int64_t from = f->read_to;
     bool is_same_file;
 
-    store_chapter_open(s, f);
+    file_summary_open(s, f);
     if (s->skips_history && from == 0 && !s->text && !f->is_packed)
         skip_history(s, f);
     block.has_digest = store_digests_want(s, f);
@@ -272,7 +272,7 @@ bool store_read(struct store *s)
                 return false;
         }
     }
-    store_lines_save(s);
+    store_facts_save(s);
     return true;
 }
 

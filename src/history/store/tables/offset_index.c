@@ -25,8 +25,8 @@ static void save_row(struct store *s, struct unsaved_records *row)
     *row = (struct unsaved_records){0};
 }
 
-void store_records_add(struct store *s, const struct fact *f, int64_t skipped, int64_t pack,
-                       int64_t order)
+void offset_index_add(struct store *s, const struct fact *f, int64_t skipped, int64_t pack,
+                      int64_t order)
 {
     struct stored_record r = {.offset = f->offset,
                               .order = order,
@@ -52,7 +52,7 @@ void store_records_add(struct store *s, const struct fact *f, int64_t skipped, i
     row->last = r;
 }
 
-void store_records_save(struct store *s)
+void offset_index_save(struct store *s)
 {
     ARRAY_EACH (row, &s->unsaved_records)
         save_row(s, row);
@@ -120,7 +120,7 @@ static bool load_span(struct record_cursor *c)
     return true;
 }
 
-const struct stored_record *store_records_next(struct record_cursor *c)
+const struct stored_record *offset_index_next(struct record_cursor *c)
 {
     for (;;) {
         const struct stored_record *r;
@@ -136,12 +136,12 @@ const struct stored_record *store_records_next(struct record_cursor *c)
     }
 }
 
-void store_records_release(struct record_cursor *c)
+void offset_index_release(struct record_cursor *c)
 {
     free(c->loaded.items);
 }
 
-int64_t store_records_order(struct store *s, const struct stored_record *r)
+int64_t offset_index_order(struct store *s, const struct stored_record *r)
 {
     return r->order
                ? r->order

@@ -12,7 +12,7 @@
 
 void store_catalog_release(struct store *s)
 {
-    store_chapter_release(s);
+    file_summary_release(s);
     statuses_release(&s->catalog.statuses);
     groups_release(&s->catalog.groups);
     topics_release(&s->catalog.topics);
@@ -203,13 +203,13 @@ static int64_t find_waiting_since(void *store, const struct group_move *move)
 {
     LOCAL_RECORDS records = {store, move->log, .from = move->from, .to = move->to};
 
-    for (const struct stored_record *r; (r = store_records_next(&records));)
+    for (const struct stored_record *r; (r = offset_index_next(&records));)
         if (r->line_ms < move->at_ms)
             return stored_record_since_ms(r);
     return -1;
 }
 
-/* A chapter keeps its moves, since their waits also depend on the records of other files. */
+/* A summary keeps its moves, since their waits also depend on the records of other files. */
 void store_catalog_save_groups(struct store *s, int64_t file, const struct groups *groups)
 {
     ARRAY_EACH (each, &groups->all) {
@@ -246,7 +246,7 @@ void store_catalog_save(struct store *s)
     ARRAY_EACH (log, &c->topics.logs)
         save_log(s, *log);
     store_catalog_save_groups(s, ALL_FILES, &c->groups);
-    store_chapter_save(s);
+    file_summary_save(s);
     for (; s->saved_statuses < c->statuses.all.count; s->saved_statuses++) {
         const struct status *status = c->statuses.all.items[s->saved_statuses];
 

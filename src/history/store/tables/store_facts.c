@@ -1,7 +1,7 @@
 /* The table `packs`: a journal line goes in, and comes out as a fact of a story.
  *
  * A row costs SQLite several times as much as reading its line. So the new facts wait in memory
- * until store_lines_save, and those of one order and one file share a row. A fact that must be
+ * until store_facts_save, and those of one order and one file share a row. A fact that must be
  * found or moved by itself, such as a dead letter, has a row of its own. */
 
 #include "history/store/store_internal.h"
@@ -21,7 +21,7 @@ struct unsaved_pack {
     struct fact_pack facts;
 };
 
-/* An order that has had a line since the last store_lines_save. */
+/* An order that has had a line since the last store_facts_save. */
 struct recent_order {
     int64_t n;
     struct unsaved_pack *pack; /* that takes its next fact; or NULL */
@@ -29,7 +29,7 @@ struct recent_order {
 
 /* ---- which order ---- */
 
-/* A new order becomes stale in store_lines_save, together with the others. */
+/* A new order becomes stale in store_facts_save, together with the others. */
 static int64_t find_or_add_order(struct store *s, const char *key)
 {
     int64_t known;
@@ -39,7 +39,7 @@ static int64_t find_or_add_order(struct store *s, const char *key)
     db_run(&s->db, "INSERT OR IGNORE INTO ids VALUES (?, ?)", DB_INT(s->last_order + SHOPS_MAX),
            DB_TEXT(key));
     if (db_has_changed(&s->db)) {
-        store_match_note_order(s, key);
+        store_join_note_order(s, key);
         return s->last_order += SHOPS_MAX;
     }
     known = db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(key));
@@ -56,7 +56,7 @@ static struct recent_order *get_order(struct store *s, const char *key)
     return o;
 }
 
-int64_t store_lines_order(struct store *s, const char *key)
+int64_t store_facts_order(struct store *s, const char *key)
 {
     return get_order(s, key)->n;
 }
@@ -95,7 +95,7 @@ static void add_failure(struct store *s, const struct fact *f)
            DB_INT(f->value));
 }
 
-void store_lines_add(struct store *s, const struct store_file *file, int64_t offset,
+void store_facts_add(struct store *s, const struct store_file *file, int64_t offset,
                      const struct journal_line *line)
 {
     char key[ORDER_ID_SIZE];
@@ -108,20 +108,20 @@ void store_lines_add(struct store *s, const struct store_file *file, int64_t off
     f.line = LINE_NUMBER(file->number, offset);
     f.journal = (int)file->journal;
     order = get_order(s, key);
-    role = store_match_note(s, &f, key);
+    role = store_join_note(s, &f, key);
     pack = role == MATCH_NONE && !f.detail ? shared_pack(s, order, f.line)
                                            : add_pack(s, order->n, f.line);
     fact_pack_add(&pack->facts, &f);
     if (f.kind == FACT_RECORD)
-        store_records_add(s, &f, line->skipped, pack->line, role == MATCH_GUEST ? 0 : order->n);
+        offset_index_add(s, &f, line->skipped, pack->line, role == MATCH_GUEST ? 0 : order->n);
     if (fact_is(&f, FACT_IS_REFUSAL))
         add_failure(s, &f);
-    store_chapter_add_fact(s, &f, line);
+    file_summary_add_fact(s, &f, line);
     if (s->unsaved_packs.count >= UNSAVED_PACKS_MAX)
-        store_lines_save(s);
+        store_facts_save(s);
 }
 
-void store_lines_save(struct store *s)
+void store_facts_save(struct store *s)
 {
     struct db_batch rows = {.start = "INSERT OR FAIL INTO packs"};
 
@@ -135,19 +135,19 @@ void store_lines_save(struct store *s)
     }
     db_batch_end(&s->db, &rows);
     for (size_t i = 0; s->has_values && i < s->unsaved_packs.count; i++)
-        store_match_note_pack(s, s->unsaved_packs.items[i]->line);
+        store_join_note_pack(s, s->unsaved_packs.items[i]->line);
     s->unsaved_packs.count = 0;
     if (s->last_order > s->last_saved_order)
         db_run(&s->db, "INSERT OR IGNORE INTO stale SELECT n FROM ids WHERE n > ?",
                DB_INT(s->last_saved_order));
     s->last_order = 0;
     hash_table_release(&s->recent_orders);
-    store_records_save(s);
+    offset_index_save(s);
 }
 
 /* ---- loading ---- */
 
-struct pack_reader store_lines_open(struct store *s, struct db_rows *rows, struct arena *arena)
+struct pack_reader store_facts_open(struct store *s, struct db_rows *rows, struct arena *arena)
 {
     size_t len;
     const char *bytes = db_blob(rows, &len);
@@ -170,7 +170,7 @@ static bool advance(struct pack_reader *r)
     return false;
 }
 
-struct fact *store_lines_next(struct pack_reader *r)
+struct fact *store_facts_next(struct pack_reader *r)
 {
     struct fact *f;
 
@@ -182,11 +182,11 @@ struct fact *store_lines_next(struct pack_reader *r)
     return f;
 }
 
-struct fact *store_lines_fact(struct store *s, struct db_rows *rows, struct arena *arena)
+struct fact *store_facts_fact(struct store *s, struct db_rows *rows, struct arena *arena)
 {
-    struct pack_reader pack = store_lines_open(s, rows, arena);
+    struct pack_reader pack = store_facts_open(s, rows, arena);
 
-    return store_lines_next(&pack);
+    return store_facts_next(&pack);
 }
 
 static void drop_older(struct story *story, int64_t since_ms)
@@ -200,7 +200,7 @@ static void drop_older(struct story *story, int64_t since_ms)
     story->facts.count = kept;
 }
 
-void store_lines_load(struct db_rows rows, struct arena *arena, struct stored_packs *out)
+void store_facts_load(struct db_rows rows, struct arena *arena, struct stored_packs *out)
 {
     while (db_next(&rows)) {
         struct stored_pack *pack = array_add(out);
@@ -212,7 +212,7 @@ void store_lines_load(struct db_rows rows, struct arena *arena, struct stored_pa
     }
 }
 
-int store_lines_decide(struct store *s, const struct stored_packs *packs, int64_t order,
+int store_facts_decide(struct store *s, const struct stored_packs *packs, int64_t order,
                        int64_t since_ms, struct story *story)
 {
     int shops;
@@ -222,10 +222,10 @@ int store_lines_decide(struct store *s, const struct stored_packs *packs, int64_
     ARRAY_EACH (pack, packs) {
         struct pack_reader r = {s, &story->arena, .bytes = unpack_begin(pack->bytes, pack->len)};
 
-        for (struct fact *f; (f = store_lines_next(&r));)
+        for (struct fact *f; (f = store_facts_next(&r));)
             *array_add(&story->facts) = f;
     }
-    shops = shops_keep(story, (int)(order - ORDER_ID(order)));
+    shops = id_collisions_keep_shop(story, (int)(order - ORDER_ID(order)));
     drop_older(story, since_ms);
     if (!story->key || story->facts.count == 0)
         return 0;
@@ -233,14 +233,14 @@ int store_lines_decide(struct store *s, const struct stored_packs *packs, int64_
     return shops;
 }
 
-int store_lines_story(struct store *s, int64_t order, int64_t since_ms, struct story *story)
+int store_facts_story(struct store *s, int64_t order, int64_t since_ms, struct story *story)
 {
     struct stored_packs packs = {0};
     int shops;
 
-    store_lines_load(db_select(&s->db, STORED_PACKS " WHERE ids.n = ?", DB_INT(ORDER_ID(order))),
+    store_facts_load(db_select(&s->db, STORED_PACKS " WHERE ids.n = ?", DB_INT(ORDER_ID(order))),
                      &story->arena, &packs);
-    shops = store_lines_decide(s, &packs, order, since_ms, story);
+    shops = store_facts_decide(s, &packs, order, since_ms, story);
     free(packs.items);
     return shops;
 }
@@ -261,7 +261,7 @@ static void list_facts(void *self, const void *bytes, size_t len, struct db_cell
     arena_release(&arena);
 }
 
-void store_lines_add_table(struct store *s)
+void store_facts_add_table(struct store *s)
 {
     db_add_table(&s->db, "facts_in",
                  "kind INT, flags INT, topic TEXT, partition_n INT, offset INT, record_ms INT,"

@@ -29,8 +29,8 @@ static void warn_after(const char *event, int64_t age_ms, struct strbuf *out)
     strbuf_addf(&log, "%s.log", j.path);
     assert_int_equal(disk_replace(log.data, &line, 0600), 0);
     journals = (struct found_journals){&(struct found_journal){j.path, log.data}, .count = 1};
-    staleness_warn(staleness_read(&journals, 120000, now_ms), &(struct coverage){0}, false, now_ms,
-                   out);
+    staleness_warn(staleness_read(&journals, 120000, now_ms), &(struct completeness){0}, false,
+                   now_ms, out);
     unlink(log.data);
     stored_journal_close(&j);
 }

@@ -22,11 +22,11 @@
 #define AT(day, hour) (MONDAY_MS + DAYS(day) + (int64_t)((hour)*HOURS(1)))
 #define CLOCK_CHANGE  AT(16, 2)
 
-struct period {
+struct when {
     int64_t from_ms, to_ms;
 };
 
-static bool is_in(struct period p, int64_t ms)
+static bool is_in(struct when p, int64_t ms)
 {
     return ms >= p.from_ms && ms < p.to_ms;
 }
@@ -38,12 +38,12 @@ struct plan {
     bool closes_on_weekends;
     int batch_hours;    /* the warehouse ships so often, and not on Sundays */
     int shipping_hours; /* it needs so much longer */
-    struct period sale;
+    struct when sale;
     int renewals; /* at 3 o'clock, and 30 % are declined */
     int clock_change_hours;
     bool cancels_unpaid; /* a third of the orders, in the night after two days */
-    struct period no_orders, no_shipping, declines, trace_stops;
-    struct period also_no_orders, also_declines; /* another outage, which hits all orders */
+    struct when no_orders, no_shipping, declines, trace_stops;
+    struct when also_no_orders, also_declines; /* another outage, which hits all orders */
     int trickle;                 /* in `no_orders`, one of so many orders still comes */
     double declined_share;       /* in `declines`; default: all */
     bool pays_otherwise;         /* after a decline, which is listed as an attempt */
@@ -508,15 +508,14 @@ TEST(the_report_says_when_it_cannot_see_a_silence)
 
 static void log_lag(const char *metadata)
 {
-    feed_log(shop.activity, shop.now_ms, "INFO", log_events[EVENT_TRACKER_METRICS].message,
-             metadata);
+    feed_log(shop.flow, shop.now_ms, "INFO", log_events[EVENT_TRACKER_METRICS].message, metadata);
 }
 
 TEST(a_trace_that_is_stopped_is_no_silence_of_the_shop)
 {
     RUN(AT(10, 10));
     shop_take();
-    feed_log(shop.activity, shop.now_ms, "INFO", log_events[EVENT_TRACKER_STOPPED].message, "{}");
+    feed_log(shop.flow, shop.now_ms, "INFO", log_events[EVENT_TRACKER_STOPPED].message, "{}");
     shop.now_ms = AT(11, 18);
     assert_has(report(), "No incident was found");
     assert_int_equal(incident_alarm_count(shop_take(), INCIDENT_SILENCE), -1);
@@ -525,7 +524,7 @@ TEST(a_trace_that_is_stopped_is_no_silence_of_the_shop)
 TEST(a_trace_without_kafka_is_no_silence_of_the_shop)
 {
     RUN(AT(10, 10));
-    feed_log_error(shop.activity, shop.now_ms, "ERROR", log_events[EVENT_KAFKA_UNAVAILABLE].message,
+    feed_log_error(shop.flow, shop.now_ms, "ERROR", log_events[EVENT_KAFKA_UNAVAILABLE].message,
                    "down", "{}");
     shop.now_ms = AT(11, 18);
     assert_has(report(), "No incident was found");
@@ -632,7 +631,7 @@ TEST(failures_need_only_fifty_earlier_orders_and_end_with_the_last_one)
     assert_int_equal(i->recovered, 0);
     ARRAY_EACH (e, &events)
         if (strcmp(e->status, "declined") == 0 &&
-            is_in((struct period){AT(0, 16), AT(0, 17)}, e->at_ms))
+            is_in((struct when){AT(0, 16), AT(0, 17)}, e->at_ms))
             RECORD("payments", format_text("SO-%d", e->order).text, "paid");
     i = only_incident(INCIDENT_FAILURES, INCIDENT_OVER);
     assert_in_range(i->recovered, 1, i->orders - 1);

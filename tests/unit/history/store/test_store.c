@@ -244,7 +244,7 @@ TEST(a_reading_continues_where_it_was_interrupted_and_is_not_repeated)
 {
     for (int count = 0; store_update(store, 0); count++) {
         assert_in_range(count, 0, 100);
-        assert_in_range(store_status(store)->coverage.percent, 0, 99);
+        assert_in_range(store_status(store)->completeness.percent, 0, 99);
         store_take(store, STORE_ALL_REFUSALS, NOW_MS, 0);
         assert_false(store_answers(store)->inbox.is_complete);
         if (count % 2 == 0)
@@ -351,10 +351,10 @@ TEST(a_damaged_compressed_file_is_reported_until_it_is_whole)
     expect_orders(3 * ORDERS);
     restart();
     take(store);
-    assert_has(store_status(store)->coverage.why, ".2.gz: the compressed file is cut off");
+    assert_has(store_status(store)->completeness.why, ".2.gz: the compressed file is cut off");
     shell("cp days/tracker.events.2.gz j");
     expect_orders(3 * ORDERS);
-    assert_true(coverage_is_whole(&store_status(store)->coverage));
+    assert_true(completeness_is_whole(&store_status(store)->completeness));
 }
 
 TEST(what_a_deleted_file_said_leaves_the_cache_while_the_store_is_open)
@@ -377,7 +377,7 @@ TEST(the_answers_stay_true_while_the_oldest_file_leaves_the_store)
     assert_true(store_update(store, 0));
     fake_clock_advance(&time_of_test, MINUTES(1));
     store_take(store, STORE_ALL_REFUSALS, NOW_MS + MINUTES(1), 0);
-    assert_int_equal(store_answers(store)->coverage.as_of_ms, NOW_MS);
+    assert_int_equal(store_answers(store)->completeness.as_of_ms, NOW_MS);
 }
 
 TEST(a_spelling_leaves_with_the_last_file_that_has_it)
@@ -402,7 +402,7 @@ TEST(a_file_that_cannot_be_opened_is_named_and_keeps_no_other_file_out)
 {
     shell("cd j && for n in 3 4 5 6 7 8; do ln -s unmounted/file tracker.events.$n; done");
     expect_orders(3 * ORDERS);
-    assert_has(store_answers(store)->coverage.why, "j/tracker.events.");
+    assert_has(store_answers(store)->completeness.why, "j/tracker.events.");
 }
 
 TEST(an_edit_of_a_compressed_file_is_noticed_also_if_all_lines_keep_their_places)
@@ -418,14 +418,15 @@ TEST(a_file_that_is_missing_in_the_middle_is_a_hole_until_the_older_ones_have_go
     take(store);
     shell("rm j/tracker.events.1");
     for (store_look_again(store); store_update(store, 0);)
-        assert_false(coverage_is_whole(&store_status(store)->coverage) &&
+        assert_false(completeness_is_whole(&store_status(store)->completeness) &&
                      !has_failed("orders/0 @1100"));
     expect_orders(2 * ORDERS);
-    assert_int_equal(take(store)->coverage.level, COVERAGE_HOLE);
-    assert_has(take(store)->coverage.why, "orders/0 @600 to @1199 are missing");
-    assert_has(take(store)->coverage.why, "move j/tracker.events.2.gz and all older files away");
+    assert_int_equal(take(store)->completeness.level, COMPLETENESS_HOLE);
+    assert_has(take(store)->completeness.why, "orders/0 @600 to @1199 are missing");
+    assert_has(take(store)->completeness.why,
+               "move j/tracker.events.2.gz and all older files away");
     shell("rm j/tracker.events.2.gz");
-    assert_true(coverage_is_whole(&take(store)->coverage));
+    assert_true(completeness_is_whole(&take(store)->completeness));
 }
 
 TEST(the_state_file_shows_a_missing_file_that_no_record_follows)
@@ -436,9 +437,9 @@ TEST(the_state_file_shows_a_missing_file_that_no_record_follows)
     assert_int_equal(
         state_file_write(journal, &(struct checkpoint){.entries = &entry, .entry_count = 1}, &e),
         0);
-    assert_true(coverage_is_whole(&take(store)->coverage));
+    assert_true(completeness_is_whole(&take(store)->completeness));
     shell(": >j/tracker.events");
-    assert_has(take(store)->coverage.why, "orders/0 @1200 to @1799 are missing");
+    assert_has(take(store)->completeness.why, "orders/0 @1200 to @1799 are missing");
 }
 
 TEST(a_state_file_that_was_copied_later_than_its_journal_proves_no_hole)
@@ -449,7 +450,7 @@ TEST(a_state_file_that_was_copied_later_than_its_journal_proves_no_hole)
     shell("mv j/tracker.events j/tracker.events.0");
     append(journal, LINE_START LINE_END("SO-1") "\n");
     assert_int_equal(state_file_write(journal, &later, &(struct err){0}), 0);
-    assert_true(coverage_is_whole(&take(store)->coverage));
+    assert_true(completeness_is_whole(&take(store)->completeness));
 }
 
 TEST(a_journal_of_which_only_the_state_file_is_left_is_missing)
@@ -457,9 +458,9 @@ TEST(a_journal_of_which_only_the_state_file_is_left_is_missing)
     assert_int_equal(state_file_write(journal, &(struct checkpoint){0}, &(struct err){0}), 0);
     take(store);
     shell("rm j/tracker.events j/tracker.events.[12]*");
-    assert_int_equal(take(store)->coverage.level, COVERAGE_MISSING);
+    assert_int_equal(take(store)->completeness.level, COMPLETENESS_MISSING);
     shell(": >j/tracker.events");
-    assert_true(coverage_is_whole(&take(store)->coverage));
+    assert_true(completeness_is_whole(&take(store)->completeness));
 }
 
 TEST(no_file_can_be_missing_after_the_current_one)
@@ -468,7 +469,7 @@ TEST(no_file_can_be_missing_after_the_current_one)
     struct checkpoint ahead = {.entries = &entry, .entry_count = 1};
 
     assert_int_equal(state_file_write(journal, &ahead, &(struct err){0}), 0);
-    assert_true(coverage_is_whole(&take(store)->coverage));
+    assert_true(completeness_is_whole(&take(store)->completeness));
 }
 
 /* Replaces the three days by the second, and a new journal that begins with a range of offsets. */
@@ -487,19 +488,19 @@ static void rotate_and_begin_with(const char *event, int from, int to)
 TEST(offsets_that_begin_again_below_the_oldest_file_make_no_hole)
 {
     rotate_and_begin_with("journal.replay", 5, 4 * ORDERS);
-    assert_true(coverage_is_whole(&take(store)->coverage));
+    assert_true(completeness_is_whole(&take(store)->completeness));
 }
 
 TEST(records_that_expired_after_another_tracker_had_the_partition_make_no_hole)
 {
     rotate_and_begin_with("journal.gap", 5 * ORDERS, 6 * ORDERS);
-    assert_true(coverage_is_whole(&take(store)->coverage));
+    assert_true(completeness_is_whole(&take(store)->completeness));
 }
 
 TEST(files_that_leave_out_offsets_anyway_prove_no_hole)
 {
     shell("rm j/tracker.events.1 && sed -i 7d j/tracker.events");
-    assert_true(coverage_is_whole(&take(store)->coverage));
+    assert_true(completeness_is_whole(&take(store)->completeness));
 }
 
 TEST(the_open_refusals_of_a_deleted_file_are_counted_for_a_week)
@@ -507,20 +508,20 @@ TEST(the_open_refusals_of_a_deleted_file_are_counted_for_a_week)
     take(store);
     restart();
     shell("rm j/tracker.events.2.gz");
-    assert_int_equal(take(store)->coverage.losses.refusals, 1);
+    assert_int_equal(take(store)->completeness.losses.refusals, 1);
     shell("sed -i 1d j/tracker.events.1"); /* an edit loses nothing */
     restart();
     time_of_test.wall += HOURS(7 * 24 - 1);
-    assert_int_equal(take(store)->coverage.losses.refusals, 1);
+    assert_int_equal(take(store)->completeness.losses.refusals, 1);
     time_of_test.wall += HOURS(1);
-    assert_int_equal(take(store)->coverage.losses.refusals, 0);
+    assert_int_equal(take(store)->completeness.losses.refusals, 0);
     time_of_test.wall -= HOURS(7 * 24);
 }
 
 TEST(without_a_journal_the_cache_stays_empty)
 {
     shell("rm -r j");
-    assert_int_equal(take(store)->coverage.level, COVERAGE_MISSING);
+    assert_int_equal(take(store)->completeness.level, COMPLETENESS_MISSING);
     shell("test ! -e cache");
 }
 
@@ -627,7 +628,7 @@ TEST(a_question_notices_that_another_monitor_has_begun_to_build_the_store_again)
     assert_true(store_update(other, 0));
     has_failed("orders/0 @1100");
     assert_true(store_must_recover(store));
-    assert_false(coverage_is_read(&store_status(store)->coverage));
+    assert_false(completeness_is_read(&store_status(store)->completeness));
     take(store);
     assert_true(has_failed("orders/0 @1100"));
     store_free(other);

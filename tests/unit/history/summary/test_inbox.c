@@ -87,8 +87,8 @@ TEST(a_number_sign_in_the_error_itself_needs_no_legend)
 
 TEST(the_numbers_in_an_alarm_add_up_to_the_open_refusals)
 {
-    struct activity *d = activity_new(1, 1);
-    struct figures f = {.activity = d, .settings = &usual_settings};
+    struct flow_summary *d = flow_summary_new(1, 1);
+    struct figures f = {.flow = d, .settings = &usual_settings};
     struct health_finding found;
 
     EVENT("A", "paid", .error = "no stock");
@@ -101,7 +101,7 @@ TEST(the_numbers_in_an_alarm_add_up_to_the_open_refusals)
     assert_string_equal(found.what, "2 orders (3 events) have been refused");
     assert_has(found.cause, "# has no postcode (# stands for a value that varies); 1 more refusal "
                             "is open with another cause");
-    activity_free(d);
+    flow_summary_free(d);
 }
 
 TEST(a_command_keeps_the_text_of_a_handler_as_text)
@@ -118,8 +118,8 @@ TEST(a_command_keeps_the_text_of_a_handler_as_text)
 
 TEST(the_command_for_a_chat_has_no_text_of_an_order)
 {
-    struct activity *d = activity_new(1, 1);
-    struct figures f = {.activity = d, .settings = &usual_settings};
+    struct flow_summary *d = flow_summary_new(1, 1);
+    struct figures f = {.flow = d, .settings = &usual_settings};
     struct health_finding found;
     LOCAL_STRBUF text = {0};
 
@@ -130,7 +130,7 @@ TEST(the_command_for_a_chat_has_no_text_of_an_order)
     finding_add_for_chat(&found, &text);
     assert_has(found.remedy, "--exact-cause");
     assert_has(text.data, "producer --redrive --refusal 'orders-dlq/0 @0' --skip-outdated sends");
-    activity_free(d);
+    flow_summary_free(d);
 }
 
 TEST(a_command_names_the_service_if_there_are_several)

@@ -566,7 +566,7 @@ TEST(a_status_on_two_topics_is_two_steps_unless_it_is_final)
 
 static bool is_listed_as_refused(const char *id)
 {
-    const struct answers *a = shop_take()->activity->answers;
+    const struct answers *a = shop_take()->flow->answers;
     struct order_list list;
     bool is_refused;
 

@@ -10,7 +10,7 @@
 #include "support/test.h"
 #include "support/usual_settings.h"
 
-static struct activity activity;
+static struct flow_summary flow;
 
 /* An inbox with one open refusal. */
 static const struct inbox *one_refusal(void)
@@ -31,9 +31,9 @@ static struct figures healthy(void)
 {
     static const struct inbox empty = {.is_complete = true, .problem = ""};
 
-    activity = (struct activity){0};
+    flow = (struct flow_summary){0};
     return (struct figures){
-        .activity = &activity,
+        .flow = &flow,
         .inbox = &empty,
         .settings = &usual_settings,
         .now_ms = INT64_C(1795367071402), /* 17:04:31 */
@@ -260,7 +260,7 @@ TEST(processor)
         f.processor.head_partition = 3;
         f.processor.head_offset = 17;
         f.processor_down_ms = cells[i].processor_down_ms;
-        strcpy(activity.log.processor.why, "why");
+        strcpy(flow.log.processor.why, "why");
         judge_one(cells[i].name, HEALTH_PROCESSOR, &f, cells[i].level);
         health_judge(&h, &f);
         assert_string_equal(h.findings[HEALTH_PROCESSOR].text, cells[i].text);
@@ -304,7 +304,7 @@ TEST(an_alarm_that_repeats_its_cause_is_marked)
                         "unavailable");
     assert_int_equal(h.level, LEVEL_CRIT);
     assert_int_equal(h.ranking[0], HEALTH_PROCESSOR);
-    activity.log.newest_ms = activity.log.expiring_ms = f.now_ms;
+    flow.log.newest_ms = flow.log.expiring_ms = f.now_ms;
     health_judge(&h, &f);
     assert_string_equal(h.findings[HEALTH_PROCESSOR].text,
                         "Orders cannot be processed since 17:03, 5 orders wait: the handler is "
@@ -338,15 +338,14 @@ TEST(what_is_over_and_matters_is_a_warning_for_15_minutes)
     const int64_t minute_ms = 60000;
     struct figures f = healthy();
 
-    activity.refused = (struct spell){f.now_ms - 20 * minute_ms, f.now_ms - 14 * minute_ms, 3, ""};
+    flow.refused = (struct period){f.now_ms - 20 * minute_ms, f.now_ms - 14 * minute_ms, 3, ""};
     judge_one("refused", HEALTH_DLQ, &f, LEVEL_WARN);
-    activity.refused.last_ms = f.now_ms - 15 * minute_ms;
+    flow.refused.last_ms = f.now_ms - 15 * minute_ms;
     judge_one("long ago", HEALTH_DLQ, &f, LEVEL_OK);
-    activity.repeated =
-        (struct spell){f.now_ms - 14 * minute_ms, f.now_ms - 14 * minute_ms, 747, ""};
+    flow.repeated = (struct period){f.now_ms - 14 * minute_ms, f.now_ms - 14 * minute_ms, 747, ""};
     judge_one("offsets reset", HEALTH_PROGRESS, &f, LEVEL_WARN);
-    activity.repeated = (struct spell){0};
-    activity.log.skips = (struct spell){f.now_ms - minute_ms, f.now_ms - minute_ms, 37, ""};
+    flow.repeated = (struct period){0};
+    flow.log.skips = (struct period){f.now_ms - minute_ms, f.now_ms - minute_ms, 37, ""};
     judge_one("records lost", HEALTH_PROGRESS, &f, LEVEL_WARN);
 }
 
@@ -451,8 +450,8 @@ TEST(errors)
 
         snprintf(name, sizeof(name), "case %zu", i);
         f.errors_60s = cells[i].in_minute;
-        activity.log.errors_in_a_row = (int)cells[i].in_a_row;
-        activity.log.fatal_ms = cells[i].fatal_age < 0 ? 0 : f.now_ms - cells[i].fatal_age;
+        flow.log.errors_in_a_row = (int)cells[i].in_a_row;
+        flow.log.fatal_ms = cells[i].fatal_age < 0 ? 0 : f.now_ms - cells[i].fatal_age;
         judge_one(name, HEALTH_ERRORS, &f, cells[i].level);
     }
 }
@@ -567,11 +566,11 @@ TEST(a_refused_order_does_not_hide_why_the_others_wait)
 
     (void)state;
     f.minute.dlq = 1;
-    activity.refused = (struct spell){f.now_ms - 1000, f.now_ms - 1000, 1, ""};
+    flow.refused = (struct period){f.now_ms - 1000, f.now_ms - 1000, 1, ""};
     f.lag.messages = 6;
     f.lag.is_frozen = true;
-    f.errors_60s = activity.log.errors_in_a_row = 3;
-    strcpy(activity.log.error, "dead letter not delivered: Unknown topic");
+    f.errors_60s = flow.log.errors_in_a_row = 3;
+    strcpy(flow.log.error, "dead letter not delivered: Unknown topic");
     health_judge(&h, &f);
     assert_int_equal(h.level, LEVEL_CRIT);
     assert_int_equal(h.reason, HEALTH_ERRORS);
@@ -641,9 +640,9 @@ TEST(a_delay_is_over_when_nothing_waits_or_the_newest_orders_are_in_time)
 
     f.latency.p99 = 71000; /* of the last minute, most of which had an outage */
     f.late_share = 0.9;
-    activity.in_time = 3;
+    flow.in_time = 3;
     judge_one("catching up", HEALTH_LATENCY, &f, LEVEL_CRIT);
-    activity.in_time = 4;
+    flow.in_time = 4;
     judge_one("caught up", HEALTH_LATENCY, &f, LEVEL_OK);
     f.late_share = 0.05;
     judge_one("some are always late", HEALTH_LATENCY, &f, LEVEL_CRIT);
@@ -919,12 +918,12 @@ TEST(another_member_of_the_group_is_named)
     struct health h;
 
     f.event_age_ms = 2000;
-    snprintf(activity.log.others, sizeof(activity.log.others), "order-tracker on 10.0.0.5");
-    activity.log.metrics = (struct log_metrics){.assigned = 1, .topic_partitions = 2};
+    snprintf(flow.log.others, sizeof(flow.log.others), "order-tracker on 10.0.0.5");
+    flow.log.metrics = (struct log_metrics){.assigned = 1, .topic_partitions = 2};
     health_judge(&h, &f);
     assert_string_equal(h.findings[HEALTH_FRESHNESS].text,
                         "last event 2.0 s ago; also in the group: order-tracker on 10.0.0.5");
-    activity.log.metrics.assigned = 2;
+    flow.log.metrics.assigned = 2;
     health_judge(&h, &f);
     assert_string_equal(
         h.findings[HEALTH_FRESHNESS].text,

@@ -105,7 +105,7 @@ TEST(an_alarm_whose_file_cannot_be_read_is_back_with_the_file_and_leaves_no_note
     assert_int_equal(rename(file(2, ".xz").text, file(2, "").text), 0);
     assert_has(shop_check(), "WARN dlq");
     assert_lacks(shop_check(), "no longer shown");
-    assert_true(coverage_is_whole(&shop_take()->coverage));
+    assert_true(completeness_is_whole(&shop_take()->completeness));
 }
 
 TEST(an_old_hole_that_no_rule_depends_on_leaves_the_verdict_and_the_known_counts)
@@ -143,7 +143,7 @@ TEST(the_oldest_file_makes_no_hole_and_no_loss_of_records_that_were_committed_me
     RECORD("orders", "SO-3");
     GROUP("mail", 1, "orders", AT_END);
     unlink(file(1, "").text);
-    assert_true(coverage_is_whole(&shop_take()->coverage));
+    assert_true(completeness_is_whole(&shop_take()->completeness));
     assert_lacks(shop_check(), "no longer shown");
 }
 

@@ -13,7 +13,7 @@
 #define NOW INT64_C(1795367071402) /* 2026-11-22T17:04:31.402Z */
 
 struct fixture {
-    struct activity *d;
+    struct flow_summary *d;
     struct figures_settings settings;
     struct figures figures;
     struct strbuf out;
@@ -25,7 +25,7 @@ static int set_up(void **state)
 {
     static struct fixture f;
 
-    f = (struct fixture){.d = activity_new(10, 10), .settings = usual_settings};
+    f = (struct fixture){.d = flow_summary_new(10, 10), .settings = usual_settings};
     f.d->events_reader = (struct reader){
         .path = "tracker.events", .state = READER_OPEN, .was_at_end = true, .writer = WRITER_THERE};
     f.d->log_reader = (struct reader){.path = "tracker.log", .state = READER_OPEN};
@@ -40,18 +40,18 @@ static int tear_down(void **state)
     figures_release(&f->figures);
     strbuf_release(&f->out);
     stored_journal_close(&stored);
-    activity_free(f->d);
+    flow_summary_free(f->d);
     return 0;
 }
 
-static void start(struct activity *d, const char *topic, const char *processor)
+static void start(struct flow_summary *d, const char *topic, const char *processor)
 {
     feed_log(d, NOW - 20000, "INFO", "tracker started",
              format_text("{\"topic\":\"%s\",\"processor\":\"%s\"}", topic, processor).text);
 }
 
 /* The tracker has one of so many partitions, and has read all of it. */
-static void metrics(struct activity *d, int partition, int partitions, int end)
+static void metrics(struct flow_summary *d, int partition, int partitions, int end)
 {
     char json[300];
 
@@ -62,7 +62,7 @@ static void metrics(struct activity *d, int partition, int partitions, int end)
     feed_log(d, NOW - 5000, "INFO", "periodic metrics", json);
 }
 
-static void record(struct activity *d, const char *time, const char *topic)
+static void record(struct flow_summary *d, const char *time, const char *topic)
 {
     struct journal_line line;
     char text[400];
@@ -76,7 +76,7 @@ static void record(struct activity *d, const char *time, const char *topic)
     assert_int_equal(journal_line_parse(&line, text, (size_t)len - 1), 0);
     if (stored.store)
         stored_journal_add(&stored, text);
-    activity_event(d, &line, &(struct place){.tracker = d->number}, NOW);
+    flow_summary_event(d, &line, &(struct place){.tracker = d->number}, NOW);
 }
 
 /* Returns the names of the notes, each followed by a blank. */
@@ -151,20 +151,20 @@ TEST(a_topic_is_not_called_empty_without_evidence)
 TEST(several_trackers_know_together_that_their_topic_is_empty)
 {
     struct fixture *f = *state;
-    struct activity *parts[2];
+    struct flow_summary *parts[2];
 
     for (int i = 0; i < 2; i++) {
-        parts[i] = activity_new(10, 10);
+        parts[i] = flow_summary_new(10, 10);
         parts[i]->name = "tracker";
-        activity_join(f->d, parts[i]);
+        flow_summary_join(f->d, parts[i]);
         start(parts[i], "shop", "http");
         metrics(parts[i], i, 2, 0);
     }
     assert_string_equal(take(f), "empty_topic ");
     metrics(parts[1], 1, 2, 3);
     assert_string_equal(take(f), "");
-    activity_free(parts[0]);
-    activity_free(parts[1]);
+    flow_summary_free(parts[0]);
+    flow_summary_free(parts[1]);
 }
 
 /* The monitor reads the log before the journal. */

@@ -135,7 +135,7 @@ TEST(each_overdue_status_is_a_problem_that_names_no_order)
 TEST(nothing_is_over_while_the_trace_is_stopped)
 {
     refuse("mail", "too heavy");
-    feed_log(shop.activity, shop.now_ms, "INFO", log_events[EVENT_TRACKER_STOPPED].message, "{}");
+    feed_log(shop.flow, shop.now_ms, "INFO", log_events[EVENT_TRACKER_STOPPED].message, "{}");
     shop.now_ms += HOURS(1);
     assert_has(take(), "CRIT freshness ");
     assert_false(is_over(HEALTH_DLQ, "dlq/mail/too heavy"));
@@ -144,15 +144,15 @@ TEST(nothing_is_over_while_the_trace_is_stopped)
 
 TEST(nothing_is_over_while_the_history_is_read_or_has_a_new_hole)
 {
-    const struct coverage lacking[] = {
-        {.level = COVERAGE_READING},
-        {.level = COVERAGE_HOLE, .has_hole = true, .hole_until_ms = SHOP_START_MS + HOURS(1)}};
+    const struct completeness lacking[] = {
+        {.level = COMPLETENESS_READING},
+        {.level = COMPLETENESS_HOLE, .has_hole = true, .hole_until_ms = SHOP_START_MS + HOURS(1)}};
 
     refuse("mail", "too heavy");
     shop.now_ms += HOURS(1);
     assert_true(is_over(HEALTH_DLQ, "dlq/mail/too heavy"));
     for (size_t i = 0; i < sizeof(lacking) / sizeof(*lacking); i++) {
-        shop.figures.coverage = lacking[i];
+        shop.figures.completeness = lacking[i];
         problems_take(&list, &shop.figures);
         assert_true(list.is_blind[HEALTH_DLQ] && list.is_blind[HEALTH_SERVICES] &&
                     list.is_blind[HEALTH_OVERDUE] && list.is_blind[PROBLEM_OF_NOTE]);

@@ -163,12 +163,12 @@ TEST(a_trace_that_has_ended_or_does_not_see_the_groups_blames_no_service)
     run((struct habit){5, 1, 1, 0}, 2);
     order(0);
     shop.now_ms += MINUTES(5);
-    feed_log(shop.activity, shop.now_ms, "INFO", log_events[EVENT_TRACKER_METRICS].message,
+    feed_log(shop.flow, shop.now_ms, "INFO", log_events[EVENT_TRACKER_METRICS].message,
              "{\"lag\":0,\"groups_age_ms\":299000}");
     assert_has(shop_check(), "WARN progress Kafka has not told where the groups are since 10:02");
     assert_int_equal(shop_service("sink")->state, GROUP_KEEPS_UP);
     shop.now_ms += MINUTES(5);
-    feed_log(shop.activity, shop.now_ms, "INFO", log_events[EVENT_TRACKER_STARTED].message, "{}");
+    feed_log(shop.flow, shop.now_ms, "INFO", log_events[EVENT_TRACKER_STARTED].message, "{}");
     assert_has(shop_check(), "OK ");
 }
 
@@ -176,9 +176,9 @@ TEST(after_an_orderly_end_the_services_are_as_they_were_then)
 {
     run((struct habit){5, 1, 1, 0}, 2);
     order(0);
-    feed_log(shop.activity, shop.now_ms, "INFO", log_events[EVENT_TRACKER_STOPPED].message,
+    feed_log(shop.flow, shop.now_ms, "INFO", log_events[EVENT_TRACKER_STOPPED].message,
              "{\"lag\":0}");
-    shop.activity->events_reader.writer = WRITER_UNKNOWN;
+    shop.flow->events_reader.writer = WRITER_UNKNOWN;
     shop.now_ms += HOURS(5);
     assert_has(shop_check(), "CRIT freshness The tracker was stopped");
     assert_int_equal(shop_service("sink")->state, GROUP_KEEPS_UP);

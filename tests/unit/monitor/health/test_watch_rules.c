@@ -11,7 +11,7 @@
 #define NOW INT64_C(1795367071402) /* 2026-11-22T17:04:31.402Z */
 
 struct fixture {
-    struct activity *d;
+    struct flow_summary *d;
     struct figures figures;
 };
 
@@ -19,7 +19,7 @@ static int set_up(void **state)
 {
     static struct fixture f;
 
-    f = (struct fixture){.d = activity_new(10, 10)};
+    f = (struct fixture){.d = flow_summary_new(10, 10)};
     f.d->events_reader = (struct reader){
         .path = "tracker.events", .state = READER_OPEN, .was_at_end = true, .writer = WRITER_THERE};
     f.d->log_reader = (struct reader){.path = "tracker.log", .state = READER_OPEN};
@@ -33,12 +33,12 @@ static int tear_down(void **state)
     struct fixture *f = *state;
 
     figures_release(&f->figures);
-    activity_free(f->d);
+    flow_summary_free(f->d);
     return 0;
 }
 
 /* Thirty orders were taken ten minutes ago. */
-static void take_orders(struct activity *d)
+static void take_orders(struct flow_summary *d)
 {
     for (int i = 0; i < 30; i++) {
         struct journal_line line;
@@ -51,7 +51,7 @@ static void take_orders(struct activity *d)
                            i);
 
         assert_int_equal(journal_line_parse(&line, text, (size_t)len), 0);
-        activity_event(d, &line, &(struct place){.tracker = d->number}, NOW);
+        flow_summary_event(d, &line, &(struct place){.tracker = d->number}, NOW);
     }
 }
 

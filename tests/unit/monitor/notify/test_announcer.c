@@ -12,7 +12,7 @@
 #define HOUR   3600
 
 static struct {
-    struct herald herald;
+    struct announcer announcer;
     struct problems list;
     struct figures figures;
     enum level unlisted; /* a level of the verdict that no problem explains */
@@ -25,14 +25,14 @@ static int set_up(void **state)
 {
     (void)state;
     memset(&run, 0, sizeof(run));
-    run.herald.hold_ms = SECONDS(HOLD);
+    run.announcer.hold_ms = SECONDS(HOLD);
     return 0;
 }
 
 static int tear_down(void **state)
 {
     (void)state;
-    herald_release(&run.herald);
+    announcer_release(&run.announcer);
     problems_release(&run.list);
     strbuf_release(&run.said);
     return 0;
@@ -69,16 +69,16 @@ static void end(const char *key)
 static void note_message(void)
 {
     static const char *const words[] = {"began", "worse", "grew", "over", "unreported"};
-    const struct announcement *a = &run.herald.last;
+    const struct announcement *a = &run.announcer.last;
 
     run.messages++;
     strbuf_addf(&run.said, "[%s>%s", level_names[a->previous], level_names[a->level]);
-    ARRAY_EACH (e, &run.herald.episodes) {
+    ARRAY_EACH (e, &run.announcer.episodes) {
         if (e->news != NEWS_NONE)
             strbuf_addf(&run.said, " %s %s", e->key, words[e->news]);
     }
     strbuf_addc(&run.said, ']');
-    herald_delivered(&run.herald);
+    announcer_delivered(&run.announcer);
 }
 
 /* Lets so many seconds pass. Returns the messages that the chat has got meanwhile. */
@@ -90,9 +90,9 @@ static const char *pass(int seconds)
         run.figures.health.level = run.unlisted;
         ARRAY_EACH (p, &run.list.all)
             run.figures.health.level = MAX(run.figures.health.level, p->finding.level);
-        herald_observe(&run.herald, &run.list, &run.figures, run.figures.now_ms);
-        herald_announce(&run.herald);
-        if (run.herald.is_waiting && !run.is_chat_down)
+        announcer_observe(&run.announcer, &run.list, &run.figures, run.figures.now_ms);
+        announcer_announce(&run.announcer);
+        if (run.announcer.is_waiting && !run.is_chat_down)
             note_message();
     }
     return strbuf_text(&run.said);
@@ -111,21 +111,21 @@ TEST(a_healthy_start_and_a_short_problem_are_no_news)
     assert_string_equal(pass(HOLD), "");
     end("disk");
     assert_string_equal(pass(100), "");
-    assert_int_equal(run.herald.episodes.count, 0);
+    assert_int_equal(run.announcer.episodes.count, 0);
 }
 
 TEST(a_problem_that_lasts_is_announced_once_and_so_is_its_end)
 {
     begin(HEALTH_DISK, "disk", LEVEL_CRIT);
     assert_string_equal(pass(HOLD + 1), "[OK>CRIT disk began]");
-    assert_int_equal(run.herald.last.previous_ms, -1);
+    assert_int_equal(run.announcer.last.previous_ms, -1);
     assert_string_equal(pass(569), "");
     end("disk");
     assert_string_equal(pass(HOLD), "");
     assert_string_equal(pass(1), "[CRIT>OK disk over]");
-    assert_int_equal(run.herald.last.previous_ms, SECONDS(600));
+    assert_int_equal(run.announcer.last.previous_ms, SECONDS(600));
     assert_string_equal(pass(2 * HOUR), "");
-    assert_int_equal(run.herald.episodes.count, 0);
+    assert_int_equal(run.announcer.episodes.count, 0);
 }
 
 TEST(a_second_problem_of_the_same_level_has_its_own_messages)
@@ -227,8 +227,8 @@ TEST(a_fault_with_ever_new_causes_sends_few_messages_and_hides_no_other)
             end(format_text("cause %d", minute - 15).text);
         pass(MINUTE);
     }
-    assert_in_range(run.messages, 60, 10 * (HERALD_BUSY_COUNT + 1));
-    assert_in_range(run.herald.episodes.count, 15, 100);
+    assert_in_range(run.messages, 60, 10 * (ANNOUNCER_BUSY_COUNT + 1));
+    assert_in_range(run.announcer.episodes.count, 15, 100);
     announce(HEALTH_SERVICES, "mail", LEVEL_WARN);
     begin(HEALTH_DLQ, "flood", LEVEL_CRIT);
     assert_has(pass(MINUTE), "flood began");
@@ -269,7 +269,7 @@ TEST(a_hole_in_the_history_does_not_improve_the_verdict)
 {
     announce(HEALTH_SERVICES, "mail", LEVEL_CRIT);
     end("mail");
-    run.list.is_blind[HEALTH_SERVICES] = run.figures.coverage.has_hole = true;
+    run.list.is_blind[HEALTH_SERVICES] = run.figures.completeness.has_hole = true;
     begin(HEALTH_DLQ, "printer", LEVEL_WARN);
     assert_string_equal(pass(MINUTE), "[CRIT>CRIT printer began]");
 }
@@ -305,7 +305,7 @@ TEST(after_an_outage_of_the_chat_one_message_has_all_news)
     pass(3 * HOUR);
     run.is_chat_down = false;
     assert_string_equal(pass(HOUR), "[WARN>CRIT parcel over mail began printer over]");
-    assert_int_equal(run.herald.last.missed, 3);
+    assert_int_equal(run.announcer.last.missed, 3);
 }
 
 TEST(a_chat_that_is_down_for_days_gets_the_ends_of_the_problems_that_it_knows)

@@ -128,7 +128,7 @@ static void assert_fits(const cJSON *schema, const cJSON *property, const cJSON 
     assert_null(one);
 }
 
-static void assert_report_fits(const cJSON *schema, struct activity *d)
+static void assert_report_fits(const cJSON *schema, struct flow_summary *d)
 {
     struct figures f = {0};
     struct strbuf out = {0};
@@ -146,13 +146,13 @@ static void assert_report_fits(const cJSON *schema, struct activity *d)
     figures_release(&f);
 }
 
-static void feed_event(struct activity *d, const char *text)
+static void feed_event(struct flow_summary *d, const char *text)
 {
     const struct place place = {0};
     struct journal_line line;
 
     assert_int_equal(journal_line_parse(&line, text, strlen(text)), 0);
-    activity_event(d, &line, &place, NOW);
+    flow_summary_event(d, &line, &place, NOW);
     if (stored.store)
         stored_journal_add_line(&stored, text, strlen(text));
 }
@@ -161,7 +161,7 @@ static void feed_event(struct activity *d, const char *text)
 TEST(the_report_is_what_its_schema_says)
 {
     cJSON *schema = read_schema();
-    struct activity *d = activity_new(10, 10);
+    struct flow_summary *d = flow_summary_new(10, 10);
 
     (void)state;
     stored_journal_open(&stored, NULL);
@@ -186,13 +186,13 @@ TEST(the_report_is_what_its_schema_says)
     assert_report_fits(schema, d);
     cJSON_Delete(schema);
     stored_journal_close(&stored);
-    activity_free(d);
+    flow_summary_free(d);
 }
 
 /* A damaged journal, or a program of somebody else, may have such bytes. */
 TEST(bytes_that_are_no_text_do_not_stop_the_report)
 {
-    struct activity *d = activity_new(10, 10);
+    struct flow_summary *d = flow_summary_new(10, 10);
     struct strbuf out = {0};
 
     (void)state;
@@ -209,12 +209,12 @@ TEST(bytes_that_are_no_text_do_not_stop_the_report)
     assert_true(utf8_valid(out.data, out.len, NULL));
     strbuf_release(&out);
     stored_journal_close(&stored);
-    activity_free(d);
+    flow_summary_free(d);
 }
 
 TEST(a_label_has_no_character_that_acts_on_a_terminal)
 {
-    struct activity *d = activity_new(10, 10);
+    struct flow_summary *d = flow_summary_new(10, 10);
     struct figures f = {0};
     LOCAL_STRBUF out = {0};
 
@@ -229,13 +229,13 @@ TEST(a_label_has_no_character_that_acts_on_a_terminal)
     assert_non_null(
         strstr(out.data, "group=\"\\\\u001b[2J\\\\u000d\\\\u009b\\\\u202e\\n\\\"é\"} 3"));
     figures_release(&f);
-    activity_free(d);
+    flow_summary_free(d);
 }
 
 /* An exporter has no settings: the label is that of the tracker, not of its own default. */
 TEST(the_lag_has_the_group_of_the_tracker)
 {
-    struct activity *d = activity_new(10, 10);
+    struct flow_summary *d = flow_summary_new(10, 10);
     struct figures f = {0};
     struct strbuf out = {0};
 
@@ -256,10 +256,10 @@ TEST(the_lag_has_the_group_of_the_tracker)
     }
     strbuf_release(&out);
     figures_release(&f);
-    activity_free(d);
+    flow_summary_free(d);
 }
 
-static void feed_failure(struct activity *d, const char *error)
+static void feed_failure(struct flow_summary *d, const char *error)
 {
     struct strbuf text = {0};
 
@@ -279,14 +279,14 @@ TEST(errors_with_equal_counts_have_the_same_order_in_each_run)
 
     (void)state;
     for (int first = 0; first < 2; first++) {
-        struct activity *whole = activity_new(1, 1);
-        struct activity *parts[] = {activity_new(10, 10), activity_new(10, 10)};
+        struct flow_summary *whole = flow_summary_new(1, 1);
+        struct flow_summary *parts[] = {flow_summary_new(10, 10), flow_summary_new(10, 10)};
         struct figures f = {0};
         struct strbuf out = {0};
         const char *errors;
 
         for (int i = 0; i < 2; i++)
-            activity_join(whole, parts[i]);
+            flow_summary_join(whole, parts[i]);
         feed_failure(parts[first], causes[first]);
         feed_failure(parts[!first], causes[!first]);
         figures_take(&f, whole, &usual_settings, NOW);
@@ -298,8 +298,8 @@ TEST(errors_with_equal_counts_have_the_same_order_in_each_run)
         strbuf_release(&out);
         figures_release(&f);
         for (int i = 0; i < 2; i++)
-            activity_free(parts[i]);
-        activity_free(whole);
+            flow_summary_free(parts[i]);
+        flow_summary_free(whole);
     }
 }
 
@@ -410,7 +410,7 @@ TEST(what_is_not_known_is_not_shown_as_a_number)
         "\nrate 10 s:         - msg/s\n",
         "\nlast event:        -\n",
     };
-    struct activity *d = activity_new(10, 10);
+    struct flow_summary *d = flow_summary_new(10, 10);
     struct figures f = {0};
     struct strbuf out = {0};
 
@@ -426,5 +426,5 @@ TEST(what_is_not_known_is_not_shown_as_a_number)
     }
     strbuf_release(&out);
     figures_release(&f);
-    activity_free(d);
+    flow_summary_free(d);
 }

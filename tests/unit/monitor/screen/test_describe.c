@@ -14,7 +14,7 @@
 #define NOW INT64_C(1795367071402) /* 2026-11-22T17:04:31.402Z */
 
 struct stage {
-    struct activity *whole, *eu, *us;
+    struct flow_summary *whole, *eu, *us;
     struct figures figures;
     struct verdict verdict;
     struct ui ui;
@@ -24,7 +24,7 @@ struct stage {
 
 static struct stored_journal stored;
 
-static void feed(struct activity *d, int partition, int offset, const char *error)
+static void feed(struct flow_summary *d, int partition, int offset, const char *error)
 {
     char text[256];
     struct journal_line line;
@@ -36,7 +36,7 @@ static void feed(struct activity *d, int partition, int offset, const char *erro
                        offset, partition, offset, *error ? "false" : "true", error);
 
     assert_int_equal(journal_line_parse(&line, text, (size_t)len), 0);
-    activity_event(d, &line, &place, NOW);
+    flow_summary_event(d, &line, &place, NOW);
     stored_journal_add_line(&stored, text, (size_t)len);
 }
 
@@ -45,15 +45,15 @@ static int set_up(void **state)
     struct stage *s = calloc(1, sizeof(*s));
 
     *state = s;
-    s->whole = activity_new(100, 10);
-    s->eu = activity_new(100, 10);
-    s->us = activity_new(100, 10);
+    s->whole = flow_summary_new(100, 10);
+    s->eu = flow_summary_new(100, 10);
+    s->us = flow_summary_new(100, 10);
     s->eu->name = "eu";
     s->us->name = "us";
     s->eu->events_reader.path = s->eu->log_reader.path = "eu/file";
     s->us->events_reader.path = s->us->log_reader.path = "us/file";
-    activity_join(s->whole, s->eu);
-    activity_join(s->whole, s->us);
+    flow_summary_join(s->whole, s->eu);
+    flow_summary_join(s->whole, s->us);
     stored_journal_open(&stored, NULL);
     ui_init(&s->ui);
     s->view = (struct view){.figures = &s->figures, .ui = &s->ui, .verdict = &s->verdict};
@@ -66,9 +66,9 @@ static int tear_down(void **state)
 
     figures_release(&s->figures);
     ui_release(&s->ui);
-    activity_free(s->eu);
-    activity_free(s->us);
-    activity_free(s->whole);
+    flow_summary_free(s->eu);
+    flow_summary_free(s->us);
+    flow_summary_free(s->whole);
     stored_journal_close(&stored);
     free(s);
     return 0;
@@ -77,7 +77,7 @@ static int tear_down(void **state)
 /* Presses these keys, then describes the chosen row; "" if there is none. */
 static void describe(struct stage *s, const char *keys, struct strbuf *out)
 {
-    activity_sum_readers(s->whole);
+    flow_summary_sum_readers(s->whole);
     s->whole->answers = stored_journal_take(&stored, NOW);
     figures_take(&s->figures, s->whole, &usual_settings, NOW);
     health_take(&s->figures);
@@ -168,7 +168,7 @@ TEST(a_partition_whose_first_order_waits_has_the_tracker_that_reads_it_and_no_ne
 
     assert_int_equal(log_line_parse(&line, text, strlen(text)), 0);
     strcpy(s->us->topic, "orders");
-    activity_log_line(s->us, &line, &place);
+    flow_summary_log_line(s->us, &line, &place);
     log_line_release(&line);
     describe(s, "p", &out);
     assert_string_equal(strbuf_text(&out),

@@ -28,7 +28,7 @@
 #define NOW INT64_C(1795367071402) /* 2026-11-22T17:04:31.402Z */
 
 struct stage {
-    struct activity *activity;
+    struct flow_summary *flow;
     struct stored_journal stored; /* not used for a trace: the shop has one */
     struct figures_settings settings;
     struct figures figures;
@@ -42,11 +42,11 @@ struct stage {
 static void stage_init(struct stage *s)
 {
     *s = (struct stage){
-        .activity = activity_new(1000, 100), .settings = usual_settings, .now_ms = NOW};
+        .flow = flow_summary_new(1000, 100), .settings = usual_settings, .now_ms = NOW};
     stored_journal_open(&s->stored, NULL);
     ui_init(&s->ui);
-    s->activity->events_reader.path = "./tracker.events";
-    s->activity->log_reader.path = "./tracker.log";
+    s->flow->events_reader.path = "./tracker.events";
+    s->flow->log_reader.path = "./tracker.log";
 }
 
 static void stage_release(struct stage *s)
@@ -54,27 +54,27 @@ static void stage_release(struct stage *s)
     figures_release(&s->figures);
     figures_release(&s->at_stop);
     ui_release(&s->ui);
-    activity_free(s->activity);
+    flow_summary_free(s->flow);
     stored_journal_close(&s->stored);
 }
 
 static void open_files(struct stage *s)
 {
-    s->activity->events_reader.state = s->activity->log_reader.state = READER_OPEN;
-    s->activity->events_reader.was_at_end = s->activity->log_reader.was_at_end = true;
-    s->activity->events_reader.size = INT64_C(29300000000);
-    s->activity->log_reader.size = 18000000;
+    s->flow->events_reader.state = s->flow->log_reader.state = READER_OPEN;
+    s->flow->events_reader.was_at_end = s->flow->log_reader.was_at_end = true;
+    s->flow->events_reader.size = INT64_C(29300000000);
+    s->flow->log_reader.size = 18000000;
 }
 
 static void feed(struct stage *s, const struct record_line *r)
 {
     struct strbuf text = {0};
     struct journal_line line;
-    struct place place = {.tracker = s->activity->number};
+    struct place place = {.tracker = s->flow->number};
 
     journal_line_write(r, &text);
     assert_int_equal(journal_line_parse(&line, text.data, text.len - 1), 0);
-    activity_event(s->activity, &line, &place, s->now_ms);
+    flow_summary_event(s->flow, &line, &place, s->now_ms);
     stored_journal_add(&s->stored, text.data);
     strbuf_release(&text);
 }
@@ -134,7 +134,7 @@ static void feed_traffic(struct stage *s, int64_t quiet_ms, int bad_every)
             count = 0;
         if (back % 30 == 2)
             feed_log(
-                s->activity, second, "INFO", "periodic metrics",
+                s->flow, second, "INFO", "periodic metrics",
                 "{\"messages_received\":2400,\"messages_processed\":2399,\"messages_failed\":1,"
                 "\"lag\":37,\"processor_in_flight\":7,\"processor_ms\":{\"p50\":4,\"p99\":12},"
                 "\"head_of_line_ms\":20,\"head_of_line_partition\":3,"
@@ -145,7 +145,7 @@ static void feed_traffic(struct stage *s, int64_t quiet_ms, int bad_every)
         for (int i = 0; i < count; i++)
             feed_message(s, &rng, second + i * 1000 / 24, number++, bad_every);
     }
-    feed_log(s->activity, (NOW - quiet_ms) / 1000 * 1000 - 1500, "WARN",
+    feed_log(s->flow, (NOW - quiet_ms) / 1000 * 1000 - 1500, "WARN",
              "broker 2 disconnected, reconnecting", "{\"attempt\":1}");
 }
 
@@ -161,8 +161,8 @@ static void paint_text(struct stage *s, int width, int height, bool ascii, struc
     };
 
     if (s->stored.store)
-        s->activity->answers = stored_journal_take(&s->stored, s->now_ms);
-    figures_take(&s->figures, s->activity, &s->settings, s->now_ms);
+        s->flow->answers = stored_journal_take(&s->stored, s->now_ms);
+    figures_take(&s->figures, s->flow, &s->settings, s->now_ms);
     figures_take_services(&s->figures,
                           store_answers((s->stored.store ? s->stored : shop.stored).store));
     s->ui.is_trace = s->figures.services != NULL;
@@ -266,8 +266,8 @@ TEST(waiting)
 
     (void)state;
     stage_init(&s);
-    s.activity->log_reader.state = READER_OPEN;
-    s.activity->log_reader.was_at_end = true;
+    s.flow->log_reader.state = READER_OPEN;
+    s.flow->log_reader.was_at_end = true;
     compare(&s, "waiting");
     stage_release(&s);
 }
@@ -305,11 +305,10 @@ TEST(trace)
         shop.now_ms += SECONDS(30);
     }
     shop_take();
-    s = (struct stage){
-        .activity = shop.activity, .settings = usual_settings, .now_ms = shop.now_ms};
+    s = (struct stage){.flow = shop.flow, .settings = usual_settings, .now_ms = shop.now_ms};
     ui_init(&s.ui);
     compare(&s, "trace");
-    s.activity = NULL;
+    s.flow = NULL;
     stage_release(&s);
     shop_end(state);
 }
@@ -343,7 +342,7 @@ TEST(stopped)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 389000, 0);
-    feed_log(s.activity, NOW - 388000, "INFO", "tracker stopped", "{\"drained\":true}");
+    feed_log(s.flow, NOW - 388000, "INFO", "tracker stopped", "{\"drained\":true}");
     compare(&s, "stopped");
     stage_release(&s);
 }
@@ -356,8 +355,8 @@ TEST(gone)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 389000, 0);
-    s.activity->events_reader.writer = WRITER_GONE;
-    s.activity->events_reader.writer_gone_ms = 388000;
+    s.flow->events_reader.writer = WRITER_GONE;
+    s.flow->events_reader.writer_gone_ms = 388000;
     compare(&s, "gone");
     stage_release(&s);
 }
@@ -370,7 +369,7 @@ TEST(a_stop_too_long_ago_to_be_counted_is_not_shown_frozen)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 1200000, 0);
-    feed_log(s.activity, NOW - 1199000, "INFO", "tracker stopped", "{\"drained\":true}");
+    feed_log(s.flow, NOW - 1199000, "INFO", "tracker stopped", "{\"drained\":true}");
     paint_text(&s, 80, 24, false, &out);
     assert_non_null(strstr(strbuf_text(&out), "STOPPED"));
     assert_null(strstr(strbuf_text(&out), "frozen"));
@@ -385,9 +384,9 @@ TEST(catching_up)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    s.activity->events_reader.was_at_end = false;
-    s.activity->events_reader.behind = INT64_C(11400000000);
-    s.activity->events_reader.behind_ms = 4200;
+    s.flow->events_reader.was_at_end = false;
+    s.flow->events_reader.behind = INT64_C(11400000000);
+    s.flow->events_reader.behind_ms = 4200;
     compare(&s, "catching_up");
     stage_release(&s);
 }
@@ -399,7 +398,7 @@ TEST(rotated)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    s.activity->events_reader.rotations = 1;
+    s.flow->events_reader.rotations = 1;
     ui_notice(&s.ui, NOW + 30000, "./tracker.events rotated; the old file was read to its end");
     compare(&s, "rotated");
     stage_release(&s);
@@ -413,9 +412,9 @@ TEST(paused)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    ui_press(&s.ui, s.activity, ' ', 8);
-    ui_press(&s.ui, s.activity, 'j', 8);
-    ui_press(&s.ui, s.activity, 'j', 8);
+    ui_press(&s.ui, s.flow, ' ', 8);
+    ui_press(&s.ui, s.flow, 'j', 8);
+    ui_press(&s.ui, s.flow, 'j', 8);
     rng_seed(&rng, 1);
     for (int i = 0; i < 214; i++)
         feed_message(&s, &rng, NOW - 300, 60000 + i, 0);
@@ -432,7 +431,7 @@ TEST(filter)
     stage_init(&s);
     feed_traffic(&s, 0, 15);
     for (const char *k = keys; *k; k++)
-        ui_press(&s.ui, s.activity, *k, 8);
+        ui_press(&s.ui, s.flow, *k, 8);
     compare(&s, "filter");
     stage_release(&s);
 }
@@ -444,7 +443,7 @@ TEST(help)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    ui_press(&s.ui, s.activity, '?', 8);
+    ui_press(&s.ui, s.flow, '?', 8);
     compare(&s, "help");
     stage_release(&s);
 }
@@ -456,7 +455,7 @@ TEST(partitions)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 15);
-    ui_press(&s.ui, s.activity, 'p', 8);
+    ui_press(&s.ui, s.flow, 'p', 8);
     compare(&s, "partitions");
     stage_release(&s);
 }
@@ -468,18 +467,18 @@ TEST(errors)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 15);
-    ui_press(&s.ui, s.activity, 'x', 8);
+    ui_press(&s.ui, s.flow, 'x', 8);
     compare(&s, "errors");
     stage_release(&s);
 }
 
-static struct activity *join(struct stage *s, struct activity *whole, const char *name)
+static struct flow_summary *join(struct stage *s, struct flow_summary *whole, const char *name)
 {
-    struct activity *part = activity_new(1000, 100);
+    struct flow_summary *part = flow_summary_new(1000, 100);
 
     part->name = part->events_reader.path = part->log_reader.path = name;
-    activity_join(whole, part);
-    s->activity = part;
+    flow_summary_join(whole, part);
+    s->flow = part;
     return part;
 }
 
@@ -488,28 +487,28 @@ static struct activity *join(struct stage *s, struct activity *whole, const char
 static void two_trackers(struct stage *s, void (*then)(struct stage *s, const char *name),
                          const char *name)
 {
-    struct activity *whole;
-    struct activity *us;
-    struct activity *eu;
+    struct flow_summary *whole;
+    struct flow_summary *us;
+    struct flow_summary *eu;
 
     stage_init(s);
-    whole = s->activity;
+    whole = s->flow;
     us = join(s, whole, "us");
     feed_traffic(s, 60000, 15);
-    feed_log(s->activity, NOW - 59000, "INFO", "tracker stopped", "{\"drained\":true}");
+    feed_log(s->flow, NOW - 59000, "INFO", "tracker stopped", "{\"drained\":true}");
     eu = join(s, whole, "tracker-eu-west-1");
     feed_traffic(s, 0, 0);
-    activity_sum_readers(whole);
-    s->activity = whole;
+    flow_summary_sum_readers(whole);
+    s->flow = whole;
     then(s, name);
     stage_release(s);
-    activity_free(us);
-    activity_free(eu);
+    flow_summary_free(us);
+    flow_summary_free(eu);
 }
 
 static void press_t_and_compare(struct stage *s, const char *name)
 {
-    ui_press(&s->ui, s->activity, 't', 8);
+    ui_press(&s->ui, s->flow, 't', 8);
     compare(s, name);
 }
 
@@ -570,21 +569,21 @@ TEST(an_empty_list_says_why)
     (void)state;
     stage_init(&s);
     open_files(&s);
-    feed_log(s.activity, NOW - 1000, "INFO", "tracker started", "{}");
-    s.activity->events_reader.state = READER_WAITING;
+    feed_log(s.flow, NOW - 1000, "INFO", "tracker started", "{}");
+    s.flow->events_reader.state = READER_WAITING;
     assert_shows(&s, 80, 24, "./tracker.events: not found");
-    s.activity->events_reader.state = READER_OPEN;
+    s.flow->events_reader.state = READER_OPEN;
     assert_shows(&s, 80, 24, "./tracker.events has no event yet");
-    activity_bad_event(s.activity, "{", 1, &place, false, NOW);
-    ui_press(&s.ui, s.activity, 'x', 8);
+    flow_summary_bad_event(s.flow, "{", 1, &place, false, NOW);
+    ui_press(&s.ui, s.flow, 'x', 8);
     assert_shows(&s, 80, 24, "no refusal is open");
-    ui_press(&s.ui, s.activity, 'p', 8);
+    ui_press(&s.ui, s.flow, 'p', 8);
     assert_shows(&s, 80, 24, "./tracker.events has no event yet");
-    ui_press(&s.ui, s.activity, 'l', 8);
-    ui_press(&s.ui, s.activity, 'f', 8);
+    ui_press(&s.ui, s.flow, 'l', 8);
+    ui_press(&s.ui, s.flow, 'f', 8);
     assert_shows(&s, 80, 24, "no WARN or ERROR among 1 line   Esc shows all");
     for (const char *k = "/xyz\n"; *k; k++)
-        ui_press(&s.ui, s.activity, *k, 8);
+        ui_press(&s.ui, s.flow, *k, 8);
     assert_shows(&s, 80, 24, "no WARN or ERROR with \"xyz\"   Esc shows all");
     stage_release(&s);
 }
@@ -598,12 +597,11 @@ TEST(a_trace_without_a_dead_letter_topic_does_not_claim_that_no_refusal_is_open)
     RECORD("orders", "1", "created");
     GROUP("payment", 1, "orders", AT_END);
     shop_take();
-    s = (struct stage){
-        .activity = shop.activity, .settings = usual_settings, .now_ms = shop.now_ms};
+    s = (struct stage){.flow = shop.flow, .settings = usual_settings, .now_ms = shop.now_ms};
     ui_init(&s.ui);
-    ui_press(&s.ui, s.activity, 'x', 8);
+    ui_press(&s.ui, s.flow, 'x', 8);
     assert_shows(&s, 80, 24, "refusals are unknown without a dead letter topic");
-    s.activity = NULL;
+    s.flow = NULL;
     stage_release(&s);
     shop_end(state);
 }
@@ -723,7 +721,7 @@ TEST(the_success_rate_is_in_every_view_even_if_nothing_has_failed)
     feed_traffic(&s, 0, 0);
     assert_says(&s, 80, 24, "success rate 100.00 %");
     for (const char *key = "xvi?"; *key; key++) {
-        ui_press(&s.ui, s.activity, *key, 8);
+        ui_press(&s.ui, s.flow, *key, 8);
         assert_says(&s, 80, 24, "messages/s, success rate 100.00 %");
     }
     stage_release(&s);
@@ -738,7 +736,7 @@ TEST(the_number_of_open_refusals_is_in_every_view)
     open_files(&s);
     feed_refused(&s, "orders", "SO-000777");
     for (const char *key = "ezlxa?"; *key; key++) {
-        ui_press(&s.ui, s.activity, *key, 8);
+        ui_press(&s.ui, s.flow, *key, 8);
         assert_shows(&s, 80, 24, " 1 refused  [");
         assert_shows(&s, 40, 8, " 1 refused  [");
     }
@@ -757,13 +755,12 @@ TEST(no_order_is_called_overdue_while_lines_are_missing_that_may_move_it_on)
             RECORD("orders", format_text("%d", i).text, "delivered");
     }
     shop_take();
-    s = (struct stage){
-        .activity = shop.activity, .settings = usual_settings, .now_ms = shop.now_ms};
+    s = (struct stage){.flow = shop.flow, .settings = usual_settings, .now_ms = shop.now_ms};
     ui_init(&s.ui);
     assert_says(&s, 120, 40, "▲ 1 25 min ");
     strcpy(store_answers(shop.stored.store)->orders.lacks, "the history");
     assert_says(&s, 120, 40, "■ ? 25 min ");
-    s.activity = NULL;
+    s.flow = NULL;
     stage_release(&s);
     shop_end(state);
 }
@@ -775,7 +772,7 @@ TEST(partitions_of_several_topics_name_them)
     (void)state;
     stage_init(&s);
     open_files(&s);
-    ui_press(&s.ui, s.activity, 'p', 8);
+    ui_press(&s.ui, s.flow, 'p', 8);
     feed_refused(&s, "orders", "a");
     assert_shows(&s, 80, 24, "│ 1 ");
     feed_refused(&s, "shop.returned-orders", "b");
@@ -792,9 +789,9 @@ TEST(lines_that_could_not_be_read_are_reported)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    activity_bad_event(s.activity, "{", 1, &place, false, NOW);
+    flow_summary_bad_event(s.flow, "{", 1, &place, false, NOW);
     assert_shows(&s, 120, 40, "1 bad line,");
-    activity_bad_log_line(s.activity, true);
+    flow_summary_bad_log_line(s.flow, true);
     assert_shows(&s, 200, 60, "2 bad lines, ");
     stage_release(&s);
 }
@@ -806,7 +803,7 @@ TEST(an_alarm_is_whole_or_ends_with_a_clause_and_says_where_the_rest_is)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 15);
-    feed_log(s.activity, NOW - 500, "ERROR",
+    feed_log(s.flow, NOW - 500, "ERROR",
              "the warehouse cannot be reached, because its certificate has expired, and nobody "
              "knows who renews it, so that each of our requests is turned down at its door",
              "{}");
@@ -819,7 +816,7 @@ TEST(an_alarm_is_whole_or_ends_with_a_clause_and_says_where_the_rest_is)
     }
     assert_says(&s, 50, 18, " a shows all ");
     assert_says(&s, 50, 8, " … a shows all ");
-    ui_press(&s.ui, s.activity, 'a', 8);
+    ui_press(&s.ui, s.flow, 'a', 8);
     assert_says(&s, 80, 24, " door ");
     assert_says(&s, 160, 45, " docs/alarms.md#");
     stage_release(&s);
@@ -945,8 +942,8 @@ TEST(the_bar_promises_no_orders_while_the_log_is_searched)
 
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    ui_press(&s.ui, s.activity, 'l', 8);
-    ui_press(&s.ui, s.activity, '/', 8);
+    ui_press(&s.ui, s.flow, 'l', 8);
+    ui_press(&s.ui, s.flow, '/', 8);
     assert_says(&s, 80, 24, "Enter Keep the filter");
     stage_release(&s);
 }
@@ -977,12 +974,12 @@ TEST(the_keys_are_those_of_use)
     (void)state;
     stage_init(&s);
     feed_traffic(&s, 0, 0);
-    ui_press(&s.ui, s.activity, 'j', 8);
+    ui_press(&s.ui, s.flow, 'j', 8);
     assert_shows(&s, 80, 24, " G Follow  / Search ");
-    ui_press(&s.ui, s.activity, ' ', 8);
+    ui_press(&s.ui, s.flow, ' ', 8);
     assert_shows(&s, 80, 24, " Space Resume");
-    ui_press(&s.ui, s.activity, ' ', 8);
-    s.activity->history.is_reading = true;
+    ui_press(&s.ui, s.flow, ' ', 8);
+    s.flow->history.is_reading = true;
     assert_shows(&s, 80, 24, " b Skip history ");
     ui_show_detail(&s.ui, "a: 1\n");
     assert_shows(&s, 80, 24, "q Quit  Esc Back  ? Help  j k Scroll ");
@@ -992,8 +989,8 @@ TEST(the_keys_are_those_of_use)
 static void press_help_to_its_end(struct stage *s, const char *name)
 {
     (void)name;
-    ui_press(&s->ui, s->activity, '?', 8);
-    ui_press(&s->ui, s->activity, 'G', 8);
+    ui_press(&s->ui, s->flow, '?', 8);
+    ui_press(&s->ui, s->flow, 'G', 8);
     assert_shows(s, 60, 6, "with a line in the journal");
 }
 
@@ -1069,7 +1066,7 @@ static void press_any_keys_at_any_size(struct stage *s, const char *name)
         for (int height = 1; height <= 70; height += (int)rng_range(&rng, 1, 9)) {
             int key = keys[rng_range(&rng, 0, (int64_t)(sizeof(keys) / sizeof(keys[0])) - 1)];
 
-            if (ui_press(&s->ui, s->activity, key, paint_page(width, height, &s->ui)) == UI_DETAIL)
+            if (ui_press(&s->ui, s->flow, key, paint_page(width, height, &s->ui)) == UI_DETAIL)
                 ui_show_detail(&s->ui, "a: 1\nb: 2\n");
             strbuf_reset(&out);
             paint_text(s, width, height, height % 5 == 0, &out);
@@ -1101,7 +1098,7 @@ TEST(the_other_members_of_the_group_are_named_if_there_is_room)
 
     (void)state;
     stage_init(&s);
-    feed_log(s.activity, NOW, "INFO", "other members of the group have changed",
+    feed_log(s.flow, NOW, "INFO", "other members of the group have changed",
              "{\"others\":\"order-tracker on 10.0.0.5\"}");
     paint_text(&s, 120, 40, false, &got);
     assert_non_null(

@@ -12,14 +12,14 @@
 #define PAGE 5
 #define NOW  INT64_C(1795367071402)
 
-static struct activity *activity;
+static struct flow_summary *flow;
 static struct stored_journal stored;
 static struct ui ui;
 
 static int set_up(void **state)
 {
     (void)state;
-    activity = activity_new(100, 100);
+    flow = flow_summary_new(100, 100);
     stored_journal_open(&stored, NULL);
     ui_init(&ui);
     return 0;
@@ -29,7 +29,7 @@ static int tear_down(void **state)
 {
     (void)state;
     ui_release(&ui);
-    activity_free(activity);
+    flow_summary_free(flow);
     stored_journal_close(&stored);
     return 0;
 }
@@ -49,7 +49,7 @@ static void feed(int from, int count)
                            i, i % 10 ? "true" : "false", i % 10 ? "" : "Broken order", i);
 
         assert_int_equal(journal_line_parse(&line, text, (size_t)len - 1), 0);
-        activity_event(activity, &line, &place, NOW);
+        flow_summary_event(flow, &line, &place, NOW);
         stored_journal_add(&stored, text);
     }
 }
@@ -58,8 +58,8 @@ static struct figures take(void)
 {
     struct answers *a = stored_journal_take(&stored, NOW);
 
-    activity->answers = a;
-    return (struct figures){.activity = activity, .inbox = &a->inbox, .order_summary = &a->orders};
+    flow->answers = a;
+    return (struct figures){.flow = flow, .inbox = &a->inbox, .order_summary = &a->orders};
 }
 
 /* What each frame does. */
@@ -69,13 +69,13 @@ static void keep_row(void)
 
     ui_keep_row(&ui, &f);
     if (ui.work)
-        worklist_take(ui.work, activity->answers);
+        worklist_take(ui.work, flow->answers);
 }
 
 static void press(const char *keys)
 {
     for (; *keys; keys++) {
-        if (ui_press(&ui, activity, (unsigned char)*keys, PAGE) == UI_OPEN) {
+        if (ui_press(&ui, flow, (unsigned char)*keys, PAGE) == UI_OPEN) {
             struct figures f = take();
 
             ui_keep_row(&ui, &f);
@@ -90,14 +90,14 @@ static int64_t newest_shown(void)
     const struct row *rows[PAGE];
     int chosen;
 
-    return ui_rows(&ui, activity, false, rows, PAGE, &chosen) ? rows[0]->offset : -1;
+    return ui_rows(&ui, flow, false, rows, PAGE, &chosen) ? rows[0]->offset : -1;
 }
 
 static int64_t chosen_offset(void)
 {
     const struct row *rows[PAGE];
     int chosen;
-    int count = ui_rows(&ui, activity, false, rows, PAGE, &chosen);
+    int count = ui_rows(&ui, flow, false, rows, PAGE, &chosen);
 
     assert_true(chosen < count);
     return chosen < 0 ? -1 : rows[chosen]->offset;
@@ -140,9 +140,9 @@ TEST(the_cursor_pins_the_rows_it_moves_over)
     assert_int_equal(chosen_offset(), 18);
     press("jjjj"); /* beyond the page, so the list scrolls */
     assert_int_equal(chosen_offset(), 14);
-    ui_press(&ui, activity, UI_KEY_PAGE_DOWN, PAGE);
+    ui_press(&ui, flow, UI_KEY_PAGE_DOWN, PAGE);
     assert_int_equal(chosen_offset(), 9);
-    ui_press(&ui, activity, UI_KEY_PAGE_UP, PAGE);
+    ui_press(&ui, flow, UI_KEY_PAGE_UP, PAGE);
     press("k");
     assert_int_equal(chosen_offset(), 15);
     press("G");
@@ -188,27 +188,27 @@ TEST(n_goes_to_the_next_match_within_the_detail_too)
     press("n");
     assert_int_equal(chosen_offset(), 50);
     ui_show_detail(&ui, "a: 1\n");
-    assert_int_equal(ui_press(&ui, activity, 'n', PAGE), UI_DETAIL);
-    place = ui_chosen_place(&ui, activity);
+    assert_int_equal(ui_press(&ui, flow, 'n', PAGE), UI_DETAIL);
+    place = ui_chosen_place(&ui, flow);
     assert_int_equal(place->offset, 4000);
-    assert_int_equal(ui_press(&ui, activity, 'N', PAGE), UI_DETAIL);
-    assert_int_equal(ui_chosen_place(&ui, activity)->offset, 5000);
+    assert_int_equal(ui_press(&ui, flow, 'N', PAGE), UI_DETAIL);
+    assert_int_equal(ui_chosen_place(&ui, flow)->offset, 5000);
 }
 
 TEST(h_shows_the_story_of_an_order_from_the_lists_and_the_detail)
 {
     feed(1, 50);
-    assert_int_equal(ui_press(&ui, activity, 'h', PAGE), UI_STORY);
+    assert_int_equal(ui_press(&ui, flow, 'h', PAGE), UI_STORY);
     ui_show_detail(&ui, "a: 1\n");
-    assert_int_equal(ui_press(&ui, activity, 'h', PAGE), UI_STORY);
+    assert_int_equal(ui_press(&ui, flow, 'h', PAGE), UI_STORY);
     ui_show_story(&ui, "1\n2\n3\n");
     press("jj");
     ui_show_story(&ui, "1\n2\n3\n4\n"); /* the search has found more */
     assert_int_equal(ui.detail_scroll, 2);
-    assert_int_equal(ui_press(&ui, activity, 'n', PAGE), UI_STORY);
+    assert_int_equal(ui_press(&ui, flow, 'n', PAGE), UI_STORY);
     ui_show_story(&ui, "1\n");
     assert_int_equal(ui.detail_scroll, 0);
-    assert_int_equal(ui_press(&ui, activity, UI_KEY_ENTER, PAGE), UI_DETAIL);
+    assert_int_equal(ui_press(&ui, flow, UI_KEY_ENTER, PAGE), UI_DETAIL);
     ui_show_story(&ui, "1\n");
     press("h");
     assert_true(ui.shows_story);
@@ -222,7 +222,7 @@ TEST(i_shows_the_incidents_until_it_is_pressed_again)
     feed(1, 50);
     press("i");
     assert_int_equal(ui.work->kind, WORKLIST_INCIDENTS);
-    assert_int_equal(ui_press(&ui, activity, UI_KEY_ENTER, PAGE), UI_OPEN);
+    assert_int_equal(ui_press(&ui, flow, UI_KEY_ENTER, PAGE), UI_OPEN);
     press("i");
     assert_null(ui.work);
 }
@@ -242,10 +242,10 @@ TEST(the_order_of_a_row_is_known_even_if_its_line_is_gone)
 
     feed(1, 3);
     press("j");
-    assert_true(ui_chosen_order(&ui, activity, id));
+    assert_true(ui_chosen_order(&ui, flow, id));
     assert_string_equal(id, "id-3");
     press("l");
-    assert_false(ui_chosen_order(&ui, activity, id));
+    assert_false(ui_chosen_order(&ui, flow, id));
 }
 
 static void add_order(int second, const char *id, const char *status)
@@ -269,10 +269,10 @@ TEST(g_goes_to_the_order_that_has_been_in_its_status_for_longest)
     take();
     press("v\nG");
     keep_row();
-    assert_true(ui_chosen_order(&ui, activity, id));
+    assert_true(ui_chosen_order(&ui, flow, id));
     press("g");
     keep_row();
-    assert_true(ui_chosen_order(&ui, activity, id));
+    assert_true(ui_chosen_order(&ui, flow, id));
     assert_string_equal(id, "older");
 }
 
@@ -314,17 +314,17 @@ TEST(the_cursor_stays_on_its_order_while_others_leave_the_list)
     add_order(5, "SO-1", "DELIVERED");
     keep_row();
     assert_int_equal(ui.work->cursor, 1);
-    assert_true(ui_chosen_order(&ui, activity, id));
+    assert_true(ui_chosen_order(&ui, flow, id));
     assert_string_equal(id, "SO-3");
     add_order(6, "SO-3", "DELIVERED");
-    assert_true(ui_chosen_order(&ui, activity, id)); /* what the last picture shows */
+    assert_true(ui_chosen_order(&ui, flow, id)); /* what the last picture shows */
     assert_string_equal(id, "SO-3");
     keep_row();
-    assert_true(ui_chosen_order(&ui, activity, id));
+    assert_true(ui_chosen_order(&ui, flow, id));
     assert_string_equal(id, "SO-4");
     press("k");
     keep_row();
-    assert_true(ui_chosen_order(&ui, activity, id));
+    assert_true(ui_chosen_order(&ui, flow, id));
     assert_string_equal(id, "SO-2");
 }
 
@@ -341,7 +341,7 @@ TEST(the_cursor_stays_on_its_status_when_a_new_one_appears_above_it)
     add_order(0, "SO-3", "CREATED");
     add_order(3, "SO-3", "PAID");
     keep_row();
-    all = &activity->answers->orders;
+    all = &flow->answers->orders;
     assert_string_equal(all->statuses[all->shown[0]].name, "CREATED");
     assert_string_equal(ui.chosen, "PAID");
     assert_int_equal(ui.lists[PANEL_ORDERS].cursor, 1);
@@ -376,7 +376,7 @@ TEST(enter_lists_the_orders_of_a_final_status_and_o_sorts_them)
     keep_row();
     assert_string_equal(worklist_sort_name(ui.work), "by id");
     assert_string_equal(worklist_row(ui.work)->id, "SO-1");
-    assert_int_equal(ui_press(&ui, activity, UI_KEY_ENTER, PAGE), UI_STORY);
+    assert_int_equal(ui_press(&ui, flow, UI_KEY_ENTER, PAGE), UI_STORY);
     ui_show_story(&ui, "1\n");
     press("x"); /* leaves the story and the list */
     assert_false(ui.shows_detail);
@@ -392,7 +392,7 @@ TEST(enter_lists_the_refusals_of_a_cause_and_escape_returns_to_it)
     press("\033");
     assert_null(ui.work);
     assert_int_equal(ui.lists[PANEL_REFUSED].cursor, 0);
-    assert_int_equal(ui_press(&ui, activity, 'd', PAGE), UI_DETAIL);
+    assert_int_equal(ui_press(&ui, flow, 'd', PAGE), UI_DETAIL);
 }
 
 TEST(marks_stay_on_their_refusals_while_the_list_changes)
@@ -443,7 +443,7 @@ TEST(a_search_lists_what_it_finds_and_nothing_else)
     add_order(1, "SO-1001", "PAID");
     add_order(2, "SO-2002", "PAID");
     press("/SO-2002");
-    assert_int_equal(ui_press(&ui, activity, UI_KEY_ENTER, PAGE), UI_SEARCH);
+    assert_int_equal(ui_press(&ui, flow, UI_KEY_ENTER, PAGE), UI_SEARCH);
     search("SO-2002");
     assert_int_equal(worklist_count(ui.work), 1);
     assert_string_equal(worklist_row(ui.work)->id, "SO-2002");
@@ -477,7 +477,7 @@ TEST(a_search_leads_to_an_order_that_has_no_status)
     feed(1, 10);
     search("id-10"); /* its only record could not be read */
     assert_non_null(strstr(strbuf_text(&ui.work->remarks), "Enter shows"));
-    assert_true(ui_chosen_order(&ui, activity, id));
+    assert_true(ui_chosen_order(&ui, flow, id));
     assert_string_equal(id, "id-10");
 }
 
@@ -497,9 +497,9 @@ TEST(the_filters_of_the_command_line_choose_the_kind_of_list)
 
 TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)
 {
-    struct activity *whole = activity_new(1, 1);
-    struct activity *a = activity_new(1, 1);
-    struct activity *b = activity_new(1, 1);
+    struct flow_summary *whole = flow_summary_new(1, 1);
+    struct flow_summary *a = flow_summary_new(1, 1);
+    struct flow_summary *b = flow_summary_new(1, 1);
 
     (void)state;
     feed(1, 50);
@@ -512,12 +512,12 @@ TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)
     assert_int_equal(ui.panel, PANEL_REFUSED);
     press("\t\t\t");
     assert_int_equal(ui.panel, PANEL_EVENTS);
-    activity_join(whole, a);
-    activity_join(whole, b);
+    flow_summary_join(whole, a);
+    flow_summary_join(whole, b);
     ui_press(&ui, whole, 't', PAGE);
     assert_int_equal(ui.panel, PANEL_TRACKERS);
     ui_press(&ui, whole, 'g', PAGE);
-    ui_keep_row(&ui, &(struct figures){.activity = whole,
+    ui_keep_row(&ui, &(struct figures){.flow = whole,
                                        .trackers = (struct figures[]){{.name = "a"}, {.name = "b"}},
                                        .tracker_count = 2});
     assert_int_equal(ui.lists[ui.panel].cursor, 1);
@@ -525,9 +525,9 @@ TEST(tables_have_a_cursor_and_trackers_are_listed_when_there_are_several)
     assert_int_equal(ui.panel, PANEL_EVENTS);
     ui_press(&ui, whole, UI_KEY_BACK_TAB, PAGE);
     assert_int_equal(ui.panel, PANEL_TRACKERS);
-    activity_free(a);
-    activity_free(b);
-    activity_free(whole);
+    flow_summary_free(a);
+    flow_summary_free(b);
+    flow_summary_free(whole);
 }
 
 TEST(a_filter_is_typed_and_cleared)
@@ -586,16 +586,16 @@ TEST(a_filter_longer_than_there_is_room_ends)
 
 TEST(ctrl_c_quits_anywhere_and_q_only_where_it_is_no_text)
 {
-    assert_int_equal(ui_press(&ui, activity, 'q', PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, flow, 'q', PAGE), UI_QUIT);
     press("/");
-    assert_int_equal(ui_press(&ui, activity, 'q', PAGE), UI_NOTHING);
-    assert_int_equal(ui_press(&ui, activity, 3, PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, flow, 'q', PAGE), UI_NOTHING);
+    assert_int_equal(ui_press(&ui, flow, 3, PAGE), UI_QUIT);
     press("\n?");
-    assert_int_equal(ui_press(&ui, activity, 3, PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, flow, 3, PAGE), UI_QUIT);
     press("\033");
     ui_show_detail(&ui, "a\nb\n");
-    assert_int_equal(ui_press(&ui, activity, 'q', PAGE), UI_QUIT);
-    assert_int_equal(ui_press(&ui, activity, 3, PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, flow, 'q', PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, flow, 3, PAGE), UI_QUIT);
 }
 
 TEST(escape_closes_one_thing_at_a_time_and_never_quits)
@@ -615,7 +615,7 @@ TEST(escape_closes_one_thing_at_a_time_and_never_quits)
     assert_true(ui.is_zoomed);
     press("\033");
     assert_false(ui.is_zoomed);
-    assert_int_equal(ui_press(&ui, activity, UI_KEY_ESCAPE, PAGE), UI_NOTHING);
+    assert_int_equal(ui_press(&ui, flow, UI_KEY_ESCAPE, PAGE), UI_NOTHING);
 }
 
 TEST(panels_are_chosen_by_letter_number_and_tab)
@@ -628,7 +628,7 @@ TEST(panels_are_chosen_by_letter_number_and_tab)
     assert_int_equal(ui.panel, PANEL_PARTITIONS);
     press("\t");
     assert_int_equal(ui.panel, PANEL_EVENTS);
-    ui_press(&ui, activity, UI_KEY_BACK_TAB, PAGE);
+    ui_press(&ui, flow, UI_KEY_BACK_TAB, PAGE);
     assert_int_equal(ui.panel, PANEL_PARTITIONS);
 }
 
@@ -637,16 +637,16 @@ TEST(the_chosen_line_is_the_one_under_the_cursor)
     const struct place *place;
 
     (void)state;
-    assert_null(ui_chosen_place(&ui, activity));
+    assert_null(ui_chosen_place(&ui, flow));
     feed(1, 30);
-    place = ui_chosen_place(&ui, activity);
+    place = ui_chosen_place(&ui, flow);
     assert_int_equal(place->offset, 3000); /* the newest line if none is chosen */
     press("jjjjjjjjj");
-    place = ui_chosen_place(&ui, activity);
+    place = ui_chosen_place(&ui, flow);
     assert_false(place->is_log);
     assert_int_equal(place->offset, chosen_offset() * 100);
     press("p");
-    assert_null(ui_chosen_place(&ui, activity));
+    assert_null(ui_chosen_place(&ui, flow));
 }
 
 static int count_causes(void)
@@ -684,7 +684,7 @@ TEST(help_scrolls_and_any_other_key_closes_it_and_acts)
     assert_int_equal(ui.panel, PANEL_LOGS);
     press("?");
     assert_int_equal(ui.sheet_scroll, 0);
-    assert_int_equal(ui_press(&ui, activity, 'q', PAGE), UI_QUIT);
+    assert_int_equal(ui_press(&ui, flow, 'q', PAGE), UI_QUIT);
 }
 
 TEST(a_detail_scrolls_to_its_ends_and_no_further)

@@ -1,3 +1,4 @@
+#include "monitor/report/sql_report.h"
 #include "support/test.h"
 #include "support/tracked_shop.h"
 

@@ -229,8 +229,8 @@ TEST(an_action_takes_neither_a_number_nor_a_part_for_the_id)
     struct err e = {0};
 
     EVENT("A", "new", .number = "N-7", .part = "P-1");
-    assert_non_null(action_log_check(tracked_search("A"), ACTION_CLOSED, &e));
-    assert_null(action_log_check(tracked_search("n-7"), ACTION_CLOSED, &e));
-    assert_null(action_log_check(tracked_search("P-1"), ACTION_CLOSED, &e));
+    assert_non_null(action_write_check(tracked_search("A"), ACTION_CLOSED, &e));
+    assert_null(action_write_check(tracked_search("n-7"), ACTION_CLOSED, &e));
+    assert_null(action_write_check(tracked_search("P-1"), ACTION_CLOSED, &e));
     assert_non_null(strstr(e.text, "order A"));
 }

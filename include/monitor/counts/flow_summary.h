@@ -21,13 +21,13 @@
  * figures, health and paint read it. Counters cover all lines, lists keep only the recent ones.
  * Pure: the caller passes the time. All times are wall clock, in milliseconds.
  *
- * With several trackers, each one has an activity of its own, called a part, and one more activity,
- * the whole, covers them all. A line that is given to a part also counts in the whole, which has
- * the lists. */
+ * With several trackers, each one has a flow summary of its own, called a part, and one more flow
+ * summary, the whole, covers them all. A line that is given to a part also counts in the whole,
+ * which has the lists. */
 
-#define ACTIVITY_LATENCY_SECONDS 128
-#define ACTIVITY_LAST            100
-#define ACTIVITY_LARGE_GAP       1000 /* offsets */
+#define FLOW_SUMMARY_LATENCY_SECONDS 128
+#define FLOW_SUMMARY_LAST            100
+#define FLOW_SUMMARY_LARGE_GAP       1000 /* offsets */
 
 struct latency_second {
     int64_t second; /* since 1970 */
@@ -36,17 +36,17 @@ struct latency_second {
 };
 
 /* The older part of a large journal. It is read after the recent part, for the totals only. */
-struct activity_history {
+struct flow_summary_history {
     bool is_reading;
     bool is_skipped;  /* the user stopped it: the totals stay incomplete */
     int64_t position; /* bytes */
     int64_t size;
 };
 
-struct activity {
-    const char *name;                     /* of the tracker; borrowed. NULL for a whole */
-    struct activity *whole;               /* of a part; else NULL */
-    struct activity *parts[JOURNALS_MAX]; /* of a whole; borrowed */
+struct flow_summary {
+    const char *name;                         /* of the tracker; borrowed. NULL for a whole */
+    struct flow_summary *whole;               /* of a part; else NULL */
+    struct flow_summary *parts[JOURNALS_MAX]; /* of a whole; borrowed */
     int part_count;
     int number;                    /* of a part: its index in `parts` */
     int64_t since_ms;              /* the caller leaves out earlier lines; 0: none */
@@ -61,7 +61,7 @@ struct activity {
     struct window window;
     struct partition_table partitions;
     struct error_groups errors;
-    struct latency_second *latency; /* ACTIVITY_LATENCY_SECONDS of them */
+    struct latency_second *latency; /* FLOW_SUMMARY_LATENCY_SECONDS of them */
     struct order_sums orders;
     struct histogram latency_total; /* of all lines, history included */
     int64_t latency_total_ms;       /* the sum of all latencies */
@@ -75,10 +75,10 @@ struct activity {
     uint64_t failed_by[RECORD_REASON_COUNT]; /* RECORD_REASON_NONE: the line has no reason */
     int64_t largest_skew_ms;                 /* between the clocks of producer and tracker */
     int64_t processed_ms;                    /* of the latest record that did not fail; 0: none */
-    struct spell refused;                    /* dead letters */
-    struct spell assumed;                    /* records whose success is only assumed */
-    struct spell repeated;                   /* records that are processed again after a reset */
-    struct spell late;                       /* orders done more than `late_ms` after they were */
+    struct period refused;                   /* dead letters */
+    struct period assumed;                   /* records whose success is only assumed */
+    struct period repeated;                  /* records that are processed again after a reset */
+    struct period late;                      /* orders done more than `late_ms` after they were */
     int64_t late_ms;                         /* made, which is the time of the spell; 0: never */
     struct delays delays;                    /* when more than a few orders were late */
     int64_t in_time;                         /* orders in a row that were not late, up to now */
@@ -91,38 +91,39 @@ struct activity {
         int64_t at_ms;
         int64_t latency_ms; /* -1: unknown */
         bool is_failed;
-    } last[ACTIVITY_LAST]; /* records, by `live` */
+    } last[FLOW_SUMMARY_LAST]; /* records, by `live` */
 
-    struct activity_history history;
-    struct activity_log log;
+    struct flow_summary_history history;
+    struct tracker_log log;
     char topic[PARTITION_TOPIC]; /* of the newest event, or of a later start */
 };
 
 /* The lists keep so many rows for each tracker (at least 1). Never NULL; free with
- * activity_free. */
-struct activity *activity_new(size_t events_kept, size_t logs_kept);
-void activity_free(struct activity *d);
+ * flow_summary_free. */
+struct flow_summary *flow_summary_new(size_t events_kept, size_t logs_kept);
+void flow_summary_free(struct flow_summary *d);
 
 /* Makes `part` a part of `whole`, which takes at most JOURNALS_MAX and no lines of its own. Call
  * it before the first line of the part. While lines are counted, both must exist. */
-void activity_join(struct activity *whole, struct activity *part);
+void flow_summary_join(struct flow_summary *whole, struct flow_summary *part);
 
 /* Sums the readers and the histories of the parts up in the whole. */
-void activity_sum_readers(struct activity *whole);
+void flow_summary_sum_readers(struct flow_summary *whole);
 
 /* Count a line of the journal, or of the log. Lines of the history have no place: NULL. */
-void activity_event(struct activity *d, const struct journal_line *line, const struct place *place,
-                    int64_t now_ms);
-void activity_log_line(struct activity *d, const struct log_line *line, const struct place *place);
+void flow_summary_event(struct flow_summary *d, const struct journal_line *line,
+                        const struct place *place, int64_t now_ms);
+void flow_summary_log_line(struct flow_summary *d, const struct log_line *line,
+                           const struct place *place);
 
 /* Counts a line of which only the digest is known. It gets no row in the list. */
-void activity_recall(struct activity *d, const struct journal_line *line, const struct place *place,
-                     int64_t now_ms);
+void flow_summary_recall(struct flow_summary *d, const struct journal_line *line,
+                         const struct place *place, int64_t now_ms);
 
 /* Ends the history, or gives it up. */
-void activity_end_history(struct activity *d);
+void flow_summary_end_history(struct flow_summary *d);
 
 /* Count a line that could not be parsed. `is_torn`: it is the unfinished end of an old file. */
-void activity_bad_event(struct activity *d, const char *text, size_t len, const struct place *place,
-                        bool is_torn, int64_t now_ms);
-void activity_bad_log_line(struct activity *d, bool is_torn);
+void flow_summary_bad_event(struct flow_summary *d, const char *text, size_t len,
+                            const struct place *place, bool is_torn, int64_t now_ms);
+void flow_summary_bad_log_line(struct flow_summary *d, bool is_torn);

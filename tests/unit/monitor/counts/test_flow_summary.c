@@ -23,7 +23,7 @@ static struct stored_journal stored; /* has the lines that the activity has been
 
 static int set_up(void **state)
 {
-    struct activity *d = *state = activity_new(100, 20);
+    struct flow_summary *d = *state = flow_summary_new(100, 20);
 
     stored_journal_open(&stored, NULL);
     d->answers = store_answers(stored.store);
@@ -32,7 +32,7 @@ static int set_up(void **state)
 
 static int tear_down(void **state)
 {
-    activity_free(*state);
+    flow_summary_free(*state);
     stored_journal_close(&stored);
     return 0;
 }
@@ -79,28 +79,28 @@ static struct record_line failure(int32_t partition, int64_t offset, int64_t at_
 }
 
 /* The row with this number, counted from 1. */
-static const struct row *event_row(const struct activity *d, uint64_t number)
+static const struct row *event_row(const struct flow_summary *d, uint64_t number)
 {
     const struct row *row = NULL;
     size_t at = 0;
 
     for (uint64_t i = d->events.total; number && i >= number; i--)
-        row = activity_next(d, false, &at);
+        row = recent_lines_next(d, false, &at);
     return row;
 }
 
-static void feed_text(struct activity *d, const char *text, size_t len)
+static void feed_text(struct flow_summary *d, const char *text, size_t len)
 {
     struct journal_line line;
     struct place place = {.tracker = d->number, .len = len};
 
     assert_int_equal(journal_line_parse(&line, text, len), 0);
-    activity_event(d, &line, &place, NOW);
+    flow_summary_event(d, &line, &place, NOW);
     if (d->answers)
         stored_journal_add_line(&stored, text, len);
 }
 
-static void feed(struct activity *d, struct record_line r)
+static void feed(struct flow_summary *d, struct record_line r)
 {
     struct strbuf line = {0};
 
@@ -109,7 +109,7 @@ static void feed(struct activity *d, struct record_line r)
     strbuf_release(&line);
 }
 
-static struct figures take(const struct activity *d)
+static struct figures take(const struct flow_summary *d)
 {
     struct figures f = {0};
 
@@ -140,7 +140,7 @@ TEST(orders_that_are_sent_again_raise_no_alarm)
 }
 
 /* A minute of orders that waited, until 10 minutes ago, and some that did not. */
-static void feed_delay(struct activity *d)
+static void feed_delay(struct flow_summary *d)
 {
     d->late_ms = 1000;
     for (int i = 0; i < 65; i++) {
@@ -172,7 +172,7 @@ TEST(what_kept_orders_waiting_is_named_after_it)
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct activity *d = activity_new(100, 10);
+        struct flow_summary *d = flow_summary_new(100, 10);
         struct figures f;
         char text[200];
 
@@ -187,12 +187,12 @@ TEST(what_kept_orders_waiting_is_named_after_it)
                  strstr(cases[i].text, "delayed") ? "" : "orders were delayed afterwards, but ");
         assert_string_equal(f.health.findings[HEALTH_LATENCY].text, text);
         assert_int_equal(f.health.findings[HEALTH_LATENCY].level, LEVEL_WARN);
-        activity_free(d);
+        flow_summary_free(d);
     }
 }
 
 /* An order each second for half an hour, up to now. `latency_at` gets the seconds until now. */
-static const char *judge_flow(struct activity *d, int64_t (*latency_at)(int ago_s))
+static const char *judge_flow(struct flow_summary *d, int64_t (*latency_at)(int ago_s))
 {
     static struct figures f;
 
@@ -233,12 +233,12 @@ TEST(a_slowdown_does_not_begin_with_earlier_late_orders)
 
     (void)state;
     for (size_t i = 0; i < sizeof(flows) / sizeof(flows[0]); i++) {
-        struct activity *d = activity_new(100, 10);
+        struct flow_summary *d = flow_summary_new(100, 10);
         const char *text = judge_flow(d, flows[i]);
 
         if (!strstr(text, "Orders are delayed since 16:59"))
             fail_msg("flow %zu: %s", i, text);
-        activity_free(d);
+        flow_summary_free(d);
     }
 }
 
@@ -256,7 +256,7 @@ TEST(a_slowdown_that_is_over_has_its_own_times)
 /* The log is on the full disk, too. */
 TEST(a_count_of_waiting_orders_that_is_out_of_date_is_a_minimum)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     d->events_reader.writer = WRITER_THERE;
     feed_log(d, NOW - 45000, "ERROR", "journal cannot be written, processing is paused", "{}");
@@ -305,7 +305,7 @@ TEST(a_tracker_that_never_had_a_partition_stands_by)
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct activity *d = activity_new(100, 10);
+        struct flow_summary *d = flow_summary_new(100, 10);
         struct figures f;
 
         feed_log(d, NOW - cases[i].age_ms, "INFO", "tracker started", "{\"group\":\"shop\"}");
@@ -316,7 +316,7 @@ TEST(a_tracker_that_never_had_a_partition_stands_by)
         assert_string_equal(f.health.findings[HEALTH_FRESHNESS].text, cases[i].text);
         assert_int_equal(f.health.level, cases[i].level);
         assert_int_equal(f.health.stale_since_ms, NOW - cases[i].age_ms);
-        activity_free(d);
+        flow_summary_free(d);
     }
 }
 
@@ -334,7 +334,7 @@ TEST(the_other_members_are_named_until_the_partitions_of_the_tracker_change)
         {"periodic metrics", "{}", false},
         {"tracker started", "{}", true},
     };
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         feed_log(d, NOW, "INFO", "other members of the group have changed", "{\"others\":\"a\"}");
@@ -347,7 +347,7 @@ TEST(the_other_members_are_named_until_the_partitions_of_the_tracker_change)
 /* Orders may have come since its last metrics. */
 TEST(whether_orders_wait_is_unknown_after_a_crash)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     feed(d, message(0, 1, NOW - 20000));
     feed_log(d, NOW - 19000, "INFO", "periodic metrics",
@@ -391,7 +391,7 @@ TEST(nothing_read_means_nothing_known)
 
 TEST(rates_count_complete_seconds_by_the_lines_own_times)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     feed(d, message(0, 0, NOW - 500 * 1000)); /* long ago: all windows have passed since */
@@ -408,7 +408,7 @@ TEST(rates_count_complete_seconds_by_the_lines_own_times)
 
 TEST(a_short_observation_is_divided_by_its_own_length)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     feed(d, message(0, 0, NOW - 100));
@@ -422,7 +422,7 @@ TEST(a_short_observation_is_divided_by_its_own_length)
 
 TEST(success_is_cut_and_not_rounded)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     for (int i = 0; i < 999; i++)
@@ -439,7 +439,7 @@ TEST(success_is_cut_and_not_rounded)
 
 TEST(a_message_that_was_processed_after_retries_has_not_failed)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct record_line r = message(0, 0, NOW - 5000);
     struct figures f;
 
@@ -453,7 +453,7 @@ TEST(a_message_that_was_processed_after_retries_has_not_failed)
 
 TEST(orders_are_simulated_until_a_processor_has_one)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct record_line r = message(0, 0, NOW);
 
     feed(d, r);
@@ -469,7 +469,7 @@ TEST(orders_are_simulated_until_a_processor_has_one)
 
 TEST(the_last_start_says_whether_orders_are_simulated)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     feed_log(d, NOW - 5000, "INFO", "tracker started", "{\"processor\":\"command\"}");
     feed(d, message(0, 0, NOW - 6000));
@@ -480,7 +480,7 @@ TEST(the_last_start_says_whether_orders_are_simulated)
 
 TEST(the_last_records_are_those_of_a_day_at_most)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     for (int i = 0; i < 60; i++) {
         bool is_old = i < 30;
@@ -496,7 +496,7 @@ TEST(the_last_records_are_those_of_a_day_at_most)
 
 TEST(the_last_latency_is_that_of_orders_since_the_last_start)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     feed_log(d, NOW - 5000, "INFO", "tracker started", "{}");
     for (int i = 0; i < 60; i++) {
@@ -531,7 +531,7 @@ TEST(lines_of_a_writer_without_outcomes_fail_by_flag_or_error)
 
 TEST(gaps_and_duplicates_are_counted_per_partition)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     feed(d, message(3, 10, NOW - 5000));
@@ -560,7 +560,7 @@ static struct record_line after_skipped(struct record_line r, int64_t skipped)
  * is. */
 TEST(offsets_without_a_record_are_not_missing_but_a_line_is)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     feed(d, message(0, 10, NOW - 9000));
@@ -580,7 +580,7 @@ TEST(offsets_without_a_record_are_not_missing_but_a_line_is)
     assert_non_null(strstr(event_row(d, 4)->text, "1 offsets missing, up to @21"));
 }
 
-static void feed_skip(struct activity *d, int64_t from, int64_t to, int64_t elsewhere)
+static void feed_skip(struct flow_summary *d, int64_t from, int64_t to, int64_t elsewhere)
 {
     struct strbuf line = {0};
 
@@ -598,7 +598,7 @@ static void feed_skip(struct activity *d, int64_t from, int64_t to, int64_t else
 /* A line of its own records them, since no record follows yet. */
 TEST(offsets_skipped_at_the_end_are_not_missing_and_no_event)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     feed(d, message(0, 10, NOW - 9000));
@@ -624,7 +624,7 @@ TEST(what_another_tracker_processed_is_not_missing)
         "{\"timestamp\":\"2026-11-22T17:04:00.000Z\",\"event_type\":\"message.received\","
         "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":3000,"
         "\"deserialized\":true,\"offsets_skipped\":2,\"offsets_elsewhere\":2986}";
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     feed(d, message(0, 10, NOW - 9000));
@@ -641,7 +641,7 @@ TEST(what_another_tracker_processed_is_not_missing)
 TEST(what_cannot_be_a_number_of_offsets_explains_no_gap)
 {
     static const char *const said[] = {"-3", "1e99", "\"3\"", "null", "1000", "2.5"};
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     for (size_t i = 0; i < sizeof(said) / sizeof(said[0]); i++) {
@@ -662,7 +662,7 @@ TEST(what_cannot_be_a_number_of_offsets_explains_no_gap)
 
 TEST(a_jump_far_back_is_one_rewind)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     d->events_reader.path = "/srv/shop.events";
@@ -679,7 +679,7 @@ TEST(a_jump_far_back_is_one_rewind)
     assert_false(f.is_rewound);
 }
 
-static void feed_recreated(struct activity *d, int64_t from, int64_t to)
+static void feed_recreated(struct flow_summary *d, int64_t from, int64_t to)
 {
     struct strbuf line = {0};
 
@@ -697,7 +697,7 @@ static void feed_recreated(struct activity *d, int64_t from, int64_t to)
 /* Its offsets start at 0 again: that is neither a rewind nor a duplicate. */
 TEST(a_recreated_topic_starts_over)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     feed(d, message(0, 5000, NOW - 5000));
@@ -714,7 +714,7 @@ TEST(a_recreated_topic_starts_over)
 
 TEST(a_gap_that_the_tracker_journaled_is_counted_once)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct strbuf line = {0};
     struct figures f;
 
@@ -734,7 +734,7 @@ TEST(a_gap_that_the_tracker_journaled_is_counted_once)
 
 TEST(lag_comes_from_the_metrics_and_unknown_is_not_zero)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     feed_log(d, NOW - 2000, "INFO", "periodic metrics", "{\"lag\":null,\"partitions\":[]}");
@@ -757,7 +757,7 @@ TEST(lag_comes_from_the_metrics_and_unknown_is_not_zero)
 TEST(a_partition_with_lag_is_behind_by_the_age_of_its_last_order)
 {
     static const int64_t wanted[] = {-1, 2012, 0};
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f = {0};
 
     for (int p = 0; p < 3; p++)
@@ -774,7 +774,7 @@ TEST(a_partition_with_lag_is_behind_by_the_age_of_its_last_order)
 
 TEST(rows_are_kept_newest_first_and_forgotten_at_the_end)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     for (int i = 0; i < 250; i++) {
         feed(d, message(0, i, NOW - 5000));
@@ -802,14 +802,14 @@ TEST(a_row_has_as_many_decimals_as_the_currency)
     struct journal_line line;
 
     assert_int_equal(journal_line_parse(&line, text, strlen(text)), 0);
-    activity_event(*state, &line, &(struct place){0}, line.timestamp_ms);
+    flow_summary_event(*state, &line, &(struct place){0}, line.timestamp_ms);
     assert_string_equal(row_text(event_row(*state, 1), (char[ROW_TEXT_SIZE]){0}),
                         "paid\t    15000 JPY\t");
 }
 
 TEST(errors_are_grouped_with_their_digits_folded)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     const struct error_group *ranked[ERROR_GROUPS_MAX];
 
     feed(d, failure(0, 0, NOW - 5000, "bad byte 17 at 3"));
@@ -826,7 +826,7 @@ TEST(errors_are_grouped_with_their_digits_folded)
 
 TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     for (int i = 0; i < 6; i++) {
@@ -851,7 +851,7 @@ TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
                         "all refused orders have been processed since");
 }
 
-static void feed_refusal(struct activity *d, int64_t at_ms, const char *error)
+static void feed_refusal(struct flow_summary *d, int64_t at_ms, const char *error)
 {
     struct record_line r = message(0, 0, at_ms);
 
@@ -948,7 +948,7 @@ TEST(after_a_change_of_format_the_dead_letters_of_a_deleted_topic_are_lost_too)
 TEST(a_latency_that_no_time_can_have_is_none)
 {
     static const int64_t cases[] = {INT64_MIN, INT64_MAX};
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     for (size_t i = 0; i < 2; i++) {
@@ -962,20 +962,20 @@ TEST(a_latency_that_no_time_can_have_is_none)
     assert_int_equal(f.latency.count, 0);
 }
 
-static void feed_old(struct activity *d, struct record_line r)
+static void feed_old(struct flow_summary *d, struct record_line r)
 {
     struct strbuf text = {0};
     struct journal_line line;
 
     journal_line_write(&r, &text);
     assert_int_equal(journal_line_parse(&line, text.data, text.len - 1), 0);
-    activity_event(d, &line, NULL, NOW);
+    flow_summary_event(d, &line, NULL, NOW);
     strbuf_release(&text);
 }
 
 TEST(history_adds_to_the_totals_and_joins_the_offsets)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     d->history.is_reading = true;
@@ -991,7 +991,7 @@ TEST(history_adds_to_the_totals_and_joins_the_offsets)
     assert_int_equal(f.minute.received, 3);
     assert_int_equal(f.last_count, 3);
     assert_int_equal(f.gaps, -1); /* unknown until the history is read */
-    activity_end_history(d);
+    flow_summary_end_history(d);
     f = take(d);
     assert_true(f.totals_complete);
     assert_int_equal(f.total.received, 105);
@@ -1009,7 +1009,7 @@ TEST(history_adds_to_the_totals_and_joins_the_offsets)
 /* The recent part of the journal begins within a replay. */
 TEST(a_replay_that_began_in_the_history_is_no_duplicate)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct record_line r = message(0, 50, NOW - 5000);
 
     d->history.is_reading = true;
@@ -1018,7 +1018,7 @@ TEST(a_replay_that_began_in_the_history_is_no_duplicate)
     assert_int_equal(take(d).health.findings[HEALTH_PROGRESS].level, LEVEL_CRIT);
     for (int i = 0; i < 100; i++)
         feed_old(d, message(0, i, NOW - 9000000));
-    activity_end_history(d);
+    flow_summary_end_history(d);
     assert_int_equal(take(d).dups, 0);
     assert_int_equal(take(d).gaps, 0);
 }
@@ -1026,7 +1026,7 @@ TEST(a_replay_that_began_in_the_history_is_no_duplicate)
 /* Another tracker goes on with the partition. */
 TEST(a_replay_that_another_tracker_continues_is_over_here)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct record_line r = message(0, 10, NOW - 70000);
 
     r.replay = true;
@@ -1038,7 +1038,7 @@ TEST(a_replay_that_another_tracker_continues_is_over_here)
 
 TEST(latencies_count_again_after_the_clock_was_ahead)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     feed(d, message(0, 0, NOW - 5000 + 128000 * INT64_C(100)));
     feed_log(d, NOW + 86400000, "ERROR", "boom", "{}");
@@ -1050,7 +1050,7 @@ TEST(latencies_count_again_after_the_clock_was_ahead)
 
 TEST(history_that_is_skipped_halfway_leaves_no_gap)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     d->history.is_reading = true;
@@ -1058,7 +1058,7 @@ TEST(history_that_is_skipped_halfway_leaves_no_gap)
     feed_old(d, message(0, 0, NOW - 9000000));
     feed_old(d, message(1, 0, NOW - 9000000));
     d->history.is_skipped = true;
-    activity_end_history(d);
+    flow_summary_end_history(d);
     feed(d, message(1, 9000, NOW - 2000)); /* the first line that was read after the skipped ones */
     f = take(d);
     assert_int_equal(f.gaps, 0);
@@ -1072,7 +1072,7 @@ TEST(history_that_is_skipped_halfway_leaves_no_gap)
 TEST(a_topic_recreated_after_the_history_has_no_offsets_in_common_with_it)
 {
     static const int64_t earlier[] = {50, 5000};
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     d->history.is_reading = true;
@@ -1081,7 +1081,7 @@ TEST(a_topic_recreated_after_the_history_has_no_offsets_in_common_with_it)
     feed(d, message(0, 100, NOW - 4000)); /* offsets 1 to 99 are missing */
     for (size_t i = 0; i < sizeof(earlier) / sizeof(earlier[0]); i++)
         feed_old(d, message(0, earlier[i], NOW - 9000000));
-    activity_end_history(d);
+    flow_summary_end_history(d);
     f = take(d);
     assert_int_equal(f.dups, 0);
     assert_int_equal(f.gaps, 99); /* those of the old topic are not known: it was read later */
@@ -1089,13 +1089,13 @@ TEST(a_topic_recreated_after_the_history_has_no_offsets_in_common_with_it)
 
 TEST(offsets_without_a_record_between_history_and_now_are_not_missing)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f;
 
     d->history.is_reading = true;
     feed(d, after_skipped(message(0, 105, NOW - 5000), 3)); /* offsets 102 to 104 hold no record */
     feed_old(d, message(0, 99, NOW - 9000000));
-    activity_end_history(d);
+    flow_summary_end_history(d);
     f = take(d);
     assert_int_equal(f.gaps, 2); /* offsets 100 and 101 */
 }
@@ -1108,7 +1108,7 @@ TEST(while_the_log_says_that_kafka_is_unavailable_the_verdict_is_critical)
 
     (void)state;
     for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
-        struct activity *d = activity_new(10, 10);
+        struct flow_summary *d = flow_summary_new(10, 10);
 
         feed(d, message(0, 1, NOW - 1000));
         feed_log(d, NOW - 9000, "WARN", unavailable, "{}");
@@ -1135,7 +1135,7 @@ TEST(while_the_log_says_that_kafka_is_unavailable_the_verdict_is_critical)
                  "not authorized to read the topic or group, no partition was assigned",
                  "{\"similar_lines_omitted\":8}"); /* a late summary */
         assert_int_equal(take(d).kafka_down_ms, -1);
-        activity_free(d);
+        flow_summary_free(d);
     }
 }
 
@@ -1143,7 +1143,7 @@ TEST(a_loss_that_is_logged_again_counts_once)
 {
     static const char lost[] =
         "retention deleted records before they were read, continuing after them";
-    struct activity *d = activity_new(10, 10);
+    struct flow_summary *d = flow_summary_new(10, 10);
 
     (void)state;
     feed_log(d, NOW - 9000, "WARN", lost, "{\"partition\":0,\"from\":10,\"to\":17}");
@@ -1155,13 +1155,13 @@ TEST(a_loss_that_is_logged_again_counts_once)
     feed_log(d, NOW - 5000, "WARN", lost,
              "{\"partition\":0,\"from\":0,\"to\":5}"); /* a new topic */
     assert_int_equal(d->log.skips.count, 22);
-    activity_free(d);
+    flow_summary_free(d);
 }
 
 TEST(while_the_processor_is_unavailable_the_verdict_is_critical_and_says_why)
 {
     static const char down[] = "the handler is unavailable, orders are waiting";
-    struct activity *d = activity_new(10, 10);
+    struct flow_summary *d = flow_summary_new(10, 10);
     struct figures f;
 
     (void)state;
@@ -1191,7 +1191,7 @@ TEST(while_the_processor_is_unavailable_the_verdict_is_critical_and_says_why)
     feed_log(d, NOW - 1000, "INFO", "periodic metrics",
              "{\"lag\":0,\"processor_unavailable\":false}");
     assert_int_equal(take(d).processor_down_ms, -1);
-    activity_free(d);
+    flow_summary_free(d);
 }
 
 TEST(an_error_is_over_only_with_its_own_outage)
@@ -1209,20 +1209,20 @@ TEST(an_error_is_over_only_with_its_own_outage)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct activity *d = activity_new(10, 10);
+        struct flow_summary *d = flow_summary_new(10, 10);
 
         feed_log(d, NOW - 9000, "ERROR", cases[i].error, "{}");
         feed_log(d, NOW - 8000, "INFO", cases[i].then, "{\"processor_unavailable\":true}");
         feed_log(d, NOW - 7000, "INFO", cases[i].end, "{}");
         assert_string_equal(take(d).health.findings[HEALTH_ERRORS].text, cases[i].text);
-        activity_free(d);
+        flow_summary_free(d);
     }
 }
 
 TEST(a_late_count_of_failed_attempts_does_not_bring_an_outage_back)
 {
     static const char retried[] = "attempt failed, retrying";
-    struct activity *d = activity_new(10, 10);
+    struct flow_summary *d = flow_summary_new(10, 10);
 
     (void)state;
     feed_log_error(d, NOW - 9000, "WARN", retried, "answered 503", "{}");
@@ -1232,12 +1232,12 @@ TEST(a_late_count_of_failed_attempts_does_not_bring_an_outage_back)
     feed_log_error(d, NOW - 1000, "WARN", retried, "answered 503",
                    "{\"similar_lines_omitted\":21}");
     assert_int_equal(take(d).failing_ms, -1);
-    activity_free(d);
+    flow_summary_free(d);
 }
 
 TEST(answers_that_a_command_gave_to_nothing_are_those_of_the_last_metrics)
 {
-    struct activity *d = activity_new(10, 10);
+    struct flow_summary *d = flow_summary_new(10, 10);
 
     (void)state;
     assert_int_equal(take(d).processor.answers_ignored, -1);
@@ -1246,7 +1246,7 @@ TEST(answers_that_a_command_gave_to_nothing_are_those_of_the_last_metrics)
     feed_log(d, NOW - 1000, "INFO", "periodic metrics",
              "{\"lag\":0,\"processor_answers_ignored\":5}");
     assert_int_equal(take(d).processor.answers_ignored, 5);
-    activity_free(d);
+    flow_summary_free(d);
 }
 
 TEST(all_workers_are_busy_and_orders_wait_is_it_the_handler)
@@ -1262,7 +1262,7 @@ TEST(all_workers_are_busy_and_orders_wait_is_it_the_handler)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct activity *d = activity_new(10, 10);
+        struct flow_summary *d = flow_summary_new(10, 10);
         char text[400];
         struct figures f;
 
@@ -1286,7 +1286,7 @@ TEST(all_workers_are_busy_and_orders_wait_is_it_the_handler)
             assert_string_equal(take(d).health.findings[HEALTH_PROCESSOR].text,
                                 "handler 1.5 s per order, 90 waiting; it needs about 60 workers "
                                 "and has 2: set processor.workers, restart");
-        activity_free(d);
+        flow_summary_free(d);
     }
 }
 
@@ -1298,7 +1298,7 @@ TEST(a_tracker_that_gives_no_sign_of_life_is_stale_as_soon_as_the_limit_says)
                                             .latency_crit_ms = 10000,
                                             .dlq_crit = 1,
                                             .stale_ms = 3000};
-    struct activity *d = activity_new(10, 10);
+    struct flow_summary *d = flow_summary_new(10, 10);
     struct figures f = {0};
 
     (void)state;
@@ -1318,11 +1318,11 @@ TEST(a_tracker_that_gives_no_sign_of_life_is_stale_as_soon_as_the_limit_says)
     assert_int_equal(f.state, FLOW_STALE);
     assert_int_equal(f.health.level, LEVEL_CRIT);
     figures_release(&f);
-    activity_free(d);
+    flow_summary_free(d);
 }
 
 /* Feeds `count` events, spread evenly over `seconds` up to `last_ms`. */
-static void feed_flow(struct activity *d, int count, int seconds, int64_t last_ms)
+static void feed_flow(struct flow_summary *d, int count, int seconds, int64_t last_ms)
 {
     for (int i = 0; i < count; i++)
         feed(d, message(0, i, last_ms - (count - 1 - i) * seconds * INT64_C(1000) / count));
@@ -1349,7 +1349,7 @@ TEST(a_steady_flow_that_ends_without_a_word_is_reported_before_it_is_stale)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct activity *d = activity_new(10, 10);
+        struct flow_summary *d = flow_summary_new(10, 10);
         struct figures f;
 
         feed_flow(d, cases[i].events, cases[i].seconds, NOW - cases[i].event_age);
@@ -1359,13 +1359,13 @@ TEST(a_steady_flow_that_ends_without_a_word_is_reported_before_it_is_stale)
         assert_int_equal(f.state, FLOW_LIVE);
         if ((f.health.findings[HEALTH_FRESHNESS].level == LEVEL_WARN) != cases[i].is_reported)
             fail_msg("%s: %s", cases[i].name, f.health.findings[HEALTH_FRESHNESS].text);
-        activity_free(d);
+        flow_summary_free(d);
     }
 }
 
 TEST(a_tracker_that_is_gone_is_reported_until_it_is_stale)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f = {0};
 
     feed_log(d, NOW, "INFO", "periodic metrics", "{\"lag\":0}");
@@ -1392,7 +1392,7 @@ TEST(silence_says_how_long_and_what_was_before)
 
 TEST(what_is_not_read_yet_is_no_silence)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     feed_flow(d, 2000, 10, NOW - 4200);
     d->events_reader.behind = 1;
@@ -1417,7 +1417,7 @@ TEST(a_flow_that_ends_while_the_tracker_runs_is_no_silence)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct activity *d = activity_new(10, 10);
+        struct flow_summary *d = flow_summary_new(10, 10);
         int64_t log_ms = NOW - cases[i].metrics_age * INT64_C(1000);
         struct figures f;
 
@@ -1433,7 +1433,7 @@ TEST(a_flow_that_ends_while_the_tracker_runs_is_no_silence)
                 f.health.findings[HEALTH_FRESHNESS].text,
                 "No order has been handled since 17:04; before, there were 200/s, and "
                 "the tracker runs");
-        activity_free(d);
+        flow_summary_free(d);
     }
 }
 
@@ -1460,7 +1460,7 @@ TEST(a_tracker_that_released_its_journal_is_gone)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct activity *d = activity_new(10, 10);
+        struct flow_summary *d = flow_summary_new(10, 10);
         struct figures f;
 
         feed(d, message(0, 1, NOW - cases[i].event_age * INT64_C(1000)));
@@ -1476,13 +1476,13 @@ TEST(a_tracker_that_released_its_journal_is_gone)
         if (f.state != cases[i].state)
             fail_msg("%s: %s", cases[i].name, flow_state_names[f.state]);
         assert_int_equal(f.health.level == LEVEL_CRIT, cases[i].state != FLOW_LIVE);
-        activity_free(d);
+        flow_summary_free(d);
     }
 }
 
 TEST(a_stop_says_whether_an_error_made_it)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     feed(d, message(0, 1, NOW - 3000));
     feed_log(d, NOW - 2000, "ERROR", "tracker stopped", "{}");
@@ -1496,7 +1496,7 @@ TEST(a_stop_says_whether_an_error_made_it)
 
 TEST(a_tracker_that_is_gone_says_for_how_long)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     feed(d, message(0, 1, NOW - 3000));
     d->events_reader.writer = WRITER_GONE;
@@ -1540,7 +1540,7 @@ TEST(the_state_follows_from_ages_and_lag)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct activity *d = activity_new(10, 10);
+        struct flow_summary *d = flow_summary_new(10, 10);
         char metadata[64];
         struct figures f;
 
@@ -1558,13 +1558,13 @@ TEST(the_state_follows_from_ages_and_lag)
             f.health.findings[HEALTH_FRESHNESS].level != cases[i].freshness)
             fail_msg("case %zu: state %s, %s", i, flow_state_names[f.state],
                      level_names[f.health.findings[HEALTH_FRESHNESS].level]);
-        activity_free(d);
+        flow_summary_free(d);
     }
 }
 
 TEST(who_holds_the_lock_runs_even_if_its_log_is_not_found)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     feed(d, message(0, 1, NOW - 91000));
     assert_int_equal(take(d).state, FLOW_STALE);
@@ -1576,7 +1576,7 @@ TEST(who_holds_the_lock_runs_even_if_its_log_is_not_found)
 
 TEST(an_order_that_is_being_processed_after_a_quiet_time_is_no_standstill)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     feed(d, message(0, 1, NOW - 300000));
     feed_log(d, NOW - 5000, "INFO", "periodic metrics", "{\"lag\":1,\"head_of_line_ms\":2000}");
@@ -1587,7 +1587,7 @@ TEST(an_order_that_is_being_processed_after_a_quiet_time_is_no_standstill)
 
 TEST(a_partition_of_which_no_order_is_done_is_listed_if_orders_wait)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct figures f = {0};
 
     feed_log(d, NOW - 9000, "INFO", "tracker started", "{\"topic\":\"orders\"}");
@@ -1608,7 +1608,7 @@ TEST(the_verdict_on_a_watched_group_names_its_members_and_the_order_that_waits)
         int age_s;
         enum level level;
     } cases[] = {{310, LEVEL_CRIT}, {70, LEVEL_WARN}};
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     for (int i = 0; i < 2; i++) {
         char metrics[200];
@@ -1635,7 +1635,7 @@ TEST(the_verdict_on_a_watched_group_names_its_members_and_the_order_that_waits)
 
 TEST(a_lag_from_before_the_last_event_does_not_say_that_orders_wait)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     feed_log(d, NOW - 80000, "INFO", "periodic metrics", "{\"lag\":7}");
     feed(d, message(0, 1, NOW - 65000));
@@ -1645,7 +1645,7 @@ TEST(a_lag_from_before_the_last_event_does_not_say_that_orders_wait)
 
 TEST(the_rate_is_compared_with_that_of_an_hour_ago)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     int64_t offset = 0;
 
     for (int i = 0; i < 10; i++)
@@ -1677,7 +1677,7 @@ TEST(lag_is_growing_only_when_it_was_there_all_the_time)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct activity *d = activity_new(10, 10);
+        struct flow_summary *d = flow_summary_new(10, 10);
 
         for (int k = 0; k < 6; k++) {
             char metadata[160];
@@ -1689,7 +1689,7 @@ TEST(lag_is_growing_only_when_it_was_there_all_the_time)
             feed_log(d, NOW - (6 - k) * INT64_C(10000), "INFO", "periodic metrics", metadata);
         }
         assert_int_equal(take(d).health.findings[HEALTH_PROGRESS].level, cases[i].level);
-        activity_free(d);
+        flow_summary_free(d);
     }
 }
 
@@ -1708,7 +1708,7 @@ TEST(a_backlog_of_a_slow_handler_is_seen_after_three_lines_of_metrics)
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct activity *d = activity_new(10, 10);
+        struct flow_summary *d = flow_summary_new(10, 10);
 
         for (int k = 0; k < 3; k++) {
             char metadata[200];
@@ -1721,34 +1721,35 @@ TEST(a_backlog_of_a_slow_handler_is_seen_after_three_lines_of_metrics)
         }
         if (take(d).health.findings[HEALTH_PROGRESS].level != cases[i].level)
             fail_msg("%s", cases[i].name);
-        activity_free(d);
+        flow_summary_free(d);
     }
 }
 
 /* ---- several trackers ---- */
 
 struct pair {
-    struct activity *whole, *a, *b;
+    struct flow_summary *whole, *a, *b;
     struct figures f;
 };
 
 static struct pair pair_of_trackers(void)
 {
-    struct pair p = {
-        .whole = activity_new(100, 20), .a = activity_new(100, 20), .b = activity_new(100, 20)};
+    struct pair p = {.whole = flow_summary_new(100, 20),
+                     .a = flow_summary_new(100, 20),
+                     .b = flow_summary_new(100, 20)};
 
     p.a->name = "a";
     p.b->name = "b";
     p.a->events_reader.state = p.b->events_reader.state = READER_OPEN;
     p.a->events_reader.was_at_end = p.b->events_reader.was_at_end = true;
-    activity_join(p.whole, p.a);
-    activity_join(p.whole, p.b);
+    flow_summary_join(p.whole, p.a);
+    flow_summary_join(p.whole, p.b);
     return p;
 }
 
 static void take_pair(struct pair *p)
 {
-    activity_sum_readers(p->whole);
+    flow_summary_sum_readers(p->whole);
     figures_take(&p->f, p->whole, &usual_settings, NOW);
     health_take(&p->f);
 }
@@ -1756,9 +1757,9 @@ static void take_pair(struct pair *p)
 static void free_pair(struct pair *p)
 {
     figures_release(&p->f);
-    activity_free(p->a);
-    activity_free(p->b);
-    activity_free(p->whole);
+    flow_summary_free(p->a);
+    flow_summary_free(p->b);
+    flow_summary_free(p->whole);
 }
 
 /* An empty list says why it is: "b/tracker.events: Permission denied". */
@@ -1771,7 +1772,7 @@ TEST(of_several_readers_the_sum_names_the_one_that_failed)
     p.b->events_reader.path = "b/tracker.events";
     p.b->events_reader.state = READER_FAILED;
     p.b->events_reader.error = EACCES;
-    activity_sum_readers(p.whole);
+    flow_summary_sum_readers(p.whole);
     assert_int_equal(p.whole->events_reader.error, EACCES);
     assert_string_equal(p.whole->events_reader.path, "b/tracker.events");
     free_pair(&p);
@@ -1805,7 +1806,7 @@ TEST(what_one_tracker_jumps_over_and_another_journals_is_no_gap)
     assert_int_equal(p.f.trackers[0].health.findings[HEALTH_INTEGRITY].level, LEVEL_OK);
     assert_int_equal(p.f.partition_count, 1);
     assert_int_equal(p.f.partitions[0].partition->newest_journal, 0);
-    while ((row = activity_next(p.whole, false, &at)) != NULL)
+    while ((row = recent_lines_next(p.whole, false, &at)) != NULL)
         assert_int_equal(row->kind, ROW_OK);
     feed(p.a, message(0, 2009, NOW - 2000));
     feed(p.b, message(0, 2005, NOW - 2000));
@@ -1851,12 +1852,12 @@ TEST(rows_of_several_trackers_are_merged_by_time)
         feed(p.b, message(1, i, NOW - 8950 + i * 100));
     assert_int_equal(p.whole->events.total, 20);
     for (int i = 19; i >= 0; i--) {
-        const struct row *row = activity_next(p.whole, false, &at);
+        const struct row *row = recent_lines_next(p.whole, false, &at);
 
         assert_int_equal(row->partition, i % 2);
         assert_int_equal(row->offset, i / 2);
     }
-    assert_null(activity_next(p.whole, false, &at));
+    assert_null(recent_lines_next(p.whole, false, &at));
     free_pair(&p);
 }
 
@@ -1970,8 +1971,8 @@ TEST(history_of_several_trackers_adds_up_in_any_order)
         feed(p.b, message(0, i, NOW - 1000));
     for (int64_t i = 0; i < 500; i++)
         feed_old(i % 100 < 50 ? p.a : p.b, message(0, i, NOW - 5000000 + i));
-    activity_end_history(p.a);
-    activity_end_history(p.b);
+    flow_summary_end_history(p.a);
+    flow_summary_end_history(p.b);
     take_pair(&p);
     assert_int_equal(p.f.total.received, 520);
     assert_int_equal(p.f.gaps, 0);
@@ -1989,8 +1990,8 @@ TEST(skipped_history_of_several_trackers_leaves_no_gap)
     feed_old(p.b, message(0, 100, NOW - 9000000)); /* partition 0 moved to a */
     feed_old(p.b, message(1, 0, NOW - 9000000));
     p.a->history.is_skipped = p.b->history.is_skipped = true;
-    activity_end_history(p.a);
-    activity_end_history(p.b);
+    flow_summary_end_history(p.a);
+    flow_summary_end_history(p.b);
     feed(p.b, message(1, 9000, NOW - 2000));
     take_pair(&p);
     assert_int_equal(p.f.gaps, 0);
@@ -2007,7 +2008,7 @@ TEST(unread_history_may_hold_what_another_tracker_lacks)
 
     (void)state;
     p.b->history.is_skipped = true;
-    activity_end_history(p.b);
+    flow_summary_end_history(p.b);
     feed(p.a, message(0, 100, NOW - 7200000));
     feed(p.a, message(0, 9000, NOW - 600000));
     feed(p.b, message(0, 8000, NOW - 650000));
@@ -2082,7 +2083,7 @@ TEST(a_recreated_topic_that_is_found_late_leaves_no_gap)
 /* After a change of kafka.topic the journal has partitions of both. */
 TEST(the_lag_belongs_to_the_topic_that_is_read)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
     struct record_line old = message(0, 5, NOW - 9000);
     struct figures f = {0};
 
@@ -2104,7 +2105,7 @@ TEST(the_lag_belongs_to_the_topic_that_is_read)
 /* Its tracker.metrics_interval_seconds is 300: no line for that long is normal. */
 TEST(a_tracker_that_seldom_logs_is_not_stale)
 {
-    struct activity *d = *state;
+    struct flow_summary *d = *state;
 
     feed(d, message(0, 1, NOW - 900000));
     feed_log(d, NOW - 500000, "INFO", "periodic metrics", "{\"lag\":0}");

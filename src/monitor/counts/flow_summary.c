@@ -1,4 +1,4 @@
-/* Counts the lines of a journal. activity_event gives each line to the parts that remember
+/* Counts the lines of a journal. flow_summary_event gives each line to the parts that remember
  * something of it:
  *
  *   its offset       partition.c, which finds gaps and duplicates
@@ -8,7 +8,7 @@
  *
  * What the lines of the log mean is decided in tracker_log.c. */
 
-#include "monitor/counts/flow_counts.h"
+#include "monitor/counts/flow_summary.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -20,18 +20,18 @@
 #include "base/utf8.h"
 #include "record/cause.h"
 
-struct activity *activity_new(size_t events_kept, size_t logs_kept)
+struct flow_summary *flow_summary_new(size_t events_kept, size_t logs_kept)
 {
-    struct activity *d = mem_alloc(sizeof(*d));
+    struct flow_summary *d = mem_alloc(sizeof(*d));
 
     d->events.kept = events_kept;
     d->logs.kept = logs_kept;
-    d->latency = mem_alloc_array(ACTIVITY_LATENCY_SECONDS, sizeof(*d->latency));
+    d->latency = mem_alloc_array(FLOW_SUMMARY_LATENCY_SECONDS, sizeof(*d->latency));
     d->events_reader.behind_ms = d->log_reader.behind_ms = -1;
     return d;
 }
 
-void activity_free(struct activity *d)
+void flow_summary_free(struct flow_summary *d)
 {
     if (!d)
         return;
@@ -44,7 +44,7 @@ void activity_free(struct activity *d)
 
 /* ---- several trackers ---- */
 
-void activity_join(struct activity *whole, struct activity *part)
+void flow_summary_join(struct flow_summary *whole, struct flow_summary *part)
 {
     part->whole = whole;
     part->number = whole->part_count;
@@ -73,15 +73,15 @@ static void add_reader(struct reader *sum, const struct reader *r)
     sum->torn += r->torn;
 }
 
-void activity_sum_readers(struct activity *whole)
+void flow_summary_sum_readers(struct flow_summary *whole)
 {
-    struct activity_history *h = &whole->history;
+    struct flow_summary_history *h = &whole->history;
 
     whole->events_reader = whole->log_reader =
         (struct reader){.state = READER_NONE, .was_at_end = true, .behind_ms = -1};
-    *h = (struct activity_history){0};
+    *h = (struct flow_summary_history){0};
     for (int i = 0; i < whole->part_count; i++) {
-        const struct activity *part = whole->parts[i];
+        const struct flow_summary *part = whole->parts[i];
 
         add_reader(&whole->events_reader, &part->events_reader);
         add_reader(&whole->log_reader, &part->log_reader);
@@ -94,10 +94,10 @@ void activity_sum_readers(struct activity *whole)
 
 /* ---- the rows of recent events ---- */
 
-static void add_gap_row(struct activity *d, const struct journal_line *line, int64_t from,
+static void add_gap_row(struct flow_summary *d, const struct journal_line *line, int64_t from,
                         int64_t to, const struct place *place)
 {
-    struct row *row = activity_add_row(d, false, line->timestamp_ms, place);
+    struct row *row = recent_lines_add(d, false, line->timestamp_ms, place);
 
     row->kind = line->kind == JOURNAL_REPLAY ? ROW_REPLAY : ROW_GAP;
     scan_text(&line->topic, row->topic, sizeof(row->topic));
@@ -130,11 +130,11 @@ static void describe_copy(struct row *row, const struct journal_line *line)
     arena_release(&arena);
 }
 
-static void add_message_row(struct activity *d, const struct journal_line *line,
+static void add_message_row(struct flow_summary *d, const struct journal_line *line,
                             const struct journal_order *order,
                             const struct partition_change *change, const struct place *place)
 {
-    struct row *row = activity_add_row(d, false, line->timestamp_ms, place);
+    struct row *row = recent_lines_add(d, false, line->timestamp_ms, place);
     char id[ORDER_ID_SIZE];
 
     row->kind = line->is_failed   ? ROW_FAILED
@@ -176,10 +176,11 @@ static bool has_own_latency(const struct journal_line *line)
     return line->has_latency && line->is_deserialized && line->first_timestamp_ms <= 0 && !is_old;
 }
 
-static void count_latency(struct activity *d, const struct journal_line *line, bool is_in_window)
+static void count_latency(struct flow_summary *d, const struct journal_line *line,
+                          bool is_in_window)
 {
     int64_t second = line->timestamp_ms / 1000;
-    struct latency_second *l = &d->latency[(uint64_t)second % ACTIVITY_LATENCY_SECONDS];
+    struct latency_second *l = &d->latency[(uint64_t)second % FLOW_SUMMARY_LATENCY_SECONDS];
 
     histogram_add(&d->latency_total, line->latency_ms);
     d->latency_total_ms += MAX(line->latency_ms, 0);
@@ -199,7 +200,7 @@ static void count_latency(struct activity *d, const struct journal_line *line, b
 
 #define ORDERS_MS 62000 /* order_sums reports the last 60 complete seconds */
 
-static void count_message(struct activity *d, const struct journal_line *line,
+static void count_message(struct flow_summary *d, const struct journal_line *line,
                           struct window_second *second, const struct place *place, int64_t now_ms)
 {
     struct window_second *minute = window_slot(&d->minutes, line->timestamp_ms / 60, now_ms / 60);
@@ -219,20 +220,20 @@ static void count_message(struct activity *d, const struct journal_line *line,
         d->processed_ms = line->timestamp_ms;
     }
     if (line->has_outcome && line->outcome == RECORD_DEAD_LETTERED)
-        spell_add(&d->refused, line->timestamp_ms, 1);
+        period_add(&d->refused, line->timestamp_ms, 1);
     if (line->is_taken && line->timestamp_ms > d->taken_ms)
         d->taken_ms = line->timestamp_ms;
     if (line->is_assumed)
-        spell_add(&d->assumed, line->timestamp_ms, 1);
+        period_add(&d->assumed, line->timestamp_ms, 1);
     if (is_late && line->timestamp_ms - line->latency_ms >= d->log.begin_ms)
-        spell_add(&d->late, line->timestamp_ms - line->latency_ms, 1);
+        period_add(&d->late, line->timestamp_ms - line->latency_ms, 1);
     if (has_latency && line->timestamp_ms - line->latency_ms >= d->log.begin_ms)
         delays_count(&d->delays, line->timestamp_ms - line->latency_ms, line->timestamp_ms,
                      is_late);
     if (place) {
-        d->last[d->live % ACTIVITY_LAST].at_ms = line->timestamp_ms;
-        d->last[d->live % ACTIVITY_LAST].latency_ms = has_latency ? line->latency_ms : -1;
-        d->last[d->live++ % ACTIVITY_LAST].is_failed = line->is_failed;
+        d->last[d->live % FLOW_SUMMARY_LAST].at_ms = line->timestamp_ms;
+        d->last[d->live % FLOW_SUMMARY_LAST].latency_ms = has_latency ? line->latency_ms : -1;
+        d->last[d->live++ % FLOW_SUMMARY_LAST].is_failed = line->is_failed;
         if (d->late_ms && has_latency)
             d->in_time = is_late ? 0 : d->in_time + 1;
         if (line->has_outcome && !line->is_failed)
@@ -244,7 +245,7 @@ static void count_message(struct activity *d, const struct journal_line *line,
 }
 
 /* A time in the future, of a clock that was wrong, counts until the next line only. */
-static void note_time(struct activity *d, int64_t at_ms, int64_t now_ms)
+static void note_time(struct flow_summary *d, int64_t at_ms, int64_t now_ms)
 {
     if (!d->has_event || at_ms < d->first_ms)
         d->first_ms = at_ms;
@@ -261,7 +262,7 @@ static struct partition *partition_of(struct partition_table *t, const struct jo
 }
 
 /* Counts all but the offsets of a line. */
-static void count_line(struct activity *d, const struct journal_line *line,
+static void count_line(struct flow_summary *d, const struct journal_line *line,
                        const struct journal_order *order, const char *topic,
                        const struct place *place, int64_t now_ms)
 {
@@ -283,7 +284,7 @@ static void count_line(struct activity *d, const struct journal_line *line,
     order_sums_items(&d->orders, line->timestamp_ms, &line->order);
 }
 
-static void add_rows(struct activity *d, const struct journal_line *line,
+static void add_rows(struct flow_summary *d, const struct journal_line *line,
                      const struct journal_order *order, const struct partition_change *change,
                      const struct place *place)
 {
@@ -296,7 +297,7 @@ static void add_rows(struct activity *d, const struct journal_line *line,
 }
 
 /* What was not read may hold what seems to be missing, here and in the other journals. */
-static void skip_unread(struct activity *d, struct partition *p)
+static void skip_unread(struct flow_summary *d, struct partition *p)
 {
     partition_skip_unread(p, p->old_end, p->begin);
     if (d->whole) {
@@ -308,7 +309,7 @@ static void skip_unread(struct activity *d, struct partition *p)
 }
 
 /* Without `order`, the line gets no row, and adds nothing to the value of the orders. */
-static void count_placed(struct activity *d, const struct journal_line *line,
+static void count_placed(struct flow_summary *d, const struct journal_line *line,
                          const struct journal_order *order, const struct place *place,
                          int64_t now_ms)
 {
@@ -319,7 +320,7 @@ static void count_placed(struct activity *d, const struct journal_line *line,
 
     count_line(d, line, order, p->topic, place, now_ms);
     if (line->kind == JOURNAL_MESSAGE && p->is_rewound)
-        spell_add(&d->repeated, line->timestamp_ms, 1);
+        period_add(&d->repeated, line->timestamp_ms, 1);
     if (d->whole) {
         struct partition *q = partition_of(&d->whole->partitions, line);
 
@@ -333,7 +334,7 @@ static void count_placed(struct activity *d, const struct journal_line *line,
         add_rows(d, line, order, &change, place);
 }
 
-static void count_any(struct activity *d, const struct journal_line *line,
+static void count_any(struct flow_summary *d, const struct journal_line *line,
                       const struct journal_order *order, const struct place *place, int64_t now_ms)
 {
     d->is_trace |= line->trace != TRACE_NONE;
@@ -343,8 +344,8 @@ static void count_any(struct activity *d, const struct journal_line *line,
         count_placed(d, line, order, place, now_ms);
 }
 
-void activity_event(struct activity *d, const struct journal_line *line, const struct place *place,
-                    int64_t now_ms)
+void flow_summary_event(struct flow_summary *d, const struct journal_line *line,
+                        const struct place *place, int64_t now_ms)
 {
     struct journal_order order = {.has_total = false};
 
@@ -353,23 +354,23 @@ void activity_event(struct activity *d, const struct journal_line *line, const s
     count_any(d, line, place ? &order : NULL, place, now_ms);
 }
 
-void activity_recall(struct activity *d, const struct journal_line *line, const struct place *place,
-                     int64_t now_ms)
+void flow_summary_recall(struct flow_summary *d, const struct journal_line *line,
+                         const struct place *place, int64_t now_ms)
 {
     count_any(d, line, NULL, place, now_ms);
 }
 
-void activity_end_history(struct activity *d)
+void flow_summary_end_history(struct flow_summary *d)
 {
     d->history.is_reading = false;
     for (size_t i = 0; d->history.is_skipped && i < d->partitions.count; i++)
         skip_unread(d, d->partitions.items[i]);
 }
 
-void activity_bad_event(struct activity *d, const char *text, size_t len, const struct place *place,
-                        bool is_torn, int64_t now_ms)
+void flow_summary_bad_event(struct flow_summary *d, const char *text, size_t len,
+                            const struct place *place, bool is_torn, int64_t now_ms)
 {
-    struct row *row = activity_add_row(d, false, now_ms, place);
+    struct row *row = recent_lines_add(d, false, now_ms, place);
     int shown = len < 100 ? (int)len : 100;
 
     d->events_reader.malformed += !is_torn;
@@ -384,7 +385,7 @@ void activity_bad_event(struct activity *d, const char *text, size_t len, const 
 /* ---- the log ---- */
 
 /* A partition of which no record is done has no journal line. It may be the one to look at. */
-static void add_waiting(struct activity *d)
+static void add_waiting(struct flow_summary *d)
 {
     const struct log_metrics *m = &d->log.metrics;
     struct partition *p;
@@ -402,13 +403,14 @@ static void add_waiting(struct activity *d)
     }
 }
 
-void activity_log_line(struct activity *d, const struct log_line *line, const struct place *place)
+void flow_summary_log_line(struct flow_summary *d, const struct log_line *line,
+                           const struct place *place)
 {
-    struct row *row = activity_add_row(d, true, line->timestamp_ms, place);
+    struct row *row = recent_lines_add(d, true, line->timestamp_ms, place);
 
     row->level = line->level;
     log_line_summary(line, row->text, sizeof(row->text));
-    activity_log_take(&d->log, line, row->text);
+    tracker_log_take(&d->log, line, row->text);
     if (line->event == EVENT_TRACKER_STARTED) {
         d->is_watched = strcmp(d->log.kind, "watch") == 0;
         utf8_copy(d->topic, sizeof(d->topic), line->topic);
@@ -417,7 +419,7 @@ void activity_log_line(struct activity *d, const struct log_line *line, const st
         add_waiting(d);
 }
 
-void activity_bad_log_line(struct activity *d, bool is_torn)
+void flow_summary_bad_log_line(struct flow_summary *d, bool is_torn)
 {
     d->log_reader.malformed += !is_torn;
     d->log_reader.torn += is_torn;
