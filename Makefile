@@ -150,8 +150,11 @@ FUZZERS := $(FUZZ_SOURCES:tests/fuzz/fuzz_%.c=%)
 FUZZ_CFLAGS := -std=c11 -D_GNU_SOURCE -Iinclude -O2 -g -fsanitize=fuzzer-no-link,address,undefined \
 	-fno-sanitize=alignment,null,object-size,pointer-overflow -fno-sanitize-recover=all \
 	$(CORE_CFLAGS) $(TEST_CFLAGS) -Itests -MMD -MP
-FUZZ_ROOMS := base/% config/% order/% record/% $(addprefix monitor/,text/% orders/% health/% screen/% report/%) \
-	$(addprefix actions/,command.c inbox_commands.c preview.c proof.c) history/store/tables/fact_pack.c tracker/processor/http_answer.c
+FUZZ_ROOMS := base/% settings/% text/% config/% order/% record/% story/% \
+	$(addprefix history/,summary/% search/% endings/% incidents/% store/tables/fact_pack.c) \
+	$(addprefix history/files/,completeness.c period.c staleness.c tracker_log.c file_end.c) journal/% \
+	$(addprefix monitor/,counts/% health/% screen/% report/%) \
+	$(addprefix actions/,command.c inbox_commands.c preview.c proof.c) tracker/processor/http_answer.c
 FUZZ_OBJECTS := $(patsubst %.c,build/fuzz/%.o,$(filter $(addprefix src/,$(FUZZ_ROOMS)),$(filter-out %/term.c,$(CORE_SOURCES))))
 
 .PHONY: fuzz $(FUZZERS:%=fuzz-%)

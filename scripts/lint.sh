@@ -71,33 +71,59 @@ library_flags() {
 # shellcheck disable=SC2016 # awk's own variables
 check_includes() {
   files 'src/*.[ch]' 'include/*.[ch]' 'cmd/*.[ch]' | xargs awk '
-    # A room may include itself, base, and the rooms named here.
-    function may(room, others) { allowed[room] = " base " room " " others " " }
+    # A room may include itself, the rooms named here, and all that these may include. So each line builds on earlier ones.
+    function may(room, others,    count, each, i) {
+      allowed[room] = " " room " "
+      count = split(others, each, " ")
+      for (i = 1; i <= count; i++)
+        allowed[room] = allowed[room] (each[i] in allowed ? allowed[each[i]] : " " each[i] " ")
+    }
     BEGIN {
       may("base", "")
-      may("config", "order record")
-      may("order", "")
-      may("record", "order")
-      may("port", "order record")
-      may("consume", "order record port")
-      may("produce", "order record port")
-      may("processor", "order record port")
-      may("journal", "order record port")
-      may("watch", "order record port")
-      may("kafka", "config order record port watch")
-      may("trace", "config order record port")
-      may("discover", "order record port trace")
-      may("actions", "config order record journal monitor/text monitor/orders monitor/store")
-      may("redrive", "config order record port journal actions monitor/orders monitor/read monitor/store")
-      may("monitor/text", "order")
-      may("monitor/orders", "order record monitor/text")
-      may("monitor/health", "order record actions monitor/text monitor/orders")
-      may("monitor/read", "order record journal monitor/text monitor/orders monitor/health")
-      may("monitor/store", "order record journal monitor/orders monitor/read monitor/report")
-      may("monitor/report", "order record actions monitor/text monitor/orders monitor/health")
-      may("monitor/screen", "order record actions monitor/text monitor/orders monitor/health monitor/report")
-      may("monitor/notify", "config order record monitor/text monitor/orders monitor/health")
-      may("monitor/web", "config order record actions journal monitor/text monitor/orders monitor/health monitor/store monitor/report")
+      may("settings", "base")
+      may("text", "base")
+      may("order/status", "settings text")
+      may("order", "order/status order/formats")
+      may("order/formats", "order")
+      may("order/detect", "order")
+      may("record", "order/detect")
+      may("config", "record")
+      may("port", "record")
+      may("journal", "port")
+      may("story", "record")
+
+      may("tracker/consume", "port")
+      may("tracker/processor", "port")
+      may("tracker/watch", "port")
+      may("tracker/trace", "port")
+      may("tracker/discover", "tracker/trace")
+      may("kafka", "config tracker/watch")
+
+      may("history/files", "journal")
+      may("history/summary", "story")
+      may("history/incidents", "history/summary")
+      may("history/endings", "history/summary")
+      may("history", "history/files history/incidents")
+      may("history/search", "history")
+      may("history/store/sqlite", "base")
+      may("history/store", "history/search history/store/sqlite")
+      may("history/store/tables", "history/store")
+      may("history/store/file", "history/store/tables")
+      may("history/store/load", "history/store/tables")
+      may("history/store/ask", "history/store/tables history/endings")
+      may("actions", "config history/store/ask")
+
+      may("producer/produce", "port")
+      may("producer/redrive", "actions")
+
+      may("monitor/counts", "history")
+      may("monitor/follow", "monitor/counts")
+      may("monitor/health", "monitor/counts actions")
+      may("monitor/report", "monitor/health")
+      may("monitor/notify", "monitor/health")
+      may("monitor/screen", "monitor/report")
+      may("monitor/web", "monitor/report")
+
       # The only file that may include the library.
       place["yaml.h"] = "include/config/yaml_text.h"
       place["cjson/"] = "include/base/json_doc.h"
@@ -105,8 +131,13 @@ check_includes() {
       place["librdkafka/"] = "include/kafka/kafka_internal.h"
       place["curses.h"] = place["ncurses.h"] = place["ncursesw/"] = "src/monitor/screen/term.c"
       place["zlib.h"] = "src/history/files/line_file.c"
-      place["sqlite3.h"] = "include/history/store/file/db_internal.h"
+      place["sqlite3.h"] = "include/history/store/sqlite/db_internal.h"
       place["microhttpd.h"] = "src/monitor/web/httpd.c"
+    }
+    # The state of a part of the store is its own. Only the files directly in src/history/store know all three.
+    function check_part_of_store(name, folder) {
+      if (room != folder && room != "history/store")
+        print FILENAME ":" FNR ": " room " may not know the state in \"" name "\""
     }
     FNR == 1 {
       room = FILENAME
@@ -125,6 +156,8 @@ check_includes() {
       if ($0 ~ /"/) {
         if (has_folder && !(folder in allowed))
           print FILENAME ":" FNR ": includes \"" name "\", which is in no room"
+        else if (name ~ /^history\/store\/[a-z]+\/store_(home|loader|asker)\.h$/)
+          check_part_of_store(name, folder)
         else if (has_folder && room in allowed && index(allowed[room], " " folder " ") == 0)
           print FILENAME ":" FNR ": " room " may not include " folder " (\"" name "\")"
         else if (!has_folder && room != "cmd")
@@ -144,7 +177,8 @@ check_includes() {
 check_pure() {
   local room patterns=()
   local calls='f?open|openat|opendir|f?stat|p?read|p?write|f?printf|f?puts|time|clock_gettime|gettimeofday|getenv|sleep|poll'
-  for room in order record port consume watch monitor/{text,orders,health,report}; do
+  for room in settings text order record port story tracker/{consume,watch} history/{summary,search,endings,incidents} \
+    monitor/{counts,health,report}; do
     patterns+=("src/$room/*.c" "include/$room/*.h")
   done
   files "${patterns[@]}" | xargs grep -nHE "(^|[ (!=])(($calls|clock_system|clock_now_ms)\(|(disk|file_watch)_[a-z_]+\()" |

@@ -12,8 +12,9 @@
  *   Flapping:  a problem that comes back must stay away for twice its pause, and for at least
  *              ANNOUNCER_CALM_MS, before its next end is announced.
  *   Together:  news waits a moment for other news that is about to be due.
- *   Busy:      a source with many messages gets one only after ANNOUNCER_BUSY_WAIT_MS, unless its news
- *              is worse than all its open problems. A fault may have a new cause in each order.
+ *   Busy:      a source with many messages gets one only after ANNOUNCER_BUSY_WAIT_MS, unless its
+ *              news is worse than all its open problems. A fault may have a new cause in each
+ *              order.
  *
  * Scripts act on the verdict in a message. So a verdict that becomes CRIT or OK gets a message even
  * if no problem has news, as when a rule only remembers for 15 minutes what is over. */

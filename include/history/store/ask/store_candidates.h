@@ -1,7 +1,8 @@
 #pragma once
 
 #include "history/search/search_words.h"
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
+#include "history/store/tables/word_index.h"
 
 /* Goes through the orders that are filed under some words, from the one that the store got last:
  *

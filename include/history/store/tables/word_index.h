@@ -5,7 +5,7 @@
 
 #include "base/array.h"
 #include "base/strbuf.h"
-#include "history/store/file/db.h"
+#include "history/store/sqlite/db.h"
 
 /* The table `words`, which leads from a word or its beginning to orders. A word has no byte below
  * the blank. */

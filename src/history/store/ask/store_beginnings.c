@@ -1,7 +1,7 @@
 /* Finds the steps with which orders begin, and how far back the history of each status reaches. An
  * order without such a step is no new order, and may be the rest of one that we have forgotten. */
 
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -21,7 +21,7 @@ struct sample {
 
 static struct sample *sample_of(struct store *s, struct sample *samples, int64_t status)
 {
-    return &samples[store_row_of(s, status) - s->answers.orders.statuses];
+    return &samples[store_row_of(s, status) - s->asker->answers.orders.statuses];
 }
 
 static void take_samples(struct store *s, struct sample *samples)
@@ -115,7 +115,7 @@ static int64_t mark_beginnings(struct order_summary *r, const struct sample *sam
 
 void store_take_beginnings(struct store *s)
 {
-    struct order_summary *r = &s->answers.orders;
+    struct order_summary *r = &s->asker->answers.orders;
     struct sample *samples = mem_alloc_array(STATUS_ROWS, sizeof(*samples));
     int64_t since_ms;
     bool is_cut;
@@ -126,7 +126,7 @@ void store_take_beginnings(struct store *s)
     since_ms = mark_beginnings(r, samples);
     is_cut = since_ms > 0 && is_history_cut(s);
     for (int i = 0; i < STATUS_ROWS; i++) {
-        r->statuses[i].history_ms = s->now_ms - samples[i].first_ms;
+        r->statuses[i].history_ms = s->asker->now_ms - samples[i].first_ms;
         /* Twice the age, because the history hides the oldest orders. */
         if (is_cut)
             r->statuses[i].cut_until_ms = since_ms + MAX(2 * samples[i].age_days, 1) * DAY_MS;

@@ -2,7 +2,7 @@
  * and after each chosen order. So neither a new version of the shop nor the countries that order at
  * night look like a cause, and the work does not grow with the history. */
 
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
 
 #include <inttypes.h>
 #include <stdio.h>

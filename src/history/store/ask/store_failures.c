@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
 #include "story/story_actions.h"
 
 #define LONG_FACTS 32

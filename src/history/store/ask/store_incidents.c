@@ -2,7 +2,7 @@
  * alone, so that takes the same time for any number of orders. Only the description of an incident
  * reads the orders of its period. */
 
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -35,7 +35,8 @@ static void end_series(const struct store *s, struct incident *series, const cha
     if (series->count < REFUSALS_MIN)
         return;
     series->wording = arena_strdup(&out->arena, wording);
-    series->state = s->now_ms - series->ended_ms < PAUSE_MS ? INCIDENT_ONGOING : INCIDENT_OVER;
+    series->state =
+        s->asker->now_ms - series->ended_ms < PAUSE_MS ? INCIDENT_ONGOING : INCIDENT_OVER;
     *array_add(&out->all) = *series;
 }
 
@@ -85,7 +86,7 @@ static void keep_since(struct incidents *all, int64_t since_ms)
 
 static const char *why_unjudged(const struct store *s)
 {
-    const struct answers *a = &s->answers;
+    const struct answers *a = &s->asker->answers;
 
     if (s->options.ignores_incidents)
         return "monitor.incidents is set to ignore";
@@ -99,7 +100,7 @@ static const char *why_unjudged(const struct store *s)
 static void find_in_traffic(struct store *s, int64_t since_ms, struct incidents *out)
 {
     int64_t until_ms = store_traffic_until_ms(s);
-    const struct money *usual = money_sum_usual(&s->answers.orders.value);
+    const struct money *usual = money_sum_usual(&s->asker->answers.orders.value);
     struct traffic traffic;
 
     if (why_unjudged(s)) {
@@ -109,9 +110,9 @@ static void find_in_traffic(struct store *s, int64_t since_ms, struct incidents 
     }
     since_ms = MAX(MIN(since_ms, until_ms) - COMPARED_MS, until_ms - HISTORY_MAX_MS);
     store_traffic_load(s, MAX(since_ms, 0), &traffic);
-    incidents_find(&traffic, &s->answers.incidents, out);
+    incidents_find(&traffic, &s->asker->answers.incidents, out);
     traffic_release(&traffic);
-    out->is_current = s->known_until.is_current;
+    out->is_current = s->asker->known_until.is_current;
     if (usual)
         out->usual_order = (struct money){arena_strdup(&out->arena, usual->currency), 1,
                                           usual->units / (double)usual->orders};
@@ -180,7 +181,7 @@ static bool has_waited(const struct hits *h, const struct order_past *past, bool
                        bool *has_recovered)
 {
     const struct store *s = h->store;
-    const struct order_summary *summary = &s->answers.orders;
+    const struct order_summary *summary = &s->asker->answers.orders;
     const struct incident *i = h->incident;
     int64_t end_ms = i->state == INCIDENT_ONGOING ? INT64_MAX : i->ended_ms;
     bool waited = false;
@@ -279,35 +280,35 @@ bool store_incidents_pack_orders(struct store *s, const char *id, struct strbuf 
 
 void store_set_known_until(struct store *s, struct known_until known_until)
 {
-    s->known_until = known_until;
+    s->asker->known_until = known_until;
 }
 
 void store_take_incidents(struct store *s, struct known_until known_until)
 {
-    struct incidents *all = &s->answers.incidents;
+    struct incidents *all = &s->asker->answers.incidents;
     struct incidents found = {0};
     int64_t began_ms = clock_mono_ms(s->options.clock);
     bool can_judge = !why_unjudged(s) && known_until.is_current;
     int64_t pause_ms;
 
-    s->known_until = known_until;
-    if (began_ms < s->incidents_due_ms && can_judge == all->is_current)
+    s->asker->known_until = known_until;
+    if (began_ms < s->asker->incidents_due_ms && can_judge == all->is_current)
         return;
     if (!store_begin(s, false)) {
         incidents_release(all);
         return;
     }
-    find_in_traffic(s, s->now_ms - DAY_MS, &found);
+    find_in_traffic(s, s->asker->now_ms - DAY_MS, &found);
     incidents_release(all);
     *all = found;
-    keep_since(all, s->now_ms - DAY_MS);
+    keep_since(all, s->asker->now_ms - DAY_MS);
     incidents_sort(all);
     ARRAY_EACH (i, &all->all)
         if (i->state == INCIDENT_ONGOING)
             describe(s, all, i, SAMPLE_ORDERS);
     db_end(&s->db);
     pause_ms = TAKE_SHARE * (clock_mono_ms(s->options.clock) - began_ms);
-    s->incidents_due_ms = began_ms + MIN(MAX(pause_ms, TAKE_EVERY_MS), TAKE_LATEST_MS);
+    s->asker->incidents_due_ms = began_ms + MIN(MAX(pause_ms, TAKE_EVERY_MS), TAKE_LATEST_MS);
 }
 
 /* ---- the chart ---- */
@@ -315,7 +316,7 @@ void store_take_incidents(struct store *s, struct known_until known_until)
 void store_chart(struct store *s, int days, struct traffic_chart *out)
 {
     const int slots = (int)(ARRIVAL_PERIOD_MS / SLOT_MS);
-    int64_t first = s->now_ms / ARRIVAL_PERIOD_MS - days * DAY_MS / ARRIVAL_PERIOD_MS;
+    int64_t first = s->asker->now_ms / ARRIVAL_PERIOD_MS - days * DAY_MS / ARRIVAL_PERIOD_MS;
     struct traffic t;
     struct db_rows rows;
 
@@ -323,7 +324,7 @@ void store_chart(struct store *s, int days, struct traffic_chart *out)
     if (!store_begin(s, false))
         return;
     store_traffic_load(s, out->from_ms, &t);
-    for (int64_t ms = out->from_ms; ms <= s->now_ms; ms += ARRIVAL_PERIOD_MS) {
+    for (int64_t ms = out->from_ms; ms <= s->asker->now_ms; ms += ARRIVAL_PERIOD_MS) {
         struct chart_period *p = array_add(&out->periods);
         int from = traffic_slot(&t, ms);
         int to = traffic_slot(&t, ms + slots * SLOT_MS);

@@ -2,7 +2,7 @@
  * For orders, each filter has a condition in SQL. All that users have typed goes in as a
  * parameter. */
 
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -29,7 +29,7 @@ static struct db_value status_name(void *self, const int64_t *status)
 {
     const struct store *s = self;
 
-    return DB_TEXT(order_summary_name(&s->answers.orders, step_of(s, *status)));
+    return DB_TEXT(order_summary_name(&s->asker->answers.orders, step_of(s, *status)));
 }
 
 static struct db_value status_is_open(void *self, const int64_t *status)
@@ -48,8 +48,8 @@ static struct db_value standing(void *self, const int64_t *columns)
     struct store *s = self;
     struct order_wait order = {step_of(s, columns[0]), columns[1], columns[2], columns[3]};
 
-    return DB_INT(
-        overdue_judge(&s->answers.orders, store_row_of(s, columns[0]), &order, s->now_ms));
+    return DB_INT(overdue_judge(&s->asker->answers.orders, store_row_of(s, columns[0]), &order,
+                                s->asker->now_ms));
 }
 
 static void list_numbers(void *self, const void *bytes, size_t len, struct db_cells *out)
@@ -64,12 +64,12 @@ static void list_numbers(void *self, const void *bytes, size_t len, struct db_ce
 
 void store_list_add_functions(struct store *s)
 {
-    s->functions[0] = (struct db_function){"status_name", 1, status_name, s};
-    s->functions[1] = (struct db_function){"status_is_open", 1, status_is_open, s};
-    s->functions[2] = (struct db_function){"standing", 4, standing, s};
-    s->functions[3] = (struct db_function){"status_ending", 1, status_ending_name, s};
-    for (size_t i = 0; i < sizeof(s->functions) / sizeof(*s->functions); i++)
-        db_add_function(&s->db, &s->functions[i]);
+    s->asker->functions[0] = (struct db_function){"status_name", 1, status_name, s};
+    s->asker->functions[1] = (struct db_function){"status_is_open", 1, status_is_open, s};
+    s->asker->functions[2] = (struct db_function){"standing", 4, standing, s};
+    s->asker->functions[3] = (struct db_function){"status_ending", 1, status_ending_name, s};
+    for (size_t i = 0; i < sizeof(s->asker->functions) / sizeof(*s->asker->functions); i++)
+        db_add_function(&s->db, &s->asker->functions[i]);
     db_add_table(&s->db, "numbers_in", "n INT", list_numbers, NULL);
 }
 

@@ -1,6 +1,6 @@
 /* Fills the summary of the orders from the tallies, and from the index of the open orders. */
 
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -163,7 +163,7 @@ static void take_other_tallies(const struct taking *t)
 
     while (next_tally(&rows, &tally))
         r->steps[counts_of(t, tally.a)->row][counts_of(t, tally.b)->row].later += tally.count;
-    r->first_period = t->store->now_ms / ARRIVAL_PERIOD_MS - ARRIVAL_PERIODS + 1;
+    r->first_period = t->store->asker->now_ms / ARRIVAL_PERIOD_MS - ARRIVAL_PERIODS + 1;
     store_slots_count(t->store, TALLY_BEGAN, r->first_period, r->arrivals, ARRIVAL_PERIODS);
     rows = select_tallies(t, TALLY_MOVING);
     r->moving = next_tally(&rows, &tally) ? tally.count : 0;
@@ -215,7 +215,7 @@ static void find_unknown_kind(struct store *s, struct order_summary *r)
 
 void store_take_orders(struct store *s, int64_t midnight_ms)
 {
-    struct taking t = {s, &s->answers.orders, .count = s->catalog.statuses.all.count + 1};
+    struct taking t = {s, &s->asker->answers.orders, .count = s->catalog.statuses.all.count + 1};
 
     t.counts = mem_alloc_array(t.count, sizeof(*t.counts));
     t.summary->since_ms = db_number(&s->db, "SELECT min(oldest_ms) FROM files WHERE oldest_ms < ?",
@@ -233,12 +233,12 @@ void store_take_orders(struct store *s, int64_t midnight_ms)
     for (size_t i = 0; i < t.count; i++)
         if (t.counts[i].orders > 0)
             take_orders(&t, i, midnight_ms);
-    order_summary_finish(t.summary, s->now_ms);
+    order_summary_finish(t.summary, s->asker->now_ms);
     for (size_t i = 0; i < t.count; i++)
         if (has_open_orders(&t.counts[i]))
             store_take_overdue(s, (int64_t)i);
     find_unknown_kind(s, t.summary);
-    contradictions_find(t.summary, &s->catalog.statuses, s->now_ms);
+    contradictions_find(t.summary, &s->catalog.statuses, s->asker->now_ms);
     shop_changes_find(&t.summary->changes, &s->catalog,
                       &(struct status_sampler){store_sample_statuses, s});
     free(t.counts);

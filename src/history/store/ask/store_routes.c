@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "base/shell_word.h"
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
 
 #define SAMPLES_MAX 1000 /* with a wrong status_path, each order has a route of its own */
 

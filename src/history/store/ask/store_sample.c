@@ -1,7 +1,7 @@
 /* Looks at the oldest or the newest records of a topic. Nothing is saved for that, so the answer
  * does not depend on the sequence in which the store has read its lines. */
 
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
 
 #include <stdlib.h>
 

@@ -246,8 +246,8 @@ static bool needs_suggestions(const struct search *s)
 
 void store_search(struct store *s, const char *id, int64_t since_ms, struct search *out)
 {
-    *out =
-        (struct search){.since_ms = since_ms, .answers = &s->answers, .fields = s->options.fields};
+    *out = (struct search){
+        .since_ms = since_ms, .answers = &s->asker->answers, .fields = s->options.fields};
     order_id_copy(out->id, id);
     out->is_id_cut = strlen(id) >= ORDER_ID_SIZE;
     if (!store_begin(s, false))

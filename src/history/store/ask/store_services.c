@@ -1,7 +1,7 @@
 /* Counts what waits for each service. That is a range of offsets above its commit, so a commit
  * changes no row of a record. */
 
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -133,7 +133,7 @@ struct offset_range store_services_waiting_in(struct store *s, const struct part
 static struct waiting_record describe(struct store *s, const struct stored_record *r, int64_t order)
 {
     struct db_rows rows = db_select(&s->db, "SELECT id FROM order_rows WHERE n = ?", DB_INT(order));
-    const char *id = db_next(&rows) ? db_keep(&rows, &s->answers.services.arena) : NULL;
+    const char *id = db_next(&rows) ? db_keep(&rows, &s->asker->answers.services.arena) : NULL;
 
     return (struct waiting_record){r->offset, r->record_ms, stored_record_since_ms(r),
                                    id ? id : ""};
@@ -218,7 +218,7 @@ static int by_text(const void *a, const void *b)
 
 static void take_group(struct store *s, const struct group *g, const struct order_set *orders)
 {
-    struct service v = {.name = arena_strdup(&s->answers.services.arena, g->name),
+    struct service v = {.name = arena_strdup(&s->asker->answers.services.arena, g->name),
                         .group = g->facts};
 
     ARRAY_EACH (t, &g->topics) {
@@ -227,18 +227,19 @@ static void take_group(struct store *s, const struct group *g, const struct orde
         if (!topic_is_traced(topic) || !group_reads(g, topic))
             continue;
         if (t->is_left) {
-            *array_add(&v.left) = arena_strdup(&s->answers.services.arena, topic->facts.name);
+            *array_add(&v.left) =
+                arena_strdup(&s->asker->answers.services.arena, topic->facts.name);
             ARRAY_EACH (log, &topic->logs)
                 take_unread(s, &v, g, t, *log);
             continue;
         }
-        *array_add(&v.topics) = arena_strdup(&s->answers.services.arena, topic->facts.name);
+        *array_add(&v.topics) = arena_strdup(&s->asker->answers.services.arena, topic->facts.name);
         ARRAY_EACH (log, &topic->logs)
             take_partition(s, &v, g, *log, orders);
     }
     if (v.topics.count == 0) {
         if (v.left.count > 0)
-            *array_add(&s->answers.services.former) =
+            *array_add(&s->asker->answers.services.former) =
                 (struct former_service){v.name, g->facts, v.unread};
         free(v.left.items);
         return;
@@ -249,7 +250,7 @@ static void take_group(struct store *s, const struct group *g, const struct orde
     array_sort(&v.topics, by_text);
     array_sort(&v.left, by_text);
     array_sort(&v.partitions, by_place);
-    *array_add(&s->answers.services.all) = v;
+    *array_add(&s->asker->answers.services.all) = v;
 }
 
 /* ---- by the copies ---- */
@@ -263,14 +264,14 @@ static int by_name(const void *a, const void *b)
  * one. The other services may move. */
 static struct service *service_named(struct store *s, const char *name)
 {
-    struct service_summary *all = &s->answers.services;
+    struct service_summary *all = &s->asker->answers.services;
     const struct group *g = groups_find(&s->catalog.groups, name);
 
     if (!name || groups_is_ignored(&s->catalog.groups, s->options.trace, name))
         return NULL;
     if (!service_summary_find(all, name)) {
         *array_add(&all->all) =
-            (struct service){.name = arena_strdup(&s->answers.services.arena, name),
+            (struct service){.name = arena_strdup(&s->asker->answers.services.arena, name),
                              .group = g ? g->facts : (struct group_facts){.pace.members = -1}};
         array_sort(&all->all, by_name);
     }
@@ -304,7 +305,7 @@ static bool is_readable(const struct topic *t)
 
 static void take_refusals(struct store *s)
 {
-    struct service_summary *all = &s->answers.services;
+    struct service_summary *all = &s->asker->answers.services;
     struct db_rows rows =
         db_select(&s->db,
                   "SELECT service, letter_topic, sum(state < 2), sum(state = 1) FROM refusal_rows"
@@ -366,7 +367,7 @@ static int by_topic(const void *a, const void *b)
 
 static void take_topics(struct store *s)
 {
-    struct service_summary *all = &s->answers.services;
+    struct service_summary *all = &s->asker->answers.services;
 
     ARRAY_EACH (each, &s->catalog.topics.all) {
         const struct topic_facts *t = &(*each)->facts;
@@ -406,11 +407,11 @@ static void drop_former(struct service_summary *all)
 
 void store_take_services(struct store *s, bool with_refusals)
 {
-    struct service_summary *all = &s->answers.services;
+    struct service_summary *all = &s->asker->answers.services;
     struct order_set orders;
 
     service_summary_release(all);
-    if (!s->answers.is_traced)
+    if (!s->asker->answers.is_traced)
         return;
     orders = new_order_set(s);
     ARRAY_EACH (g, &s->catalog.groups.all) {

@@ -1,7 +1,7 @@
 /* `monitor --sql`. The views are a promise to users, and docs/formats.md describes them. The tables
  * behind them are not. */
 
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
 
 #include <string.h>
 
@@ -50,7 +50,7 @@ static const char views[] =
 
 static void add_services(struct store *s)
 {
-    ARRAY_EACH (v, &s->answers.services.all)
+    ARRAY_EACH (v, &s->asker->answers.services.all)
         db_run(&s->db,
                "INSERT INTO services VALUES (?, nullif(?, -1), ?, ?, ?, ?, ?, " TIME(
                    "nullif(?, 0)") ")",

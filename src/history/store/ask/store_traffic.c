@@ -6,7 +6,7 @@
  *   the start of a topic's retention  a step begins with its first order, a failure with its topic
  *   an order without its beginning    it is no new order */
 
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -142,10 +142,10 @@ static void limit_to_known(struct traffic *t)
 /* Just after a rotation, the current journal and log may both say nothing about the horizon. */
 int64_t store_traffic_until_ms(struct store *s)
 {
-    if (s->known_until.until_ms > 0)
-        return s->known_until.until_ms;
+    if (s->asker->known_until.until_ms > 0)
+        return s->asker->known_until.until_ms;
     return db_number(&s->db, "SELECT max(began_ms) FROM order_rows WHERE began_ms <= ?",
-                     DB_INT(s->now_ms));
+                     DB_INT(s->asker->now_ms));
 }
 
 void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out)
@@ -155,7 +155,7 @@ void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out)
                                   DB_INT(TALLY_BEGAN), DB_INT(since_ms / SLOT_MS / DAY_SLOTS));
     struct db_rows rows;
 
-    traffic_init(out, &s->answers.orders, MAX(first_day * DAY_SLOTS * SLOT_MS, since_ms),
+    traffic_init(out, &s->asker->answers.orders, MAX(first_day * DAY_SLOTS * SLOT_MS, since_ms),
                  store_traffic_until_ms(s), &s->options.waits.calendar);
     l.roles = mem_alloc_array(l.count, sizeof(*l.roles));
     for (size_t i = 0; i < l.count; i++)
@@ -169,7 +169,7 @@ void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out)
     traffic_finish(out);
     limit_to_topics(&l);
     drop_first_step(&l);
-    if (s->known_until.is_behind)
+    if (s->asker->known_until.is_behind)
         limit_to_known(out);
     free(l.roles);
 }

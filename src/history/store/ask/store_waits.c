@@ -1,7 +1,7 @@
 /* Gives each status its peers with their usual waits, and counts the overdue orders. Both go once
  * through the index of the open orders. */
 
-#include "history/store/store_internal.h"
+#include "history/store/ask/store_asker.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -47,7 +47,7 @@ static void add_peers(struct store *s, struct status_summary *row, int64_t statu
     struct db_rows rows;
 
     row->peers.items[0].orders += orders;
-    if (row == &s->answers.orders.statuses[STATUS_ROW_OTHER])
+    if (row == &s->asker->answers.orders.statuses[STATUS_ROW_OTHER])
         return;
     rows = db_select(&s->db, "SELECT b, count FROM tallies WHERE kind = ? AND a = ? AND count > 0",
                      DB_INT(TALLY_KINDS), DB_INT(status));
@@ -83,10 +83,10 @@ static void take_present(struct store *s, int64_t status, struct kind_waits *wai
     struct order_wait order = {0};
 
     for (struct db_rows rows = select_open(s, status, INT64_MAX); next_open(&rows, &order);) {
-        if (overdue_lacks_beginning(&s->answers.orders, row, &order))
+        if (overdue_lacks_beginning(&s->asker->answers.orders, row, &order))
             continue;
-        histogram_add(row->waits, s->now_ms - order.since_ms);
-        histogram_add(&waits[place_of(row, order.kind)].present, s->now_ms - order.since_ms);
+        histogram_add(row->waits, s->asker->now_ms - order.since_ms);
+        histogram_add(&waits[place_of(row, order.kind)].present, s->asker->now_ms - order.since_ms);
     }
 }
 
@@ -133,7 +133,7 @@ static bool take_oldest_of_all(const struct store *s, const struct status_summar
                                struct oldest_order *oldest)
 {
     if (row->peers.count > 1 || row->without_beginning > 0 ||
-        row == &s->answers.orders.statuses[STATUS_ROW_OTHER])
+        row == &s->asker->answers.orders.statuses[STATUS_ROW_OTHER])
         return false;
     oldest->since_ms = row->oldest_since_ms;
     utf8_copy(oldest->id, sizeof(oldest->id), row->oldest_id);
@@ -182,13 +182,13 @@ static int64_t last_doubt_ms(const struct status_summary *row, int64_t now_ms)
 
 void store_take_overdue(struct store *s, int64_t status)
 {
-    struct order_summary *r = &s->answers.orders;
+    struct order_summary *r = &s->asker->answers.orders;
     struct status_summary *row = store_row_of(s, status);
-    struct db_rows rows = select_open(s, status, last_doubt_ms(row, s->now_ms));
+    struct db_rows rows = select_open(s, status, last_doubt_ms(row, s->asker->now_ms));
     int64_t overdue = 0;
 
     for (struct order_wait order = {0}; next_open(&rows, &order);) {
-        enum standing standing = overdue_judge(r, row, &order, s->now_ms);
+        enum standing standing = overdue_judge(r, row, &order, s->asker->now_ms);
 
         overdue += standing == STANDING_OVERDUE;
         if (standing != STANDING_NO_BEGINNING)

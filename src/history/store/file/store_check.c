@@ -2,7 +2,7 @@
  * block of zeros may just look like fewer rows. So the whole file is checked from time to time.
  * That takes seconds, so a running monitor leaves it to a thread with a connection of its own. */
 
-#include "history/store/store_internal.h"
+#include "history/store/file/store_home.h"
 
 #include <stdlib.h>
 
@@ -24,12 +24,12 @@ static void take_result(struct store *s, bool is_damaged)
     if (is_damaged)
         db_fail(&s->db, DB_DAMAGED, "a check has found damage");
     else
-        s->repairs = 0;
+        s->home->repairs = 0;
 }
 
 bool store_check(struct store *s)
 {
-    bool is_damaged = s->status.path && db_is_damaged(s->path);
+    bool is_damaged = s->status.path && db_is_damaged(s->home->path);
 
     take_result(s, is_damaged);
     return !is_damaged;
@@ -44,13 +44,13 @@ static void work(void *self)
 
 void store_check_cancel(struct store *s)
 {
-    struct store_check *c = s->check;
+    struct store_check *c = s->home->check;
 
     if (c && (!c->call || async_call_end(c->call, 0))) {
         free(c->path);
         free(c);
     }
-    s->check = NULL;
+    s->home->check = NULL;
 }
 
 /* The time is in the store, so that it outlasts a restart, and several monitors check only once. A
@@ -70,19 +70,19 @@ void store_check_daily(struct store *s)
 {
     int64_t now_ms = clock_mono_ms(s->options.clock);
 
-    if (s->check && async_call_is_over(&s->check->call, 0)) {
-        take_result(s, s->check->is_damaged);
+    if (s->home->check && async_call_is_over(&s->home->check->call, 0)) {
+        take_result(s, s->home->check->is_damaged);
         store_check_cancel(s);
     }
-    if (s->check || now_ms < s->check_ms || !s->status.path || !s->data_version)
+    if (s->home->check || now_ms < s->home->check_ms || !s->status.path || !s->data_version)
         return;
-    s->check_ms = now_ms + LOOK_EVERY_MS;
+    s->home->check_ms = now_ms + LOOK_EVERY_MS;
     if (!claim_turn(s))
         return;
-    s->check = mem_alloc(sizeof(*s->check));
-    s->check->path = mem_strdup(s->path);
-    s->check->call = async_call_begin(work, s->check, -1);
-    if (!s->check->call) {
+    s->home->check = mem_alloc(sizeof(*s->home->check));
+    s->home->check->path = mem_strdup(s->home->path);
+    s->home->check->call = async_call_begin(work, s->home->check, -1);
+    if (!s->home->check->call) {
         store_check_cancel(s);
         store_check(s);
     }

@@ -11,7 +11,7 @@
  * Only the owner may read any of it. The user may have named a folder that has other files, so only
  * names like ours are removed. */
 
-#include "history/store/store_internal.h"
+#include "history/store/file/store_home.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -33,6 +33,7 @@
 #include "base/stable_hash.h"
 #include "base/stop.h"
 #include "base/version.h"
+#include "history/store/tables/store_tables.h"
 
 #define HASH        "%016" PRIx64
 #define HASH_DIGITS 16

@@ -1,7 +1,9 @@
 /* The tables. The first group holds what the journals say, and the second what follows from that.
  * The views that users may rely on are in store_sql.c. */
 
-#include "history/store/store_internal.h"
+#include "history/store/file/store_home.h"
+
+#include "history/store/tables/store_tables.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
 #define SCHEMA_VERSION 22

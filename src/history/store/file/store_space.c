@@ -2,7 +2,7 @@
  * before each transaction how much it may grow. If other files eat into the reserve, the store
  * fails as well, and store.c removes it. */
 
-#include "history/store/store_internal.h"
+#include "history/store/file/store_home.h"
 
 #include <sys/param.h>
 #include <sys/statvfs.h>
@@ -33,12 +33,12 @@ const char *store_space_temporary_folder(void)
 /* Stores that nobody uses go first. */
 static int64_t make_room(const struct store *s)
 {
-    int64_t room = store_space_on_disk(s->disk);
+    int64_t room = store_space_on_disk(s->home->disk);
 
     if (room >= TIGHT_BYTES || !s->status.path)
         return room;
-    store_folder_sweep(s->path, NULL, NULL);
-    return store_space_on_disk(s->disk);
+    store_folder_sweep(s->home->path, NULL, NULL);
+    return store_space_on_disk(s->home->disk);
 }
 
 void store_space_limit(struct store *s)
@@ -47,7 +47,7 @@ void store_space_limit(struct store *s)
     int64_t size = db_size(&s->db);
     int64_t limit = MEMORY_BYTES;
 
-    if (s->disk) {
+    if (s->home->disk) {
         why = "its disk is nearly full";
         limit = size + make_room(s) / 2; /* a new page is written twice: first into the log */
     }

@@ -9,7 +9,7 @@
  * the other 29 summaries, and reads no journal. A group's heading ties its summary to the one
  * before: it shows what the group did between the two files. */
 
-#include "history/store/store_internal.h"
+#include "history/store/load/store_loader.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -19,15 +19,15 @@
 
 void file_summary_release(struct store *s)
 {
-    groups_release(&s->file_summary.groups);
+    groups_release(&s->loader->file_summary.groups);
     for (int kind = 0; kind < MENTION_KINDS; kind++)
-        free(s->file_summary.mentions[kind].items);
-    s->file_summary = (struct file_summary){0};
+        free(s->loader->file_summary.mentions[kind].items);
+    s->loader->file_summary = (struct file_summary){0};
 }
 
 void file_summary_save(struct store *s)
 {
-    struct file_summary *c = &s->file_summary;
+    struct file_summary *c = &s->loader->file_summary;
 
     offset_index_save(s); /* the moves of the groups refer to them */
     store_catalog_save_groups(s, c->file, &c->groups);
@@ -46,12 +46,12 @@ void file_summary_save(struct store *s)
 
 void file_summary_open(struct store *s, const struct store_file *f)
 {
-    if (s->file_summary.file == f->number)
+    if (s->loader->file_summary.file == f->number)
         return;
     file_summary_save(s);
     file_summary_release(s);
-    s->file_summary.file = f->number;
-    store_catalog_load_groups(s, f->number, &s->file_summary.groups);
+    s->loader->file_summary.file = f->number;
+    store_catalog_load_groups(s, f->number, &s->loader->file_summary.groups);
 }
 
 static void mention(struct file_summary *c, enum mention_kind kind, int number)
@@ -63,7 +63,7 @@ static void mention(struct file_summary *c, enum mention_kind kind, int number)
 
 void file_summary_add_fact(struct store *s, const struct fact *f, const struct journal_line *line)
 {
-    struct file_summary *c = &s->file_summary;
+    struct file_summary *c = &s->loader->file_summary;
     int topic = f->log->topic->number;
 
     mention(c, MENTION_STATUS, status_number(f->status));
@@ -87,11 +87,11 @@ static bool add_to_catalog(struct store *s, const struct store_file *f,
     struct trace_line_topics topics;
 
     if (line->trace == TRACE_TOPICS) {
-        trace_line_read_topics(line, &s->story.arena, &topics);
+        trace_line_read_topics(line, &s->loader->story.arena, &topics);
         topics_add_list(&s->catalog.topics, &topics, (int)f->journal);
         return false;
     }
-    if (trace_line_read_group(line, &s->story.arena, group) < 0)
+    if (trace_line_read_group(line, &s->loader->story.arena, group) < 0)
         return false;
     if (!is_ignored(s, group->name))
         groups_add(&s->catalog.groups, &s->catalog.topics, group);
@@ -102,7 +102,7 @@ static bool add_to_catalog(struct store *s, const struct store_file *f,
 void file_summary_add_state(struct store *s, const struct store_file *f, int64_t offset,
                             const struct fact_line *line)
 {
-    struct groups *groups = &s->file_summary.groups;
+    struct groups *groups = &s->loader->file_summary.groups;
     size_t known = groups->all.count;
     struct trace_group group;
 
@@ -175,7 +175,7 @@ static void add_headings(struct store *s, const struct store_file *f)
             add_to_catalog(s, f, &line, &group);
         else
             db_fail(&s->db, DB_DAMAGED, "a saved line makes no sense");
-        arena_reset(&s->story.arena);
+        arena_reset(&s->loader->story.arena);
     }
 }
 
@@ -199,7 +199,7 @@ void file_summaries_sum_up(struct store *s)
     db_run(&s->db, "DELETE FROM groups WHERE file = ?", DB_INT(ALL_FILES));
     ARRAY_EACH (t, &s->catalog.topics.all)
         reset_topic(s, *t);
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         add_headings(s, f);
         add_groups(s, f);
     }

@@ -1,7 +1,7 @@
 /* What people have done. The lines of the two files stay in memory, and only their effect on the
  * orders is saved. */
 
-#include "history/store/store_internal.h"
+#include "history/store/load/store_loader.h"
 
 #include <string.h>
 
@@ -43,7 +43,7 @@ static void read_files(struct store *s, enum action_file file, struct actions *a
     if (!has_changed)
         return;
     *problem = (struct err){0};
-    s->good_for_ms = 0;
+    store_answers_expire(s);
     actions_release(all);
     ARRAY_EACH (j, &s->journals) {
         all->present_group = group_of(s, j);

@@ -3,7 +3,7 @@
  * concern become stale, and are decided again from their saved facts. No journal is read for
  * that. */
 
-#include "history/store/store_internal.h"
+#include "history/store/load/store_loader.h"
 
 #include <string.h>
 
@@ -126,6 +126,7 @@ void store_changes_find(struct store *s)
     if (store_set_state(&s->db, "summed_up", hash_of_ignored_groups(s->options.trace)))
         file_summaries_sum_up(s);
     has_other_actions = store_actions_read(s);
+    file_summary_save(s);
     store_catalog_save(s);
     if (store_set_state(&s->db, "topics", hash_of_topics(&s->catalog)))
         make_all_stale(s);

@@ -1,10 +1,11 @@
 /* Derives the rows of the stale orders: story_decide says what an order is, and this saves it. */
 
-#include "history/store/store_internal.h"
+#include "history/store/load/store_loader.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "history/summary/overdue.h"
 #include "story/story_names.h"
 #include "story/story_route.h"
 
@@ -28,12 +29,13 @@ static void write_logs(const struct story *story, struct strbuf *logs)
 
 static void save_copy(struct store *s, int64_t order, size_t at)
 {
-    const struct fact *copy = s->story.facts.items[at];
+    const struct fact *copy = s->loader->story.facts.items[at];
     const struct fact *original = copy->original;
     const struct group *g = groups_find(&s->catalog.groups, copy->owner);
     enum service_state by_commit = SERVICE_UNKNOWN;
 
-    if (!copy->owner || copy->state == SERVICE_TAKEN || !story_is_newest_copy(&s->story, at))
+    if (!copy->owner || copy->state == SERVICE_TAKEN ||
+        !story_is_newest_copy(&s->loader->story, at))
         return;
     if (g && original && topic_is_traced(copy->source) && group_reads(g, copy->source))
         by_commit = group_state_of(g, original->log, original->offset, original->record_ms);
@@ -66,7 +68,7 @@ static bool has_failures(const struct story *story)
 
 static void save_failures(struct store *s, int64_t order)
 {
-    const struct story *story = &s->story;
+    const struct story *story = &s->loader->story;
     bool has_copies = false;
     bool has_any = has_failures(story);
 
@@ -123,7 +125,7 @@ static const char *take_back(struct store *s, int64_t order)
         store_tally_order(s, status, total, text, -1);
     past = db_blob(&rows, &len);
     store_tally_past(s, past, len, kind, -1);
-    text = db_keep(&rows, &s->story.arena);
+    text = db_keep(&rows, &s->loader->story.arena);
     if (db_int(&rows)) {
         db_run(&s->db, "DELETE FROM refusal_rows WHERE order_n = ?", DB_INT(order));
         db_run(&s->db, "DELETE FROM unconfirmed WHERE order_n = ?", DB_INT(order));
@@ -143,7 +145,7 @@ static void save_order(struct store *s, struct deriving *d, int64_t order, bool 
 {
     const struct strbuf *past = &d->past;
     const char *names = strbuf_text(&d->names);
-    const struct story *story = &s->story;
+    const struct story *story = &s->loader->story;
     int status = status_number(story->now.step);
     int64_t route = story->exists ? (int64_t)story_route_key(story) : 0;
     struct order_wait wait = order_wait_of(story);
@@ -209,22 +211,22 @@ static void drop_older_refusals(struct story *story, int64_t since_ms)
 static int derive_order(struct store *s, struct deriving *d, const struct stored_packs *packs,
                         int64_t order, bool has_row)
 {
-    int shops = store_facts_decide(s, packs, order, 0, &s->story);
+    int shops = store_facts_decide(s, packs, order, 0, &s->loader->story);
 
     strbuf_reset(&d->names);
     strbuf_reset(&d->past);
     strbuf_reset(&d->logs);
     if (s->options.since_ms)
-        drop_older_refusals(&s->story, s->options.since_ms);
+        drop_older_refusals(&s->loader->story, s->options.since_ms);
     if (shops > 0) {
-        story_names_write(&s->story, &d->names);
-        write_logs(&s->story, &d->logs);
-        d->began_ms = store_past_write(&s->story, &d->past);
+        story_names_write(&s->loader->story, &d->names);
+        write_logs(&s->loader->story, &d->logs);
+        d->began_ms = store_past_write(&s->loader->story, &d->past);
         save_order(s, d, order, has_row);
     } else {
         remove_order(s, order);
     }
-    story_reset(&s->story);
+    story_reset(&s->loader->story);
     return shops;
 }
 
@@ -305,9 +307,9 @@ bool store_derive(struct store *s)
         count = find_stale(s, ids);
         if (count > 0)
             derive_batch(s, ids, count);
-        s->done_orders += (int64_t)count;
+        s->loader->done_orders += (int64_t)count;
     } while (count == BATCH && store_has_time(s));
-    word_index_save(&s->db, &s->words);
+    word_index_save(&s->db, &s->loader->words);
     store_tallies_save(s);
     return count < BATCH && !store_kinds_refill(s);
 }
@@ -321,9 +323,9 @@ void store_derive_nothing(struct store *s)
 
     while (db_next(&rows)) {
         remove_order(s, db_int(&rows));
-        story_reset(&s->story);
+        story_reset(&s->loader->story);
     }
-    word_index_save(&s->db, &s->words);
+    word_index_save(&s->db, &s->loader->words);
     store_tallies_save(s);
     db_script(&s->db, "DELETE FROM ids WHERE n IN stale"
                       " AND NOT EXISTS (SELECT 1 FROM packs WHERE order_n = n)");

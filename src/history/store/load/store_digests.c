@@ -2,7 +2,7 @@
  * Health counts only the journal itself, so a file loses its digests when it is rotated. A row has
  * the lines of one block, and the rows of a file have no gaps between them. */
 
-#include "history/store/store_internal.h"
+#include "history/store/load/store_loader.h"
 
 #include "base/disk.h"
 
@@ -29,7 +29,7 @@ void store_digests_add(struct store *s, const struct store_file *f, int64_t from
 
 void store_digests_drop_rotated(struct store *s)
 {
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         if (f->file && !journal_file_is_current(f->file) && end_of_digests(s, f) > 0)
             db_run(&s->db, "DELETE FROM digests WHERE line >= ? AND line < ?", LINES_OF(f->number));
     }
@@ -39,7 +39,7 @@ void store_digests_drop_rotated(struct store *s)
 
 static const struct store_file *find_file(const struct store *s, const struct stat *file)
 {
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         if (f->file && disk_is_same_file(&f->file->st, file))
             return f;
     }

@@ -23,7 +23,7 @@
  * A file that goes with open refusals or waiting records is a loss, unless newer lines have settled
  * them. So such a file keeps its rows for one more round, in which those lines are read. */
 
-#include "history/store/store_internal.h"
+#include "history/store/load/store_loader.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -53,12 +53,12 @@ struct listing {
 
 void store_files_release(struct store *s)
 {
-    line_file_close(s->text);
-    line_file_close(s->reader);
-    s->text = s->reader = NULL;
-    journal_files_release(&s->listed);
-    s->files.count = 0;
-    s->is_in_round = false;
+    line_file_close(s->loader->text);
+    line_file_close(s->loader->reader);
+    s->loader->text = s->loader->reader = NULL;
+    journal_files_release(&s->loader->listed);
+    s->loader->files.count = 0;
+    s->loader->is_in_round = false;
 }
 
 /* ---- rows ---- */
@@ -70,9 +70,9 @@ static void load_rows(struct store *s)
                   "SELECT n, journal, first_ms, head, stamp, shape, is_packed, is_read,"
                   " is_trace, read_to, mark_at, mark_len, mark, checksum, last_ms FROM files", );
 
-    s->files.count = 0;
+    s->loader->files.count = 0;
     while (db_next(&rows)) {
-        struct store_file *f = array_add(&s->files);
+        struct store_file *f = array_add(&s->loader->files);
 
         f->number = db_int(&rows);
         f->journal = db_int(&rows);
@@ -107,7 +107,7 @@ void store_files_save(struct store *s, const struct store_file *f)
 /* The logs, and which topics can be read, follow from the newest lines. No summary has that. */
 static bool needs_new_start(const struct store *s, const struct store_file *gone)
 {
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         if (f != gone && f->journal == gone->journal && f->file && f->first_ms >= gone->first_ms)
             return false;
     }
@@ -153,7 +153,7 @@ void store_files_drop(struct store *s, struct store_file *f)
         drop_rows(s, f->number);
     }
     store_set_state(&s->db, "dropped_file", (uint64_t)f->number);
-    store_catalog_load(s);
+    store_loader_reload(s);
 }
 
 /* ---- the files ---- */
@@ -186,18 +186,18 @@ static void add_listed(struct listing *out, int64_t journal, const struct journa
 
 static void list_files(struct store *s, struct listing *out)
 {
-    journal_files_release(&s->listed);
-    s->listed.since_ms = s->options.since_ms;
+    journal_files_release(&s->loader->listed);
+    s->loader->listed.since_ms = s->options.since_ms;
     s->status.journals = (struct err){0};
     out->count = 0;
     ARRAY_EACH (j, &s->journals) {
         struct err e = {0};
 
-        if (journal_files_add(&s->listed, j->path, &e) < 0 && !s->status.journals.kind)
+        if (journal_files_add(&s->loader->listed, j->path, &e) < 0 && !s->status.journals.kind)
             s->status.journals = e;
     }
-    for (size_t i = 0; i < s->listed.count; i++) {
-        const struct journal_file *file = &s->listed.items[i];
+    for (size_t i = 0; i < s->loader->listed.count; i++) {
+        const struct journal_file *file = &s->loader->listed.items[i];
         size_t j = 0;
 
         while (strcmp(s->journals.items[j].path, file->journal) != 0)
@@ -242,8 +242,8 @@ static bool is_touched(struct store *s, const struct store_file *row, struct sto
         return true;
     }
     is_same = line_file_checksum(now->file->fd, len) == row->checksum;
-    s->compare_ms =
-        MAX(s->compare_ms, began_ms) + (clock_mono_ms(s->options.clock) - began_ms) * COMPARE_SHARE;
+    s->loader->compare_ms = MAX(s->loader->compare_ms, began_ms) +
+                            (clock_mono_ms(s->options.clock) - began_ms) * COMPARE_SHARE;
     return is_same;
 }
 
@@ -256,7 +256,7 @@ static void find_rows(struct store *s, struct listing *listing)
                 read_head(&l->now);
             if (l->has_row || (pass > 0 && l->now.is_packed != (pass == 2)))
                 continue;
-            ARRAY_EACH (row, &s->files) {
+            ARRAY_EACH (row, &s->loader->files) {
                 if (l->has_row || row->file)
                     continue;
                 if (pass == 0)
@@ -290,7 +290,7 @@ static struct store_file *find_gone(struct store *s)
 {
     struct store_file *oldest = NULL;
 
-    ARRAY_EACH (row, &s->files) {
+    ARRAY_EACH (row, &s->loader->files) {
         if (!row->file && is_gone(s, row) && (!oldest || row->first_ms < oldest->first_ms))
             oldest = row;
     }
@@ -303,7 +303,7 @@ static void add_row(struct store *s, struct store_file *f)
 {
     db_run(&s->db, "INSERT INTO files DEFAULT VALUES", );
     f->number = db_inserted(&s->db);
-    *array_add(&s->files) = *f;
+    *array_add(&s->loader->files) = *f;
     store_files_save(s, f);
     store_set_state(&s->db, "summed_up", 0);
     if (f->first_ms < clock_wall_ms(s->options.clock) - JUST_BEGUN_MS)
@@ -312,7 +312,7 @@ static void add_row(struct store *s, struct store_file *f)
 
 static void take_file(struct store *s, struct listed *l)
 {
-    struct store_file *row = s->files.items;
+    struct store_file *row = s->loader->files.items;
 
     if (!l->has_row) {
         add_row(s, &l->now);
@@ -367,7 +367,7 @@ static bool must_wait(struct store *s, const struct listing *listing)
 {
     bool has_losses = false;
 
-    ARRAY_EACH (row, &s->files) {
+    ARRAY_EACH (row, &s->loader->files) {
         if (row->file || !is_gone(s, row))
             continue;
         if (is_replaced(listing, row) || needs_new_start(s, row))
@@ -380,11 +380,11 @@ static bool must_wait(struct store *s, const struct listing *listing)
 /* True if the file leaves a hole, and does not just shorten the history. */
 static bool leaves_hole(const struct store *s, const struct store_file *gone)
 {
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         if (f->file && f->journal == gone->journal && f->first_ms < gone->first_ms)
             return true;
     }
-    return s->listed.holes.texts.count > 0;
+    return s->loader->listed.holes.texts.count > 0;
 }
 
 /* Drops a file, or returns false if that must wait. The losses of all files that are gone are
@@ -393,10 +393,10 @@ static bool leave(struct store *s, struct listing *listing, struct store_file *g
 {
     if (!listing->has_counted) {
         store_save(s);
-        s->has_leaving = listing->may_wait && must_wait(s, listing);
-        if (s->has_leaving)
+        s->loader->has_leaving = listing->may_wait && must_wait(s, listing);
+        if (s->loader->has_leaving)
             return false;
-        ARRAY_EACH (row, &s->files) {
+        ARRAY_EACH (row, &s->loader->files) {
             if (!row->file && is_gone(s, row))
                 store_losses_note(s, row);
         }
@@ -414,8 +414,8 @@ static void drop_gone(struct store *s, struct listing *listing)
 {
     uint64_t before = 0;
 
-    listing->compares = clock_mono_ms(s->options.clock) >= s->compare_ms;
-    s->has_leaving = false;
+    listing->compares = clock_mono_ms(s->options.clock) >= s->loader->compare_ms;
+    s->loader->has_leaving = false;
     store_files_release(s);
     while (!s->db.error) {
         struct store_file *gone;
@@ -426,9 +426,9 @@ static void drop_gone(struct store *s, struct listing *listing)
         gone = find_gone(s);
         if (!gone)
             break;
-        if (hash_of_names(&s->listed) == before && !leave(s, listing, gone))
+        if (hash_of_names(&s->loader->listed) == before && !leave(s, listing, gone))
             break;
-        before = hash_of_names(&s->listed);
+        before = hash_of_names(&s->loader->listed);
     }
 }
 
@@ -442,13 +442,13 @@ void store_files_drop_gone(struct store *s)
 
 void store_files_list(struct store *s)
 {
-    struct listing listing = {.may_wait = !s->is_caught_up};
+    struct listing listing = {.may_wait = !s->loader->is_caught_up};
 
     drop_gone(s, &listing);
-    s->is_caught_up = false;
+    s->loader->is_caught_up = false;
     ARRAY_EACH (l, &listing)
         take_file(s, l);
-    array_sort(&s->files, oldest_first);
+    array_sort(&s->loader->files, oldest_first);
     store_digests_drop_rotated(s);
     free(listing.items);
 }
@@ -457,13 +457,13 @@ int64_t store_files_unread(const struct store *s)
 {
     int64_t bytes = 0;
 
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         /* A file that was compressed after it was read has nothing new. */
-        if (!f->file || f->is_read || (f->is_packed && s->as_of_ms))
+        if (!f->file || f->is_read || (f->is_packed && s->loader->as_of_ms))
             continue;
         bytes += f->file->st.st_size;
-        if (s->text && s->text_file == f->number)
-            bytes -= line_file_position(s->text);
+        if (s->loader->text && s->loader->text_file == f->number)
+            bytes -= line_file_position(s->loader->text);
         else if (!f->is_packed)
             bytes -= f->read_to;
     }
@@ -472,6 +472,6 @@ int64_t store_files_unread(const struct store *s)
 
 void store_add_paths(const struct store *s, struct strbuf *out)
 {
-    for (size_t i = 0; i < s->listed.count; i++)
-        strbuf_addf(out, "%s%s", i ? ", " : "", s->listed.items[i].path);
+    for (size_t i = 0; i < s->loader->listed.count; i++)
+        strbuf_addf(out, "%s%s", i ? ", " : "", s->loader->listed.items[i].path);
 }

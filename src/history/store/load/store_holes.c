@@ -13,7 +13,7 @@
  * trace, which has always accounted for all offsets. A line about lost records does not say what
  * another tracker has processed before them, so it counts as such a gap. */
 
-#include "history/store/store_internal.h"
+#include "history/store/load/store_loader.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -52,11 +52,12 @@ static struct extent *get_extent(struct store *s, const struct store_file *f,
     key.file = f->number;
     key.partition = line->partition;
     memcpy(key.topic, len ? line->topic.text : "", len);
-    x = hash_table_get(&s->extents, &key, offsetof(struct extent_key, topic) + len, sizeof(*x));
-    if (s->extents.count > s->unsaved_extents.count) {
+    x = hash_table_get(&s->loader->extents, &key, offsetof(struct extent_key, topic) + len,
+                       sizeof(*x));
+    if (s->loader->extents.count > s->loader->unsaved_extents.count) {
         memcpy(&x->key, &key, offsetof(struct extent_key, topic) + len);
         x->first = x->next = first;
-        *array_add(&s->unsaved_extents) = x;
+        *array_add(&s->loader->unsaved_extents) = x;
     }
     return x;
 }
@@ -96,7 +97,7 @@ void store_holes_add_line(struct store *s, const struct store_file *f,
 
 void store_holes_save(struct store *s)
 {
-    ARRAY_EACH (each, &s->unsaved_extents) {
+    ARRAY_EACH (each, &s->loader->unsaved_extents) {
         const struct extent *x = *each;
 
         db_run(&s->db,
@@ -110,8 +111,8 @@ void store_holes_save(struct store *s)
                DB_INT(x->first), DB_INT(x->next), DB_INT(x->has_gaps), DB_INT(x->last_ms),
                DB_INT(x->before_loss_ms), DB_INT(x->loss_ms));
     }
-    s->unsaved_extents.count = 0;
-    hash_table_release(&s->extents);
+    s->loader->unsaved_extents.count = 0;
+    hash_table_release(&s->loader->extents);
 }
 
 /* ---- files that are not there ---- */
@@ -149,17 +150,17 @@ static void add_gap(struct gaps *all, const struct reach *before, int64_t to, in
 /* Returns when the first file of a journal after this time begins, or else the present. */
 static int64_t next_file_ms(const struct store *s, int64_t journal, int64_t ms)
 {
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         if (f->journal == journal && f->first_ms > ms)
             return f->first_ms;
     }
-    return s->listed_ms;
+    return s->loader->listed_ms;
 }
 
 /* Returns when the current file of a journal begins, or INT64_MAX if it has no line. */
 static int64_t current_file_ms(const struct store *s, int64_t journal)
 {
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         if (f->file && f->journal == journal && journal_file_is_current(f->file))
             return f->first_ms;
     }
@@ -217,7 +218,7 @@ static const char *path_at(const struct store *s, int64_t journal, int64_t ms, c
 {
     const char *path = other;
 
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         if (f->file && f->journal == journal && f->first_ms <= ms)
             path = f->file->path;
     }
@@ -246,11 +247,11 @@ static void find_missing_files(struct store *s)
     int64_t version = db_number(&s->db, "SELECT count(*) + (sum(file) << 20) FROM extents", );
     bool is_explained = s->status.holes.texts.count > 0;
 
-    if (version == s->joined_version && !is_explained)
+    if (version == s->loader->joined_version && !is_explained)
         return;
     for (size_t i = 0; i < s->journals.count; i++)
         add_gaps(s, i, !is_explained);
-    s->joined_version = s->status.holes.texts.count == 0 ? version : 0;
+    s->loader->joined_version = s->status.holes.texts.count == 0 ? version : 0;
 }
 
 /* Whoever copies the files of a running tracker may get a state that is newer than the journal. */
@@ -265,9 +266,9 @@ static bool is_ahead_of_journal(const struct store_journal *j)
  * ahead of the listed files, however old it is. */
 void store_holes_read_states(struct store *s)
 {
-    if (s->round_ms < s->states_due_ms)
+    if (s->loader->round_ms < s->loader->states_due_ms)
         return;
-    s->states_due_ms = s->round_ms + STATE_EVERY_MS;
+    s->loader->states_due_ms = s->loader->round_ms + STATE_EVERY_MS;
     ARRAY_EACH (j, &s->journals) {
         checkpoint_release(&j->state);
         /* Perhaps only its owner has the right to read it. */
@@ -280,7 +281,7 @@ void store_holes_read_states(struct store *s)
 
 static void find_cut_files(struct store *s)
 {
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         struct db_rows rows = db_select(
             &s->db, "SELECT problem FROM files WHERE n = ? AND problem NOTNULL", DB_INT(f->number));
 
@@ -294,10 +295,10 @@ static void find_cut_files(struct store *s)
  * lines end where the next file begins. */
 static int64_t end_of_unread(const struct store *s)
 {
-    int64_t until_ms = s->listed.holes.until_ms;
+    int64_t until_ms = s->loader->listed.holes.until_ms;
     int64_t next_ms = INT64_MAX;
 
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         next_ms = f->first_ms;
         if (next_ms >= until_ms - 1000)
             break;
@@ -307,7 +308,7 @@ static int64_t end_of_unread(const struct store *s)
 
 void store_holes_find(struct store *s)
 {
-    const struct holes *listed = &s->listed.holes;
+    const struct holes *listed = &s->loader->listed.holes;
 
     holes_release(&s->status.holes);
     ARRAY_EACH (text, &listed->texts)
@@ -346,7 +347,7 @@ static void leave_out_losses(struct store *s, struct traffic *t)
 void store_holes_leave_out(struct store *s, struct traffic *t)
 {
     leave_out_losses(s, t);
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         int64_t next_ms = next_file_ms(s, f->journal, f->first_ms);
 
         if (f->last_ms < s->status.holes.until_ms && next_ms - f->last_ms > SLOT_MS)

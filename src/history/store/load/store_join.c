@@ -9,7 +9,7 @@
  * Lines come in any order. So each guest leaves a clue, a hash by which a later host finds it, and
  * is matched again then. */
 
-#include "history/store/store_internal.h"
+#include "history/store/load/store_loader.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -44,7 +44,7 @@ static void leave_clue(struct store *s, uint64_t clue, bool is_host, const struc
 /* During a first reading, all guests are still waiting anyway. */
 static void call_guests(struct store *s, uint64_t clue)
 {
-    if (s->has_settled &&
+    if (s->loader->has_settled &&
         db_number(&s->db, "SELECT 1 FROM clues WHERE clue = ? AND is_host = 0", DB_INT(clue)))
         db_run(&s->db,
                "INSERT OR IGNORE INTO unmatched SELECT kind, line FROM clues"
@@ -199,7 +199,7 @@ static void offer_rows(struct store *s, struct choice *c, struct db_rows rows)
 {
     while (db_next(&rows)) {
         int64_t order = db_int(&rows);
-        struct pack_reader pack = store_facts_open(s, &rows, &s->story.arena);
+        struct pack_reader pack = store_facts_open(s, &rows, &s->loader->story.arena);
 
         for (const struct fact *f; (f = store_facts_next(&pack));)
             offer_fact(c, order, f);
@@ -250,7 +250,7 @@ static void offer_same_values(struct store *s, struct choice *c)
     /* Few shops have such copies, so the others do without this table. */
     if (store_set_state(&s->db, "has_values", true))
         index_values(s, 0, INT64_MAX);
-    s->has_values = true;
+    s->loader->has_values = true;
     offer_rows(s, c,
                db_select(&s->db,
                          "SELECT order_n, facts FROM by_value CROSS JOIN packs USING (line)"
@@ -319,8 +319,8 @@ static void match(struct store *s, int64_t line)
     if (!db_next(&rows))
         return;
     before = db_int(&rows);
-    key = db_keep(&rows, &s->story.arena);
-    guest = store_facts_fact(s, &rows, &s->story.arena);
+    key = db_keep(&rows, &s->loader->story.arena);
+    guest = store_facts_fact(s, &rows, &s->loader->story.arena);
     order = guest && key ? find_order(s, guest, key) : before;
     if (order == before)
         return;
@@ -339,10 +339,10 @@ bool store_join(struct store *s)
         db_run(&s->db,
                "DELETE FROM unmatched WHERE line = ? AND kind = (SELECT min(kind) FROM unmatched)",
                DB_INT(line));
-        if (!s->has_settled)
-            s->has_settled = store_set_state(&s->db, "has_settled", true);
+        if (!s->loader->has_settled)
+            s->loader->has_settled = store_set_state(&s->db, "has_settled", true);
         match(s, line);
-        arena_reset(&s->story.arena);
+        arena_reset(&s->loader->story.arena);
         if (!store_has_time(s))
             return false;
     }

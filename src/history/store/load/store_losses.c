@@ -5,7 +5,7 @@
  *   the period of the file    The file was only edited, or has been restored.
  *   their offsets             A trace has read them from Kafka again, as after --read-again. */
 
-#include "history/store/store_internal.h"
+#include "history/store/load/store_loader.h"
 
 #include <sys/param.h>
 
@@ -17,9 +17,9 @@ static bool knows_commits(const struct store *s)
 {
     int64_t newest_ms = 0;
 
-    ARRAY_EACH (f, &s->files)
+    ARRAY_EACH (f, &s->loader->files)
         newest_ms = MAX(newest_ms, f->last_ms);
-    return s->is_caught_up || clock_wall_ms(s->options.clock) - newest_ms < RECENT_MS;
+    return s->loader->is_caught_up || clock_wall_ms(s->options.clock) - newest_ms < RECENT_MS;
 }
 
 bool store_losses_has_any(struct store *s, const struct store_file *gone)
@@ -103,6 +103,6 @@ void store_losses_sum_up(struct store *s)
                      "SELECT sum(refusals), sum(min(waiting, next - first)) FROM lost_offsets", );
     if (!db_next(&rows))
         return;
-    s->losses.refusals = db_int(&rows);
-    s->losses.waiting = db_int(&rows);
+    s->loader->losses.refusals = db_int(&rows);
+    s->loader->losses.waiting = db_int(&rows);
 }

@@ -1,7 +1,7 @@
 /* Reads the lines of the files: all new ones for the store, and single ones again for a story. A
  * compressed file can only be entered at its points, so these are noted on the way. */
 
-#include "history/store/store_internal.h"
+#include "history/store/load/store_loader.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -98,12 +98,12 @@ static void store_line(struct store *s, struct store_file *f, const struct fact_
         file_summary_add_state(s, f, offset, line);
     if (parsed->kind == JOURNAL_MESSAGE)
         store_facts_add(s, f, offset, parsed);
-    arena_reset(&s->story.arena);
+    arena_reset(&s->loader->story.arena);
 }
 
 void store_set_listener(struct store *s, struct store_listener listener)
 {
-    s->listener = listener;
+    s->loader->listener = listener;
 }
 
 /* Parses the line at `text_offset` once, for the store and its listener. `is_whole`: a newline
@@ -111,7 +111,7 @@ void store_set_listener(struct store *s, struct store_listener listener)
 static bool take_line(struct store *s, struct store_file *f, const char *text, size_t len,
                       bool is_whole, struct block *block)
 {
-    struct file_line raw = {.text = text, .len = len, .offset = s->text_offset};
+    struct file_line raw = {.text = text, .len = len, .offset = s->loader->text_offset};
     const struct journal_line *parsed;
     struct fact_line line;
 
@@ -124,8 +124,8 @@ static bool take_line(struct store *s, struct store_file *f, const char *text, s
         store_line(s, f, &line, raw.offset, block);
     if (block->has_digest && (parsed || is_whole))
         digest_add(&block->digest, raw.offset, raw.len, parsed);
-    if (s->listener.line && is_whole && !f->is_packed)
-        s->listener.line(s->listener.self, &f->file->st, &raw, parsed);
+    if (s->loader->listener.line && is_whole && !f->is_packed)
+        s->loader->listener.line(s->loader->listener.self, &f->file->st, &raw, parsed);
     return parsed != NULL;
 }
 
@@ -139,9 +139,10 @@ static bool take_lines(struct store *s, struct store_file *f, struct block *bloc
     size_t last_len = 0;
     int64_t last_offset = 0;
 
-    for (; line_reader_next(&s->text->text, &text, &len); s->text_offset += (int64_t)len + 1) {
-        if (s->text_offset < f->read_to) {
-            if (!is_as_before(f, text, len, s->text_offset))
+    for (; line_reader_next(&s->loader->text->text, &text, &len);
+         s->loader->text_offset += (int64_t)len + 1) {
+        if (s->loader->text_offset < f->read_to) {
+            if (!is_as_before(f, text, len, s->loader->text_offset))
                 return false;
             continue;
         }
@@ -149,12 +150,13 @@ static bool take_lines(struct store *s, struct store_file *f, struct block *bloc
         if (len > 0) {
             last = text;
             last_len = len;
-            last_offset = s->text_offset;
+            last_offset = s->loader->text_offset;
         }
     }
     if (last)
         set_mark(f, last, last_len, last_offset);
-    advance(f, s->text_offset, strbuf_text(&s->text->text.text) + s->text->text.taken);
+    advance(f, s->loader->text_offset,
+            strbuf_text(&s->loader->text->text.text) + s->loader->text->text.taken);
     return true;
 }
 
@@ -162,13 +164,13 @@ static bool take_lines(struct store *s, struct store_file *f, struct block *bloc
  * be parsed, and is read again later. */
 static void take_rest(struct store *s, struct store_file *f, struct block *block)
 {
-    const struct line_reader *r = &s->text->text;
+    const struct line_reader *r = &s->loader->text->text;
     size_t len = r->text.len - r->taken;
 
-    if (len == 0 || s->text_offset < f->read_to ||
+    if (len == 0 || s->loader->text_offset < f->read_to ||
         !take_line(s, f, r->text.data + r->taken, len, false, block))
         return;
-    set_mark(f, r->text.data + r->taken, len, s->text_offset);
+    set_mark(f, r->text.data + r->taken, len, s->loader->text_offset);
     advance(f, f->mark_at, r->text.data + r->text.len);
 }
 
@@ -176,7 +178,7 @@ static void take_rest(struct store *s, struct store_file *f, struct block *block
 static bool note_point(struct store *s, const struct store_file *f)
 {
     struct line_point point;
-    bool is_point = line_file_point(s->text, &point);
+    bool is_point = line_file_point(s->loader->text, &point);
 
     if (is_point)
         db_run(&s->db, "REPLACE INTO points VALUES (?, ?, ?, ?)",
@@ -193,18 +195,19 @@ static bool take_block(struct store *s, struct store_file *f, struct block *bloc
     int64_t left;
     int rc;
 
-    if (!s->text) {
-        s->text = open_at(s, f, f->read_to, &s->text_offset);
-        s->text_file = f->number;
+    if (!s->loader->text) {
+        s->loader->text = open_at(s, f, f->read_to, &s->loader->text_offset);
+        s->loader->text_file = f->number;
     }
-    left = f->file->st.st_size - line_file_position(s->text);
+    left = f->file->st.st_size - line_file_position(s->loader->text);
     if (f->is_packed)
-        rc = line_file_read_to_point(s->text, BLOCK_BYTES, &e);
+        rc = line_file_read_to_point(s->loader->text, BLOCK_BYTES, &e);
     else
-        rc = left > 0 ? line_file_read(s->text, (size_t)MIN(left, (int64_t)BLOCK_BYTES), &e) : 0;
-    if (!take_lines(s, f, block) || (rc <= 0 && s->text->end < f->read_to))
+        rc = left > 0 ? line_file_read(s->loader->text, (size_t)MIN(left, (int64_t)BLOCK_BYTES), &e)
+                      : 0;
+    if (!take_lines(s, f, block) || (rc <= 0 && s->loader->text->end < f->read_to))
         return false;
-    s->is_at_point = rc > 0 && f->is_packed && note_point(s, f);
+    s->loader->is_at_point = rc > 0 && f->is_packed && note_point(s, f);
     if (rc == 0)
         take_rest(s, f, block);
     f->is_read = rc <= 0;
@@ -224,9 +227,10 @@ static bool take_block(struct store *s, struct store_file *f, struct block *bloc
  * so that line is taken. */
 static void skip_history(struct store *s, struct store_file *f)
 {
-    const struct fact_line *first = store_read_line(s, LINE_NUMBER(f->number, 0), &s->story.arena);
+    const struct fact_line *first =
+        store_read_line(s, LINE_NUMBER(f->number, 0), &s->loader->story.arena);
 
-    f->read_to = file_end_find_recent(f->file->fd, s->listed_ms);
+    f->read_to = file_end_find_recent(f->file->fd, s->loader->listed_ms);
     if (f->read_to > 0 && first && first->parsed.trace == TRACE_TOPICS)
         file_summary_add_state(s, f, 0, first);
 }
@@ -239,7 +243,7 @@ static bool read_block(struct store *s, struct store_file *f)
     bool is_same_file;
 
     file_summary_open(s, f);
-    if (s->skips_history && from == 0 && !s->text && !f->is_packed)
+    if (s->skips_history && from == 0 && !s->loader->text && !f->is_packed)
         skip_history(s, f);
     block.has_digest = store_digests_want(s, f);
     is_same_file = take_block(s, f, &block);
@@ -251,7 +255,7 @@ static bool read_block(struct store *s, struct store_file *f)
 
 bool store_read(struct store *s)
 {
-    ARRAY_EACH (f, &s->files) {
+    ARRAY_EACH (f, &s->loader->files) {
         while (f->file && !f->is_read) {
             int64_t from = f->read_to;
 
@@ -264,11 +268,11 @@ bool store_read(struct store *s)
                 return false;
             }
             if (f->is_read) {
-                line_file_close(s->text);
-                s->text = NULL;
+                line_file_close(s->loader->text);
+                s->loader->text = NULL;
             }
             /* Without saved progress, monitors that take turns would each begin again. */
-            if ((f->is_read || f->read_to > from || s->is_at_point) && !store_has_time(s))
+            if ((f->is_read || f->read_to > from || s->loader->is_at_point) && !store_has_time(s))
                 return false;
         }
     }
@@ -280,18 +284,18 @@ bool store_read(struct store *s)
 
 static bool find_line(struct store *s, int64_t offset, const char **text, size_t *len)
 {
-    const struct line_reader *r = &s->reader->text;
+    const struct line_reader *r = &s->loader->reader->text;
 
     do {
-        while (line_reader_next(&s->reader->text, text, len)) {
-            s->reader_offset += (int64_t)*len + 1;
-            if (s->reader_offset > offset)
+        while (line_reader_next(&s->loader->reader->text, text, len)) {
+            s->loader->reader_offset += (int64_t)*len + 1;
+            if (s->loader->reader_offset > offset)
                 return true;
         }
-    } while (line_file_read(s->reader, LINE_BYTES, NULL) > 0);
+    } while (line_file_read(s->loader->reader, LINE_BYTES, NULL) > 0);
     *len = r->text.len - r->taken;
     *text = strbuf_text(&r->text) + r->taken;
-    s->reader_offset = INT64_MAX;
+    s->loader->reader_offset = INT64_MAX;
     return *len > 0;
 }
 
@@ -303,15 +307,16 @@ const struct fact_line *store_read_line(struct store *s, int64_t line, struct ar
     const char *text;
     size_t len;
 
-    ARRAY_EACH (each, &s->files)
+    ARRAY_EACH (each, &s->loader->files)
         f = each->number == LINE_FILE(line) && each->file ? each : f;
     if (!f)
         return NULL;
-    if (!s->reader || s->reader_file != f->number || offset < s->reader_offset ||
-        offset - s->reader_offset > (int64_t)BLOCK_BYTES) {
-        line_file_close(s->reader);
-        s->reader = open_at(s, f, offset, &s->reader_offset);
-        s->reader_file = f->number;
+    if (!s->loader->reader || s->loader->reader_file != f->number ||
+        offset < s->loader->reader_offset ||
+        offset - s->loader->reader_offset > (int64_t)BLOCK_BYTES) {
+        line_file_close(s->loader->reader);
+        s->loader->reader = open_at(s, f, offset, &s->loader->reader_offset);
+        s->loader->reader_file = f->number;
     }
     if (!find_line(s, offset, &text, &len))
         return NULL;

@@ -1,7 +1,7 @@
 /* The sums over all orders are tallies. An order takes out what it has added before, and adds
  * again. The changes wait in memory until store_tallies_save. */
 
-#include "history/store/store_internal.h"
+#include "history/store/load/store_loader.h"
 
 #include <math.h>
 #include <string.h>
@@ -14,28 +14,16 @@
 
 static void tally(struct store *s, struct tally_key key, int by, int64_t amount)
 {
-    struct tally_change *change = hash_table_get(&s->tallies, &key, sizeof(key), sizeof(*change));
+    struct tally_change *change =
+        hash_table_get(&s->loader->tallies, &key, sizeof(key), sizeof(*change));
 
-    if (s->tallies.count > s->changes.count) {
+    if (s->loader->tallies.count > s->loader->changes.count) {
         change->key = key;
-        *array_add(&s->changes) = change;
+        *array_add(&s->loader->changes) = change;
     }
     change->count += by;
     change->amount += (uint64_t)(by * amount);
 }
-
-/* The column `past` has what an order has gone through. Each entry is two packed numbers: its kind
- * together with a status, and a value. */
-enum past_kind {
-    PAST_BEGINNING, /* with this step, in the second `value` since 1970 */
-    PAST_REACHED,   /* this step, `value` seconds after the beginning */
-    PAST_FAILED,    /* the same for a failed status */
-    PAST_SECOND_EVENT,
-    PAST_FIRST_CHANGE,
-    PAST_CHANGE, /* `value` ms after the change before */
-    PAST_STEP,   /* these come last */
-    PAST_KINDS,
-};
 
 /* Most orders have the same steps, so the pairs are counted once for all of them. */
 struct step_list {
@@ -46,11 +34,11 @@ struct step_list {
 
 static void note_steps(struct store *s, const unsigned char *entries, size_t len, int by)
 {
-    struct step_list *list = hash_table_get(&s->steps, entries, len, sizeof(*list) + len);
+    struct step_list *list = hash_table_get(&s->loader->steps, entries, len, sizeof(*list) + len);
 
     if (list->len == 0) {
         memcpy(list->entries, entries, list->len = len);
-        *array_add(&s->step_lists) = list;
+        *array_add(&s->loader->step_lists) = list;
     }
     list->count += by;
 }
@@ -121,17 +109,17 @@ void store_tallies_save(struct store *s)
 {
     size_t slots = 0;
 
-    ARRAY_EACH (list, &s->step_lists)
+    ARRAY_EACH (list, &s->loader->step_lists)
         tally_pairs(s, *list);
-    s->step_lists.count = 0;
-    hash_table_release(&s->steps);
-    ARRAY_EACH (each, &s->changes) {
+    s->loader->step_lists.count = 0;
+    hash_table_release(&s->loader->steps);
+    ARRAY_EACH (each, &s->loader->changes) {
         const struct tally_change *c = *each;
 
         if (c->count == 0 && c->amount == 0)
             continue;
         if (c->key.kind >= TALLY_BEGAN) {
-            s->changes.items[slots++] = *each;
+            s->loader->changes.items[slots++] = *each;
             continue;
         }
         db_run(&s->db,
@@ -145,9 +133,9 @@ void store_tallies_save(struct store *s)
                    "DELETE FROM tallies WHERE kind = ? AND a = ? AND b = ? AND c = ? AND count = 0",
                    DB_INT(c->key.kind), DB_INT(c->key.a), DB_INT(c->key.b), DB_INT(c->key.c));
     }
-    store_slots_save(s, s->changes.items, slots);
-    s->changes.count = 0;
-    hash_table_release(&s->tallies);
+    store_slots_save(s, s->loader->changes.items, slots);
+    s->loader->changes.count = 0;
+    hash_table_release(&s->loader->tallies);
 }
 
 void store_tally_order(struct store *s, int64_t status, double total, const char *currency, int by)
@@ -174,81 +162,4 @@ void store_tally_route(struct store *s, int64_t route, int64_t status, int by)
 void store_tally_fields(struct store *s, const char *names, int by)
 {
     tally(s, (struct tally_key){store_names_fields(names), .kind = TALLY_FIELDS}, by, 0);
-}
-
-static void add_entry(struct strbuf *past, enum past_kind kind, const struct status *step,
-                      int64_t value)
-{
-    PACK_NUMBERS(past, (int64_t)status_number(step) * PAST_KINDS + kind, value);
-}
-
-/* An event that a tracker has refused counts, too: the shop has sent it. */
-static size_t find_steps(const struct story *story, const struct fact *steps[PAST_STEPS_MAX])
-{
-    size_t count = 0;
-
-    ARRAY_EACH (f, &story->facts) {
-        size_t known = 0;
-
-        if (!(*f)->is_step || !fact_step(*f) || fact_is(*f, FACT_IS_TOMBSTONE))
-            continue;
-        while (known < count && fact_step(steps[known]) != fact_step(*f))
-            known++;
-        if (known == count && count < PAST_STEPS_MAX)
-            steps[count++] = *f;
-    }
-    return count;
-}
-
-/* Returns when the order began. Without a step, that is the time of its first line. */
-static int64_t add_steps(const struct story *story, struct strbuf *past)
-{
-    const struct fact *steps[PAST_STEPS_MAX];
-    size_t count = find_steps(story, steps);
-    int64_t began_ms = count > 0 ? steps[0]->at_ms : story->facts.items[0]->at_ms;
-
-    if (story->changes.count == 0 && !story->exists)
-        return began_ms;
-    add_entry(past, PAST_BEGINNING, count > 0 ? fact_step(steps[0]) : NULL, began_ms / 1000);
-    for (size_t i = 0; i < count; i++) {
-        const struct status *step = fact_step(steps[i]);
-
-        add_entry(past, step->ending == ENDING_FAILED ? PAST_FAILED : PAST_REACHED, step,
-                  MAX(steps[i]->at_ms / 1000 - began_ms / 1000, 0));
-    }
-    return began_ms;
-}
-
-int64_t store_past_write(const struct story *story, struct strbuf *past)
-{
-    int64_t last_ms = story->changes.count ? story->changes.items[0].since_ms : story->now.since_ms;
-    int64_t began_ms = add_steps(story, past);
-
-    if (story->event_count > 1)
-        add_entry(past, PAST_SECOND_EVENT, NULL, 0);
-    ARRAY_EACH (change, &story->changes) {
-        add_entry(past, change->is_first ? PAST_FIRST_CHANGE : PAST_CHANGE, change->step,
-                  histogram_round(change->since_ms - last_ms));
-        last_ms = change->since_ms;
-    }
-    ARRAY_EACH (step, &story->steps)
-        add_entry(past, PAST_STEP, *step, 0);
-    return began_ms;
-}
-
-void store_past_read(const void *bytes, size_t len, struct order_past *out)
-{
-    struct unpacker past = unpack_begin(bytes, len);
-    int64_t began;
-
-    out->first = unpack_number(&past) / PAST_KINDS;
-    began = unpack_number(&past);
-    for (out->count = 0; unpack_has_more(&past) && out->count < PAST_STEPS_MAX; out->count++) {
-        int64_t head = unpack_number(&past);
-
-        if (head % PAST_KINDS != PAST_REACHED && head % PAST_KINDS != PAST_FAILED)
-            return;
-        out->steps[out->count].status = head / PAST_KINDS;
-        out->steps[out->count].at_ms = 1000 * (began + unpack_number(&past));
-    }
 }

@@ -2,7 +2,7 @@
  * statuses. Their rows are numbered without gaps, so adding them in that order gives the catalog
  * the same numbers. */
 
-#include "history/store/store_internal.h"
+#include "history/store/tables/store_tables.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -12,7 +12,6 @@
 
 void store_catalog_release(struct store *s)
 {
-    file_summary_release(s);
     statuses_release(&s->catalog.statuses);
     groups_release(&s->catalog.groups);
     topics_release(&s->catalog.topics);
@@ -175,8 +174,6 @@ void store_catalog_load(struct store *s)
     load_topics(s);
     store_catalog_load_groups(s, ALL_FILES, &s->catalog.groups);
     load_statuses(s);
-    s->has_settled = store_state(&s->db, "has_settled");
-    s->has_values = store_state(&s->db, "has_values");
     if (s->db.error)
         store_catalog_release(s);
 }
@@ -246,7 +243,6 @@ void store_catalog_save(struct store *s)
     ARRAY_EACH (log, &c->topics.logs)
         save_log(s, *log);
     store_catalog_save_groups(s, ALL_FILES, &c->groups);
-    file_summary_save(s);
     for (; s->saved_statuses < c->statuses.all.count; s->saved_statuses++) {
         const struct status *status = c->statuses.all.items[s->saved_statuses];
 

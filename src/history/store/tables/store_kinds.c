@@ -6,7 +6,7 @@
  * leaves out the others. When the orders of an admitted kind go, store_kinds_refill looks for
  * another one. The answers therefore do not depend on which kinds came first. */
 
-#include "history/store/store_internal.h"
+#include "history/store/tables/store_tables.h"
 
 #include <string.h>
 

@@ -5,7 +5,7 @@
  * is slow, so the result is kept until that order leaves the status, or until an order with an
  * earlier id joins the batch. */
 
-#include "history/store/store_internal.h"
+#include "history/store/tables/store_tables.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
  * whole day in UTC, since a question reads weeks of them: three packed numbers for each slot that
  * is not empty, which are the distance from the one before, the count and the amount. */
 
-#include "history/store/store_internal.h"
+#include "history/store/tables/store_tables.h"
 
 struct day {
     int64_t counts[DAY_SLOTS], amounts[DAY_SLOTS];

@@ -3,7 +3,8 @@
 #include <unistd.h>
 
 #include "base/rng.h"
-#include "history/store/store_internal.h"
+#include "history/store/file/store_home.h"
+#include "history/store/tables/store_tables.h"
 #include "support/test.h"
 
 #define ORDERS 900

@@ -1,4 +1,4 @@
-#include "history/store/file/db_internal.h"
+#include "history/store/sqlite/db_internal.h"
 
 #include <math.h>
 #include <stdio.h>

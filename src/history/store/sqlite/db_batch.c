@@ -1,6 +1,6 @@
 /* struct db_batch, as a statement with many rows of VALUES. */
 
-#include "history/store/file/db_internal.h"
+#include "history/store/sqlite/db_internal.h"
 
 #include <stdlib.h>
 

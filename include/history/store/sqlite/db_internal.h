@@ -2,7 +2,7 @@
 
 #include <sqlite3.h>
 
-#include "history/store/file/db.h"
+#include "history/store/sqlite/db.h"
 
 /* What the source files behind db.h share. */
 

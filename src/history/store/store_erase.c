@@ -4,7 +4,8 @@
  *   - SQLite overwrites them, but keeps the empty pages, and its log has the old ones.
  *   - The user's other stores have the same data, and perhaps nobody opens them again. */
 
-#include "history/store/store_internal.h"
+#include "history/store/file/store_home.h"
+#include "history/store/load/store_loader.h"
 
 #include "base/mem.h"
 
@@ -42,7 +43,7 @@ static void drop_gone_files(struct store *s)
     store_files_drop_gone(s);
     if (!store_state(&s->db, "dropped_file"))
         return;
-    s->deadline_ms = INT64_MAX;
+    s->loader->deadline_ms = INT64_MAX;
     store_join(s);
     store_derive_nothing(s);
     store_doubt(s);
@@ -53,8 +54,8 @@ static bool clean_other(void *self, const char *path)
     struct store *other = store_new(&((const struct store *)self)->options);
     bool is_useful = false;
 
-    mem_replace(&other->path, path);
-    other->status.path = other->disk = other->path;
+    mem_replace(&other->home->path, path);
+    other->status.path = other->home->disk = other->home->path;
     store_connect(other, path);
     if (store_begin(other, true)) {
         drop_gone_files(other);
@@ -72,10 +73,10 @@ void store_erase(struct store *s)
     int64_t now_ms = clock_mono_ms(s->options.clock);
     bool has_dropped = give_back_pages(s);
 
-    if (!s->path || (!has_dropped && now_ms < s->sweep_ms))
+    if (!s->home->path || (!has_dropped && now_ms < s->home->sweep_ms))
         return;
-    s->sweep_ms = now_ms + SWEEP_EVERY_MS;
-    if (s->lock_fd >= 0)
-        futimens(s->lock_fd, NULL);
-    store_folder_sweep(s->path, clean_other, s);
+    s->home->sweep_ms = now_ms + SWEEP_EVERY_MS;
+    if (s->home->lock_fd >= 0)
+        futimens(s->home->lock_fd, NULL);
+    store_folder_sweep(s->home->path, clean_other, s);
 }

@@ -1,6 +1,6 @@
 /* db_add_table, as one of SQLite's "eponymous virtual tables". Column 0 is the hidden argument. */
 
-#include "history/store/file/db_internal.h"
+#include "history/store/sqlite/db_internal.h"
 
 #include <stdlib.h>
 #include <string.h>
