@@ -119,6 +119,7 @@ check_includes() {
       may("monitor/counts", "history")
       may("monitor/follow", "monitor/counts")
       may("monitor/health", "monitor/counts actions")
+      may("monitor/health/rules", "monitor/health")
       may("monitor/report", "monitor/health")
       may("monitor/notify", "monitor/health")
       may("monitor/screen", "monitor/report")

@@ -62,8 +62,10 @@ struct figures_settings {
 
 #define FINDING_PART_SIZE 600
 
+/* A problem in words: see problem.h and finding.h. */
 struct health_finding {
     enum level level;
+    bool counts;        /* for the verdict */
     enum level at_once; /* up to this level the verdict rises without delay: struct verdict */
     int64_t since_ms;   /* wall clock; 0: unknown */
     bool is_halt;       /* since then, orders wait */
@@ -75,7 +77,7 @@ struct health_finding {
     const struct figures *tracker; /* of several: the one that `text` names; else NULL */
     char text[720];                /* room for the reason of an outage and its remedy */
 
-    /* The parts of `text`, as in struct alarm of finding.h; "" or 0 where it has none. */
+    /* The parts of `text`, as in struct problem_words; "" or 0 where it has none. */
     char what[FINDING_PART_SIZE], cause[FINDING_PART_SIZE], remedy[FINDING_PART_SIZE];
     size_t remedy_at; /* where `text` has the "; " before the remedy; 0: nowhere */
     char chat_remedy[FINDING_PART_SIZE];
@@ -85,7 +87,7 @@ struct health_finding {
 };
 
 struct health {
-    enum level level;       /* the worst finding, without most UNKNOWN ones: see health_judge */
+    enum level level;       /* the worst finding that counts */
     enum level at_once;     /* the highest one of the findings */
     int absent;             /* rules that are not for this kind of tracker */
     int passed;             /* rules that were judged and found OK */
@@ -262,6 +264,22 @@ const struct figures *figures_take_at_stop(struct figures *at_stop, const struct
 
 /* The figures of each tracker, with only one tracker `f`; NULL after the last one. */
 const struct figures *figures_tracker(const struct figures *f, int i);
+
+/* Returns the report of the i-th tracker if that watches another group, or NULL. */
+const struct watch_report *figures_watch_report(const struct figures *f, int i);
+
+/* True if a tracker that watches may miss refusals. With the second, some orders that count as
+ * successes are only known to be taken. */
+bool figures_may_lack_refusals(const struct figures *f);
+bool figures_only_takes(const struct figures *f);
+
+/* True if more orders may wait than the lag says. */
+bool figures_may_lack_waiting(const struct figures *f);
+
+/* True if the store lacks a part of the history, or may lack what has happened lately. The second
+ * needs `health`. */
+bool figures_lack_history(const struct figures *f);
+bool figures_lack_recent_orders(const struct figures *f);
 
 /* Seconds from UTC to the local time at that moment. */
 static inline int figures_offset(const struct figures *f, int64_t ms)

@@ -5,14 +5,6 @@
 
 /* Is the pipeline healthy, and if not, why? Each rule finds a level; the worst counts. Pure. */
 
-/* The rules, by their number: rules.c. A function is NULL where the rule makes no sense. */
-struct health_rule {
-    const char *name;
-    struct health_finding (*judge)(const struct figures *f);
-    struct health_finding (*judge_trace)(const struct figures *f);
-};
-extern const struct health_rule health_rules[HEALTH_RULES];
-
 /* Fills `h` from the figures, which must be complete except for `f->health`. With several trackers
  * the health of each must be known. */
 void health_judge(struct health *h, const struct figures *f);

@@ -5,21 +5,16 @@
 
 #include "base/arena.h"
 #include "base/array.h"
-#include "monitor/health/figures.h"
+#include "monitor/health/rule.h"
 
-/* The present problems. A problem is a rule together with its service, status or cause. So each
- * stuck service is a problem of its own, although the rule's finding names only the worst. Pure.
- *
- * To split another rule into problems, add a row to `listers` in problems.c. */
+/* The present problems in words, for the page and the chat. A problem is a rule together with its
+ * service, status or cause. The rules judge them: see rule.h. Pure. */
 
 /* Where a problem comes from: the number of its rule, or this one for a note. */
 #define PROBLEM_OF_NOTE HEALTH_RULES
 #define PROBLEM_SOURCES (HEALTH_RULES + 1)
 
-/* A source lists so many problems. A rule adds one more that stands for all the others. */
-#define PROBLEMS_LISTED 20
-
-struct problem {
+struct worded_problem {
     int source;
     const char *key;  /* "services/shipping": the same for as long as the problem lasts */
     const char *name; /* for the message about its end, so without counts: "shipping is stuck" */
@@ -36,10 +31,11 @@ struct problem {
 
 /* A zeroed struct is empty. It owns all texts, which are not safe to print. */
 struct problems {
-    ARRAY(struct problem) all;       /* by source, and the worst of each source first */
-    ARRAY(uint64_t) hidden;          /* the hashes of the keys of problems_hide */
-    bool is_blind[PROBLEM_SOURCES];  /* it cannot judge now, so what it lacks may still go on */
-    int64_t listed[PROBLEM_SOURCES]; /* how many were added, also beyond PROBLEMS_LISTED */
+    ARRAY(struct worded_problem) all;   /* by source, and the worst of each source first */
+    ARRAY(struct worded_problem) quiet; /* these get no message */
+    ARRAY(uint64_t) hidden;             /* the hashes of the keys of problems_hide */
+    bool is_blind[PROBLEM_SOURCES];     /* it cannot judge now, so what it lacks may still go on */
+    int64_t listed[PROBLEM_SOURCES];    /* how many were added, also beyond PROBLEMS_LISTED */
     struct arena arena;
 };
 
@@ -48,13 +44,13 @@ void problems_take(struct problems *list, const struct figures *f);
 void problems_release(struct problems *list);
 
 /* For the sources: adds a copy. Add the worst first, because only PROBLEMS_LISTED are kept. */
-void problems_add(struct problems *list, const struct problem *p);
+void problems_add(struct problems *list, const struct worded_problem *p);
 
 /* For the sources: the problem with this key is not listed, but it may go on. */
 void problems_hide(struct problems *list, const char *key);
 
 /* Returns the problem, or NULL. */
-const struct problem *problems_find(const struct problems *list, const char *key);
+const struct worded_problem *problems_find(const struct problems *list, const char *key);
 
 /* For an earlier problem that the list lacks: true if it may go on nevertheless. */
-bool problems_may_hide(const struct problems *list, const struct problem *earlier);
+bool problems_may_hide(const struct problems *list, const struct worded_problem *earlier);

@@ -20,7 +20,7 @@ void report_add_line(struct strbuf *out, const struct strbuf *json);
 /* The member "steps": how many orders went from each status to each other one. */
 void report_put_steps(struct json_writer *w, const struct order_summary *r, bool with_times);
 
-/* The member "problems": those of the rules, in the form of "reasons". */
+/* The members "problems", in the form of "reasons", and "concerns", for the page's banner. */
 void report_put_problems(struct json_writer *w, const struct figures *f);
 
 /* The orders by status, and the orders of a list, one a line; for people or as JSON. */

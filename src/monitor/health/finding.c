@@ -8,8 +8,6 @@
 #include "base/utf8.h"
 #include "text/plural.h"
 
-#define QUARTER_MS (INT64_C(15) * 60 * 1000)
-
 struct health_finding finding_make(enum level level, const char *fmt, ...)
 {
     struct health_finding f = {.level = level};
@@ -23,17 +21,6 @@ struct health_finding finding_make(enum level level, const char *fmt, ...)
     return f;
 }
 
-struct health_finding finding_unjudged(struct health_finding found)
-{
-    found.is_unjudged = true;
-    return found;
-}
-
-struct health_finding finding_partial(void)
-{
-    return finding_make(LEVEL_UNKNOWN, "known when the history is read");
-}
-
 void finding_name_tracker(struct health_finding *found, const struct figures *tracker)
 {
     struct alarm_part text = finding_part("%s", found->text);
@@ -43,12 +30,6 @@ void finding_name_tracker(struct health_finding *found, const struct figures *tr
     utf8_trim(found->text);
     if (found->remedy_at)
         found->remedy_at += strnlen(tracker->name, 100) + strlen(": ");
-}
-
-/* Orders still arrive while the tracker has ended or cannot write its log. */
-const char *finding_at_least(const struct figures *f)
-{
-    return f->lag.is_outdated || (f->state >= FLOW_STOPPED && !f->is_part) ? "at least " : "";
 }
 
 struct alarm_part finding_part(const char *fmt, ...)
@@ -63,12 +44,14 @@ struct alarm_part finding_part(const char *fmt, ...)
     return part;
 }
 
-static void add_time(const struct figures *f, const struct alarm *a, struct strbuf *text)
-{
-    struct text_buffer since = figures_moment(f, a->since_ms, TO_MINUTES);
-    struct text_buffer until = figures_moment(f, a->until_ms, TO_MINUTES);
+/* ---- the words of a problem ---- */
 
-    if (!a->until_ms)
+static void add_time(const struct figures *f, const struct problem *p, struct strbuf *text)
+{
+    struct text_buffer since = figures_moment(f, p->since_ms, TO_MINUTES);
+    struct text_buffer until = figures_moment(f, p->until_ms, TO_MINUTES);
+
+    if (!p->until_ms)
         strbuf_addf(text, " since %s", since.text);
     else if (strcmp(since.text, until.text) == 0)
         strbuf_addf(text, " at %s", since.text);
@@ -76,62 +59,78 @@ static void add_time(const struct figures *f, const struct alarm *a, struct strb
         strbuf_addf(text, " from %s to %s", since.text, until.text);
 }
 
-static void add_text(const struct figures *f, const struct alarm *a, struct strbuf *text)
+static void add_waiting(const struct health_finding *found, struct strbuf *text)
 {
-    strbuf_adds(text, a->what);
-    if (a->since_ms)
-        add_time(f, a, text);
-    if (a->waits)
-        strbuf_addf(text, ", %s%s order%s%s", a->is_minimum ? "at least " : "",
-                    format_count(a->count).text, ONE_OR_MANY(a->count, " waits", "s wait"),
-                    a->service ? " for it" : "");
-    if (a->cause && *a->cause)
-        strbuf_addf(text, ": %s", a->cause);
+    strbuf_adds(text, found->is_minimum ? ", at least " : ", ");
+    strbuf_addf(text, "%s order%s", format_count(found->count).text,
+                ONE_OR_MANY(found->count, " waits", "s wait"));
+    if (*found->service)
+        strbuf_adds(text, " for it");
 }
 
-static void keep_parts(struct health_finding *found, const struct alarm *a)
+static void add_rest(const struct figures *f, const struct problem *p, struct health_finding *found,
+                     struct strbuf *text)
 {
-    utf8_copy(found->what, sizeof(found->what), a->what);
-    utf8_copy(found->cause, sizeof(found->cause), a->cause ? a->cause : "");
-    utf8_copy(found->remedy, sizeof(found->remedy), a->remedy);
-    utf8_copy(found->service, sizeof(found->service), a->service ? a->service : "");
-    utf8_copy(found->chat_remedy, sizeof(found->chat_remedy), a->chat_remedy ? a->chat_remedy : "");
-    found->until_ms = a->until_ms;
-    found->count = a->count;
-    found->waits = a->waits;
-    found->is_minimum = a->is_minimum;
+    if (p->since_ms)
+        add_time(f, p, text);
+    if (p->waits)
+        add_waiting(found, text);
+    if (*found->cause)
+        strbuf_addf(text, ": %s", found->cause);
+    if (*found->remedy) {
+        found->remedy_at = text->len;
+        strbuf_addf(text, "; %s", found->remedy);
+    }
 }
 
-static bool is_expiring(const struct tracker_log *log)
+static void warn_of_retention(const struct tracker_log *log, struct strbuf *remedy)
 {
-    return log->expiring_ms > 0 && log->newest_ms - log->expiring_ms < QUARTER_MS;
+    if (log->expiring_ms <= 0 || log->newest_ms - log->expiring_ms >= PROBLEM_RECENT_MS)
+        return;
+    if (remedy->len > 0)
+        strbuf_adds(remedy, "; ");
+    strbuf_adds(remedy, "Kafka will soon delete the first: raise retention.ms");
 }
 
-struct health_finding finding_alarm(const struct figures *f, struct alarm alarm)
+static void keep(char part[FINDING_PART_SIZE], struct strbuf *words)
 {
-    struct health_finding found = {
-        .level = alarm.level, .since_ms = alarm.since_ms, .is_halt = alarm.waits && !alarm.service};
-    LOCAL_STRBUF remedy = {0};
+    utf8_copy(part, FINDING_PART_SIZE, strbuf_text(words));
+    strbuf_release(words);
+}
+
+struct health_finding finding_of(const struct figures *f, int rule, const struct problem *p)
+{
+    struct health_finding found = {.level = p->level,
+                                   .counts = p->counts,
+                                   .at_once = p->at_once,
+                                   .since_ms = p->since_ms,
+                                   .until_ms = p->until_ms,
+                                   .count = p->count,
+                                   .waits = p->waits,
+                                   .is_minimum = p->is_minimum,
+                                   .is_halt = p->is_halt,
+                                   .is_symptom = p->is_symptom,
+                                   .is_repeat = p->is_repeat,
+                                   .is_unjudged = p->is_unjudged,
+                                   .is_absent = p->is_absent,
+                                   .is_blind = p->is_blind};
+    struct problem_words w = {0};
     LOCAL_STRBUF text = {0};
 
-    strbuf_adds(&remedy, alarm.remedy ? alarm.remedy : "");
-    if (found.is_halt) {
-        alarm.waits =
-            f->lag.messages > 0 && !f->services; /* a trace's lag keeps no order waiting */
-        alarm.count = alarm.waits ? f->lag.messages : 0;
-        alarm.is_minimum = alarm.waits && *finding_at_least(f);
-        if (alarm.waits && is_expiring(&f->flow->log))
-            strbuf_addf(&remedy, "%sKafka will soon delete the first: raise retention.ms",
-                        remedy.len ? "; " : "");
-    }
-    alarm.remedy = strbuf_text(&remedy);
-    keep_parts(&found, &alarm);
-    add_text(f, &alarm, &text);
-    if (remedy.len > 0) {
-        found.remedy_at = text.len;
-        strbuf_addf(&text, "; %s", remedy.data);
-    }
-    utf8_copy(found.text, sizeof(found.text), text.data);
+    if (p->is_absent)
+        return found;
+    health_rules[rule]->word(f, p, &w);
+    if (p->is_halt && p->waits)
+        warn_of_retention(&f->flow->log, &w.remedy);
+    strbuf_adds(&text, strbuf_text(&w.what));
+    keep(found.what, &w.what);
+    keep(found.cause, &w.cause);
+    keep(found.remedy, &w.remedy);
+    keep(found.chat_remedy, &w.chat_remedy);
+    utf8_copy(found.service, sizeof(found.service), w.service ? w.service : "");
+    if (!w.is_plain)
+        add_rest(f, p, &found, &text);
+    utf8_copy(found.text, sizeof(found.text), strbuf_text(&text));
     return found;
 }
 

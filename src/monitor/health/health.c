@@ -2,26 +2,36 @@
 
 #include "base/time_units.h"
 #include "history/files/staleness.h"
-#include "monitor/health/hole_rules.h"
-#include "monitor/health/refusal_alarm.h"
-#include "monitor/health/watch_rules.h"
 
 const char *const level_names[] = {"OK", "UNKNOWN", "WARN", "CRIT"};
 const char *const level_symbols[] = {"+", "?", "!", "X"};
 const int level_statuses[] = {0, 3, 1, 2};
 
+/* Returns the tracker that has all refusals of the newest cause, or -1. */
+static int tracker_of_newest_cause(const struct inbox *box)
+{
+    const struct inbox_cause *c = box->causes;
+
+    if (box->cause_count == 0)
+        return -1;
+    for (size_t i = 1; i < c->open; i++)
+        if (c->refusals[i]->journal != c->refusals[0]->journal)
+            return -1;
+    return c->refusals[0]->journal;
+}
+
 /* Replaces the finding by that of the worst tracker, and names it, unless all trackers are fine. */
 static void join_trackers(struct health_finding *found, const struct figures *f, int rule)
 {
-    enum level min = rule == HEALTH_FRESHNESS ? LEVEL_UNKNOWN : LEVEL_WARN;
     const struct figures *worst = NULL;
 
     for (int i = 0; i < f->tracker_count; i++) {
         const struct health_finding *own = &f->trackers[i].health.findings[rule];
 
-        if ((own->level < min && !own->is_blind) || own->level < found->level)
+        if (!own->counts || own->level < found->level)
             continue;
-        if (rule == HEALTH_DLQ && own->level == found->level && refusal_alarm_tracker(f) != i)
+        if (rule == HEALTH_DLQ && own->level == found->level &&
+            tracker_of_newest_cause(f->inbox) != i)
             continue; /* the alarm names the newest cause of all trackers */
         if (!worst || own->level > worst->health.findings[rule].level)
             worst = &f->trackers[i];
@@ -85,47 +95,55 @@ static int64_t find_stale_since(const struct health *h, const struct figures *f)
     return since_ms == INT64_MAX ? 0 : since_ms;
 }
 
-static struct health_finding judge(const struct health_rule *rule, const struct figures *f)
+static void add_finding(struct health *h, const struct figures *f, int rule)
 {
-    if (f->services)
-        return rule->judge_trace ? rule->judge_trace(f)
-                                 : (struct health_finding){.is_absent = true};
-    if (!rule->judge)
-        return (struct health_finding){.is_absent = true};
-    return watch_rules_revise(f, (int)(rule - health_rules), rule->judge(f));
+    const struct problem problem = health_rules[rule]->judge(f);
+    struct health_finding *found = &h->findings[rule];
+
+    *found = finding_of(f, rule, &problem);
+    join_trackers(found, f, rule);
+    if (found->is_absent)
+        h->absent++;
+    else if (found->level == LEVEL_OK && !found->is_unjudged)
+        h->passed++;
+    if (found->counts && found->level > h->level)
+        h->level = found->level;
+    if (found->at_once > h->at_once)
+        h->at_once = found->at_once;
+}
+
+static void rank(struct health *h)
+{
+    int count = 0;
+
+    for (int level = LEVEL_CRIT; level >= LEVEL_OK; level--)
+        for (int rule = 0; rule < HEALTH_RULES; rule++)
+            if ((int)h->findings[rule].level == level)
+                h->ranking[count++] = rule;
+}
+
+static int find_reason(const struct health *h)
+{
+    if (h->level == LEVEL_UNKNOWN)
+        return h->findings[HEALTH_READER].is_blind ? HEALTH_READER : HEALTH_FRESHNESS;
+    for (int i = 0; i < HEALTH_RULES; i++)
+        if (!h->findings[h->ranking[i]].is_repeat)
+            return h->ranking[i];
+    return h->ranking[0];
 }
 
 void health_judge(struct health *h, const struct figures *f)
 {
     h->level = h->at_once = LEVEL_OK;
     h->passed = h->absent = 0;
-    for (int i = 0; i < HEALTH_RULES; i++) {
-        struct health_finding *found = &h->findings[i];
-
-        *found = hole_rules_revise(f, i, judge(&health_rules[i], f));
-        join_trackers(found, f, i);
-        h->passed += found->level == LEVEL_OK && !found->is_unjudged && !found->is_absent;
-        h->absent += found->is_absent;
-        /* In most rules, UNKNOWN leaves the verdict to the other rules. */
-        if (found->level > h->level &&
-            (found->level != LEVEL_UNKNOWN || i == HEALTH_FRESHNESS || found->is_blind))
-            h->level = found->level;
-        if (found->at_once > h->at_once)
-            h->at_once = found->at_once;
-    }
-    if (f->is_catching_up) /* the other rules have judged the past */
+    for (int rule = 0; rule < HEALTH_RULES; rule++)
+        add_finding(h, f, rule);
+    if (f->is_catching_up) /* the rules have judged the past */
         h->level = LEVEL_UNKNOWN;
-    for (int i = 0; i < HEALTH_RULES; i++)
-        h->findings[i].is_repeat = h->findings[i].is_absent || repeats(h, i);
-    for (int level = LEVEL_CRIT, n = 0; level >= LEVEL_OK; level--)
-        for (int i = 0; i < HEALTH_RULES; i++)
-            if ((int)h->findings[i].level == level)
-                h->ranking[n++] = i;
-    for (int i = HEALTH_RULES - 1; i >= 0; i--)
-        if (!h->findings[h->ranking[i]].is_repeat)
-            h->reason = h->ranking[i];
-    if (h->level == LEVEL_UNKNOWN)
-        h->reason = h->findings[HEALTH_READER].is_blind ? HEALTH_READER : HEALTH_FRESHNESS;
+    for (int rule = 0; rule < HEALTH_RULES; rule++)
+        h->findings[rule].is_repeat = h->findings[rule].is_absent || repeats(h, rule);
+    rank(h);
+    h->reason = find_reason(h);
     h->stale_since_ms = find_stale_since(h, f);
     notes_take(&h->notes, f);
 }
@@ -161,7 +179,7 @@ struct alarm_part health_guide(const struct figures *f, int rule)
 {
     const char *path = f->settings->alarms_guide;
 
-    return finding_part("%.500s#%s", path ? path : ALARMS_GUIDE, health_rules[rule].name);
+    return finding_part("%.500s#%s", path ? path : ALARMS_GUIDE, health_rules[rule]->name);
 }
 
 struct text_buffer health_passed(const struct health *h)

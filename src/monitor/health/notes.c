@@ -11,7 +11,6 @@
 #include "monitor/health/change_note.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/incident_alarm.h"
-#include "monitor/health/watch_rules.h"
 #include "text/plural.h"
 
 /* Writes the text. Returns true, so that a rule can end with it. */
@@ -387,7 +386,7 @@ static bool find_several_orders(const struct figures *f, struct note *note)
 static bool find_hidden_refusals(const struct figures *f, struct note *note)
 {
     for (int i = 0; figures_tracker(f, i); i++) {
-        const struct watch_report *r = watch_rules_report(f, i);
+        const struct watch_report *r = figures_watch_report(f, i);
 
         if (r && *r->refusals_unknown)
             return say(note, "Refusals may be unknown, and such orders count as taken: %s",
@@ -399,7 +398,7 @@ static bool find_hidden_refusals(const struct figures *f, struct note *note)
 static bool find_missing_lines(const struct figures *f, struct note *note)
 {
     for (int i = 0; figures_tracker(f, i); i++) {
-        const struct watch_report *r = watch_rules_report(f, i);
+        const struct watch_report *r = figures_watch_report(f, i);
 
         if (r && *r->lines_missing && figures_tracker(f, i)->state < FLOW_STOPPED)
             return say(note, "Some orders are not in the journal yet: %s", r->lines_missing);

@@ -55,7 +55,7 @@ static void episode_release(struct episode *e)
 
 /* ---- observing ---- */
 
-static struct episode *episode_of(struct announcer *h, const struct problem *p)
+static struct episode *episode_of(struct announcer *h, const struct worded_problem *p)
 {
     struct episode *added;
 
@@ -83,7 +83,7 @@ static void count_time(struct announcer *h, struct episode *e, int64_t passed_ms
         e->present_ms = 0;
 }
 
-static void see_listed(struct announcer *h, const struct problem *p, int rank)
+static void see_listed(struct announcer *h, const struct worded_problem *p, int rank)
 {
     struct episode *e = episode_of(h, p);
     LOCAL_STRBUF text = {0};
@@ -113,7 +113,7 @@ static enum sighting why_missing(const struct episode *e, const struct problems 
 {
     if (e->sighting != SEEN_GONE && e->reported_until_ms && wall_ms >= e->reported_until_ms)
         return SEEN_LAPSED;
-    if (problems_may_hide(list, &(struct problem){.source = e->source, .key = e->key}))
+    if (problems_may_hide(list, &(struct worded_problem){.source = e->source, .key = e->key}))
         return SEEN_HIDDEN;
     return SEEN_GONE;
 }

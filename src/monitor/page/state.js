@@ -1,13 +1,12 @@
 // The state of the whole: one line for everybody, the operator's details folded below it, and the tab's title and icon.
 
 /** @import {Child} from './dom.js' */
-/** @import {Finding, Level, Problem, Report, Shop} from './types.js' */
+/** @import {Level, Problem, Report, Shop} from './types.js' */
 
-import { address } from './address.js';
 import { byId, h, show } from './dom.js';
 import { fold, link, soft } from './parts.js';
 import { steady } from './steady.js';
-import { age, clock, plural, time } from './words.js';
+import { clock, plural, time } from './words.js';
 
 /**
  * @typedef {object} Concern
@@ -31,12 +30,8 @@ const ICONS = {
   crit: '<rect x="1" y="1" width="14" height="14" rx="3" fill="#d2372c"/><path d="m5 5 6 6m0-6-6 6"/>',
 };
 
-const ABOUT_ORDERS = ['dlq', 'services', 'incidents'];
-const OVERDUE = address({ orders: true, overdue: true });
-const REFUSED = address({ refused: true });
-
 /**
- * @param {Finding} finding
+ * @param {Problem} problem
  * @returns {string}
  */
 function period({ since, until }) {
@@ -46,59 +41,26 @@ function period({ since, until }) {
 }
 
 /**
- * @param {Finding} finding
- * @returns {string|undefined}
+ * @param {Problem} problem
+ * @returns {Concern} with its times as the reader's clock has them
  */
-function listOf({ rule, service, waits }) {
-  if (rule === 'dlq' || rule === 'success') return REFUSED;
-  if (rule === 'overdue') return OVERDUE;
-  return service && waits ? address({ orders: true, waits_for: service }) : undefined;
-}
-
-/**
- * @param {Finding} finding
- * @returns {Concern}
- */
-function concernOf(finding) {
-  const { level, tracker, what, count, cause, remedy, guide } = finding;
-  const waiting = finding.waits && count
-    ? `, ${finding.is_minimum ? 'at least ' : ''}${plural(count, 'order waits', 'orders wait')}` : '';
+function concernOf(problem) {
+  const { level, tracker, count, cause, remedy } = problem;
+  const what = problem.text ?? problem.what;
+  const waiting = problem.waits && count
+    ? `, ${problem.is_minimum ? 'at least ' : ''}${plural(count, 'order waits', 'orders wait')}` : '';
   return {
     level,
     what: tracker ? `${tracker}: ${what}` : what,
-    rest: period(finding) + waiting,
+    rest: period(problem) + waiting,
     cause,
-    isAboutOrders: ABOUT_ORDERS.includes(finding.rule),
+    isAboutOrders: problem.is_about_orders,
     remedy,
-    guide,
-    list: listOf(finding),
-    key: finding.rule,
-    endsByHand: ['dlq', 'overdue'].includes(finding.rule),
+    guide: problem.guide ?? undefined,
+    list: problem.list ?? undefined,
+    key: problem.key ?? undefined,
+    endsByHand: problem.ends_by_hand,
   };
-}
-
-/**
- * The finding of a rule names its newest cause or its worst service, which may be another one each time.
- * @param {string} rule
- * @param {Problem[]} problems
- * @returns {Concern[]} one for each problem of the rule, the worst first, and of those the oldest
- */
-function concernsOfRule(rule, problems) {
-  const isCritical = (/** @type {Problem} */ p) => Number(p.level === 'crit');
-  return problems.filter((p) => p.rule === rule && !p.is_repeat)
-    .sort((a, b) => isCritical(b) - isCritical(a) || Date.parse(a.since ?? '9999') - Date.parse(b.since ?? '9999'))
-    .map((p) => ({ ...concernOf(p), level: p.level === 'crit' ? 'crit' : 'warn', key: p.key, list: p.list ?? undefined }));
-}
-
-/**
- * @param {Finding} finding
- * @param {Problem[]} problems
- * @returns {Concern[]}
- */
-function concernsOfFinding(finding, problems) {
-  const split = ABOUT_ORDERS.includes(finding.rule) ? concernsOfRule(finding.rule, problems) : [];
-  if (split.length > 1 || (split.length && finding.rule === 'incidents')) return split;
-  return [{ ...concernOf(finding), key: split.at(0)?.key ?? finding.rule }];
 }
 
 /**
@@ -107,53 +69,6 @@ function concernsOfFinding(finding, problems) {
  */
 export function countOverdue({ orders }) {
   return orders.lacks ? 0 : orders.overdue;
-}
-
-/**
- * @param {Report} report
- * @returns {Concern[]} no rule finds these, since such a service still commits
- */
-function servicesBehind({ trace }) {
-  return (trace?.services ?? []).filter((s) => s.is_behind).map(({ name, oldest_waiting: oldest, waiting_orders: count }) => ({
-    level: 'warn',
-    what: `The service ${name} is ${age(oldest ?? '')} behind`,
-    rest: `, ${plural(count, 'order waits', 'orders wait')}`,
-    remedy: 'give it more members, or make it faster',
-    list: address({ orders: true, waits_for: name }),
-    key: `services/${name}`,
-  }));
-}
-
-/**
- * @param {Shop} shop
- * @returns {Concern[]} all that speaks against "All is well", the worst first
- */
-function concernsOf({ report, overview: { problems } }) {
-  // Other rules are unknown, too, as long as there is nothing to judge by. These two say why.
-  const explainsUnknown = (/** @type {Finding} */ r) => report.health === 'unknown' && ['freshness', 'reader'].includes(r.rule);
-  const findings = report.reasons.filter((r) => !r.is_repeat && (r.level !== 'unknown' || explainsUnknown(r)));
-  // What the handler did before the tracker ended matters less than the end, even if the end only repeats that orders wait.
-  const ends = ['stopped', 'gone'].includes(report.state) ? report.reasons.filter((r) => r.rule === 'freshness') : [];
-  const concerns = [...new Set([...ends, ...findings])].flatMap((finding) => concernsOfFinding(finding, problems));
-  concerns.push(...servicesBehind(report));
-  const { open, is_complete: isComplete } = report.refusals;
-  const overdue = countOverdue(report);
-  const incidents = concernsOfRule('incidents', problems);
-  for (const { note, text, is_doubt: isDoubt } of report.notes) {
-    if (note === 'open_refusals') {
-      const what = `${plural(open, 'refusal is', 'refusals are')} open${isComplete ? '' : ' so far'}`;
-      concerns.push({ level: 'warn', what, list: REFUSED });
-    } else if (note === 'incident' && incidents.length) {
-      concerns.push(...incidents);
-    } else if (isDoubt) {
-      concerns.push({ level: 'warn', what: text });
-    }
-  }
-  if (overdue && !findings.some((r) => r.rule === 'overdue')) {
-    concerns.push({ level: 'warn', what: `${plural(overdue, 'order is', 'orders are')} overdue`, list: OVERDUE });
-  }
-  if (!concerns.length && !isComplete) concerns.push({ level: 'unknown', what: 'Nothing is wrong so far' });
-  return concerns;
 }
 
 /**
@@ -221,7 +136,7 @@ function showBanner(level, line, ...below) {
  */
 export function showState(shop) {
   const { report } = shop;
-  const concerns = steady(concernsOf(shop), report.at);
+  const concerns = steady(shop.overview.concerns.map(concernOf), report.at);
   const first = concerns.at(0);
   const isSimulated = report.notes.some((n) => n.note === 'simulated');
   const line = first ? sentence(first, Boolean(first.isAboutOrders))

@@ -41,7 +41,10 @@
  * @property {boolean} is_repeat
  */
 
-/** @typedef {Finding & {key: string, list: ?string}} Problem a rule together with its service, status or cause */
+/**
+ * @typedef {Omit<Finding, 'rule' | 'guide' | 'is_repeat'> & {text: ?string, guide: ?string, key: ?string, list: ?string,
+ *   is_about_orders: boolean, ends_by_hand: boolean}} Problem an entry of the banner; a note has only its `text`
+ */
 
 /**
  * @typedef {object} Orders
@@ -100,7 +103,7 @@
  * @property {Step[]} steps
  * @property {{from: string, period_ms: number, orders: number[], refused: number[]}} arrivals
  * @property {{ongoing: string[], blind: ?string}} incidents
- * @property {Problem[]} problems
+ * @property {Problem[]} concerns all that speaks against "All is well", the worst first
  * @property {Cause[]} causes
  * @property {number} cause_count
  */

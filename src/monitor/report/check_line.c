@@ -85,7 +85,7 @@ static void add_shortened(struct line *l, const struct health_finding *found)
 /* The reason of the verdict, and the other alarms. */
 static void add_alarms(struct line *l, const struct health *h)
 {
-    strbuf_addf(&l->text, "%s ", health_rules[h->reason].name);
+    strbuf_addf(&l->text, "%s ", health_rules[h->reason]->name);
     if (!add_if_room(l, "", h->findings[h->reason].text))
         add_shortened(l, &h->findings[h->reason]);
     for (int i = 0; i < HEALTH_RULES; i++) {
@@ -94,7 +94,7 @@ static void add_alarms(struct line *l, const struct health *h)
 
         if (rule == h->reason || !health_is_cause(h, rule))
             continue;
-        strbuf_addf(&l->text, ". %s %s", level_names[found->level], health_rules[rule].name);
+        strbuf_addf(&l->text, ". %s %s", level_names[found->level], health_rules[rule]->name);
         add_if_room(l, " ", found->text);
     }
 }
@@ -110,7 +110,7 @@ static void add_passed(struct line *l, const struct health *h, bool says_why)
 
         if (found->level == LEVEL_OK && !found->is_unjudged)
             continue;
-        strbuf_addf(&l->text, "%s%s", separator, health_rules[rule].name);
+        strbuf_addf(&l->text, "%s%s", separator, health_rules[rule]->name);
         separator = ", ";
         if (!says_why)
             continue;

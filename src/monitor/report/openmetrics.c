@@ -496,7 +496,7 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
           "Labels: rule.");
     for (int i = 0; i < HEALTH_RULES; i++)
         if (!f->health.findings[i].is_absent)
-            add_labelled(&w, "rule", health_rules[i].name,
+            add_labelled(&w, "rule", health_rules[i]->name,
                          level_statuses[f->health.findings[i].level]);
     if (format != METRICS_CLASSIC)
         strbuf_adds(out, "# EOF\n");

@@ -11,6 +11,7 @@
 #include "base/json_writer.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
+#include "monitor/health/concerns.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
 #include "monitor/health/problems.h"
@@ -56,7 +57,7 @@ static void text_health(const struct figures *f, struct strbuf *out)
 
         if (found->is_repeat)
             continue;
-        line(out, "", "%s %-10s %s", level_symbols[found->level], health_rules[rule].name,
+        line(out, "", "%s %-10s %s", level_symbols[found->level], health_rules[rule]->name,
              found->text);
         if (health_is_cause(&f->health, rule))
             line(out, "", "%12s See %s", "", health_guide(f, rule).text);
@@ -241,7 +242,7 @@ static void add_parts(struct json_writer *w, const struct health_finding *found)
 static void add_finding(struct json_writer *w, const struct figures *f, int rule,
                         const struct health_finding *found)
 {
-    json_string(w, "rule", health_rules[rule].name);
+    json_string(w, "rule", health_rules[rule]->name);
     add_lower(w, "level", level_names[found->level]);
     json_text(w, "tracker", found->tracker ? found->tracker->name : NULL);
     json_text(w, "text", found->text);
@@ -267,6 +268,34 @@ static void add_reasons(struct json_writer *w, const struct figures *f)
     json_end_array(w);
 }
 
+static void put_concerns(struct json_writer *w, const struct figures *f,
+                         const struct problems *problems)
+{
+    struct concerns all = {0};
+
+    concerns_take(&all, f, problems);
+    json_begin_array(w, "concerns");
+    ARRAY_EACH (c, &all) {
+        const struct health_finding *found = &c->finding;
+        bool is_alarm = c->rule != PROBLEM_OF_NOTE;
+
+        json_begin_object(w, NULL);
+        add_lower(w, "level", level_names[c->level]);
+        json_text(w, "tracker", found->tracker ? found->tracker->name : NULL);
+        json_known_time(w, "since", found->since_ms);
+        add_parts(w, found);
+        json_text(w, "text", is_alarm || found->count ? NULL : found->text);
+        json_text(w, "guide", is_alarm ? health_guide(f, c->rule).text : NULL);
+        json_text(w, "key", c->key);
+        json_text(w, "list", c->list);
+        json_bool(w, "is_about_orders", concerns_are_about_orders(c->rule));
+        json_bool(w, "ends_by_hand", c->rule == HEALTH_DLQ || c->rule == HEALTH_OVERDUE);
+        json_end_object(w);
+    }
+    json_end_array(w);
+    concerns_release(&all);
+}
+
 void report_put_problems(struct json_writer *w, const struct figures *f)
 {
     struct problems list = {0};
@@ -283,6 +312,7 @@ void report_put_problems(struct json_writer *w, const struct figures *f)
         json_end_object(w);
     }
     json_end_array(w);
+    put_concerns(w, f, &list);
     problems_release(&list);
 }
 

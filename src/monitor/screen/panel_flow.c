@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <math.h>
 
-#include "monitor/health/watch_rules.h"
 #include "monitor/screen/fields.h"
 #include "text/plural.h"
 
@@ -48,7 +47,7 @@ static void add_success(struct fields *t, const struct view *v)
 
     row->style = judged(v, HEALTH_SUCCESS);
     field_add(row, "%s", success_rate(v->tiles).text);
-    if (watch_rules_only_takes(v->tiles))
+    if (figures_only_takes(v->tiles))
         field_add(row, "as far as is known");
 }
 
@@ -105,7 +104,7 @@ static void add_outcomes(struct field *row, const struct figures *f, const struc
     field_add(row, "%s refused", w->failed > 0 ? format_count(w->failed).text : "none");
     if (w->failed > 0)
         field_add(row, "%s %s", format_percent(w->success).text,
-                  watch_rules_only_takes(f) ? "taken" : "fine");
+                  figures_only_takes(f) ? "taken" : "fine");
     if (w->retried > 0)
         field_add(row, "%s retried", format_count(w->retried).text);
 }
@@ -242,7 +241,7 @@ void panel_health(struct screen *s, const struct view *v, struct rect r)
 
         if (!found->is_repeat)
             field_add(
-                add_marked(&t, found->level, panel_mark_finding(v, rule), health_rules[rule].name),
+                add_marked(&t, found->level, panel_mark_finding(v, rule), health_rules[rule]->name),
                 "%s", found->text);
     }
     fields_put(&t, s, panel_frame(s, r, STYLE_FRAME, "Verdict", note.text));

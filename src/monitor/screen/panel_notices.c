@@ -223,7 +223,7 @@ void panel_verdict_text(const struct view *v, struct strbuf *out)
         int rule = h->ranking[i];
 
         if (!h->findings[rule].is_repeat)
-            add_row(out, panel_mark_finding(v, rule).symbol, health_rules[rule].name,
+            add_row(out, panel_mark_finding(v, rule).symbol, health_rules[rule]->name,
                     h->findings[rule].text);
         if (health_is_cause(h, rule))
             add_row(out, "i", "see", health_guide(f, rule).text);

@@ -30,8 +30,8 @@
     ROW(words)
 
 /* NOLINTBEGIN(bugprone-macro-parentheses): a name cannot have them */
-#define EMBED(name, path)                                                       \
-    extern const char name[];                                                   \
+#define EMBED(name, path)                                                   \
+    extern const char name[];                                               \
     __asm__(".section .rodata\n" #name ": .incbin \"src/monitor/page/" path \
             "\"\n.byte 0\n.previous\n");
 #define EMBED_MODULE(name) EMBED(page_module_##name, #name ".js")

@@ -9,6 +9,7 @@
 #include "base/rng.h"
 #include "history/incidents/incident_words.h"
 #include "monitor/health/incident_alarm.h"
+#include "monitor/health/problems.h"
 #include "monitor/report/incidents_report.h"
 #include "monitor/report/openmetrics.h"
 #include "record/log_event.h"
@@ -476,7 +477,7 @@ TEST(a_stuck_service_is_the_only_alarm_about_the_step_after_it)
 TEST(after_a_week_a_silence_is_no_longer_reported_but_not_over)
 {
     struct problems problems = {0};
-    struct problem earlier = {.source = HEALTH_INCIDENTS, .key = "incidents/silence/"};
+    struct worded_problem earlier = {.source = HEALTH_INCIDENTS, .key = "incidents/silence/"};
 
     RUN(AT(16, 12), .no_orders = {AT(10, 12), AT(30, 0)});
     problems_take(&problems, shop_take());

@@ -2,7 +2,7 @@
 
 #include "actions/inbox_commands.h"
 #include "monitor/health/finding.h"
-#include "monitor/health/refusal_alarm.h"
+#include "monitor/health/rules/dlq.h"
 #include "monitor/report/refused_list.h"
 #include "support/test.h"
 #include "support/tracked_shop.h"
@@ -85,6 +85,15 @@ TEST(a_number_sign_in_the_error_itself_needs_no_legend)
     assert_lacks(causes(), "stands for");
 }
 
+static struct health_finding alarm_of_newest_cause(const struct figures *f)
+{
+    struct problem p = problem_alarm(DLQ_REFUSED, LEVEL_WARN, 0);
+
+    p.cause = f->inbox->causes;
+    p.count = p.cause->orders;
+    return finding_of(f, HEALTH_DLQ, &p);
+}
+
 TEST(the_numbers_in_an_alarm_add_up_to_the_open_refusals)
 {
     struct flow_summary *d = flow_summary_new(1, 1);
@@ -97,7 +106,7 @@ TEST(the_numbers_in_an_alarm_add_up_to_the_open_refusals)
     EVENT("C", "paid", .error = "C2 has no postcode");
     f.inbox = &tracked_take()->inbox;
     f.now_ms = tracked.now_ms;
-    found = refusal_alarm(&f, f.inbox->causes, LEVEL_WARN, false);
+    found = alarm_of_newest_cause(&f);
     assert_string_equal(found.what, "2 orders (3 events) have been refused");
     assert_has(found.cause, "# has no postcode (# stands for a value that varies); 1 more refusal "
                             "is open with another cause");
@@ -126,7 +135,7 @@ TEST(the_command_for_a_chat_has_no_text_of_an_order)
     EVENT("A", "paid", .error = "unknown variant `$(touch x)`");
     f.inbox = &tracked_take()->inbox;
     f.now_ms = tracked.now_ms;
-    found = refusal_alarm(&f, f.inbox->causes, LEVEL_WARN, false);
+    found = alarm_of_newest_cause(&f);
     finding_add_for_chat(&found, &text);
     assert_has(found.remedy, "--exact-cause");
     assert_has(text.data, "producer --redrive --refusal 'orders-dlq/0 @0' --skip-outdated sends");

@@ -62,11 +62,11 @@ static void judge_one(const char *name, int rule, const struct figures *f, enum 
 
     health_judge(&h, f);
     if (h.findings[rule].level != expected)
-        fail_msg("%s: %s is %s, expected %s (%s)", name, health_rules[rule].name,
+        fail_msg("%s: %s is %s, expected %s (%s)", name, health_rules[rule]->name,
                  level_names[h.findings[rule].level], level_names[expected], h.findings[rule].text);
     for (int i = 0; i < HEALTH_RULES; i++) {
         if (i != rule && h.findings[i].level != LEVEL_OK)
-            fail_msg("%s: %s fires too: %s", name, health_rules[i].name, h.findings[i].text);
+            fail_msg("%s: %s fires too: %s", name, health_rules[i]->name, h.findings[i].text);
     }
     assert_true(h.findings[rule].text[0] != '\0');
 }

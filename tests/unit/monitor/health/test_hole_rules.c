@@ -1,7 +1,5 @@
 /* What verdict, notes and metrics of a trace say when one of its files is lost. */
 
-#include "monitor/health/hole_rules.h"
-
 #include <stdio.h>
 #include <sys/param.h>
 #include <unistd.h>

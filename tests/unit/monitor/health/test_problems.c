@@ -30,7 +30,7 @@ static bool is_over(int source, const char *key)
 {
     take();
     return !problems_find(&list, key) &&
-           !problems_may_hide(&list, &(struct problem){.source = source, .key = key});
+           !problems_may_hide(&list, &(struct worded_problem){.source = source, .key = key});
 }
 
 static void refuse(const char *service, const char *error)

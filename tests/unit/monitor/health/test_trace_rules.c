@@ -1,4 +1,3 @@
-#include "monitor/health/trace_rules.h"
 
 #include <string.h>
 

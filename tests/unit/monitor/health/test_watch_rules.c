@@ -1,4 +1,3 @@
-#include "monitor/health/watch_rules.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -40,7 +40,7 @@ static int tear_down(void **state)
 
 EACH_TEST(set_up, tear_down)
 
-static struct problem *find(const char *key)
+static struct worded_problem *find(const char *key)
 {
     ARRAY_EACH (p, &run.list.all) {
         if (strcmp(p->key, key) == 0)
@@ -49,18 +49,18 @@ static struct problem *find(const char *key)
     return NULL;
 }
 
-static struct problem *begin(int source, const char *key, enum level level)
+static struct worded_problem *begin(int source, const char *key, enum level level)
 {
-    problems_add(&run.list, &(struct problem){.source = source,
-                                              .key = key,
-                                              .name = key,
-                                              .finding = {.level = level, .count = 1}});
+    problems_add(&run.list, &(struct worded_problem){.source = source,
+                                                     .key = key,
+                                                     .name = key,
+                                                     .finding = {.level = level, .count = 1}});
     return find(key);
 }
 
 static void end(const char *key)
 {
-    struct problem *p = find(key);
+    struct worded_problem *p = find(key);
 
     run.list.listed[p->source]--;
     array_remove(&run.list.all, p);

@@ -395,8 +395,8 @@ TEST(the_guide_to_alarms_has_an_entry_for_each_rule_and_each_note)
     (void)state;
     read_whole(ALARMS_GUIDE, &guide);
     for (int i = 0; i < HEALTH_RULES; i++)
-        if (!strstr(guide.data, format_text("\n## %s\n", health_rules[i].name).text))
-            fail_msg("%s has no heading for the rule %s", ALARMS_GUIDE, health_rules[i].name);
+        if (!strstr(guide.data, format_text("\n## %s\n", health_rules[i]->name).text))
+            fail_msg("%s has no heading for the rule %s", ALARMS_GUIDE, health_rules[i]->name);
     for (int i = 0; i < NOTE_KINDS; i++)
         if (!strstr(guide.data, format_text("\n| `%s` |", note_rules[i].name).text))
             fail_msg("%s has no row for the note %s", ALARMS_GUIDE, note_rules[i].name);

@@ -1,0 +1,28 @@
+#pragma once
+
+#include "monitor/health/problems.h"
+
+/* All that speaks against "All is well", in the order of the page's banner: the alarms, then what
+ * does not count for the verdict. Pure. */
+
+struct concern {
+    enum level level;
+    int rule; /* whose alarm it is; PROBLEM_OF_NOTE if it is no alarm */
+    struct health_finding finding;
+    const char *key;  /* the same for as long as it lasts; NULL if it does not come and go */
+    const char *list; /* the page's address of its orders; or NULL */
+};
+
+/* A zeroed struct is empty. */
+struct concerns {
+    struct concern *items;
+    size_t count, capacity;
+    struct arena arena;
+};
+
+/* `problems` are those of the same figures. The result borrows from them. */
+void concerns_take(struct concerns *out, const struct figures *f, const struct problems *problems);
+void concerns_release(struct concerns *c);
+
+/* True if the cause of this rule's alarms is for everybody, and not only for operators. */
+bool concerns_are_about_orders(int rule);

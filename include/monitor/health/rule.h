@@ -1,0 +1,61 @@
+#pragma once
+
+#include "base/array.h"
+#include "base/strbuf.h"
+#include "monitor/health/problem.h"
+
+/* A rule of the verdict. Each has a file in rules/, which first judges and then words:
+ *
+ *   figures --judge--> problem --word--> finding --> verdict, screen, reports
+ *                      \--split--> problems --word, name--> page, chat
+ *
+ * To add an alarm, give a rule a new kind of problem, and a case in its `word`. A new rule also
+ * needs a constant in figures.h, a row in rules/table.c and a heading in docs/alarms.md. Pure. */
+
+/* The texts of a problem, for people who do not know the program. They are put together as in
+ * "WHAT since 14:05, 12 orders wait: CAUSE; REMEDY". The page shows times in the reader's time
+ * zone, and hides commands from those who cannot run them. So no text has a time of day, and only
+ * the remedy has commands. */
+struct problem_words {
+    struct strbuf what, cause, remedy;
+    /* What a chat gets instead, if the remedy has a command with the text of an order. A chat
+     * replaces some characters, and so would break the quoting of that command. */
+    struct strbuf chat_remedy;
+    const char *service; /* of a trace; or NULL */
+    bool is_plain;       /* `what` is the whole text */
+};
+
+/* How the page and the chat know a problem: see struct worded_problem. */
+struct problem_names {
+    struct strbuf key, name, list;
+};
+
+/* The page and the chat name so many problems of a rule, and one more for all the others. */
+#define PROBLEMS_LISTED 20
+
+/* The single problems behind the one that a rule gives the verdict: each stuck service, although
+ * the verdict names only the worst. These do not count again. */
+struct problem_parts {
+    ARRAY(struct problem) present; /* the worst first */
+    ARRAY(struct problem) hidden;  /* these are not known now, but may go on */
+    ARRAY(struct problem) quiet;   /* worth a line on the page, but no message */
+    bool is_blind;                 /* any problem that is missing may go on */
+};
+
+struct health_rule {
+    const char *name;
+    const char *subject; /* of any of its alarms, for the message about the end; or NULL */
+    struct problem (*judge)(const struct figures *f);
+    void (*word)(const struct figures *f, const struct problem *p, struct problem_words *out);
+
+    /* Both or none. They come after the verdict, so the figures have their health. */
+    void (*split)(const struct figures *f, struct problem_parts *out);
+    void (*name_part)(const struct problem *p, struct problem_names *out);
+};
+
+extern const struct health_rule *const health_rules[HEALTH_RULES];
+
+/* The page's addresses of lists: see monitor/page/address.js and record/filter_table.c. */
+#define LIST_OF_REFUSED "?refused"
+#define LIST_OF_OVERDUE "?orders&overdue"
+void problem_names_add_filter(struct problem_names *names, const char *name, const char *value);

@@ -1,0 +1,171 @@
+#include "monitor/health/concerns.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/utf8.h"
+#include "monitor/health/finding.h"
+#include "text/plural.h"
+
+bool concerns_are_about_orders(int rule)
+{
+    return rule == HEALTH_DLQ || rule == HEALTH_SERVICES || rule == HEALTH_INCIDENTS;
+}
+
+/* ---- alarms ---- */
+
+static bool comes_before(const struct concern *a, const struct concern *b)
+{
+    int64_t a_ms = a->finding.since_ms ? a->finding.since_ms : INT64_MAX;
+    int64_t b_ms = b->finding.since_ms ? b->finding.since_ms : INT64_MAX;
+
+    if (a->level != b->level)
+        return a->level > b->level;
+    return a_ms < b_ms;
+}
+
+/* Adds each problem of the rule: the worst first, and of those the oldest. Returns their number. */
+static size_t add_parts(struct concerns *out, const struct problems *problems, int rule)
+{
+    size_t first = out->count;
+
+    ARRAY_EACH (p, &problems->all) {
+        struct concern added = {LEVEL_WARN, rule, p->finding, p->key, p->list};
+        size_t at = out->count;
+
+        if (p->source != rule || p->finding.is_repeat)
+            continue;
+        if (p->finding.level == LEVEL_CRIT)
+            added.level = LEVEL_CRIT;
+        (void)array_add(out);
+        for (; at > first && comes_before(&added, &out->items[at - 1]); at--)
+            out->items[at] = out->items[at - 1];
+        out->items[at] = added;
+    }
+    return out->count - first;
+}
+
+static const char *list_of(struct concerns *out, int rule, const struct health_finding *found)
+{
+    struct problem_names names = {0};
+    const char *list;
+
+    if (rule == HEALTH_DLQ || rule == HEALTH_SUCCESS)
+        return LIST_OF_REFUSED;
+    if (rule == HEALTH_OVERDUE)
+        return LIST_OF_OVERDUE;
+    if (!*found->service || !found->waits)
+        return NULL;
+    strbuf_adds(&names.list, "?orders");
+    problem_names_add_filter(&names, "waits_for", found->service);
+    list = arena_strdup(&out->arena, names.list.data);
+    strbuf_release(&names.list);
+    return list;
+}
+
+/* The finding of a rule names its newest cause or its worst service, which may be another one each
+ * time. So a rule with several problems shows each of them. */
+static void add_alarm(struct concerns *out, const struct figures *f,
+                      const struct problems *problems, int rule)
+{
+    const struct health_finding *found = &f->health.findings[rule];
+    size_t parts = concerns_are_about_orders(rule) ? add_parts(out, problems, rule) : 0;
+    const char *key = health_rules[rule]->name;
+
+    if (parts > 1 || (parts == 1 && rule == HEALTH_INCIDENTS))
+        return;
+    if (parts == 1)
+        key = out->items[--out->count].key;
+    *array_add(out) = (struct concern){found->level, rule, *found, key, list_of(out, rule, found)};
+}
+
+static bool is_shown(const struct health *h, int rule)
+{
+    const struct health_finding *found = &h->findings[rule];
+
+    if (found->is_repeat)
+        return false;
+    if (found->level != LEVEL_UNKNOWN)
+        return found->level != LEVEL_OK;
+    /* Other rules are unknown, too, as long as there is nothing to judge by. These two say why. */
+    return h->level == LEVEL_UNKNOWN && (rule == HEALTH_FRESHNESS || rule == HEALTH_READER);
+}
+
+/* What the handler did before the tracker ended matters less than the end, even if the end only
+ * repeats that orders wait. */
+static void add_alarms(struct concerns *out, const struct figures *f,
+                       const struct problems *problems)
+{
+    bool has_ended = f->state == FLOW_STOPPED || f->state == FLOW_GONE;
+
+    if (has_ended)
+        add_alarm(out, f, problems, HEALTH_FRESHNESS);
+    for (int i = 0; i < HEALTH_RULES; i++) {
+        int rule = f->health.ranking[i];
+
+        if (is_shown(&f->health, rule) && !(has_ended && rule == HEALTH_FRESHNESS))
+            add_alarm(out, f, problems, rule);
+    }
+}
+
+/* ---- what does not count for the verdict ---- */
+
+static void add_remark(struct concerns *out, struct health_finding found, const char *list)
+{
+    *array_add(out) = (struct concern){found.level, PROBLEM_OF_NOTE, found, NULL, list};
+}
+
+static void add_quiet(struct concerns *out, const struct problems *problems, int rule)
+{
+    ARRAY_EACH (p, &problems->quiet) {
+        struct concern *added;
+
+        if (p->source != rule)
+            continue;
+        add_remark(out, p->finding, p->list);
+        added = &out->items[out->count - 1];
+        *added->finding.cause = '\0';
+        if (*p->key)
+            added->key = p->key;
+    }
+}
+
+static void add_note(struct concerns *out, const struct figures *f, const struct problems *problems,
+                     const struct note *note)
+{
+    int64_t open = f->inbox->open;
+
+    if (note->kind == NOTE_OPEN_REFUSALS) {
+        add_remark(out,
+                   finding_make(LEVEL_WARN, "%s refusal%s open%s", format_count(open).text,
+                                ONE_OR_MANY(open, " is", "s are"),
+                                f->inbox->is_complete ? "" : " so far"),
+                   LIST_OF_REFUSED);
+        return;
+    }
+    if (note->kind == NOTE_INCIDENT && add_parts(out, problems, HEALTH_INCIDENTS) > 0)
+        return;
+    if (note_rules[note->kind].is_doubt)
+        add_remark(out, finding_make(LEVEL_WARN, "%s", note->text), NULL);
+}
+
+void concerns_take(struct concerns *out, const struct figures *f, const struct problems *problems)
+{
+    const struct notes *notes = &f->health.notes;
+
+    concerns_release(out);
+    add_alarms(out, f, problems);
+    add_quiet(out, problems, HEALTH_SERVICES);
+    for (int i = 0; i < notes->count; i++)
+        add_note(out, f, problems, &notes->items[i]);
+    add_quiet(out, problems, HEALTH_OVERDUE);
+    if (out->count == 0 && !f->inbox->is_complete)
+        add_remark(out, finding_make(LEVEL_UNKNOWN, "Nothing is wrong so far"), NULL);
+}
+
+void concerns_release(struct concerns *c)
+{
+    free(c->items);
+    arena_release(&c->arena);
+    *c = (struct concerns){0};
+}

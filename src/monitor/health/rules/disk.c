@@ -1,0 +1,49 @@
+/* Is there room for the journal? The rule warns while there is time to make room: when the disk has
+ * none for another journal like this. */
+
+#include "monitor/health/rules/shared.h"
+
+enum kind { ENOUGH_ROOM, NO_FIGURE, NEARLY_FULL, JOURNAL_BLOCKED };
+
+static struct problem judge(const struct figures *f)
+{
+    int64_t blocked_ms = f->flow->log.journal.first_ms;
+
+    if (blocked_ms && f->state < FLOW_STOPPED)
+        return problem_halt(f, JOURNAL_BLOCKED, LEVEL_CRIT, f->now_ms - blocked_ms);
+    if (f->disk_free < 0)
+        return problem_none(NO_FIGURE);
+    if (f->disk_free >= f->journal_bytes && f->disk_free >= f->events_reader.disk_size / 50)
+        return problem_none(ENOUGH_ROOM);
+    return problem_alarm(NEARLY_FULL, f->disk_free > 0 ? LEVEL_WARN : LEVEL_CRIT, 0);
+}
+
+/* ---- in words ---- */
+
+static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
+{
+    struct text_buffer left = format_bytes((double)f->disk_free);
+
+    switch ((enum kind)p->kind) {
+    case ENOUGH_ROOM:
+        strbuf_addf(&w->what, "%s free for the journal", left.text);
+        break;
+    case NO_FIGURE:
+        strbuf_adds(&w->what, "each tracker has its own, or no journal yet");
+        break;
+    case NEARLY_FULL:
+        strbuf_adds(&w->what, "The disk is nearly full");
+        strbuf_addf(&w->cause, "%s free for %.400s, which has %s", left.text, f->events_reader.path,
+                    format_bytes((double)f->journal_bytes).text);
+        strbuf_adds(&w->remedy, "move or delete old files");
+        break;
+    case JOURNAL_BLOCKED:
+        strbuf_adds(&w->what,
+                    f->services ? "The trace can record nothing" : "No order can be handled");
+        strbuf_adds(&w->cause, f->flow->log.journal.why);
+        break;
+    }
+}
+
+const struct health_rule rule_disk = {
+    .name = "disk", .subject = "the disk has too little room", .judge = judge, .word = word};

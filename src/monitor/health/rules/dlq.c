@@ -1,0 +1,265 @@
+/* Are orders refused? A new refusal is an alarm for 15 minutes, and a flood of them is critical.
+ * After that it is a note, unless it has been open for monitor.refused_warn_after.
+ *
+ * The verdict names the cause with the newest refusal. The page and the chat name each cause. */
+
+#include "monitor/health/rules/dlq.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "monitor/health/rules/shared.h"
+
+/* ---- causes ---- */
+
+/* Returns the newest cause that has an open refusal since that time, in the journal of `f`. */
+static const struct inbox_cause *find_cause(const struct figures *f, int64_t since_ms)
+{
+    if (!completeness_can_judge(&f->completeness))
+        return NULL;
+    for (size_t i = 0; i < f->inbox->cause_count; i++) {
+        const struct inbox_cause *c = &f->inbox->causes[i];
+
+        for (size_t k = 0; k < c->open && c->refusals[k]->refused_ms >= since_ms; k++)
+            if (!f->is_part || c->refusals[k]->journal == f->flow->number)
+                return c;
+    }
+    return NULL;
+}
+
+/* A trace counts records, and a tracker orders. */
+static struct problem refused(const struct figures *f, const struct inbox_cause *c,
+                              enum level level)
+{
+    struct problem p = problem_alarm(DLQ_REFUSED, level, MIN(c->first_ms, f->now_ms));
+
+    p.cause = c;
+    p.count = c->refusals[0]->refused_by ? (int64_t)c->open : c->orders;
+    return p;
+}
+
+/* ---- old refusals ---- */
+
+static bool has_open_between(const struct inbox *s, int64_t from_ms, int64_t to_ms)
+{
+    ARRAY_EACH (r, &s->refusals) {
+        if (refusal_is_open(*r) && (*r)->refused_ms >= from_ms && (*r)->first_ms <= to_ms)
+            return true;
+    }
+    return false;
+}
+
+/* Returns `otherwise` unless a refusal has been open for too long, or that cannot be known. */
+static struct problem judge_old(const struct figures *f, struct problem otherwise)
+{
+    const struct inbox *s = f->inbox;
+    int64_t limit_ms = f->settings->refused_warn_ms;
+    struct problem unknown = otherwise.level == LEVEL_OK ? problem_unknown(DLQ_PARTIAL) : otherwise;
+    struct problem p = problem_alarm(DLQ_OPEN_TOO_LONG, LEVEL_WARN, 0);
+
+    if (!limit_ms || f->is_part)
+        return otherwise;
+    if (!completeness_can_judge(&f->completeness))
+        return unknown;
+    if (!s->open || f->now_ms - s->oldest_ms < limit_ms)
+        return f->completeness.is_recent_only ? unknown : otherwise;
+    /* A line in the hole may have closed them. */
+    if (!has_open_between(s, f->completeness.hole_until_ms, f->now_ms - limit_ms))
+        return unknown;
+    p.cause = s->causes;
+    while (p.cause->first_ms != s->oldest_ms)
+        p.cause++;
+    for (size_t i = 0; i < p.cause->open; i++)
+        p.count += f->now_ms - p.cause->refusals[i]->first_ms >= limit_ms;
+    return p;
+}
+
+/* ---- a tracker ---- */
+
+/* Even refusals that were dealt with are named for 15 minutes. */
+static struct problem judge_closed(const struct figures *f)
+{
+    const struct period *lately = &f->flow->refused;
+    struct problem p = problem_alarm(DLQ_NOT_IN_STORE_YET, LEVEL_WARN, lately->first_ms);
+    int64_t unprocessed;
+    int64_t orders = rule_count_refused(f, &unprocessed);
+
+    if (!completeness_can_judge(&f->completeness) || orders == 0)
+        return p;
+    p.kind = unprocessed ? DLQ_ALL_DEALT_WITH : DLQ_ALL_PROCESSED;
+    p.until_ms = lately->last_ms;
+    p.count = orders;
+    return p;
+}
+
+static bool is_flood_of_minute(const struct figures *f)
+{
+    if (f->minute.dlq < RULE_BURST_MIN)
+        return false;
+    return (double)f->minute.dlq * 100 > f->settings->dlq_crit * (double)f->minute.received;
+}
+
+static struct problem judge_tracker(const struct figures *f)
+{
+    const struct inbox_cause *cause = find_cause(f, f->flow->refused.first_ms);
+    bool is_burst =
+        rule_is_burst(f->last_10s.dlq, f->last_10s.received, f->settings->dlq_crit / 100);
+    bool is_over = f->minute.dlq == 0;
+    bool is_flood = !is_over && (is_burst || is_flood_of_minute(f));
+    struct problem p;
+
+    if (f->minute.dlq < 0)
+        return judge_old(f, problem_unknown(DLQ_NOT_COUNTED));
+    if (is_over && !period_is_recent(&f->flow->refused, f->now_ms))
+        return judge_old(f, problem_none(DLQ_NONE_LATELY));
+    if (!cause) {
+        p = judge_old(f, judge_closed(f));
+        if (is_flood && !completeness_can_judge(&f->completeness)) /* the counts alone show that */
+            p.level = LEVEL_CRIT;
+        return p;
+    }
+    p = refused(f, cause, is_flood ? LEVEL_CRIT : LEVEL_WARN);
+    if (is_over)
+        p.until_ms = cause->latest_ms;
+    if (is_burst)
+        p.at_once = LEVEL_CRIT;
+    return p;
+}
+
+/* A tracker that watches may get a dead letter too late, or not at all. */
+static struct problem judge_watcher(const struct figures *f, struct problem seen)
+{
+    const struct watch_report *r = rule_watch_report(f);
+    bool has_late = r && r->late_count > 0 && f->now_ms - r->late_last_ms < WATCH_LATE_MS;
+    struct problem p;
+
+    if (has_late && seen.level < LEVEL_CRIT) {
+        p = problem_alarm(DLQ_LATE_LETTERS, LEVEL_WARN, r->late_first_ms);
+        p.count = r->late_count;
+        return p;
+    }
+    if (seen.level == LEVEL_OK && figures_may_lack_refusals(f))
+        return problem_unjudged(DLQ_MAY_BE_UNKNOWN);
+    return seen;
+}
+
+/* ---- a trace ---- */
+
+/* How many records the trace has read in the last minute from a topic; with NULL from all. */
+static double read_in_minute(const struct figures *f, const char *topic)
+{
+    double count = 0;
+
+    for (int i = 0; i < f->partition_count && f->minute_seconds > 0; i++)
+        if (!topic || strcmp(f->partitions[i].topic, topic) == 0)
+            count += f->partitions[i].per_second * f->minute_seconds;
+    return count;
+}
+
+static const char *service_of(const struct inbox_cause *c)
+{
+    return c->service ? c->service : "";
+}
+
+/* It is critical if the service of the cause refuses much of what it reads, for whatever causes. */
+static enum level level_in_trace(const struct figures *f, const struct inbox_cause *cause)
+{
+    const struct inbox *s = f->inbox;
+    double read = read_in_minute(f, cause->refusals[0]->record.topic);
+    int64_t count = 0;
+
+    for (const struct inbox_cause *c = s->causes; c < s->causes + s->cause_count; c++) {
+        if (strcmp(service_of(c), service_of(cause)) != 0)
+            continue;
+        for (size_t i = 0; i < c->open && f->now_ms - c->refusals[i]->refused_ms < MINUTE_MS; i++)
+            count++;
+    }
+    if (count >= RULE_BURST_MIN && (double)count * 100 > f->settings->dlq_crit * read)
+        return LEVEL_CRIT;
+    return LEVEL_WARN;
+}
+
+static struct problem judge_trace(const struct figures *f)
+{
+    const struct inbox_cause *cause = find_cause(f, f->now_ms - PROBLEM_RECENT_MS + 1);
+
+    if (!completeness_can_judge(&f->completeness))
+        return problem_unknown(DLQ_PARTIAL);
+    if (cause)
+        return refused(f, cause, level_in_trace(f, cause));
+    if (!service_summary_knows_refusals(f->services))
+        return problem_unjudged(DLQ_NO_LETTER_TOPIC);
+    return judge_old(f, problem_none(DLQ_NONE_OPEN_LATELY));
+}
+
+static struct problem judge(const struct figures *f)
+{
+    struct problem p = f->services ? judge_trace(f) : judge_watcher(f, judge_tracker(f));
+
+    return rule_hole_hides_refusals(f) ? problem_despite_hole(p, DLQ_HOLE) : p;
+}
+
+/* ---- each cause ---- */
+
+static bool is_troubling(const struct figures *f, const struct inbox_cause *c)
+{
+    int64_t limit_ms = f->settings->refused_warn_ms;
+
+    if (f->now_ms - c->latest_ms < PROBLEM_RECENT_MS)
+        return true;
+    return limit_ms > 0 && f->now_ms - c->first_ms >= limit_ms;
+}
+
+/* A flood is critical only for the causes that take part in it. */
+static enum level level_of_cause(const struct figures *f, const struct inbox_cause *c)
+{
+    if (f->now_ms - c->latest_ms >= MINUTE_MS)
+        return LEVEL_WARN;
+    if (f->services)
+        return level_in_trace(f, c);
+    return f->health.findings[HEALTH_DLQ].level;
+}
+
+/* The order must not change with each new refusal. */
+static int largest_first(const void *left, const void *right)
+{
+    const struct inbox_cause *a = ((const struct problem *)left)->cause;
+    const struct inbox_cause *b = ((const struct problem *)right)->cause;
+
+    if (a->open != b->open)
+        return COMPARE(b->open, a->open);
+    if (a->first_ms != b->first_ms)
+        return COMPARE(a->first_ms, b->first_ms);
+    return strcmp(a->cause, b->cause);
+}
+
+static void split(const struct figures *f, struct problem_parts *out)
+{
+    const struct inbox *box = f->inbox;
+
+    out->is_blind |= figures_lack_recent_orders(f);
+    out->is_blind |= f->completeness.has_hole && f->settings->refused_warn_ms;
+    if (f->health.findings[HEALTH_DLQ].level < LEVEL_WARN)
+        return;
+    if (!completeness_can_judge(&f->completeness))
+        return;
+    for (size_t i = 0; i < box->entry_count; i++)
+        if (is_troubling(f, &box->entries[i]))
+            *array_add(&out->present) = refused(f, &box->entries[i], LEVEL_WARN);
+    array_sort(&out->present, largest_first);
+    /* There may be thousands, and only the first ones are named. */
+    for (size_t i = 0; i < out->present.count && i < PROBLEMS_LISTED; i++)
+        out->present.items[i].level = level_of_cause(f, out->present.items[i].cause);
+
+    /* A cause that has become one of many similar ones is not over. */
+    for (size_t i = 0; box->causes != box->entries && i < box->cause_count; i++)
+        if (is_troubling(f, &box->causes[i]))
+            *array_add(&out->hidden) = refused(f, &box->causes[i], LEVEL_WARN);
+}
+
+const struct health_rule rule_dlq = {.name = "dlq",
+                                     .subject = "orders are refused",
+                                     .judge = judge,
+                                     .word = dlq_word,
+                                     .split = split,
+                                     .name_part = dlq_name_part};

@@ -1,0 +1,181 @@
+/* The words of the rule `dlq`, with the command that sends the refused records again. */
+
+#include "monitor/health/rules/dlq.h"
+
+#include <string.h>
+
+#include "actions/inbox_commands.h"
+#include "monitor/health/rules/shared.h"
+#include "record/cause.h"
+#include "text/plural.h"
+
+#define COMMAND_MAX 200 /* bytes; a longer one may not fit into the finding */
+#define PLACES_MAX  10  /* more refusals never fit into such a command */
+
+#define DETECT "if their format has changed, tracker --detect proposes settings"
+
+/* ---- the remedy ---- */
+
+static bool offers_redrive(const struct figures *f, const struct inbox_cause *c, bool is_for_chat,
+                           struct strbuf *out)
+{
+    if (c->is_shape || c->refusals[0]->is_foreign || f->flow->log.dlq_lost_ms >= c->first_ms)
+        return false;
+    if (is_for_chat && (c->open > PLACES_MAX || !inbox_add_redrive_by_places(f->inbox, c, out)))
+        return false;
+    if (!is_for_chat && !inbox_add_redrive(f->inbox, c, out))
+        return false;
+    /* --check would replace a | in the command. */
+    return out->len <= COMMAND_MAX && !strchr(out->data, '|');
+}
+
+static void advise(const struct figures *f, const struct inbox_cause *c, bool is_for_chat,
+                   struct strbuf *out)
+{
+    const struct refusal *example = c->refusals[0];
+    bool is_format_wrong =
+        example->is_unread && !example->is_by_handler && 2 * f->minute.dlq > f->minute.received;
+    LOCAL_STRBUF command = {0};
+    bool can_resend = offers_redrive(f, c, is_for_chat, &command);
+
+    if (example->is_by_handler && can_resend) {
+        strbuf_adds(out, "once that is corrected");
+        if (strcmp(f->flow->log.kind, "command") == 0)
+            strbuf_adds(out, " (restart the tracker for new code)");
+        strbuf_addf(out, ", %s sends them again", command.data);
+    } else if (is_format_wrong && can_resend) {
+        /* A changed format has many causes, so the command names none. */
+        strbuf_adds(out, DETECT ", and ");
+        command_print(f->inbox->commands.invocation, "producer", "--redrive --skip-outdated", out);
+        strbuf_adds(out, " sends them again");
+    } else if (is_format_wrong) {
+        strbuf_adds(out, DETECT);
+    } else if (f->inbox->cause_count > 1) {
+        strbuf_adds(out, "monitor --refused --by-cause lists them");
+    } else {
+        strbuf_adds(out, "monitor --refused lists them");
+    }
+}
+
+/* ---- the cause ---- */
+
+/* Appends how many refusals are open besides those of the named cause, which may be NULL. */
+static void add_other_open(const struct inbox *box, const struct inbox_cause *named,
+                           struct strbuf *out)
+{
+    int64_t count = box->open - (named ? (int64_t)named->open : 0);
+    const char *verb = box->is_complete ? ONE_OR_MANY(count, "is", "are") : "may be";
+
+    if (count == 0)
+        return;
+    strbuf_addf(out, "; %s %s refusal%s %s open", format_count(count).text,
+                named ? "more" : "older", PLURAL_S(count), verb);
+    if (named)
+        strbuf_adds(out, ONE_OR_MANY(count, " with another cause", " with other causes"));
+}
+
+static void explain(const struct figures *f, const struct problem *p, struct problem_words *w)
+{
+    const struct inbox_cause *c = p->cause;
+    const struct refusal *example = c->refusals[0];
+
+    if (example->is_by_handler)
+        strbuf_adds(&w->cause, "your software says: ");
+    else if (example->is_unread)
+        strbuf_adds(&w->cause, "not an order: ");
+    strbuf_adds(&w->cause, c->text);
+    if (inbox_cause_varies(c))
+        strbuf_adds(&w->cause, " (" CAUSE_LEGEND ")");
+    if (p->counts) /* it speaks for all causes */
+        add_other_open(f->inbox, c, &w->cause);
+    if (example->refused_by)
+        w->service = c->service;
+    advise(f, c, false, &w->remedy);
+    if (example->is_by_handler)
+        advise(f, c, true, &w->chat_remedy);
+}
+
+static void add_refused(const struct figures *f, const struct problem *p, struct strbuf *out)
+{
+    const struct inbox_cause *c = p->cause;
+    bool is_traced = c->refusals[0]->refused_by != NULL;
+
+    strbuf_addf(out, "%s %s%s", format_count(p->count).text, is_traced ? "record" : "order",
+                PLURAL_S(p->count));
+    if (p->count != (int64_t)c->open) /* the inbox counts each refused event */
+        strbuf_addf(out, " (%s events)", format_count((int64_t)c->open).text);
+    if (p->until_ms)
+        strbuf_addf(out, " %s refused", ONE_OR_MANY(p->count, "was", "were"));
+    else
+        strbuf_addf(out, " %s been refused", ONE_OR_MANY(p->count, "has", "have"));
+    if (c->service && (is_traced || f->inbox->has_several_services))
+        strbuf_addf(out, " by %s", c->service);
+}
+
+/* ---- all kinds ---- */
+
+void dlq_word(const struct figures *f, const struct problem *p, struct problem_words *w)
+{
+    static const char *const fixed[] = {
+        [DLQ_NONE_LATELY] = "none in 15 min",
+        [DLQ_NONE_OPEN_LATELY] = "no open refusal of the last 15 min",
+        [DLQ_NO_LETTER_TOPIC] = "the trace reads no dead letter topic",
+        [DLQ_MAY_BE_UNKNOWN] = "refusals may be unknown",
+        [DLQ_NOT_COUNTED] = "not known",
+        [DLQ_PARTIAL] = WORDS_PARTIAL,
+        [DLQ_HOLE] = WORDS_HOLE,
+    };
+    struct text_buffer count = format_count(p->count);
+
+    switch ((enum dlq_kind)p->kind) {
+    case DLQ_NONE_LATELY:
+    case DLQ_NONE_OPEN_LATELY:
+    case DLQ_NO_LETTER_TOPIC:
+    case DLQ_MAY_BE_UNKNOWN:
+    case DLQ_NOT_COUNTED:
+    case DLQ_PARTIAL:
+    case DLQ_HOLE:
+        strbuf_adds(&w->what, fixed[p->kind]);
+        break;
+    case DLQ_NOT_IN_STORE_YET:
+        strbuf_adds(&w->what, "Orders have been refused");
+        strbuf_adds(&w->remedy, "monitor --refused lists them");
+        break;
+    case DLQ_ALL_PROCESSED:
+    case DLQ_ALL_DEALT_WITH:
+        strbuf_addf(&w->what, "%s order%s refused", count.text,
+                    ONE_OR_MANY(p->count, " was", "s were"));
+        strbuf_addf(&w->cause, "all %s since",
+                    p->kind == DLQ_ALL_PROCESSED ? "processed" : "dealt with");
+        add_other_open(f->inbox, NULL, &w->cause);
+        break;
+    case DLQ_LATE_LETTERS:
+        strbuf_addf(&w->what, "%s dead letter%s come after the commit", count.text,
+                    ONE_OR_MANY(p->count, " has", "s have"));
+        strbuf_adds(&w->cause, "refused orders count as taken");
+        strbuf_adds(&w->remedy, "a trace shows them: start.sh --trace");
+        break;
+    case DLQ_REFUSED:
+        add_refused(f, p, &w->what);
+        explain(f, p, w);
+        break;
+    case DLQ_OPEN_TOO_LONG:
+        strbuf_addf(&w->what, "%s refusal%s been open for more than %s", count.text,
+                    ONE_OR_MANY(p->count, " has", "s have"),
+                    format_wait(f->settings->refused_warn_ms).text);
+        explain(f, p, w);
+        break;
+    }
+}
+
+void dlq_name_part(const struct problem *p, struct problem_names *out)
+{
+    const struct inbox_cause *c = p->cause;
+    const char *service = c->service ? c->service : "";
+
+    strbuf_addf(&out->key, "dlq/%s/%s", service, c->cause);
+    strbuf_addf(&out->name, "%s refuses orders: %s", c->service ? service : "a service", c->text);
+    strbuf_adds(&out->list, LIST_OF_REFUSED "&open");
+    problem_names_add_filter(out, c->is_shape ? "like" : "cause", c->cause);
+    problem_names_add_filter(out, "service", service);
+}

@@ -1,0 +1,56 @@
+/* Has the tracker logged errors in the last minute? */
+
+#include "monitor/health/rules/shared.h"
+
+#define IN_A_ROW_CRIT 3
+
+enum kind { NO_ERROR, OUTAGE_IS_OVER, NO_LOG, ONE_ERROR, ERRORS_IN_A_ROW, FATAL };
+
+static struct problem judge(const struct figures *f)
+{
+    const struct tracker_log *log = &f->flow->log;
+
+    if (f->errors_60s < 0)
+        return problem_unknown(NO_LOG);
+    if (log->fatal_ms && f->now_ms - log->fatal_ms < MINUTE_MS)
+        return problem_alarm(FATAL, LEVEL_CRIT, 0);
+    if (f->errors_60s == 0)
+        return problem_none(NO_ERROR);
+    if (log->error_outage && !log->error_outage->first_ms && !log->stopped_ms)
+        return problem_none(OUTAGE_IS_OVER);
+    if (log->errors_in_a_row >= IN_A_ROW_CRIT)
+        return problem_alarm(ERRORS_IN_A_ROW, LEVEL_CRIT, 0);
+    return problem_alarm(ONE_ERROR, LEVEL_WARN, 0);
+}
+
+/* ---- in words ---- */
+
+static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
+{
+    switch ((enum kind)p->kind) {
+    case NO_ERROR:
+        strbuf_adds(&w->what, "no ERROR line in 60 s");
+        break;
+    case OUTAGE_IS_OVER:
+        strbuf_adds(&w->what, "the outage that caused the last error is over");
+        break;
+    case NO_LOG:
+        strbuf_adds(&w->what,
+                    f->log_reader.state == READER_NONE ? "no log to read" : "no log read");
+        break;
+    case ONE_ERROR:
+        strbuf_adds(&w->what, "The tracker reports an error");
+        strbuf_adds(&w->cause, f->flow->log.error);
+        break;
+    case ERRORS_IN_A_ROW:
+        strbuf_adds(&w->what, "The tracker reports errors");
+        strbuf_adds(&w->cause, f->flow->log.error);
+        break;
+    case FATAL:
+        strbuf_adds(&w->what, "FATAL in the log");
+        break;
+    }
+}
+
+const struct health_rule rule_errors = {
+    .name = "errors", .subject = "the log has errors", .judge = judge, .word = word};

@@ -1,0 +1,280 @@
+/* Does the tracker run, and does it record anything? figures_log.c has found the state of the flow,
+ * and this rule says how bad each state is. Even its UNKNOWN counts, since nothing else is known
+ * without a sign of the tracker. */
+
+#include "monitor/health/rules/shared.h"
+
+#include <inttypes.h>
+#include <sys/param.h>
+
+enum kind {
+    /* It runs. */
+    EVENT_IS_RECENT,
+    CLOCKS_DISAGREE,
+    LAG_IS_OLDER,
+    IDLE,
+    WATCHED_GROUP_HAS_LAG,
+    STANDS_BY,
+    TRACE_HAS_READ,
+    TRACE_HAS_NO_RECORD,
+    /* Nothing can be said. */
+    FILE_UNREADABLE,
+    NO_JOURNAL_LINE,
+    JOURNAL_MISSING,
+    NOTHING_READ,
+    NO_EVENT_NO_LAG,
+    NO_LOG,
+    /* It runs, but records nothing. */
+    FLOW_BROKE_OFF,
+    QUIET_WITHOUT_LAG,
+    REPLACED_BY_ANOTHER,
+    WATCHED_GROUP_STUCK,
+    STUCK_WITH_ERROR,
+    STUCK,
+    TRACE_STUCK,
+    /* It does not run. */
+    JOURNAL_STAYS_EMPTY,
+    KILLED,
+    STOPPED,
+    NO_SIGN,
+};
+
+static struct problem judge_trace(const struct figures *f)
+{
+    if (f->event_age_ms < 0 && f->state == FLOW_WAITING)
+        return problem_unknown(TRACE_HAS_NO_RECORD);
+    if (f->event_age_ms < 0)
+        return problem_none(TRACE_HAS_NO_RECORD);
+    if (f->state == FLOW_STUCK)
+        return problem_halt(f, TRACE_STUCK, LEVEL_WARN, f->event_age_ms);
+    return problem_none(TRACE_HAS_READ);
+}
+
+static struct problem judge_waiting(const struct figures *f)
+{
+    const struct reader *journal = &f->events_reader;
+    int64_t empty_ms = journal->changed_ms > 0 ? f->now_ms - journal->changed_ms : -1;
+
+    if (journal->malformed)
+        return problem_unknown(NO_JOURNAL_LINE);
+    if (journal->state == READER_WAITING)
+        return problem_unknown(JOURNAL_MISSING);
+    /* Nobody writes to files that a rotation has created. */
+    if (journal->writer != WRITER_THERE && empty_ms >= f->settings->stale_ms)
+        return problem_halt(f, JOURNAL_STAYS_EMPTY, LEVEL_CRIT, empty_ms);
+    return problem_unknown(NOTHING_READ);
+}
+
+static struct problem judge_live(const struct figures *f)
+{
+    if (f->ahead_ms > MINUTE_MS) /* the end of the tracker would go unnoticed */
+        return problem_unknown(CLOCKS_DISAGREE);
+    if (f->ahead_ms > 0)
+        return problem_none(CLOCKS_DISAGREE);
+    return problem_none(EVENT_IS_RECENT);
+}
+
+static struct problem judge_idle(const struct figures *f)
+{
+    if (f->lag.messages > 0 && f->event_age_ms >= 0 && f->lag.age_ms > f->event_age_ms)
+        return problem_none(LAG_IS_OLDER);
+    return problem_none(IDLE);
+}
+
+/* It may be there for the case that another one fails, or somebody has started one too many. Its
+ * orders remain those of the time at which it lost its partitions. */
+static struct problem judge_standby(const struct figures *f)
+{
+    int64_t age_ms = f->now_ms - f->flow->log.revoked_ms;
+
+    if (age_ms < PROBLEM_RECENT_MS)
+        return problem_halt(f, REPLACED_BY_ANOTHER, LEVEL_WARN, age_ms);
+    return problem_halt(f, STANDS_BY, LEVEL_OK, age_ms);
+}
+
+static struct problem judge_quiet(const struct figures *f)
+{
+    if (f->log_metrics && f->log_metrics->has_no_partition && f->kafka_down_ms < 0)
+        return judge_standby(f);
+    if (f->event_age_ms < 0)
+        return problem_unknown(NO_EVENT_NO_LAG);
+    if (f->log_age_ms < 0 && f->log_reader.state == READER_WAITING)
+        return problem_unknown(NO_LOG);
+    if (f->log_age_ms < 0 || f->log_reader.state == READER_NONE)
+        return problem_none(NO_LOG);
+    return problem_halt(f, QUIET_WITHOUT_LAG, LEVEL_WARN, f->event_age_ms);
+}
+
+static struct problem judge_stuck(const struct figures *f)
+{
+    int64_t age_ms = f->event_age_ms < 0 ? f->processor.head_ms : f->event_age_ms;
+    enum level level = LEVEL_CRIT;
+
+    if (f->processor_down_ms >= 0) /* the rule `processor` has the cause */
+        level = LEVEL_WARN;
+    if (f->flow->is_watched) {
+        if (age_ms < 5 * MINUTE_MS) /* some programs commit only every few minutes */
+            level = LEVEL_WARN;
+        return problem_halt(f, WATCHED_GROUP_STUCK, level, age_ms);
+    }
+    if (f->errors_60s > 0)
+        return problem_halt(f, STUCK_WITH_ERROR, level, age_ms);
+    return problem_halt(f, STUCK, level, age_ms);
+}
+
+static struct problem judge_state(const struct figures *f)
+{
+    int64_t sign_ms = figures_min_known(f->log_age_ms, f->event_age_ms);
+
+    switch (f->state) {
+    case FLOW_WAITING:
+        return judge_waiting(f);
+    case FLOW_LIVE:
+        return judge_live(f);
+    case FLOW_IDLE:
+        return judge_idle(f);
+    case FLOW_QUIET:
+        return judge_quiet(f);
+    case FLOW_STUCK:
+        return judge_stuck(f);
+    case FLOW_STOPPED:
+        return problem_halt(f, STOPPED, LEVEL_CRIT, f->stop_age_ms);
+    case FLOW_GONE:
+        return problem_halt(f, KILLED, LEVEL_CRIT, MAX(f->gone_age_ms, sign_ms));
+    case FLOW_STALE:
+        break;
+    }
+    return problem_halt(f, NO_SIGN, LEVEL_CRIT, sign_ms);
+}
+
+static struct problem judge_signs(const struct figures *f)
+{
+    bool is_certain = f->state == FLOW_LIVE || f->state == FLOW_STOPPED || f->state == FLOW_GONE;
+    bool is_unreadable = rule_failed_reader(f) != NULL;
+    bool has_no_event = f->state == FLOW_IDLE || f->state == FLOW_STUCK;
+
+    if (is_unreadable && !is_certain)
+        return problem_unknown(FILE_UNREADABLE);
+    if (f->services && f->state < FLOW_STOPPED)
+        return judge_trace(f);
+    /* The rule `processor` says whether orders wait too long for a watched group. */
+    if (rule_watch_report(f) && has_no_event && f->lag.messages > 0)
+        return problem_none(WATCHED_GROUP_HAS_LAG);
+    /* The tracker seems to be alive, but its flow broke off without any log line. */
+    if (f->silence_ms >= 0 && f->state < FLOW_STUCK && !is_unreadable)
+        return problem_halt(f, FLOW_BROKE_OFF, LEVEL_WARN, f->event_age_ms);
+    return judge_state(f);
+}
+
+static struct problem judge(const struct figures *f)
+{
+    struct problem p = judge_signs(f);
+
+    p.counts = p.level != LEVEL_OK;
+    if (p.level >= LEVEL_WARN) /* a stop is final, and a silence has lasted long enough */
+        p.at_once = p.level;
+    return p;
+}
+
+/* ---- in words ---- */
+
+/* Advice names programs without a path: it is also read where they are installed, and on the
+ * page. */
+#define START     "start it again"
+#define UNHANDLED "No order has been handled"
+
+static const struct {
+    const char *what, *remedy;
+} fixed_words[] = {
+    [STANDS_BY] = {"stands by: another tracker of the group gets all orders", ""},
+    [TRACE_HAS_NO_RECORD] = {"no record yet", ""},
+    [NOTHING_READ] = {"nothing read yet", ""},
+    [NO_EVENT_NO_LAG] = {"no event yet, lag unknown", ""},
+    [NO_LOG] = {"whether orders wait is unknown without a log: name it with --log", ""},
+    [FLOW_BROKE_OFF] = {UNHANDLED, ""},
+    [QUIET_WITHOUT_LAG] = {UNHANDLED, "whether some wait is unknown"},
+    [REPLACED_BY_ANOTHER] = {"Another tracker of the group has got all orders",
+                             "if it should not run, end it: pwdx $(pgrep -x tracker) lists the "
+                             "folders of those on its machine"},
+    [WATCHED_GROUP_STUCK] = {"The group has committed nothing", ""},
+    [STUCK_WITH_ERROR] = {UNHANDLED, ""},
+    [STUCK] = {UNHANDLED, ""},
+    [TRACE_STUCK] = {"The trace has read nothing", ""},
+    [JOURNAL_STAYS_EMPTY] = {"The journal has been empty", START},
+    [KILLED] = {"The tracker was killed or has crashed and has not run", START},
+    [STOPPED] = {"", START},
+    [NO_SIGN] = {"There has been no sign of the tracker", START},
+};
+
+static const char *why_idle(const struct figures *f)
+{
+    if (f->lag.messages < 0)
+        return "idle: no partition assigned";
+    if (f->lag.messages > 0)
+        return "orders wait, for less than a minute";
+    return "idle: no order waits";
+}
+
+static void word_figures(const struct figures *f, enum kind kind, struct strbuf *what)
+{
+    struct text_buffer age = format_duration(f->event_age_ms);
+
+    if (kind == EVENT_IS_RECENT)
+        strbuf_addf(what, "last event %s ago", age.text);
+    if (kind == CLOCKS_DISAGREE)
+        strbuf_addf(what, "clocks disagree: last event %s ahead",
+                    format_duration(f->ahead_ms).text);
+    if (kind == LAG_IS_OLDER)
+        strbuf_addf(what, "last event %s ago; %s ago the lag was %" PRId64, age.text,
+                    format_duration(f->lag.age_ms).text, f->lag.messages);
+    if (kind == IDLE)
+        strbuf_adds(what, why_idle(f));
+    if (kind == WATCHED_GROUP_HAS_LAG)
+        strbuf_addf(what, "the lag of the group is %s", format_count(f->lag.messages).text);
+    if (kind == TRACE_HAS_READ)
+        strbuf_addf(what, "last record read %s ago", age.text);
+    if (kind == FILE_UNREADABLE)
+        strbuf_addf(what, "%.400s cannot be read", rule_failed_reader(f)->path);
+    if (kind == NO_JOURNAL_LINE)
+        strbuf_addf(what, "%" PRIu64 " lines read, none is a journal line",
+                    f->events_reader.malformed);
+    if (kind == JOURNAL_MISSING)
+        strbuf_addf(what, "%.400s not found", f->events_reader.path);
+    if (kind == STOPPED)
+        strbuf_adds(what, f->has_failed ? "The tracker has ended with an error and has not run"
+                                        : "The tracker was stopped and has not run");
+}
+
+static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
+{
+    const struct tracker_log *log = &f->flow->log;
+    enum kind kind = (enum kind)p->kind;
+
+    if (fixed_words[kind].what) {
+        strbuf_adds(&w->what, fixed_words[kind].what);
+        strbuf_adds(&w->remedy, fixed_words[kind].remedy);
+    }
+    word_figures(f, kind, &w->what);
+    if (p->level == LEVEL_OK)
+        rule_add_members(f, "; ", &w->what);
+    w->is_plain = kind == STANDS_BY;
+
+    if (kind == REPLACED_BY_ANOTHER)
+        strbuf_adds(&w->cause, log->others);
+    if (kind == STUCK_WITH_ERROR)
+        strbuf_adds(&w->cause, log->error);
+    if (kind == STOPPED)
+        strbuf_adds(&w->cause, log->failure);
+
+    if (kind == FLOW_BROKE_OFF)
+        strbuf_addf(&w->remedy, "before, there were %s/s%s",
+                    format_rate(f->rate_before_silence).text,
+                    f->writer == WRITER_THERE ? ", and the tracker runs" : "");
+    if (kind == WATCHED_GROUP_STUCK)
+        rule_add_members(f, "", &w->remedy);
+    if (kind == STUCK || kind == TRACE_STUCK)
+        strbuf_addf(&w->remedy, "the log says more: %s", f->log_reader.path);
+}
+
+const struct health_rule rule_freshness = {
+    .name = "freshness", .subject = "no new order is recorded", .judge = judge, .word = word};

@@ -1,0 +1,228 @@
+/* Do the orders flow as usual? history/incidents finds the incidents. With monitor.incidents, one
+ * that has not ended is an alarm of this rule or a note. Refusals have the rule `dlq`. */
+
+#include "monitor/health/incident_alarm.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "base/utf8.h"
+#include "history/incidents/incident_words.h"
+#include "monitor/health/finding.h"
+#include "monitor/health/rules/shared.h"
+#include "text/plural.h"
+
+enum kind {
+    AS_USUAL,
+    SILENCE_UNSEEN,
+    LATEST_UNKNOWN,
+    PARTIAL,
+    INCIDENT,    /* `value` is the number of the others that it speaks for */
+    SILENT_STEP, /* only hidden, and with a status */
+};
+
+static bool can_judge(const struct figures *f)
+{
+    if (!f->incidents || f->settings->incidents == INCIDENTS_IGNORE)
+        return false;
+    return f->incidents->is_current && completeness_can_judge(&f->completeness);
+}
+
+static bool reads(const struct service *v, const char *topic)
+{
+    ARRAY_EACH (name, &v->topics)
+        if (strcmp(*name, topic) == 0)
+            return true;
+    return false;
+}
+
+/* The rule `services` then names the cause. */
+static bool waits_for_stuck_service(const struct figures *f, const struct incident *i)
+{
+    const struct order_summary *orders = f->order_summary;
+
+    if (!f->services || i->kind != INCIDENT_SILENCE || i->row == INCIDENT_NEW_ORDERS)
+        return false;
+    for (int row = 0; row < orders->status_count; row++) {
+        if (!incident_step_follows(orders, row, i->row))
+            continue;
+        ARRAY_EACH (v, &f->services->all) {
+            if (v->state != GROUP_KEEPS_UP && reads(v, orders->statuses[row].topic))
+                return true;
+        }
+    }
+    return false;
+}
+
+static bool is_alarm(const struct figures *f, const struct incident *i)
+{
+    return i->state == INCIDENT_ONGOING && !waits_for_stuck_service(f, i);
+}
+
+int incident_alarm_count(const struct figures *f, enum incident_kind kind)
+{
+    int count = 0;
+
+    if (!can_judge(f))
+        return -1;
+    ARRAY_EACH (i, &f->incidents->all)
+        count += i->kind == kind && is_alarm(f, i);
+    return count;
+}
+
+static struct problem judge_incident(const struct figures *f, const struct incident *i)
+{
+    struct problem p = {INCIDENT, .since_ms = i->began_ms, .count = i->count, .incident = i};
+
+    if (f->settings->incidents == INCIDENTS_WARN)
+        p.level = LEVEL_WARN;
+    if (i->kind == INCIDENT_SILENCE)
+        p.count = llround(i->usual) - i->count;
+    p.is_repeat = !is_alarm(f, i);
+    p.reported_until_ms = i->began_ms + WEEK_MS;
+    return p;
+}
+
+/* The newest alarm speaks for all. Without one, the result has no incident. */
+static struct problem judge_newest(const struct figures *f)
+{
+    struct problem p = problem_none(*f->incidents->blind ? SILENCE_UNSEEN : AS_USUAL);
+
+    ARRAY_EACH (i, &f->incidents->all) {
+        if (!is_alarm(f, i))
+            continue;
+        if (p.incident)
+            p.value++;
+        else
+            p = judge_incident(f, i);
+    }
+    p.counts = p.level >= LEVEL_WARN;
+    return p;
+}
+
+static struct problem judge(const struct figures *f)
+{
+    if (f->settings->incidents != INCIDENTS_WARN || !f->incidents)
+        return PROBLEM_ABSENT;
+    if (!completeness_can_judge(&f->completeness))
+        return problem_unknown(PARTIAL);
+    if (!can_judge(f))
+        return problem_unjudged(LATEST_UNKNOWN);
+    return judge_newest(f);
+}
+
+static bool is_silence_over(const struct incidents *all, const char *label)
+{
+    ARRAY_EACH (i, &all->all)
+        if (i->kind == INCIDENT_SILENCE && i->label && strcmp(i->label, label) == 0)
+            return i->state == INCIDENT_OVER;
+    return false;
+}
+
+static void split(const struct figures *f, struct problem_parts *out)
+{
+    out->is_blind = !can_judge(f);
+    if (out->is_blind)
+        return;
+    ARRAY_EACH (i, &f->incidents->all) {
+        if (i->state == INCIDENT_ONGOING)
+            *array_add(&out->present) = judge_incident(f, i);
+        if (i->state == INCIDENT_UNREPORTED)
+            *array_add(&out->hidden) = judge_incident(f, i);
+    }
+    /* A silent step that is not listed may have turned out to be the effect of another incident. */
+    for (int row = 0; out->present.count > 0 && row < f->order_summary->status_count; row++) {
+        const struct status_summary *step = &f->order_summary->statuses[row];
+
+        if (!is_silence_over(f->incidents, step->label))
+            *array_add(&out->hidden) = (struct problem){SILENT_STEP, .status = step};
+    }
+}
+
+/* ---- in words ---- */
+
+/* These texts reach /health and the chat, so they name no value of a single customer. */
+static void add_common(const struct incident *i, struct strbuf *out)
+{
+    for (const struct common_value *v = i->common.items; v < i->common.items + i->common.count;
+         v++) {
+        if (v->is_impersonal) {
+            strbuf_adds(out, "; ");
+            common_value_add_text(v, i->common.is_sample, out);
+            return;
+        }
+    }
+}
+
+static void word_incident(const struct incident *i, int others, struct problem_words *w)
+{
+    incident_add_what(i, &w->what);
+    if (*w->what.data >= 'a' && *w->what.data <= 'z')
+        *w->what.data = (char)(*w->what.data - 'a' + 'A');
+    incident_add_usual(i, &w->cause);
+    add_common(i, &w->cause);
+    if (others > 0)
+        strbuf_addf(&w->cause, "; %d more incident%s", others, PLURAL_S(others));
+    strbuf_adds(&w->remedy, "see monitor incidents");
+}
+
+static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
+{
+    (void)f;
+    switch ((enum kind)p->kind) {
+    case AS_USUAL:
+        strbuf_adds(&w->what, "orders flow as usual");
+        break;
+    case SILENCE_UNSEEN:
+        strbuf_adds(&w->what, "no unusual failures; a silence cannot be seen");
+        break;
+    case LATEST_UNKNOWN:
+        strbuf_adds(&w->what, "the latest orders are not known");
+        break;
+    case PARTIAL:
+        strbuf_adds(&w->what, WORDS_PARTIAL);
+        break;
+    case INCIDENT:
+        word_incident(p->incident, (int)p->value, w);
+        break;
+    case SILENT_STEP:
+        break;
+    }
+}
+
+static void name_part(const struct problem *p, struct problem_names *out)
+{
+    const struct incident *i = p->incident;
+
+    if (!i) {
+        strbuf_addf(&out->key, "incidents/%s/%s", incident_kind_names[INCIDENT_SILENCE],
+                    p->status->label);
+        return;
+    }
+    strbuf_addf(&out->key, "incidents/%s/%s", incident_kind_names[i->kind],
+                i->label ? i->label : "");
+    if (i->kind == INCIDENT_FAILURES)
+        strbuf_addf(&out->name, "unusually many orders reach the status %s", i->label);
+    else if (i->label)
+        strbuf_addf(&out->name, "orders do not reach the status %s", i->label);
+    else
+        strbuf_adds(&out->name, "new orders do not come");
+    strbuf_addc(&out->list, '?');
+    if (!incident_add_address(i, &out->list))
+        strbuf_reset(&out->list);
+}
+
+bool incident_alarm_note(const struct figures *f, struct note *note)
+{
+    struct problem p;
+
+    if (f->settings->incidents != INCIDENTS_NOTE || !can_judge(f))
+        return false;
+    p = judge_newest(f);
+    if (p.incident)
+        utf8_copy(note->text, sizeof(note->text), finding_of(f, HEALTH_INCIDENTS, &p).text);
+    return p.incident != NULL;
+}
+
+const struct health_rule rule_incidents = {
+    .name = "incidents", .judge = judge, .word = word, .split = split, .name_part = name_part};

@@ -1,0 +1,177 @@
+/* How long after they were made are the orders handled? What has kept them waiting is still named
+ * for 15 minutes. */
+
+#include "monitor/health/rules/shared.h"
+
+#include <math.h>
+
+#define LATENCY_MS ((FIGURES_MINUTE + 1) * INT64_C(1000)) /* so old is the oldest latency in p99 */
+
+enum kind {
+    IN_TIME,
+    IN_TIME_AGAIN,
+    COMMITTED_WITHIN,
+    BACKLOG_OF_THE_START,
+    TOO_FEW,
+    DELAYED,
+    WERE_DELAYED,
+    WAS_OUTAGE,
+};
+
+/* Of the last minute, or in a slow flow of the last orders; -1 if there are too few. */
+static int64_t latency_of(const struct figures *f)
+{
+    return f->latency.p99 >= 0 ? f->latency.p99 : f->latency_last;
+}
+
+/* Orders that are older than the tracker's run waited for its start. Their latency says nothing
+ * about the tracker, for instance at its first contact with a topic. */
+static bool is_backlog_of_start(const struct figures *f)
+{
+    if (f->latency.p99 < 0 || f->start_age_ms < 0)
+        return false;
+    return f->is_backlog || f->start_age_ms < LATENCY_MS;
+}
+
+/* After an outage, the late orders stay in the percentiles for a while. The delay is over when
+ * nothing waits any longer, or so many orders in a row are in time that it is no chance. */
+static bool is_delay_over(const struct figures *f)
+{
+    if (f->lag.messages == 0 && f->lag.age_ms < f->event_age_ms)
+        return true;
+    return (double)f->flow->in_time * f->late_share >= 3;
+}
+
+static struct problem judge_present(const struct figures *f)
+{
+    int64_t latency_ms = latency_of(f);
+    enum level level = LEVEL_OK;
+    struct delay delay;
+
+    if (latency_ms < 0)
+        return problem_unknown(TOO_FEW);
+    if (latency_ms > f->settings->latency_warn_ms)
+        level = LEVEL_WARN;
+    if (latency_ms > f->settings->latency_crit_ms)
+        level = LEVEL_CRIT;
+    if (level > LEVEL_OK && is_backlog_of_start(f))
+        return problem_none(BACKLOG_OF_THE_START);
+    if (f->flow->is_watched) /* other programs commit only every few seconds */
+        return problem_none(COMMITTED_WITHIN);
+    if (level == LEVEL_OK)
+        return problem_none(IN_TIME);
+    if (is_delay_over(f))
+        return problem_none(IN_TIME_AGAIN);
+    delay = delays_latest(&f->flow->delays, f->now_ms, 0);
+    if (!delay.first_ms)
+        return problem_halt(f, DELAYED, level, latency_ms);
+    return problem_halt(f, DELAYED, level, f->now_ms - delay.first_ms);
+}
+
+/* True if the period is recent, was no mere moment, and has made orders late. */
+static bool has_delayed(const struct figures *f, const struct period *p)
+{
+    if (!period_is_recent(p, f->now_ms) || p->last_ms - p->first_ms < TRACKER_LOG_OUTAGE_MS)
+        return false;
+    return f->flow->late.last_ms >= p->first_ms;
+}
+
+static struct problem past_alarm(enum kind kind, int64_t first_ms, int64_t last_ms)
+{
+    struct problem p = problem_alarm(kind, LEVEL_WARN, first_ms);
+
+    p.until_ms = last_ms;
+    p.is_symptom = true;
+    return p;
+}
+
+/* Returns `present` if nothing has delayed the orders lately. */
+static struct problem judge_past(const struct figures *f, struct problem present)
+{
+    const struct period *outage = &f->flow->log.outage;
+    const struct period *late = &f->flow->late;
+    struct delay when;
+
+    if (period_is_recent(outage, f->now_ms)) {
+        if (!*outage->why || !has_delayed(f, outage))
+            return present;
+        return past_alarm(WAS_OUTAGE, outage->first_ms, outage->last_ms);
+    }
+    if (late->count * 100 <= f->quarter.received) /* a few slow orders are no delay */
+        return present;
+    if (!has_delayed(f, late))
+        return present;
+    when = delays_latest(&f->flow->delays, f->now_ms, TRACKER_LOG_OUTAGE_MS);
+    if (when.last_ms < late->first_ms) /* the late orders are spread evenly */
+        return past_alarm(WERE_DELAYED, late->first_ms, late->last_ms);
+    return past_alarm(WERE_DELAYED, when.first_ms, when.last_ms);
+}
+
+static struct problem judge(const struct figures *f)
+{
+    struct problem present;
+
+    if (f->services)
+        return PROBLEM_ABSENT;
+    present = judge_present(f);
+    if (present.level >= LEVEL_WARN || f->tracker_count || f->flow->is_watched)
+        return present;
+    return judge_past(f, present);
+}
+
+/* ---- in words ---- */
+
+#define CAUGHT_UP "the tracker has now caught up; the warning ends 15 minutes after that time"
+
+/* In a steady flow, some orders always wait. */
+static bool is_caught_up(const struct figures *f)
+{
+    if (f->lag.messages == 0)
+        return true;
+    return f->flow->in_time >= 3 && (double)f->lag.messages <= 2 + 2 * f->rate_10s;
+}
+
+static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
+{
+    struct text_buffer latency = format_latency(latency_of(f));
+
+    switch ((enum kind)p->kind) {
+    case IN_TIME:
+        strbuf_addf(&w->what, "orders are handled within %s", latency.text);
+        break;
+    case IN_TIME_AGAIN:
+        strbuf_adds(&w->what, "the newest orders are in time");
+        break;
+    case COMMITTED_WITHIN:
+        strbuf_addf(&w->what, "orders are committed within %s", latency.text);
+        break;
+    case BACKLOG_OF_THE_START:
+        strbuf_adds(&w->what, "orders from before the start are processed");
+        break;
+    case TOO_FEW:
+        strbuf_adds(&w->what, "too few orders so far");
+        break;
+    case DELAYED:
+        strbuf_adds(&w->what, "Orders are delayed");
+        strbuf_addf(&w->cause, "they are handled %s after they were made", latency.text);
+        if (isfinite(f->processor.handler_ms))
+            strbuf_addf(&w->cause, ", the handler takes %s",
+                        format_latency(llround(f->processor.handler_ms)).text);
+        rule_add_workers_remedy(f, &w->remedy);
+        break;
+    case WERE_DELAYED:
+        strbuf_adds(&w->what, "Orders were delayed");
+        if (is_caught_up(f))
+            strbuf_adds(&w->cause, CAUGHT_UP);
+        break;
+    case WAS_OUTAGE:
+        strbuf_adds(&w->what, f->flow->log.outage.why);
+        strbuf_adds(&w->cause, "orders were delayed afterwards");
+        if (is_caught_up(f))
+            strbuf_adds(&w->cause, ", but " CAUGHT_UP);
+        break;
+    }
+}
+
+const struct health_rule rule_latency = {
+    .name = "latency", .subject = "orders are delayed", .judge = judge, .word = word};

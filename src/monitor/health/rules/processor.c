@@ -1,0 +1,170 @@
+/* Does the user's handler process the orders? For a tracker that watches, the watched group is the
+ * handler. A trace has none. */
+
+#include "monitor/health/rules/shared.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+enum kind {
+    WORKS,
+    TRACKER_GONE,
+    NOT_REPORTED,
+    UNAVAILABLE,
+    ALL_ATTEMPTS_FAIL,
+    TOO_SLOW,
+    ONE_ORDER_WAITS,
+    WATCHERS_JUDGED_APART,
+    GROUP_IS_FINE,
+    GROUP_IS_NOT,
+};
+
+static struct problem judge_watched_group(const struct figures *f, const struct watch_report *r)
+{
+    enum level level = r->state == GROUP_STUCK ? LEVEL_CRIT : LEVEL_WARN;
+    struct problem p;
+
+    if (r->state == GROUP_KEEPS_UP)
+        return problem_none(GROUP_IS_FINE);
+    p = problem_halt(f, GROUP_IS_NOT, level, f->now_ms - r->since_ms);
+    p.at_once = level; /* it has lasted long enough */
+    return p;
+}
+
+/* Somebody may begin to watch a group because it has done nothing since the night. */
+static int64_t down_ms(const struct figures *f)
+{
+    int64_t longest_ms = f->processor_down_ms;
+
+    for (int i = 0; i < f->partition_count && f->flow->is_watched; i++) {
+        const struct partition *p = f->partitions[i].partition;
+        int64_t age_ms = p->record_ms > 0 ? f->now_ms - p->record_ms : 0;
+
+        if (f->partitions[i].lag > 0 && age_ms > longest_ms)
+            longest_ms = age_ms;
+    }
+    return longest_ms;
+}
+
+static struct problem judge_handler(const struct figures *f)
+{
+    if (f->state == FLOW_GONE)
+        return problem_unjudged(TRACKER_GONE);
+    if (f->processor_down_ms >= 0)
+        return problem_halt(f, UNAVAILABLE, LEVEL_CRIT, down_ms(f));
+    if (f->failing_ms > MINUTE_MS / 2 && f->lag.messages > 0)
+        return problem_halt(f, ALL_ATTEMPTS_FAIL, LEVEL_CRIT, f->failing_ms);
+    if (f->failing_ms >= 0)
+        return problem_halt(f, ALL_ATTEMPTS_FAIL, LEVEL_WARN, f->failing_ms);
+    if (f->processor.in_flight < 0)
+        return problem_unknown(NOT_REPORTED);
+    if (f->processor.head_ms < MINUTE_MS)
+        return problem_none(WORKS);
+    if (f->needs_workers) /* the order waits in the queue */
+        return problem_halt(f, TOO_SLOW, LEVEL_WARN, f->processor.head_ms);
+    return problem_halt(f, ONE_ORDER_WAITS, LEVEL_WARN, f->processor.head_ms);
+}
+
+static struct problem judge(const struct figures *f)
+{
+    const struct watch_report *report = rule_watch_report(f);
+
+    if (f->services)
+        return PROBLEM_ABSENT;
+    if (f->tracker_count && figures_watch_report(f, 0))
+        return problem_none(WATCHERS_JUDGED_APART);
+    if (report && f->state < FLOW_STOPPED && !f->flow->log.is_registry_down)
+        return judge_watched_group(f, report);
+    return judge_handler(f);
+}
+
+/* ---- in words ---- */
+
+static void word_works(const struct figures *f, struct strbuf *what)
+{
+    if (!isfinite(f->processor.handler_ms)) {
+        strbuf_addf(what, "%" PRId64 " in progress", f->processor.in_flight);
+        return;
+    }
+    strbuf_addf(what, "handler %s per order, %" PRId64 " waiting",
+                format_latency(llround(f->processor.handler_ms)).text, f->processor.waiting);
+    if (f->needs_workers)
+        strbuf_adds(what, "; ");
+    rule_add_workers_remedy(f, what);
+}
+
+static void word_one_order(const struct figures *f, struct problem_words *w)
+{
+    const struct processor_metrics *m = &f->processor;
+
+    if (m->in_flight > 0)
+        strbuf_adds(&w->what, "The handler has not answered for an order");
+    else /* it waits for something else */
+        strbuf_adds(&w->what, "An order has not been handled");
+    strbuf_adds(&w->remedy, "it is ");
+    if (*m->head_order)
+        strbuf_addf(&w->remedy, "%s ", m->head_order);
+    strbuf_addf(&w->remedy, "at offset %" PRId64 " of partition %" PRId64, m->head_offset,
+                m->head_partition);
+    rule_add_members(f, "; ", &w->remedy);
+}
+
+static void word_watched_group(const struct tracker_log *log, struct problem_words *w)
+{
+    if (log->watch.state == GROUP_STUCK)
+        strbuf_adds(&w->what, "Orders cannot be processed");
+    else
+        strbuf_adds(&w->what, "Orders have been waiting");
+    strbuf_adds(&w->cause, log->watch.why);
+    if (*log->others)
+        strbuf_addf(&w->cause, "; in the group: %s", log->others);
+}
+
+static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
+{
+    const struct tracker_log *log = &f->flow->log;
+
+    switch ((enum kind)p->kind) {
+    case WORKS:
+        word_works(f, &w->what);
+        break;
+    case TRACKER_GONE:
+        strbuf_adds(&w->what, "the tracker does not run");
+        break;
+    case NOT_REPORTED:
+        strbuf_adds(&w->what, f->log_reader.state == READER_NONE
+                                  ? "not reported: there is no log"
+                                  : "not reported: no metrics in the log yet");
+        break;
+    case UNAVAILABLE:
+        strbuf_adds(&w->what, "Orders cannot be processed");
+        strbuf_adds(&w->cause,
+                    *log->processor.why ? log->processor.why : "the handler is unavailable");
+        break;
+    case ALL_ATTEMPTS_FAIL:
+        strbuf_adds(&w->what, "The handler has processed no order");
+        strbuf_adds(&w->cause, log->retries.why);
+        break;
+    case TOO_SLOW:
+        strbuf_adds(&w->what, "The handler has been too slow");
+        strbuf_addf(&w->cause, "it takes %s per order",
+                    format_latency(llround(f->processor.handler_ms)).text);
+        rule_add_workers_remedy(f, &w->remedy);
+        break;
+    case ONE_ORDER_WAITS:
+        word_one_order(f, w);
+        break;
+    case WATCHERS_JUDGED_APART:
+        strbuf_adds(&w->what, "each tracker is judged by itself");
+        break;
+    case GROUP_IS_FINE:
+        strbuf_adds(&w->what, "the watched group is not stuck");
+        break;
+    case GROUP_IS_NOT:
+        word_watched_group(log, w);
+        break;
+    }
+}
+
+const struct health_rule rule_processor = {
+    .name = "processor", .subject = "orders wait for the handler", .judge = judge, .word = word};

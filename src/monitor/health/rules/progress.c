@@ -1,0 +1,198 @@
+/* Does the tracker get on in Kafka? It may not reach Kafka, read records twice, miss some, or fall
+ * behind. A trace must also know where the groups are. */
+
+#include "monitor/health/rules/shared.h"
+
+#include <inttypes.h>
+
+#include "text/plural.h"
+
+enum kind {
+    KEEPS_UP,
+    LAG_NOT_REPORTED,
+    KAFKA_UNAVAILABLE,
+    OFFSETS_RESET,
+    RECORDS_SKIPPED,
+    LAG_FROZEN,
+    LAG_GROWS,
+    TRACE_KEEPS_UP,
+    TRACE_CANNOT_DECODE,
+    TRACE_LACKS_ALL_ORDERS,
+    TRACE_LACKS_GROUPS,
+    TRACE_MISSED_RECORDS,
+};
+
+/* One topic that cannot be read is a note. Without any, the trace has nothing to judge by. */
+static bool lacks_all_orders(const struct service_summary *s)
+{
+    bool lacks_some = false;
+
+    ARRAY_EACH (t, &s->topics) {
+        if (t->is_dropped || t->role != TOPIC_ORDERS)
+            continue;
+        if (!*t->problem)
+            return false;
+        lacks_some = true;
+    }
+    return lacks_some;
+}
+
+static bool lacks_groups(const struct figures *f)
+{
+    bool has_just_started = f->start_age_ms >= 0 && f->start_age_ms <= MINUTE_MS;
+
+    if (!f->log_metrics || has_just_started)
+        return false;
+    return f->now_ms - f->groups_seen_ms > MINUTE_MS;
+}
+
+static struct problem judge_trace(const struct figures *f)
+{
+    const struct period *skips = &f->flow->log.skips;
+    bool runs = f->state < FLOW_STOPPED;
+
+    if (runs && f->processor_down_ms >= 0)
+        return problem_halt(f, TRACE_CANNOT_DECODE, LEVEL_CRIT, f->processor_down_ms);
+    if (runs && completeness_can_judge(&f->completeness) && lacks_all_orders(f->services))
+        return problem_halt(f, TRACE_LACKS_ALL_ORDERS, LEVEL_WARN,
+                            figures_age(f->now_ms, f->services->listed_ms));
+    if (runs && lacks_groups(f))
+        return problem_halt(f, TRACE_LACKS_GROUPS, LEVEL_WARN, f->now_ms - f->groups_seen_ms);
+    if (period_is_recent(skips, f->now_ms))
+        return problem_alarm(TRACE_MISSED_RECORDS, LEVEL_WARN, skips->first_ms);
+    if (f->lag.messages < 0)
+        return problem_unknown(LAG_NOT_REPORTED);
+    return problem_none(TRACE_KEEPS_UP);
+}
+
+static struct problem judge_reset(const struct figures *f)
+{
+    const struct period *again = &f->flow->repeated;
+    bool goes_on = f->is_rewound && f->lag.messages != 0;
+    struct problem p = problem_alarm(OFFSETS_RESET, goes_on ? LEVEL_CRIT : LEVEL_WARN, f->now_ms);
+
+    p.count = again->count;
+    if (again->count)
+        p.since_ms = again->first_ms;
+    return p;
+}
+
+static struct problem judge_lag(const struct figures *f)
+{
+    struct problem p;
+
+    if (f->lag.messages < 0)
+        return problem_unknown(LAG_NOT_REPORTED);
+    if (f->lag.is_frozen) {
+        p = problem_alarm(LAG_FROZEN, LEVEL_CRIT, 0);
+    } else if (f->lag.is_outpaced) {
+        p = problem_alarm(LAG_GROWS, LEVEL_WARN, 0);
+        p.count = f->lag.messages;
+    } else {
+        return problem_none(KEEPS_UP);
+    }
+    p.is_symptom = true;
+    return p;
+}
+
+static struct problem judge(const struct figures *f)
+{
+    const struct period *skips = &f->flow->log.skips;
+    struct problem p;
+
+    if (f->kafka_down_ms >= 0 && f->state != FLOW_GONE) {
+        p = problem_halt(f, KAFKA_UNAVAILABLE, LEVEL_CRIT, f->kafka_down_ms);
+        p.at_once = LEVEL_CRIT; /* the log says so: it is no guess from figures */
+        return p;
+    }
+    if (f->services)
+        return judge_trace(f);
+    if (f->is_rewound || period_is_recent(&f->flow->repeated, f->now_ms))
+        return judge_reset(f);
+    if (period_is_recent(skips, f->now_ms)) {
+        p = problem_alarm(RECORDS_SKIPPED, LEVEL_WARN, skips->first_ms);
+        p.count = skips->count;
+        return p;
+    }
+    return judge_lag(f);
+}
+
+/* ---- in words ---- */
+
+static void word_reset(const struct figures *f, const struct problem *p, struct problem_words *w)
+{
+    strbuf_addf(&w->what, "The group's offsets were reset: %s records have been processed again",
+                format_count(p->count).text);
+    if (p->level == LEVEL_CRIT)
+        strbuf_adds(&w->cause, "more follow");
+    strbuf_addf(&w->remedy,
+                "was anything done twice? jq -r 'select(.replay).order_id' %.400s lists them",
+                f->events_reader.path);
+}
+
+static void word_blind_trace(const struct figures *f, const char *what, struct problem_words *w)
+{
+    strbuf_adds(&w->what, what);
+    strbuf_addf(&w->remedy, "the log says more: %s", f->log_reader.path);
+}
+
+static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
+{
+    const struct tracker_log *log = &f->flow->log;
+    struct text_buffer lag = format_count(f->lag.messages);
+
+    switch ((enum kind)p->kind) {
+    case KEEPS_UP:
+        strbuf_addf(&w->what, "lag %" PRId64, f->lag.messages);
+        if (f->lag.trend)
+            strbuf_addf(&w->what, ", %s", trend_texts[f->lag.trend]);
+        break;
+    case LAG_NOT_REPORTED:
+        strbuf_adds(&w->what, "lag not reported");
+        if (f->log_reader.state == READER_NONE)
+            strbuf_adds(&w->what, ": there is no log");
+        break;
+    case KAFKA_UNAVAILABLE:
+        strbuf_adds(&w->what, log->is_unassigned ? "Kafka does not allow the tracker to read"
+                                                 : "Kafka is unavailable");
+        strbuf_adds(&w->cause, log->kafka.why);
+        break;
+    case OFFSETS_RESET:
+        word_reset(f, p, w);
+        break;
+    case RECORDS_SKIPPED:
+        strbuf_adds(&w->what, "Records have been lost or left out");
+        strbuf_addf(&w->cause, "%s (%s of them)", log->skips.why, format_count(p->count).text);
+        break;
+    case LAG_FROZEN:
+        strbuf_addf(&w->what, "%s%s orders wait, and none is handled",
+                    figures_may_lack_waiting(f) ? "at least " : "", lag.text);
+        break;
+    case LAG_GROWS:
+        strbuf_addf(&w->what, "More orders come than are handled: %s wait", lag.text);
+        rule_add_workers_remedy(f, &w->remedy);
+        break;
+    case TRACE_KEEPS_UP:
+        strbuf_addf(&w->what, "%s record%s not read yet", lag.text, PLURAL_S(f->lag.messages));
+        break;
+    case TRACE_CANNOT_DECODE:
+        strbuf_adds(&w->what, "The trace cannot read records");
+        strbuf_adds(&w->cause, log->processor.why);
+        break;
+    case TRACE_LACKS_ALL_ORDERS:
+        word_blind_trace(f, "The trace has been unable to read any topic with orders", w);
+        break;
+    case TRACE_LACKS_GROUPS:
+        word_blind_trace(f, "Kafka has not told where the groups are", w);
+        break;
+    case TRACE_MISSED_RECORDS:
+        strbuf_adds(&w->what, "Records have been missing from the trace");
+        strbuf_adds(&w->cause, log->skips.why);
+        break;
+    }
+}
+
+const struct health_rule rule_progress = {.name = "progress",
+                                          .subject = "the reading of Kafka is disturbed",
+                                          .judge = judge,
+                                          .word = word};

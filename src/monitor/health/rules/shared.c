@@ -1,0 +1,131 @@
+#include "monitor/health/rules/shared.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+#define BURST_SIGMAS 3.0
+
+/* The last minute reacts late: when 5 % begin to fail, they stay below 1 % of its orders for 12 s.
+ * But 10 seconds have so few orders that chance alone can exceed a limit. So a burst needs at least
+ * 20 orders, 5 bad ones, and more than three standard deviations above the limit. A slow flow never
+ * gets there and is judged by the minute. A burst lasts longer than the delay of the verdict, which
+ * therefore rises at once. */
+bool rule_is_burst(int64_t bad, int64_t received, double limit)
+{
+    double expected = limit * (double)received;
+
+    if (received < RULE_SAMPLE_MIN || bad < RULE_BURST_MIN)
+        return false;
+    return (double)bad > expected + BURST_SIGMAS * sqrt(expected * (1 - limit));
+}
+
+int64_t rule_count_refused(const struct figures *f, int64_t *still)
+{
+    int journal = f->is_part ? f->flow->number : -1;
+
+    return inbox_count_orders(f->inbox, f->flow->refused.first_ms, journal, still);
+}
+
+const struct reader *rule_failed_reader(const struct figures *f)
+{
+    if (f->events_reader.error)
+        return &f->events_reader;
+    return f->log_reader.error ? &f->log_reader : NULL;
+}
+
+const struct watch_report *rule_watch_report(const struct figures *f)
+{
+    if (f->services || f->tracker_count)
+        return NULL;
+    return figures_watch_report(f, 0);
+}
+
+/* ---- holes ---- */
+
+static bool has_hole(const struct figures *f)
+{
+    return f->completeness.has_hole && !f->is_part;
+}
+
+/* True if the records right after a commit may have their lines in the hole. One offset may be the
+ * marker of a transaction. */
+static bool may_wait_in_hole(const struct service_partition *p, int64_t until_ms)
+{
+    if (p->commit.offset < 0 || p->is_replaced || p->passed_ms > until_ms)
+        return false;
+    if (p->waiting > 0)
+        return p->oldest[0].offset > p->commit.offset + 1;
+    return p->commit.since_ms < until_ms || p->commit.end > p->commit.offset + 1;
+}
+
+bool rule_hole_hides_service(const struct figures *f, const struct service *v)
+{
+    if (!has_hole(f))
+        return false;
+    ARRAY_EACH (p, &v->partitions) {
+        if (may_wait_in_hole(p, f->completeness.hole_until_ms))
+            return true;
+    }
+    return false;
+}
+
+bool rule_hole_hides_services(const struct figures *f)
+{
+    if (!f->services)
+        return false;
+    ARRAY_EACH (v, &f->services->all) {
+        if (rule_hole_hides_service(f, v))
+            return true;
+    }
+    return false;
+}
+
+/* A tracker's recent refusals are counted without the store. */
+bool rule_hole_hides_refusals(const struct figures *f)
+{
+    if (!has_hole(f))
+        return false;
+    if (f->settings->refused_warn_ms)
+        return true;
+    return f->services && f->completeness.hole_until_ms > f->now_ms - PROBLEM_RECENT_MS;
+}
+
+bool rule_hole_hides_overdue(const struct figures *f)
+{
+    return has_hole(f) && f->order_summary && *f->order_summary->rules.overdue_after;
+}
+
+/* ---- words ---- */
+
+void rule_add_workers_remedy(const struct figures *f, struct strbuf *out)
+{
+    /* Twice as many as new orders need: those that wait have to be done, too. */
+    double needed = ceil(2 * f->arriving * f->processor.handler_ms / 1000);
+
+    if (!f->needs_workers)
+        return;
+    if (needed > (double)f->processor.workers)
+        strbuf_addf(
+            out, "it needs about %.0f workers and has %" PRId64 ": set processor.workers, restart",
+            needed, f->processor.workers);
+    else
+        strbuf_adds(out, "all workers are busy: raise processor.workers");
+}
+
+/* Who else is in the group may explain where orders are. */
+void rule_add_members(const struct figures *f, const char *before, struct strbuf *out)
+{
+    const struct tracker_log *log = &f->flow->log;
+    bool has_all =
+        log->metrics.assigned > 0 && log->metrics.assigned == log->metrics.topic_partitions;
+
+    if (!*log->others)
+        return;
+    strbuf_adds(out, before);
+    if (f->flow->is_watched)
+        strbuf_addf(out, "in the group: %s", log->others);
+    else if (has_all)
+        strbuf_addf(out, "also in the group, without orders: %s", log->others);
+    else
+        strbuf_addf(out, "also in the group: %s", log->others);
+}

@@ -1,0 +1,111 @@
+/* Do enough orders succeed? The last minute counts, or in a slow flow the last orders. A burst of
+ * failures counts at once. */
+
+#include "monitor/health/rules/shared.h"
+
+/* For the first three, `value` is the share that has succeeded, and `limit` the percentage that it
+ * is compared with. */
+enum kind { OF_BURST, OF_MINUTE, OF_LAST_ORDERS, TOO_FEW, ALL_RECOVERED, REFUSALS_UNKNOWN };
+
+static struct problem rate(const struct figures *f, enum kind kind, enum level level, double share)
+{
+    struct problem p = problem_alarm(kind, level, 0);
+
+    p.value = share;
+    p.limit = level == LEVEL_CRIT ? f->settings->success_crit : f->settings->success_warn;
+    return p;
+}
+
+static struct problem steady_rate(const struct figures *f)
+{
+    bool has_minute = f->minute.received >= RULE_SAMPLE_MIN;
+    double percent = 100.0 * (has_minute ? f->minute.success : f->success_last);
+    enum level level = LEVEL_OK;
+
+    if (percent < f->settings->success_warn)
+        level = LEVEL_WARN;
+    if (percent < f->settings->success_crit)
+        level = LEVEL_CRIT;
+    return rate(f, has_minute ? OF_MINUTE : OF_LAST_ORDERS, level, percent / 100.0);
+}
+
+static struct problem burst_rate(const struct figures *f)
+{
+    const struct figure_window *ten = &f->last_10s;
+    enum level level = LEVEL_OK;
+
+    if (rule_is_burst(ten->failed, ten->received, 1 - f->settings->success_warn / 100))
+        level = LEVEL_WARN;
+    if (rule_is_burst(ten->failed, ten->received, 1 - f->settings->success_crit / 100))
+        level = LEVEL_CRIT;
+    return rate(f, OF_BURST, level, ten->success);
+}
+
+static bool have_all_recovered(const struct figures *f)
+{
+    int64_t still;
+
+    if (!period_is_recent(&f->flow->refused, f->now_ms))
+        return false;
+    return rule_count_refused(f, &still) > 0 && still == 0;
+}
+
+static struct problem choose(const struct figures *f, struct problem steady, struct problem burst)
+{
+    if ((steady.level > LEVEL_OK || burst.level > LEVEL_OK) && have_all_recovered(f))
+        return problem_none(ALL_RECOVERED);
+    if (burst.level > steady.level)
+        return burst;
+    if (steady.kind == OF_LAST_ORDERS && f->last_count < RULE_SAMPLE_MIN)
+        return problem_unknown(TOO_FEW);
+    return steady;
+}
+
+static struct problem judge(const struct figures *f)
+{
+    struct problem burst;
+    struct problem p;
+
+    if (f->services)
+        return PROBLEM_ABSENT;
+    burst = burst_rate(f);
+    p = choose(f, steady_rate(f), burst);
+    if (p.level == LEVEL_OK && figures_may_lack_refusals(f))
+        return problem_unjudged(REFUSALS_UNKNOWN);
+    p.at_once = burst.level;
+    return p;
+}
+
+/* ---- in words ---- */
+
+static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
+{
+    const char *only = p->level > LEVEL_OK ? "Only " : "";
+    const char *went_well =
+        figures_only_takes(f) ? "were taken without a known refusal" : "have succeeded";
+    struct text_buffer share = format_percent(p->value);
+
+    switch ((enum kind)p->kind) {
+    case OF_BURST:
+    case OF_MINUTE:
+        strbuf_addf(&w->what, "%s%s of the orders %s in %d s (minimum %g %%)", only, share.text,
+                    went_well, p->kind == OF_BURST ? 10 : 60, p->limit);
+        break;
+    case OF_LAST_ORDERS:
+        strbuf_addf(&w->what, "%s%s of the last %d orders %s (minimum %g %%)", only, share.text,
+                    f->last_count, went_well, p->limit);
+        break;
+    case TOO_FEW:
+        strbuf_addf(&w->what, "too few records so far: %d", f->last_count);
+        break;
+    case ALL_RECOVERED:
+        strbuf_adds(&w->what, "all refused orders have been processed since");
+        break;
+    case REFUSALS_UNKNOWN:
+        strbuf_adds(&w->what, "refusals may be unknown");
+        break;
+    }
+}
+
+const struct health_rule rule_success = {
+    .name = "success", .subject = "too few orders succeed", .judge = judge, .word = word};
