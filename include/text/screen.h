@@ -57,12 +57,10 @@ int text_width(const char *bytes, size_t len, bool ascii);
  * from the end on. Parts are separated by ", " or by two blanks. */
 size_t text_parts(const char *text, int room, bool ascii);
 
-/* Line up the cells of several texts, each of which ends in a tab; what follows the last tab is
- * free. text_measure makes `widths` as large as the cells of a text; one wider than `max` moves
- * only its own row. When it knows all texts, text_align appends them, with blanks for the tabs. */
-#define TEXT_CELLS 8
-void text_measure(const char *text, int max, int widths[TEXT_CELLS]);
-void text_align(const char *text, const int widths[TEXT_CELLS], struct strbuf *out);
+/* Appends rows of cells that end in tabs, lined up, and returns the width of the widest. What
+ * follows the last tab of a row is free. A cell wider than `max` moves only its own row. Changes
+ * `rows`. */
+int text_align_rows(struct strbuf *rows, int max, struct strbuf *out);
 
 /* The screen as a grid of cells, which the terminal copies and a test compares. Text is clipped to
  * the grid and made safe for a terminal. */
@@ -109,7 +107,3 @@ void screen_mark_row(struct screen *s, struct rect r, int y);
 
 /* Appends the grid as text, one line per row, without trailing blanks. */
 void screen_text(const struct screen *s, struct strbuf *out);
-
-/* Appends rows of cells that end in tabs, lined up, and returns the width of the widest. A cell
- * wider than `max` moves only its own row. Changes `rows`. */
-int text_align_rows(struct strbuf *rows, int max, struct strbuf *out);

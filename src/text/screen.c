@@ -249,45 +249,52 @@ size_t text_parts(const char *text, int room, bool ascii)
     return len;
 }
 
-void text_measure(const char *text, int max, int widths[TEXT_CELLS])
+#define CELLS_MAX 8
+
+/* Makes `widths` as large as the cells of the row. */
+static void measure_row(const char *row, int max, int widths[CELLS_MAX])
 {
     const char *tab;
 
-    for (int i = 0; i < TEXT_CELLS && (tab = strchr(text, '\t')); i++, text = tab + 1) {
-        int width = text_width(text, (size_t)(tab - text), false);
+    for (int i = 0; i < CELLS_MAX && (tab = strchr(row, '\t')); i++) {
+        int width = text_width(row, (size_t)(tab - row), false);
 
-        widths[i] = width > widths[i] && width <= max ? width : widths[i];
+        if (width > widths[i] && width <= max)
+            widths[i] = width;
+        row = tab + 1;
     }
 }
 
-void text_align(const char *text, const int widths[TEXT_CELLS], struct strbuf *out)
+static void align_row(const char *row, const int widths[CELLS_MAX], struct strbuf *out)
 {
     const char *tab;
 
-    for (int i = 0; i < TEXT_CELLS && (tab = strchr(text, '\t')); i++, text = tab + 1) {
-        size_t len = (size_t)(tab - text);
-        int room = widths[i] - text_width(text, len, false);
+    for (int i = 0; i < CELLS_MAX && (tab = strchr(row, '\t')); i++) {
+        size_t len = (size_t)(tab - row);
+        int room = MAX(widths[i] - text_width(row, len, false), 0);
 
-        strbuf_add(out, text, len);
-        strbuf_addf(out, "%*s", room < 0 ? 2 : widths[i] ? room + 2 : 0, "");
+        strbuf_add(out, row, len);
+        if (widths[i] > 0 || len > 0) /* an empty column takes no room */
+            strbuf_addf(out, "%*s", room + 2, "");
+        row = tab + 1;
     }
-    strbuf_adds(out, text);
+    strbuf_adds(out, row);
 }
 
 int text_align_rows(struct strbuf *rows, int max, struct strbuf *out)
 {
     const char *end = strbuf_text(rows) + rows->len;
-    int widths[TEXT_CELLS] = {0};
+    int widths[CELLS_MAX] = {0};
     int widest = 0;
 
     for (size_t i = 0; i < rows->len; i++)
         rows->data[i] = rows->data[i] == '\n' ? '\0' : rows->data[i];
     for (const char *row = strbuf_text(rows); row < end; row += strlen(row) + 1)
-        text_measure(row, max, widths);
+        measure_row(row, max, widths);
     for (const char *row = strbuf_text(rows); row < end; row += strlen(row) + 1) {
         size_t from = out->len;
 
-        text_align(row, widths, out);
+        align_row(row, widths, out);
         while (out->len > from && out->data[out->len - 1] == ' ')
             strbuf_cut(out, out->len - 1);
         widest = MAX(widest, text_width(out->data + from, out->len - from, false));

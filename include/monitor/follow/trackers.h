@@ -59,7 +59,7 @@ bool trackers_poll_logs(struct trackers *t);
 
 /* The store has read this whole line of `file`; `parsed` is NULL if it is no journal line. The
  * tracker whose next line it is counts it. */
-void trackers_offer(void *trackers, const struct stat *file, struct file_line *line,
+void trackers_offer(void *self, const struct stat *file, struct file_line *line,
                     const struct journal_line *parsed);
 
 /* Says that the store has come to the end of the journals: see tail_leave_to_other. */

@@ -63,6 +63,9 @@ void panel_verdict_text(const struct view *v, struct strbuf *out);
 /* The keys that have an effect now, in the last row. */
 void panel_keys(struct screen *s, const struct view *v);
 
+/* Appends a line for each key, with what it does. */
+void panel_keys_add_help(const struct ui *ui, struct strbuf *out);
+
 /* ---- parts of panels ---- */
 
 /* The area inside the frame of a panel. In a small window there is no frame: a title takes the

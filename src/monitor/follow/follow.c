@@ -28,7 +28,8 @@
 #define LAST_MS  12000 /* for the rate of ten seconds */
 #define SLICE_MS 20
 
-_Static_assert(FILE_END_RECENT_MS > WINDOW_LONGEST * 1000, "the rules need all these seconds");
+_Static_assert(FILE_END_RECENT_MS > WINDOW_LONGEST * INT64_C(1000),
+               "the rules need all these seconds");
 
 /* ---- lines ---- */
 

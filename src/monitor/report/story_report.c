@@ -28,7 +28,7 @@ struct table {
     int (*offset_at)(int64_t ms);
     bool is_related; /* each row is an order, and not an event */
     bool is_short;
-    struct strbuf rows; /* cells for text_align */
+    struct strbuf rows; /* cells for text_align_rows */
     int64_t day;        /* of the last row, in local time */
     int64_t before_ms;  /* the time of the last row */
 };

@@ -274,7 +274,7 @@ void trace_story_add_headline(const struct trace_story *t, struct strbuf *out)
 /* ---- the table ---- */
 
 struct table {
-    struct strbuf rows; /* cells for text_align */
+    struct strbuf rows; /* cells for text_align_rows */
     int64_t day;        /* of the last row with a time, in local time */
     int (*offset_at)(int64_t ms);
     bool is_short; /* the services have rows of their own */

@@ -197,13 +197,11 @@ TEST(a_text_loses_whole_parts)
 
 static void assert_aligned(const char *first, const char *second, const char *expected)
 {
-    int widths[TEXT_CELLS] = {0};
+    LOCAL_STRBUF rows = {0};
     LOCAL_STRBUF out = {0};
 
-    text_measure(first, 40, widths);
-    text_measure(second, 40, widths);
-    text_align(first, widths, &out);
-    text_align(second, widths, &out);
+    strbuf_addf(&rows, "%s\n%s\n", first, second);
+    text_align_rows(&rows, 40, &out);
     assert_string_equal(out.data, expected);
 }
 
@@ -211,8 +209,8 @@ TEST(cells_are_below_each_other)
 {
     (void)state;
     assert_aligned("a\t\tlong cell\tend", "注文\t\tb\tthe last one is free",
-                   "a     long cell  end"
-                   "注文  b          the last one is free");
+                   "a     long cell  end\n"
+                   "注文  b          the last one is free\n");
 }
 
 TEST(a_very_long_cell_moves_only_its_own_row)
@@ -220,8 +218,8 @@ TEST(a_very_long_cell_moves_only_its_own_row)
     (void)state;
     assert_aligned("paid\t5.00\tann",
                    "waits for the answer of the warehouse in Rotterdam\t17.00\tbob",
-                   "paid  5.00   ann"
-                   "waits for the answer of the warehouse in Rotterdam  17.00  bob");
+                   "paid  5.00   ann\n"
+                   "waits for the answer of the warehouse in Rotterdam  17.00  bob\n");
 }
 
 int main(void)

@@ -64,7 +64,6 @@ void store_take_waits(struct store *s, int64_t status, int64_t orders);
 void store_take_overdue(struct store *s, int64_t status);
 
 void store_take_services(struct store *s, bool with_refusals);
-void store_take_fields(struct store *s);
 void store_take_inbox(struct store *s, enum store_scope scope);
 
 /* Packs the numbers of the orders of which a record waits for the service. */

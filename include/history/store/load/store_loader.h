@@ -138,7 +138,7 @@ int64_t store_files_unread(const struct store *s);
 /* Reads for the rest of the slice. Returns true if all files have been read. */
 bool store_read(struct store *s);
 
-/* ---- store_add_facts.c, store_add_offsets.c and store_add_words.c ---- */
+/* ---- store_add_facts.c and store_add_offsets.c ---- */
 
 /* Takes a line about a record. The tables have it only after store_facts_save. */
 void store_facts_add(struct store *s, const struct store_file *file, int64_t offset,
@@ -151,9 +151,6 @@ int64_t store_facts_order(struct store *s, const char *key);
 void offset_index_add(struct store *s, const struct fact *f, int64_t skipped, int64_t pack,
                       int64_t order);
 void offset_index_save(struct store *s);
-
-/* Files an order under other names. The table has that only after word_index_save. */
-void store_names_replace(struct store *s, int64_t order, const char *before, const char *now);
 
 /* ---- file_summaries.c ---- */
 

@@ -64,6 +64,24 @@ static void take_completeness(struct store *s, struct answers *a)
         completeness_is_whole(&a->completeness);
 }
 
+/* Finds where the orders lack the values of monitor.fields. */
+static void take_field_gaps(struct store *s, struct field_gaps *gaps)
+{
+    struct db_rows rows = db_select(
+        &s->db, "SELECT a, count FROM tallies WHERE kind = ? AND count > 0", DB_INT(TALLY_FIELDS));
+    unsigned filled = 0;
+
+    *gaps = (struct field_gaps){0};
+    while (s->options.fields->count > 0 && db_next(&rows)) {
+        unsigned fields = (unsigned)db_int(&rows);
+
+        filled |= fields;
+        gaps->empty_fields = ~filled;
+        if (!fields)
+            gaps->bare_orders += db_int(&rows);
+    }
+}
+
 void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t midnight_ms)
 {
     int64_t began_ms = clock_mono_ms(s->options.clock);
@@ -83,7 +101,7 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
         store_take_orders(s, midnight_ms);
         store_take_services(s, scope != STORE_NO_REFUSALS);
         store_take_inbox(s, scope);
-        store_take_fields(s);
+        take_field_gaps(s, &a->field_gaps);
         db_end(&s->db);
     }
     take_completeness(s, a);

@@ -5,12 +5,38 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "history/search/search_words.h"
 #include "history/summary/overdue.h"
 #include "story/story_names.h"
 #include "story/story_route.h"
 
-#define BATCH          200
-#define LOGS_MAX_BYTES 200
+#define BATCH            200
+#define LOGS_MAX_BYTES   200
+#define WORD_CHANGES_MAX 200000 /* they take 64 bytes each */
+
+struct filing {
+    struct word_changes *changes;
+    int64_t order;
+    bool adds;
+};
+
+static void file_word(void *self, const char *word)
+{
+    const struct filing *f = self;
+
+    word_index_change(f->changes, word, f->order, f->adds);
+}
+
+/* Files an order under the words of other names. The table has that only after word_index_save. */
+static void replace_names(struct store *s, int64_t order, const char *before, const char *now)
+{
+    if (strcmp(before, now) == 0)
+        return;
+    search_words_each(before, file_word, &(struct filing){&s->loader->words, order, false});
+    search_words_each(now, file_word, &(struct filing){&s->loader->words, order, true});
+    if (s->loader->words.all.count >= WORD_CHANGES_MAX)
+        word_index_save(&s->db, &s->loader->words);
+}
 
 /* Packs the logs of the order's records. */
 static void write_logs(const struct story *story, struct strbuf *logs)
@@ -185,12 +211,12 @@ static void save_order(struct store *s, struct deriving *d, int64_t order, bool 
         store_oldest_note(s, status, story->now.since_ms, story->id);
     }
     db_batch_add(&s->db, &d->rows, row + 1, sizeof(row) / sizeof(*row) - 1);
-    store_names_replace(s, order, old_names, names);
+    replace_names(s, order, old_names, names);
 }
 
 static void remove_order(struct store *s, int64_t order)
 {
-    store_names_replace(s, order, take_back(s, order), "");
+    replace_names(s, order, take_back(s, order), "");
     db_run(&s->db, "DELETE FROM order_rows WHERE n = ?", DB_INT(order));
 }
 

@@ -247,27 +247,52 @@ static bool is_touched(struct store *s, const struct store_file *row, struct sto
     return is_same;
 }
 
-/* Gives each row its file: first the unchanged ones, then the plain ones, then the rest. */
+static void pair(struct store_file *row, struct listed *l)
+{
+    row->file = l->now.file;
+    l->has_row = true;
+}
+
+/* The stamp shows that a file is as it was, so this reads nothing. */
+static void find_row_of_unchanged(struct store *s, struct listed *l)
+{
+    ARRAY_EACH (row, &s->loader->files) {
+        if (!row->file && row->journal == l->now.journal && row->stamp == l->now.stamp) {
+            pair(row, l);
+            return;
+        }
+    }
+}
+
+static void find_row_of_changed(struct store *s, struct listed *l, bool compares)
+{
+    ARRAY_EACH (row, &s->loader->files) {
+        if (row->file)
+            continue;
+        if (is_touched(s, row, &l->now, compares) || continues(row, &l->now)) {
+            pair(row, l);
+            return;
+        }
+    }
+}
+
+/* Gives each row its file. The surest evidence goes first, since a row takes only one file: while
+ * gzip works, the plain file and its unfinished copy both begin with the row's first line. */
 static void find_rows(struct store *s, struct listing *listing)
 {
-    for (int pass = 0; pass < 3; pass++) {
-        ARRAY_EACH (l, listing) {
-            if (pass == 1 && !l->has_row)
-                read_head(&l->now);
-            if (l->has_row || (pass > 0 && l->now.is_packed != (pass == 2)))
-                continue;
-            ARRAY_EACH (row, &s->loader->files) {
-                if (l->has_row || row->file)
-                    continue;
-                if (pass == 0)
-                    l->has_row = row->journal == l->now.journal && row->stamp == l->now.stamp;
-                else
-                    l->has_row =
-                        is_touched(s, row, &l->now, listing->compares) || continues(row, &l->now);
-                if (l->has_row)
-                    row->file = l->now.file;
-            }
-        }
+    ARRAY_EACH (l, listing)
+        find_row_of_unchanged(s, l);
+    ARRAY_EACH (l, listing) {
+        if (!l->has_row)
+            read_head(&l->now);
+    }
+    ARRAY_EACH (l, listing) {
+        if (!l->has_row && !l->now.is_packed)
+            find_row_of_changed(s, l, listing->compares);
+    }
+    ARRAY_EACH (l, listing) {
+        if (!l->has_row && l->now.is_packed)
+            find_row_of_changed(s, l, listing->compares);
     }
 }
 

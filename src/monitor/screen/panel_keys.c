@@ -1,0 +1,257 @@
+/* The bar of keys in the last row. Each key has a row in key_bar, which says when the bar shows it.
+ * What a key does is in ui.c. */
+
+#include "monitor/screen/panel.h"
+
+#include <string.h>
+
+/* When the bar shows a key. */
+enum {
+    /* What the screen shows. */
+    ON_LISTS = 1 << 0,
+    ON_WORK = 1 << 1,    /* a list that a key has opened */
+    ON_WAITING = 1 << 2, /* the page that waits for files */
+    ON_DETAIL = 1 << 3,
+    ON_STORY = 1 << 4,
+    ON_HELP = 1 << 5,
+    ON_ROWS = ON_LISTS | ON_WORK,
+    ON_PAGE = ON_DETAIL | ON_STORY | ON_HELP,
+
+    /* The user is entering a filter. */
+    ON_FILTER = 1 << 6,
+    FINDS = 1 << 7,       /* it also searches for orders */
+    ONLY_FILTER = 1 << 8, /* or it does not */
+
+    /* A dialog is open. */
+    IN_DIALOG = 1 << 9,
+    CAN_GO_ON = 1 << 10,
+    OUTDATED = 1 << 11,
+    ARMED = 1 << 12,
+
+    /* What the user can do with the rows. */
+    SORTS = 1 << 13,
+    DETAILS = 1 << 14,   /* Enter leads to orders, so another key has the details */
+    MARKS = 1 << 15,     /* refusals can be marked */
+    ACTS = 1 << 16,      /* refusals are shown, and the screen can act */
+    READ_ONLY = 1 << 17, /* or it cannot */
+    ONE_ORDER = 1 << 18, /* an order is shown, and the screen can act */
+
+    /* The rest holds only on the lists. */
+    RUNNING = 1 << 19,
+    PAUSED = 1 << 20,
+    HELD = 1 << 21,     /* the active list is neither paused nor follows the newest row */
+    READING = 1 << 22,  /* the monitor reads history */
+    SEVERAL = 1 << 23,  /* there are several trackers */
+    CYCLE = 1 << 24,    /* orders have a life cycle */
+    TRACE = 1 << 25,    /* the journal is that of a trace */
+    INCIDENT = 1 << 26, /* one goes on */
+    NO_INCIDENT = 1 << 27,
+    REFUSALS = 1 << 28, /* some are open, and another list is active */
+    NO_REFUSALS = 1 << 29,
+};
+
+/* The bar shows as many keys as fit, the most important first. */
+static const struct {
+    const char *key;
+    const char *label;
+    unsigned when;    /* a sum of the values above; 0: only in the help */
+    const char *help; /* NULL: another row has it */
+} key_bar[] = {
+    {"Ctrl+C", "Quit", ON_FILTER, NULL},
+    {"Enter", "Find orders, and keep the filter", FINDS, NULL},
+    {"Enter", "Keep the filter", ONLY_FILTER, NULL},
+    {"Esc", "Clear it", ON_FILTER, NULL},
+    {"y", "Yes", ARMED, NULL},
+    {"Enter", "Go on", CAN_GO_ON, NULL},
+    {"Esc", "Cancel", IN_DIALOG, NULL},
+    {"Tab", "With or without the outdated records", OUTDATED, NULL},
+    {"q", "Quit", ON_ROWS | ON_WAITING | ON_PAGE, "quit, as does Ctrl+C"},
+    {"Esc", "Back", ON_PAGE, NULL},
+    {"Esc", "Back", ON_WORK, "back to the row from which you came; or clear the filter"},
+    {"r", "Retry now", ON_WAITING, NULL},
+    {"?", "Help", ON_ROWS | ON_WAITING | ON_PAGE, "this page"},
+    {"Space", "Mark", MARKS, NULL},
+    {"S", "Send again", ACTS, NULL},
+    {"D", "Dismiss", ACTS, NULL},
+    {"C", "Close order", ONE_ORDER, NULL},
+    {"+", "Note", ONE_ORDER, NULL},
+    {"S", "Send (needs --act)", READ_ONLY, NULL},
+    {"j k", "Scroll", ON_PAGE, NULL},
+    {"b", "Skip history", READING, "stop reading older lines: totals stay minimums (>=)"},
+    {"Space", "Resume", PAUSED, NULL},
+    {"G", "Follow", HELD, NULL},
+    {"/", "Search", ON_LISTS, "show only rows with this text; Enter finds orders in all history"},
+    {"Enter", "Open", ON_ROWS, "the orders of this row, the story of this order, or the details"},
+    {"d", "Details", DETAILS, "the details of a cause, with its commands, or of a service"},
+    {"o", "Sort", SORTS, "sort the orders, the refusals or the partitions in another way"},
+    {"/", "Search", ON_WORK, NULL},
+    {"x", "Refused", REFUSALS, NULL},
+    {"h", "This order", ON_LISTS | ON_DETAIL, "the story of this row's order"},
+    {"i", "Incidents", INCIDENT, NULL},
+    {"s", "Services", TRACE, "the services; Enter lists the orders that one holds up"},
+    {"v", "Orders", CYCLE, "orders by status; Enter lists those of one, the oldest first"},
+    {"x", "Refused", NO_REFUSALS | ON_WORK, "the open refusals by cause; Enter lists those of one"},
+    {"a", "Verdict", ON_LISTS, "all alarms and notes in full, and what each rule has found"},
+    {"i", "Incidents", NO_INCIDENT, "when orders stopped coming, failed or were refused"},
+    {"f", "Only refused", ON_LISTS, "only refused events (log: WARN and ERROR); again: all"},
+    {"Space", "Pause", RUNNING, "pause the lists; again: resume"},
+    {"Tab", "List", ON_LISTS, "the next list; Shift+Tab: the previous one"},
+    {"t", "Trackers", SEVERAL, "the trackers, each with its health"},
+    {"j k", "", 0, "move down and up (also arrows, PgDn, PgUp)"},
+    {"g G", "", 0, "the oldest row, and the newest; of orders the first and the last"},
+    {"n N", "Next", ON_DETAIL | ON_STORY, "next and previous row, within the details too"},
+    {"z", "Zoom", ON_LISTS, "show the list on the whole screen"},
+    {"w", "Write", ON_LISTS | ON_PAGE, "write the screen into a file"},
+    {"y", "Copy", ON_ROWS | ON_DETAIL | ON_STORY, "copy the row to the clipboard"},
+    {"r", "Redraw", ON_LISTS, "look for the files again and redraw (also Ctrl+L)"},
+    {"m", "Mouse", ON_LISTS, "turn the mouse wheel on or off"},
+};
+
+#define KEYS (sizeof(key_bar) / sizeof(key_bar[0]))
+
+static unsigned in_dialog(const struct dialog *d)
+{
+    unsigned now = IN_DIALOG;
+
+    if (d->step == DIALOG_ARMED)
+        now |= ARMED;
+    if (d->step == DIALOG_NOTE && d->question.len > 0)
+        now |= CAN_GO_ON;
+    if (d->step == DIALOG_NOTE && d->has_outdated)
+        now |= OUTDATED;
+    return now;
+}
+
+static unsigned with_refusals(const struct ui *ui)
+{
+    return ui->can_act ? ACTS : READ_ONLY;
+}
+
+static unsigned in_worklist(const struct ui *ui)
+{
+    const struct list_row *row = worklist_row(ui->work);
+    bool lists_refusals = ui->work->kind == WORKLIST_REFUSALS;
+    unsigned now = ON_WORK;
+
+    if (*worklist_sort_name(ui->work))
+        now |= SORTS;
+    if (lists_refusals || (row && row->refusal))
+        now |= with_refusals(ui);
+    if (lists_refusals && ui->can_act)
+        now |= MARKS;
+    return now;
+}
+
+static unsigned in_story(const struct ui *ui)
+{
+    unsigned now = ON_STORY;
+
+    if (ui->can_act)
+        now |= ONE_ORDER;
+    if (ui->story_is_refused)
+        now |= with_refusals(ui);
+    return now;
+}
+
+static bool leads_to_refusals(const struct view *v)
+{
+    return v->ui->panel != PANEL_REFUSED && v->figures->inbox && v->figures->inbox->entry_count > 0;
+}
+
+static bool has_incident(const struct figures *f)
+{
+    for (size_t i = 0; f->incidents && i < f->incidents->all.count; i++)
+        if (f->incidents->all.items[i].state == INCIDENT_ONGOING)
+            return true;
+    return false;
+}
+
+/* What the shop has to show decides which keys lead anywhere. */
+static unsigned in_shop(const struct view *v)
+{
+    const struct figures *f = v->figures;
+    unsigned now = 0;
+
+    now |= has_incident(f) ? INCIDENT : NO_INCIDENT;
+    now |= leads_to_refusals(v) ? REFUSALS : NO_REFUSALS;
+    if (v->ui->is_trace)
+        now |= TRACE;
+    if (f->tracker_count > 1)
+        now |= SEVERAL;
+    if (f->order_summary && f->order_summary->shown_count > 1)
+        now |= CYCLE;
+    if (f->flow->history.is_reading)
+        now |= READING;
+    return now;
+}
+
+static unsigned in_active_list(const struct ui *ui)
+{
+    unsigned now = ON_LISTS;
+
+    if (ui->panel == PANEL_PARTITIONS)
+        now |= SORTS;
+    if (ui->panel == PANEL_REFUSED || ui->panel == PANEL_SERVICES)
+        now |= DETAILS;
+    if (ui->is_paused)
+        return now | PAUSED;
+    if (ui->lists[ui->panel].held)
+        now |= HELD;
+    return now | RUNNING;
+}
+
+/* Returns the conditions of key_bar that hold now. What lies on top of the lists comes first. */
+static unsigned situation_of(const struct view *v)
+{
+    const struct ui *ui = v->ui;
+
+    if (ui->dialog.step != DIALOG_CLOSED)
+        return in_dialog(&ui->dialog);
+    if (ui->is_typing && ui->panel == PANEL_LOGS)
+        return ON_FILTER | ONLY_FILTER;
+    if (ui->is_typing)
+        return ON_FILTER | FINDS;
+    if (ui->sheet)
+        return ON_HELP;
+    if (ui->shows_story)
+        return in_story(ui);
+    if (ui->shows_detail)
+        return ON_DETAIL;
+    if (v->figures->state == FLOW_WAITING)
+        return ON_WAITING;
+    if (ui->work)
+        return in_worklist(ui);
+    return in_active_list(ui) | in_shop(v);
+}
+
+void panel_keys(struct screen *s, const struct view *v)
+{
+    unsigned now = situation_of(v);
+    int y = s->height - 1;
+    int x = 1;
+
+    for (size_t i = 0; i < KEYS; i++) {
+        const char *label = key_bar[i].label;
+        int width = (int)(strlen(key_bar[i].key) + 1 + strlen(label));
+
+        if (!(key_bar[i].when & now))
+            continue;
+        if (x + width > s->width)
+            break;
+        screen_put(s, x, y, s->width - x, STYLE_KEY, key_bar[i].key);
+        screen_put(s, x + width - (int)strlen(label), y, s->width - x, STYLE_DIM, label);
+        x += width + 2;
+    }
+    if (x == 1)
+        screen_put(s, 0, y, s->width, STYLE_KEY, "q");
+}
+
+void panel_keys_add_help(const struct ui *ui, struct strbuf *out)
+{
+    for (size_t i = 0; i < KEYS; i++) {
+        if (key_bar[i].when == TRACE && !ui->is_trace)
+            continue;
+        if (key_bar[i].help)
+            strbuf_addf(out, "%-11s  %s\n", key_bar[i].key, key_bar[i].help);
+    }
+}
