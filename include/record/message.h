@@ -10,6 +10,12 @@
 
 /* The records that come from Kafka and go there, and how one is recognized. */
 
+#define TOPIC_MAX_BYTES 249 /* Kafka's limit for a name */
+#define TOPIC_SIZE      (TOPIC_MAX_BYTES + 1)
+
+/* True for 1 to TOPIC_MAX_BYTES of a-z A-Z 0-9 . _ - which need not end in a NUL. */
+bool message_is_topic_name(const char *name, size_t len);
+
 /* Returns the last header of that name that has a value, or NULL. */
 const struct header *header_find(const struct header *headers, size_t count, const char *name);
 

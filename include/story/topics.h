@@ -8,11 +8,10 @@
 #include "base/hash_table.h"
 #include "record/trace_line.h"
 #include "settings/trace_settings.h"
+#include "record/message.h"
 
 /* The topics and partitions that the journals name, and the rules of each topic. Both are numbered
  * from 0 as they appear, and keep their addresses. Pure. */
-
-#define TOPIC_SIZE 250 /* Kafka allows 249 characters */
 
 /* A partition in one epoch: the records to which its offsets referred at that time. */
 struct partition_log {

@@ -16,12 +16,12 @@
 #include "base/utf8.h"
 #include "settings/field_list.h"
 #include "settings/limit_list.h"
+#include "record/message.h"
 
 static const char name_letters[] =
     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
 
 enum {
-    TOPIC_LONGEST = 249,
     BROKERS_LONGEST = 4096,
     PORT_MAX = 65535,
     URL_LONGEST = 4095,
@@ -165,14 +165,13 @@ int value_check_duration(const char *text, struct err *e)
 
 int value_check_topic(const char *text, struct err *e)
 {
-    size_t len = strlen(text);
+    bool is_reserved = strcmp(text, ".") == 0 || strcmp(text, "..") == 0;
 
-    if (len >= 1 && len <= TOPIC_LONGEST && strspn(text, name_letters) == len &&
-        strcmp(text, ".") != 0 && strcmp(text, "..") != 0)
+    if (message_is_topic_name(text, strlen(text)) && !is_reserved)
         return 0;
     return err_set(e, ERR_USAGE,
                    "%s is not a topic name (allowed: 1 to %d of a-z A-Z 0-9 . _ - but not . or ..)",
-                   value_quote(text).text, TOPIC_LONGEST);
+                   value_quote(text).text, TOPIC_MAX_BYTES);
 }
 
 /* Returns true if the text is [protocol://]host[:port], with a protocol of Kafka. An IPv6

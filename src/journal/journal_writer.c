@@ -12,10 +12,10 @@
 #include "journal/journal_internal.h"
 #include "journal/state_file.h"
 #include "record/journal_line.h"
+#include "record/message.h"
 
 #define SYNC_BYTES       ((size_t)4 << 20) /* with `fsync: group`, sync at once from this size on */
 #define RETRY_MS         200               /* while the disk is full, or there is no file */
-#define TOPIC_SIZE       250               /* Kafka allows 249 characters */
 #define SAVE_INTERVAL_MS 1000              /* of the state file */
 
 static int64_t now_ms(const struct journal *j)

@@ -12,9 +12,9 @@
 #include "journal/rotation.h"
 #include "journal/state_file.h"
 #include "record/journal_line.h"
+#include "record/message.h"
 
 #define BLOCK_BYTES ((size_t)1 << 18)
-#define TOPIC_SIZE  250 /* Kafka allows 249 characters */
 #define TAIL_BYTES  ((int64_t)4 << 20)
 
 struct recovery {

@@ -13,11 +13,10 @@
 #include "record/hand_made.h"
 #include "record/message.h"
 
-#define READ_MAX_BYTES  (DIALECT_TEXT_MAX_BYTES + 4) /* so that the last character is whole */
-#define DIGITS_MAX      18
-#define TOPIC_MAX_BYTES 249
-#define JSON_MAX_DEPTH  200
-#define SEARCH_DEPTH    3 /* of the objects in a wrapper that may be the order */
+#define READ_MAX_BYTES (DIALECT_TEXT_MAX_BYTES + 4) /* so that the last character is whole */
+#define DIGITS_MAX     18
+#define JSON_MAX_DEPTH 200
+#define SEARCH_DEPTH   3 /* of the objects in a wrapper that may be the order */
 
 /* The names of a framework's headers. A field may have several, separated by spaces: the first one
  * that a record has counts. */
@@ -174,13 +173,6 @@ static const char *read_text(const struct header *h, const char *prefix, struct 
     return copy;
 }
 
-static bool is_topic_name(const char *text)
-{
-    static const char legal[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-";
-
-    return text && strlen(text) <= TOPIC_MAX_BYTES && text[strspn(text, legal)] == '\0';
-}
-
 static void read_fields(const struct header *const found[COPY_FIELD_COUNT], const struct dialect *d,
                         struct arena *arena, struct copy_facts *facts)
 {
@@ -190,7 +182,7 @@ static void read_fields(const struct header *const found[COPY_FIELD_COUNT], cons
     int64_t attempts = read_number(found[COPY_ATTEMPTS]) - d->counts_next_attempt;
     bool has_place = partition >= 0 && partition <= INT32_MAX && offset >= 0;
 
-    facts->topic = is_topic_name(topic) ? topic : NULL;
+    facts->topic = topic && message_is_topic_name(topic, strlen(topic)) ? topic : NULL;
     facts->is_topic_certain =
         facts->topic && !d->passes_origin_on &&
         (d->fields[COPY_TOPIC] || has_place || hand_made_names_original(found[COPY_TOPIC]));

@@ -4,6 +4,18 @@
 
 #include "base/stable_hash.h"
 
+bool message_is_topic_name(const char *name, size_t len)
+{
+    static const char legal[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-";
+
+    if (len == 0 || len > TOPIC_MAX_BYTES)
+        return false;
+    for (size_t i = 0; i < len; i++)
+        if (!memchr(legal, name[i], strlen(legal)))
+            return false;
+    return true;
+}
+
 const struct header *header_find(const struct header *headers, size_t count, const char *name)
 {
     while (count-- > 0)

@@ -1,6 +1,5 @@
 #include "producer/redrive/redrive_letter.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
@@ -14,8 +13,7 @@
 #include "record/dialect.h"
 #include "record/hand_made.h"
 #include "record/record_id.h"
-
-#define TOPIC_MAX_BYTES 249 /* Kafka's limit */
+#include "record/message.h"
 
 static const char ID[] = "dlq.id";
 static const char FIRST_FAILURE[] = "dlq.first-failure-ms";
@@ -30,16 +28,6 @@ static int64_t read_number(const struct header *h, int64_t otherwise)
     int64_t n;
 
     return v.len > 0 && scan_int(&v, &n) == 0 && n >= 0 ? n : otherwise;
-}
-
-static bool is_topic_name(const struct header *h)
-{
-    size_t len = 0;
-
-    while (len < h->value_len && (isalnum((unsigned char)h->value[len]) ||
-                                  (h->value[len] && strchr("._-", h->value[len]))))
-        len++;
-    return len > 0 && len == h->value_len && len <= TOPIC_MAX_BYTES;
 }
 
 static const struct header *find(const struct message *m, const char *name)
@@ -82,7 +70,8 @@ static void judge_own(const struct redrive_letter_policy *policy, const struct m
     const struct header *topic = find(m, "__dlq.errors.topic");
     int64_t partition = read_number(find(m, "__dlq.errors.partition"), -1);
 
-    if (!is_topic_name(topic) || header_is(topic, policy->dlq_topic))
+    if (!message_is_topic_name(topic->value, topic->value_len) ||
+        header_is(topic, policy->dlq_topic))
         return;
     out->topic = out->traits.topic = arena_strndup(arena, topic->value, topic->value_len);
     out->partition = partition <= INT32_MAX ? (int32_t)partition : -1;
