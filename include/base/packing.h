@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
+#include "base/varint.h"
 
 /* Numbers and texts in few bytes, for a cache. A number near 0 takes one byte, so pack differences
  * where you can. Unpack the values in the order in which they were packed. Pure. */
@@ -20,7 +21,7 @@ void pack_text(struct strbuf *out, const char *text);
 
 /* Reading beyond the end gives zeros and NULL, and sets `is_damaged`. */
 struct unpacker {
-    const unsigned char *at, *end;
+    const char *at, *end;
     bool is_damaged;
 };
 
@@ -34,13 +35,10 @@ static inline bool unpack_has_more(const struct unpacker *u)
 /* Inline, because a question may unpack millions of numbers. */
 static inline int64_t unpack_number(struct unpacker *u)
 {
-    uint64_t n = 0;
+    uint64_t bits;
 
-    for (int shift = 0; u->at != u->end && shift < 64; shift += 7) {
-        n |= (uint64_t)(*u->at & 0x7f) << shift;
-        if (*u->at++ < 0x80)
-            return (int64_t)(n >> 1 ^ -(n & 1));
-    }
+    if (varint_read(&u->at, u->end, &bits))
+        return varint_signed(bits);
     u->is_damaged = true;
     return 0;
 }

@@ -1,17 +1,12 @@
-/* The numbers are those of Protobuf's sint64: the sign is the lowest bit, and each byte has seven
- * bits of the number. */
-
 #include "base/packing.h"
 
 #include <string.h>
-
-#define NUMBER_BYTES_MAX 10
 
 void pack_numbers(struct strbuf *out, const int64_t *numbers, size_t count)
 {
     char *to;
 
-    strbuf_reserve(out, count * NUMBER_BYTES_MAX);
+    strbuf_reserve(out, count * VARINT_MAX_BYTES);
     to = out->data + out->len;
     for (size_t i = 0; i < count; i++) {
         uint64_t n = (uint64_t)numbers[i] << 1 ^ (numbers[i] < 0 ? UINT64_MAX : 0);
@@ -40,7 +35,7 @@ void pack_text(struct strbuf *out, const char *text)
 
 struct unpacker unpack_begin(const void *bytes, size_t len)
 {
-    const unsigned char *start = bytes ? bytes : "";
+    const char *start = bytes ? bytes : "";
 
     return (struct unpacker){.at = start, .end = start + len};
 }
@@ -48,7 +43,7 @@ struct unpacker unpack_begin(const void *bytes, size_t len)
 const char *unpack_text(struct unpacker *u, size_t *len)
 {
     int64_t size = unpack_number(u);
-    const char *text = (const char *)u->at;
+    const char *text = u->at;
 
     u->is_damaged |= size >= 0 && (size >= u->end - u->at || text[size] != '\0');
     if (size < 0 || u->is_damaged)

@@ -45,9 +45,3 @@ struct wire_field wire_find(struct wire w, uint32_t number);
 
 /* True if the bytes are a row of fields, and nothing else. */
 bool wire_is_message(struct wire w);
-
-/* Undoes the "ZigZag" encoding of signed numbers. */
-static inline int64_t wire_signed(uint64_t bits)
-{
-    return (int64_t)(bits >> 1) ^ -(int64_t)(bits & 1);
-}

@@ -5,6 +5,7 @@
 #include "base/json_writer.h"
 #include "base/uuid.h"
 #include "order/formats/avro_schema.h"
+#include "base/varint.h"
 
 #define DEPTH_MAX         200 /* as order_format.c accepts */
 #define DECIMAL_MAX_BYTES 64
@@ -34,21 +35,13 @@ static bool refuse(const struct reader *r, const char *what)
 
 static bool read_long(struct reader *r, int64_t *out)
 {
-    uint64_t v = 0;
+    bool is_near_end = r->end - r->p < VARINT_MAX_BYTES;
+    uint64_t bits;
 
-    for (int shift = 0; shift < 70; shift += 7) {
-        unsigned char c;
-
-        if (r->p == r->end)
-            return refuse(r, "it ends too early");
-        c = (unsigned char)*r->p++;
-        v |= (uint64_t)(c & 0x7f) << (shift < 64 ? shift : 63);
-        if (c < 0x80) {
-            *out = (int64_t)(v >> 1) ^ -(int64_t)(v & 1);
-            return true;
-        }
-    }
-    return refuse(r, "a number is too long");
+    if (!varint_read(&r->p, r->end, &bits))
+        return refuse(r, is_near_end ? "it ends too early" : "a number is too long");
+    *out = varint_signed(bits);
+    return true;
 }
 
 static bool read_bytes(struct reader *r, size_t len, const char **bytes)

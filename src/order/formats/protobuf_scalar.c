@@ -8,6 +8,7 @@
 #include "base/json_writer.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
+#include "base/varint.h"
 
 #define NANOS_MAX     999999999
 #define TIMESTAMP_MIN INT64_C(-62135596800) /* 0001-01-01 */
@@ -52,7 +53,7 @@ uint64_t protobuf_integer(enum protobuf_kind kind, uint64_t bits)
     if (!kinds[kind].is_long)
         bits = (uint32_t)bits;
     if (kind == PROTOBUF_SINT32 || kind == PROTOBUF_SINT64)
-        return (uint64_t)wire_signed(bits);
+        return (uint64_t)varint_signed(bits);
     return kinds[kind].is_signed && !kinds[kind].is_long ? (uint64_t)(int64_t)(int32_t)bits : bits;
 }
 

@@ -17,6 +17,7 @@
 #include "base/json_writer.h"
 #include "base/mem.h"
 #include "order/formats/protobuf_common.h"
+#include "base/varint.h"
 
 #define NESTING_MAX 100
 
@@ -495,13 +496,13 @@ bool protobuf_schema_read_indexes(const struct protobuf_schema *s, struct wire *
     uint64_t count, index;
 
     *type = first;
-    if (!wire_number(w, WIRE_VARINT, &count) || wire_signed(count) < 0)
+    if (!wire_number(w, WIRE_VARINT, &count) || varint_signed(count) < 0)
         return false;
-    for (int64_t i = 0; i < wire_signed(count); i++) {
-        if (!wire_number(w, WIRE_VARINT, &index) || wire_signed(index) < 0)
+    for (int64_t i = 0; i < varint_signed(count); i++) {
+        if (!wire_number(w, WIRE_VARINT, &index) || varint_signed(index) < 0)
             return false;
         *type = first;
-        for (int64_t k = 0; *type && k < wire_signed(index); k++)
+        for (int64_t k = 0; *type && k < varint_signed(index); k++)
             *type = (*type)->sibling;
         first = *type ? (*type)->children : NULL;
     }

@@ -3,32 +3,17 @@
 #include <endian.h>
 #include <string.h>
 
+#include "base/varint.h"
+
 #define NUMBER_MAX      ((1U << 29) - 1)
 #define GROUP_DEPTH_MAX 100
-
-static inline bool read_varint(struct wire *w, uint64_t *bits)
-{
-    if (w->p != w->end && (unsigned char)*w->p < 0x80) { /* most tags and lengths have one byte */
-        *bits = (unsigned char)*w->p++;
-        return true;
-    }
-    *bits = 0;
-    for (int shift = 0; shift < 64 && w->p != w->end; shift += 7) {
-        unsigned char c = (unsigned char)*w->p++;
-
-        *bits |= (uint64_t)(c & 0x7f) << shift;
-        if (c < 0x80)
-            return true;
-    }
-    return false;
-}
 
 bool wire_number(struct wire *w, enum wire_type type, uint64_t *bits)
 {
     size_t size = type == WIRE_FIXED64 ? 8 : 4;
 
     if (type == WIRE_VARINT)
-        return read_varint(w, bits);
+        return varint_read(&w->p, w->end, bits);
     if (wire_len(w) < size)
         return false;
     *bits = 0;
@@ -43,14 +28,15 @@ static inline bool read_flat(struct wire *w, struct wire_field *f)
 {
     uint64_t tag, len;
 
-    if (!read_varint(w, &tag) || tag >> 3 == 0 || tag >> 3 > NUMBER_MAX || (tag & 7) > WIRE_FIXED32)
+    if (!varint_read(&w->p, w->end, &tag) || tag >> 3 == 0 || tag >> 3 > NUMBER_MAX ||
+        (tag & 7) > WIRE_FIXED32)
         return false;
     *f = (struct wire_field){.number = (uint32_t)(tag >> 3), .type = (enum wire_type)(tag & 7)};
     if (f->type == WIRE_GROUP || f->type == WIRE_GROUP_END)
         return true;
     if (f->type != WIRE_BYTES)
         return wire_number(w, f->type, &f->bits);
-    if (!read_varint(w, &len) || len > wire_len(w))
+    if (!varint_read(&w->p, w->end, &len) || len > wire_len(w))
         return false;
     f->content = (struct wire){w->p, w->p + len};
     w->p += len;

@@ -32,7 +32,7 @@ struct step_list {
     unsigned char entries[];
 };
 
-static void note_steps(struct store *s, const unsigned char *entries, size_t len, int by)
+static void note_steps(struct store *s, const char *entries, size_t len, int by)
 {
     struct step_list *list = hash_table_get(&s->loader->steps, entries, len, sizeof(*list) + len);
 
@@ -68,7 +68,7 @@ void store_tally_past(struct store *s, const void *bytes, size_t len, int64_t or
     int64_t before = 0;
 
     for (struct unpacker past = unpack_begin(bytes, len); unpack_has_more(&past);) {
-        const unsigned char *entry = past.at;
+        const char *entry = past.at;
         int64_t head = unpack_number(&past);
         int64_t value = unpack_number(&past);
         int64_t kind = head % PAST_KINDS;
