@@ -5,16 +5,15 @@
 #include <stdint.h>
 
 #include "tracker/discover/sample.h"
+#include "base/hash_table.h"
 
 /* The ids of the orders that discovery has seen, and the question which field of another topic has
  * them. All functions here are pure. */
 
 /* A zeroed struct is an empty set. */
 struct order_ids {
-    struct order_id *slots;
-    size_t capacity;
-    size_t count;
-    int64_t complete_from_ms; /* of the orders before this time, only some are known */
+    struct hash_table first_ms; /* by the code of an id: the time of its first record */
+    int64_t complete_from_ms;   /* of the orders before this time, only some are known */
 };
 
 /* Notes that a record of this time has the id, which is a sample_code. */

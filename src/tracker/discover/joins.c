@@ -49,11 +49,11 @@ static void join_unsuspicious(struct discovery *d)
     size_t known;
 
     do {
-        known = d->ids.count;
+        known = d->ids.first_ms.count;
         for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
             if (!t->is_traced && !t->family && !t->objection && !discovery_may_have_copies(t))
                 join(d, t);
-    } while (d->ids.count > known);
+    } while (d->ids.first_ms.count > known);
 }
 
 static int compare_name_lengths(const void *a, const void *b)

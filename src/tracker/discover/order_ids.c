@@ -12,18 +12,16 @@
 
 #include "base/array.h"
 #include "base/mem.h"
-#include "base/stable_hash.h"
 #include "base/strbuf.h"
 #include "order/detect/order_detect.h"
 
-#define FIRST_CAPACITY 1024
-#define CLOCK_SKEW_MS  1000  /* between the machines of one company */
-#define AT_ONCE_MS     60000 /* a service that answers within this time has read the order */
-#define FEW_IDS        3     /* fewer may be collisions of hashes */
-#define ENOUGH_IDS     8     /* to judge by times, or to excuse the older records */
-#define COUNTER_BEGIN  100   /* quantities, ages and young counters all have numbers below this */
-#define REPEATS_MAX    20    /* records for each id; a value that comes more often is a quantity */
-#define PLACES_MAX     6     /* of the id in one topic */
+#define CLOCK_SKEW_MS 1000  /* between the machines of one company */
+#define AT_ONCE_MS    60000 /* a service that answers within this time has read the order */
+#define FEW_IDS       3     /* fewer may be collisions of hashes */
+#define ENOUGH_IDS    8     /* to judge by times, or to excuse the older records */
+#define COUNTER_BEGIN 100   /* quantities, ages and young counters all have numbers below this */
+#define REPEATS_MAX   20    /* records for each id; a value that comes more often is a quantity */
+#define PLACES_MAX    6     /* of the id in one topic */
 
 /* Shares of the records, in per cent. */
 #define NAMED_SHARE       10 /* with "orderId": the topic may have other events, or other orders */
@@ -49,54 +47,21 @@ static bool has_share(size_t part, size_t whole, size_t percent)
     return part * 100 >= whole * percent;
 }
 
-struct order_id {
-    uint32_t code; /* 0: the slot is free */
-    int64_t first_ms;
-};
-
 /* ---- the set ---- */
 
-static struct order_id *find_slot(const struct order_ids *ids, uint32_t code)
+/* Returns the time of the first record with this id, or NULL. */
+static const int64_t *find_id(const struct order_ids *ids, uint32_t code)
 {
-    size_t at = (size_t)stable_hash_number(code) & (ids->capacity - 1);
-
-    while (ids->slots[at].code != 0 && ids->slots[at].code != code)
-        at = (at + 1) & (ids->capacity - 1);
-    return &ids->slots[at];
-}
-
-static const struct order_id *find_id(const struct order_ids *ids, uint32_t code)
-{
-    const struct order_id *slot = code != 0 && ids->count > 0 ? find_slot(ids, code) : NULL;
-
-    return slot && slot->code == code ? slot : NULL;
-}
-
-static void grow(struct order_ids *ids)
-{
-    struct order_id *old = ids->slots;
-    size_t old_capacity = ids->capacity;
-
-    ids->capacity = old_capacity ? 2 * old_capacity : FIRST_CAPACITY;
-    ids->slots = mem_alloc_array(ids->capacity, sizeof(*ids->slots));
-    for (size_t i = 0; i < old_capacity; i++)
-        if (old[i].code != 0)
-            *find_slot(ids, old[i].code) = old[i];
-    free(old);
+    return code != 0 ? hash_table_find(&ids->first_ms, &code, sizeof(code)) : NULL;
 }
 
 void order_ids_add(struct order_ids *ids, uint32_t code, int64_t time_ms)
 {
-    struct order_id *slot;
+    const int64_t *known_ms = find_id(ids, code);
 
-    if (code == 0)
+    if (code == 0 || (known_ms && *known_ms <= time_ms))
         return;
-    if (ids->count * 2 >= ids->capacity)
-        grow(ids);
-    slot = find_slot(ids, code);
-    ids->count += slot->code == 0;
-    if (slot->code == 0 || time_ms < slot->first_ms)
-        *slot = (struct order_id){code, time_ms};
+    *(int64_t *)hash_table_get(&ids->first_ms, &code, sizeof(code), sizeof(time_ms)) = time_ms;
 }
 
 void order_ids_add_field(struct order_ids *ids, const struct sample *s,
@@ -108,7 +73,7 @@ void order_ids_add_field(struct order_ids *ids, const struct sample *s,
 
 void order_ids_release(struct order_ids *ids)
 {
-    free(ids->slots);
+    hash_table_release(&ids->first_ms);
     *ids = (struct order_ids){0};
 }
 
@@ -137,23 +102,23 @@ static struct tally count_matches(const struct order_ids *ids, const struct samp
     int64_t *delays = mem_alloc_array(s->count, sizeof(*delays));
 
     for (size_t i = 0; i < s->count; i++) {
-        const struct order_id *id = find_id(ids, f->codes[i]);
+        const int64_t *order_ms = find_id(ids, f->codes[i]);
         int64_t time_ms = s->records[i].time_ms;
 
         t.consecutive += sample_code_is_integer(f->codes[i]) &&
                          (find_id(ids, f->codes[i] + 1) || find_id(ids, f->codes[i] - 1));
-        t.unknowable += !id && time_ms < ids->complete_from_ms;
-        if (!id)
+        t.unknowable += !order_ms && time_ms < ids->complete_from_ms;
+        if (!order_ms)
             continue;
-        codes[t.matched] = id->code;
-        delays[t.matched++] = time_ms - id->first_ms;
+        codes[t.matched] = f->codes[i];
+        delays[t.matched++] = time_ms - *order_ms;
 
-        t.after += time_ms - id->first_ms >= -CLOCK_SKEW_MS;
-        t.before += time_ms - id->first_ms <= CLOCK_SKEW_MS;
+        t.after += time_ms - *order_ms >= -CLOCK_SKEW_MS;
+        t.before += time_ms - *order_ms <= CLOCK_SKEW_MS;
         t.first_ms = time_ms < t.first_ms ? time_ms : t.first_ms;
         t.last_ms = time_ms > t.last_ms ? time_ms : t.last_ms;
-        t.first_order_ms = MIN(t.first_order_ms, id->first_ms);
-        t.last_order_ms = MAX(t.last_order_ms, id->first_ms);
+        t.first_order_ms = MIN(t.first_order_ms, *order_ms);
+        t.last_order_ms = MAX(t.last_order_ms, *order_ms);
     }
     if (t.matched > 0) {
         t.distinct = sample_count_distinct(codes, t.matched);
