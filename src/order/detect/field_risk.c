@@ -7,6 +7,7 @@
 
 #include "base/list.h"
 #include "order/detect/order_detect.h"
+#include "base/words.h"
 
 #define CARD_DIGITS_MIN 13
 #define CARD_DIGITS_MAX 19
@@ -41,14 +42,14 @@ static const char neutral_words[] =
 
 void field_words_add(struct strbuf *out, const char *text, const char *gap)
 {
-    for (const char *p = text; *p; p++) {
-        unsigned char c = (unsigned char)*p, before = p > text ? (unsigned char)p[-1] : 0;
+    const char *word;
+    size_t len;
 
-        if (c < 0x80 && !isalnum(c))
-            continue;
-        if (out->len > 0 && before < 0x80 && (!isalnum(before) || (islower(before) && isupper(c))))
+    while (words_next(&text, WORDS_DIGITS | WORDS_NON_ASCII, &word, &len)) {
+        if (out->len > 0)
             strbuf_adds(out, gap);
-        strbuf_addc(out, (char)tolower(c));
+        for (size_t i = 0; i < len; i++)
+            strbuf_addc(out, (char)tolower((unsigned char)word[i]));
     }
 }
 

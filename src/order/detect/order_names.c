@@ -9,6 +9,7 @@
 #include "base/strbuf.h"
 #include "base/utf8.h"
 #include "order/detect/order_detect.h"
+#include "base/words.h"
 
 /* The names that shops and other programs give to what order.id_path and its like look for. */
 
@@ -216,22 +217,18 @@ static bool find_compound(const struct rank *table, const char *name, double *sc
     return false;
 }
 
-/* Puts the next word of a name into `word`, and returns what follows it; NULL at the end. Words are
- * separated by a capital letter, or by what is no letter. */
+/* Puts the next word of a name into `word`, and returns what follows it; NULL at the end. Digits
+ * are left out, so that orders2 and line1 have the words of the tables. */
 static const char *next_word(const char *text, struct strbuf *word)
 {
-    size_t len = 1;
+    const char *begin;
+    size_t len;
 
-    while (*text && (unsigned char)*text < 0x80 && !isalpha((unsigned char)*text))
-        text++;
-    if (!*text)
+    if (!words_next(&text, WORDS_NON_ASCII, &begin, &len))
         return NULL;
-    while ((isalpha((unsigned char)text[len]) || (unsigned char)text[len] >= 0x80) &&
-           !(islower((unsigned char)text[len - 1]) && isupper((unsigned char)text[len])))
-        len++;
     strbuf_reset(word);
-    simplify(text, len, word);
-    return text + len;
+    simplify(begin, len, word);
+    return text;
 }
 
 static bool is_order_word(const struct strbuf *word)

@@ -35,7 +35,8 @@ static uint32_t take(const char **text, const char *end)
     return c;
 }
 
-/* A word also begins at a capital after a small letter, and at the last one of several. */
+/* A word also begins at a capital after a small letter, and at the last one of several. Labels are
+ * stored, so this keeps a rule of its own: base/words.h splits neither SMSSent nor NonÉligible. */
 static bool begins_word(uint32_t before, uint32_t c, uint32_t next)
 {
     return is_capital(c) &&

@@ -8,6 +8,7 @@
 
 #include "base/list.h"
 #include "order/detect/order_detect.h"
+#include "base/words.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -30,10 +31,7 @@ static const struct {
 
 static bool is_boundary(const char *name, size_t at)
 {
-    unsigned char before = at > 0 ? (unsigned char)name[at - 1] : 0,
-                  after = (unsigned char)name[at];
-
-    return !isalnum(before) || !isalnum(after) || (islower(before) && isupper(after));
+    return words_is_boundary(name, at, WORDS_DIGITS);
 }
 
 /* Returns where the words of `part` are in the name, from `from` on, or NULL. */
@@ -160,16 +158,14 @@ static bool is_filler(const char *word)
 struct shared_words topic_name_shares(const char *name, const char *other)
 {
     struct shared_words count = {0};
+    const char *begin;
+    size_t len;
 
-    for (size_t begin = 0, end; name[begin]; begin = end) {
+    while (words_next(&name, WORDS_DIGITS, &begin, &len)) {
         char word[30];
-        size_t len;
 
-        for (end = begin + 1; !is_boundary(name, end);)
-            end++;
-        if (!copy_word(word, sizeof(word), name, begin, end) || is_filler(word))
+        if (!copy_word(word, sizeof(word), begin, 0, len) || is_filler(word))
             continue;
-        len = strlen(word);
         if (len > 1 && word[len - 1] == 's')
             word[len - 1] = '\0';
         if (has_any(other, word))
