@@ -52,6 +52,6 @@ struct kafka_broker_state {
     bool is_leader;      /* of partitions that this client uses */
 };
 
-/* Reads the next broker from the statistics. `*at` points to the start of the text at first, and
- * moves on with each call. Returns false if there are no more brokers. */
-bool kafka_stats_next(const char **at, struct kafka_broker_state *b);
+/* Reads the next broker from the statistics, whose NUL is at `end`. `*at` points to the start of
+ * the text at first, and moves on with each call. Returns false if there are no more brokers. */
+bool kafka_stats_next(const char **at, const char *end, struct kafka_broker_state *b);

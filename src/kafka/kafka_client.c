@@ -283,14 +283,15 @@ static void watch_leader(struct kafka_client *c, const struct kafka_broker_state
 /* Returns true when Kafka is usable: the group's coordinator and a leader of partitions can be
  * reached. It is not enough that a bootstrap broker answers: it may advertise other addresses,
  * which do not. */
-static bool check_brokers(struct kafka_client *c, const char *json, bool *any_is_up)
+static bool check_brokers(struct kafka_client *c, const char *json, size_t len, bool *any_is_up)
 {
+    const char *end = json + len;
     bool has_leaders = false;
     bool leader_is_up = false;
     bool has_lost_coordinator = false;
     struct kafka_broker_state b;
 
-    while (kafka_stats_next(&json, &b)) {
+    while (kafka_stats_next(&json, end, &b)) {
         note_stuck(c, &b);
         watch_leader(c, &b);
         has_lost_coordinator |= b.is_coordinator && !b.is_up;
@@ -307,11 +308,10 @@ static int on_stats(rd_kafka_t *rk, char *json, size_t len, void *opaque)
 {
     struct kafka_client *c = opaque;
     bool any_is_up = false;
-    bool is_usable = check_brokers(c, json, &any_is_up);
+    bool is_usable = check_brokers(c, json, len, &any_is_up);
     /* While others are up, the coordinator may be moving to one of them: this takes seconds. */
     int checks_until_down = c->was_up && any_is_up ? 5 : 2;
 
-    (void)len;
     c->has_producer_id = strstr(json, "\"idemp_state\": \"Assigned\"") != NULL;
     if (is_usable) {
         c->was_up = true;

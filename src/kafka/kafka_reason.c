@@ -6,6 +6,7 @@
 
 #include "base/list.h"
 #include "base/regex.h"
+#include "base/json_doc.h"
 
 /* ---- the table ---- */
 
@@ -327,53 +328,45 @@ void kafka_reason_denied(struct kafka_reason *r, const char *operation, const ch
 
 /* ---- the statistics ---- */
 
-/* The statistics are searched as text, not parsed: they come every two seconds and are long when
- * there are many partitions. librdkafka always writes the members in the same order. */
-
-/* Copies the value of the next string member `key` after `at`. Returns its end, or NULL. */
-static const char *take_text(const char *at, const char *key, char *out, size_t size)
+static const char *text_in(const struct cJSON *broker, const char *name)
 {
-    const char *begin = strstr(at, key);
-    size_t len;
+    const char *text = json_doc_text(broker, name);
 
-    if (!begin)
-        return NULL;
-    begin += strlen(key);
-    len = strcspn(begin, "\"");
-    snprintf(out, size, "%.*s", (int)len, begin);
-    return begin + len;
+    return text ? text : "";
 }
 
-bool kafka_stats_next(const char **at, struct kafka_broker_state *b)
+static void read_broker(const struct cJSON *broker, struct kafka_broker_state *b)
 {
-    static const char age[] = "\"stateage\":";
-    static const char partitions[] = "\"toppars\":{";
-    char node[300];
-    char source[32];
-    const char *id = strstr(*at, "\"nodeid\":");
-    const char *name = id;
-    const char *address;
-    const char *s;
+    const char *name = text_in(broker, "name");
+    bool is_logical = strcmp(text_in(broker, "source"), "logical") == 0;
     int len;
+    const char *address = find_address(name, name + strlen(name), &len);
 
-    if (!id)
-        return false;
-    while (name > *at && strncmp(name, "\"name\":\"", 8) != 0)
-        name--;
-    *b = (struct kafka_broker_state){0};
-    if (!take_text(name, "\"name\":\"", b->name, sizeof(b->name)) ||
-        !(s = take_text(id, "\"nodename\":\"", node, sizeof(node))) ||
-        !(s = take_text(s, "\"source\":\"", source, sizeof(source))) ||
-        !(s = take_text(s, "\"state\":\"", b->state, sizeof(b->state))) || !(s = strstr(s, age)))
-        return false;
-    address = find_address(b->name, b->name + strlen(b->name), &len);
+    snprintf(b->name, sizeof(b->name), "%s", name);
     snprintf(b->address, sizeof(b->address), "%.*s", len, address);
-    b->state_age_ms = strtoll(s + sizeof(age) - 1, NULL, 10) / 1000;
+    snprintf(b->state, sizeof(b->state), "%s", text_in(broker, "state"));
+    b->state_age_ms = json_doc_integer(json_doc_get(broker, "stateage"), 0) / 1000;
     b->is_up = strcmp(b->state, "UP") == 0;
-    b->is_coordinator = strcmp(source, "logical") == 0 && *node;
-    if ((s = strstr(s, partitions)))
-        s += sizeof(partitions) - 1;
-    b->is_leader = s && s[strspn(s, " ")] != '}';
-    *at = s ? s : id + 1;
+    b->is_coordinator = is_logical && *text_in(broker, "nodename");
+    b->is_leader = cJSON_GetArraySize(json_doc_get(broker, "toppars")) > 0;
+}
+
+/* Only the objects of the brokers are parsed, each alone. The whole text would take 4 ms and 2 MB
+ * with 500 partitions, and it may not be JSON: librdkafka escapes nothing, not even client.id. */
+bool kafka_stats_next(const char **at, const char *end, struct kafka_broker_state *b)
+{
+    struct cJSON *broker = NULL;
+
+    while (!broker) {
+        const char *id = strstr(*at, "\"nodeid\":"); /* only a broker has this member */
+        const char *begin = id ? memrchr(*at, '{', (size_t)(id - *at)) : NULL;
+
+        if (!begin)
+            return false;
+        broker = cJSON_ParseWithLength(begin, (size_t)(end - begin));
+        *at = id + 1;
+    }
+    read_broker(broker, b);
+    cJSON_Delete(broker);
     return true;
 }

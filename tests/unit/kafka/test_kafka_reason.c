@@ -326,21 +326,35 @@ static const char statistics[] =
 
 TEST(statistics_say_how_each_broker_is_reached)
 {
-    const char *at = statistics;
+    const char *at = statistics, *end = at + strlen(at);
     struct kafka_broker_state b;
 
     (void)state;
-    assert_true(kafka_stats_next(&at, &b));
+    assert_true(kafka_stats_next(&at, end, &b));
     assert_string_equal(b.name, "kafka:9092/bootstrap");
     assert_string_equal(b.address, "kafka:9092");
     assert_true(b.is_up);
     assert_false(b.is_leader || b.is_coordinator);
     assert_int_equal(b.state_age_ms, 1500);
-    assert_true(kafka_stats_next(&at, &b));
+    assert_true(kafka_stats_next(&at, end, &b));
     assert_string_equal(b.name, "10.0.0.7:9094/1");
     assert_string_equal(b.state, "CONNECT");
     assert_true(b.is_leader && !b.is_up && !b.is_coordinator);
-    assert_true(kafka_stats_next(&at, &b));
+    assert_true(kafka_stats_next(&at, end, &b));
     assert_true(b.is_coordinator && !b.is_leader && !b.is_up);
-    assert_false(kafka_stats_next(&at, &b));
+    assert_false(kafka_stats_next(&at, end, &b));
+}
+
+TEST(a_name_that_librdkafka_has_not_escaped_hides_no_other_broker)
+{
+    const char *at = "{ \"client_id\": \"SHOP\\orders\", \"brokers\":{ "
+                     "\"\\k:1\": { \"name\":\"\\k:1\", \"nodeid\":-1, \"state\":\"DOWN\" }, "
+                     "\"k:2/1\": { \"name\":\"k:2/1\", \"nodeid\":1, \"state\":\"UP\" } } }";
+    const char *end = at + strlen(at);
+    struct kafka_broker_state b;
+
+    assert_true(kafka_stats_next(&at, end, &b));
+    assert_string_equal(b.address, "k:2");
+    assert_true(b.is_up);
+    assert_false(kafka_stats_next(&at, end, &b));
 }
