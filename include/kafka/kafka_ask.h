@@ -1,6 +1,7 @@
 #pragma once
 
 #include "kafka/kafka_internal.h"
+#include "port/cluster.h"
 
 /* Questions to the brokers about topics, offsets and groups. Most of them block. */
 
@@ -25,6 +26,9 @@ rd_kafka_t *kafka_guest_new_small(const struct config *cfg, const char *group, s
 /* Whether this user lacks a permission for the topic, the group or the cluster. */
 bool kafka_is_denied(rd_kafka_resp_err_t err);
 
+/* Returns a list of the partitions 0 to `count` - 1. */
+rd_kafka_topic_partition_list_t *kafka_all_partitions(const char *topic, int count);
+
 /* Returns the partitions of a topic that have a leader, with its id in `opaque`. */
 rd_kafka_topic_partition_list_t *kafka_led_partitions(const struct rd_kafka_metadata_topic *topic);
 
@@ -44,6 +48,15 @@ rd_kafka_resp_err_t kafka_find_offsets(rd_kafka_t *rk, rd_kafka_topic_partition_
  * there is none. Waits up to `timeout_ms`. Returns 0, or the first error. */
 rd_kafka_resp_err_t kafka_read_commits(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,
                                        int timeout_ms);
+
+/* There are two calls for groups, and neither can replace the other. Only kafka_ask_group finds a
+ * group with group.protocol=streams. But it calls a group with group.protocol=consumer (KIP-848)
+ * "Dead", and only kafka_list_groups has the state of that one. */
+
+/* Does what `list_groups` in port/cluster.h describes. `options` may be NULL. */
+int kafka_list_groups(rd_kafka_t *rk, const rd_kafka_AdminOptions_t *options, int timeout_ms,
+                      struct arena *arena, struct cluster_group **groups, size_t *count,
+                      struct err *e);
 
 /* Returns what the brokers that answer in time say about a group, or NULL. Free it with
  * rd_kafka_group_list_destroy. */

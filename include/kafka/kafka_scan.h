@@ -2,7 +2,8 @@
 
 #include "kafka/kafka_internal.h"
 
-/* Reads the records of a topic without joining a group. */
+/* Reads the records of a topic without joining a group. Unlike cluster_reader, it logs nothing, so
+ * any thread may use it, and an error that passes does not stop a partition. */
 
 /* Reads a topic up to its end. The caller sets the first part. */
 struct kafka_scan {

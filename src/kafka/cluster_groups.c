@@ -1,4 +1,3 @@
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/stable_hash.h"
@@ -59,68 +58,13 @@ static struct cluster_place place_of(const rd_kafka_topic_partition_t *p, int64_
 
 /* ---- The list ---- */
 
-static enum cluster_group_state state_of(rd_kafka_consumer_group_state_t state)
-{
-    switch (state) {
-    case RD_KAFKA_CONSUMER_GROUP_STATE_EMPTY:
-    case RD_KAFKA_CONSUMER_GROUP_STATE_DEAD:
-        return CLUSTER_GROUP_EMPTY;
-    case RD_KAFKA_CONSUMER_GROUP_STATE_PREPARING_REBALANCE:
-    case RD_KAFKA_CONSUMER_GROUP_STATE_COMPLETING_REBALANCE:
-    case RD_KAFKA_CONSUMER_GROUP_STATE_STABLE:
-        return CLUSTER_GROUP_ACTIVE;
-    default:
-        return CLUSTER_GROUP_UNKNOWN;
-    }
-}
-
-static int compare_groups(const void *a, const void *b)
-{
-    return strcmp(((const struct cluster_group *)a)->name, ((const struct cluster_group *)b)->name);
-}
-
-/* Returns the number of brokers that did not answer. */
-static size_t take_list(rd_kafka_event_t *answer, struct arena *arena,
-                        struct cluster_group **groups, size_t *count)
-{
-    const rd_kafka_ListConsumerGroups_result_t *result =
-        rd_kafka_event_ListConsumerGroups_result(answer);
-    const rd_kafka_ConsumerGroupListing_t **listed =
-        rd_kafka_ListConsumerGroups_result_valid(result, count);
-    size_t failures = 0;
-
-    *groups = arena_alloc(arena, *count * sizeof(**groups));
-    for (size_t i = 0; i < *count; i++) {
-        const char *name = rd_kafka_ConsumerGroupListing_group_id(listed[i]);
-
-        (*groups)[i] = (struct cluster_group){
-            .name = arena_strndup(arena, name, strlen(name)),
-            .state = state_of(rd_kafka_ConsumerGroupListing_state(listed[i])),
-        };
-    }
-    qsort(*groups, *count, sizeof(**groups), compare_groups);
-    rd_kafka_ListConsumerGroups_result_errors(result, &failures);
-    return failures;
-}
-
 int cluster_list_groups(void *self, struct arena *arena, struct cluster_group **groups,
                         size_t *count, int timeout_ms, struct err *e)
 {
     struct cluster_questions *q = self;
     rd_kafka_AdminOptions_t *options = new_options(q->rk, timeout_ms, NULL);
-    rd_kafka_queue_t *answers = rd_kafka_queue_new(q->rk);
-    rd_kafka_event_t *answer;
-    int rc;
+    int rc = kafka_list_groups(q->rk, options, timeout_ms + GRACE_MS, arena, groups, count, e);
 
-    rd_kafka_ListConsumerGroups(q->rk, options, answers);
-    answer = rd_kafka_queue_poll(answers, timeout_ms + GRACE_MS);
-    if (!answer || rd_kafka_event_error(answer))
-        rc = err_set(e, ERR_RUNTIME, "Kafka did not list its consumer groups: %s",
-                     answer ? rd_kafka_event_error_string(answer) : "no answer");
-    else
-        rc = take_list(answer, arena, groups, count) > 0;
-    rd_kafka_event_destroy(answer);
-    rd_kafka_queue_destroy(answers);
     rd_kafka_AdminOptions_destroy(options);
     if (rc != 0)
         cluster_questions_renew(q);

@@ -91,13 +91,21 @@ rd_kafka_t *kafka_guest_new_small(const struct config *cfg, const char *group, s
     return guest_new(cfg, group, NULL, "8192", e);
 }
 
-/* ---- topics and groups ---- */
+/* ---- topics and offsets ---- */
 
 bool kafka_is_denied(rd_kafka_resp_err_t err)
 {
     return err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ||
            err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED ||
            err == RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED;
+}
+
+rd_kafka_topic_partition_list_t *kafka_all_partitions(const char *topic, int count)
+{
+    rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(count);
+
+    rd_kafka_topic_partition_list_add_range(list, topic, 0, count - 1);
+    return list;
 }
 
 rd_kafka_topic_partition_list_t *kafka_led_partitions(const struct rd_kafka_metadata_topic *topic)
@@ -160,6 +168,81 @@ rd_kafka_resp_err_t kafka_read_commits(rd_kafka_t *rk, rd_kafka_topic_partition_
     return err;
 }
 
+void kafka_cluster_id(rd_kafka_t *rk, char *id, size_t size)
+{
+    char *found = rd_kafka_clusterid(rk, 0);
+
+    snprintf(id, size, "%s", found ? found : "");
+    if (found)
+        rd_kafka_mem_free(rk, found);
+}
+
+/* ---- groups ---- */
+
+static enum cluster_group_state state_of(rd_kafka_consumer_group_state_t state)
+{
+    switch (state) {
+    case RD_KAFKA_CONSUMER_GROUP_STATE_EMPTY:
+    case RD_KAFKA_CONSUMER_GROUP_STATE_DEAD:
+        return CLUSTER_GROUP_EMPTY;
+    case RD_KAFKA_CONSUMER_GROUP_STATE_PREPARING_REBALANCE:
+    case RD_KAFKA_CONSUMER_GROUP_STATE_COMPLETING_REBALANCE:
+    case RD_KAFKA_CONSUMER_GROUP_STATE_STABLE:
+        return CLUSTER_GROUP_ACTIVE;
+    default:
+        return CLUSTER_GROUP_UNKNOWN;
+    }
+}
+
+static int compare_groups(const void *a, const void *b)
+{
+    return strcmp(((const struct cluster_group *)a)->name, ((const struct cluster_group *)b)->name);
+}
+
+/* Returns the number of brokers that did not answer. */
+static size_t take_list(rd_kafka_event_t *answer, struct arena *arena,
+                        struct cluster_group **groups, size_t *count)
+{
+    const rd_kafka_ListConsumerGroups_result_t *result =
+        rd_kafka_event_ListConsumerGroups_result(answer);
+    const rd_kafka_ConsumerGroupListing_t **listed =
+        rd_kafka_ListConsumerGroups_result_valid(result, count);
+    size_t failures = 0;
+
+    *groups = arena_alloc(arena, *count * sizeof(**groups));
+    for (size_t i = 0; i < *count; i++) {
+        const char *name = rd_kafka_ConsumerGroupListing_group_id(listed[i]);
+
+        (*groups)[i] = (struct cluster_group){
+            .name = arena_strndup(arena, name, strlen(name)),
+            .state = state_of(rd_kafka_ConsumerGroupListing_state(listed[i])),
+        };
+    }
+    qsort(*groups, *count, sizeof(**groups), compare_groups);
+    rd_kafka_ListConsumerGroups_result_errors(result, &failures);
+    return failures;
+}
+
+int kafka_list_groups(rd_kafka_t *rk, const rd_kafka_AdminOptions_t *options, int timeout_ms,
+                      struct arena *arena, struct cluster_group **groups, size_t *count,
+                      struct err *e)
+{
+    rd_kafka_queue_t *answers = rd_kafka_queue_new(rk);
+    rd_kafka_event_t *answer;
+    int rc;
+
+    rd_kafka_ListConsumerGroups(rk, options, answers);
+    answer = rd_kafka_queue_poll(answers, timeout_ms);
+    if (!answer || rd_kafka_event_error(answer))
+        rc = err_set(e, ERR_RUNTIME, "Kafka did not list its consumer groups: %s",
+                     answer ? rd_kafka_event_error_string(answer) : "no answer");
+    else
+        rc = take_list(answer, arena, groups, count) > 0;
+    rd_kafka_event_destroy(answer);
+    rd_kafka_queue_destroy(answers);
+    return rc;
+}
+
 const struct rd_kafka_group_list *kafka_ask_group(rd_kafka_t *rk, const char *group, int timeout_ms)
 {
     const struct rd_kafka_group_list *list;
@@ -190,15 +273,6 @@ bool kafka_name_members(const struct rd_kafka_group_list *list, const char *us,
     }
     memcpy(out + len, end, strlen(end) + 1);
     return is_there;
-}
-
-void kafka_cluster_id(rd_kafka_t *rk, char *id, size_t size)
-{
-    char *found = rd_kafka_clusterid(rk, 0);
-
-    snprintf(id, size, "%s", found ? found : "");
-    if (found)
-        rd_kafka_mem_free(rk, found);
 }
 
 /* ---- when records are deleted ---- */

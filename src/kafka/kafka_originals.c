@@ -1,5 +1,8 @@
 /* Kafka has no request for one record. So this reads each partition from its first wanted offset to
- * its last one, and jumps over the long stretches in which nothing is wanted. */
+ * its last one, and jumps over the long stretches in which nothing is wanted.
+ *
+ * It does not use cluster_reader, which replaces the user's isolation.level, fetches only 256 KB at
+ * a time, and stops a partition at each error and each new connection. */
 
 #include "kafka/kafka_originals.h"
 

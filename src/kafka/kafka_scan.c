@@ -15,10 +15,8 @@ static rd_kafka_resp_err_t find_ends(const struct kafka_scan *s, int timeout_ms,
 
     if (err)
         return err;
-    if (!*ends) {
-        *ends = rd_kafka_topic_partition_list_new(count);
-        rd_kafka_topic_partition_list_add_range(*ends, s->topic, 0, count - 1);
-    }
+    if (!*ends)
+        *ends = kafka_all_partitions(s->topic, count);
     return kafka_find_offsets(s->rk, *ends, RD_KAFKA_OFFSET_END, timeout_ms);
 }
 

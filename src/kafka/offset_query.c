@@ -64,10 +64,8 @@ static rd_kafka_resp_err_t query_leaders(struct offset_query *q, int64_t deadlin
 
     if (err)
         return err;
-    if (!q->list) {
-        q->list = rd_kafka_topic_partition_list_new(q->partition_count);
-        rd_kafka_topic_partition_list_add_range(q->list, q->topic, 0, q->partition_count - 1);
-    }
+    if (!q->list)
+        q->list = kafka_all_partitions(q->topic, q->partition_count);
     q->found = mem_alloc_array((size_t)q->list->cnt, sizeof(*q->found));
     for (int i = 0; i < q->list->cnt; i++)
         q->found[i] = (struct assigned_partition){.partition = q->list->elems[i].partition,
@@ -150,11 +148,9 @@ enum commit_author offset_query_read(const rd_kafka_topic_partition_t *commit,
  * that is not known, INT64_MAX if it has not. */
 static rd_kafka_resp_err_t query_begin(struct offset_query *q, int64_t deadline, int64_t *began_ms)
 {
-    LOCAL_LIST *all = rd_kafka_topic_partition_list_new(q->partition_count);
-    rd_kafka_resp_err_t err;
+    LOCAL_LIST *all = kafka_all_partitions(q->topic, q->partition_count);
+    rd_kafka_resp_err_t err = kafka_read_commits(q->rk, all, kafka_left_ms(deadline));
 
-    rd_kafka_topic_partition_list_add_range(all, q->topic, 0, q->partition_count - 1);
-    err = kafka_read_commits(q->rk, all, kafka_left_ms(deadline));
     *began_ms = INT64_MAX;
     for (int i = 0; i < all->cnt && !err; i++) {
         const struct commit_text here = {.offset = all->elems[i].offset};

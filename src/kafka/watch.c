@@ -85,14 +85,6 @@ static int64_t offset_in(const rd_kafka_topic_partition_list_t *list, int32_t pa
     return -1;
 }
 
-static rd_kafka_topic_partition_list_t *all_partitions(const char *topic, int count)
-{
-    rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(count);
-
-    rd_kafka_topic_partition_list_add_range(list, topic, 0, count - 1);
-    return list;
-}
-
 /* Returns a copy of `partitions` with the offsets for `ms`, or NULL if Kafka does not tell them. */
 static rd_kafka_topic_partition_list_t *find_offsets(const struct watch *w,
                                                      rd_kafka_topic_partition_list_t *partitions,
@@ -145,7 +137,7 @@ static int ask_commits(struct watch *w)
     if (err)
         return fail(w, "%s (topic %s)", rd_kafka_err2str(err), topic);
     firsts = find_offsets(w, led, RD_KAFKA_OFFSET_BEGINNING, BRIEF_MS);
-    commits = all_partitions(topic, count);
+    commits = kafka_all_partitions(topic, count);
     if (read_commits(w, commits) < 0)
         return -1;
     ends = find_offsets(w, led, RD_KAFKA_OFFSET_END, ASK_MS);
@@ -171,29 +163,20 @@ static int ask_commits(struct watch *w)
 
 /* ---- the members ---- */
 
-/* For a group with the protocol of Kafka 4 (KIP-848). rd_kafka_list_groups only knows that there is
- * one, and this list has its state. */
+/* For a group with the protocol of Kafka 4 (KIP-848). While it rebalances, it has members, and a
+ * state that librdkafka does not know. */
 static enum sighted_members ask_new_group(const struct watch *w)
 {
-    rd_kafka_queue_t *answers = rd_kafka_queue_new(w->asker);
-    const rd_kafka_ConsumerGroupListing_t **groups = NULL;
     enum sighted_members members = MEMBERS_UNKNOWN;
-    rd_kafka_event_t *answer;
+    struct cluster_group *groups = NULL;
+    struct arena arena = {0};
     size_t count = 0;
 
-    rd_kafka_ListConsumerGroups(w->asker, NULL, answers);
-    answer = rd_kafka_queue_poll(answers, ASK_MS);
-    if (answer && !rd_kafka_event_error(answer))
-        groups = rd_kafka_ListConsumerGroups_result_valid(
-            rd_kafka_event_ListConsumerGroups_result(answer), &count);
-    for (size_t i = 0; i < count; i++) {
-        rd_kafka_consumer_group_state_t state = rd_kafka_ConsumerGroupListing_state(groups[i]);
-
-        if (strcmp(rd_kafka_ConsumerGroupListing_group_id(groups[i]), w->cfg->watched) == 0)
-            members = state == RD_KAFKA_CONSUMER_GROUP_STATE_EMPTY ? MEMBERS_NONE : MEMBERS_SOME;
-    }
-    rd_kafka_event_destroy(answer);
-    rd_kafka_queue_destroy(answers);
+    kafka_list_groups(w->asker, NULL, ASK_MS, &arena, &groups, &count, NULL);
+    for (size_t i = 0; i < count; i++)
+        if (strcmp(groups[i].name, w->cfg->watched) == 0)
+            members = groups[i].state == CLUSTER_GROUP_EMPTY ? MEMBERS_NONE : MEMBERS_SOME;
+    arena_release(&arena);
     return members;
 }
 
@@ -282,7 +265,7 @@ static rd_kafka_resp_err_t read_letters(struct watch *w, rd_kafka_topic_partitio
 
     if (err)
         return err;
-    *ends = all_partitions(w->scan.topic, count);
+    *ends = kafka_all_partitions(w->scan.topic, count);
     err = kafka_find_offsets(w->asker, *ends, RD_KAFKA_OFFSET_END, ASK_MS);
     if (!err && !reaches(*ends, w->read_to)) { /* the topic was created again */
         kafka_drop_list(&w->read_to);
