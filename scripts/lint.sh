@@ -125,6 +125,10 @@ check_includes() {
       may("monitor/screen", "monitor/report")
       may("monitor/web", "monitor/report")
 
+      # A program links what it includes.
+      may("cmd/tracker", "kafka journal story tracker/consume tracker/processor tracker/discover")
+      may("cmd/producer", "kafka producer/produce producer/redrive")
+
       # The only file that may include the library.
       place["yaml.h"] = "include/config/yaml_text.h"
       place["cjson/"] = "include/base/json_doc.h"
@@ -143,9 +147,8 @@ check_includes() {
     FNR == 1 {
       room = FILENAME
       sub(/\/[^\/]*$/, "", room)
-      if (!sub(/^(src|include)\//, "", room))
-        room = "cmd"
-      else if (!(room in allowed))
+      is_program = !sub(/^(src|include)\//, "", room)
+      if (!is_program && !(room in allowed))
         print FILENAME ":1: is in no room"
     }
     /^[ \t]*#[ \t]*include/ {
@@ -161,7 +164,7 @@ check_includes() {
           check_part_of_store(name, folder)
         else if (has_folder && room in allowed && index(allowed[room], " " folder " ") == 0)
           print FILENAME ":" FNR ": " room " may not include " folder " (\"" name "\")"
-        else if (!has_folder && room != "cmd")
+        else if (!has_folder && !is_program)
           print FILENAME ":" FNR ": \"" name "\" has no room before it"
         else if (name ~ /^kafka\/kafka_(internal|login|ask|scan)\.h$/ && room != "kafka")
           print FILENAME ":" FNR ": only kafka may include librdkafka (\"" name "\")"

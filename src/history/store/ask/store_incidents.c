@@ -1,4 +1,4 @@
-/* The incidents, and the orders that each one has hit. orders/incident.c finds them in the traffic
+/* The incidents, and the orders that each one has hit. incident.c finds them in the traffic
  * alone, so that takes the same time for any number of orders. Only the description of an incident
  * reads the orders of its period. */
 
