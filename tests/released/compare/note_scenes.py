@@ -66,7 +66,8 @@ def file_deleted() -> None:
     write_rotated_files()
 
 
-@scene("-s monitor.index_max_mb=1 -s order.overdue_after=1h", more=[*LISTS, "--index"], without=["health", "alarms"])
+@scene("-s monitor.index_max_mb=1 -s order.overdue_after=1h", more=[*LISTS, "--index"], without=["health", "alarms"],
+       variables={"MONITOR_INDEX_FOLDER": "-"})
 def store_too_small() -> None:
     """The store fails while the monitor runs, so /overview and the screen's badge keep what they had before."""
     tracker = Tracker()
