@@ -169,7 +169,7 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
                 m.trackers.found.left_out, JOURNALS_MAX);
     ui_init(&m.ui);
     status = o->question->run ? o->question->run(&m, e) : ask_run(&m, e);
-    notifier_free(m.notifier);
+    delivery_free(m.delivery);
     ui_release(&m.ui);
     figures_release(&m.figures);
     figures_release(&m.at_stop);

@@ -5,7 +5,7 @@
 
 #include "actions/command.h"
 #include "history/store/store.h"
-#include "monitor/notify/notifier.h"
+#include "monitor/notify/delivery.h"
 #include "monitor/screen/panel.h"
 #include "options.h"
 
@@ -32,8 +32,8 @@ struct monitor {
     int64_t story_due_ms;         /* monotonic: when to search for it again */
     int64_t measured_ms;          /* monotonic: for view.read_rate */
     int64_t measured_bytes;       /* read by then */
-    struct notifier *notifier;    /* NULL: nobody gets messages */
-    int64_t notified_ms;          /* monotonic: the notifier's last turn */
+    struct delivery *delivery;    /* NULL: nobody gets messages */
+    int64_t notified_ms;          /* monotonic: the delivery's last turn */
     bool is_behind;               /* new lines are waiting for the figures */
     bool has_warned;              /* about the store */
     bool has_screen;              /* so nothing may be printed */

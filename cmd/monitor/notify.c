@@ -1,4 +1,4 @@
-/* Joins the notifier to the loops of the screen, of --listen and of --watch, and runs
+/* Joins the delivery to the loops of the screen, of --listen and of --watch, and runs
  * --test-message. */
 
 #include "monitor.h"
@@ -17,10 +17,10 @@ int monitor_begin_notify(struct monitor *m, struct err *e)
     if (!*url)
         return 0;
     /* Who opens the screen with the settings of a service may not be able to read its secrets. */
-    if (!m->has_screen && notifier_check(url, e) < 0)
+    if (!m->has_screen && delivery_check(url, e) < 0)
         return err_wrap(e, "monitor.notify_url");
-    m->notifier = notifier_new(m->cfg);
-    m->settings.notify_error = notifier_error(m->notifier);
+    m->delivery = delivery_new(m->cfg);
+    m->settings.notify_error = delivery_error(m->delivery);
     return 0;
 }
 
@@ -29,13 +29,13 @@ void monitor_notify(struct monitor *m)
     int64_t now_ms = clock_mono_ms(m->clock);
     const char *error;
 
-    if (!m->notifier || now_ms - m->notified_ms < TURN_MS)
+    if (!m->delivery || now_ms - m->notified_ms < TURN_MS)
         return;
     m->notified_ms = now_ms;
     monitor_take(m);
-    if (!notifier_turn(m->notifier, &m->figures, now_ms) || m->has_screen)
+    if (!delivery_turn(m->delivery, &m->figures, now_ms) || m->has_screen)
         return;
-    error = notifier_error(m->notifier);
+    error = delivery_error(m->delivery);
     if (*error)
         fprintf(stderr, "monitor: monitor.notify_url: %s; trying again\n", error);
     else
@@ -54,7 +54,7 @@ int monitor_test_message(struct monitor *m, struct err *e)
                        "--test-message: set monitor.notify_url to the webhook of your chat");
     if (!monitor_read_all(m, MONITOR_QUICK_MS))
         return stop_early_status();
-    if (notifier_test(m->cfg, &m->figures, &answer, &refusal) == 0)
+    if (delivery_test(m->cfg, &m->figures, &answer, &refusal) == 0)
         return standard_print(&answer, e);
     status = standard_print(&answer, e);
     if (status != 0)

@@ -210,7 +210,8 @@ struct figures {
     int64_t largest_skew_ms;
 
     struct figure_lag lag;
-    int64_t gaps, gaps_15m, dups, rewinds;
+    int64_t gaps, dups, rewinds; /* totals: see partition.h */
+    int64_t gaps_15m;
     bool has_large_gap; /* one of gaps_15m has more than FLOW_SUMMARY_LARGE_GAP offsets */
     bool is_rewound;    /* a partition was rewound and has not caught up yet */
 

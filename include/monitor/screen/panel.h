@@ -61,10 +61,10 @@ int panel_notices(struct screen *s, const struct view *v, int max, bool only_ans
 void panel_verdict_text(const struct view *v, struct strbuf *out);
 
 /* The keys that have an effect now, in the last row. */
-void panel_keys(struct screen *s, const struct view *v);
+void panel_key_bar(struct screen *s, const struct view *v);
 
 /* Appends a line for each key, with what it does. */
-void panel_keys_add_help(const struct ui *ui, struct strbuf *out);
+void panel_key_bar_add_help(const struct ui *ui, struct strbuf *out);
 
 /* ---- parts of panels ---- */
 

@@ -1,11 +1,12 @@
 /* The store has three parts. Each has a folder, a header and a state of its own, and only this file
  * and store_erase.c know them all:
  *
- *   file/   the life of the SQLite file: where it is, its room, its damage
+ *   file/   the life of the SQLite file: where it is, its disk space, its damage
  *   load/   reads the journals, and writes what follows from them
  *   ask/    answers questions
  *
- * They share `struct store`, and the code in tables/ that reads a table. */
+ * They share `struct store`, the code in tables/ that reads a table, and our thin layer over
+ * SQLite in sqlite/. */
 
 #include "history/store/ask/store_asker.h"
 #include "history/store/file/store_home.h"
@@ -132,25 +133,34 @@ bool store_must_recover(const struct store *s)
     return s->db.error != DB_OK || s->was_overtaken;
 }
 
+/* Another monitor has written into the file, so what we remember of it is outdated. If that monitor
+ * has begun to read everything again, a question must wait: its answer would be partial. */
+static void reload_after_other_writer(struct store *s, bool is_question)
+{
+    store_loader_reload(s);
+    hash_table_release(&s->oldest);
+    s->loader->is_in_round = false;
+    if (s->loader->as_of_ms && store_state(&s->db, "is_partial")) {
+        s->loader->as_of_ms = 0;
+        s->was_overtaken = is_question;
+        store_round_judge(s);
+    }
+}
+
 bool store_begin(struct store *s, bool writes)
 {
+    bool is_set_up = s->data_version != 0;
     int64_t version;
 
-    if ((!writes && s->data_version == 0) || !db_begin(&s->db, writes))
+    if (!is_set_up && !writes)
         return false;
-    if (s->data_version == 0)
+    if (!db_begin(&s->db, writes))
+        return false;
+    if (!is_set_up)
         store_schema_create(&s->db);
     version = db_number(&s->db, "PRAGMA data_version", );
-    if (version != s->data_version) {
-        store_loader_reload(s);
-        hash_table_release(&s->oldest);
-        s->loader->is_in_round = false;
-        if (s->loader->as_of_ms && store_state(&s->db, "is_partial")) {
-            s->loader->as_of_ms = 0;
-            s->was_overtaken = !writes;
-            store_round_judge(s);
-        }
-    }
+    if (version != s->data_version)
+        reload_after_other_writer(s, !writes);
     s->data_version = version;
     return true;
 }
@@ -180,7 +190,7 @@ static bool run_slice(struct store *s, int64_t now_ms, int64_t slice_ms)
     is_done = store_round_work(s);
     store_save(s);
     if (db_end(&s->db) && is_done)
-        store_erase(s);
+        store_erase(s); /* only what was deleted */
     return !is_done || s->db.error;
 }
 

@@ -12,7 +12,7 @@ import { h } from './dom.js';
 import { endingsLine, guessedLine } from './endings.js';
 import { badge, card, empty, link } from './parts.js';
 import { stateOf } from './services.js';
-import { countOverdue } from './state.js';
+import { countOverdue } from './banner.js';
 import { age, capital, number, plural, roughly, roughSum, soFar, statusLabel, sum } from './words.js';
 
 const NAMED = 3; // services at an arrow, and other steps in a box

@@ -17,7 +17,7 @@ import { badge, empty, link } from './parts.js';
 import { causesCard, refusedView } from './refused.js';
 import { searchView } from './search.js';
 import { servicesCard, servicesView } from './services.js';
-import { showSilence, showState } from './state.js';
+import { showSilence, showState } from './banner.js';
 import { number, setClock, soFar } from './words.js';
 
 const REFRESH_MS = 5000;

@@ -1,7 +1,7 @@
 // Keeps the banner still while a fault comes and goes. An alarm leaves at once the first time, because somebody may just
 // have repaired it. If it comes back soon, it then stays through pauses of twice that length. The level CRIT does the same.
 
-/** @import {Concern} from './state.js' */
+/** @import {Concern} from './banner.js' */
 
 import { time } from './words.js';
 

@@ -239,7 +239,7 @@ void paint(struct screen *s, const struct view *v)
     if (v->figures->state != FLOW_WAITING && (has_page(v->ui) || is_list_alone(s->height, v->ui)))
         panel_flow_edge(s, v, area);
     if (s->height > 2)
-        panel_keys(s, v);
+        panel_key_bar(s, v);
 }
 
 int paint_page(int width, int height, const struct ui *ui)

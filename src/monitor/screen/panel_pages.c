@@ -79,7 +79,7 @@ static const char trace_words[] =
 static void add_help(const struct ui *ui, struct strbuf *out)
 {
     strbuf_adds(out, "Keys\n");
-    panel_keys_add_help(ui, out);
+    panel_key_bar_add_help(ui, out);
     strbuf_adds(out, acting_keys);
     strbuf_adds(out, ui->is_trace ? trace_words : words);
 }

@@ -24,7 +24,7 @@
     ROW(refused)     \
     ROW(search)      \
     ROW(services)    \
-    ROW(state)       \
+    ROW(banner)      \
     ROW(steady)      \
     ROW(ticket)      \
     ROW(words)

@@ -49,35 +49,52 @@ static bool has_open_between(const struct inbox *s, int64_t from_ms, int64_t to_
     return false;
 }
 
-/* Returns `otherwise` unless a refusal has been open for too long, or that cannot be known. */
-static struct problem judge_old(const struct figures *f, struct problem otherwise)
+static const struct inbox_cause *oldest_cause(const struct inbox *s)
 {
-    const struct inbox *s = f->inbox;
-    int64_t limit_ms = f->settings->refused_warn_ms;
-    struct problem unknown = otherwise.level == LEVEL_OK ? problem_unknown(DLQ_PARTIAL) : otherwise;
+    const struct inbox_cause *oldest = s->causes;
+
+    for (size_t i = 1; i < s->cause_count; i++)
+        if (s->causes[i].open > 0 &&
+            (oldest->open == 0 || s->causes[i].first_ms < oldest->first_ms))
+            oldest = &s->causes[i];
+    return oldest;
+}
+
+static struct problem open_too_long(const struct figures *f, int64_t limit_ms)
+{
     struct problem p = problem_alarm(DLQ_OPEN_TOO_LONG, LEVEL_WARN, 0);
 
-    if (!limit_ms || f->is_part)
-        return otherwise;
-    if (!completeness_can_judge(&f->completeness))
-        return unknown;
-    if (!s->open || f->now_ms - s->oldest_ms < limit_ms)
-        return f->completeness.is_recent_only ? unknown : otherwise;
-    /* A line in the hole may have closed them. */
-    if (!has_open_between(s, f->completeness.hole_until_ms, f->now_ms - limit_ms))
-        return unknown;
-    p.cause = s->causes;
-    while (p.cause->first_ms != s->oldest_ms)
-        p.cause++;
+    p.cause = oldest_cause(f->inbox);
     for (size_t i = 0; i < p.cause->open; i++)
         p.count += f->now_ms - p.cause->refusals[i]->first_ms >= limit_ms;
     return p;
 }
 
+/* Returns `otherwise` unless a refusal has been open for too long, or that cannot be known. */
+static struct problem judge_old(const struct figures *f, struct problem otherwise)
+{
+    const struct inbox *s = f->inbox;
+    int64_t limit_ms = f->settings->refused_warn_ms;
+    bool is_old = s->open && f->now_ms - s->oldest_ms >= limit_ms;
+    bool is_known = completeness_can_judge(&f->completeness);
+
+    if (!limit_ms || f->is_part)
+        return otherwise;
+    if (is_known && is_old) /* a line in a hole may have closed it */
+        is_known = has_open_between(s, f->completeness.hole_until_ms, f->now_ms - limit_ms);
+    else if (f->completeness.is_recent_only)
+        is_known = false;
+    if (!is_known && otherwise.level == LEVEL_OK)
+        return problem_unknown(DLQ_PARTIAL);
+    if (is_known && is_old)
+        return open_too_long(f, limit_ms);
+    return otherwise;
+}
+
 /* ---- a tracker ---- */
 
 /* Even refusals that were dealt with are named for 15 minutes. */
-static struct problem judge_closed(const struct figures *f)
+static struct problem judge_without_open_cause(const struct figures *f)
 {
     const struct period *lately = &f->flow->refused;
     struct problem p = problem_alarm(DLQ_NOT_IN_STORE_YET, LEVEL_WARN, lately->first_ms);
@@ -113,7 +130,7 @@ static struct problem judge_tracker(const struct figures *f)
     if (is_over && !period_is_recent(&f->flow->refused, f->now_ms))
         return judge_old(f, problem_none(DLQ_NONE_LATELY));
     if (!cause) {
-        p = judge_old(f, judge_closed(f));
+        p = judge_old(f, judge_without_open_cause(f));
         if (is_flood && !completeness_can_judge(&f->completeness)) /* the counts alone show that */
             p.level = LEVEL_CRIT;
         return p;

@@ -960,7 +960,7 @@ TEST(a_narrow_bar_has_the_key_of_the_incidents_while_one_goes_on)
     assert_says(&s, 80, 24, "h This order");
     s.figures.incidents = &(struct incidents){.all = {.items = &ongoing, .count = 1}};
     screen_init(&screen, 80, 1, false);
-    panel_keys(&screen, &(struct view){.figures = &s.figures, .ui = &s.ui});
+    panel_key_bar(&screen, &(struct view){.figures = &s.figures, .ui = &s.ui});
     screen_text(&screen, &text);
     assert_has(text.data, "h This order  i Incidents");
     screen_release(&screen);

@@ -9,24 +9,24 @@
 enum {
     /* What the screen shows. */
     ON_LISTS = 1 << 0,
-    ON_WORK = 1 << 1,    /* a list that a key has opened */
-    ON_WAITING = 1 << 2, /* the page that waits for files */
+    ON_WORKLIST = 1 << 1, /* a list that a key has opened */
+    ON_WAITING = 1 << 2,  /* the page that waits for files */
     ON_DETAIL = 1 << 3,
     ON_STORY = 1 << 4,
     ON_HELP = 1 << 5,
-    ON_ROWS = ON_LISTS | ON_WORK,
+    ON_ROWS = ON_LISTS | ON_WORKLIST,
     ON_PAGE = ON_DETAIL | ON_STORY | ON_HELP,
 
     /* The user is entering a filter. */
     ON_FILTER = 1 << 6,
-    FINDS = 1 << 7,       /* it also searches for orders */
-    ONLY_FILTER = 1 << 8, /* or it does not */
+    FILTER_SEARCHES = 1 << 7, /* it also searches for orders */
+    ONLY_FILTER = 1 << 8,     /* or it does not */
 
     /* A dialog is open. */
     IN_DIALOG = 1 << 9,
     CAN_GO_ON = 1 << 10,
     OUTDATED = 1 << 11,
-    ARMED = 1 << 12,
+    AWAITS_YES = 1 << 12,
 
     /* What the user can do with the rows. */
     SORTS = 1 << 13,
@@ -39,12 +39,12 @@ enum {
     /* The rest holds only on the lists. */
     RUNNING = 1 << 19,
     PAUSED = 1 << 20,
-    HELD = 1 << 21,     /* the active list is neither paused nor follows the newest row */
-    READING = 1 << 22,  /* the monitor reads history */
-    SEVERAL = 1 << 23,  /* there are several trackers */
-    CYCLE = 1 << 24,    /* orders have a life cycle */
-    TRACE = 1 << 25,    /* the journal is that of a trace */
-    INCIDENT = 1 << 26, /* one goes on */
+    HELD = 1 << 21,         /* the active list is neither paused nor follows the newest row */
+    READING = 1 << 22,      /* the monitor reads history */
+    SEVERAL = 1 << 23,      /* there are several trackers */
+    HAS_STATUSES = 1 << 24, /* orders have a life cycle */
+    TRACE = 1 << 25,        /* the journal is that of a trace */
+    INCIDENT = 1 << 26,     /* one goes on */
     NO_INCIDENT = 1 << 27,
     REFUSALS = 1 << 28, /* some are open, and another list is active */
     NO_REFUSALS = 1 << 29,
@@ -54,20 +54,20 @@ enum {
 static const struct {
     const char *key;
     const char *label;
-    unsigned when;    /* a sum of the values above; 0: only in the help */
+    unsigned when;    /* any of the values above; 0: only in the help */
     const char *help; /* NULL: another row has it */
 } key_bar[] = {
     {"Ctrl+C", "Quit", ON_FILTER, NULL},
-    {"Enter", "Find orders, and keep the filter", FINDS, NULL},
+    {"Enter", "Find orders, and keep the filter", FILTER_SEARCHES, NULL},
     {"Enter", "Keep the filter", ONLY_FILTER, NULL},
     {"Esc", "Clear it", ON_FILTER, NULL},
-    {"y", "Yes", ARMED, NULL},
+    {"y", "Yes", AWAITS_YES, NULL},
     {"Enter", "Go on", CAN_GO_ON, NULL},
     {"Esc", "Cancel", IN_DIALOG, NULL},
     {"Tab", "With or without the outdated records", OUTDATED, NULL},
     {"q", "Quit", ON_ROWS | ON_WAITING | ON_PAGE, "quit, as does Ctrl+C"},
     {"Esc", "Back", ON_PAGE, NULL},
-    {"Esc", "Back", ON_WORK, "back to the row from which you came; or clear the filter"},
+    {"Esc", "Back", ON_WORKLIST, "back to the row from which you came; or clear the filter"},
     {"r", "Retry now", ON_WAITING, NULL},
     {"?", "Help", ON_ROWS | ON_WAITING | ON_PAGE, "this page"},
     {"Space", "Mark", MARKS, NULL},
@@ -84,13 +84,14 @@ static const struct {
     {"Enter", "Open", ON_ROWS, "the orders of this row, the story of this order, or the details"},
     {"d", "Details", DETAILS, "the details of a cause, with its commands, or of a service"},
     {"o", "Sort", SORTS, "sort the orders, the refusals or the partitions in another way"},
-    {"/", "Search", ON_WORK, NULL},
+    {"/", "Search", ON_WORKLIST, NULL},
     {"x", "Refused", REFUSALS, NULL},
     {"h", "This order", ON_LISTS | ON_DETAIL, "the story of this row's order"},
     {"i", "Incidents", INCIDENT, NULL},
     {"s", "Services", TRACE, "the services; Enter lists the orders that one holds up"},
-    {"v", "Orders", CYCLE, "orders by status; Enter lists those of one, the oldest first"},
-    {"x", "Refused", NO_REFUSALS | ON_WORK, "the open refusals by cause; Enter lists those of one"},
+    {"v", "Orders", HAS_STATUSES, "orders by status; Enter lists those of one, the oldest first"},
+    {"x", "Refused", NO_REFUSALS | ON_WORKLIST,
+     "the open refusals by cause; Enter lists those of one"},
     {"a", "Verdict", ON_LISTS, "all alarms and notes in full, and what each rule has found"},
     {"i", "Incidents", NO_INCIDENT, "when orders stopped coming, failed or were refused"},
     {"f", "Only refused", ON_LISTS, "only refused events (log: WARN and ERROR); again: all"},
@@ -114,7 +115,7 @@ static unsigned in_dialog(const struct dialog *d)
     unsigned now = IN_DIALOG;
 
     if (d->step == DIALOG_ARMED)
-        now |= ARMED;
+        now |= AWAITS_YES;
     if (d->step == DIALOG_NOTE && d->question.len > 0)
         now |= CAN_GO_ON;
     if (d->step == DIALOG_NOTE && d->has_outdated)
@@ -131,7 +132,7 @@ static unsigned in_worklist(const struct ui *ui)
 {
     const struct list_row *row = worklist_row(ui->work);
     bool lists_refusals = ui->work->kind == WORKLIST_REFUSALS;
-    unsigned now = ON_WORK;
+    unsigned now = ON_WORKLIST;
 
     if (*worklist_sort_name(ui->work))
         now |= SORTS;
@@ -179,7 +180,7 @@ static unsigned in_shop(const struct view *v)
     if (f->tracker_count > 1)
         now |= SEVERAL;
     if (f->order_summary && f->order_summary->shown_count > 1)
-        now |= CYCLE;
+        now |= HAS_STATUSES;
     if (f->flow->history.is_reading)
         now |= READING;
     return now;
@@ -210,7 +211,7 @@ static unsigned situation_of(const struct view *v)
     if (ui->is_typing && ui->panel == PANEL_LOGS)
         return ON_FILTER | ONLY_FILTER;
     if (ui->is_typing)
-        return ON_FILTER | FINDS;
+        return ON_FILTER | FILTER_SEARCHES;
     if (ui->sheet)
         return ON_HELP;
     if (ui->shows_story)
@@ -224,7 +225,7 @@ static unsigned situation_of(const struct view *v)
     return in_active_list(ui) | in_shop(v);
 }
 
-void panel_keys(struct screen *s, const struct view *v)
+void panel_key_bar(struct screen *s, const struct view *v)
 {
     unsigned now = situation_of(v);
     int y = s->height - 1;
@@ -242,11 +243,11 @@ void panel_keys(struct screen *s, const struct view *v)
         screen_put(s, x + width - (int)strlen(label), y, s->width - x, STYLE_DIM, label);
         x += width + 2;
     }
-    if (x == 1)
+    if (x == 1) /* not even the first key fits */
         screen_put(s, 0, y, s->width, STYLE_KEY, "q");
 }
 
-void panel_keys_add_help(const struct ui *ui, struct strbuf *out)
+void panel_key_bar_add_help(const struct ui *ui, struct strbuf *out)
 {
     for (size_t i = 0; i < KEYS; i++) {
         if (key_bar[i].when == TRACE && !ui->is_trace)

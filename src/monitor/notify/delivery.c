@@ -8,7 +8,7 @@
  * Each attempt writes its message from all news that is not delivered. So after an outage of the
  * chat, people get one message with the present figures, and not a flood of old ones. */
 
-#include "monitor/notify/notifier.h"
+#include "monitor/notify/delivery.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -42,7 +42,7 @@ struct attempt {
     int64_t wait_ms;
 };
 
-struct notifier {
+struct delivery {
     struct announcer announcer;
     struct problems problems;
     char host[HOST_SIZE];
@@ -61,7 +61,7 @@ static int resolve(const char *setting, struct strbuf *url, struct err *e)
     return webhook_check(strbuf_text(url), e);
 }
 
-int notifier_check(const char *url, struct err *e)
+int delivery_check(const char *url, struct err *e)
 {
     LOCAL_STRBUF resolved = {0};
 
@@ -98,7 +98,7 @@ static void post(void *arg)
     strbuf_release(&answer.body);
 }
 
-static void end_attempt(struct notifier *n, int64_t now_ms)
+static void end_attempt(struct delivery *n, int64_t now_ms)
 {
     const struct attempt *a = &n->attempt;
     int64_t delay_ms;
@@ -113,7 +113,7 @@ static void end_attempt(struct notifier *n, int64_t now_ms)
     n->due_ms = now_ms + MAX(a->wait_ms, delay_ms);
 }
 
-static void begin_attempt(struct notifier *n, const struct figures *f, int64_t now_ms)
+static void begin_attempt(struct delivery *n, const struct figures *f, int64_t now_ms)
 {
     struct attempt *a = &n->attempt;
 
@@ -127,7 +127,7 @@ static void begin_attempt(struct notifier *n, const struct figures *f, int64_t n
     end_attempt(n, now_ms);
 }
 
-bool notifier_turn(struct notifier *n, const struct figures *f, int64_t now_ms)
+bool delivery_turn(struct delivery *n, const struct figures *f, int64_t now_ms)
 {
     char before[sizeof(n->error)];
 
@@ -145,29 +145,29 @@ bool notifier_turn(struct notifier *n, const struct figures *f, int64_t now_ms)
     return strcmp(before, n->error) != 0;
 }
 
-const char *notifier_error(const struct notifier *n)
+const char *delivery_error(const struct delivery *n)
 {
     return n->error;
 }
 
-struct notifier *notifier_new(const struct config *cfg)
+struct delivery *delivery_new(const struct config *cfg)
 {
-    struct notifier *n = mem_alloc_array(1, sizeof(*n));
+    struct delivery *n = mem_alloc_array(1, sizeof(*n));
     const char *url = cfg->monitor.notify_url;
     struct err e = {0};
 
     *n =
-        (struct notifier){.announcer = {.hold_ms = cfg->monitor.notify_after_seconds * 1000},
+        (struct delivery){.announcer = {.hold_ms = cfg->monitor.notify_after_seconds * 1000},
                           .page_url = cfg->monitor.page_url,
                           .attempt = {.url = mem_strdup(url), .format = cfg->monitor.notify_format},
                           .backoff = {.first_ms = RETRY_FIRST_MS, .max_ms = RETRY_MAX_MS}};
     gethostname(n->host, sizeof(n->host) - 1);
-    if (notifier_check(url, &e) < 0)
+    if (delivery_check(url, &e) < 0)
         utf8_copy(n->error, sizeof(n->error), e.text);
     return n;
 }
 
-void notifier_free(struct notifier *n)
+void delivery_free(struct delivery *n)
 {
     if (!n || (n->call && !async_call_end(n->call, LAST_WAIT_MS)))
         return;
@@ -214,7 +214,7 @@ static void add_masked(struct strbuf *out, const char *text, const char *url)
     printable_add(out, strbuf_text(&safe), safe.len, ANSWER_SHOWN_BYTES);
 }
 
-int notifier_test(const struct config *cfg, const struct figures *f, struct strbuf *out,
+int delivery_test(const struct config *cfg, const struct figures *f, struct strbuf *out,
                   struct err *e)
 {
     struct chat_message message = {0};
