@@ -137,11 +137,11 @@ ORDERS ?= 500000
 
 .PHONY: bench
 bench: build $(OUT)/durable.so $(OUT)/kafka-fill ## side by side with others, over a real Kafka; B=tracker|producer|processing|... ROUNDS=5 ORDERS=500000
-	@python3 tests/bench/bench.py --rounds '$(ROUNDS)' --orders '$(ORDERS)' $(B)
+	@python3 bench/bench.py --rounds '$(ROUNDS)' --orders '$(ORDERS)' $(B)
 
 .PHONY: bench-compare
 bench-compare: ## compares two runs; A=old.json B=new.json, as bench writes build/bench.json
-	@python3 tests/bench/compare.py '$(A)' '$(B)'
+	@python3 bench/compare.py '$(A)' '$(B)'
 
 FUZZ_SECONDS ?= 60
 FUZZERS := $(FUZZ_SOURCES:tests/fuzz/fuzz_%.c=%)
@@ -347,7 +347,7 @@ $(OUT)/tests/perf/way: $(OUT)/tests/perf/way.o $(PARTS) $(CORE)
 	$(CC) $(ALL_LDFLAGS) -o $@ $^ $(CORE_LIBS)
 
 # For the bench: preloaded into the tracker, it records when lines become durable.
-$(OUT)/durable.so: tests/bench/durable.c
+$(OUT)/durable.so: bench/durable.c
 	@mkdir -p $(@D)
 	$(CC) -std=c11 -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) -fPIC -shared -o $@ $<
 

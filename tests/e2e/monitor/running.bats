@@ -18,7 +18,7 @@ teardown() {
 }
 
 busy_journal() { # LINES SECONDS
-  PYTHONPATH=$ROOT/tests/bench python3 -B -c "
+  PYTHONPATH=$ROOT/tests/support python3 -B -c "
 from busy_journal import *
 write_journal(Path('.'), $1, $2, $MONITOR_NOW)"
 }

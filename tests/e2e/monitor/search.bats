@@ -13,7 +13,7 @@ export MONITOR_FIELDS='E-mail=customer.email, Parcel=shipment.code'
 
 # Five days of the benchmark's shop, with the orders SO-0-0 to SO-4-299.
 setup_file() {
-  "$ROOT/tests/bench/month_shop.py" --orders-a-day 300 --days 5 --values "$BATS_FILE_TMPDIR/shop"
+  "$ROOT/tests/support/month_shop.py" --orders-a-day 300 --days 5 --values "$BATS_FILE_TMPDIR/shop"
 }
 
 setup() {

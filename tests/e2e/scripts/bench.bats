@@ -4,7 +4,7 @@
 load ../../support/common
 
 @test "the bench's arithmetic holds" {
-  run timeout 300 python3 "$ROOT/tests/bench/test_bench.py"
+  run timeout 300 python3 "$ROOT/bench/test_bench.py"
   echo "$output"
   [ "$status" -eq 0 ]
   [[ $output == *OK* ]]

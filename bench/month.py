@@ -32,8 +32,8 @@ import tempfile
 import time
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
+ROOT = Path(__file__).resolve().parents[1]
+MONTH_SHOP = ROOT / "tests" / "support" / "month_shop.py"
 sys.dont_write_bytecode = True
 sys.path += [str(ROOT / "tests" / "support"), str(ROOT / "tests" / "page")]
 from ask_monitor import KEY, Monitor, NoAnswer  # noqa: E402
@@ -65,7 +65,7 @@ class Month:
         """Another process writes the journals, since each child would report our peak of memory as its own."""
         self.folder, self.orders, self.days = folder / f"trace-{days}x{orders}", orders, days
         if not (self.folder / "truth.json").exists():
-            subprocess.run([HERE / "month_shop.py", f"--orders-a-day={orders}", f"--days={days}", self.folder], check=True)
+            subprocess.run([MONTH_SHOP, f"--orders-a-day={orders}", f"--days={days}", self.folder], check=True)
         self.truth = json.loads((self.folder / "truth.json").read_text())
         self.monitor = self.monitor_of(ROOT, self.folder / "store")
         self.rng = random.Random(1)

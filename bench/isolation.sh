@@ -3,12 +3,12 @@
 # orders. In run A all orders succeed; in run B those of partition 0 are always retried. Prints the orders per second of
 # partitions 1 to 3, from their first journal line to their last, and the ratio of B to A.
 #
-#   tests/bench/isolation.sh [ROUNDS] [ORDERS]        default 5 rounds, 400000 orders
+#   bench/isolation.sh [ROUNDS] [ORDERS]        default 5 rounds, 400000 orders
 #
 # Exit status: 0 done, 1 failed.
 set -euo pipefail
 
-ROOT=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
+ROOT=$(realpath "$(dirname "${BASH_SOURCE[0]}")/..")
 ROUNDS=${1:-5}
 ORDERS=${2:-400000}
 WORK=$(mktemp -d)

@@ -32,10 +32,10 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from month import RELEASE, build_release  # noqa: E402
+from month import MONTH_SHOP, RELEASE, build_release  # noqa: E402
 from month_shop import FIELDS, name_of  # noqa: E402
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 RESULT = os.path.join(ROOT, "build", "bench-monitor.json")
 PARTITIONS = 6
 ORDER = "8f3a0000-0000-4000-8000-0000000000c1"  # each line has another one
@@ -271,7 +271,7 @@ class Bench:
     def keys(self, command: list[str]) -> dict:
         """Each figure is that of the slowest key of its kind, whose median is taken."""
         folder = Path(self.folder) / "month"
-        subprocess.run([Path(__file__).with_name("month_shop.py"), "--values", *self.shop, folder], check=True)
+        subprocess.run([MONTH_SHOP, "--values", *self.shop, folder], check=True)
         end_ms = json.loads((folder / "truth.json").read_text())["end_ms"]
         settings = {"MONITOR_NOW": str(end_ms), "MONITOR_FIELDS": FIELDS}
         monitor = [command[0], "-c", "trace.yaml"]

@@ -18,7 +18,7 @@ import tempfile
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from month import GROWTH, HERE, RELEASE, ROOT, ROUNDS, Failed, Monitor, build_release, print_table  # noqa: E402
+from month import GROWTH, MONTH_SHOP, RELEASE, ROOT, ROUNDS, Failed, Monitor, build_release, print_table  # noqa: E402
 from month_shop import FIELDS, name_of  # noqa: E402
 
 BUILDS = 3
@@ -33,7 +33,7 @@ class Month:
     def __init__(self, folder: Path, orders: int, days: int) -> None:
         self.folder, self.orders = folder / f"values-{days}x{orders}", orders
         if not (self.folder / "truth.json").exists():
-            subprocess.run([HERE / "month_shop.py", "--values", f"--orders-a-day={orders}", f"--days={days}", self.folder], check=True)
+            subprocess.run([MONTH_SHOP, "--values", f"--orders-a-day={orders}", f"--days={days}", self.folder], check=True)
         end_ms = json.loads((self.folder / "truth.json").read_text())["end_ms"]
         self.monitor = Monitor(ROOT / "bin" / "monitor", self.folder, ["-c", "trace.yaml"], self.folder / "store", end_ms)
 

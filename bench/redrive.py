@@ -26,7 +26,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
-sys.path.append(str(HERE.parent / "support"))
+sys.path.append(str(HERE.parent / "tests" / "support"))
 from measure import Failed, Job, measure  # noqa: E402
 from month import RELEASE, build_release, expect, print_table  # noqa: E402
 from refusing_shop import ROOT, Shop, TrackedShop, hours_ago, post  # noqa: E402

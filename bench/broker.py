@@ -5,7 +5,7 @@ import subprocess
 
 from measure import Failed
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 LOCAL_KAFKA = os.path.join(ROOT, "scripts", "local_kafka.sh")
 SEED = "1"
 
