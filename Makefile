@@ -119,7 +119,7 @@ PROCESSOR ?= simulate
 
 .PHONY: soak
 soak: build $(OUT)/kafka-transact $(OUT)/kafka-topic ## random faults over a real Kafka, checked by an independent program; MINUTES=n SEED=s BROKERS=3 PROCESSOR=command,http KEEP=1
-	@python3 tests/soak/soak.py --minutes '$(MINUTES)' --brokers '$(BROKERS)' --processor '$(PROCESSOR)' $(if $(SEED),--seed '$(SEED)') $(if $(KEEP),--keep)
+	@python3 tests/stress/soak/soak.py --minutes '$(MINUTES)' --brokers '$(BROKERS)' --processor '$(PROCESSOR)' $(if $(SEED),--seed '$(SEED)') $(if $(KEEP),--keep)
 
 .PHONY: test-faults
 test-faults: ## a fault on each call of a short run, over a real Kafka; SEED=s
@@ -352,19 +352,19 @@ $(OUT)/durable.so: bench/durable.c
 	$(CC) -std=c11 -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) -fPIC -shared -o $@ $<
 
 # For tests: deletes topics and records.
-$(OUT)/kafka-topic: $(OUT)/tests/tools/kafka_topic.o
+$(OUT)/kafka-topic: $(OUT)/tests/support/tools/kafka_topic.o
 	$(CC) $(ALL_LDFLAGS) -o $@ $^ $(CORE_LIBS)
 
 # For tests: writes the records that kcat has printed.
-$(OUT)/kafka-fill: $(OUT)/tests/tools/kafka_fill.o
+$(OUT)/kafka-fill: $(OUT)/tests/support/tools/kafka_fill.o
 	$(CC) $(ALL_LDFLAGS) -o $@ $^ $(CORE_LIBS)
 
 # For tests: produces orders in transactions.
-$(OUT)/kafka-transact: $(OUT)/tests/tools/kafka_transact.o
+$(OUT)/kafka-transact: $(OUT)/tests/support/tools/kafka_transact.o
 	$(CC) $(ALL_LDFLAGS) -o $@ $^ $(CORE_LIBS)
 
 # For tests: preloaded into the tracker, it makes system calls fail.
-$(OUT)/faults.so: tests/faults/faults.c
+$(OUT)/faults.so: tests/stress/faults/faults.c
 	@mkdir -p $(@D)
 	$(CC) -std=c11 -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) $(CORE_CFLAGS) -fPIC -shared -o $@ $<
 

@@ -35,7 +35,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 MONTH_SHOP = ROOT / "tests" / "support" / "month_shop.py"
 sys.dont_write_bytecode = True
-sys.path += [str(ROOT / "tests" / "support"), str(ROOT / "tests" / "page")]
+sys.path.append(str(ROOT / "tests" / "support"))
 from ask_monitor import KEY, Monitor, NoAnswer  # noqa: E402
 from browser import Browser, Tab  # noqa: E402
 from busy_journal import BUSY_QUESTIONS, MAX_SECONDS, write_journal  # noqa: E402

@@ -279,22 +279,22 @@ check_types() {
 # The script of the monitor's page, with the types of its JSDoc comments. Debian's eslint and tsc are too old, so
 # these two come from npm.
 check_page() {
-  local tools=tests/page/node_modules/.bin
+  local tools=tests/e2e/monitor/page/node_modules/.bin
   need npm npm || return
-  tests/page/install_tools.sh || {
-    echo "tests/page/package-lock.json:1: npm cannot install the tools"
+  tests/e2e/monitor/page/install_tools.sh || {
+    echo "tests/e2e/monitor/page/package-lock.json:1: npm cannot install the tools"
     return
   }
-  "$tools/eslint" --config tests/page/eslint.config.js src/monitor/page 2>&1 | awk '
+  "$tools/eslint" --config tests/e2e/monitor/page/eslint.config.js src/monitor/page 2>&1 | awk '
     /^\// { file = $0; next }
     /^ +[0-9]+:[0-9]+ / { sub(/^ +/, ""); sub(/:[0-9]+ +[a-z]+ +/, ": "); print file ":" $0; next }
     NF && !/ problems? \(/' | sed "s:^$PWD/::"
-  "$tools/tsc" --project tests/page 2>&1 | sed '/^ /d; s/(\([0-9]*\),[0-9]*): error/:\1:/'
+  "$tools/tsc" --project tests/e2e/monitor/page 2>&1 | sed '/^ /d; s/(\([0-9]*\),[0-9]*): error/:\1:/'
 }
 
 # Each row of the table of mutants must fit one line of the code, or its rule is not tested.
 check_mutants() {
-  tests/mutants/run.sh --check
+  tests/stress/mutants/run.sh --check
 }
 
 # missingInclude*: cppcheck does not read system headers. The checks that are not enabled are matters of style, or

@@ -10,8 +10,9 @@ copy_checkout() {
     --exclude='./watch-*' --exclude='./trace.*' --exclude='./shop.*' \
     --exclude=./producer.log --exclude=./config.yaml --exclude='./build/san-*' --exclude=./build/tests \
     --exclude=./build/test-logs --exclude=./build/fuzz --exclude=./build/librdkafka --exclude=./build/lint \
-    --exclude=./build/ci --exclude=./build/dist --exclude=./build/protobuf-python --exclude=./tests/page/node_modules \
-    --exclude='./build/faults.????????' --ignore-failed-read -cf - . | tar -C "$1" -xf -
+    --exclude=./build/ci --exclude=./build/dist --exclude=./build/protobuf-python \
+    --exclude=./tests/e2e/monitor/page/node_modules --exclude='./build/faults.????????' \
+    --ignore-failed-read -cf - . | tar -C "$1" -xf -
 }
 
 # processes_under DIR: prints pid and command line of each process that runs from DIR or names it. grep must not find

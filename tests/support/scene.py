@@ -9,7 +9,7 @@
             ...
             self.judge()
 
-judge() waits until all records are journaled, stops the tracker, and runs tests/soak/oracle.py. A failed test prints
+judge() waits until all records are journaled, stops the tracker, and runs tests/stress/soak/oracle.py. A failed test prints
 where its files are. Otherwise they are deleted.
 """
 
@@ -25,7 +25,7 @@ import unittest
 
 from cluster import ROOT, Cluster, wait_for
 
-sys.path.insert(0, os.path.join(ROOT, "tests", "soak"))
+sys.path.insert(0, os.path.join(ROOT, "tests", "stress", "soak"))
 import oracle  # noqa: E402
 
 TOPIC, LETTERS, GROUP = "orders", "orders-dlq", "order-tracker-group"

@@ -10,7 +10,6 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "page"))
 from shop import DAY, HOUR, MINUTE, Journal  # noqa: E402
 
 DAYS = 11

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # Failing calls, crashes at each step of a record's path, full disks, and logrotate. After each of them the oracle
-# of tests/soak checks the journal. These tests use a random selection of calls; `make test-faults` tests every
+# of tests/stress/soak checks the journal. These tests use a random selection of calls; `make test-faults` tests every
 # call.
 
 # bats and the helpers set the variables that shellcheck reports as unset.
@@ -10,7 +10,7 @@ bats_require_minimum_version 1.5.0
 load ../../support/common
 load ../../support/kafka
 
-ORACLE=$ROOT/tests/soak/oracle.py
+ORACLE=$ROOT/tests/stress/soak/oracle.py
 CONF=$ROOT/deploy/logrotate.conf
 export PRODUCER_FLUSH_TIMEOUT_MS=60000 # Kafka may be busy
 
@@ -72,11 +72,11 @@ judge_strictly() {
   [ "$status" -eq 0 ] || fail "$output"
 }
 
-# one_fault_each GROUP...: runs tests/faults/run.py. `make test-faults` shows its counts, even if all is well. Otherwise
+# one_fault_each GROUP...: runs tests/stress/faults/run.py. `make test-faults` shows its counts, even if all is well. Otherwise
 # they would stand below the failure of the test before.
 one_fault_each() {
   local seed=${FAULTS_SEED-1} # make test-faults sets it; empty: at random
-  run timeout 3000 python3 -B "$ROOT/tests/faults/run.py" ${FAULTS_ALL:+--all} ${seed:+--seed "$seed"} \
+  run timeout 3000 python3 -B "$ROOT/tests/stress/faults/run.py" ${FAULTS_ALL:+--all} ${seed:+--seed "$seed"} \
     --broker "$KAFKA_BROKER" --work "$BATS_FILE_TMPDIR" "$@"
   [ -z "${FAULTS_ALL-}" ] || printf '# %s\n' "${lines[@]}" >&3
   [ "$status" -eq 0 ] || fail "$output"

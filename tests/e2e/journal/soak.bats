@@ -9,7 +9,7 @@ bats_require_minimum_version 1.5.0
 load ../../support/common
 
 @test "the oracle takes a good journal and objects by name to each kind of bad one" {
-  run timeout 300 python3 "$ROOT/tests/soak/test_oracle.py"
+  run timeout 300 python3 "$ROOT/tests/stress/soak/test_oracle.py"
   [ "$status" -eq 0 ] || fail "$output"
 }
 
@@ -17,6 +17,6 @@ load ../../support/common
 # kills all three, so that there is no Kafka at all. Each start of a tracker takes one of the two processors. The faults
 # are the same each time, so that a failure comes from the last change; other seeds are for `make soak`.
 @test "a minute of kills, freezes, rebalances and full disks, with a wild command and a wild endpoint: nothing lost, doubled or disordered" {
-  run timeout --signal=TERM --kill-after=60 1500 python3 "$ROOT/tests/soak/soak.py" --minutes 1 --seed 1 --processor command,http
+  run timeout --signal=TERM --kill-after=60 1500 python3 "$ROOT/tests/stress/soak/soak.py" --minutes 1 --seed 1 --processor command,http
   [ "$status" -eq 0 ] || fail "$output"
 }

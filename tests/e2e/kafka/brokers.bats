@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # What a single broker cannot show. Each test runs a scene of brokers.py with a Kafka of its own; the oracle of
-# tests/soak checks the result.
+# tests/stress/soak checks the result.
 
 bats_require_minimum_version 1.5.0
 load ../../support/common

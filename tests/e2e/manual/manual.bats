@@ -56,7 +56,8 @@ links_of() { # PAGE
 @test "each page that a message, a comment or a script names exists, with the section" {
   cd "$ROOT"
   check_links < <(grep -roE 'docs/[a-z-]+\.md(#[a-z0-9_-]+)?' cmd src include scripts deploy examples docs/man docs/*.json \
-    tests/{e2e,integration,support,unit,mutants,soak} bench ./*.sh Makefile config.yaml.example --binary-files=without-match |
+    tests/{e2e,integration,support,unit,stress} bench ./*.sh Makefile config.yaml.example --binary-files=without-match \
+    --exclude-dir=node_modules |
     awk -F : '{ print $2, $1 }' | sort -u)
 }
 

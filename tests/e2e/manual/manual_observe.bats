@@ -16,9 +16,9 @@ setup() {
   ln -s "$ROOT/bin" "$ROOT/docs" .
   fakes=$checkout/fakes
   PATH=$fakes:$PATH
-  python3 "$ROOT/tests/page/shop.py" tracker 3 400
+  python3 "$ROOT/tests/support/shop.py" tracker 3 400
   # The page needs an order that was refused, and one that has been paid for hours.
-  PYTHONPATH=$ROOT/tests/page python3 -B - <<'END'
+  PYTHONPATH=$ROOT/tests/support python3 -B - <<'END'
 import time, shop
 journal = shop.Journal()
 journal.ends["shop"] = len(open("tracker.events").readlines())

@@ -64,7 +64,7 @@ END
 @test "each label of a metric is in its help, and so in the reference" {
   local kind
   for kind in tracker trace; do
-    "$ROOT/tests/page/shop.py" "$kind" 1 50 >/dev/null
+    "$ROOT/tests/support/shop.py" "$kind" 1 50 >/dev/null
   done
   cp tracker.events second.events
   cp tracker.log second.log

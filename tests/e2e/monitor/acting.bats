@@ -21,7 +21,7 @@ teardown() {
 }
 
 event() { # HOURS_AGO ID STATUS [ERROR]
-  PYTHONPATH=$ROOT/tests/page python3 - "$@" <<'END'
+  PYTHONPATH=$ROOT/tests/support python3 - "$@" <<'END'
 import sys, time, shop
 journal = shop.Journal()
 journal.ends["shop"] = len(open("tracker.events").readlines())
@@ -86,17 +86,17 @@ rows() { # QUERY
 }
 
 @test "only a POST with the operator's key acts, on what was previewed, and within the limits" {
-  "$ROOT/tests/page/test_acting_routes.py"
+  "$ROOT/tests/e2e/monitor/page/test_acting_routes.py"
 }
 
 @test "in a browser, with the example shop: three of ten refusals are sent, each once" {
   command -v chromium >/dev/null || skip "chromium is not installed"
   command -v npm >/dev/null || skip "npm is not installed"
-  "$ROOT/tests/page/install_tools.sh"
+  "$ROOT/tests/e2e/monitor/page/install_tools.sh"
   has_kafka=yes
   start_kafka # the shop's topics have fixed names
   be_patient
-  "$ROOT/tests/page/test_acting_shop.py"
+  "$ROOT/tests/e2e/monitor/page/test_acting_shop.py"
 }
 
 @test "in a terminal, with the example shop: a caller is found, and only three confirmed refusals are sent" {
@@ -112,5 +112,5 @@ rows() { # QUERY
   has_kafka=yes
   start_kafka
   be_patient
-  "$ROOT/tests/page/test_chat_shop.py"
+  "$ROOT/tests/e2e/monitor/page/test_chat_shop.py"
 }

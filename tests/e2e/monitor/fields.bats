@@ -12,7 +12,7 @@ export MONITOR_FIELDS='Name=name, Provider=provider, Reason=reason'
 # Of 80 orders, every fourth is paid with Sunpay. These are refused up to SO-1040, and cancelled after it.
 setup() {
   cd "$BATS_TEST_TMPDIR" || return
-  PYTHONPATH=$ROOT/tests/page python3 -B - <<'END'
+  PYTHONPATH=$ROOT/tests/support python3 -B - <<'END'
 import shop, time
 old, new, at = shop.Journal("tracker.events.1"), shop.Journal(), time.time() - 1000
 new.ends = old.ends
@@ -84,6 +84,6 @@ monitor() {
 @test "the fields on the page, in a browser" {
   command -v chromium >/dev/null || skip "chromium is not installed"
   command -v npm >/dev/null || skip "npm is not installed"
-  "$ROOT/tests/page/install_tools.sh"
-  PYTHONDONTWRITEBYTECODE=1 WAIT_SECONDS=$WAIT_SECONDS "$ROOT/tests/page/test_fields.py" --failfast
+  "$ROOT/tests/e2e/monitor/page/install_tools.sh"
+  PYTHONDONTWRITEBYTECODE=1 WAIT_SECONDS=$WAIT_SECONDS "$ROOT/tests/e2e/monitor/page/test_fields.py" --failfast
 }

@@ -1,11 +1,11 @@
 #!/usr/bin/env bats
-# The monitor's answers on random histories, against the oracle in tests/model. Without Kafka. The seeds are the same
-# each time, so that a failure comes from the last change. For other seeds: tests/model/check.py --help.
+# The monitor's answers on random histories, against the oracle in tests/stress/model. Without Kafka. The seeds are the same
+# each time, so that a failure comes from the last change. For other seeds: tests/stress/model/check.py --help.
 
 load ../../support/common
 
 check() { # ARGUMENT...
-  TMPDIR=$BATS_TEST_TMPDIR "$ROOT/tests/model/check.py" "$@"
+  TMPDIR=$BATS_TEST_TMPDIR "$ROOT/tests/stress/model/check.py" "$@"
 }
 
 # bats test_tags=short
@@ -47,5 +47,5 @@ check() { # ARGUMENT...
 }
 
 @test "with two kinds of orders, weekends and rotation, the stuck orders are overdue and the healthy ones are not" {
-  TMPDIR=$BATS_TEST_TMPDIR "$ROOT/tests/model/waits.py"
+  TMPDIR=$BATS_TEST_TMPDIR "$ROOT/tests/stress/model/waits.py"
 }

@@ -597,7 +597,7 @@ without_rights() {
 }
 
 @test "journals that logrotate rotates in both ways under 5,000 lines a second are counted line by line" {
-  run timeout 900 python3 "$ROOT/tests/soak/monitor_soak.py" --rotations 2
+  run timeout 900 python3 "$ROOT/tests/stress/soak/monitor_soak.py" --rotations 2
   [ "$status" -eq 0 ] || fail "$output"
 }
 

@@ -175,8 +175,8 @@ END
 @test "in a browser: people's questions are answered, hostile texts are texts, and axe-core finds nothing" {
   command -v chromium >/dev/null || skip "chromium is not installed"
   command -v npm >/dev/null || skip "npm is not installed"
-  "$ROOT/tests/page/install_tools.sh"
-  PYTHONDONTWRITEBYTECODE=1 WAIT_SECONDS=$WAIT_SECONDS MONITOR=$ROOT/bin/monitor "$ROOT/tests/page/test_page.py" --failfast
+  "$ROOT/tests/e2e/monitor/page/install_tools.sh"
+  PYTHONDONTWRITEBYTECODE=1 WAIT_SECONDS=$WAIT_SECONDS MONITOR=$ROOT/bin/monitor "$ROOT/tests/e2e/monitor/page/test_page.py" --failfast
 }
 
 @test "a list comes as JSON or as a file for spreadsheets, and an argument that makes no sense is named" {
@@ -219,7 +219,7 @@ END
 }
 
 @test "a trace without a dead letter topic does not claim that no refusal is open" {
-  PYTHONDONTWRITEBYTECODE=1 "$ROOT/tests/page/shop.py" trace 1 20
+  PYTHONDONTWRITEBYTECODE=1 "$ROOT/tests/support/shop.py" trace 1 20
   sed -i '/"trace.copy"/d; s/,{"name":"dead-letters","role":"dead_letter"}//' tracker.events
   run -0 --separate-stderr "$ROOT/bin/monitor" --refused --by-cause
   [ "$output" = "Refusals are unknown without a dead letter topic" ]

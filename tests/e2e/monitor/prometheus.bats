@@ -54,9 +54,9 @@ queries() {
 
 @test "promtool takes the alerts, and each fires for its error, after its time and not before" {
   promtool check rules "$ALERTS"
-  promtool test rules "$ROOT/tests/prometheus/alerts_test.yml"
+  promtool test rules "$ROOT/tests/e2e/monitor/alerts_test.yml"
   sed -n 's/^ *- alert: //p' "$ALERTS" | while read -r alert; do
-    grep -q "alertname=\"$alert\"" "$ROOT/tests/prometheus/alerts_test.yml" || fail "$alert has no test"
+    grep -q "alertname=\"$alert\"" "$ROOT/tests/e2e/monitor/alerts_test.yml" || fail "$alert has no test"
   done
 }
 
@@ -90,7 +90,7 @@ queries() {
 }
 
 @test "each panel about services has data for the services of a trace" {
-  python3 "$ROOT/tests/page/shop.py" trace 1 200
+  python3 "$ROOT/tests/support/shop.py" trace 1 200
   "$ROOT/bin/monitor" --metrics | grep '^order_tracker_service_' >samples
   queries | grep order_tracker_service_ >asked
   [ "$(wc -l <asked)" -ge 5 ]

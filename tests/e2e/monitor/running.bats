@@ -24,7 +24,7 @@ write_journal(Path('.'), $1, $2, $MONITOR_NOW)"
 }
 
 @test "for 40 days with logrotate and kills, a healthy shop is OK, a stopped service is noticed, and the cache is bounded" {
-  TMPDIR=$BATS_TEST_TMPDIR "$ROOT/tests/soak/forty_days.py"
+  TMPDIR=$BATS_TEST_TMPDIR "$ROOT/tests/stress/soak/forty_days.py"
 }
 
 @test "reports count the lines that the store has read without reading them again" {

@@ -22,7 +22,7 @@ send() {
 }
 
 @test "Avro is detected, read as JSON, and waits while the registry does not answer; unknown schemas make dead letters" {
-  samples=$ROOT/tests/golden/avro.txt
+  samples=$ROOT/tests/unit/order/formats/golden/avro.txt
   start_registry
   first=$(sed -n 1p "$samples" | register orders-value)
   # The same fields under another name: another id.
@@ -101,7 +101,7 @@ send() {
 }
 
 @test "Apicurio 3 is a registry, too, and a list of registries needs one that answers" {
-  samples=$ROOT/tests/golden/avro.txt
+  samples=$ROOT/tests/unit/order/formats/golden/avro.txt
   REGISTRY_VERSION=$NEW_REGISTRY_VERSION start_registry
   send "$(sed -n 1p "$samples" | register orders-value)" a
   export ORDER_FORMAT=avro ORDER_ID_PATH=id ORDER_REGISTRY_URL=http://127.0.0.1:1,$registry_url
@@ -113,7 +113,7 @@ send() {
 }
 
 @test "the schema may be named by a GUID in a header, and the registry's certificate by a CA of its own" {
-  samples=$ROOT/tests/golden/avro.txt
+  samples=$ROOT/tests/unit/order/formats/golden/avro.txt
   openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 \
     -keyout key.pem -out ca.pem 2>/dev/null
   cat ca.pem key.pem >server.pem

@@ -8,22 +8,22 @@ load ../../support/flow_on_kafka
 
 LIBRARIES=('confluent-kafka[protobuf]==2.16.2' 'protobuf==7.37.1')
 
-# messages VERB ARGUMENT...: runs tests/protobuf/messages.py, whose libraries are fetched once.
+# messages VERB ARGUMENT...: runs tests/e2e/order/protobuf/messages.py, whose libraries are fetched once.
 messages() {
   local folder=$ROOT/build/protobuf-python
   [ -d "$folder" ] || { python3 -m pip install -q --target "$folder.new" "${LIBRARIES[@]}" 2>pip.log && mv "$folder.new" "$folder"; } ||
     fail "$(cat pip.log)"
-  PYTHONPATH=$folder python3 -B "$ROOT/tests/protobuf/messages.py" "$@"
+  PYTHONPATH=$folder python3 -B "$ROOT/tests/e2e/order/protobuf/messages.py" "$@"
 }
 
 # send COUNT [URL [header]]: writes orders.desc, sends orders, and appends Google's JSON of them to `expected`.
 send() {
-  protoc -I "$ROOT/tests/protobuf" --include_imports -o orders.desc order.proto
+  protoc -I "$ROOT/tests/e2e/order/protobuf" --include_imports -o orders.desc order.proto
   messages send orders.desc "$1" "$KAFKA_BROKER" "$KAFKA_TOPIC" "${@:2}" >>expected
 }
 
 start_registry() {
-  start_in_background registry.out python3 "$ROOT/tests/protobuf/registry.py" registry.port
+  start_in_background registry.out python3 "$ROOT/tests/e2e/order/protobuf/registry.py" registry.port
   wait_for test -f registry.port
   registry_url=http://127.0.0.1:$(<registry.port)
 }
@@ -33,7 +33,7 @@ start_registry() {
   send 1000
   run "$ROOT/bin/tracker" --detect
   [[ $output == *"probably Protobuf"*"protoc --include_imports -o"* ]]
-  export ORDER_FORMAT=protobuf ORDER_DESCRIPTOR_FILE=$ROOT/tests/protobuf/order.proto
+  export ORDER_FORMAT=protobuf ORDER_DESCRIPTOR_FILE=$ROOT/tests/e2e/order/protobuf/order.proto
   run -2 "$ROOT/bin/tracker" --detect
   [[ $output == *"it is no Protobuf descriptor; make one of your .proto file"* ]]
   export ORDER_DESCRIPTOR_FILE=orders.desc
@@ -91,13 +91,13 @@ start_registry() {
 @test "a type that the descriptor file lacks stops the tracker, and makes no dead letter" {
   make_topics 1
   printf '\n\003A-1' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -D '|'
-  protoc -I "$ROOT/tests/protobuf" -o without-imports.desc order.proto
+  protoc -I "$ROOT/tests/e2e/order/protobuf" -o without-imports.desc order.proto
   echo 'order: {format: protobuf, descriptor_file: without-imports.desc, message_type: Order, id_path: orderId}' >config.yaml
   drain
   printf '\n\003A-2\142\000' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -D '|' # with an empty address
   run -2 "$ROOT/bin/tracker" --drain
   [[ $output == *"offset 1: the Protobuf schema lacks the type "*"Address; "*"--include_imports"* ]]
-  protoc -I "$ROOT/tests/protobuf" --include_imports -o orders.desc order.proto
+  protoc -I "$ROOT/tests/e2e/order/protobuf" --include_imports -o orders.desc order.proto
   drain -s order.descriptor_file=orders.desc
   [ "$(jq -r '.order_id + " " + .outcome' "$journal" | xargs)" = "A-1 processed A-2 processed" ]
 }

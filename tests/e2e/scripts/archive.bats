@@ -113,8 +113,8 @@ has_records_of_1007() { # TOPIC COUNT
 }
 
 @test "Avro is read with a registry whose certificate the system trusts, and Protobuf with a descriptor" {
-  sed -n 1p "$ROOT/tests/golden/avro.txt" >schema
-  sed -n 2p "$ROOT/tests/golden/avro.txt" | perl -ne 'chomp; print pack "H*", $_' >value
+  sed -n 1p "$ROOT/tests/unit/order/formats/golden/avro.txt" >schema
+  sed -n 2p "$ROOT/tests/unit/order/formats/golden/avro.txt" | perl -ne 'chomp; print pack "H*", $_' >value
   kcat -b "$plain" -t avro -P -H $'__value_schema_id=\x01UUUUUUUUUUUUUUUU' value
   start_in_background registry.out /usr/bin/python3 "$ROOT/tests/support/guid_registry.py" port \
     55555555-5555-5555-5555-555555555555 schema "$CERTIFICATES/server.pem"

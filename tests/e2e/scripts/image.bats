@@ -171,7 +171,7 @@ print(test[3])' "$ROOT/docker-compose.yaml")
 import json, sys, yaml
 from jsonschema import Draft202012Validator
 root = sys.argv[1]
-schema = json.load(open(root + "/tests/kubernetes/schema.json"))
+schema = json.load(open(root + "/tests/e2e/scripts/kubernetes_schema.json"))
 manifests = list(yaml.safe_load_all(open(root + "/deploy/kubernetes/order-tracker.yaml")))
 watch = list(yaml.safe_load_all(open(root + "/deploy/kubernetes/watch.yaml")))
 trace = list(yaml.safe_load_all(open(root + "/deploy/kubernetes/trace.yaml")))

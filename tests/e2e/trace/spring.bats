@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# A trace of a real Spring consumer with @RetryableTopic: tests/spring/stock/Stock.java.
+# A trace of a real Spring consumer with @RetryableTopic: tests/e2e/trace/spring/stock/Stock.java.
 
 # shellcheck disable=SC2154 # set by the helpers
 
@@ -15,11 +15,11 @@ setup() {
 fetch_spring() (
   local cache folder
   cache=$(dirname "$("$ROOT/scripts/local_kafka.sh" jars)")
-  folder=$cache/spring-$(cksum <"$ROOT/tests/spring/pom.xml" | cut -d ' ' -f 1)
+  folder=$cache/spring-$(cksum <"$ROOT/tests/e2e/trace/spring/pom.xml" | cut -d ' ' -f 1)
   exec 9>"$cache/spring.lock"
   flock 9
   if [ ! -d "$folder" ]; then
-    timeout 900 mvn -q -B -f "$ROOT/tests/spring/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:copy-dependencies \
+    timeout 900 mvn -q -B -f "$ROOT/tests/e2e/trace/spring/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:copy-dependencies \
       -DoutputDirectory="$folder.new" 9>&- >&2 && mv "$folder.new" "$folder" || return 1
   fi
   echo "$folder"
@@ -28,7 +28,7 @@ fetch_spring() (
 start_stock() {
   local jars
   jars=$(fetch_spring)
-  javac -cp "$jars/*" -d classes "$ROOT/tests/spring/stock/Stock.java"
+  javac -cp "$jars/*" -d classes "$ROOT/tests/e2e/trace/spring/stock/Stock.java"
   start_in_background stock.out java "${LIGHT_JAVA[@]}" -Xmx256m -cp "$jars/*:classes" stock.Stock \
     "--spring.kafka.bootstrap-servers=$KAFKA_BROKER" --spring.kafka.consumer.auto-offset-reset=earliest \
     --logging.level.org.apache.kafka=WARN "--topic=$orders" "--group=$group"

@@ -23,7 +23,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 TESTS = HERE.parents[1]
 sys.dont_write_bytecode = True
-sys.path += [str(TESTS / folder) for folder in ("released", "support", "page", "model")]
+sys.path += [str(TESTS / folder) for folder in ("released", "support", "stress/model")]
 import transcript  # noqa: E402
 from by_browser import by_browser, shared_tab  # noqa: E402
 from catalog import SCENES  # noqa: E402

@@ -21,7 +21,7 @@
 #include "support/traced_shop.h"
 #include "support/usual_settings.h"
 
-/* Compares screens with files: tests/golden/NAME.txt has the screens of one situation. After an
+/* Compares screens with files: golden/NAME.txt has the screens of one situation. After an
  * intended change UPDATE_GOLDEN=1 writes the files again; read the difference before you commit
  * it. */
 
@@ -250,7 +250,7 @@ static void compare(struct stage *s, const char *name)
                     sizes[i].ascii ? " ascii" : "");
         paint_text(s, sizes[i].width, sizes[i].height, sizes[i].ascii, &got);
     }
-    snprintf(path, sizeof(path), "tests/golden/%s.txt", name);
+    snprintf(path, sizeof(path), "tests/unit/monitor/screen/golden/%s.txt", name);
     if (getenv("UPDATE_GOLDEN"))
         write_file(path, &got);
     read_file(path, &wanted);

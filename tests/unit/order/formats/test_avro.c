@@ -9,7 +9,7 @@
 
 /* A schema, then values that Python's fastavro has written, in hexadecimal, each followed by its
  * JSON. */
-#define SAMPLES "tests/golden/avro.txt"
+#define SAMPLES "tests/unit/order/formats/golden/avro.txt"
 
 static struct avro_schema schema_of(const char *json)
 {

@@ -8,10 +8,10 @@
 #include "order/status/status_words.h"
 #include "support/test.h"
 
-/* Protobuf as JSON. tests/protobuf/messages.py has written the samples with Google's library: a
- * line with the descriptors of tests/protobuf/order.proto, and then for each order its bytes and
- * its JSON. */
-#define SAMPLES "tests/golden/protobuf.txt"
+/* Protobuf as JSON. tests/e2e/order/protobuf/messages.py has written the samples with Google's
+ * library: a line with the descriptors of order.proto in that folder, and then for each order its
+ * bytes and its JSON. */
+#define SAMPLES "tests/unit/order/formats/golden/protobuf.txt"
 
 struct fixture {
     struct strbuf samples;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The monitor's page in a browser. tests/e2e/monitor/page.bats runs this file; `tests/page/test_page.py -k WORD` runs a part.
+"""The monitor's page in a browser. tests/e2e/monitor/page.bats runs this file; `test_page.py -k WORD` runs a part.
 
 With PICTURES=FOLDER, each view that is checked for accessibility is also saved there."""
 
@@ -9,6 +9,7 @@ import json
 import os
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
@@ -16,12 +17,13 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from urllib.parse import quote
 
-import shop
-from browser import PATIENCE_S, Browser, Tab
-from shop import DAY, HOUR, MINUTE
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "support"))
+import shop  # noqa: E402
+from browser import PATIENCE_S, Browser, Tab  # noqa: E402
+from shop import DAY, HOUR, MINUTE  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
-MONITOR = os.environ.get("MONITOR", HERE.parents[1] / "bin/monitor")
+MONITOR = os.environ.get("MONITOR", HERE.parents[3] / "bin/monitor")
 AXE = HERE / "node_modules/axe-core/axe.min.js"
 KEY = "0123456789abcdef+/="
 HOSTILE = "<img src=x onerror=\"window.hacked=1\">'&#?\u202e"

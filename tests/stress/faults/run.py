@@ -10,10 +10,10 @@ several orders per key. GROUP is one of
     kills     the tracker is killed before or after each step of a record's path
     power     the same with a power failure: data that was not durable is lost, from some byte on or in some blocks
     either    kills, each with or without a power failure
-    command   tests/soak/wild.py processes the orders as a command; a call fails, or the tracker or the command is killed
+    command   tests/stress/soak/wild.py processes the orders as a command; a call fails, or the tracker or the command is killed
     http      the same with wild.py as an endpoint
 
-build/faults.so causes the faults (see faults.c), and tests/soak/oracle.py checks the journals. First, a run without
+build/faults.so causes the faults (see faults.c), and tests/stress/soak/oracle.py checks the journals. First, a run without
 faults counts the calls. With --all each call up to the 40th, and some later ones, then has a fault in a run of its own;
 otherwise the seed chooses a few calls. With an odd seed, the orders are read with order.format json. If a fault never happens, the test fails. The files of failed cases stay in
 build/.
@@ -38,14 +38,14 @@ import sys
 import tempfile
 import time
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-sys.path[:0] = [os.path.join(ROOT, "tests", name) for name in ("soak", "support")]
+ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", "..", ".."))
+sys.path[:0] = [os.path.join(ROOT, "tests", name) for name in ("stress/soak", "support")]
 sys.dont_write_bytecode = True
 
 import oracle
 from cluster import free_port
 
-WILD = [sys.executable, "-S", "-E", "-B", os.path.join(ROOT, "tests", "soak", "wild.py")]
+WILD = [sys.executable, "-S", "-E", "-B", os.path.join(ROOT, "tests", "stress", "soak", "wild.py")]
 # Few orders, but some for each answer; while the processor works on one, others are further or not so far. None hangs.
 # The timeout is long enough to start a command on a busy machine, since an attempt that is not made is not logged.
 # After each refusal in a row the tracker waits twice as long, so refusals are rare.

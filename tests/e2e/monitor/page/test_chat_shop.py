@@ -13,7 +13,7 @@ from pathlib import Path
 import test_page
 from browser import PATIENCE_S
 
-SUPPORT = Path(__file__).resolve().parents[1] / "support"
+SUPPORT = Path(__file__).resolve().parents[3] / "support"
 sys.path.insert(0, str(SUPPORT))
 
 from cluster import free_port, wait_for

@@ -19,7 +19,7 @@ from history import NOW_MS, History, ms_of, stamp
 from oracle import Oracle, Order, Refusal
 from views import Comparison, name_of, objects
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 OVERDUE_MS = 1800_000
 SETTINGS = ["-s", "monitor.fields=Country=country", "-s", "order.overdue_after=30m"]
 OPERATOR_KEY = "the-key-of-this-operator"

@@ -12,15 +12,17 @@ import shutil
 import socket
 import struct
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
 from pathlib import Path
 
-import shop
-from browser import PATIENCE_S
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "support"))
+import shop  # noqa: E402
+from browser import PATIENCE_S  # noqa: E402
 
-BIN = Path(__file__).resolve().parents[2] / "bin"
+BIN = Path(__file__).resolve().parents[4] / "bin"
 READER, OPERATOR = "the-key-of-all-readers", "the-key-of-operators"
 KEYS = {"MONITOR_PAGE_KEY": READER, "MONITOR_OPERATOR_KEY": OPERATOR}
 HOSTILE = "--to=x \"a\" 'b' <script>window.hacked=1</script> $(touch hacked) `touch hacked`\n=1+1"

@@ -1,7 +1,7 @@
-# For `promtool test rules tests/prometheus/alerts_test.yml`: each alert fires for its problem, not before it, and
+# For `promtool test rules tests/e2e/monitor/alerts_test.yml`: each alert fires for its problem, not before it, and
 # not for a healthy flow.
 rule_files:
-  - ../../deploy/prometheus/alerts.yml
+  - ../../../deploy/prometheus/alerts.yml
 evaluation_interval: 15s
 
 tests:

@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
-# Checks that the tests notice broken code. Each row of tests/mutants/table breaks one rule of docs/internals.md in a
+# Checks that the tests notice broken code. Each row of tests/stress/mutants/table breaks one rule of docs/internals.md in a
 # copy of the tree. The test program named in the row must then fail. Prints the first test that failed.
 #
-#   tests/mutants/run.sh [PATTERN]      only the rows whose first column contains PATTERN
-#   tests/mutants/run.sh --check        only checks that each row fits one line of the code, without a build
+#   tests/stress/mutants/run.sh [PATTERN]      only the rows whose first column contains PATTERN
+#   tests/stress/mutants/run.sh --check        only checks that each row fits one line of the code, without a build
 #
 # Exit status: 0 the tests noticed every change, 1 they missed one, or a row does not fit the code.
 set -uo pipefail
 
-ROOT=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
-TABLE=$ROOT/tests/mutants/table
+ROOT=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../..")
+TABLE=$ROOT/tests/stress/mutants/table
 cd "$ROOT" || exit 1
 mapfile -t SOURCES < <(git ls-files --cached --others --exclude-standard 'src/*.[ch]' 'cmd/*.[ch]' 'include/*.[ch]' |
   while read -r file; do [ ! -f "$file" ] || echo "$file"; done)
@@ -36,7 +36,7 @@ find_line() {
 
 if [ "${1-}" = --check ]; then
   misfits=$(grep -n '^[^#]' "$TABLE" | while IFS=$'\t' read -r what expression program; do
-    find_line "$expression" "$program" || echo "tests/mutants/table:${what%%:*}: $misfit"
+    find_line "$expression" "$program" || echo "tests/stress/mutants/table:${what%%:*}: $misfit"
   done)
   [ -z "$misfits" ] || echo "$misfits"
   [ -z "$misfits" ]

@@ -27,7 +27,7 @@ import sys
 import tempfile
 import time
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", "..", ".."))
 RATE = 2500
 DEADLINE_SECONDS = 60
 KEYS = ["Tab", "BTab", "Up", "Down", "PPage", "NPage", "Home", "End", "Enter", "Escape", "Space", "BSpace",

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Random Protobuf orders, and the JSON that Google's library makes of them.
 
-    messages.py samples DESCRIPTORS COUNT                   prints tests/golden/protobuf.txt
+    messages.py samples DESCRIPTORS COUNT                   prints tests/unit/order/formats/golden/protobuf.txt
     messages.py send DESCRIPTORS COUNT BROKER TOPIC [URL [header]]
                                                             sends them, and prints the JSON of each; with the URL of a
                                                             registry through Confluent's serializer

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs eslint, tsc and axe-core into tests/page/node_modules, in the versions of package-lock.json, unless they are
+# Installs eslint, tsc and axe-core into node_modules here, in the versions of package-lock.json, unless they are
 # there. The linter and the tests may call it at the same time.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
