@@ -51,7 +51,7 @@ def about_orders(*ids: str) -> list[str]:
     return [question for id in ids for question in (f"--order {id} --json", f"/order?id={id}")]
 
 
-# Folder, and perhaps a remark: the monitor's options, and the questions.
+# COMMIT/FOLDER, and perhaps a remark: the monitor's options, and the questions.
 SCENES: dict[str, tuple[list[str], list[str]]] = {
     **{f"{release}/stopped": ([], ["--json", "--refused --json", "--check", *about_orders("o-3")])
        for release in ("493f350", "bc34e8d", "f785677a", "44da7ca1", "8d879cdd", "08bcd211")},
@@ -75,6 +75,12 @@ SCENES: dict[str, tuple[list[str], list[str]]] = {
     "0f41cf98/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
     "0f41cf98/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
 }
+
+
+def folder_of(name: str) -> Path:
+    """Finds VERSION-COMMIT/FOLDER for COMMIT/FOLDER."""
+    [folder] = HERE.glob(f"*-{name}")
+    return folder
 
 
 def for_programs(value: object) -> object:
@@ -104,7 +110,7 @@ def answers(checkout: Path) -> dict[str, dict]:
     found = {}
     for scene, (options, questions) in SCENES.items():
         with tempfile.TemporaryDirectory() as temporary:
-            files, folder = HERE / scene.split()[0], Path(temporary, "files")
+            files, folder = folder_of(scene.split()[0]), Path(temporary, "files")
             end = last_time(files)
             copy_files(files, folder, end)
             monitor = Monitor(checkout / "bin" / "monitor", folder, options, Path(temporary, "store"), int(end + 30) * 1000)

@@ -1,8 +1,8 @@
 #!/bin/bash
-# Lets the programs of a released checkout write the files that e2e/journal/released.bats opens, into the folder NAME next to
-# this script. It needs an empty Kafka, and build/kafka-fill of this checkout:
+# Lets the programs of a released checkout write the files that e2e/journal/released.bats opens, into the folder
+# VERSION-COMMIT next to this script. It needs an empty Kafka, and build/kafka-fill of this checkout:
 #
-#   KAFKA_BROKER=HOST:PORT record.sh CHECKOUT NAME
+#   KAFKA_BROKER=HOST:PORT record.sh CHECKOUT COMMIT
 #
 #   stopped   a clean stop, after a rewind of the offsets and a redrive of one reason
 #   crashed   kill -9 after a rotation, with lines that the state file does not cover, the last of them torn
@@ -10,13 +10,14 @@
 #   inbox     a tracker's refusals in each state, with dismissals, actions and a compressed journal file
 #   trace     the same for a trace, with the settings that discovery wrote and the progress of a redrive
 #
-# Then add NAME to RELEASES in released.bats, and the lines of names.sh and answers.py to names/ and answers. Replace
+# Then add COMMIT to RELEASES in released.bats, and the lines of names.sh and answers.py to names/ and answers. Replace
 # outputs.jsonl by what outputs.py prints for CHECKOUT, and empty `corrections`.
 set -euo pipefail
 
 here=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
 bin=$(realpath "$1")/bin
 name=$2
+folder=$here/$(sed -n 's/.*SUITE_VERSION "\(.*\)"/\1/p' "$1/include/base/version.h")-$name
 work=$(mktemp -d)
 child=''
 trap '[ -z "$child" ] || kill "$child"; rm -rf "$work"' EXIT
@@ -52,7 +53,7 @@ begin() {
   export KAFKA_TOPIC=$name-$1 DLQ_TOPIC=$name-$1-dlq KAFKA_CONSUMER_GROUP=$name-$1-group
   mkdir "$work/$1"
   cd "$work/$1"
-  cp "$here/f785677a/$1/topic.jsonl" .
+  cp "$here/0.2.0-f785677a/$1/topic.jsonl" .
   KAFKA_PARTITIONS=$2 "$bin/producer" --init --quiet
 }
 
@@ -61,8 +62,8 @@ fill() {
 }
 
 keep() { # FILE...
-  mkdir -p "$here/$name/$scene"
-  cp topic.jsonl "$@" "$here/$name/$scene"
+  mkdir -p "$folder/$scene"
+  cp topic.jsonl "$@" "$folder/$scene"
 }
 
 dump() { # TOPIC
@@ -220,8 +221,8 @@ record_trace() {
       print_commits "$group" "$topic"
     done
   done >commits
-  mkdir -p "$here/$name/trace"
-  cp commits ./*.jsonl trace.* "$here/$name/trace"
+  mkdir -p "$folder/trace"
+  cp commits ./*.jsonl trace.* "$folder/trace"
 }
 
 began=$(date +%s)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
-# What the releases before this one have stored is opened whole: tests/released/COMMIT has files that their own programs
-# wrote, with the records that they are about. tests/released/record.sh makes such a folder.
+# What the releases before this one have stored is opened whole: tests/released/VERSION-COMMIT has files that their own
+# programs wrote, with the records that they are about. tests/released/record.sh makes such a folder.
 
 # flow.bash sets these variables; jq uses those in single quotes.
 # shellcheck disable=SC2016,SC2154
@@ -14,7 +14,7 @@ RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 
 use_files() {
   mkdir -p "$BATS_TEST_TMPDIR/$1-$2"
   cd "$BATS_TEST_TMPDIR/$1-$2" || return
-  cp "$ROOT/tests/released/$1/$2/"* .
+  cp "$ROOT/tests/released/"*"-$1/$2/"* .
   journal=$PWD/tracker.events log=$PWD/tracker.log
   export TRACKER_EVENTS_FILE=$journal TRACKER_LOG_FILE=$log
   export KAFKA_TOPIC=$1-$2 DLQ_TOPIC=$1-$2-dlq KAFKA_CONSUMER_GROUP=$1-$2-group
@@ -133,7 +133,7 @@ continues_trace() { # RELEASE
   "$ROOT/bin/monitor" --dismiss --order SO-5
   "$ROOT/bin/producer" --redrive --quiet --service "$1-shipping" --skip-outdated
   drain
-  tail -n "+$(($(line_count "$ROOT/tests/released/$1/trace/trace.events") + 1))" trace.events |
+  tail -n "+$(($(line_count "$ROOT/tests/released/"*"-$1/trace/trace.events") + 1))" trace.events |
     jq -r 'select(.kafka_topic) | "\(.kafka_topic) \(.kafka_offset) \(.order_id)"' >added
   printf '%s\n' "$1-payments "{'13 SO-1','14 SO-8'} | diff - added
 }

@@ -89,7 +89,7 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
 @test "--services names the reason if there is no trace" {
   run -1 --separate-stderr "$monitor" --services missing.events
   [[ $stderr == *"missing.events not found"* ]]
-  run -1 --separate-stderr "$monitor" --services "$ROOT/tests/released/bc34e8d/stopped/tracker.events"
+  run -1 --separate-stderr "$monitor" --services "$ROOT/tests/released/0.1.0-bc34e8d/stopped/tracker.events"
   [[ $stderr == *"has no line of a trace"* ]]
 }
 
@@ -111,7 +111,7 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
 @test "a report on an old journal names the trace that runs in the folder" {
   local report plain=(env -u CONFIG_FILE "$monitor")
   shop "address has no postcode"
-  cp "$ROOT/tests/released/bc34e8d/stopped/tracker.events" .
+  cp "$ROOT/tests/released/0.1.0-bc34e8d/stopped/tracker.events" .
   run -0 --separate-stderr "${plain[@]}" --refused
   [[ $stderr != *"add -c"* ]]
   start_tracker

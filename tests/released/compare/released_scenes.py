@@ -22,11 +22,11 @@ PREVIEW = "producer --redrive --dry-run"
 
 
 def copy(folder: str) -> None:
-    shutil.copytree(outputs.HERE / folder, Path(), dirs_exist_ok=True)
+    shutil.copytree(outputs.folder_of(folder), Path(), dirs_exist_ok=True)
 
 
 def scene_of(name: str, folder: str, visits: list[Visit], options: list[str]) -> Scene:
-    return Scene(name, partial(copy, folder), visits, options, now=int(last_time(outputs.HERE / folder)) + 30)
+    return Scene(name, partial(copy, folder), visits, options, now=int(last_time(outputs.folder_of(folder))) + 30)
 
 
 def scene_of_outputs(name: str, options: list[str], asked: list[str]) -> Scene:
@@ -51,7 +51,7 @@ def copy_for_kafka(folder: str) -> None:
 def scene_with_kafka(folder: str, variables: dict[str, str], asked: list[str], *more: Visit) -> Scene:
     """Each question has a visit of its own, so that their waits overlap."""
     visits = [Visit(f"kafka{number}", with_kafka(by_command, MASKS), [question]) for number, question in enumerate(asked)]
-    now = int(last_time(outputs.HERE / RELEASE / folder)) + 30
+    now = int(last_time(outputs.folder_of(f"{RELEASE}/{folder}"))) + 30
     return Scene(f"records_{folder}", partial(copy_for_kafka, folder), [*visits, *more], variables=variables | PATIENCE, now=now)
 
 
