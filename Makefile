@@ -93,7 +93,7 @@ $(PROGRAMS:%=build-%): build-%: $(BIN)/%
 test test-all test-unit test-integration test-e2e perf-check: | $(filter build,$(MAKECMDGOALS))
 
 .PHONY: test test-all
-test: ## a few minutes: unit, integration, and a selection of e2e on a real Kafka; T=NAME runs one program or file
+test: ## a few minutes: unit, integration, and a selection of e2e on a real Kafka; T=NAME runs one program or file, T=NAME:TEST one C test
 	@SAN='$(SAN)' T='$(T)' tests/run.sh --short unit integration e2e
 
 test-all: ## everything: unit, integration, perf, e2e; T=NAME

@@ -7,7 +7,7 @@
 # --short leaves out the end-to-end tests without the tag `short`, and --rest those with it.
 # T selects programs and files and runs all of them
 # (T=order or T=test_order: test_order.c in any folder; T='avro topics': two files in tests/e2e/; T=e2e/trace: a folder;
-# T=perf: the stage perf).
+# T=perf: the stage perf). T=lane:NAME selects the tests of test_lane.c with that name, which may have wildcards.
 # SAN is that of the Makefile; e2e ignores it, and perf is then skipped. With UPDATE=1 perf writes its budget again. Missing
 # packages are installed by apt-get; with NO_INSTALL=1 they are only listed. The last line is 'N passed, N failed'. The
 # complete output is in build/test-logs/.
@@ -27,6 +27,7 @@ export LC_ALL=C.UTF-8
 . tests/support/cpu.bash
 
 T=${T-}
+read -ra words <<<"$T"
 SAN=${SAN-}
 OUT=build${SAN:+/san-${SAN//,/-}}
 LOGS=$OUT/test-logs
@@ -53,16 +54,52 @@ wanted() {
   [ -z "$T" ] || [[ " $T " == *" $1 "* || " $T " == *" ${1#test_} "* ]]
 }
 
+# selects_tests WORD ITEM: true if WORD is PROGRAM:NAME, and the item is that C program and has such a test. Programs in
+# different folders may have the same name.
+selects_tests() {
+  local program=${1%%:*} name
+  [[ $1 == *:* && $2 == */test_"${program#test_}" ]] || return 1
+  while read -r name; do
+    # shellcheck disable=SC2053 # a pattern
+    [[ $name != ${1#*:} ]] || return 0
+  done < <(sed -n 's/^TEST(\(.*\))$/\1/p' "tests/$2.c")
+  return 1
+}
+
+# chosen_names ITEM: prints the names of the tests that T selects in a C program, unless it selects the whole program.
+chosen_names() {
+  local word
+  ! wanted "${1##*/}" || return 0
+  for word in "${words[@]}"; do
+    ! selects_tests "$word" "$1" || printf '%s ' "${word#*:}"
+  done
+}
+
+# check_names: fails for each PROGRAM:NAME in T that selects no test.
+check_names() {
+  local word item
+  for word in "${words[@]}"; do
+    [[ $word == *:* ]] || continue
+    for item in "${items[@]}"; do
+      ! selects_tests "$word" "$item" || continue 2
+    done
+    fail "no test has the name $word"
+  done
+}
+
 # c_items STAGE: prints the selected programs, the slowest first. The unit tests include the fuzz targets, which run
 # their corpora.
 c_items() {
-  local source slow='kafka_source*|flow|kafka_sink|recovery|command|http|breaker|store|redrive'
+  local source item slow='kafka_source*|flow|kafka_sink|recovery|command|http|breaker|store|redrive'
   # shellcheck disable=SC2206 # a pattern
   local sources=(tests/"$1"/**/test_@($slow).c tests/"$1"/**/test_!($slow).c)
   [ "$1" != unit ] || sources+=(tests/fuzz/fuzz_*.c)
   for source in "${sources[@]}"; do
-    source=${source#tests/}
-    [ ! -f "tests/$source" ] || ! wanted "$(basename "$source" .c)" || echo "${source%.c}"
+    [ -f "$source" ] || continue
+    item=${source#tests/} item=${item%.c}
+    if wanted "${item##*/}" || [ -n "$(chosen_names "$item")" ]; then
+      echo "$item"
+    fi
   done
 }
 
@@ -96,7 +133,7 @@ run_program() { # ITEM
   case $1 in
   e2e/*) timeout --foreground -k 30 "$E2E_FILE_SECONDS" bats --timing --formatter tap ${tags:+--filter-tags "$tags"} "tests/$1.bats" ;;
   perf/*) timeout -k 5 1800 python3 tests/perf/check.py "$OUT/tests/$1" ${UPDATE:+--update} ;;
-  *) CMOCKA_MESSAGE_OUTPUT=tap timeout -k 5 "$TEST_PROGRAM_SECONDS" "$OUT/tests/$1" ;;
+  *) TEST_NAMES=$(chosen_names "$1") CMOCKA_MESSAGE_OUTPUT=tap timeout -k 5 "$TEST_PROGRAM_SECONDS" "$OUT/tests/$1" ;;
   esac
 }
 
@@ -296,6 +333,7 @@ for stage in "${stages[@]}"; do
 done
 [ "$tags" = short ] || [ ${#files[@]} -eq 0 ] || uses+=(all)
 items=("${units[@]}" "${waiting[@]}" "${files[@]}")
+check_names
 
 mkdir -p "$LOGS"
 for item in "${items[@]}"; do

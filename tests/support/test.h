@@ -7,7 +7,9 @@
  *         assert_...
  *     }
  *
- * The tests of a program run in the order in which they are written. */
+ * The tests of a program run in the order in which they are written. With the variable
+ * TEST_NAMES, a program runs only the tests that have one of these names. The names are separated
+ * by spaces, and may have the wildcards of the shell. A name that matches no test is a failure. */
 
 #include <setjmp.h>
 #include <stdarg.h>
