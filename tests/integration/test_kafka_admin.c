@@ -132,9 +132,16 @@ TEST(nobody_there_is_reported_in_time)
 {
     struct fixture *f = *state;
     int64_t began = clock_now_ms();
+    enum kafka_admin_result result = KAFKA_ADMIN_WAITING;
+    struct kafka_admin *admin;
 
     rd_kafka_mock_broker_set_down(f->kafka.cluster, 1);
-    assert_int_equal(prepare(f, 3000), KAFKA_ADMIN_UNAVAILABLE);
+    admin = kafka_admin_open(&f->kafka.cfg, &f->log_port, &f->e);
+    assert_non_null(admin);
+    MOCK_WAIT(result != KAFKA_ADMIN_WAITING,
+              result = kafka_admin_turn(admin, 100, &f->cluster, &f->e));
+    kafka_admin_close(admin);
+    assert_int_equal(result, KAFKA_ADMIN_UNAVAILABLE);
     assert_true(clock_now_ms() - began < MOCK_PATIENCE_MS / 4);
     assert_non_null(strstr(f->e.text, "the connection is refused"));
     assert_int_equal(f->cluster.topics[0].partitions, 0);
@@ -205,20 +212,20 @@ TEST(a_sample_of_a_missing_topic_says_so)
     assert_non_null(strstr(f->e.text, "topic orders: "));
 }
 
-/* A broker that never answers. The last test, since a stop cannot be undone. */
+/* The broker never answers, so only the stop can end the wait before its limit. This is the last
+ * test, since a stop cannot be undone. */
 TEST(a_stop_ends_the_wait_for_a_topic)
 {
     struct fixture *f = *state;
     int64_t began;
 
-    rd_kafka_mock_topic_set_error(f->kafka.cluster, "orders",
-                                  RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
-    assert_int_equal(rd_kafka_mock_set_apiversion(f->kafka.cluster, MOCK_CREATE_TOPICS, 0, 4), 0);
+    f->kafka.cfg.kafka.connect_timeout_ms = MOCK_PATIENCE_MS;
+    mock_kafka_answer(&f->kafka, false);
     stop_begin();
     stop_install();
     assert_int_equal(kill(getpid(), SIGTERM), 0);
     began = clock_now_ms();
     assert_int_equal(prepare(f, MOCK_PATIENCE_MS), KAFKA_ADMIN_WAITING);
-    assert_in_range(clock_now_ms() - began, 0, 5000);
+    assert_in_range(clock_now_ms() - began, 0, MOCK_PATIENCE_MS / 4);
     assert_true(stop_count() > 0);
 }

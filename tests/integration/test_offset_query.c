@@ -283,15 +283,22 @@ TEST(an_answer_that_was_asked_for_too_early_does_not_count)
     assert_int_equal(answer.result, PROBE_RECORD);
 }
 
-/* Meanwhile the partition is not read. */
-TEST(an_answer_does_not_wait_for_a_thread_that_sleeps)
+static int64_t time_of_ten_answers_ms(struct fixture *f)
 {
-    struct fixture *f = *state;
     int64_t began_ms = clock_now_ms();
 
     for (int i = 0; i < 10; i++)
         MOCK_WAIT(offset_probe_ask(f->probe, 0, 0, 0).result == PROBE_END, );
-    assert_in_range(clock_now_ms() - began_ms, 0, 5000);
+    return clock_now_ms() - began_ms;
+}
+
+/* Meanwhile the partition is not read. A thread that nobody wakes delays each answer by a second,
+ * so then no round is fast. A busy machine delays only some rounds. */
+TEST(an_answer_does_not_wait_for_a_thread_that_sleeps)
+{
+    struct fixture *f = *state;
+
+    MOCK_WAIT(time_of_ten_answers_ms(f) <= 5000, );
 }
 
 /* ---- the members of the group ---- */
