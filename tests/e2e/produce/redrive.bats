@@ -284,13 +284,31 @@ sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c tra
   pid=$started_pid
   wait_for ends_behind 220
   kill_kafka
+  wait_for grep -q 'Kafka is unavailable' run.log
   kill -0 "$pid"
-  sleep 2
   resume_kafka
   wait_for is_gone "$pid"
   cat run.log
   grep -q 'sent 200, acknowledged 200, over --max-replays 0, cannot be sent 0, failed 0' run.log
   diff <(redriven_ids | uniq) <(dead_ids)
+}
+
+# marks PID: prints a number for each record that this redrive has handed to Kafka's client and not yet settled. These
+# are its locks from byte 2^31 - 1 on, see src/journal/redrive_lock.c.
+marks() {
+  cat "/proc/$1/fdinfo/"* 2>/dev/null | awk '$1 == "lock:" && $(NF - 1) >= 2147483647 { print $(NF - 1) }' | sort
+}
+
+marks_differ_from() { # PID MARKS
+  [ "$(marks "$1")" != "$2" ]
+}
+
+has_no_mark() { # PID
+  [ -z "$(marks "$1")" ]
+}
+
+has_mark_or_is_gone() { # PID
+  ! has_no_mark "$1" || is_gone "$1"
 }
 
 @test "a record that waits for Kafka is not sent once it is dismissed or its order is closed" {
@@ -304,10 +322,14 @@ sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c tra
   wait_for ends_behind 61
   kill_kafka
   killed_ms=$(date +%s%3N)
-  sleep 2 # the redrive goes on at its rate, and nothing shows which records wait
-  monitor --dismiss --order={1..6}{0..3}
-  monitor --close --note refunded --order={1..6}{4..7}
-  sleep 2 # the time in which that must count
+  wait_for grep -q 'Kafka is unavailable' run.log
+  wait_for has_mark_or_is_gone "$pid"
+  waiting=$(marks "$pid")
+  monitor --dismiss --order={1..6}{0..3} >answers 2>&1
+  monitor --close --note refunded --order={1..6}{4..7} >>answers 2>&1
+  if grep -q 'may still arrive' answers; then
+    wait_for marks_differ_from "$pid" "$waiting" # the redrive takes the record back from Kafka's client
+  fi
   resume_kafka
   wait "$pid" || fail "$(cat run.log)"
   dump "$KAFKA_TOPIC" '%T %k\n' | awk -v since="$killed_ms" '$1 > since && $2 % 10 < 8' | diff /dev/null -
@@ -326,11 +348,11 @@ sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c tra
   wait_for has_records_in "$KAFKA_TOPIC" 21
   read -r broker _ <"$KAFKA_DIR/kafka.pid"
   kill -STOP "$broker"
-  sleep 2 # until each record has had its turn
+  wait_for has_mark_or_is_gone "$pid"
   for order in {10..29}; do
     monitor --dismiss --order "$order" || echo "exit status $?"
   done >answers 2>&1
-  sleep 2 # the time in which a dismissal must count
+  wait_for has_no_mark "$pid"
   kill -CONT "$broker"
   wait "$pid" || fail "$(cat run.log)"
   ! grep 'exit status' answers || return
