@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from month_shop import stamp
+from month_shop import stamp_of_second
 
 # By the seconds over which the lines are spread.
 BUSY_QUESTIONS = {600: ["--order SO-7", "--orders", "--refused"], 86400: ["--check", "--json"]}
@@ -12,6 +12,7 @@ PARTITIONS = 4
 
 
 def write_journal(folder: Path, lines: int, seconds: int, end_ms: int) -> None:
+    """Formats the lines itself, because there are millions, and journal_lines.record_line is too slow for that."""
     offsets = [0] * PARTITIONS
     with open(folder / "tracker.events", "w") as journal:
         for n in range(lines):
@@ -19,7 +20,7 @@ def write_journal(folder: Path, lines: int, seconds: int, end_ms: int) -> None:
             partition = order % PARTITIONS
             outcome = '"dead_lettered","reason":"PROCESS","error":"no stock"' if n % 10000 == 0 else '"processed"'
             journal.write(
-                f'{{"timestamp":"{stamp(at)}","event_type":"message.received","kafka_topic":"orders",'
+                f'{{"timestamp":"{stamp_of_second(at)}","event_type":"message.received","kafka_topic":"orders",'
                 f'"kafka_partition":{partition},"kafka_offset":{offsets[partition]},"message_size":300,"deserialized":true,'
                 f'"kafka_timestamp_ms":{at * 1000 - n % 40},"kafka_key":"SO-{order}","outcome":{outcome},"attempts":1,'
                 f'"latency_ms":{n % 40},"order_id":"SO-{order}","order_status":"{STATUSES[n % len(STATUSES)]}",'

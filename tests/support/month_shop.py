@@ -15,11 +15,15 @@ Three days before the end, nothing is shipped for four hours.
 import argparse
 import gzip
 import json
+import sys
 import time
 from collections import Counter
 from functools import lru_cache
 from pathlib import Path
 from typing import Iterator
+
+sys.dont_write_bytecode = True
+from journal_lines import group_line, reading, stamp, text_of, topics_line  # noqa: E402
 
 DAY_SECONDS = 86400
 PARTITIONS = 3
@@ -51,12 +55,8 @@ def name_of(customer: int) -> str:
 
 
 @lru_cache(maxsize=1)
-def stamp(at: int) -> str:
-    return time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(at))
-
-
-def line_about(at: int, kind: str, facts: object) -> str:
-    return json.dumps({"timestamp": stamp(at), "event_type": f"trace.{kind}", kind: facts}, separators=(",", ":")) + "\n"
+def stamp_of_second(at: int) -> str:
+    return stamp(at * 1000)
 
 
 class Shop:
@@ -74,11 +74,11 @@ class Shop:
             is_running = service != "mail" or at < self.end - MAIL_STOPS_SECONDS
             if is_running:
                 self.commits[service] = list(self.ends[topic])
-            yield line_about(at, "group", {"name": service, "members": int(is_running), "topics": [{
-                "name": topic, "first_seen_ms": self.began * 1000, "commits": self.commits[service],
-                "first": [0] * PARTITIONS, "end": self.ends[topic]}]})
+            readings = [reading(topic, self.began * 1000, self.commits[service], self.ends[topic])]
+            yield text_of(group_line(at * 1000, service, int(is_running), readings))
 
     def record_line(self, at: int, topic: str, status: str, day: int, number: int) -> str:
+        """Formats the line itself, because there are millions, and journal_lines.record_line is too slow for that."""
         order, partition = f"SO-{day}-{number}", number % PARTITIONS
         offset = self.ends[topic][partition]
         self.ends[topic][partition] += 1
@@ -99,7 +99,7 @@ class Shop:
             more += (f',"order_full":{{"id":"{order}","status":"{status}","customer":{{"name":"{name_of(int(customer[1:]))}",'
                      f'"email":"{customer.lower()}@shop.example"}},"country":"{COUNTRIES[int(customer[1:]) % len(COUNTRIES)]}",'
                      f'"provider":"{provider}"}}')
-        return (f'{{"timestamp":"{stamp(at)}","event_type":"trace.{"copy" if topic == DEAD_LETTERS else "record"}",'
+        return (f'{{"timestamp":"{stamp_of_second(at)}","event_type":"trace.{"copy" if topic == DEAD_LETTERS else "record"}",'
                 f'"kafka_topic":"{topic}","kafka_partition":{partition},"kafka_offset":{offset},"message_size":300,'
                 f'"deserialized":true,"kafka_timestamp_ms":{at}000,"kafka_key":"{order}","value_hash":"{value:016x}",'
                 f'"order_id":"{order}","order_status":"{status}","order_customer":"{customer}",'
@@ -125,8 +125,8 @@ class Shop:
             records = self.records_of(number, ordered)
             self.coming += [(ordered + after, topic, status, day, number) for after, topic, status in records]
         self.coming.sort(reverse=True)
-        yield line_about(start, "topics", [{"name": topic, "role": "orders"} for _, topic, _ in USUAL]
-                         + [{"name": DEAD_LETTERS, "role": "dead_letter", "source": "packing"}])
+        yield text_of(topics_line(start * 1000, [topic for _, topic, _ in USUAL],
+                                  {DEAD_LETTERS: {"role": "dead_letter", "source": "packing"}}))
         for at in range(start, start + DAY_SECONDS + 1, COMMIT_SECONDS):
             while self.coming and self.coming[-1][0] < at:
                 yield self.record_line(*self.coming.pop())

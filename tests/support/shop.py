@@ -11,8 +11,11 @@ import sys
 import time
 from collections import Counter
 from collections.abc import Iterator
-from datetime import datetime, timezone
 from pathlib import Path
+
+sys.dont_write_bytecode = True
+from journal_lines import (  # noqa: E402
+    append, group_line, log_line, plain_line, reading, record_line, text_of, topics_line, with_end)
 
 MINUTE = 60
 HOUR = 60 * MINUTE
@@ -26,8 +29,9 @@ WAY = [("created", 0, "orders", ["payment", "mail"]), ("paid", 4 * MINUTE, "paym
        ("delivered", 26 * HOUR, "deliveries", [])]
 
 
-def stamp(at: float) -> str:
-    return datetime.fromtimestamp(at, timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+def in_ms(at: float) -> int:
+    """Rounds to microseconds first, because a float cannot hold a time such as 0.123 exactly."""
+    return int(at) * 1000 + round(at % 1 * 1e6) // 1000
 
 
 class Journal:
@@ -37,18 +41,19 @@ class Journal:
         self.file = open(path, "a", encoding="utf-8", buffering=1)
         self.ends: Counter[str] = Counter()
 
+    def add(self, line: dict) -> None:
+        self.file.write(text_of(line))
+
     def write(self, at: float, event_type: str, **members: object) -> None:
-        line = {"timestamp": stamp(at), "event_type": event_type, **members}
-        self.file.write(json.dumps(line, separators=(",", ":"), ensure_ascii=False) + "\n")
+        self.add(plain_line(in_ms(at), event_type, **members))
 
     def record(self, at: float, event_type: str, topic: str, order: dict, **members: object) -> int:
         offset = self.ends[topic]
         self.ends[topic] += 1
         facts = {f"order_{name}": order[name] for name in ("id", "status", "customer", "total", "currency", "part", "number")
                  if name in order}
-        self.write(at, event_type, kafka_topic=topic, kafka_partition=0, kafka_offset=offset, message_size=200,
-                   deserialized=True, kafka_timestamp_ms=int(at * 1000), kafka_key=order["id"], **members, **facts,
-                   order_full=order, end=f"0/{offset}")
+        self.add(with_end(record_line(in_ms(at), event_type, topic, 0, offset, 200, kafka_timestamp_ms=int(at * 1000),
+                                      kafka_key=order["id"], **members, **facts, order_full=order)))
         return offset
 
     def event(self, at: float, order: dict, error: str = "", **members: object) -> None:
@@ -75,28 +80,23 @@ class Journal:
                               "error": error})
 
     def topics(self, at: float, readers: dict[str, list[str]]) -> None:
-        self.write(at, "trace.topics", topics=[{"name": name, "role": "orders"} for name in readers] + [
-            {"name": "dead-letters", "role": "dead_letter"}])
+        self.add(topics_line(in_ms(at), readers, {"dead-letters": {"role": "dead_letter"}}))
 
     def group(self, at: float, name: str, topic: str, commit: int, members: int) -> None:
-        self.write(at, "trace.group", group={"name": name, "members": members, "topics": [
-            {"name": topic, "first_seen_ms": 1, "commits": [commit], "first": [0], "end": [self.ends[topic]]}]})
+        self.add(group_line(in_ms(at), name, members, [reading(topic, 1, [commit], [self.ends[topic]])]))
 
 
 def record_send(order_id: str, offset: int, new_offset: int) -> None:
     """The line with which a redrive records that it has sent a refused record of Journal.event again."""
-    line = {"timestamp": stamp(time.time() + 0.001), "event_type": "refusal.sent_again", "id": order_id,
-            "record": f"shop/0 @{offset}", "dead_letter": f"shop-dlq/0 @{offset}", "sent_to": f"shop/0 @{new_offset}"}
-    with open("tracker.events.actions", "a", encoding="utf-8") as file:
-        print(json.dumps(line), file=file)
+    append("tracker.events.actions", plain_line(
+        in_ms(time.time()) + 1, "refusal.sent_again", id=order_id, record=f"shop/0 @{offset}",
+        dead_letter=f"shop-dlq/0 @{offset}", sent_to=f"shop/0 @{new_offset}"))
 
 
 def write_log(now: float, path: str = "tracker.log", **started: object) -> None:
     """The lines of a tracker that runs and has read everything."""
-    with open(path, "a", encoding="utf-8") as log:
-        for event, metadata in (("tracker.started", started), ("tracker.metrics", {"lag": 0, "processor_in_flight": 0})):
-            print(json.dumps({"timestamp": stamp(now), "level": "INFO", "message": event, "event": event,
-                              "metadata": metadata}), file=log)
+    append(path, log_line(in_ms(now), "tracker.started", metadata=started),
+           log_line(in_ms(now), "tracker.metrics", metadata={"lag": 0, "processor_in_flight": 0}))
 
 
 def new_orders(now: float, days: float, per_day: int) -> Iterator[float]:

@@ -1,11 +1,11 @@
 """Writes the last minutes of a tracker or a trace into the current folder. Times are seconds before NOW."""
 
-import json
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, TextIO
 
-from shop import HOUR, Journal, stamp
+from journal_lines import append, group_line, log_line, ms_of, reading, stamp, topics_line
+from shop import HOUR, Journal, in_ms
 from stage import NOW
 
 METRICS_SECONDS = 10
@@ -26,16 +26,14 @@ class Run(Journal):
         self.count = 0
         self.log(3 * HOUR, "tracker.started", **started)
 
-    def write(self, at: float, event_type: str, **members: object) -> None:
+    def add(self, line: dict) -> None:
         """A line is written when the latency of its order is over."""
-        line: dict[str, Any] = {"event_type": event_type, **members, **self.changes}
-        super().write(at + self.changes.get("latency_ms", 0) / 1000, **line)
+        written_ms = ms_of(line["timestamp"]) + self.changes.get("latency_ms", 0)
+        super().add(line | self.changes | {"timestamp": stamp(written_ms)})
 
     def log(self, ago: float, event: str, level: str = "INFO", error: str = "", **metadata: object) -> None:
-        line = {"timestamp": stamp(NOW - ago), "level": level, "event": event, "message": event.replace(".", ": "),
-                **({"error": error} if error else {}), "metadata": metadata}
-        with open(self.log_file, "a", encoding="utf-8") as file:
-            print(json.dumps(line), file=file)
+        append(self.log_file, log_line(in_ms(NOW - ago), event, level, message=event.replace(".", ": "),
+                                       **({"error": error} if error else {}), metadata=metadata))
 
     def log_later(self) -> None:
         """The following lines go into later.log, from where a question can append them to the log."""
@@ -94,7 +92,7 @@ class Trace(Run):
                                    "dead-letters": {"role": "dead_letter", "source": "orders"}}
         for name, facts in facts_of_topics.items():
             topics[name.replace("_", "-")] |= facts
-        self.write(NOW - 3 * HOUR, "trace.topics", topics=[{"name": name, **facts} for name, facts in topics.items()])
+        self.add(topics_line(in_ms(NOW - 3 * HOUR), [], topics))
 
     def orders(self, first: int, last: int, every: int = 20, steps: tuple[str, ...] = ("created", "delivered"),
                refused_by: str = "", error: str = "", **changes: object) -> None:
@@ -111,9 +109,8 @@ class Trace(Run):
                others: Sequence[dict] = (), **facts: object) -> None:
         """`topic` and `facts` replace members of the topic `orders` and of the group. `others` are its further topics."""
         end = self.ends["orders"]
-        reading = {"name": "orders", "first_seen_ms": (NOW - 3 * HOUR) * 1000, "commits": [end - lag], "first": [0], "end": [end]}
-        topics = [reading | (topic or {}), *others]
-        self.write(NOW - ago, "trace.group", group={"name": name, "members": members, "topics": topics, **facts})
+        of_orders = reading("orders", in_ms(NOW - 3 * HOUR), [end - lag], [end]) | (topic or {})
+        self.add(group_line(in_ms(NOW - ago), name, members, [of_orders, *others], **facts))
 
     def flow(self, first: int, last: int, *services: str) -> None:
         """An order comes every twenty seconds, and these services commit it."""

@@ -37,7 +37,8 @@ sys.path.insert(0, str(ROOT / "tests" / "support"))
 from ask_monitor import Monitor, Page, finish  # noqa: E402
 from files import Files  # noqa: E402
 from filters import OPERATOR_KEY, SETTINGS, Filters, add_names, begin_trace_at  # noqa: E402
-from history import CONFIRMED, NOW_MS, PICKUPS, TOPICS, History, stamp  # noqa: E402
+from history import CONFIRMED, NOW_MS, PICKUPS, TOPICS, History  # noqa: E402
+from journal_lines import stamp  # noqa: E402
 from mess import make_a_mess  # noqa: E402
 from oracle import Oracle  # noqa: E402
 from views import Comparison, Views  # noqa: E402

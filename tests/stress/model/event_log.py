@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Does the monitor see the life cycle of a public event log as pm4py does? Usage: event_log.py MONITOR LOG...
 LOG is a file in XES, also compressed, such as those in tests/input_data of the pm4py project. Needs pm4py (pip)."""
-import datetime
 import json
 import math
 import os
@@ -14,21 +13,22 @@ import warnings
 import pandas
 import pm4py
 
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
+from journal_lines import record_line, text_of, with_end  # noqa: E402
+
 CASE, STATUS, TIME = "case:concept:name", "concept:name", "time:timestamp"
 
 
 def journal_line(case: str, status: str, ms: int, offset: int) -> str:
-    at = datetime.datetime.fromtimestamp(ms // 1000, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S")
-    return json.dumps({
-        "timestamp": f"{at}.{ms % 1000:03}Z", "event_type": "message.received", "kafka_topic": "log", "kafka_partition": 0,
-        "kafka_offset": offset, "message_size": 1, "deserialized": True, "kafka_timestamp_ms": ms, "kafka_key": None,
-        "outcome": "processed", "attempts": 1, "latency_ms": 0, "order_id": case, "order_status": status, "end": f"0/{offset}"})
+    return text_of(with_end(record_line(ms, "message.received", "log", 0, offset, 1, kafka_key=None, outcome="processed",
+                                        attempts=1, latency_ms=0, order_id=case, order_status=status)))
 
 
 def seen_by_monitor(monitor: str, log: pandas.DataFrame) -> dict:
     with tempfile.TemporaryDirectory() as folder:
         lines = map(journal_line, log[CASE].astype(str), log[STATUS], log["ms"], range(len(log)))
-        pathlib.Path(folder, "tracker.events").write_text("\n".join(lines) + "\n")
+        pathlib.Path(folder, "tracker.events").write_text("".join(lines), encoding="utf-8")
         now = {"MONITOR_NOW": str(log["ms"].max() + 1000)}
         return json.loads(subprocess.run([monitor, "--orders", "--json"], cwd=folder, env={**os.environ, **now},
                                          stdout=subprocess.PIPE, check=True).stdout)

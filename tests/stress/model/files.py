@@ -6,11 +6,8 @@ import random
 from pathlib import Path
 from typing import Iterator
 
-from history import CONFIRMED, COPY_TOPICS, NOW_MS, TOPICS, TRACKER_GROUP, History, stamp
-
-
-def text_of(lines: list[dict]) -> bytes:
-    return "".join(json.dumps(line, separators=(",", ":")) + "\n" for line in lines).encode()
+from history import CONFIRMED, COPY_TOPICS, NOW_MS, TOPICS, TRACKER_GROUP, History
+from journal_lines import append, log_line, stamp, text_of
 
 
 class Journal:
@@ -22,17 +19,17 @@ class Journal:
         folder.mkdir()
         self.path.touch()
         if folder.name.startswith("tracker"):
-            self.path.with_suffix(".log").write_bytes(text_of([{
-                "timestamp": stamp(NOW_MS - 86400_000), "level": "INFO", "event": "tracker.started", "message": "started",
-                "service": "order-tracker", "metadata": {"topic": "shop", "group": TRACKER_GROUP}}]))
-            Path(f"{self.path}.state").write_bytes(text_of([{
+            append(self.path.with_suffix(".log"), log_line(
+                NOW_MS - 86400_000, "tracker.started", message="started", service="order-tracker",
+                metadata={"topic": "shop", "group": TRACKER_GROUP}))
+            Path(f"{self.path}.state").write_text(text_of({
                 "version": 1, "cluster_id": "", "group": TRACKER_GROUP, "device": "0", "inode": "0", "length": 0,
-                "tail_hash": "0", "saved_ms": NOW_MS, "clean": True, "partitions": []}]))
+                "tail_hash": "0", "saved_ms": NOW_MS, "clean": True, "partitions": []}))
 
     def append(self, count: int, held_back: int = 0) -> None:
         lines, self.lines = self.lines[:count], self.lines[count:]
         self.headings |= {line.get("group", {}).get("name"): line for line in lines if "kafka_topic" not in line}
-        text = self.rest + text_of(lines)
+        text = self.rest + text_of(*lines).encode()
         cut = max(0, len(text) - held_back)
         with open(self.path, "ab") as file:
             file.write(text[:cut])
@@ -40,8 +37,7 @@ class Journal:
         until = self.lines[0]["timestamp"] if self.lines else stamp(NOW_MS)
         if due := [line for line in self.dismissals if line["timestamp"] <= until]:
             del self.dismissals[:len(due)]
-            with open(f"{self.path}.dismissed", "ab") as file:
-                file.write(text_of(due))
+            append(f"{self.path}.dismissed", *due)
 
     def rotated(self) -> list[Path]:
         """The oldest comes first."""

@@ -15,7 +15,8 @@ from typing import Callable
 from urllib.parse import urlencode
 
 from ask_monitor import Monitor, Page
-from history import NOW_MS, History, ms_of, stamp
+from history import NOW_MS, History
+from journal_lines import ms_of, stamp
 from oracle import Oracle, Order, Refusal
 from views import Comparison, name_of, objects
 

@@ -7,10 +7,10 @@ rules about clocks are left to the unit tests."""
 import heapq
 import itertools
 import random
-import time
 from collections import Counter, defaultdict
-from datetime import datetime
 from typing import Iterator
+
+from journal_lines import group_line, ms_of, plain_line, reading, record_line, stamp, topics_line, with_end
 
 NOW_MS = 1780315200000  # 2026-06-01 12:00 UTC
 HOURS = 4
@@ -39,14 +39,6 @@ ERRORS = ["the address of {} has no postcode", "timeout", "timeout after chargin
 TRACKER_GROUP, WATCHED_GROUP = "accounting", "warehouse"
 
 Story = Iterator[float]
-
-
-def stamp(ms: int) -> str:
-    return time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(ms // 1000)) + f".{ms % 1000:03}Z"
-
-
-def ms_of(text: str) -> int:
-    return round(datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp() * 1000)
 
 
 def place(topic: str, partition: int, offset: int) -> str:
@@ -134,8 +126,7 @@ class History:
             self.spawned.append(self.tracked(self.record("shop", {}, self.rng.randrange(10 ** 6)), kind, state))
 
     def failed_attempt(self, id: str) -> Story:
-        self.write("trace", self.record("payments", {"order_id": id, "order_status": "declined"}, self.rng.getrandbits(64))
-                   | {"event_type": "trace.record"})
+        self.write("trace", self.record("payments", {"order_id": id, "order_status": "declined"}, self.rng.getrandbits(64)))
         yield self.pause()
 
     def side_effects(self, event: dict) -> Story:
@@ -159,22 +150,20 @@ class History:
         partition = int(key[-1]) % PARTITIONS if key and self.chance(0.9) else self.rng.randrange(PARTITIONS)
         self.ends[topic, partition] += 1
         offset = self.ends[topic, partition] - 1
-        return {"timestamp": stamp(self.now), "event_type": None, "kafka_topic": topic, "kafka_partition": partition,
-                "kafka_offset": offset, "message_size": 100 + value % 900, "deserialized": bool(key),
-                "kafka_timestamp_ms": self.now, "kafka_key": key, "value_hash": f"{value:016x}", **event}
+        return record_line(self.now, "trace.record", topic, partition, offset, 100 + value % 900, deserialized=bool(key),
+                           kafka_key=key, value_hash=f"{value:016x}", **event)
 
     def write(self, journal: str, line: dict) -> None:
-        self.lines[journal].append({**line, "end": f"{line['kafka_partition']}/{line['kafka_offset']}"})
+        self.lines[journal].append(with_end(line))
 
     def error(self, record: dict) -> str:
         return self.rng.choice(ERRORS).format(record["kafka_key"] or "No-1")
 
     def dismiss(self, journal: str, record: dict, letter: str | None, service: str | None, refused_ms: int) -> Story:
         for event_type in ["refusal.dismissed", "refusal.reopened", "refusal.dismissed"][:self.rng.choice([1, 1, 2, 3])]:
-            self.dismissals[journal].append({
-                "timestamp": stamp(self.now), "event_type": event_type, "by": "support", "note": "",
-                "id": record.get("order_id"), "status": record.get("order_status", ""), "service": service, "cause": "",
-                "refused": stamp(refused_ms), "record": place_of(record), "dead_letter": letter})
+            self.dismissals[journal].append(plain_line(
+                self.now, event_type, by="support", note="", id=record.get("order_id"), status=record.get("order_status", ""),
+                service=service, cause="", refused=stamp(refused_ms), record=place_of(record), dead_letter=letter))
             yield self.pause()
 
     # ---- trackers and a watcher
@@ -219,7 +208,7 @@ class History:
     # ---- a trace
 
     def traced(self, topic: str, event: dict, value: int, state: dict) -> None:
-        record = self.record(topic, event, value) | {"event_type": "trace.record"}
+        record = self.record(topic, event, value)
         self.write("trace", record)
         if topic in READERS and self.chance(0.25):
             self.spawned.append(self.failure(record, state))
@@ -266,10 +255,8 @@ class History:
                 commits, seen = seen or commits, ends
             elif name == "mail" and self.chance(0.1):
                 first = [max(0, end - 3) for end in ends[topic]]
-            self.lines["trace"].append({"timestamp": stamp(self.now), "event_type": "trace.group", "group": {
-                "name": name, "members": int(self.now < stops_ms),
-                "topics": [{"name": t, "first_seen_ms": self.began, "commits": commits[t],
-                            "first": first if t == topic else [0] * PARTITIONS, "end": ends[t]} for t in topics]}})
+            readings = [reading(t, self.began, commits[t], ends[t], first if t == topic else None) for t in topics]
+            self.lines["trace"].append(group_line(self.now, name, int(self.now < stops_ms), readings))
             yield self.rng.uniform(60, 1200)
 
     def mix_topics(self) -> None:
@@ -277,8 +264,7 @@ class History:
         lags = defaultdict(lambda: self.rng.choice([0, 0, 5, len(self.lines["trace"]) // 3]))
         numbered = sorted(enumerate(self.lines["trace"]), key=lambda item: item[0] + (
             0 if "outcome" in item[1] else lags[item[1].get("kafka_topic"), item[1].get("kafka_partition")]))
-        topics = [{"name": name, "role": "orders"} for name in TOPICS] + [{"name": n, **t} for n, t in COPY_TOPICS.items()]
-        lines = [{"timestamp": stamp(self.began), "event_type": "trace.topics", "topics": topics}]
+        lines = [topics_line(self.began, TOPICS, COPY_TOPICS)]
         written_ms = self.began
         for _, line in numbered:
             written_ms = max(ms_of(line["timestamp"]), written_ms + 1)

@@ -9,7 +9,8 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from history import CONFIRMED, TOPICS, place, place_of, stamp
+from history import CONFIRMED, TOPICS, place, place_of
+from journal_lines import stamp
 
 ATTEMPTS = ("declined",)
 FAILURES = ("cancelled", "refunded", "rejected", *ATTEMPTS)

@@ -23,8 +23,8 @@ ROOT = Path(__file__).resolve().parents[3]
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(ROOT / "tests" / "support"))
 from ask_monitor import Monitor  # noqa: E402
-from files import text_of  # noqa: E402
-from history import NOW_MS, stamp  # noqa: E402
+from history import NOW_MS  # noqa: E402
+from journal_lines import append, record_line, stamp, topics_line, with_end  # noqa: E402
 
 MINUTE, HOUR, DAY = 60_000, 3600_000, 86400_000
 DAYS, KEPT_DAYS, LOOKS_A_DAY, ORDERS_A_DAY = 45, 30, 3, 30
@@ -150,23 +150,19 @@ class Trial:
 
     def line_of(self, event: Event) -> dict:
         self.offsets[event.status] += 1
-        return {"timestamp": stamp(event.at_ms), "event_type": "trace.record", "kafka_topic": event.status, "kafka_partition": 0,
-                "kafka_offset": self.offsets[event.status] - 1, "message_size": 100, "deserialized": True,
-                "kafka_timestamp_ms": event.at_ms, "value_hash": f"{self.offsets.total():016x}", "order_id": event.id,
-                "order_status": event.status, "order_full": {"payment": event.kind},
-                "end": f"0/{self.offsets[event.status] - 1}"}
+        return with_end(record_line(event.at_ms, "trace.record", event.status, 0, self.offsets[event.status] - 1, 100,
+                                    value_hash=f"{self.offsets.total():016x}", order_id=event.id, order_status=event.status,
+                                    order_full={"payment": event.kind}))
 
     def append(self, lines: list[dict]) -> None:
-        with open(self.folder / "tracker.events", "ab") as journal:
-            journal.write(text_of(lines))
+        append(self.folder / "tracker.events", *lines)
 
     def rotate(self, now_ms: int) -> None:
         names = ["tracker.events", *(f"tracker.events.{age}" for age in range(1, KEPT_DAYS + 1))]
         for newer, older in reversed(list(zip(names, names[1:], strict=False))):
             if (self.folder / newer).exists():
                 (self.folder / newer).replace(self.folder / older)
-        self.append([{"timestamp": stamp(now_ms), "event_type": "trace.topics",
-                      "topics": [{"name": status, "role": "orders"} for status in STEPS]}])
+        self.append([topics_line(now_ms, STEPS)])
 
     def look(self, oracle: Oracle, store: str, has_own_limits: bool = False) -> set[str]:
         options = ["-c", "trace.yaml", "--events", "tracker.events"] + ["-s", f"order.overdue_after={OWN_LIMITS}"] * has_own_limits

@@ -32,6 +32,7 @@ ROOT = Path(__file__).resolve().parents[3]
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(ROOT / "tests" / "support"))
 from ask_monitor import Monitor  # noqa: E402
+from journal_lines import group_line, log_line, reading, record_line, text_of, topics_line, with_end  # noqa: E402
 
 DAY = 86400
 STEPS = [("orders", "created", 0, "payment"), ("payments", "paid", 40, "shipping"), ("shipments", "delivered", 900, "mail")]
@@ -45,11 +46,6 @@ class Wrong(Exception):
     pass
 
 
-def line(at, **members):
-    return json.dumps({"timestamp": time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(at)), **members},
-                      separators=(",", ":")) + "\n"
-
-
 class Shop:
     def __init__(self, began, orders, rng, outage_day):
         self.began, self.orders, self.rng, self.outage_day = began, orders, rng, outage_day
@@ -57,12 +53,11 @@ class Shop:
         self.commits = dict(self.ends)
 
     def group(self, at, topic, service):
-        return line(at, event_type="trace.group", group={"name": service, "members": 1, "topics": [{
-            "name": topic, "first_seen_ms": self.began * 1000, "commits": [self.commits[topic]], "first": [0],
-            "end": [self.ends[topic]]}]})
+        readings = [reading(topic, self.began * 1000, [self.commits[topic]], [self.ends[topic]])]
+        return text_of(group_line(at * 1000, service, 1, readings))
 
     def heading(self, at):
-        return line(at, event_type="trace.topics", topics=[{"name": topic, "role": "orders"} for topic in self.ends]) + "".join(
+        return text_of(topics_line(at * 1000, self.ends)) + "".join(
             self.group(at, topic, service) for topic, _, _, service in STEPS)
 
     def time_of(self, day, n):
@@ -81,9 +76,9 @@ class Shop:
                 yield self.group(at, topic, service)
                 continue
             self.ends[topic] += 1
-            yield line(at, event_type="trace.record", kafka_topic=topic, kafka_partition=0, kafka_offset=offset, message_size=90,
-                       deserialized=True, kafka_timestamp_ms=at * 1000, value_hash=f"{self.rng.getrandbits(64):016x}",
-                       order_id=f"SO-{day}-{n}", order_status=status, order_customer=f"buyer-{day}x{n}y", end=f"0/{offset}")
+            yield text_of(with_end(record_line(
+                at * 1000, "trace.record", topic, 0, offset, 90, value_hash=f"{self.rng.getrandbits(64):016x}",
+                order_id=f"SO-{day}-{n}", order_status=status, order_customer=f"buyer-{day}x{n}y")))
 
 
 class Life:
@@ -120,7 +115,7 @@ class Life:
             file.write(text)
 
     def log(self, at, event, **metadata):
-        self.append("trace.log", line(at, level="INFO", event=event, message=event, service="order-tracker", metadata=metadata))
+        self.append("trace.log", text_of(log_line(at * 1000, event, service="order-tracker", metadata=metadata)))
 
     def start_page(self):
         self.running.close()

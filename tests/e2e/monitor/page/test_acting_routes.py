@@ -21,6 +21,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "support"))
 import shop  # noqa: E402
 from browser import PATIENCE_S  # noqa: E402
+from journal_lines import append, log_line  # noqa: E402
 
 BIN = Path(__file__).resolve().parents[4] / "bin"
 READER, OPERATOR = "the-key-of-all-readers", "the-key-of-operators"
@@ -334,9 +335,7 @@ class Routes(unittest.TestCase):
         shop.write_log(time.time())
         self.listen()
         self.assertNotIn("warning", self.post("preview", action="send", refusals="all")[1]["text"])
-        with open("tracker.log", "a") as log:
-            print(json.dumps({"timestamp": shop.stamp(time.time() + 0.001), "level": "INFO", "event": "tracker.stopped",
-                              "message": "tracker stopped"}), file=log)
+        append("tracker.log", log_line(shop.in_ms(time.time()) + 1, "tracker.stopped", message="tracker stopped"))
         wait_for(lambda: "warning: the tracker is stopped" in self.post("preview", action="send", refusals="all")[1]["text"])
 
     def test_refusals_are_dismissed_and_closed_while_a_redrive_has_them_in_its_list(self):

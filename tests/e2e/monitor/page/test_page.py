@@ -20,6 +20,7 @@ from urllib.parse import quote
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "support"))
 import shop  # noqa: E402
 from browser import PATIENCE_S, Browser, Tab  # noqa: E402
+from journal_lines import append, log_line  # noqa: E402
 from shop import DAY, HOUR, MINUTE  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
@@ -627,9 +628,7 @@ class State(PageTest):
         return self.tab.value("document.querySelector('#icon').href")
 
     def log(self, event, **metadata):
-        with open("tracker.log", "a") as log:
-            print(json.dumps({"timestamp": shop.stamp(time.time()), "level": "INFO", "message": "m", "event": event,
-                              "metadata": metadata}), file=log)
+        append("tracker.log", log_line(shop.in_ms(time.time()), event, message="m", metadata=metadata))
 
     def test_line_title_and_icon_follow_the_state_and_commands_are_folded(self):
         self.event(0, "SO-1", "delivered")
@@ -673,9 +672,7 @@ class State(PageTest):
         self.event(2, "SO-1", "created")
         shop.write_log(self.now - MINUTE)
         for event, metadata in (("record.retried", {"error": "no answer"}), ("tracker.metrics", {"lag": 5})):
-            with open("tracker.log", "a") as log:
-                print(json.dumps({"timestamp": shop.stamp(self.now - 40), "level": "WARN", "message": "m", "event": event,
-                                  "metadata": metadata}), file=log)
+            append("tracker.log", log_line(shop.in_ms(self.now - 40), event, "WARN", message="m", metadata=metadata))
         self.log("record.retried", error="no answer")
         self.listen()
         self.open()
