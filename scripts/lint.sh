@@ -268,10 +268,10 @@ check_python() {
   files '*.py' | xargs pyflakes3 2>&1 | sed -n 's/^\([^: ]*:[0-9]*\):[0-9]*:* /\1: /p'
 }
 
-# The Python files outside of the tests that have type annotations.
+# The Python files outside of the tests and the benchmarks that have type annotations.
 check_types() {
   need mypy mypy || return
-  files '*.py' ':!tests' | xargs grep -lE '\) -> .*:$' |
+  files '*.py' ':!tests' ':!bench' | xargs grep -lE '\) -> .*:$' |
     xargs -r mypy --cache-dir build/lint/mypy --ignore-missing-imports --no-error-summary 2>&1 |
     sed '/: note: /d; s/: error: /: /'
 }
