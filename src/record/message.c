@@ -11,7 +11,7 @@ bool message_is_topic_name(const char *name, size_t len)
     if (len == 0 || len > TOPIC_MAX_BYTES)
         return false;
     for (size_t i = 0; i < len; i++)
-        if (!memchr(legal, name[i], strlen(legal)))
+        if (name[i] == '\0' || !strchr(legal, name[i]))
             return false;
     return true;
 }

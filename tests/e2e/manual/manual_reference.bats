@@ -51,7 +51,7 @@ names = dict(re.findall(r'ROW\((EVENT_\w+), "(.*?)"', (root / "include/record/lo
 entries = dict(re.findall(r"^### `(.*?)`(.*?)(?=^#)", (root / "docs/log-events.md").read_text(), re.M | re.S))
 assert entries.keys() == set(names.values()), entries.keys() ^ set(names.values())
 members = [(names[event], member)
-           for source in [*root.glob("src/*/*.c"), *root.glob("cmd/*/*.c")]
+           for source in [*root.glob("src/**/*.c"), *root.glob("cmd/*/*.c")]
            for statement in source.read_text().split(";\n")
            for event in re.findall(r"\bEVENT_\w+", statement) if event in names
            for member in re.findall(r'LOG_(?:TEXT|INT|JSON)\("(\w+)"', statement)]
