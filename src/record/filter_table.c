@@ -82,6 +82,17 @@ static int read_amount(const struct selection_reader *reader, const char *text,
     return 0;
 }
 
+/* The monitor knows only the beginning of a long id. */
+static int read_customer(const struct selection_reader *reader, const char *text,
+                         struct strbuf *value, struct err *e)
+{
+    char id[ORDER_ID_SIZE];
+
+    (void)reader, (void)e;
+    strbuf_add(value, id, utf8_copy(id, sizeof(id), text));
+    return 0;
+}
+
 static int read_incident(const struct selection_reader *reader, const char *text,
                          struct strbuf *value, struct err *e)
 {
@@ -337,7 +348,8 @@ const struct filter filter_table[SELECT_KEYS] = {
          FOR_ALL, .needs_journal = true, .last_option = true, .fits = has_status},
     [SELECT_CUSTOMER] = {"customer", "customer", "ID",
                          "Select those of the customer with exactly this id.", FOR_ALL,
-                         .needs_journal = true, .last_in_url = true, .fits = is_of_customer},
+                         .needs_journal = true, .last_in_url = true, .read = read_customer,
+                         .fits = is_of_customer},
     [SELECT_MIN_TOTAL] =
         {"min-total", "min", "AMOUNT",
          "Select those whose total is at least AMOUNT. The currency does not matter.", FOR_ALL,

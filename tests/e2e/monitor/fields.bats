@@ -40,6 +40,11 @@ monitor() {
   [ "$(monitor --sql 'SELECT count(*) AS n FROM actions' --json | jq .n)" -eq 0 ]
 }
 
+@test "a list takes thousands of values of a field" {
+  run -0 --separate-stderr monitor --orders --field=Provider=pay{1..3000} --field=provider=SUNPAY --field='Name=Inês 0'
+  [ "${#lines[@]}" -eq 7 ]
+}
+
 @test "the story has the reason, and the lists say what their orders have in common" {
   run -0 monitor --order SO-1044
   [[ $output == *" cancelled "*"reason: no answer"* ]]

@@ -94,6 +94,15 @@ TEST(a_time_that_makes_no_sense_is_refused)
                "is later than"));
 }
 
+TEST(a_long_customer_is_cut_as_in_the_store)
+{
+    char id[400] = "";
+
+    memset(id, 'c', sizeof(id) - 1);
+    assert_int_equal(strlen(READ(.values[SELECT_CUSTOMER] = GIVEN(id))),
+                     strlen(" --customer ") + 255);
+}
+
 TEST(a_reason_must_be_a_known_one)
 {
     assert_string_equal(READ(.values[SELECT_REASON] = GIVEN("OTHER", "TIMEOUT")),

@@ -5,12 +5,20 @@
 
 /* What the questions to the store share. They read the tables, and know nothing of the loader. */
 
+/* What the list that is being made asks for. Functions in its SQL look the names up here. */
+struct wanted_names {
+    struct hash_table customers;
+    struct hash_table field_values;
+    unsigned field_bits; /* one for each field that has a value there */
+};
+
 struct store_asker {
     struct answers answers;
     int64_t now_ms, taken_ms, good_for_ms;
     struct known_until known_until;
     int64_t incidents_due_ms; /* monotonic */
-    struct db_function functions[4];
+    struct db_function functions[6];
+    struct wanted_names wanted;
     struct arena line_arena; /* for one line at a time */
 };
 

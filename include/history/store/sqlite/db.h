@@ -138,12 +138,14 @@ void db_batch_end(struct db *db, struct db_batch *b);
 /* True if the last INSERT, UPDATE or DELETE has changed a row. */
 bool db_has_changed(const struct db *db);
 
-/* Adds a function of some integers to SQL. `f` is borrowed. */
+/* Adds a function to SQL: either `call` of some integers, or `test` of one text, which is "" for
+ * NULL. `f` is borrowed. */
 #define DB_ARGUMENTS_MAX 4
 struct db_function {
     const char *name;
     int argument_count;
     struct db_value (*call)(void *self, const int64_t *arguments);
+    bool (*test)(void *self, const char *text);
     void *self;
 };
 void db_add_function(struct db *db, const struct db_function *f);

@@ -1,6 +1,7 @@
 /* The lists of orders and of refusals. Refusals are few, so the table of filters judges each one.
- * For orders, each filter has a condition in SQL. All that users have typed goes in as a
- * parameter. */
+ * For orders, each filter has a condition in SQL. Nothing that users have typed goes into the text
+ * of a statement. That text does not grow with the number of values either, since SQLite limits the
+ * number of terms. */
 
 #include "history/store/ask/store_asker.h"
 
@@ -9,8 +10,10 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/utf8.h"
 #include "order/status/status_words.h"
 #include "record/field_filter.h"
+#include "record/order_names.h"
 #include "story/story_actions.h"
 
 /* ---- statuses in SQL ---- */
@@ -62,12 +65,56 @@ static void list_numbers(void *self, const void *bytes, size_t len, struct db_ce
     }
 }
 
+/* ---- customers and fields in SQL ---- */
+
+static bool is_wanted_customer(void *self, const char *customer)
+{
+    const struct wanted_names *wanted = self;
+
+    return hash_table_find(&wanted->customers, customer, strlen(customer)) != NULL;
+}
+
+/* Writes the key of a field's value in `wanted_names`, and returns its length. */
+static size_t key_of_field(const struct order_name *name, char key[1 + ORDER_ID_SIZE])
+{
+    key[0] = (char)name->kind;
+    for (size_t i = 0; i < name->len; i++) {
+        unsigned char c = (unsigned char)name->text[i];
+
+        key[1 + i] = (char)(c < 0x80 ? utf8_lower(c) : c);
+    }
+    return 1 + name->len;
+}
+
+/* The rule of field_filter_passes, in a time that does not depend on the number of values. */
+static bool has_wanted_fields(void *self, const char *names)
+{
+    const struct wanted_names *wanted = self;
+    char key[1 + ORDER_ID_SIZE];
+    unsigned found = 0;
+
+    for (struct order_name name; order_names_next(&names, &name);) {
+        unsigned field = (unsigned)(name.kind - NAME_FIELD);
+
+        if (field >= FIELD_LIST_MAX || !(wanted->field_bits & 1U << field))
+            continue;
+        if (hash_table_find(&wanted->field_values, key, key_of_field(&name, key)))
+            found |= 1U << field;
+    }
+    return found == wanted->field_bits;
+}
+
 void store_list_add_functions(struct store *s)
 {
-    s->asker->functions[0] = (struct db_function){"status_name", 1, status_name, s};
-    s->asker->functions[1] = (struct db_function){"status_is_open", 1, status_is_open, s};
-    s->asker->functions[2] = (struct db_function){"standing", 4, standing, s};
-    s->asker->functions[3] = (struct db_function){"status_ending", 1, status_ending_name, s};
+    struct db_function *f = s->asker->functions;
+    struct wanted_names *wanted = &s->asker->wanted;
+
+    *f++ = (struct db_function){"status_name", 1, status_name, .self = s};
+    *f++ = (struct db_function){"status_is_open", 1, status_is_open, .self = s};
+    *f++ = (struct db_function){"standing", 4, standing, .self = s};
+    *f++ = (struct db_function){"status_ending", 1, status_ending_name, .self = s};
+    *f++ = (struct db_function){"is_wanted_customer", 1, .test = is_wanted_customer, wanted};
+    *f++ = (struct db_function){"has_wanted_fields", 1, .test = has_wanted_fields, wanted};
     for (size_t i = 0; i < sizeof(s->asker->functions) / sizeof(*s->asker->functions); i++)
         db_add_function(&s->db, &s->asker->functions[i]);
     db_add_table(&s->db, "numbers_in", "n INT", list_numbers, NULL);
@@ -179,86 +226,98 @@ static void add_ids(struct query *q, const struct selection *s)
     add_numbers(q, "o.n", &orders);
 }
 
-/* The rule of field_filter_passes, in SQL. */
 static void add_fields(struct query *q, const struct selection *s)
 {
-    for (int field = 0; field < FIELD_LIST_MAX; field++) {
-        size_t before = q->values.count;
+    struct wanted_names *wanted = &q->store->asker->wanted;
+    char key[1 + ORDER_ID_SIZE];
 
-        ARRAY_EACH (filter, &s->values[SELECT_FIELD]) {
-            LOCAL_STRBUF line = {0};
-            const char *value;
+    ARRAY_EACH (filter, &s->values[SELECT_FIELD]) {
+        struct order_name name;
+        int field = field_filter_read(s->fields, *filter, &name.text);
 
-            if (field_filter_read(s->fields, *filter, &value) != field)
-                continue;
-            strbuf_addf(&line, "\n%c%s\n", NAME_FIELD + field, value);
-            strbuf_adds(&q->from, q->values.count > before ? " OR " : " AND (");
-            strbuf_adds(&q->from, "instr(lower(names), lower(?))");
-            *array_add(&q->values) = DB_TEXT(arena_strdup(q->arena, line.data));
-        }
-        strbuf_adds(&q->from, q->values.count > before ? ")" : "");
+        if (field < 0)
+            continue;
+        name.kind = NAME_FIELD + field;
+        name.len = strnlen(name.text, ORDER_ID_SIZE);
+        hash_table_get(&wanted->field_values, key, key_of_field(&name, key), 1);
+        wanted->field_bits |= 1U << field;
     }
+    strbuf_adds(&q->from, " AND has_wanted_fields(names)");
 }
 
-static struct db_value as_text(const char *value)
+static void add_customers(struct query *q, const struct selection *s)
 {
-    return DB_TEXT(value);
+    ARRAY_EACH (customer, &s->values[SELECT_CUSTOMER])
+        hash_table_get(&q->store->asker->wanted.customers, *customer, strlen(*customer), 1);
+    strbuf_adds(&q->from, " AND is_wanted_customer(customer)");
 }
 
-static struct db_value as_amount(const char *value)
+/* Several values mean "or", so the widest limit stands for all of them. */
+static void add_total(struct query *q, const struct selection *s, enum selection_key key)
 {
-    return DB_REAL(strtod(value, NULL));
+    bool is_min = key == SELECT_MIN_TOTAL;
+    double widest = strtod(s->values[key].items[0], NULL);
+
+    ARRAY_EACH (value, &s->values[key]) {
+        double amount = strtod(*value, NULL);
+
+        widest = is_min ? MIN(widest, amount) : MAX(widest, amount);
+    }
+    strbuf_addf(&q->from, " AND %s.total %s ?", q->list->of_refusals ? "r" : "o",
+                is_min ? ">=" : "<=");
+    *array_add(&q->values) = DB_REAL(widest);
 }
 
-static struct db_value as_time(const char *value)
+static void add_min_total(struct query *q, const struct selection *s)
 {
-    int64_t ms = 0;
-
-    rfc3339_parse(value, strlen(value), &ms);
-    return DB_INT(ms);
+    add_total(q, s, SELECT_MIN_TOTAL);
 }
 
-/* Each filter that is FOR_ORDERS has a row: SQL for one value, or else a function. With SQL for
- * refusals, their list need not load each one to judge it. */
+static void add_max_total(struct query *q, const struct selection *s)
+{
+    add_total(q, s, SELECT_MAX_TOTAL);
+}
+
+static void add_after(struct query *q, const struct selection *s)
+{
+    strbuf_adds(&q->from, " AND since_ms >= ?");
+    *array_add(&q->values) = DB_INT(selection_time_ms(s, SELECT_AFTER));
+}
+
+static void add_before(struct query *q, const struct selection *s)
+{
+    strbuf_adds(&q->from, " AND since_ms < ?");
+    *array_add(&q->values) = DB_INT(selection_time_ms(s, SELECT_BEFORE));
+}
+
+/* Each filter that is FOR_ORDERS has a row. If its SQL also serves for refusals, their list need not
+ * load each one to judge it. */
 static const struct condition {
-    const char *sql;
-    struct db_value (*parameter)(const char *value);
-    const char *sql_for_refusals;
     void (*add)(struct query *q, const struct selection *s);
+    bool serves_refusals;
 } conditions[SELECT_KEYS] = {
     [SELECT_ORDER] = {.add = add_ids},
     [SELECT_FIELD] = {.add = add_fields},
     [SELECT_STATUS] = {.add = add_statuses},
-    [SELECT_CUSTOMER] = {"ifnull(customer, '') = ?", as_text, "ifnull(customer, '') = ?"},
-    [SELECT_MIN_TOTAL] = {"total >= ?", as_amount, "r.total >= ?"},
-    [SELECT_MAX_TOTAL] = {"total <= ?", as_amount, "r.total <= ?"},
-    [SELECT_AFTER] = {"since_ms >= ?", as_time},
-    [SELECT_BEFORE] = {"since_ms < ?", as_time},
+    [SELECT_CUSTOMER] = {.add = add_customers, .serves_refusals = true},
+    [SELECT_MIN_TOTAL] = {.add = add_min_total, .serves_refusals = true},
+    [SELECT_MAX_TOTAL] = {.add = add_max_total, .serves_refusals = true},
+    [SELECT_AFTER] = {.add = add_after},
+    [SELECT_BEFORE] = {.add = add_before},
     [SELECT_OPEN] = {.add = add_statuses},
     [SELECT_OVERDUE] = {.add = add_statuses},
     [SELECT_WAITS_FOR] = {.add = add_waiting},
     [SELECT_INCIDENT] = {.add = add_incidents},
 };
 
-static void add_any_of(struct query *q, const char *sql, const struct selection *s,
-                       enum selection_key key)
-{
-    assert(sql);
-    ARRAY_EACH (value, &s->values[key]) {
-        strbuf_addf(&q->from, "%s%s", value == s->values[key].items ? " AND (" : " OR ", sql);
-        *array_add(&q->values) = conditions[key].parameter(*value);
-    }
-    strbuf_addc(&q->from, ')');
-}
-
 static void select_orders(struct query *q, const struct selection *s)
 {
     strbuf_adds(&q->from, "FROM order_rows o WHERE +o.status NOTNULL");
     for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
-        if (selection_uses(s, key) && conditions[key].add)
-            conditions[key].add(q, s);
-        else if (selection_uses(s, key))
-            add_any_of(q, conditions[key].sql, s, key);
+        if (!selection_uses(s, key))
+            continue;
+        assert(conditions[key].add);
+        conditions[key].add(q, s);
     }
 }
 
@@ -274,9 +333,9 @@ static void select_refusals(struct query *q, struct selection s)
                 only_open ? "state < 2" : "1");
     s.values[SELECT_OPEN].count = 0;
     for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
-        if (!selection_uses(&s, key) || !conditions[key].sql_for_refusals)
+        if (!selection_uses(&s, key) || !conditions[key].serves_refusals)
             continue;
-        add_any_of(q, conditions[key].sql_for_refusals, &s, key);
+        conditions[key].add(q, &s);
         s.values[key].count = 0;
     }
     if (!selection_first_option(&s))
@@ -461,6 +520,13 @@ static void take_common(const struct query *q, struct order_list *out)
     free(orders.items);
 }
 
+static void forget_wanted(struct wanted_names *wanted)
+{
+    hash_table_release(&wanted->customers);
+    hash_table_release(&wanted->field_values);
+    wanted->field_bits = 0;
+}
+
 void store_list(void *self, const struct list_spec *q, struct order_list *out)
 {
     struct query query = {.store = self, .list = q, .arena = &out->arena};
@@ -481,6 +547,7 @@ void store_list(void *self, const struct list_spec *q, struct order_list *out)
     if (q->max_rows > 0)
         take_rows(&query, out);
     db_end(&query.store->db);
+    forget_wanted(&query.store->asker->wanted);
     strbuf_release(&query.from);
     free(query.values.items);
 }

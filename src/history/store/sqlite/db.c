@@ -30,11 +30,27 @@ void db_fail(struct db *db, enum db_error error, const char *why)
     snprintf(db->why, sizeof(db->why), "%s", why);
 }
 
-/* A statement of ours can only be wrong if the tables are not as we have made them. */
+/* SQLite has one code for a missing table and for a statement beyond its limits, so only the text
+ * tells them apart. */
+static bool is_beyond_limit(const char *message)
+{
+    static const char *const signs[] = {"too many", "too large", "too complex",    "too deep",
+                                        "at most",  "overflow",  "Recursion limit"};
+
+    for (size_t i = 0; i < sizeof(signs) / sizeof(*signs); i++)
+        if (strstr(message, signs[i]))
+            return true;
+    return false;
+}
+
+/* Within the limits, a statement of ours can only be wrong if the tables are not as we have made
+ * them. */
 static enum db_error error_of(const struct db *db, int kind)
 {
     bool is_wrong = !db->runs_foreign && (kind == SQLITE_ERROR || kind == SQLITE_CONSTRAINT);
 
+    if (kind == SQLITE_ERROR && is_beyond_limit(sqlite3_errmsg(db->handle)))
+        return DB_FAILED;
     if (is_wrong || kind == SQLITE_CORRUPT || kind == SQLITE_NOTADB)
         return DB_DAMAGED;
     return kind == SQLITE_FULL || kind == SQLITE_IOERR ? DB_FULL : DB_FAILED;
@@ -417,11 +433,21 @@ static void call(sqlite3_context *context, int count, sqlite3_value **arguments)
     db_set_result(context, f->call(f->self, numbers));
 }
 
+static void test(sqlite3_context *context, int count, sqlite3_value **arguments)
+{
+    const struct db_function *f = sqlite3_user_data(context);
+    const char *text = (const char *)sqlite3_value_text(arguments[0]);
+
+    (void)count;
+    sqlite3_result_int(context, f->test(f->self, text ? text : ""));
+}
+
 void db_add_function(struct db *db, const struct db_function *f)
 {
     if (!db->error)
-        db_check(db, sqlite3_create_function(db->handle, f->name, f->argument_count, SQLITE_UTF8,
-                                             (void *)(uintptr_t)f, call, NULL, NULL));
+        db_check(db,
+                 sqlite3_create_function(db->handle, f->name, f->argument_count, SQLITE_UTF8,
+                                         (void *)(uintptr_t)f, f->test ? test : call, NULL, NULL));
 }
 
 static int allow_reading(void *self, int action, const char *a, const char *b, const char *c,

@@ -1,6 +1,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "history/store/sqlite/db.h"
 #include "support/test.h"
 #include "support/tracked_shop.h"
 
@@ -94,6 +95,59 @@ TEST(each_filter_has_a_condition_and_what_a_user_has_typed_is_no_sql)
                 assert_int_equal(count, 0);
         }
     }
+}
+
+TEST(a_filter_takes_more_values_than_a_statement_may_have_terms)
+{
+    enum { COUNT = 40000 };
+    const struct {
+        enum selection_key key;
+        const char *usual, *last;
+        bool of_refusals;
+    } cases[] = {
+        {SELECT_CUSTOMER, "nobody", "Ann", false},
+        {SELECT_MIN_TOTAL, "100", "6", false},
+        {SELECT_AFTER, TIME(AGO(0)), TIME(AGO(HOURS(2))), false},
+        {SELECT_CUSTOMER, "nobody", "Ann", true},
+        {SELECT_MIN_TOTAL, "100", "6", true},
+    };
+    static const char *values[COUNT];
+
+    EVENT("1", "paid", AGO(HOURS(1)), .total = "7", .customer = "Ann", .error = "no stock");
+    EVENT("2", "paid", AGO(HOURS(3)), .total = "5", .customer = "Bob", .error = "no stock");
+    tracked_take();
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct list_spec q = {.of_refusals = cases[i].of_refusals};
+        LOCAL_STRBUF ids = {0};
+
+        for (size_t k = 0; k < COUNT; k++)
+            values[k] = k < COUNT - 1 ? cases[i].usual : cases[i].last;
+        q.selection.values[cases[i].key] = (struct selection_values){values, COUNT};
+        add_page(q, &ids);
+        assert_string_equal(strbuf_text(&ids), "1 ");
+    }
+}
+
+TEST(a_statement_beyond_the_limits_of_sqlite_is_no_damage_but_a_missing_table_is)
+{
+    static const char *const terms[] = {" OR 1", ", 1", " UNION SELECT 1", " + (1"};
+    struct db db;
+
+    for (size_t i = 0; i < sizeof(terms) / sizeof(*terms); i++) {
+        LOCAL_STRBUF sql = {0};
+
+        strbuf_adds(&sql, "SELECT 1");
+        for (int k = 0; k < 40000; k++)
+            strbuf_adds(&sql, terms[i]);
+        db_open(&db, NULL);
+        db_script(&db, sql.data);
+        assert_int_equal(db.error, DB_FAILED);
+        db_close(&db);
+    }
+    db_open(&db, NULL);
+    db_script(&db, "SELECT n FROM order_rows");
+    assert_int_equal(db.error, DB_DAMAGED);
+    db_close(&db);
 }
 
 TEST(the_pages_together_are_the_whole_list_also_when_many_rows_are_equal)
