@@ -71,7 +71,8 @@ const struct question questions[] = {
         .without_journal = NAME_JOURNAL,
         .text = write_overdue,
         .json = write_overdue_json,
-        .route = {"/overdue", serve_lines, ROUTE_NEEDS_HISTORY, .filters = FOR_ORDERS},
+        .route = {"/overdue", serve_lines, ROUTE_NEEDS_HISTORY, .filters = FOR_ORDERS,
+                  .takes_first = true},
     },
     {
         .name = "refused",
@@ -129,7 +130,7 @@ const struct question questions[] = {
         .text = write_incidents,
         .json = write_incidents_json,
         .route = {"/incidents", serve_lines, ROUTE_NEEDS_HISTORY, .takes_days = true,
-                  .operand = "incident"},
+                  .takes_first = true, .operand = "incident"},
     },
     {
         .name = "routes",
@@ -142,7 +143,7 @@ const struct question questions[] = {
         .without_journal = START_TRACKER,
         .text = endings_write,
         .json = endings_write_json,
-        .route = {"/routes", serve_object, ROUTE_NEEDS_HISTORY},
+        .route = {"/routes", serve_object, ROUTE_NEEDS_HISTORY, .takes_first = true},
     },
     {
         .name = "sql",

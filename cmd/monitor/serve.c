@@ -4,7 +4,6 @@
 #include "monitor.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -37,15 +36,25 @@ static const struct web_route *find_route(const struct httpd_request *r)
     return q ? &q->route : NULL;
 }
 
+/* With a wrong value of `by`, the route without groups has been chosen. Its rows have another form. */
+static int check_grouping(const struct question *chosen, const char *by, struct err *e)
+{
+    if (!by || !*by || chosen->route.by)
+        return 0;
+    EACH_QUESTION (q) {
+        if (q->route.by && strcmp(q->route.path, chosen->route.path) == 0)
+            return err_set(e, ERR_USAGE, "by must be %s", q->route.by);
+    }
+    return 0;
+}
+
 static void serve(struct site *site, const struct httpd_request *r, const char *type,
                   struct httpd_answer *answer)
 {
     struct monitor *m = site->self;
     const struct question *q = question_of_request(r);
     enum list_purpose purpose = q->filters & FOR_ORDERS ? LIST_OF_ORDERS : LIST_OF_REFUSALS;
-    const char *first = httpd_argument(r, "first");
-    struct request request = {.max_rows = first ? strtoul(first, NULL, 10) : SIZE_MAX,
-                              .is_from_route = true};
+    struct request request = {.max_rows = SIZE_MAX, .is_from_route = true};
     LOCAL_LIST_REQUEST list = {0};
     struct reply reply = {.body = &answer->body};
     struct err e = {0};
@@ -57,6 +66,14 @@ static void serve(struct site *site, const struct httpd_request *r, const char *
         return;
     }
     if (q->route.takes_days && list_request_read_days(r, &days, &e) < 0) {
+        httpd_refuse(answer, 400, e.text);
+        return;
+    }
+    if (q->route.takes_first && list_request_read_first(r, &request.max_rows, &e) < 0) {
+        httpd_refuse(answer, 400, e.text);
+        return;
+    }
+    if (check_grouping(q, httpd_argument(r, "by"), &e) < 0) {
         httpd_refuse(answer, 400, e.text);
         return;
     }

@@ -20,8 +20,8 @@ int endpoint_parse(struct endpoint *p, const char *text);
 int endpoint_listen(const struct endpoint *p, struct err *e);
 
 /* A small HTTP server, which runs in the thread of its caller. The only module
- * that uses libmicrohttpd. It closes a client that completes no request for a minute. In a build
- * without that library, these functions are NULL. */
+ * that uses libmicrohttpd. It closes a client that for a minute neither completes a request nor
+ * receives a part of an answer. In a build without that library, these functions are NULL. */
 #define HTTPD_FUNCTION __attribute__((weak))
 
 struct httpd_request {
@@ -33,7 +33,10 @@ struct httpd_request {
     void *connection;
 };
 
-#define HTTPD_BODY_MAX 262144 /* the server itself refuses a larger one */
+/* The server itself refuses a request beyond these limits. */
+#define HTTPD_BODY_MAX      262144
+#define HTTPD_ADDRESS_MAX   98304 /* bytes of the path and the query */
+#define HTTPD_ARGUMENTS_MAX 2000
 
 /* A header, or NULL. */
 HTTPD_FUNCTION const char *httpd_header(const struct httpd_request *r, const char *name);
@@ -42,7 +45,6 @@ HTTPD_FUNCTION const char *httpd_header(const struct httpd_request *r, const cha
 HTTPD_FUNCTION const char *httpd_argument(const struct httpd_request *r, const char *name);
 
 /* All arguments, in the order of the query; a name may come several times. */
-#define HTTPD_ARGUMENTS_MAX 100 /* further ones are left out */
 struct httpd_arguments {
     struct httpd_pair {
         const char *name, *value; /* as above, and valid until the request is answered */

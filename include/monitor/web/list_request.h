@@ -45,5 +45,8 @@ void list_request_name_ignored(const struct web_route *route, const struct httpd
 /* Reads the argument `days`, and leaves `days` as it is without one. Returns 0, or -1 with `e`. */
 int list_request_read_days(const struct httpd_request *r, int *days, struct err *e);
 
+/* The same for the argument `first`. */
+int list_request_read_first(const struct httpd_request *r, size_t *max_rows, struct err *e);
+
 void list_request_release(struct list_request *r);
 #define LOCAL_LIST_REQUEST __attribute__((cleanup(list_request_release))) struct list_request

@@ -26,6 +26,7 @@ struct web_route {
     const char *by;      /* the value of this argument, if two routes have the same path */
     unsigned filters;    /* see enum filter_use; of two uses, the argument `refused` chooses one */
     bool takes_days;     /* the argument `days` limits its answer to the latest ones */
+    bool takes_first;    /* the argument `first` limits the number of its rows */
     const char *operand; /* an argument that has the name of a filter, but is none here; or NULL */
 };
 

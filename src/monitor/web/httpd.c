@@ -63,20 +63,26 @@ void httpd_refuse(struct httpd_answer *answer, int status, const char *why)
 
 #include <microhttpd.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/param.h>
 
 #include "base/list.h"
 #include "base/mem.h"
 
 #define MAX_CLIENTS     512
-#define MAX_OF_ADDRESS  256                 /* so that one machine keeps nobody else out */
-#define CLIENT_MEMORY   ((size_t)80 * 1024) /* for the headers: proxies let 32 kB pass */
-#define REQUEST_MS      60000               /* longest time without a completed request */
+#define MAX_OF_ADDRESS  256 /* so that one machine keeps nobody else out */
+#define IDLE_MS         60000 /* longest time without a completed request or a received part of an answer */
 #define DEFAULT_CONTENT "text/plain; charset=utf-8"
+
+/* libmicrohttpd reads the address and the headers into one half of this. The other half needs about
+ * 64 bytes for each argument and each header. */
+#define CLIENT_MEMORY ((size_t)288 * 1024)
 
 struct client {
     int fd;
-    int64_t since_ms; /* when it connected or completed a request; monotonic; 0: unused */
+    int64_t since_ms; /* when it connected or made progress; monotonic; 0: unused */
+    int unsent;       /* bytes of the answer in its socket, at the last check */
+    bool is_refused;  /* for its address; it has its answer already */
     struct strbuf
         body; /* of a POST; one byte more than HTTPD_BODY_MAX shows that it is too large */
 };
@@ -108,7 +114,81 @@ static void on_connection(void *cls, struct MHD_Connection *connection, void **c
         c++;
     c->fd = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
     c->since_ms = clock_mono_ms(h->clock);
+    c->unsent = 0;
+    c->is_refused = false;
     *context = c;
+}
+
+static struct client *client_of(struct MHD_Connection *connection)
+{
+    return MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+}
+
+/* libmicrohttpd's own timeout restarts with each byte received, so it never ends a slow request. It
+ * also misses the progress of a slow download, since a socket takes megabytes at a time. It closes
+ * the sockets that are shut down here. */
+static void close_if_idle(struct client *c, int64_t now_ms)
+{
+    int unsent;
+
+    if (ioctl(c->fd, TIOCOUTQ, &unsent) == 0 && unsent != c->unsent) {
+        c->unsent = unsent;
+        c->since_ms = now_ms;
+    }
+    if (now_ms - c->since_ms >= IDLE_MS)
+        shutdown(c->fd, SHUT_RDWR);
+}
+
+/* ---- addresses beyond the limits ---- */
+
+static size_t count_arguments(const char *address)
+{
+    size_t count = 0;
+
+    for (const char *at = strchr(address, '?'); at && at[1]; at = strchr(at + 1, '&'))
+        count++;
+    return count;
+}
+
+/* Returns NULL if the address is fine. Otherwise it returns the status, and fills `why`. */
+static const char *judge_address(const char *address, struct strbuf *why)
+{
+    if (count_arguments(address) > HTTPD_ARGUMENTS_MAX) {
+        strbuf_addf(why, "the address may have at most %d arguments\n", HTTPD_ARGUMENTS_MAX);
+        return "400 Bad Request";
+    }
+    if (strlen(address) > HTTPD_ADDRESS_MAX) {
+        strbuf_addf(why, "the address may have at most %d bytes\n", HTTPD_ADDRESS_MAX);
+        return "414 URI Too Long";
+    }
+    if (strstr(address, "%00")) { /* it would cut a value short */
+        strbuf_adds(why, "the address must not have the character %00\n");
+        return "400 Bad Request";
+    }
+    return NULL;
+}
+
+/* libmicrohttpd calls this before it splits the query. If it then runs out of memory for the
+ * arguments, it closes the connection without an answer. It takes no response so early, so a refusal
+ * goes straight to the socket. */
+static void *on_address(void *cls, const char *address, struct MHD_Connection *connection)
+{
+    struct client *c = client_of(connection);
+    LOCAL_STRBUF why = {0}, response = {0};
+    const char *status = judge_address(address ? address : "", &why);
+
+    (void)cls;
+    if (!status)
+        return NULL;
+    strbuf_addf(&response,
+                "HTTP/1.1 %s\r\nConnection: close\r\nContent-Type: " DEFAULT_CONTENT "\r\n"
+                "Content-Length: %zu\r\n\r\n%s",
+                status, why.len, why.data);
+    /* If the client is gone, there is nobody to tell. */
+    (void)send(c->fd, response.data, response.len, MSG_NOSIGNAL);
+    shutdown(c->fd, SHUT_WR);
+    c->is_refused = true;
+    return NULL;
 }
 
 /* ---- requests ---- */
@@ -198,14 +278,15 @@ static enum MHD_Result on_request(void *cls, struct MHD_Connection *connection, 
                                   size_t *upload_len, void **request)
 {
     struct httpd *h = cls;
-    struct client *c =
-        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+    struct client *c = client_of(connection);
     bool takes_post = h->post_prefix && strncmp(url, h->post_prefix, strlen(h->post_prefix)) == 0;
     const char *methods = takes_post ? "POST" : "GET, HEAD";
     struct httpd_answer answer = {.status = MHD_HTTP_OK};
     enum MHD_Result result;
 
     (void)version;
+    if (c->is_refused)
+        return MHD_NO;
     if (!list_has(methods, method)) {
         answer.status = MHD_HTTP_METHOD_NOT_ALLOWED;
         strbuf_addf(&answer.body, "only %s\n", methods);
@@ -251,7 +332,8 @@ struct httpd *httpd_open(int listening, const struct clock *clock, httpd_answer_
         MHD_USE_EPOLL, 0, NULL, NULL, on_request, h, MHD_OPTION_LISTEN_SOCKET, listening,
         MHD_OPTION_CONNECTION_LIMIT, (unsigned)MAX_CLIENTS, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
         CLIENT_MEMORY, MHD_OPTION_PER_IP_CONNECTION_LIMIT, (unsigned)MAX_OF_ADDRESS,
-        MHD_OPTION_NOTIFY_CONNECTION, on_connection, h, MHD_OPTION_END);
+        MHD_OPTION_NOTIFY_CONNECTION, on_connection, h, MHD_OPTION_URI_LOG_CALLBACK, on_address, h,
+        MHD_OPTION_END);
     if (!h->daemon) {
         err_set(e, ERR_RUNTIME, "the HTTP server cannot be started");
         close(listening);
@@ -285,12 +367,10 @@ void httpd_wait(struct httpd *h, int timeout_ms)
         timeout_ms = (int)own;
     poll(&ready, 1, timeout_ms);
     MHD_run(h->daemon);
-    /* libmicrohttpd's own timeout restarts with each byte received, so it never ends a slow
-     * request. It closes the sockets that are shut down here. */
     now = clock_mono_ms(h->clock);
     for (int i = 0; i < MAX_CLIENTS; i++)
-        if (h->clients[i].since_ms && now - h->clients[i].since_ms >= REQUEST_MS)
-            shutdown(h->clients[i].fd, SHUT_RDWR);
+        if (h->clients[i].since_ms)
+            close_if_idle(&h->clients[i], now);
 }
 
 #endif

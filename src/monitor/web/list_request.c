@@ -1,10 +1,13 @@
 #include "monitor/web/list_request.h"
 
+#include <math.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/list.h"
 #include "base/utf8.h"
+#include "config/value.h"
 
 #define PAGES_MAX       1000000
 #define OFFSET_MAX_MINS 1440
@@ -29,6 +32,16 @@ static int read_whole(const struct httpd_pair *a, long min, long max, long *numb
     if (end == a->value || *end || *number < min || *number > max)
         return err_set(e, ERR_USAGE, "%s must be a number from %ld to %ld", a->name, min, max);
     return 0;
+}
+
+/* The presence of a flag sets it, so `open=false` would select the opposite of what it says. */
+static int check_flag(const struct httpd_pair *a, struct err *e)
+{
+    bool is_on;
+
+    if (value_read_bool(a->value, &is_on, NULL) < 0 || is_on)
+        return 0;
+    return err_set(e, ERR_USAGE, "%s takes no value; to turn it off, leave it out", a->name);
 }
 
 static int read_sort(const char *value, struct list_spec *q, struct err *e)
@@ -62,7 +75,9 @@ static int read_form(struct list_request *out, const struct httpd_arguments *arg
         q->of_refusals |= is(a, "refused");
         out->has_decimal_comma |= is(a, "decimal_comma");
         skips_common |= is(a, "no_common");
-        if (is(a, "sort"))
+        if (is(a, "refused") || (is_csv && is(a, "decimal_comma")))
+            rc = check_flag(a, e);
+        else if (is(a, "sort"))
             rc = read_sort(a->value, q, e);
         else if (is(a, "page"))
             rc = read_whole(a, 1, PAGES_MAX, &page, e);
@@ -94,6 +109,22 @@ int list_request_read_days(const struct httpd_request *r, int *days, struct err 
     return 0;
 }
 
+/* Scripts also write 50.0, and -1 or a huge number for all rows. */
+int list_request_read_first(const struct httpd_request *r, size_t *max_rows, struct err *e)
+{
+    const char *text = httpd_argument(r, "first");
+    double number;
+    char *end;
+
+    if (!text)
+        return 0;
+    number = strtod(text, &end);
+    if (end == text || end[strspn(end, " ")] || number != floor(number) || number < -1)
+        return err_set(e, ERR_USAGE, "first must be a whole number, 0 or more");
+    *max_rows = number < 0 || number > INT32_MAX ? SIZE_MAX : (size_t)number;
+    return 0;
+}
+
 /* ---- which rows it has ---- */
 
 static int refuse_condition(const struct httpd_pair *a, const char *why, struct err *e)
@@ -108,6 +139,8 @@ static int refuse_condition(const struct httpd_pair *a, const char *why, struct 
 static int add_value(struct selection_reader *reader, enum selection_key key,
                      const struct httpd_pair *a, struct err *e)
 {
+    if (!filter_table[key].operand && check_flag(a, e) < 0)
+        return -1;
     if (filter_table[key].last_in_url)
         reader->values[key].count = 0;
     return selection_reader_add(reader, key, a->value, e) < 0 ? err_wrap(e, "%s", a->name) : 0;
@@ -149,9 +182,6 @@ int list_request_read(struct list_request *out, const struct site *site,
     struct httpd_arguments arguments;
 
     httpd_arguments(r, &arguments);
-    if (is_action && arguments.count == HTTPD_ARGUMENTS_MAX) /* further conditions were left out */
-        return err_set(e, ERR_USAGE, "the address may have at most %d arguments",
-                       HTTPD_ARGUMENTS_MAX - 1);
     out->spec.of_refusals = purpose == LIST_OF_REFUSALS || is_action;
     if ((purpose == LIST_EITHER || purpose == LIST_AS_CSV) &&
         read_form(out, &arguments, purpose == LIST_AS_CSV, e) < 0)

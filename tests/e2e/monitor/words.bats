@@ -238,6 +238,24 @@ END
   [ -z "$(ignored '/order?id=1007')" ]
 }
 
+@test "a route takes all its arguments, and refuses a value that makes no sense" {
+  local port key=0123456789abcdef0123 address
+  port=$(random_free_port)
+  get() { curl -sS -b "order-monitor-$port=$key" "http://127.0.0.1:$port$1" "${@:2}"; }
+  is_ready() { [ "$(get /list | jq .count)" = 3 ]; }
+  ORDER_OVERDUE_AFTER=1m MONITOR_PAGE_KEY=$key start_in_background out monitor --listen "127.0.0.1:$port"
+  wait_for is_ready
+  [ "$(get "/list?$(printf 'id=%d&' {1..1500})" | jq .count)" = 2 ]
+  for address in /{overdue,incidents,routes}?first={abc,,5x,1.5,-2,nan} /refused?by=service /list?id=1007%00x \
+    /list?{open,overdue,refused}=false /list.csv?decimal_comma=0 /refused?open=no; do
+    [ "$(get "$address" -o /dev/null -w '%{http_code}')" = 400 ] || fail "$address"
+  done
+  [ "$(get /overdue?first=1.0 | wc -l)" = 1 ]
+  for address in /overdue?{first=-1,first=99999999999999999999999,open=true,by=service}; do
+    [ "$(get "$address")" = "$(get /overdue)" ] || fail "$address"
+  done
+}
+
 @test "without -c, the screen names the trace in its folder at once" {
   shows() { tmux -S tmux capture-pane -p | grep -q -e "$1"; }
   rm tracker.events

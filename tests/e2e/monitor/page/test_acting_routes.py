@@ -202,7 +202,7 @@ class Routes(unittest.TestCase):
         for route, body, status, text in (
                 ("preview", {"action": "send", "refusals": "all"}, 400, "at most 10000 refusals"),
                 ("preview", {"action": "send", "refusals": [f"{n:016}" for n in range(10001)]}, 400, "at most 10000 refusals"),
-                ("preview?" + "a&" * 100 + "id=SO-1", {"action": "send", "refusals": "all"}, 400, "at most 99 arguments"),
+                ("preview?" + "a&" * 2000 + "id=SO-1", {"action": "send", "refusals": "all"}, 400, "at most 2000 arguments"),
                 ("preview", {"action": "send"}, 400, "refusals must be"), ("preview", {"action": "eat"}, 400, "action must be"),
                 ("preview", {}, 400, "JSON object"), ("preview", {"action": "close", "order": "SO"}, 409, "no journal has"),
                 ("confirm", note | {"note": "é" * 2001}, 400, "at most 2000"), ("confirm", note, 400, "needs a note"),

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -15,6 +16,8 @@
 
 /* The server and its clients share one thread: first the client's bytes go into the socket, then
  * the server runs. */
+
+#define LARGE_BYTES 12000000
 
 struct stage {
     struct httpd *h;
@@ -29,6 +32,14 @@ static void answer(void *self, const struct httpd_request *r, struct httpd_answe
     struct stage *s = self;
 
     s->asked++;
+    if (strcmp(r->path, "/count") == 0) {
+        struct httpd_arguments arguments;
+
+        httpd_arguments(r, &arguments);
+        strbuf_addf(&answer->body, "%zu arguments; ", arguments.count);
+    }
+    if (strcmp(r->path, "/large") == 0)
+        strbuf_addf(&answer->body, "%*s", LARGE_BYTES, "");
     if (strcmp(r->path, "/nothing") == 0)
         answer->status = 404;
     strbuf_addf(&answer->body, "%s for %s", r->path, r->accept ? r->accept : "-");
@@ -150,6 +161,89 @@ TEST(a_request_line_of_100_kb_is_refused_and_the_next_client_served)
     serve_turns(s);
     assert_true(begins_with(hear(fd), "HTTP/1.1 200 "));
     close(fd);
+}
+
+/* Returns the answer to an address with `count` arguments of `len` bytes each. */
+static const char *ask_with_arguments(struct stage *s, int count, int len)
+{
+    int fd = connect_client(s);
+    LOCAL_STRBUF request = {0};
+    const char *text;
+
+    strbuf_adds(&request, "GET /count");
+    for (int i = 0; i < count; i++)
+        strbuf_addf(&request, "%ca=%0*d", i ? '&' : '?', len - 2, 7);
+    strbuf_addf(&request, " HTTP/1.1\r\nHost: x\r\nCookie: a=%032000d\r\n\r\n", 7);
+    for (size_t at = 0; at < request.len; httpd_wait(s->h, 0)) {
+        ssize_t n = send(fd, request.data + at, request.len - at, MSG_NOSIGNAL | MSG_DONTWAIT);
+
+        if (n < 0 && errno != EAGAIN)
+            break; /* the server has refused the address, and reads no headers */
+        at += n > 0 ? (size_t)n : 0;
+    }
+    while ((text = hear(fd)) && !*text)
+        httpd_wait(s->h, 5);
+    close(fd);
+    assert_non_null(text);
+    return text;
+}
+
+TEST(an_address_arrives_whole_or_is_refused_with_its_limit)
+{
+    const struct {
+        int count, len;
+        const char *status, *text;
+    } cases[] = {
+        {2000, 48, "HTTP/1.1 200 ", "2000 arguments; "},
+        {1, 90000, "HTTP/1.1 200 ", "1 arguments; "},
+        {2001, 3, "HTTP/1.1 400 ", "at most 2000 arguments"},
+        {20000, 9, "HTTP/1.1 400 ", "at most 2000 arguments"},
+        {1, 200000, "HTTP/1.1 414 ", "at most 98304 bytes"},
+    };
+    struct stage *s = *state;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        const char *text = ask_with_arguments(s, cases[i].count, cases[i].len);
+
+        if (!begins_with(text, cases[i].status) || !strstr(text, cases[i].text))
+            fail_msg("case %zu: %s", i, text);
+    }
+    assert_int_equal(s->asked, 2);
+}
+
+/* Receives up to `max` bytes while the server runs. Returns fewer if the connection is closed. */
+static size_t download(struct stage *s, int fd, size_t max)
+{
+    static char block[65536];
+    size_t got = 0;
+
+    while (got < max) {
+        ssize_t n = recv(fd, block, MIN(sizeof(block), max - got), MSG_DONTWAIT);
+
+        if (n == 0 || (n < 0 && errno != EAGAIN))
+            break;
+        got += n > 0 ? (size_t)n : 0;
+        httpd_wait(s->h, n > 0 ? 0 : 5);
+    }
+    return got;
+}
+
+TEST(a_slow_download_arrives_whole_but_one_that_stands_still_is_closed)
+{
+    struct stage *s = *state;
+    int slow = connect_client(s);
+    int stalled = connect_client(s);
+
+    say(slow, "GET /large HTTP/1.1\r\nHost: x\r\n\r\n");
+    say(stalled, "GET /large HTTP/1.1\r\nHost: x\r\n\r\n");
+    for (int i = 0; i < 20; i++) {
+        assert_int_equal(download(s, slow, LARGE_BYTES / 20), LARGE_BYTES / 20);
+        serve_turns(s);
+        fake_clock_advance(&s->time, 15000);
+    }
+    assert_true(download(s, stalled, LARGE_BYTES) < LARGE_BYTES);
+    close(slow);
+    close(stalled);
 }
 
 /* Each byte restarts libmicrohttpd's timeout, but not this one. */
