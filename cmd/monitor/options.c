@@ -18,6 +18,8 @@
     "since, log, no-history, color, ascii, sync, frames, warn-success, crit-success, " \
     "warn-latency, crit-latency, warn-silence, crit-stale"
 
+#define SIZE_LARGEST 2000 /* columns and rows of --size */
+
 /* ---- the table ---- */
 
 static void add_questions(struct arg_table *t)
@@ -222,7 +224,8 @@ static int read_size(const char *text, int *width, int *height)
         return -1;
     *width = atoi(columns);
     *height = atoi(rows);
-    return *width >= 1 && *height >= 1 && *width <= 2000 && *height <= 2000 ? 0 : -1;
+    return *width >= 1 && *height >= 1 && *width <= SIZE_LARGEST && *height <= SIZE_LARGEST ? 0
+                                                                                            : -1;
 }
 
 static int read_selection(struct options *o, const struct config *cfg, struct err *e)
@@ -249,10 +252,15 @@ static int read_values(struct options *o, struct err *e)
         return err_set(e, ERR_USAGE, "--listen %s: expected HOST:PORT, as in 127.0.0.1:9464",
                        listen);
     if (o->since && duration_read(o->since, strlen(o->since), &o->since_ago_ms) < 0)
-        return err_set(e, ERR_USAGE, "--since %s: expected a duration, as in 90s, 15m, 2h, 1d12h",
-                       o->since);
+        return err_set(
+            e, ERR_USAGE,
+            "--since %s: expected a duration, as in 90s, 15m, 2h, 1d12h (at most " DURATION_LONGEST
+            ")",
+            o->since);
     if (o->size && read_size(o->size, &o->width, &o->height) < 0)
-        return err_set(e, ERR_USAGE, "--size %s: expected WIDTHxHEIGHT, as in 120x40", o->size);
+        return err_set(e, ERR_USAGE,
+                       "--size %s: expected WIDTHxHEIGHT, as in 120x40 (each from 1 to %d)",
+                       o->size, SIZE_LARGEST);
     if (o->color && !list_has("always, never, auto", o->color))
         return err_set(e, ERR_USAGE, "--color %s: expected always, never or auto", o->color);
     return 0;

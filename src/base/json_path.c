@@ -3,6 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/blank.h"
+#include "base/utf8.h"
+
 #define INDEX_MAX_DIGITS 9
 
 /* Returns the `index` of a step. A short name has a NUL after it. */
@@ -58,17 +61,21 @@ static const char *add_bracket(struct json_path *path, size_t *used, const char 
     return end + is_quoted + 1;
 }
 
-static bool parse(struct json_path *path, const char *text, size_t len, bool takes_each)
+static bool has_rare_blank_around(const char *text, size_t len)
+{
+    size_t at_end = blank_at_end(text, len);
+
+    return !utf8_is_ascii(text, blank_at_start(text, len)) ||
+           !utf8_is_ascii(text + len - at_end, at_end);
+}
+
+static bool parse_trimmed(struct json_path *path, const char *text, size_t len, bool takes_each)
 {
     char copy[JSON_PATH_MAX_BYTES + 1];
     size_t used = 0;
     bool is_pointer;
 
     *path = (struct json_path){0};
-    while (len > 0 && *text == ' ')
-        text++, len--;
-    while (len > 0 && text[len - 1] == ' ')
-        len--;
     if (len == 0 || len > JSON_PATH_MAX_BYTES)
         return false;
     memcpy(copy, text, len);
@@ -91,6 +98,17 @@ static bool parse(struct json_path *path, const char *text, size_t len, bool tak
     return text && text[-1] == '\0';
 }
 
+static bool parse(struct json_path *path, const char *text, size_t len, bool takes_each)
+{
+    bool had_rare_blank = has_rare_blank_around(text, len);
+    bool is_path;
+
+    text = blank_trim(text, &len);
+    is_path = parse_trimmed(path, text, len, takes_each);
+    path->had_rare_blank = had_rare_blank;
+    return is_path;
+}
+
 bool json_path_parse(struct json_path *path, const char *text)
 {
     return parse(path, text, strlen(text), false);
@@ -99,6 +117,26 @@ bool json_path_parse(struct json_path *path, const char *text)
 bool json_path_parse_each(struct json_path *path, const char *text)
 {
     return parse(path, text, strlen(text), true);
+}
+
+bool json_path_parse_padded(struct json_path *path, const char *text, size_t len)
+{
+    while (len > 0 && *text == ' ')
+        text++, len--;
+    while (len > 0 && text[len - 1] == ' ')
+        len--;
+    return has_rare_blank_around(text, len) && parse_trimmed(path, text, len, true);
+}
+
+bool json_path_has_padded_name(const struct json_path *path, size_t step, const char *name,
+                               size_t len)
+{
+    const struct json_step *s = &path->steps[step];
+    size_t own_len = s->len;
+    const char *own = blank_trim(path->names + s->at, &own_len);
+
+    name = blank_trim(name, &len);
+    return len == own_len && memcmp(name, own, len) == 0;
 }
 
 /* A comma in ['a,b'] belongs to the name. */

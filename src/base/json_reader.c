@@ -444,12 +444,25 @@ static const struct json_node *find_member(const struct json_node *object, const
     return found;
 }
 
+static const struct json_node *find_padded_member(const struct json_node *object,
+                                                  const struct json_path *path, size_t step)
+{
+    const struct json_node *found = NULL;
+
+    for (const struct json_node *n = object->child; n; n = n->next)
+        if (json_path_has_padded_name(path, step, n->name, n->name_len))
+            found = n;
+    return found;
+}
+
 const struct json_node *json_tree_step(const struct json_node *parent, const struct json_path *path,
                                        size_t step)
 {
     int32_t index = path->steps[step].index;
     const struct json_node *n;
 
+    if (parent->kind == JSON_OBJECT && path->had_rare_blank)
+        return find_padded_member(parent, path, step);
     if (parent->kind == JSON_OBJECT)
         return find_member(parent, path->names + path->steps[step].at, path->steps[step].len);
     n = parent->kind == JSON_ARRAY && index >= 0 ? parent->child : NULL;

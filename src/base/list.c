@@ -2,18 +2,16 @@
 
 #include <string.h>
 
+#include "base/blank.h"
+
 bool list_next(const char **rest, const char **item, size_t *len)
 {
-    const char *end;
-
     if (!*rest || !**rest)
         return false;
-    *item = *rest + strspn(*rest, " ");
-    end = *item + strcspn(*item, ",;|");
-    *rest = *end ? end + 1 : end;
-    while (end > *item && end[-1] == ' ')
-        end--;
-    *len = (size_t)(end - *item);
+    *len = strcspn(*rest, ",;|");
+    *item = *rest;
+    *rest += *len + ((*rest)[*len] != '\0');
+    *item = blank_trim(*item, len);
     return true;
 }
 

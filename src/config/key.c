@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/blank.h"
 #include "base/mem.h"
 #include "config/suggest.h"
 #include "config/value.h"
@@ -98,6 +99,25 @@ static const char *usual_word(const struct key *key, const char *text)
     return text;
 }
 
+/* librdkafka splits this list, and would take a pasted blank for a part of a host's name. */
+static int store_brokers(char **place, const char *text, struct err *e)
+{
+    LOCAL_STRBUF list = {0};
+    size_t len = strlen(text);
+
+    for (size_t at = 0; at < len;) {
+        size_t pasted = text[at] == ' ' ? 0 : blank_at_start(text + at, len - at);
+
+        if (pasted == 0)
+            strbuf_addc(&list, text[at++]);
+        at += pasted;
+    }
+    if (value_check_brokers(strbuf_text(&list), e) < 0)
+        return -1;
+    mem_replace(place, list.data);
+    return 0;
+}
+
 int key_store(const struct key *key, struct config *cfg, const char *text, struct err *e)
 {
     void *place = (char *)cfg + key->offset;
@@ -112,8 +132,12 @@ int key_store(const struct key *key, struct config *cfg, const char *text, struc
     case KEY_CHOICE:
         return value_read_choice(usual_word(key, text), key->choices, place, e);
     case KEY_TEXT:
+        if (key->check == value_check_brokers)
+            return store_brokers(place, text, e);
         if (key->is_secret && value_check_text(text, key->min, key->max, NULL) < 0)
-            return err_set(e, ERR_USAGE, "is too long, or no text on one line");
+            return err_set(e, ERR_USAGE,
+                           "is too long, or no text on one line (allowed: up to %lld bytes)",
+                           (long long)key->max);
         if ((key->check ? key->check(text, e) : value_check_text(text, key->min, key->max, e)) < 0)
             return -1;
         mem_replace(place, text);

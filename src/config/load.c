@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/blank.h"
 #include "base/list.h"
 #include "base/mem.h"
 #include "base/strbuf.h"
@@ -343,11 +344,32 @@ static int refuse_trace_key(const struct file *f, const char *name)
     return refuse(f);
 }
 
+/* YAML removes only ordinary blanks around a name, and takes a quote only after these. */
+static int take_name(const yaml_node_t *node, struct trace_names *names, struct err *e)
+{
+    const char *text = scalar_text(node, e);
+    const char *name = text;
+    size_t len;
+
+    if (!text || value_check_text(text, 1, GROUP_LONGEST, e) < 0)
+        return -1;
+    len = strlen(text);
+    if (node->data.scalar.style == YAML_PLAIN_SCALAR_STYLE)
+        name = blank_trim(text, &len);
+    if (name > text && (*name == '"' || *name == '\''))
+        return err_set(e, ERR_USAGE,
+                       "%s has a no-break space or an invisible character before its quote",
+                       value_quote(text).text);
+    if (len > 0)
+        trace_names_add(names, name, len);
+    return 0;
+}
+
 /* Takes a YAML list, or one text with commas as other settings have it. Returns 0, or -1 with an
  * error that lacks its place. */
 static int take_names(struct file *f, const yaml_node_t *list, struct trace_names *names)
 {
-    const char *text, *name;
+    const char *text;
 
     if (yaml_text_is_null(list))
         return 0;
@@ -364,9 +386,8 @@ static int take_names(struct file *f, const yaml_node_t *list, struct trace_name
         const yaml_node_t *node = yaml_document_get_node(&f->document, *item);
 
         go_to(f, node);
-        if (!(name = scalar_text(node, f->e)) || value_check_text(name, 1, GROUP_LONGEST, f->e) < 0)
+        if (take_name(node, names, f->e) < 0)
             return -1;
-        trace_names_add(names, name, strlen(name));
     }
     return 0;
 }

@@ -84,7 +84,8 @@ static int read_text(const char *path, struct strbuf *text, struct err *e)
     while (text->len <= FILE_MAX_BYTES && (len = fread(block, 1, sizeof(block), stdin)) > 0)
         strbuf_add(text, block, len);
     if (text->len > FILE_MAX_BYTES)
-        return err_set(e, ERR_USAGE, "too large for a selection");
+        return err_set(e, ERR_USAGE, "larger than %zu bytes, too large for a selection",
+                       FILE_MAX_BYTES);
     return ferror(stdin) ? err_set(e, ERR_USAGE, "%s", strerror(errno)) : 0;
 }
 

@@ -349,6 +349,9 @@ static int check_endings(const struct trace_topic *t, struct err *e)
     if (length_of(&t->failed_attempts) > TRACE_LIST_SIZE)
         return err_set(e, ERR_USAGE, "failed_attempts is too long (allowed: up to %d bytes)",
                        TRACE_LIST_SIZE);
+    if (length_of(&t->final) > TRACE_LIST_SIZE + 1) /* the last name needs a NUL instead of ", " */
+        return err_set(e, ERR_USAGE, "final is too long (allowed: up to %d bytes)",
+                       TRACE_LIST_SIZE - 1);
     if (check_attempts(t, "done", &t->done, e) < 0)
         return -1;
     return check_attempts(t, "failed", &t->failed, e);

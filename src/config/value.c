@@ -159,7 +159,8 @@ int value_check_duration(const char *text, struct err *e)
 
     if (!*text || duration_read(text, strlen(text), &ms) == 0)
         return 0;
-    return err_set(e, ERR_USAGE, "%s is not a duration, as in 90m, 4h, 1d12h",
+    return err_set(e, ERR_USAGE,
+                   "%s is not a duration, as in 90m, 4h, 1d12h (at most " DURATION_LONGEST ")",
                    value_quote(text).text);
 }
 
@@ -279,8 +280,9 @@ static int refuse_path(const char *text, struct err *e)
     if (strchr(text, ','))
         return err_set(e, ERR_USAGE,
                        "%s is not a list of paths (allowed: up to %d paths with a comma between "
-                       "them, as in order.id, orderId)",
-                       value_quote(text).text, ALTERNATIVES_MAX);
+                       "them, as in order.id, orderId; each has up to %d names and %d bytes)",
+                       value_quote(text).text, ALTERNATIVES_MAX, JSON_PATH_MAX_STEPS,
+                       JSON_PATH_MAX_BYTES);
     return err_set(e, ERR_USAGE,
                    "%s is not a path (allowed: up to %d names with dots, as payload.order.id, or a "
                    "JSON Pointer, as /payload/order.id, where ~1 is a slash and ~0 a tilde)",
@@ -343,8 +345,10 @@ int value_check_fields(const char *text, struct err *e)
         if (!field_list_parse(&list, strbuf_text(&one)))
             return err_set(e, ERR_USAGE,
                            "%s is not a field (allowed: NAME=PATH, as in E-mail=customer.email, "
-                           "Parcel=parcels[*].code; a name has up to %d bytes)",
-                           value_quote(one.data).text, FIELD_NAME_SIZE - 1);
+                           "Parcel=parcels[*].code; a name has up to %d bytes, and a path up to %d "
+                           "names and %d bytes)",
+                           value_quote(one.data).text, FIELD_NAME_SIZE - 1, JSON_PATH_MAX_STEPS,
+                           JSON_PATH_MAX_BYTES);
     }
     if (field_list_parse(&list, text))
         return 0;
@@ -370,8 +374,9 @@ int value_check_durations(const char *text, struct err *e)
         strbuf_add(&shown, item, len);
         return err_set(e, ERR_USAGE,
                        "%s is not a limit (allowed: 2h, or paid 30m, shipped 1d12h, packed 3wd, "
-                       "created 5d for invoice; the units and \"for\" are in lower case)",
-                       value_quote(shown.data).text);
+                       "created 5d for invoice; the units and \"for\" are in lower case; at "
+                       "most " DURATION_LONGEST " or %dwd)",
+                       value_quote(shown.data).text, LIMIT_WORKING_DAYS_MAX);
     }
     return 0;
 }

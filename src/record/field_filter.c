@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/blank.h"
 #include "record/order_names.h"
 
 int field_filter_find(const struct field_list *fields, const char *name, size_t len)
@@ -23,8 +24,7 @@ int field_filter_read(const struct field_list *fields, const char *filter, const
 
     *value = filter + len + (filter[len] == '=');
     *value += strspn(*value, " ");
-    while (len > 0 && filter[len - 1] == ' ')
-        len--;
+    filter = blank_trim(filter, &len);
     return field_filter_find(fields, filter, len);
 }
 

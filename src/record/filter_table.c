@@ -134,7 +134,8 @@ static int read_time(const struct selection_reader *reader, const char *text, st
         ms = reader->now_ms - ms;
     else if (rfc3339_parse(text, strlen(text), &ms) < 0 && !read_local_time(text, &ms))
         return err_set(e, ERR_USAGE,
-                       "expected an age such as 2h, or a time such as '2026-12-26 14:00' or "
+                       "expected an age such as 2h (at most " DURATION_LONGEST
+                       "), or a time such as '2026-12-26 14:00' or "
                        "2026-12-26T13:00:00Z");
     rfc3339_format(MAX(ms, 1), utc); /* 0 would mean no limit */
     strbuf_adds(value, utc);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/blank.h"
 #include "base/list.h"
 #include "base/stable_hash.h"
 #include "base/strbuf.h"
@@ -12,13 +13,14 @@ static bool begins_with(const char *text, const char *beginning)
     return strncmp(text, beginning, strlen(beginning)) == 0;
 }
 
-static bool add_place(struct field_list *list, size_t field, const char *text)
+static bool add_place(struct field_list *list, size_t field, const struct json_path *path)
 {
     struct field_place *place = &list->places[list->place_count];
     LOCAL_STRBUF spelling = {0};
 
-    if (list->place_count == FIELD_PLACES_MAX || !json_path_parse_each(&place->path, text))
+    if (list->place_count == FIELD_PLACES_MAX)
         return false;
+    place->path = *path;
     for (const struct json_step *s = place->path.steps; s < place->path.steps + place->path.count;
          s++)
         strbuf_addf(&spelling, "%s%.*s", s > place->path.steps ? "." : "", s->len,
@@ -34,26 +36,53 @@ static bool add_place(struct field_list *list, size_t field, const char *text)
     return true;
 }
 
+static size_t find_field(const struct field_list *list, const char *name, size_t len)
+{
+    size_t field = 0;
+
+    while (field < list->count && (strlen(list->items[field].name) != len ||
+                                   memcmp(list->items[field].name, name, len) != 0))
+        field++;
+    return field;
+}
+
 static bool add_field(struct field_list *list, const char *item, size_t len)
 {
     const char *equals = memchr(item, '=', len);
-    size_t name_len = equals ? (size_t)(equals - item) : 0, field = 0;
+    size_t name_len = equals ? (size_t)(equals - item) : 0, field;
     char name[FIELD_NAME_SIZE] = "";
-    LOCAL_STRBUF path = {0};
+    LOCAL_STRBUF text = {0};
+    struct json_path path;
 
-    while (name_len > 0 && item[name_len - 1] == ' ')
-        name_len--;
+    name_len -= blank_at_end(item, name_len);
     if (name_len == 0 || name_len >= FIELD_NAME_SIZE)
         return false;
     memcpy(name, item, name_len);
-    while (field < list->count && strcmp(list->items[field].name, name) != 0)
-        field++;
+    field = find_field(list, name, name_len);
     if (field == FIELD_LIST_MAX)
         return false;
     memcpy(list->items[field].name, name, sizeof(name));
     list->count += field == list->count;
-    strbuf_add(&path, equals + 1, len - (size_t)(equals + 1 - item));
-    return add_place(list, field, strbuf_text(&path));
+    strbuf_add(&text, equals + 1, len - (size_t)(equals + 1 - item));
+    return json_path_parse_each(&path, strbuf_text(&text)) && add_place(list, field, &path);
+}
+
+/* A rare blank around a path may belong to the name of a member: see json_path.h. While there is
+ * room, the field gets that reading as a further place. `text` is a valid list. */
+static void add_padded_places(struct field_list *list, const char *text)
+{
+    const char *item;
+    size_t len;
+
+    while (list_next(&text, &item, &len)) {
+        size_t name_len = strcspn(item, "=");
+        const char *after = item + name_len + 1;
+        struct json_path path;
+
+        name_len -= blank_at_end(item, name_len);
+        if (json_path_parse_padded(&path, after, strcspn(after, ",;|")))
+            add_place(list, find_field(list, item, name_len), &path);
+    }
 }
 
 bool field_list_parse(struct field_list *list, const char *text)
@@ -62,9 +91,10 @@ bool field_list_parse(struct field_list *list, const char *text)
     size_t len;
 
     *list = (struct field_list){0};
-    while (list_next(&text, &item, &len))
+    for (const char *rest = text; list_next(&rest, &item, &len);)
         if (!add_field(list, item, len))
             return false;
+    add_padded_places(list, text);
     return true;
 }
 

@@ -3,11 +3,12 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "base/blank.h"
 #include "base/duration.h"
 #include "base/list.h"
 #include "base/time_units.h"
 
-#define FOR " for "
+#define FOR "for"
 
 static bool read_working_days(const char *word, size_t len, int64_t *ms)
 {
@@ -25,7 +26,12 @@ static bool read_working_days(const char *word, size_t len, int64_t *ms)
 
 static size_t without_last_blanks(const char *text, size_t len)
 {
-    while (len > 0 && text[len - 1] == ' ')
+    return len - blank_at_end(text, len);
+}
+
+static size_t without_last_word(const char *text, size_t len)
+{
+    while (len > 0 && blank_at_end(text, len) == 0)
         len--;
     return len;
 }
@@ -34,8 +40,7 @@ static size_t without_last_blanks(const char *text, size_t len)
 static bool read_head(size_t len, struct limit *out)
 {
     size_t end = without_last_blanks(out->text, len);
-    const char *blank = memrchr(out->text, ' ', end);
-    size_t begin = blank ? (size_t)(blank - out->text) + 1 : 0;
+    size_t begin = without_last_word(out->text, end);
 
     out->status_len = without_last_blanks(out->text, begin);
     out->is_working_time = read_working_days(out->text + begin, end - begin, &out->ms);
@@ -49,11 +54,13 @@ bool limit_read(const char *text, size_t len, struct limit *out)
     *out = (struct limit){.text = text, .len = len, .kind = end};
     /* A status may have the word, too: "ready for pickup 2d". */
     for (const char *at = text; (at = memmem(at, (size_t)(end - at), FOR, strlen(FOR))); at++) {
-        if (!read_head((size_t)(at - text), out))
+        const char *after = at + strlen(FOR);
+        size_t gap = blank_at_start(after, (size_t)(end - after));
+        bool is_word = gap > 0 && blank_at_end(text, (size_t)(at - text)) > 0;
+
+        if (!is_word || !read_head((size_t)(at - text), out))
             continue;
-        out->kind = at + strlen(FOR);
-        while (out->kind < end && *out->kind == ' ')
-            out->kind++;
+        out->kind = after + gap;
         out->kind_len = (size_t)(end - out->kind);
         return out->kind_len > 0;
     }

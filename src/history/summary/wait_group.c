@@ -2,6 +2,7 @@
 
 #include <sys/param.h>
 
+#include "base/blank.h"
 #include "base/stable_hash.h"
 #include "base/time_units.h"
 #include "base/utf8.h"
@@ -13,11 +14,12 @@ int64_t kind_key(const char *name, size_t len)
 {
     uint64_t hash = 0;
 
+    name = blank_trim(name, &len);
     for (size_t at = 0, used; at < len; at += MAX(used, 1)) {
         uint32_t code = (unsigned char)name[at];
 
         used = utf8_decode(name + at, len - at, &code);
-        hash = stable_hash_number(hash + utf8_lower(code));
+        hash = stable_hash_number(hash + (blank_is(code) ? ' ' : utf8_lower(code)));
     }
     return len > 0 ? (int64_t)(hash >> 17 | 1) : 0;
 }

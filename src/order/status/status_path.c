@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/blank.h"
 #include "base/json_embedded.h"
 #include "base/list.h"
 #include "order/status/status_words.h"
@@ -63,7 +64,7 @@ static const char *read_one(char *text, const struct json_node *root, struct are
 
     if (n && (n->kind == JSON_STRING || n->kind == JSON_NUMBER) && n->text_len > 0)
         return arena_strndup(arena, n->text, n->text_len);
-    text += strspn(text, " ");
+    text += blank_at_start(text, strlen(text));
     if (strncmp(text, STATUS_PATH_FLAG, strlen(STATUS_PATH_FLAG)) == 0)
         return read_flag(text + strlen(STATUS_PATH_FLAG), root, arena);
     if (strncmp(text, STATUS_PATH_WHICH, strlen(STATUS_PATH_WHICH)) == 0)

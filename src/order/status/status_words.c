@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/blank.h"
 #include "base/list.h"
 #include "base/stable_hash.h"
 #include "base/utf8.h"
@@ -146,7 +147,7 @@ static uint32_t take_letter(const char **label, const char *end)
 
     do
         c = take(label, end);
-    while (c == ' ' || (c >= 0x300 && c < 0x370)); /* an accent on its own */
+    while (blank_is(c) || (c >= 0x300 && c < 0x370)); /* an accent on its own */
     return utf8_without_accent(c);
 }
 

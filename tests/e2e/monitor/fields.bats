@@ -45,6 +45,15 @@ monitor() {
   [ "${#lines[@]}" -eq 7 ]
 }
 
+@test "the list of fields may have pasted blanks, and the name of a member may have one" {
+  MONITOR_FIELDS=$'Name=name,\xc2\xa0Provider\xc2\xa0=\xc2\xa0provider\xe2\x80\x8b' run -0 --separate-stderr \
+    monitor --orders --field Provider=Sunpay
+  [ "${#lines[@]}" -eq 20 ]
+  sed -i $'s/"provider"/"\xef\xbb\xbfprovider"/g' tracker.events
+  MONITOR_FIELDS=$'Provider=\xef\xbb\xbfprovider' run -0 --separate-stderr monitor --orders --field Provider=Sunpay
+  [ "${#lines[@]}" -eq 20 ]
+}
+
 @test "the story has the reason, and the lists say what their orders have in common" {
   run -0 monitor --order SO-1044
   [[ $output == *" cancelled "*"reason: no answer"* ]]

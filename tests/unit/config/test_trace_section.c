@@ -141,3 +141,38 @@ TEST(a_mistake_is_named_with_its_line)
         config_release(&cfg);
     }
 }
+
+TEST(pasted_blanks_in_lists_do_not_count_unless_they_are_in_quotes)
+{
+    struct config cfg;
+    struct err e = {0};
+
+    assert_int_equal(load(&cfg,
+                          "kafka:\n  broker: a:9092,\u00a0b:9092\u200b\n" ORDERS
+                          "  ignore_groups: [a,\u00a0b\u200b, '\u00a0c']\n"
+                          "  groups: d,\u202fe\n",
+                          &e),
+                     0);
+    assert_string_equal(cfg.kafka.broker, "a:9092,b:9092");
+    assert_string_equal(cfg.trace.ignore_groups.items[1], "b");
+    assert_string_equal(cfg.trace.ignore_groups.items[2], "\u00a0c");
+    assert_string_equal(cfg.trace.groups.items[1], "e");
+    config_release(&cfg);
+    assert_int_equal(load(&cfg, ORDERS "  ignore_groups: [a,\u00a0'b*']\n", &e), -1);
+    assert_non_null(strstr(e.text, "before its quote"));
+    config_release(&cfg);
+}
+
+TEST(final_statuses_that_the_monitor_would_cut_are_refused)
+{
+    for (int len = 1999; len <= 2000; len++) {
+        LOCAL_STRBUF text = {0};
+        struct config cfg;
+        struct err e = {0};
+
+        strbuf_addf(&text, ORDERS "      final: [%01000d, %0*d]\n", 1, len - 1002, 2);
+        assert_int_equal(load(&cfg, text.data, &e), len == 1999 ? 0 : -1);
+        assert_true(len == 1999 || strstr(e.text, "up to 1999 bytes"));
+        config_release(&cfg);
+    }
+}

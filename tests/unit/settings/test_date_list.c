@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/strbuf.h"
 #include "support/test.h"
 
 #define CHRISTMAS_2026 20812
@@ -43,4 +44,19 @@ TEST(what_is_no_date_is_named)
         assert_int_equal(date_list_check(wrong[i], &e), -1);
         assert_non_null(strstr(e.text, wrong[i]));
     }
+}
+
+TEST(a_list_may_have_pasted_blanks_and_100000_elements)
+{
+    LOCAL_STRBUF list = {0};
+    struct err e = {0};
+
+    for (int i = 1; i < DATE_LIST_MAX; i++)
+        strbuf_adds(&list, "01-01,\u00a0");
+    strbuf_adds(&list, "12-24\u200b..\u00a012-26");
+    assert_int_equal(date_list_check(list.data, NULL), 0);
+    assert_true(date_list_has(list.data, CHRISTMAS_2026));
+    strbuf_adds(&list, ", 05-01");
+    assert_int_equal(date_list_check(list.data, &e), -1);
+    assert_non_null(strstr(e.text, "up to 100000"));
 }

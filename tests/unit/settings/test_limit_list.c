@@ -19,6 +19,8 @@ TEST(a_limit_may_have_a_status_before_it_and_a_kind_after_it)
         {"5d for bank transfer", "", "bank transfer", 120, false},
         {"ready for pickup 2d", "ready for pickup", "", 48, false},
         {"ready for pickup 1wd  for  24h", "ready for pickup", "24h", 24, true},
+        {"\u200bpaid\u00a02h\u202ffor\u00a0card", "paid", "card", 2, false},
+        {"fortune 2h for forwarder", "fortune", "forwarder", 2, false},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
