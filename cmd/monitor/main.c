@@ -17,6 +17,7 @@
 #include "base/mem.h"
 #include "base/standard.h"
 #include "base/stop.h"
+#include "base/terminal.h"
 #include "monitor.h"
 #include "monitor/health/health.h"
 #include "options.h"
@@ -207,6 +208,7 @@ int main(int argc, char **argv)
     int status = 0;
 
     standard_hold();
+    terminal_guard();
     stop_begin_viewer();
     if (getrlimit(RLIMIT_NOFILE, &files) == 0) { /* many trackers may have many rotated files */
         files.rlim_cur = files.rlim_max;

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/stop.h"
+#include "base/terminal.h"
 #include "base/time_units.h"
 #include "monitor/follow/merge.h"
 #include "monitor/health/health.h"
@@ -68,12 +69,13 @@ static void read_store(struct monitor *m, int64_t until_ms)
             poll(NULL, 0, WAIT_MS);
         if (clock_mono_ms(m->clock) < quiet_until_ms || !isatty(STDERR_FILENO))
             continue;
-        fprintf(stderr, "\rmonitor: reading the journals, %d %%", status->completeness.percent);
+        fprintf(terminal_raw_error(), "\rmonitor: reading the journals, %d %%",
+                status->completeness.percent);
         quiet_until_ms = clock_mono_ms(m->clock) + REPORT_SLICE_MS / 2;
         has_shown = true;
     }
     if (has_shown)
-        fputs("\r\033[K", stderr);
+        fputs("\r\033[K", terminal_raw_error());
 }
 
 bool monitor_read_all(struct monitor *m, int64_t patience_ms)

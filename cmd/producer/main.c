@@ -11,6 +11,7 @@
 #include "base/reaper.h"
 #include "base/standard.h"
 #include "base/stop.h"
+#include "base/terminal.h"
 #include "journal/log_file.h"
 #include "kafka/kafka_admin.h"
 #include "kafka/kafka_conf.h"
@@ -113,6 +114,7 @@ int main(int argc, char **argv)
 
     reaper_begin();
     standard_hold();
+    terminal_guard();
     stop_begin();
     args = options_read(argc, argv, &o, &cfg, &e);
     status = args == ARGS_FAILED ? -1 : 0;

@@ -9,6 +9,7 @@
 
 #include "base/rng.h"
 #include "base/stop.h"
+#include "base/terminal.h"
 #include "config/secret.h"
 #include "kafka/kafka_dead_letters.h"
 
@@ -164,8 +165,9 @@ static void show_progress(const struct redrive *r)
 {
     const struct redrive_counts c = redrive_counts(r);
 
-    fprintf(stderr, "\rsent %" PRId64 "  acknowledged %" PRId64 "  failed %" PRId64 "\033[K",
-            c.sent, c.acknowledged, c.failed);
+    fprintf(terminal_raw_error(),
+            "\rsent %" PRId64 "  acknowledged %" PRId64 "  failed %" PRId64 "\033[K", c.sent,
+            c.acknowledged, c.failed);
 }
 
 /* Returns for how long it waits for a report; -1: until one comes. */
@@ -248,7 +250,7 @@ int redrive_job_run(struct redrive_job *job, struct redrive_policy policy, struc
     rc = turn_until_done(job, shows_progress, e);
     redrive_end(&job->redrive);
     if (shows_progress)
-        fputs("\r\033[K", stderr);
+        fputs("\r\033[K", terminal_raw_error());
     return rc;
 }
 

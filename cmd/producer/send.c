@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/rng.h"
 #include "base/stop.h"
+#include "base/terminal.h"
 #include "base/wake.h"
 #include "kafka/kafka_admin.h"
 #include "kafka/kafka_sink.h"
@@ -99,13 +100,13 @@ static void show_progress(struct run *run, int64_t now_ms)
                             : !sends_file_slowly(run) || now_ms - run->shown_ms < LINE_MS)
         return;
     run->shown_ms = now_ms;
-    fputs(run->shows_progress ? "\r" : "producer: ", stderr);
+    fputs(run->shows_progress ? "\r" : "producer: ", terminal_raw_error());
     if (planned(run) > 0)
         fprintf(stderr, "of %" PRId64 ": ", planned(run));
     print_counts(run, now_ms, stderr);
     if (run->options->input && !config_is_set(run->cfg, "producer.interval_ms"))
         fputs("; --interval-ms 0 sends without a pause", stderr);
-    fputs(run->shows_progress ? "\033[K" : "\n", stderr);
+    fputs(run->shows_progress ? "\033[K" : "\n", terminal_raw_error());
 }
 
 /* Waits up to `wait_ms` for Kafka. When it answers, creates missing topics. */
@@ -179,7 +180,7 @@ static int report(const struct run *run)
     const char *why = c->last_failure[0] ? c->last_failure : run->missing.text;
 
     if (run->shows_progress)
-        fputs("\r\033[K", stderr);
+        fputs("\r\033[K", terminal_raw_error());
     if (!run->options->quiet) {
         print_counts(run, clock_now_ms(), stdout);
         puts("");

@@ -11,6 +11,7 @@
 #include "base/standard.h"
 #include "base/stop.h"
 #include "base/strbuf.h"
+#include "base/terminal.h"
 #include "base/utf8.h"
 #include "config/key.h"
 #include "config/secret.h"
@@ -37,7 +38,7 @@ struct discover_context {
 static void clear_count(struct discover_context *s)
 {
     if (s->shows_count)
-        fputs("\r\033[K", stderr);
+        fputs("\r\033[K", terminal_raw_error());
     s->shows_count = false;
 }
 

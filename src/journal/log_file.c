@@ -16,6 +16,7 @@
 #include "base/json_writer.h"
 #include "base/mem.h"
 #include "base/rfc3339.h"
+#include "base/terminal.h"
 #include "base/utf8.h"
 #include "record/log_event.h"
 
@@ -176,6 +177,15 @@ static void reserve_room(struct log_file *l)
         (void)!fallocate(l->fd, FALLOC_FL_KEEP_SIZE, st.st_size, bytes);
 }
 
+/* Fields that are JSON already may have control characters beyond ASCII. */
+static void escape_line(struct log_file *l)
+{
+    LOCAL_STRBUF raw = l->line;
+
+    l->line = (struct strbuf){0};
+    terminal_escape(&l->line, raw.data, raw.len);
+}
+
 static void write_entry(struct log_file *l, const struct log_entry *entry)
 {
     strbuf_reset(&l->line);
@@ -183,6 +193,8 @@ static void write_entry(struct log_file *l, const struct log_entry *entry)
         format_plain(l, l->options.service, entry);
     else
         format_json(l, entry);
+    if (!l->options.is_plain && isatty(l->fd))
+        escape_line(l);
     reserve_room(l);
     if (!write_line(l, l->fd, &l->is_stuck))
         l->lost_lines++;

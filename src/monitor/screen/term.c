@@ -12,6 +12,7 @@
 
 #include "base/base64.h"
 #include "base/strbuf.h"
+#include "base/terminal.h"
 #include "monitor/screen/ui.h"
 
 /* Declared here because <term.h> defines `lines`, `columns` and many other words as macros. */
@@ -146,7 +147,7 @@ static int start_curses(struct err *e)
     tcgetattr(STDIN_FILENO, &saved); /* while `is_guarded`, a crash first restores this state */
     for (size_t i = 0; i < sizeof(crashes) / sizeof(crashes[0]); i++)
         sigaction(crashes[i], &sa, NULL);
-    if (!newterm(entry, stdout, stdin))
+    if (!newterm(entry, terminal_raw_output(), stdin))
         return err_set(e, ERR_RUNTIME, "TERM=%.60s cannot be used", name);
     is_guarded = 1;
     return 0;
@@ -175,9 +176,8 @@ int term_open(bool color, struct err *e)
 
 static void send(const char *text)
 {
-    fflush(stdout);
-    fputs(text, stdout);
-    fflush(stdout);
+    fputs(text, terminal_raw_output());
+    fflush(terminal_raw_output());
 }
 
 void term_mark_pastes(void)

@@ -129,3 +129,37 @@ catches_stops() {
   wait_for has_lines report 3
   run ! is_gone "$pid"
 }
+
+# shown COMMAND...: prints what a terminal gets from the command.
+shown() {
+  python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' "$@" </dev/null
+}
+
+has_no_control() { # FILE
+  ! LC_ALL=C grep -aqP '[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]|\xc2[\x80-\x9f]|\xe2\x80\xae|\r[^\r]' "$1" || fail "$(cat -v "$1")"
+}
+
+@test "control characters are escaped on a terminal, also in errors, but a pipe gets the bytes of a CSV file" {
+  local evil=$'a\e]0;x\a\r\xc2\x9b\xe2\x80\xaeb' query="SELECT 'é' || char(155, 127) AS a"
+  echo '{"timestamp":"2026-12-23T11:00:00.000Z","event_type":"message.received","kafka_partition":0,"kafka_offset":0}' >tracker.events
+  {
+    shown bin/monitor --since "$evil"
+    shown bin/monitor --check --fail-on "$evil"
+    shown bin/monitor sql "SELECT \`$evil\`"
+    shown bin/producer --input "$evil"
+    shown bin/producer --redrive --refusals "$evil"
+    shown bin/tracker -s $'tracker.events_file=/dev/null/a\xc2\x9bb'
+  } >errors
+  has_no_control errors
+  [ "$(grep -cF '\u009b' errors)" -ge 7 ] || fail "$(cat errors)"
+  shown bin/monitor sql "$query" --csv >table
+  has_no_control table
+  grep -qF '"é\u009b\u007f"' table
+  bin/monitor sql "$query" --csv | cmp - <(printf '\xef\xbb\xbf"a"\r\n"é\xc2\x9b\x7f"\r\n')
+}
+
+@test "a long answer on a terminal keeps each character and each line end" {
+  local query="WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n LIMIT 300) SELECT printf('%.*c', i * 13, '€') FROM n"
+  echo '{"timestamp":"2026-12-23T11:00:00.000Z","event_type":"message.received","kafka_partition":0,"kafka_offset":0}' >tracker.events
+  shown bin/monitor sql "$query" --csv | tr -d '\r' | cmp - <(bin/monitor sql "$query" --csv | tr -d '\r')
+}
