@@ -198,7 +198,8 @@ static int ask(struct monitor *m, struct err *e)
         if (!(is_quick ? monitor_read_quickly(m) : monitor_read_all(m, 0)))
             return stop_early_status();
         if (check_store(m, e) < 0 ||
-            field_gaps_check(&store_answers(m->store)->field_gaps, &o->selection, e) < 0)
+            field_gaps_check(&store_answers(m->store)->field_gaps, &o->selection, e) < 0 ||
+            store_find_rows(m->store, &o->selection, e) < 0)
             return -1;
         if (q->act)
             return q->act(m, e);

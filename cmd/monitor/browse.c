@@ -68,6 +68,17 @@ static void update_story(struct monitor *m)
 
 /* ---- the lists ---- */
 
+static void take_selected(struct monitor *m, struct worklist *w)
+{
+    struct err e = {0};
+    int rc = store_find_rows(m->store, &w->spec.selection, &e);
+
+    store_find_ids(m->store, &w->spec.selection, &w->arena);
+    worklist_take(w, store_answers(m->store));
+    if (rc < 0)
+        strbuf_addf(&w->remarks, "%s\n", e.text);
+}
+
 static void take_rows(struct monitor *m, struct worklist *w)
 {
     struct incidents incidents = {0};
@@ -76,8 +87,7 @@ static void take_rows(struct monitor *m, struct worklist *w)
     switch (w->kind) {
     case WORKLIST_ORDERS:
     case WORKLIST_REFUSALS:
-        store_find_ids(m->store, &w->spec.selection, &w->arena);
-        worklist_take(w, store_answers(m->store));
+        take_selected(m, w);
         break;
     case WORKLIST_SEARCH:
         store_search(m->store, w->subject, m->trackers.since_ms, &found);

@@ -50,6 +50,10 @@ size_t utf8_unit(const char *bytes, size_t len, bool begins_ascii);
  * and converts what utf8_unit recognizes. What is no character becomes a byte that is not valid. */
 void utf8_from_marked(struct strbuf *text, bool begins_ascii);
 
+/* Converts each line that is not valid UTF-8 from Windows-1252, in which Excel saves a CSV file in
+ * Western countries. */
+void utf8_from_windows(struct strbuf *text);
+
 /* The way back: appends a text with the encoding and the mark of a file that begins with ASCII. */
 void utf8_add_marked(struct strbuf *out, const struct strbuf *text, const struct strbuf *file);
 

@@ -11,6 +11,7 @@
 #include "base/rfc3339.h"
 #include "base/strbuf.h"
 #include "order/outcome.h"
+#include "record/file_rows.h"
 #include "settings/field_list.h"
 #include "settings/trace_settings.h"
 
@@ -58,6 +59,7 @@ struct selection {
     struct selection_values values[SELECT_KEYS];
     const struct trace_settings *trace; /* says where leading zeros do not count; may be NULL */
     const struct field_list *fields;    /* may be NULL without SELECT_FIELD */
+    struct file_rows *rows;             /* of --refusals; may be NULL */
 };
 
 /* A refusal as a selection sees it. A text that is not known is NULL. */
@@ -126,6 +128,7 @@ struct selection_reader {
     struct selection selection; /* valid after selection_reader_finish */
     int64_t now_ms;             /* an age counts back from it */
     ARRAY(const char *) values[SELECT_KEYS];
+    struct file_rows rows;
     struct arena arena;
 };
 

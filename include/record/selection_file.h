@@ -7,13 +7,12 @@
  * - a position on each line;
  * - a CSV table from `monitor --csv --sql`, with a column `dead_letter` or `record`, or with only
  *   one position in each row;
- * - the CSV table of the page's refusals. That has no positions, so it selects by SELECT_ROW.
+ * - the CSV table of the page's refusals. That has no positions, so it selects by SELECT_ROW: see
+ *   file_rows.h.
  *
- * Pure. */
+ * A spreadsheet may have saved a table in its own way. Pure. */
 
-/* Changes `text` while it reads. An empty file is an error, because a selection without values has
- * all refusals. Returns 0, or -1 with ERR_USAGE. */
-int selection_file_read(struct selection_reader *reader, struct strbuf *text, struct err *e);
-
-/* Appends the value of SELECT_ROW for a refusal: all by which a reader of the table knows it. */
-void selection_file_name_row(const struct selectable *r, struct strbuf *out);
+/* Changes `text` while it reads, and borrows `path` for messages. An empty file is an error,
+ * because a selection without values has all refusals. Returns 0, or -1 with ERR_USAGE. */
+int selection_file_read(struct selection_reader *reader, const char *path, struct strbuf *text,
+                        struct err *e);

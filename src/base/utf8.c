@@ -237,6 +237,42 @@ void utf8_from_marked(struct strbuf *text, bool begins_ascii)
     strbuf_release(&old);
 }
 
+static void add_from_windows(struct strbuf *out, const char *text, size_t len)
+{
+    static const uint16_t from_0x80[32] = {
+        0x20ac, 0x0081, 0x201a, 0x0192, 0x201e, 0x2026, 0x2020, 0x2021, 0x02c6, 0x2030, 0x0160,
+        0x2039, 0x0152, 0x008d, 0x017d, 0x008f, 0x0090, 0x2018, 0x2019, 0x201c, 0x201d, 0x2022,
+        0x2013, 0x2014, 0x02dc, 0x2122, 0x0161, 0x203a, 0x0153, 0x009d, 0x017e, 0x0178};
+
+    for (size_t i = 0; i < len; i++) {
+        uint32_t code = (unsigned char)text[i];
+        char character[4];
+
+        if (code >= 0x80 && code < 0xa0)
+            code = from_0x80[code - 0x80];
+        strbuf_add(out, character, utf8_encode(code, character));
+    }
+}
+
+void utf8_from_windows(struct strbuf *text)
+{
+    struct strbuf old = *text;
+
+    if (utf8_valid(strbuf_text(text), text->len, NULL))
+        return;
+    *text = (struct strbuf){0};
+    for (size_t at = 0, len; at < old.len; at += len) {
+        const char *end = memchr(old.data + at, '\n', old.len - at);
+
+        len = end ? (size_t)(end - old.data) + 1 - at : old.len - at;
+        if (utf8_valid(old.data + at, len, NULL))
+            strbuf_add(text, old.data + at, len);
+        else
+            add_from_windows(text, old.data + at, len);
+    }
+    strbuf_release(&old);
+}
+
 static void add_unit(struct strbuf *out, const struct encoding *c, uint32_t unit)
 {
     for (size_t i = 0; i < c->unit; i++)

@@ -129,7 +129,7 @@ int selection_args_read(struct selection_args *a, const struct config *cfg, int6
     ARRAY_EACH (path, &a->files) {
         LOCAL_STRBUF text = {0};
 
-        if (read_text(*path, &text, e) < 0 || selection_file_read(&a->reader, &text, e) < 0)
+        if (read_text(*path, &text, e) < 0 || selection_file_read(&a->reader, *path, &text, e) < 0)
             return err_wrap(e, "--refusals %s", *path);
     }
     selection_reader_finish(&a->reader);

@@ -18,7 +18,6 @@
 #include "record/field_filter.h"
 #include "record/incident_id.h"
 #include "record/order_names.h"
-#include "record/selection_file.h"
 
 #define FOR_ALL (FOR_ORDERS | FOR_REFUSALS | FOR_ACTIONS)
 
@@ -235,8 +234,10 @@ static bool is_row(const struct selection *s, const struct selectable *r)
 {
     LOCAL_STRBUF name = {0};
 
-    selection_file_name_row(r, &name);
-    return r->shown_error && is_among(&s->values[SELECT_ROW], name.data);
+    if (!r->shown_error)
+        return false;
+    file_rows_name(r, &name);
+    return is_among(&s->values[SELECT_ROW], name.data) || file_rows_vague_value(s->rows, name.data);
 }
 
 static bool is_same_status(const char *a, const char *b)

@@ -5,7 +5,6 @@
 
 #include "base/shell_word.h"
 #include "base/utf8.h"
-#include "record/selection_file.h"
 
 #define NAMED_MAX 10 /* values of one filter that match nothing */
 
@@ -59,12 +58,14 @@ void selection_reader_finish(struct selection_reader *r)
         r->selection.values[key] =
             (struct selection_values){r->values[key].items, r->values[key].count};
     }
+    r->selection.rows = &r->rows;
 }
 
 void selection_reader_release(struct selection_reader *r)
 {
     for (enum selection_key key = 0; key < SELECT_KEYS; key++)
         free(r->values[key].items);
+    file_rows_release(&r->rows);
     arena_release(&r->arena);
     *r = (struct selection_reader){0};
 }
@@ -162,9 +163,26 @@ void selection_match(struct selection_matches *m, const struct selection *s,
         note_match(m, r->dead_letter);
         note_match(m, r->record);
     }
-    if (selection_uses(s, SELECT_ROW))
-        selection_file_name_row(r, &row);
-    note_match(m, row.data);
+    if (selection_uses(s, SELECT_ROW)) {
+        file_rows_name(r, &row);
+        note_match(m, row.data);
+        note_match(m, file_rows_vague_value(s->rows, row.data));
+    }
+}
+
+static void add_origin(const struct selection *s, enum selection_key key, const char *value,
+                       struct strbuf *out)
+{
+    const struct row_origin *origin = file_rows_origin(s->rows, value);
+
+    if (!origin)
+        return;
+    strbuf_addf(out, " (line %zu of ", origin->line);
+    printable_adds(out, origin->path);
+    if (key == SELECT_ROW)
+        strbuf_adds(out,
+                    "; it may have failed again since, or a spreadsheet has changed its texts");
+    strbuf_addc(out, ')');
 }
 
 void selection_write_unmatched(const struct selection_matches *m, const struct selection *s,
@@ -180,7 +198,9 @@ void selection_write_unmatched(const struct selection_matches *m, const struct s
                 continue;
             strbuf_addf(out, "%s%s ", prefix, noun);
             printable_adds(out, *value);
-            strbuf_addf(out, " %s\n", text);
+            strbuf_addf(out, " %s", text);
+            add_origin(s, key, *value, out);
+            strbuf_addc(out, '\n');
         }
         if (count > NAMED_MAX)
             strbuf_addf(out, "%sthe same holds for %zu more\n", prefix, count - NAMED_MAX);

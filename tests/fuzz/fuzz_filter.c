@@ -86,10 +86,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         read_line(&reader, line);
     if (rest) {
         strbuf_add(&file, rest, input.len - (size_t)(rest - input.data));
-        has_read_file = selection_file_read(&reader, &file, NULL) == 0;
+        has_read_file = selection_file_read(&reader, "file", &file, NULL) == 0;
     }
     selection_reader_finish(&reader);
     EXPECT(!has_read_file || selection_first_option(&reader.selection));
+    if (file_rows_begin(&reader.rows)) {
+        file_rows_compare(&reader.rows, &refusal, refusal.refused_ms);
+        EXPECT(file_rows_end(&reader.rows, NULL) == 0); /* one refusal has no rival */
+    }
     use(&reader.selection);
     return 0;
 }

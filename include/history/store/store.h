@@ -134,6 +134,10 @@ void store_search(struct store *s, const char *id, int64_t since_ms, struct sear
  * number or a part of orders, by the ids of these. They are kept in `arena`. */
 void store_find_ids(struct store *s, struct selection *selection, struct arena *arena);
 
+/* Finds the refusals that the vague rows of --refusals mean: see file_rows.h. Returns 0, or -1 with
+ * ERR_USAGE if a row fits several. */
+int store_find_rows(struct store *s, const struct selection *selection, struct err *e);
+
 /* Lists the open refusals that have `was_sent_astray`. The caller releases `out`. */
 void store_list_sent_astray(struct store *s, struct order_list *out);
 

@@ -163,7 +163,9 @@ static int check_filters(const struct history *h, const struct selection *select
         if (selection_uses(selection, key) && filter_table[key].needs_journal)
             return err_set(e, ERR_USAGE, "--%s: %s; --events names the journal",
                            selection_option_name(key), h->missing.text);
-    return field_gaps_check(&store_answers(h->store)->field_gaps, selection, e);
+    if (field_gaps_check(&store_answers(h->store)->field_gaps, selection, e) < 0)
+        return -1;
+    return store_find_rows(h->store, selection, e);
 }
 
 int history_read(struct history *h, const struct selection *selection, struct err *e)

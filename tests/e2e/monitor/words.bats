@@ -204,6 +204,16 @@ END
   [ "$stderr" = 'monitor: order 1007 has no refusal that matches' ]
 }
 
+@test "the page's table selects its refusals without their seconds, unless a row then fits several" {
+  printf '%s\r\n' 'Refusals;;;;' 'Order;Status;Refused (UTC+01:00);Refused by;Cause' '1009;paid;23.12.2026 12:00;;no stock' >saved.csv
+  [ "$(monitor refused --json --refusals saved.csv | jq -r .id)" = 1009 ]
+  event 3 1009 muller "no stock" | sed 's/11:00:00/11:00:30/' >>tracker.events
+  run -2 monitor --dismiss --refusals saved.csv
+  [[ $output == *"saved.csv: line 3: this row fits several refusals"* ]]
+  run -2 producer --redrive --dry-run --refusals saved.csv
+  [[ $output == *"saved.csv: line 3: this row fits several refusals"* ]]
+}
+
 @test "a slip gets advice that fits it" {
   run -2 monitor 1007 --note called
   [ "$output" = 'monitor: --note needs --order before "1007": an ID alone only searches' ]

@@ -144,7 +144,8 @@ TEST(a_table_of_the_page_must_keep_its_columns_and_its_times)
     assert_string_equal(READ_FILE(TITLES "'007;paid;2026-11-22 11:00:00;billing;no VAT\n"),
                         " --refusals");
     assert_non_null(
-        strstr(READ_FILE(TITLES "7;paid;22.11.2026 11:00;billing;no VAT\n"), "must keep its form"));
+        strstr(READ_FILE(TITLES "7;paid;22.11.2026;billing;no VAT\n"),
+               "line 2: \"22.11.2026\": the column Refused needs a date with its time"));
     assert_non_null(strstr(READ_FILE("Order;Refused (UTC+01:00)\n7;2026-11-22 11:00:00\n"),
                            "needs its columns"));
 }

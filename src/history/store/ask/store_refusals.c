@@ -24,6 +24,27 @@ void store_list_sent_astray(struct store *s, struct order_list *out)
     db_end(&s->db);
 }
 
+int store_find_rows(struct store *s, const struct selection *selection, struct err *e)
+{
+    struct arena arena = {0};
+    struct db_rows rows;
+
+    if (!file_rows_begin(selection->rows) || !store_begin(s, false))
+        return 0;
+    rows = db_select(&s->db, "SELECT " REFUSAL_COLUMNS " FROM refusal_rows r", );
+    while (db_next(&rows)) {
+        const struct refusal *r = store_refusal_load(s, &rows, &arena);
+        char letter[DISMISSAL_PLACE_SIZE];
+        const struct selectable view = refusal_selectable(r, letter);
+
+        file_rows_compare(selection->rows, &view, r->first_ms);
+        arena_reset(&arena);
+    }
+    arena_release(&arena);
+    /* After an error, a refusal that was not read may fit, too. */
+    return db_end(&s->db) ? file_rows_end(selection->rows, e) : 0;
+}
+
 /* ---- the inbox ---- */
 
 static int by_line(const void *a, const void *b)
