@@ -1,8 +1,8 @@
 # Order trackers as a StatefulSet. Each has its journal and state file on a volume of its own. Install with
 # kubectl apply -f.
 #
-# Change first: the image (built by deploy/Dockerfile), the broker, and the number of replicas, which should not exceed
-# the number of partitions. For a password: kubectl create secret generic order-tracker-kafka
+# Change first: the image (built by deploy/Dockerfile), the broker, TZ, and the number of replicas, which should not
+# exceed the number of partitions. For a password: kubectl create secret generic order-tracker-kafka
 # --from-literal=password=..., and uncomment kafka.properties below.
 #
 # The tracker has no livenessProbe: it exits by itself when it cannot continue, and a restart fixes neither Kafka nor
@@ -96,6 +96,9 @@ spec:
             # Below the sizeLimit of the volume index, at which Kubernetes would evict the pod.
             - name: MONITOR_INDEX_MAX_MB
               value: "3800"
+            # Your shop's time zone, such as Europe/Berlin. "Today", working days and order.holidays depend on it.
+            - name: TZ
+              value: UTC
           securityContext: &least
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

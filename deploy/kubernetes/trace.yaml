@@ -1,5 +1,6 @@
 # A trace of the orders through all services (docs/trace.md), and its page for people: where is my order? It only reads
-# from Kafka. Change the image, create the settings and the key of the page (16 characters or more), and install it:
+# from Kafka. Change the image and TZ, create the settings and the key of the page (16 characters or more), and
+# install it:
 #
 #   KAFKA_BROKER=HOST:PORT tracker --discover >settings.yaml
 #   kubectl create configmap order-trace --from-file=trace.yaml=settings.yaml
@@ -70,8 +71,11 @@ spec:
           image: order-tracker:0.7.0
           command: [tracker, --quiet, --config, /etc/order-tracker/trace.yaml]
           env:
-            - name: TRACKER_EVENTS_PAYLOAD # customers' data: the page needs none of it
-              value: none
+            # The journal keeps no copy of a record, but it does keep the values of monitor.fields. These often are
+            # customers' names and e-mail addresses. "none" leaves them out, and turns off the search by them and the
+            # kinds of orders (docs/security.md#personal-data).
+            - name: TRACKER_EVENTS_PAYLOAD
+              value: fields
             - name: TRACKER_EVENTS_FILE
               value: /var/lib/order-tracker/trace.events
             - name: TRACKER_LOG_FILE
@@ -107,6 +111,9 @@ spec:
             # Below the sizeLimit of the volume index, at which Kubernetes would evict the pod.
             - name: MONITOR_INDEX_MAX_MB
               value: "3800"
+            # Your shop's time zone, such as Europe/Berlin. "Today", working days and order.holidays depend on it.
+            - name: TZ
+              value: UTC
             - name: MONITOR_PAGE_KEY
               value: ${file:/run/secrets/page/page_key}
           securityContext: *least

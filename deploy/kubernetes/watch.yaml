@@ -1,7 +1,7 @@
 # One tracker that watches the consumer group of order-tracker.yaml, and a page for people: where is my order?
 # It processes nothing, and needs no other volume than its own. Install with kubectl apply -f.
 #
-# It reads the settings of order-tracker.yaml. Change the image first, and create the key of the page:
+# It reads the settings of order-tracker.yaml. Change the image and TZ first, and create the key of the page:
 # kubectl create secret generic order-watch --from-literal=page_key=... (16 characters or more). Then
 # kubectl port-forward service/order-watch 9464 and http://localhost:9464/ with that key.
 apiVersion: v1
@@ -67,8 +67,11 @@ spec:
           env:
             - name: PROCESSOR_KIND
               value: watch
-            - name: TRACKER_EVENTS_PAYLOAD # customers' data: the page needs none of it
-              value: none
+            # The journal keeps no copy of a record, but it does keep the values of monitor.fields. These often are
+            # customers' names and e-mail addresses. "none" leaves them out, and turns off the search by them and the
+            # kinds of orders (docs/security.md#personal-data).
+            - name: TRACKER_EVENTS_PAYLOAD
+              value: fields
             - name: TRACKER_LOG_FILE
               value: /var/lib/order-tracker/tracker.log
           securityContext: &least
@@ -100,6 +103,9 @@ spec:
             # Below the sizeLimit of the volume index, at which Kubernetes would evict the pod.
             - name: MONITOR_INDEX_MAX_MB
               value: "3800"
+            # Your shop's time zone, such as Europe/Berlin. "Today", working days and order.holidays depend on it.
+            - name: TZ
+              value: UTC
             - name: MONITOR_PAGE_KEY
               value: ${file:/run/secrets/page/page_key}
           securityContext: *least

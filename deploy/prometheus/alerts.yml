@@ -12,13 +12,38 @@ groups:
   - name: order-tracker
     rules:
       - alert: OrderMonitorDown
-        expr: up{job="order-tracker"} == 0
+        # In a job with another name, a monitor is known by its metrics of the last day.
+        expr: |
+          up{job="order-tracker"} == 0
+          or (up == 0 and on (job, instance) max_over_time(order_tracker_build_info[1d]))
         for: 2m
         labels:
           severity: page
         annotations:
           summary: "The monitor on {{ $labels.instance }} does not answer"
           description: "Nothing is known of its trackers. Is order-monitor.service running, and can Prometheus reach it?"
+          runbook: "/usr/share/doc/order-monitor/alarms.md#prometheus-alerts"
+
+      # Prometheus forgets the target of a pod that is gone, and a new pod has another address. So this counts the
+      # monitors by the labels that a new pod keeps. It compares them with the largest number that has lasted for ten
+      # minutes in the last day, which leaves out the overlap of an update.
+      - alert: OrderMonitorGone
+        expr: |
+          max_over_time(min_over_time(
+            count by (job, namespace, kubernetes_namespace, app_kubernetes_io_name, service) (order_tracker_build_info)[10m:1m]
+          )[1d:5m])
+          > (
+            count by (job, namespace, kubernetes_namespace, app_kubernetes_io_name, service) (
+              up and on (job, instance) max_over_time(order_tracker_build_info[1d]))
+            or 0 * count by (job, namespace, kubernetes_namespace, app_kubernetes_io_name, service) (
+              max_over_time(order_tracker_build_info[1d]))
+          )
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: "A monitor {{ with $labels.app_kubernetes_io_name }}of {{ . }} {{ end }}in the job {{ $labels.job }} is gone"
+          description: "Nothing is known of its trackers. Is its pod running? If you have removed it on purpose, silence this alert for a day."
           runbook: "/usr/share/doc/order-monitor/alarms.md#prometheus-alerts"
 
       - alert: OrderTrackerDown

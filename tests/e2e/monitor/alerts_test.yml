@@ -56,6 +56,96 @@ tests:
           - labels: '{alertname="OrderMonitorDown", severity="page"}'
             value: 1
 
+  - name: a monitor in a job of any name does not answer, and other targets of that job do not count
+    interval: 1m
+    input_series:
+      - series: up{job="kubernetes-pods", instance="a", pod="p-a", app_kubernetes_io_name="order-trace"}
+        values: 1x30 0x30
+      - series: order_tracker_build_info{job="kubernetes-pods", instance="a", pod="p-a", app_kubernetes_io_name="order-trace", version="0.7.0"}
+        values: 1x30 stale
+      - series: up{job="kubernetes-pods", instance="b", pod="p-b", app_kubernetes_io_name="shop"}
+        values: 0x60
+    promql_expr_test:
+      - expr: count by (alertname, severity, app_kubernetes_io_name) (ALERTS{alertstate="firing"})
+        eval_time: 32m
+        exp_samples: []
+      - expr: count by (alertname, severity, app_kubernetes_io_name) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - labels: '{alertname="OrderMonitorDown", severity="page", app_kubernetes_io_name="order-trace"}'
+            value: 1
+
+  - name: the pod of a trace is gone, while other monitors of its job are there
+    interval: 1m
+    input_series:
+      - series: up{job="kubernetes-pods", instance="a", pod="p-a", app_kubernetes_io_name="order-trace"}
+        values: 1x30 stale
+      - series: order_tracker_build_info{job="kubernetes-pods", instance="a", pod="p-a", app_kubernetes_io_name="order-trace", version="0.7.0"}
+        values: 1x30 stale
+      - series: up{job="kubernetes-pods", instance="b", pod="p-b", app_kubernetes_io_name="order-tracker"}
+        values: 1x90
+      - series: order_tracker_build_info{job="kubernetes-pods", instance="b", pod="p-b", app_kubernetes_io_name="order-tracker", version="0.7.0"}
+        values: 1x90
+    promql_expr_test:
+      - expr: count by (alertname, severity, app_kubernetes_io_name) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples: []
+      - expr: count by (alertname, severity, app_kubernetes_io_name) (ALERTS{alertstate="firing"})
+        eval_time: 37m
+        exp_samples:
+          - labels: '{alertname="OrderMonitorGone", severity="page", app_kubernetes_io_name="order-trace"}'
+            value: 1
+      - expr: count by (alertname, severity, app_kubernetes_io_name) (ALERTS{alertstate="firing"})
+        eval_time: 80m
+        exp_samples:
+          - labels: '{alertname="OrderMonitorGone", severity="page", app_kubernetes_io_name="order-trace"}'
+            value: 1
+
+  - name: one of two replicas is gone
+    interval: 1m
+    input_series:
+      - series: up{job="kubernetes-pods", instance="a", pod="p-a", app_kubernetes_io_name="order-tracker"}
+        values: 1x30 stale
+      - series: order_tracker_build_info{job="kubernetes-pods", instance="a", pod="p-a", app_kubernetes_io_name="order-tracker", version="0.7.0"}
+        values: 1x30 stale
+      - series: up{job="kubernetes-pods", instance="b", pod="p-b", app_kubernetes_io_name="order-tracker"}
+        values: 1x60
+      - series: order_tracker_build_info{job="kubernetes-pods", instance="b", pod="p-b", app_kubernetes_io_name="order-tracker", version="0.7.0"}
+        values: 1x60
+    promql_expr_test:
+      - expr: count by (alertname, severity, app_kubernetes_io_name) (ALERTS{alertstate="firing"})
+        eval_time: 37m
+        exp_samples:
+          - labels: '{alertname="OrderMonitorGone", severity="page", app_kubernetes_io_name="order-tracker"}'
+            value: 1
+
+  - name: new pods replace old ones, after a pause or with an overlap
+    interval: 1m
+    input_series:
+      - series: up{job="kubernetes-pods", instance="a", pod="p-a", app_kubernetes_io_name="order-trace"}
+        values: 1x30 stale
+      - series: order_tracker_build_info{job="kubernetes-pods", instance="a", pod="p-a", app_kubernetes_io_name="order-trace", version="0.7.0"}
+        values: 1x30 stale
+      - series: up{job="kubernetes-pods", instance="b", pod="p-b", app_kubernetes_io_name="order-trace"}
+        values: _x33 1x30
+      - series: order_tracker_build_info{job="kubernetes-pods", instance="b", pod="p-b", app_kubernetes_io_name="order-trace", version="0.7.0"}
+        values: _x33 1x30
+      - series: up{job="kubernetes-pods", instance="c", pod="p-c", app_kubernetes_io_name="order-watch"}
+        values: 1x30 stale
+      - series: order_tracker_build_info{job="kubernetes-pods", instance="c", pod="p-c", app_kubernetes_io_name="order-watch", version="0.7.0"}
+        values: 1x30 stale
+      - series: up{job="kubernetes-pods", instance="d", pod="p-d", app_kubernetes_io_name="order-watch"}
+        values: _x25 1x40
+      - series: order_tracker_build_info{job="kubernetes-pods", instance="d", pod="p-d", app_kubernetes_io_name="order-watch", version="0.7.0"}
+        values: _x25 1x40
+    promql_expr_test:
+      - expr: count by (alertname, severity, app_kubernetes_io_name) (ALERTS{alertstate="firing"})
+        eval_time: 37m
+        exp_samples: []
+      - expr: count by (alertname, severity, app_kubernetes_io_name) (ALERTS{alertstate="firing"})
+        eval_time: 55m
+        exp_samples: []
+
   - name: one of two trackers is down
     interval: 15s
     input_series:

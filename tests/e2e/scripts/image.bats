@@ -204,6 +204,12 @@ for alone in watch, trace:
     assert spec["replicas"] == 1 and spec["strategy"] == {"type": "Recreate"}
     for c in spec["template"]["spec"]["containers"]:
         assert {m["name"] for m in c["volumeMounts"]} <= {v["name"] for v in spec["template"]["spec"]["volumes"]}
+def variables(workload, container):
+    return {v["name"]: v["value"] for v in workload["spec"]["template"]["spec"]["containers"][container]["env"]}
+for workload in watch[-1], trace[-1]:  # with none, the page could not search by the shop's fields
+    assert variables(workload, 0)["TRACKER_EVENTS_PAYLOAD"] == "fields"
+for workload in watch[-1], trace[-1], kinds["StatefulSet"]:
+    assert "TZ" in variables(workload, 1)
 spec = kinds["StatefulSet"]["spec"]
 assert pod["securityContext"]["runAsNonRoot"] and pod["terminationGracePeriodSeconds"] > 10
 volumes = {v["name"] for v in pod["volumes"]} | {v["metadata"]["name"] for v in spec["volumeClaimTemplates"]}
