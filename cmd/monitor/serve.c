@@ -36,7 +36,7 @@ static const struct web_route *find_route(const struct httpd_request *r)
     return q ? &q->route : NULL;
 }
 
-/* With a wrong value of `by`, the route without groups has been chosen. Its rows have another form. */
+/* A wrong value of `by` leads to the route without groups, whose rows have another form. */
 static int check_grouping(const struct question *chosen, const char *by, struct err *e)
 {
     if (!by || !*by || chosen->route.by)

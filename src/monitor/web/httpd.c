@@ -70,8 +70,8 @@ void httpd_refuse(struct httpd_answer *answer, int status, const char *why)
 #include "base/mem.h"
 
 #define MAX_CLIENTS     512
-#define MAX_OF_ADDRESS  256 /* so that one machine keeps nobody else out */
-#define IDLE_MS         60000 /* longest time without a completed request or a received part of an answer */
+#define MAX_OF_ADDRESS  256   /* so that one machine keeps nobody else out */
+#define IDLE_MS         60000 /* without a completed request or a received part of an answer */
 #define DEFAULT_CONTENT "text/plain; charset=utf-8"
 
 /* libmicrohttpd reads the address and the headers into one half of this. The other half needs about
@@ -169,8 +169,8 @@ static const char *judge_address(const char *address, struct strbuf *why)
 }
 
 /* libmicrohttpd calls this before it splits the query. If it then runs out of memory for the
- * arguments, it closes the connection without an answer. It takes no response so early, so a refusal
- * goes straight to the socket. */
+ * arguments, it closes the connection without an answer. It takes no response so early, so a
+ * refusal goes straight to the socket. */
 static void *on_address(void *cls, const char *address, struct MHD_Connection *connection)
 {
     struct client *c = client_of(connection);

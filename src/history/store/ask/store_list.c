@@ -290,8 +290,8 @@ static void add_before(struct query *q, const struct selection *s)
     *array_add(&q->values) = DB_INT(selection_time_ms(s, SELECT_BEFORE));
 }
 
-/* Each filter that is FOR_ORDERS has a row. If its SQL also serves for refusals, their list need not
- * load each one to judge it. */
+/* Each filter that is FOR_ORDERS has a row. If its SQL also serves for refusals, their list need
+ * not load each one to judge it. */
 static const struct condition {
     void (*add)(struct query *q, const struct selection *s);
     bool serves_refusals;
