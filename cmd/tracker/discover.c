@@ -335,16 +335,22 @@ int discover_run(const struct config *cfg, const char *topics, struct err *e)
     return rc;
 }
 
-int discover_print_failure(const char *reason, struct err *e)
+int discover_refuse_empty_settings(const struct config *cfg, struct err *e)
 {
-    LOCAL_STRBUF text = {0}, yaml = {0};
+    const char *path = cfg->named_file;
+    const char *slash = path ? strrchr(path, '/') : NULL;
+    LOCAL_STRBUF shown = {0};
+    struct stat file;
 
-    if (isatty(STDOUT_FILENO))
+    if (!path || cfg->processor.kind != PROCESSOR_SIMULATE)
         return 0;
-    printable_adds(&text, reason);
-    strbuf_adds(&yaml, "# tracker --discover has failed. The next line stops each program that "
-                       "reads this file.\n" TRACE_DISCOVERY_FAILED ": ");
-    yaml_string(&yaml, strbuf_text(&text));
-    strbuf_addc(&yaml, '\n');
-    return standard_print(&yaml, e);
+    if (!strcasestr(slash ? slash + 1 : path, "trace"))
+        return 0;
+    if (stat(path, &file) < 0 || !S_ISREG(file.st_mode) || file.st_size > 0)
+        return 0;
+    printable_adds(&shown, path);
+    return err_set(e, ERR_USAGE,
+                   "the settings file is empty, as a failed discovery leaves it, and the tracker "
+                   "would simulate instead of trace; run tracker --discover >%s again",
+                   shown.data);
 }

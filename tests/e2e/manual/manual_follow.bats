@@ -70,7 +70,7 @@ has_caught_up() { # start.sh waits only 15 s for that
   prints '* --ending *' 'failed: .delivered.*changed (its|their) ending'
   prints '* --preflight' 'ok +topic shop.orders: can be read.*ok +groups: '
   prints ./start.sh 'the settings are those of trace.yaml'
-  before '*--discover >my-trace.yaml' 'grep -A 1 "The search began here" trace.yaml | grep -q "^    shop.payments:"'
+  before '*--discover >my-trace.yaml *' 'grep -A 1 "The search began here" trace.yaml | grep -q "^    shop.payments:"'
   endless '*/tracker -c my-trace.yaml'
   prints '*/tracker -c my-trace.yaml' 'caught up'
   follow docs/trace.md

@@ -58,11 +58,15 @@ services_are() {
   echo '{"level":"INFO","text":"up"}' | send logs
   run -1 --separate-stderr "$ROOT/bin/tracker" --discover
   [[ $stderr == *"logs: 1 record read, with level, text"*"name it with KAFKA_TOPIC=NAME"* ]]
-  echo "$output" >"$BATS_TEST_TMPDIR/failed.yaml"
-  run -2 "$ROOT/bin/tracker" -c "$BATS_TEST_TMPDIR/failed.yaml" --drain
-  says "failed.yaml:2: run tracker --discover again, because it has failed: found no topic with orders"
+  [ -z "$output" ]
   run -2 --separate-stderr "$ROOT/bin/tracker" --wrong --discover
-  [[ $output == *"discovery_failed: "*--wrong* ]]
+  [ -z "$output" ]
+  : >my-trace.yaml
+  run -2 "$ROOT/bin/tracker" -c my-trace.yaml --drain
+  says "run tracker --discover >my-trace.yaml again"
+  echo 'discovery_failed: found no topic with orders' >failed.yaml
+  run -2 "$ROOT/bin/tracker" -c failed.yaml --drain
+  says "failed.yaml:1: run tracker --discover again, because it has failed: found no topic with orders"
   run -1 "$ROOT/bin/tracker" --discover -s kafka.topic=nowhere
   says "nowhere (kafka.topic): it does not exist"
 
@@ -72,6 +76,18 @@ services_are() {
   [ ! -e "$checkout/trace.yaml" ]
   nothing_is_left
   [ "$(kcat -b "$KAFKA_BROKER" -L -J | jq -c '[.topics[].topic | select(startswith("__") | not)]')" = '["logs"]' ]
+}
+
+@test "other empty settings files simulate, and an empty trace.yaml serves a handler" {
+  in_own_folder
+  export KAFKA_TOPIC=nothing KAFKA_CONSUMER_GROUP=nothing DLQ_ENABLED=false
+  mkdir trace
+  touch trace/config.yaml trace.yaml
+  echo '# the default settings' >commented-trace.yaml
+  run -0 "$ROOT/bin/tracker" -c trace/config.yaml --drain
+  says SIMULATED
+  run -0 "$ROOT/bin/tracker" -c commented-trace.yaml --drain
+  run -0 "$ROOT/bin/tracker" -c trace.yaml --drain -s processor.kind=command -s processor.command=cat
 }
 
 @test "start.sh --trace finds the flow, keeps the user's changes, and stays a trace" {
