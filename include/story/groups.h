@@ -130,6 +130,10 @@ const struct group_topic *group_reads(const struct group *g, const struct topic 
 /* True if it reads the topic and has not left it, so that records may wait for it. */
 bool group_still_reads(const struct group *g, const struct topic *topic);
 
+/* False if no line has shown a commit of the group, as with a dashboard that keeps no offsets. Then
+ * nothing tells which records it has had. */
+bool group_has_committed(const struct group *g);
+
 /* True if the journal or the settings, which may be NULL, say so. */
 bool groups_is_ignored(const struct groups *g, const struct trace_settings *settings,
                        const char *name);

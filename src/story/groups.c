@@ -349,6 +349,15 @@ bool group_still_reads(const struct group *g, const struct topic *topic)
     return t && !t->is_left;
 }
 
+bool group_has_committed(const struct group *g)
+{
+    ARRAY_EACH (t, &g->topics) {
+        if (t->has_commit)
+            return true;
+    }
+    return false;
+}
+
 bool groups_is_ignored(const struct groups *g, const struct trace_settings *settings,
                        const char *name)
 {

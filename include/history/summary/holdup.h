@@ -25,5 +25,9 @@ struct holdup {
 
 struct holdup holdup_find(const struct story *s, const struct service_summary *services);
 
+/* True if the order is finished, and the service has never committed. Such a service may well have
+ * had the record, so it does not hold the order up. */
+bool holdup_overlooks(const struct story *s, const struct service_view *v);
+
 /* Returns "waiting", "retrying", "stuck", "missed" or "refused"; NULL for HOLDUP_NONE. */
 const char *holdup_name(enum holdup_kind kind);

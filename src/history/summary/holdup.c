@@ -14,14 +14,21 @@ const char *holdup_name(enum holdup_kind kind)
     return names[kind];
 }
 
-static enum holdup_kind kind_of(const struct service_view *v, const struct fact *record,
-                                const struct service_summary *services)
+bool holdup_overlooks(const struct story *s, const struct service_view *v)
+{
+    return story_is_final(s) && v->group && !group_has_committed(v->group);
+}
+
+static enum holdup_kind kind_of(const struct story *s, const struct service_view *v,
+                                const struct fact *record, const struct service_summary *services)
 {
     struct service_wait wait;
 
     /* The service may only be suspected of the copy, and then has another state. */
     if (v->copy && v->copy->state == SERVICE_RETRYING)
         return HOLDUP_RETRYING;
+    if (holdup_overlooks(s, v))
+        return HOLDUP_NONE;
     if (v->state != SERVICE_WAITING)
         return v->state == SERVICE_MISSED ? HOLDUP_MISSED : HOLDUP_NONE;
     wait = service_summary_wait(services, v->name, record);
@@ -44,7 +51,7 @@ struct holdup holdup_find(const struct story *s, const struct service_summary *s
         if (s->facts.items[i]->kind == FACT_RECORD)
             story_services(s, i, &views);
         ARRAY_EACH (v, &views) {
-            enum holdup_kind kind = kind_of(v, s->facts.items[i], services);
+            enum holdup_kind kind = kind_of(s, v, s->facts.items[i], services);
 
             if (kind > found.kind)
                 found = (struct holdup){kind, kind == HOLDUP_RETRYING ? v->copy->owner : v->name,

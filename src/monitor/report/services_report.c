@@ -110,6 +110,15 @@ static void add_unread(const struct service_unread *unread, struct strbuf *out)
         strbuf_addf(out, " (%s unread)", format_count(unread->count).text);
 }
 
+static bool has_committed(const struct service *v)
+{
+    ARRAY_EACH (p, &v->partitions) {
+        if (p->commit.offset >= 0 || p->commit.beyond >= 0)
+            return true;
+    }
+    return false;
+}
+
 void services_report_add_remark(const struct service *v, int64_t now_ms, struct strbuf *out)
 {
     const struct group_pace *pace = &v->group.pace;
@@ -131,7 +140,7 @@ void services_report_add_remark(const struct service *v, int64_t now_ms, struct 
         add_why_former(&v->group, out);
     else if (v->group.is_denied)
         strbuf_addf(out, "%sthe trace has no permission to read its commits", separator(out, from));
-    else if (group_pace_is_deserted(pace) && pace->empty_since_ms)
+    else if (group_pace_is_deserted(pace) && pace->empty_since_ms && has_committed(v))
         strbuf_addf(out, "%sstopped %s ago", separator(out, from),
                     format_wait(MAX(now_ms - pace->empty_since_ms, 0)).text);
     else if (group_pace_is_deserted(pace))

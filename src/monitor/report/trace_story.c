@@ -63,7 +63,10 @@ static const char *why_waiting(const struct trace_story *t, const struct service
         return "the service seems to commit one offset less than it should";
     if (group_pace_is_deserted(&v->group->facts.pace))
         return "the service has no members";
-    return wait.is_stuck ? "the service has stopped committing" : NULL;
+    if (!wait.is_stuck)
+        return NULL;
+    return group_has_committed(v->group) ? "the service has stopped committing"
+                                         : "the trace has never seen the service commit";
 }
 
 /* Appends what became of a dead letter, unless nothing has happened since. */
@@ -127,7 +130,7 @@ static void add_names(const struct trace_story *t, size_t at, enum service_state
 
     story_services(t->story, at, &views);
     ARRAY_EACH (v, &views) {
-        if (v->state == state && !wait_of(t, v, at).is_excused)
+        if (v->state == state && !wait_of(t, v, at).is_excused && !holdup_overlooks(t->story, v))
             views.items[count++] = *v;
     }
     for (size_t i = 0; i < count; i++)
@@ -499,7 +502,7 @@ void trace_story_put_event(struct json_writer *w, const struct trace_story *t, s
         json_text(w, "name", v->name);
         json_string(w, "state", service_state_name(v->state));
         json_text(w, "text", text.data);
-        json_bool(w, "is_stuck", wait_of(t, v, at).is_stuck);
+        json_bool(w, "is_stuck", wait_of(t, v, at).is_stuck && !holdup_overlooks(t->story, v));
         list_report_put_refusal(w, "refusal", has_refused ? v->copy->refusal : NULL);
         put_copy(w, v->copy, v->retries);
         json_end_object(w);

@@ -57,6 +57,30 @@ TEST(without_a_commit_only_records_that_came_after_the_group_wait_for_it)
     assert_int_equal(shop_service("late")->waiting, 1);
 }
 
+TEST(a_group_that_has_never_committed_has_not_stopped_and_holds_up_no_finished_order)
+{
+    GROUP("dashboard", 1, "orders", NOWHERE, NOWHERE, NOWHERE);
+    order("open");
+    order("done");
+    later();
+    RECORD("orders", "done", "delivered");
+    shop.now_ms += HOURS(1);
+    GROUP("dashboard", 1, "orders", NOWHERE, NOWHERE, NOWHERE);
+    assert_has(shop_check(), "CRIT services The service dashboard has been stuck");
+    assert_has(shop_headline("open"), ": the trace has never seen the service commit");
+    assert_string_equal(shop_headline("done"), "Done: delivered 1 h 0 min ago");
+    assert_lacks(shop_story("done", false), "stopped");
+    assert_lacks(shop_story("done", true), "\"is_stuck\":true");
+    later();
+    GROUP("dashboard", 0, "orders", NOWHERE, NOWHERE, NOWHERE);
+    assert_lacks(shop_services(false), "stopped");
+    GROUP("mail", 1, "orders", 0);
+    assert_has(shop_headline("done"), "; waiting for mail");
+    shop.now_ms += HOURS(1);
+    assert_has(shop_headline("done"), "but stuck at mail");
+    assert_has(shop_headline("done"), "has stopped committing");
+}
+
 TEST(a_service_stays_when_kafka_expires_its_offsets)
 {
     order("1");
