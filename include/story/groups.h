@@ -37,7 +37,7 @@ enum group_end {
 
 #define GROUP_TEXT_SIZE 256
 
-/* The store saves the bytes of the next six structs as they are, so they have no pointers. */
+/* The store saves the bytes of the next seven structs as they are, so they have no pointers. */
 
 /* What waits on a group's own internal topics, as in struct trace_group. */
 struct group_internal {
@@ -51,6 +51,7 @@ struct group_facts {
     int64_t line_ms;        /* of the newest line; 0: only a dead letter names the group */
     bool is_denied;         /* the trace may not ask for its commits any more */
     struct group_pace pace; /* has its members, too */
+    bool has_run;           /* it had members, or has committed while they could not be counted */
     enum group_end end;
     char replaced_by[GROUP_TEXT_SIZE];
     struct group_internal internal;
@@ -77,6 +78,13 @@ struct group_gap {
     int64_t from, to;
 };
 
+/* Offsets that a group's commit has passed between two lines that both show no members. */
+struct group_jump {
+    int log;
+    int64_t from, to;
+    int64_t commits; /* how many have followed each other directly */
+};
+
 /* A group's commit has advanced in one log. */
 struct group_move {
     int log;
@@ -90,6 +98,7 @@ struct group {
     ARRAY(struct group_topic) topics;
     ARRAY(struct group_position) positions; /* by the number of the log */
     ARRAY(struct group_gap) gaps;
+    ARRAY(struct group_jump) jumps; /* the oldest first */
     ARRAY(struct group_move) moves; /* since the last group_learn_waits */
     bool is_changed;                /* since the store has saved it */
     char name[];
@@ -151,3 +160,7 @@ struct group_debt group_debt(const struct group *g, const struct partition_log *
 /* The state of a record as far as the commits tell: unknown, missed, waiting or taken. */
 enum service_state group_state_of(const struct group *g, const struct partition_log *log,
                                   int64_t offset, int64_t record_ms);
+
+/* True if the group usually has members, but had none when its commit passed the record. That is
+ * how a reset of its offsets looks, but also a run that was too short for the trace to see. */
+bool group_may_have_skipped(const struct group *g, const struct partition_log *log, int64_t offset);

@@ -6,6 +6,9 @@
 
 #include "base/utf8.h"
 
+#define JUMPS_MAX  1000 /* of one group; a job that runs every minute may add one each time */
+#define JUMP_HABIT 8    /* after so many commits in a row, the group works without members */
+
 static const struct group_position nowhere = {.commit = GROUP_COMMIT_NONE};
 
 const char *service_state_name(enum service_state state)
@@ -26,6 +29,7 @@ void groups_release(struct groups *g)
         free((*group)->topics.items);
         free((*group)->positions.items);
         free((*group)->gaps.items);
+        free((*group)->jumps.items);
         free((*group)->moves.items);
     }
     free(g->all.items);
@@ -88,6 +92,23 @@ static int64_t add_gap(struct group *g, struct group_gap gap)
     return known;
 }
 
+/* Joins the jump with the one that it continues. */
+static void add_jump(struct group *g, struct group_jump jump)
+{
+    ARRAY_EACH (earlier, &g->jumps) {
+        if (earlier->log != jump.log || earlier->to != jump.from)
+            continue;
+        earlier->to = jump.to;
+        earlier->commits += jump.commits;
+        return;
+    }
+    if (g->jumps.count == JUMPS_MAX) {
+        g->jumps.count--;
+        memmove(g->jumps.items, g->jumps.items + 1, g->jumps.count * sizeof(jump));
+    }
+    *array_add(&g->jumps) = jump;
+}
+
 static void note_commit(struct group *g, struct partition_log *log,
                         const struct trace_position *now, struct group_look *look)
 {
@@ -95,6 +116,7 @@ static void note_commit(struct group *g, struct partition_log *log,
     struct group_commit before = p->commit;
     int64_t from = group_commit_waits_from(&before);
     bool had_moved = look->has_moved;
+    bool has_advanced;
 
     if (now->commit < now->first) {
         int64_t known = add_gap(g, (struct group_gap){log->number, now->commit, now->first});
@@ -104,7 +126,12 @@ static void note_commit(struct group *g, struct partition_log *log,
         partition_log_move(log, MAX(now->commit, MIN(known, now->first)), now->first);
     }
     group_commit_note(&p->commit, now->commit, now->end, -1, look);
-    if (before.offset >= 0 && p->commit.offset > before.offset && look->at_ms >= g->facts.line_ms)
+    has_advanced =
+        before.offset >= 0 && p->commit.offset > before.offset && look->at_ms >= g->facts.line_ms;
+    /* A consumer also commits when it leaves, so the group must have been empty before. */
+    if (has_advanced && look->members == 0 && g->facts.pace.members == 0)
+        add_jump(g, (struct group_jump){log->number, before.offset, p->commit.offset, 1});
+    if (has_advanced)
         *array_add(&g->moves) = (struct group_move){.log = log->number,
                                                     .from = from,
                                                     .to = from + (now->commit - before.offset),
@@ -211,6 +238,7 @@ void groups_add(struct groups *g, struct topics *topics, const struct trace_grou
     if (line->timestamp_ms < group->facts.line_ms)
         return;
     take_newest(&group->facts, line);
+    group->facts.has_run |= look.members > 0 || (look.members < 0 && look.has_moved);
     group_pace_note(&group->facts.pace, &look);
 }
 
@@ -257,8 +285,10 @@ static void join_facts(struct group *g, const struct group *later)
 {
     const struct group_pace before = g->facts.pace;
     struct group_pace *pace = &g->facts.pace;
+    bool has_run = g->facts.has_run;
 
     g->facts = later->facts;
+    g->facts.has_run |= has_run;
     pace->had_members |= before.had_members;
     pace->to_end += before.to_end;
     pace->before_end += before.before_end;
@@ -283,6 +313,8 @@ void groups_join(struct groups *g, struct topics *topics, const struct group *la
         join_position(group, topics->logs.items[i], &later->positions.items[i]);
     ARRAY_EACH (gap, &later->gaps)
         add_gap(group, *gap);
+    ARRAY_EACH (jump, &later->jumps)
+        add_jump(group, *jump);
 }
 
 void group_thin_moves(struct group *g, group_waiting_since *find, void *self)
@@ -403,4 +435,13 @@ enum service_state group_state_of(const struct group *g, const struct partition_
     if (offset < debt.offset || record_ms < debt.since_ms)
         return SERVICE_UNKNOWN;
     return offset < debt.waits_from ? SERVICE_MISSED : SERVICE_WAITING;
+}
+
+bool group_may_have_skipped(const struct group *g, const struct partition_log *log, int64_t offset)
+{
+    ARRAY_EACH (jump, &g->jumps) {
+        if (jump->log == log->number && offset >= jump->from && offset < jump->to)
+            return g->facts.has_run && jump->commits < JUMP_HABIT;
+    }
+    return false;
 }

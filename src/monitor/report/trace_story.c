@@ -69,6 +69,13 @@ static const char *why_waiting(const struct trace_story *t, const struct service
                                          : "the trace has never seen the service commit";
 }
 
+/* A copy shows that the service has had the record. */
+static bool may_be_skipped(const struct service_view *v, const struct fact *record)
+{
+    return v->state == SERVICE_TAKEN && !v->copy && v->group &&
+           group_may_have_skipped(v->group, record->log, record->offset);
+}
+
 /* Appends what became of a dead letter, unless nothing has happened since. */
 static void add_fate(const struct fact *letter, struct strbuf *out)
 {
@@ -381,6 +388,10 @@ static void add_record(struct table *table, const struct trace_story *t, size_t 
             strbuf_adds(&table->rows, table->is_short ? "\t" : "\t\t\t");
         add_service(table, v->name, text.data);
         add_remark(table, why_waiting(t, v, at));
+        if (may_be_skipped(v, t->story->facts.items[at]))
+            add_remark(
+                table,
+                "it may have been skipped: the commit jumped while the service had no members");
         if (!v->copy || v->copy == shown || v->state == SERVICE_TAKEN)
             continue;
         shown = v->copy;

@@ -6,7 +6,7 @@
 #include "history/store/tables/store_tables.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 22
+#define SCHEMA_VERSION 23
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -39,7 +39,7 @@ static const char facts[] =
     "CREATE TABLE topics (n INTEGER PRIMARY KEY, name TEXT, facts BLOB);"
     "CREATE TABLE logs (n INTEGER PRIMARY KEY, topic INT, part INT, epoch INT, first INT);"
     "CREATE TABLE groups (file INT, name TEXT, facts BLOB, topics BLOB, positions BLOB, gaps BLOB,"
-    " moves BLOB, PRIMARY KEY (file, name));"
+    " jumps BLOB, moves BLOB, PRIMARY KEY (file, name));"
     /* `meaning` is what the status meant when the orders were derived: see store_changes.c. */
     "CREATE TABLE statuses (n INTEGER PRIMARY KEY, topic INT, name TEXT, meaning INT);"
 

@@ -5,6 +5,7 @@
 #include "base/rng.h"
 #include "support/test.h"
 #include "support/traced_shop.h"
+#include "text/format.h"
 
 EACH_TEST(shop_begin, shop_end)
 
@@ -79,6 +80,55 @@ TEST(a_group_that_has_never_committed_has_not_stopped_and_holds_up_no_finished_o
     shop.now_ms += HOURS(1);
     assert_has(shop_headline("done"), "but stuck at mail");
     assert_has(shop_headline("done"), "has stopped committing");
+}
+
+#define SKIPPED "it may have been skipped"
+
+static void commit_later(const char *group, int members, int64_t commit)
+{
+    later();
+    GROUP(group, members, "orders", commit);
+}
+
+TEST(records_may_have_been_skipped_if_the_commit_jumps_after_the_members_have_left)
+{
+    for (int i = 0; i < 5; i++)
+        order(format_text("%d", i).text);
+    commit_later("mail", 1, 0);
+    commit_later("mail", 0, 1); /* the last commit of a member that leaves */
+    commit_later("mail", 0, 3);
+    commit_later("mail", 0, 4);
+    commit_later("mail", 1, 5);
+    assert_lacks(shop_story("0", false), SKIPPED);
+    assert_has(shop_story("1", false), SKIPPED);
+    assert_has(shop_story("3", false), SKIPPED);
+    assert_lacks(shop_story("4", false), SKIPPED);
+    assert_string_equal(shop_states("1"), "mail taken");
+    assert_lacks(shop_story("1", true), "skipped");
+}
+
+TEST(a_group_whose_members_cannot_be_counted_may_have_skipped_records_too)
+{
+    order("0");
+    order("1");
+    commit_later("mail", -1, 0);
+    commit_later("mail", -1, 1);
+    commit_later("mail", 0, 1);
+    commit_later("mail", 0, 2);
+    assert_has(shop_story("1", false), SKIPPED);
+}
+
+TEST(a_group_that_works_without_members_skips_nothing)
+{
+    for (int i = 0; i < 8; i++)
+        order(format_text("%d", i).text);
+    commit_later("flink", -1, 0);
+    commit_later("flink", 0, 0);
+    commit_later("flink", 0, 8);
+    commit_later("rewritten", 1, 0);
+    for (int commit = 0; commit <= 8; commit++)
+        commit_later("rewritten", 0, commit);
+    assert_lacks(shop_story("1", false), SKIPPED);
 }
 
 TEST(a_service_stays_when_kafka_expires_its_offsets)
