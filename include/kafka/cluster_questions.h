@@ -2,6 +2,7 @@
 
 #include "kafka/kafka_internal.h"
 #include "port/cluster.h"
+#include "settings/trace_settings.h"
 
 /* The asking half of the port `cluster`, which describes these functions. Their `self` is a struct
  * cluster_questions. Its client logs nothing, so any thread may ask. */
@@ -11,6 +12,8 @@ struct cluster_questions {
     const struct rd_kafka_metadata *metadata; /* the last list of topics, for their leaders */
     struct strbuf brokers;                    /* as that list last named them: "host:port,..." */
     bool lists_commits; /* Kafka has answered a question for all commits of a group with one */
+    struct trace_names hidden_groups; /* those that librdkafka's list leaves out */
+    int64_t hidden_due_ms;            /* when they are asked for again */
 };
 
 /* Returns 0, or -1 with ERR_USAGE. */

@@ -53,7 +53,11 @@ rd_kafka_resp_err_t kafka_read_commits(rd_kafka_t *rk, rd_kafka_topic_partition_
  * group with group.protocol=streams. But it calls a group with group.protocol=consumer (KIP-848)
  * "Dead", and only kafka_list_groups has the state of that one. */
 
-/* Does what `list_groups` in port/cluster.h describes. `options` may be NULL. */
+/* Compares two of struct cluster_group by their names, for qsort and bsearch. */
+int kafka_compare_groups(const void *a, const void *b);
+
+/* Does what `list_groups` in port/cluster.h describes, but lacks the groups with
+ * group.protocol=streams. `options` may be NULL. */
 int kafka_list_groups(rd_kafka_t *rk, const rd_kafka_AdminOptions_t *options, int timeout_ms,
                       struct arena *arena, struct cluster_group **groups, size_t *count,
                       struct err *e);

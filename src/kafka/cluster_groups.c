@@ -1,5 +1,7 @@
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/stable_hash.h"
 #include "kafka/cluster_questions.h"
 #include "kafka/kafka_ask.h"
@@ -14,6 +16,8 @@
 #define NEVER_MS    3600000 /* the longest timeout that librdkafka accepts */
 #define GRACE_MS    2000    /* for librdkafka to report that the time is over */
 #define AT_ONCE_MAX 50      /* groups that are asked for at the same time */
+#define HIDDEN_MS \
+    30000 /* between two searches for hidden groups, since each describes all groups */
 
 /* One kind of question about one group. */
 struct question {
@@ -58,6 +62,61 @@ static struct cluster_place place_of(const rd_kafka_topic_partition_t *p, int64_
 
 /* ---- The list ---- */
 
+static bool is_listed(const struct cluster_group *groups, size_t count, const char *name)
+{
+    return count > 0 && bsearch(&(struct cluster_group){.name = name}, groups, count,
+                                sizeof(*groups), kafka_compare_groups);
+}
+
+/* librdkafka's list leaves out the groups with group.protocol=streams. Its older call has their
+ * names, and calls them dead, as it does all groups of Kafka 4's protocols. The workers of Kafka
+ * Connect are left out too, but that call describes them, and they read no topic.
+ *
+ * Without a whole answer, the known groups stay. That is no failure of the list, because a server
+ * that lacks the older call would otherwise never have a complete one. */
+static void find_hidden_groups(struct cluster_questions *q, const struct cluster_group *listed,
+                               size_t count, int timeout_ms)
+{
+    const struct rd_kafka_group_list *all = NULL;
+    rd_kafka_resp_err_t err = rd_kafka_list_groups(q->rk, NULL, &all, timeout_ms);
+
+    q->hidden_due_ms = clock_now_ms() + HIDDEN_MS;
+    if (err && err != RD_KAFKA_RESP_ERR__PARTIAL)
+        return;
+    if (!err)
+        trace_names_release(&q->hidden_groups);
+    for (int i = 0; i < all->group_cnt; i++) {
+        const struct rd_kafka_group_info *g = &all->groups[i];
+
+        if (!g->group || !g->protocol_type) /* librdkafka could not parse the answer */
+            continue;
+        if (*g->protocol_type || is_listed(listed, count, g->group))
+            continue;
+        if (!trace_names_has(&q->hidden_groups, g->group))
+            trace_names_add(&q->hidden_groups, g->group, strlen(g->group));
+    }
+    rd_kafka_group_list_destroy(all);
+}
+
+/* Their state stays unknown. */
+static void add_hidden_groups(const struct trace_names *hidden, struct arena *arena,
+                              struct cluster_group **groups, size_t *count)
+{
+    const struct cluster_group *listed = *groups;
+    size_t listed_count = *count;
+
+    if (hidden->count == 0)
+        return;
+    *groups = arena_alloc(arena, (listed_count + hidden->count) * sizeof(**groups));
+    for (size_t i = 0; i < listed_count; i++)
+        (*groups)[i] = listed[i];
+    for (size_t i = 0; i < hidden->count; i++)
+        if (!is_listed(listed, listed_count, hidden->items[i]))
+            (*groups)[(*count)++] =
+                (struct cluster_group){.name = arena_strdup(arena, hidden->items[i])};
+    qsort(*groups, *count, sizeof(**groups), kafka_compare_groups);
+}
+
 int cluster_list_groups(void *self, struct arena *arena, struct cluster_group **groups,
                         size_t *count, int timeout_ms, struct err *e)
 {
@@ -68,6 +127,10 @@ int cluster_list_groups(void *self, struct arena *arena, struct cluster_group **
     rd_kafka_AdminOptions_destroy(options);
     if (rc != 0)
         cluster_questions_renew(q);
+    else if (clock_now_ms() >= q->hidden_due_ms)
+        find_hidden_groups(q, *groups, *count, timeout_ms);
+    if (rc >= 0)
+        add_hidden_groups(&q->hidden_groups, arena, groups, count);
     return rc;
 }
 

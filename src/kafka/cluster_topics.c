@@ -67,6 +67,7 @@ void cluster_questions_release(struct cluster_questions *q)
 {
     forget_metadata(q);
     strbuf_release(&q->brokers);
+    trace_names_release(&q->hidden_groups);
 }
 
 /* ---- Topics ---- */

@@ -194,7 +194,7 @@ static enum cluster_group_state state_of(rd_kafka_consumer_group_state_t state)
     }
 }
 
-static int compare_groups(const void *a, const void *b)
+int kafka_compare_groups(const void *a, const void *b)
 {
     return strcmp(((const struct cluster_group *)a)->name, ((const struct cluster_group *)b)->name);
 }
@@ -218,7 +218,7 @@ static size_t take_list(rd_kafka_event_t *answer, struct arena *arena,
             .state = state_of(rd_kafka_ConsumerGroupListing_state(listed[i])),
         };
     }
-    qsort(*groups, *count, sizeof(**groups), compare_groups);
+    qsort(*groups, *count, sizeof(**groups), kafka_compare_groups);
     rd_kafka_ListConsumerGroups_result_errors(result, &failures);
     return failures;
 }

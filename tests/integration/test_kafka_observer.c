@@ -115,3 +115,95 @@ TEST(after_a_new_connection_no_record_comes_before_a_doubt)
     f.cluster.start(f.cluster.self, "orders", 0, 7);
     assert_int_equal(read_next(&m), CLUSTER_READ_OUT_OF_RANGE);
 }
+
+/* ---- The list of groups ---- */
+
+/* The mock cluster lists no groups. So the next six replace librdkafka's functions, and answer as
+ * they do with Kafka 4.1. */
+static rd_kafka_resp_err_t older_call_err;
+static int older_calls;
+
+const rd_kafka_ConsumerGroupListing_t **rd_kafka_ListConsumerGroups_result_valid(
+    const rd_kafka_ListConsumerGroups_result_t *result, size_t *count)
+{
+    static const rd_kafka_ConsumerGroupListing_t *listed[] = {(const void *)"modern"};
+
+    (void)result;
+    *count = 1;
+    return listed;
+}
+
+const rd_kafka_error_t **rd_kafka_ListConsumerGroups_result_errors(
+    const rd_kafka_ListConsumerGroups_result_t *result, size_t *count)
+{
+    (void)result;
+    *count = 0;
+    return NULL;
+}
+
+const char *rd_kafka_ConsumerGroupListing_group_id(const rd_kafka_ConsumerGroupListing_t *group)
+{
+    return (const char *)group;
+}
+
+rd_kafka_consumer_group_state_t rd_kafka_ConsumerGroupListing_state(
+    const rd_kafka_ConsumerGroupListing_t *group)
+{
+    (void)group;
+    return RD_KAFKA_CONSUMER_GROUP_STATE_STABLE;
+}
+
+rd_kafka_resp_err_t rd_kafka_list_groups(rd_kafka_t *rk, const char *group,
+                                         const struct rd_kafka_group_list **list, int timeout_ms)
+{
+    static struct rd_kafka_group_info groups[] = {
+        {.group = (char *)"modern", .state = (char *)"Dead", .protocol_type = (char *)""},
+        {.group = (char *)"workers", .state = (char *)"Stable", .protocol_type = (char *)"connect"},
+        {.group = (char *)"enrich", .state = (char *)"Dead", .protocol_type = (char *)""},
+    };
+    static const struct rd_kafka_group_list all = {groups, 3};
+
+    (void)rk, (void)group, (void)timeout_ms;
+    older_calls++;
+    if (!older_call_err)
+        *list = &all;
+    return older_call_err;
+}
+
+void rd_kafka_group_list_destroy(const struct rd_kafka_group_list *list)
+{
+    (void)list;
+}
+
+static size_t list_groups(struct cluster_group **groups)
+{
+    size_t count = 0;
+
+    assert_int_equal(
+        f.cluster.list_groups(f.cluster.self, &f.arena, groups, &count, MOCK_PATIENCE_MS, NULL), 0);
+    return count;
+}
+
+TEST(a_group_of_the_streams_protocol_is_in_each_list_although_it_is_rarely_asked_for)
+{
+    struct cluster_group *groups;
+
+    older_call_err = RD_KAFKA_RESP_ERR_NO_ERROR;
+    older_calls = 0;
+    for (int i = 0; i < 2; i++) {
+        assert_int_equal(list_groups(&groups), 2);
+        assert_string_equal(groups[0].name, "enrich");
+        assert_int_equal(groups[0].state, CLUSTER_GROUP_UNKNOWN);
+        assert_string_equal(groups[1].name, "modern");
+        assert_int_equal(groups[1].state, CLUSTER_GROUP_ACTIVE);
+    }
+    assert_int_equal(older_calls, 1);
+}
+
+TEST(the_other_groups_are_listed_if_the_older_call_fails)
+{
+    struct cluster_group *groups;
+
+    older_call_err = RD_KAFKA_RESP_ERR__TIMED_OUT;
+    assert_int_equal(list_groups(&groups), 1);
+}
