@@ -137,7 +137,7 @@ int trace_line_read_group(const struct journal_line *line, struct arena *arena,
 
 /* ---- Topics ---- */
 
-/* A topic that the trace does not read, and that Kafka did not have when the trace began. */
+/* A topic that the trace does not read, and that is new: see tracker/trace/new_topics.h. */
 struct trace_new_topic {
     const char *name;
     const char *service; /* that reads it; NULL: it is only named like a traced topic */

@@ -75,6 +75,7 @@ struct trace_settings {
     struct trace_topic *topics; /* of all roles, in the order of the file */
     size_t topic_count;
     struct trace_names ignore_topics; /* patterns with * and ?: never taken up, and never new */
+    struct trace_names empty_topics;  /* at discovery; they count as new once they have records */
     struct trace_names ignore_groups; /* patterns */
     struct trace_names groups;        /* asked for by name, even if a pattern ignores them */
     bool has_guessed_endings;         /* `endings: guessed` */

@@ -17,6 +17,7 @@
 /* The keys under `trace`. The first three are in the order of enum topic_role. */
 enum {
     PART_IGNORE_TOPICS = TOPIC_ROLE_COUNT,
+    PART_EMPTY_TOPICS,
     PART_IGNORE_GROUPS,
     PART_GROUPS,
     PART_ENDINGS,
@@ -37,6 +38,8 @@ static const struct {
                       "retry or dead letter topic, such as `orders-dlq`. List the topics that it "
                       "must not add, and the new topics that the monitor must not report. The "
                       "wildcards `*` and `?` are allowed."},
+    {"empty_topics", "The topics that discovery has left out because they were empty. The monitor "
+                     "reports such a topic as new when it has records and a service reads it."},
     {"ignore_groups", "A list of consumer groups that the trace must not treat as services. The "
                       "wildcards `*` and `?` are allowed."},
     {"groups", "A list of consumer groups to follow even if Kafka does not list them or "
@@ -170,6 +173,7 @@ int trace_section_part(struct trace_settings *s, const char *key, struct trace_p
                        struct err *e)
 {
     struct trace_names *const lists[PART_COUNT] = {[PART_IGNORE_TOPICS] = &s->ignore_topics,
+                                                   [PART_EMPTY_TOPICS] = &s->empty_topics,
                                                    [PART_IGNORE_GROUPS] = &s->ignore_groups,
                                                    [PART_GROUPS] = &s->groups};
     struct suggestion near = {.asked = key};
@@ -483,6 +487,7 @@ void trace_section_print(const struct trace_settings *s, struct strbuf *out)
                 print_topic(&s->topics[i], out);
     }
     print_names(parts[PART_IGNORE_TOPICS].name, &s->ignore_topics, out);
+    print_names(parts[PART_EMPTY_TOPICS].name, &s->empty_topics, out);
     print_names(parts[PART_IGNORE_GROUPS].name, &s->ignore_groups, out);
     print_names(parts[PART_GROUPS].name, &s->groups, out);
     print_confirmed(s, out);

@@ -153,6 +153,7 @@ void trace_settings_release(struct trace_settings *s)
     }
     free(s->confirmed.items);
     trace_names_release(&s->ignore_topics);
+    trace_names_release(&s->empty_topics);
     trace_names_release(&s->ignore_groups);
     trace_names_release(&s->groups);
     *s = (struct trace_settings){0};

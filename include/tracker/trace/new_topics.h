@@ -16,7 +16,10 @@
  * A topic is old if Kafka had it when the trace first ran, because then it was left out on purpose,
  * or if the settings have ever named it. The state file keeps the old topics, so a restart neither
  * hides a new topic nor misses one that was created meanwhile. A cluster may have thousands of
- * topics and that file is written often, so it has only a short hash of each name. */
+ * topics and that file is written often, so it has only a short hash of each name.
+ *
+ * A topic that discovery has found empty was not left out on purpose. It becomes new when it has
+ * records and a service reads it. */
 
 struct new_topic {
     char *name;

@@ -62,6 +62,9 @@ struct survey {
     size_t group_count;
     bool has_all_groups; /* each group that was to be asked has answered */
     size_t visible_groups;
+    /* The offsets of the partitions that these groups read of the settings' `empty_topics`. */
+    struct cluster_range *once_empty;
+    size_t once_empty_count;
 
     /* Its own. */
     struct arena arena;

@@ -512,6 +512,32 @@ static void add_ignored_topics(struct strbuf *yaml, const struct discovery *d)
     }
 }
 
+static bool is_empty(const struct found_topic *t)
+{
+    for (size_t i = 0; i < t->partition_count; i++)
+        if (t->ranges[i].high > t->ranges[i].low)
+            return false;
+    return !t->problem;
+}
+
+/* Nothing shows yet whether these topics are for orders, so a running trace looks at them again. */
+static void add_empty_topics(struct strbuf *yaml, const struct discovery *d)
+{
+    size_t count = 0;
+
+    for (const struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
+        if (t->is_traced || t->family || !is_empty(t))
+            continue;
+        if (count++ == 0)
+            strbuf_adds(yaml, "  # The monitor reports such a topic when it has records and a "
+                              "service reads it.\n"
+                              "  empty_topics:\n");
+        strbuf_adds(yaml, "    - ");
+        yaml_string(yaml, t->name);
+        strbuf_addc(yaml, '\n');
+    }
+}
+
 /* Appends why a topic is left out. Returns false if there is nothing to say but "no order ids". */
 static bool add_doubt(struct strbuf *out, const struct discovery *d, const struct found_topic *t)
 {
@@ -631,6 +657,7 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
     add_copy_topics(yaml, d, TOPIC_RETRY, "retry_topics");
     add_copy_topics(yaml, d, TOPIC_DEAD_LETTER, "dead_letter_topics");
     add_ignored_topics(yaml, d);
+    add_empty_topics(yaml, d);
     add_groups(yaml, d);
     add_limits(yaml, d);
     add_left_out(yaml, d);

@@ -68,10 +68,15 @@ static bool is_traced(const struct survey *survey, const char *name)
     return false;
 }
 
+static bool may_be_reported(const struct survey *survey, const char *name)
+{
+    return !topic_name_is_internal(name) && !is_traced(survey, name) &&
+           !trace_names_match(&survey->settings->ignore_topics, name);
+}
+
 static bool is_new(const struct new_topics *all, const struct survey *survey, const char *name)
 {
-    return !is_old(all, hash_of(name).digits) && !topic_name_is_internal(name) &&
-           !is_traced(survey, name) && !trace_names_match(&survey->settings->ignore_topics, name);
+    return !is_old(all, hash_of(name).digits) && may_be_reported(survey, name);
 }
 
 /* The longest name fits best: orders.paid.v2 is like orders.paid rather than like orders. */
@@ -131,6 +136,16 @@ static bool drop_gone(struct new_topics *all, const struct survey *survey)
     return has_changed;
 }
 
+static struct new_topic *add(struct new_topics *all, const char *name)
+{
+    struct new_topic *t;
+
+    for (t = array_add(&all->list); t > all->list.items && compare_name(name, t - 1) < 0; t--)
+        *t = t[-1];
+    *t = (struct new_topic){.name = mem_strdup(name)};
+    return t;
+}
+
 /* Returns true if an added topic is named like a traced one. */
 static bool add_new(struct new_topics *all, const struct survey *survey)
 {
@@ -142,13 +157,22 @@ static bool add_new(struct new_topics *all, const struct survey *survey)
 
         if (find(all, name) || !is_new(all, survey, name))
             continue;
-        for (t = array_add(&all->list); t > all->list.items && compare_name(name, t - 1) < 0; t--)
-            *t = t[-1];
-        *t = (struct new_topic){.name = mem_strdup(name),
-                                .beside = find_namesake(survey->settings, name)};
+        t = add(all, name);
+        t->beside = find_namesake(survey->settings, name);
         has_changed |= t->beside != NULL;
     }
     return has_changed;
+}
+
+/* A service reads each of these topics, so note_reader reports them in the same round. */
+static void add_filled(struct new_topics *all, const struct survey *survey)
+{
+    for (size_t i = 0; i < survey->once_empty_count; i++) {
+        const struct cluster_range *r = &survey->once_empty[i];
+
+        if (r->high > r->low && !find(all, r->topic) && may_be_reported(survey, r->topic))
+            add(all, r->topic);
+    }
 }
 
 /* ---- Who reads them ---- */
@@ -218,6 +242,7 @@ bool new_topics_take_survey(struct new_topics *all, const struct survey *survey)
         has_changed |= drop_gone(all, survey);
         has_changed |= add_new(all, survey);
     }
+    add_filled(all, survey);
     for (size_t i = 0; all->list.count > 0 && i < survey->group_count; i++)
         has_changed |= note_reader(all, &survey->groups[i].asked, survey->settings);
     return has_changed;

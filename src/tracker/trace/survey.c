@@ -342,6 +342,43 @@ static void read_internal_ranges(struct survey *s)
     s->cluster->read_ranges(s->cluster->self, ranges, count, ANSWER_MS);
 }
 
+/* Kafka refuses a question that names a partition twice. */
+static bool has_once_empty(const struct survey *s, const struct cluster_place *p)
+{
+    for (size_t i = 0; i < s->once_empty_count; i++)
+        if (s->once_empty[i].partition == p->partition &&
+            strcmp(s->once_empty[i].topic, p->topic) == 0)
+            return true;
+    return false;
+}
+
+static void add_once_empty(struct survey *s, const struct cluster_place *places, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        const struct cluster_place *p = &places[i];
+
+        if (find_topic(s, p->topic) || !trace_names_has(&s->settings->empty_topics, p->topic))
+            continue;
+        if (!has_once_empty(s, p))
+            s->once_empty[s->once_empty_count++] =
+                (struct cluster_range){.topic = p->topic, .partition = p->partition};
+    }
+}
+
+static void read_once_empty_ranges(struct survey *s)
+{
+    size_t room = 0;
+
+    for (size_t i = 0; i < s->group_count; i++)
+        room += s->groups[i].asked.commit_count + s->groups[i].asked.assigned_count;
+    s->once_empty = arena_alloc(&s->arena, room * sizeof(*s->once_empty));
+    for (const struct survey_group *g = s->groups; g < s->groups + s->group_count; g++) {
+        add_once_empty(s, g->asked.commits, g->asked.commit_count);
+        add_once_empty(s, g->asked.assigned, g->asked.assigned_count);
+    }
+    s->cluster->read_ranges(s->cluster->self, s->once_empty, s->once_empty_count, ANSWER_MS);
+}
+
 /* ---- A round ---- */
 
 static void forget_ranges(struct survey *s)
@@ -360,7 +397,7 @@ void survey_run(void *survey)
 
     arena_reset(&s->arena);
     s->listed = NULL;
-    s->group_count = 0;
+    s->group_count = s->once_empty_count = 0;
     s->has_all_groups = false;
     if ((s->must_list || s->now_ms >= s->list_due_ms) && !list_topics(s)) {
         forget_ranges(s); /* the other questions would only wait in vain */
@@ -371,6 +408,7 @@ void survey_run(void *survey)
     ask_groups(s);
     read_ranges(s);
     read_internal_ranges(s);
+    read_once_empty_ranges(s);
 }
 
 void survey_release(struct survey *s)

@@ -18,6 +18,7 @@ static const char shop[] =
            "    again:\n"
            "  dead_letter_topics:\n"
            "    payments-dlt: {source: payments, service: shipping}\n"
+           "  empty_topics: [returns]\n"
            "  ignore_groups: [console-*, 'a,b', 'old[1]']\n"
            "  groups: console-mine, streams\n";
 
@@ -65,6 +66,7 @@ static void assert_is_the_shop(const struct config *cfg)
     assert_false(trace_settings_ignores(&cfg->trace, "a"));
     assert_false(trace_settings_ignores(&cfg->trace, "console-mine"));
     assert_true(trace_names_has(&cfg->trace.groups, "streams"));
+    assert_true(trace_names_has(&cfg->trace.empty_topics, "returns"));
 }
 
 TEST(each_topic_has_its_own_settings_and_the_print_can_be_read_again)

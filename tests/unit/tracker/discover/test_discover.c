@@ -925,6 +925,16 @@ TEST(a_snapshot_has_the_times_of_its_rows_and_op_is_no_status)
     assert_setting("status_path", "");
 }
 
+TEST(the_empty_topics_that_are_left_out_are_listed_for_the_trace)
+{
+    add_orders(ORDERS);
+    add("weather", BEGIN_MS, "{'rain':true}");
+    topic("returns");
+    topic("orders-dlq");
+    run_from(NULL);
+    assert_says("  empty_topics:\n    - returns\n  #");
+}
+
 TEST(records_with_several_orders_are_mentioned)
 {
     for (int n = 1; n <= ORDERS; n++) {

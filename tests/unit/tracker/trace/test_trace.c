@@ -556,6 +556,30 @@ TEST(a_new_topic_is_listed_if_it_is_named_like_a_traced_one_or_a_service_reads_i
     assert_last_has("trace.topics", "\"new_topics\":[{\"name\":\"parcels\",\"service\":\"mail\"}]");
 }
 
+TEST(a_topic_that_was_empty_at_discovery_is_listed_when_it_fills_and_a_service_reads_it)
+{
+    struct fake_topic *unread = fake_cluster_topic(&w.kafka, "orders.v2", 1);
+    struct fake_topic *returns = fake_cluster_topic(&w.kafka, "returns", 1);
+    struct fake_group *mail = service("mail", 0);
+
+    trace_names_split(&w.settings.empty_topics, "returns, orders.v2");
+    returns->partitions[0].low = returns->partitions[0].high = 2; /* by retention */
+    mail->other_commit = (struct cluster_place){"returns", 0, 2};
+    fake_cluster_send(&w.kafka, unread, 0, ORDER("a"));
+    run(LIST_MS);
+    assert_null(strstr(last_line("trace.topics"), "new_topics"));
+    fake_cluster_send(&w.kafka, returns, 0, ORDER("a"));
+    run(SOON_MS);
+    assert_last_has("trace.topics", "[{\"name\":\"returns\",\"service\":\"mail\"}]");
+    stop();
+    run(SOON_MS);
+    assert_last_has("trace.topics", "[{\"name\":\"returns\",\"service\":\"mail\"}]");
+    stop();
+    trace_names_split(&w.settings.ignore_topics, "returns");
+    run(SOON_MS);
+    assert_null(strstr(last_line("trace.topics"), "new_topics"));
+}
+
 TEST(a_restart_neither_forgets_a_new_topic_nor_misses_one)
 {
     fake_cluster_topic(&w.kafka, "orders.old", 1);
