@@ -28,9 +28,10 @@ struct order_field {
     bool has_fraction;               /* in a number */
     bool may_be_status;              /* by its name */
     size_t vague;                    /* values such as "updated", which name no status */
-    size_t moves;                    /* events in which such a field is another than before */
-    size_t operations;               /* values such as INSERT, before the first other one */
-    size_t old, recent; /* times long before the timestamp of the record, and near it */
+    size_t generic_classes; /* values such as java.lang.String, for which `count` is not raised */
+    size_t moves;           /* events in which such a field is another than before */
+    size_t operations;      /* values such as INSERT, before the first other one */
+    size_t old, recent;     /* times long before the timestamp of the record, and near it */
     size_t trues;
     char *words[ORDER_FIELD_WORDS]; /* its different values, printable and shortened */
     size_t word_count;

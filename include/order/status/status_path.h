@@ -1,6 +1,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #include "base/arena.h"
 #include "base/json_reader.h"
@@ -9,10 +10,16 @@
  *
  *   shipping.state, status     a list: the first that has a status
  *   flag:reply.authorized      true gives "authorized", and false "not authorized"
- *   which:created|cancelled    the name of the first of these members that is there */
+ *   which:created|cancelled    the name of the first of these members that is there
+ *   class:header:__TypeId__    the value, unless it is a generic class */
 
 #define STATUS_PATH_FLAG  "flag:"
 #define STATUS_PATH_WHICH "which:"
+#define STATUS_PATH_CLASS "class:"
+
+/* True for a class such as java.lang.String or JsonNode. It says how a service has held the record
+ * in its memory, and not what has happened. */
+bool status_path_is_generic_class(const char *name, size_t len);
 
 bool status_path_is_plain(const char *setting);
 

@@ -170,6 +170,11 @@ static void note_value(struct order_detect *d, const char *place, const struct j
         return;
     d->seen.last_noted = (size_t)(f - d->seen.fields);
     f->seen_in = d->seen.records;
+    if (f->may_be_status && status_path_is_generic_class(n->text, n->text_len)) {
+        f->generic_classes++;
+        f->example = f->example ? f->example : "";
+        return;
+    }
     f->count++;
     for (int path = 0; path < ORDER_PATH_DETECTED; path++)
         f->usable[path] += can_serve(n, type, (enum order_path)path);
@@ -469,6 +474,13 @@ static void add_statuses_before(const struct order_detect *d, const struct order
     }
 }
 
+static void add_status_path(const struct order_field *status, struct strbuf *out)
+{
+    if (status->generic_classes > 0)
+        strbuf_adds(out, STATUS_PATH_CLASS);
+    order_path_add(out, status->path);
+}
+
 static void guess_status(struct order_detect *d, struct order_guess *guess)
 {
     const struct order_field *status = order_choice_make(&d->seen, ORDER_PATH_STATUS).best;
@@ -488,7 +500,7 @@ static void guess_status(struct order_detect *d, struct order_guess *guess)
     if (other)
         status = other;
     else if (status)
-        order_path_add(path, status->path);
+        add_status_path(status, path);
     guess->status_path = strbuf_text(path);
     guess->paths[ORDER_PATH_STATUS] = status ? status->path : NULL;
     guess->examples[ORDER_PATH_STATUS] = status ? status->example : NULL;
@@ -610,7 +622,9 @@ static void add_other_statuses(const struct order_detect *d, const struct order_
 
     for (const struct order_field *f = d->seen.fields; f < d->seen.fields + d->seen.field_count;
          f++) {
-        if (!f->may_be_status || f == c->best || f == c->other || f == later || named == OTHERS_MAX)
+        if (!f->may_be_status || f->count == 0)
+            continue;
+        if (f == c->best || f == c->other || f == later || named == OTHERS_MAX)
             continue;
         strbuf_adds(yaml, named++ ? ", " : "  # other candidates for the status: ");
         add_path(f, yaml);
@@ -653,7 +667,10 @@ static void add_setting(const struct order_detect *d, enum order_path path, stru
     if (path == ORDER_PATH_STATUS)
         add_statuses_before(d, c.best, later, &text);
     c.other = text.len > 0 ? NULL : c.other;
-    order_path_add(&text, c.best->path);
+    if (path == ORDER_PATH_STATUS)
+        add_status_path(c.best, &text);
+    else
+        order_path_add(&text, c.best->path);
     strbuf_addf(yaml, "  %s_path: ", names[path]);
     yaml_string(yaml, strbuf_text(&text));
     strbuf_addf(yaml, "  # for example %s", c.best->example);

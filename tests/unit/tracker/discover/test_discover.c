@@ -935,6 +935,46 @@ TEST(the_empty_topics_that_are_left_out_are_listed_for_the_trace)
     assert_says("  empty_topics:\n    - returns\n  #");
 }
 
+TEST(a_generic_class_is_no_status)
+{
+    static const char *const classes[] = {
+        "java.lang.String",
+        "[B",
+        "byte[]",
+        "java.util.LinkedHashMap",
+        "HashMap",
+        "java.lang.Object",
+        "com.fasterxml.jackson.databind.node.ObjectNode",
+        "JsonNode",
+        "System.String, mscorlib",
+        "System.Byte[]",
+        "System.Collections.Generic.Dictionary`2[System.String,System.Object]",
+        "urn:message:System:String"};
+
+    for (size_t i = 0; i < sizeof(classes) / sizeof(classes[0]); i++) {
+        tear_down(state);
+        set_up(state);
+        for (int n = 1; n <= 20; n++) {
+            add_header(add("orders", time_of(n), "{'orderId':'a%d'}", n), "__TypeId__", classes[i]);
+            add_header(add("payments", time_of(n) + 9, "{'orderId':'a%d'}", n), "__TypeId__",
+                       "shop.PaymentTaken");
+        }
+        assert_setting("status_path", "payments=header:__TypeId__");
+    }
+}
+
+TEST(a_generic_class_among_other_classes_gives_the_name_of_the_topic)
+{
+    for (int n = 1; n <= ORDERS; n++)
+        add_header(add("orders", time_of(n), "{'orderId':%d}", n), "__TypeId__",
+                   n % 4 ? "shop.OrderPlaced" : "java.lang.String");
+    assert_setting("status_path", "orders=class:header:__TypeId__");
+    assert_int_equal(w.found.flow.steps.count, 2);
+    ARRAY_EACH (s, &w.found.flow.steps)
+        assert_string_equal((*s)->status,
+                            (*s)->orders > ORDERS / 2 ? "shop.OrderPlaced" : "orders");
+}
+
 TEST(records_with_several_orders_are_mentioned)
 {
     for (int n = 1; n <= ORDERS; n++) {
