@@ -44,7 +44,9 @@ static void add_rules(struct catalog *catalog, const struct discovery *d, int64_
                                             .has_final = true,
                                             .done = done,
                                             .failed = failed,
-                                            .sets_no_status = t->silence != SILENCE_NONE};
+                                            .sets_no_status = t->silence != SILENCE_NONE,
+                                            .follows = t->follows ? t->follows->name : NULL,
+                                            .tolerates_skew = true};
         ARRAY_EACH (s, &d->flow.steps) {
             if ((*s)->topic == t && (*s)->ending == ENDING_DONE)
                 done[list[i].done_count++] = (*s)->status;

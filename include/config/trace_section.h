@@ -34,6 +34,7 @@ struct config;
 struct trace_part {
     enum topic_role role;      /* topics of this role, */
     struct trace_names *names; /* or, unless this is NULL, a list of names, */
+    bool *flag;                /* or, unless this is NULL, true or false, */
     bool is_endings;           /* or a text for trace_section_set_endings, */
     bool is_confirmed;         /* or a list for each topic: see trace_section_add_confirmed */
 };

@@ -18,3 +18,9 @@ int currency_decimals_of(enum minor_units units, const char *currency);
 
 /* Returns true for a decimal number: an optional minus, digits, and a point with digits. */
 bool order_amount_is(const char *text, size_t len);
+
+/* An old client writes -1 as the timestamp of a record, and others write 0 or seconds. */
+#define ORDER_TIMESTAMP_MIN_MS INT64_C(978307200000) /* 2001-01-01 */
+
+/* An event's own time agrees with the timestamp of its record if they are at most so far apart. */
+#define ORDER_TIMES_AGREE_MS 60000

@@ -159,6 +159,8 @@ struct trace_line_topic {
     const char *const *final, *const *done, *const *failed, *const *failed_attempts;
     size_t final_count, done_count, failed_count, failed_attempt_count;
     bool sets_no_status;
+    const char *follows; /* may be NULL */
+    bool tolerates_skew;
     bool has_guessed_endings;
     bool has_confirmed; /* as trace_settings_add_confirmed gives them */
     const char *const *confirmed;

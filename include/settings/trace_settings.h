@@ -35,8 +35,9 @@ struct trace_topic {
     const char *paths[ORDER_PATH_COUNT];
     bool total_in_cents;
     enum minor_units minor_units;
-    char *message_type;                 /* for Protobuf with a descriptor file */
-    char *status;                       /* of the records that have none at the path */
+    char *message_type; /* for Protobuf with a descriptor file */
+    char *status;       /* of the records that have none at the path */
+    char *follows;      /* the topic on which an order always is before it comes to this one */
     bool ignore_leading_zeros;          /* of an id that has only digits */
     bool ignore_key;                    /* it does not stand in for an id that a record lacks */
     bool sets_status;                   /* false: its records are no steps of an order */
@@ -79,6 +80,7 @@ struct trace_settings {
     struct trace_names ignore_groups; /* patterns */
     struct trace_names groups;        /* asked for by name, even if a pattern ignores them */
     bool has_guessed_endings;         /* `endings: guessed` */
+    bool tolerates_skew;              /* see story/story_sort.c */
     ARRAY(struct confirmed_statuses) confirmed;
 };
 

@@ -42,6 +42,7 @@ enum fact_flag {
     FACT_IS_BY_HANDLER = 1 << 9,
     FACT_IS_REPLAY = 1 << 10,         /* it was processed again after a reset of the offsets */
     FACT_HAS_TOPICS_STATUS = 1 << 11, /* its status was then the topic's setting `status` */
+    FACT_LACKS_TIMESTAMP = 1 << 15,   /* of a trace's record; `record_ms` is the time of the line */
 };
 
 /* The flags of a failed outcome have its enum record_reason from this bit on. */

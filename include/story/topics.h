@@ -29,8 +29,10 @@ struct partition_log {
 
 /* What the settings of a trace say about the statuses of a topic. */
 struct topic_rules {
-    int rank;         /* its place in the settings, from 1; 0: they do not name it */
-    char status[256]; /* of a record that has none; "": the name of the topic */
+    int rank;                 /* its place in the settings, from 1; 0: they do not name it */
+    char status[256];         /* of a record that has none; "": the name of the topic */
+    char follows[TOPIC_SIZE]; /* this and the next one: see story_sort.c */
+    bool tolerates_skew;
     bool sets_no_status;
     bool has_final;
     char final[TRACE_LIST_SIZE]; /* a list; it replaces the known words */

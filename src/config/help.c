@@ -28,6 +28,7 @@ static const struct {
                  "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
                  "trace.topics.NAME.failed_attempts, "
                  "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
+                 "trace.topics.NAME.follows, trace.tolerate_skew, "
                  "tracker.events_file, dlq.enabled, dlq.topic, monitor.events_file, "
                  "trace.topics, trace.topics.NAME.format, trace.topics.NAME.id_path, "
                  "trace.topics.NAME.time_path, trace.dead_letter_topics, "
@@ -40,6 +41,7 @@ static const struct {
      "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
      "trace.topics.NAME.failed_attempts, "
      "trace.topics.NAME.final, trace.topics.NAME.sets_status, trace.confirmed_statuses, "
+     "trace.topics.NAME.follows, trace.tolerate_skew, "
      "trace.ignore_groups, trace.groups"},
 };
 

@@ -434,6 +434,13 @@ static int take_trace_key(struct file *f, const char *name, const yaml_node_t *v
 
     if (trace_section_part(&f->cfg->trace, name, &part, f->e) < 0)
         return refuse_trace_key(f, name);
+    if (part.flag) {
+        const char *text = scalar_text(value, f->e);
+
+        if (!text || value_read_bool(text, part.flag, f->e) < 0)
+            return refuse_trace_key(f, name);
+        return 0;
+    }
     if (part.is_endings) {
         const char *text = scalar_text(value, f->e);
 

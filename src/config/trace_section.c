@@ -20,6 +20,7 @@ enum {
     PART_EMPTY_TOPICS,
     PART_IGNORE_GROUPS,
     PART_GROUPS,
+    PART_SKEW,
     PART_ENDINGS,
     PART_CONFIRMED,
     PART_COUNT
@@ -44,6 +45,11 @@ static const struct {
                       "wildcards `*` and `?` are allowed."},
     {"groups", "A list of consumer groups to follow even if Kafka does not list them or "
                "trace.ignore_groups matches them. The trace finds all other groups automatically."},
+    {"tolerate_skew",
+     "Whether Kafka decides the order of events that are close in time. If so, the time at "
+     "`time_path` counts only if the record has no timestamp or is more than a minute newer, and "
+     "events in one partition that are less than ten seconds apart are sorted by offset. Discovery "
+     "writes `true`. A change applies to all history."},
     {"endings",
      "Whether somebody has checked how the orders end. Discovery writes `guessed`, and the monitor "
      "then says that the endings are guesses. `monitor --confirm` removes the setting."},
@@ -121,6 +127,10 @@ static const struct topic_key {
      "Whether the records of this topic are steps of an order. Set it to `false` for a topic such "
      "as sent mails: its records then appear in the story of an order, but do not change its "
      "status. A change applies to all history."},
+    {"follows", true, VALUE_NAME, AT(follows),
+     "The topic on which an order always is before it comes to this one. An event here that seems "
+     "up to ten seconds older than the order's first event there counts as the later one, because "
+     "clocks differ. A topic that is not traced has no effect. A change applies to all history."},
     {"source", false, VALUE_NAME, AT(source),
      "The topic with orders whose records are copied to this topic. Leave this setting empty if "
      "the copies come from several topics."},
@@ -183,7 +193,8 @@ int trace_section_part(struct trace_settings *s, const char *key, struct trace_p
         if (strcmp(parts[i].name, key) != 0)
             continue;
         *part = (struct trace_part){i < TOPIC_ROLE_COUNT ? (enum topic_role)i : TOPIC_ORDERS,
-                                    lists[i], i == PART_ENDINGS, i == PART_CONFIRMED};
+                                    lists[i], i == PART_SKEW ? &s->tolerates_skew : NULL,
+                                    i == PART_ENDINGS, i == PART_CONFIRMED};
         return 0;
     }
     return suggest_refuse(&near, "unknown key", TRACE_SECTION ".", e);
@@ -480,6 +491,8 @@ void trace_section_print(const struct trace_settings *s, struct strbuf *out)
     strbuf_adds(out, TRACE_SECTION ":\n");
     if (s->has_guessed_endings)
         strbuf_adds(out, "  endings: guessed\n");
+    if (s->tolerates_skew)
+        strbuf_addf(out, "  %s: true\n", parts[PART_SKEW].name);
     for (enum topic_role role = TOPIC_ORDERS; role <= TOPIC_DEAD_LETTER; role++) {
         strbuf_addf(out, "  %s:\n", parts[role].name);
         for (size_t i = 0; i < s->topic_count; i++)
@@ -529,6 +542,8 @@ void trace_section_help(struct strbuf *out)
         strbuf_addf(&name, TRACE_SECTION ".%s", parts[i].name);
         if (i == PART_ENDINGS)
             key = endings_key;
+        if (i == PART_SKEW)
+            key = (struct key){.type = KEY_BOOL, .value = "false"};
         key.name = name.data;
         key.help = parts[i].help;
         help_add_setting(&key, out);

@@ -313,6 +313,10 @@ void trace_line_write_topics(const struct trace_line_topics *topics, struct strb
             json_string(&w, "endings", "guessed");
         if (t->sets_no_status)
             json_bool(&w, "sets_status", false);
+        if (t->follows)
+            json_string(&w, "follows", t->follows);
+        if (t->tolerates_skew)
+            json_bool(&w, "tolerate_skew", true);
         if (t->has_confirmed)
             write_statuses(&w, "confirmed_statuses", t->confirmed, t->confirmed_count);
         if (t->new_topic_count > 0)
@@ -594,6 +598,8 @@ void trace_line_read_topics(const struct journal_line *line, struct arena *arena
             .status = text_of(topic, "status", arena),
             .lacks_oldest = member_of(topic, "lacks_oldest")->kind == JSON_TRUE,
             .sets_no_status = member_of(topic, "sets_status")->kind == JSON_FALSE,
+            .follows = text_of(topic, "follows", arena),
+            .tolerates_skew = member_of(topic, "tolerate_skew")->kind == JSON_TRUE,
         };
         read_endings(topic, arena, &list[topics->count]);
         read_new_topics(member_of(topic, "new_topics"), arena, &list[topics->count]);

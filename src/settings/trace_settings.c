@@ -81,6 +81,7 @@ struct trace_topic *trace_settings_add(struct trace_settings *s, const char *nam
         .format = ORDER_JSON,
         .message_type = mem_strdup(""),
         .status = mem_strdup(""),
+        .follows = mem_strdup(""),
         .sets_status = true,
         .source = mem_strdup(""),
         .service = mem_strdup(""),
@@ -136,6 +137,7 @@ void trace_settings_release(struct trace_settings *s)
         free(t->name);
         free(t->origin);
         free(t->status);
+        free(t->follows);
         free(t->message_type);
         free(t->source);
         free(t->service);

@@ -11,9 +11,9 @@
 #include "base/stable_hash.h"
 #include "base/utf8.h"
 #include "base/uuid.h"
+#include "order/order_text.h"
 #include "story/line_fields.h"
 
-#define YEAR_2001_MS   INT64_C(978307200000) /* an earlier record has no real time */
 #define STARTING_MS    60000 /* what a trace reads so soon after its start may be much older */
 #define ERROR_SIZE     1100  /* a dead letter has 1 KiB of its error */
 #define COUNTER_DIGITS 9     /* a tracking number has more */
@@ -58,12 +58,14 @@ bool fact_is_counter(const char *id)
 static void read_times(struct fact *f, const struct journal_line *line)
 {
     f->line_ms = line->timestamp_ms;
-    f->record_ms = line->kafka_timestamp_ms < YEAR_2001_MS
+    f->record_ms = line->kafka_timestamp_ms < ORDER_TIMESTAMP_MIN_MS
                        ? f->line_ms
                        : MIN(line->kafka_timestamp_ms, f->line_ms);
+    if (f->kind == FACT_RECORD && line->kafka_timestamp_ms < ORDER_TIMESTAMP_MIN_MS)
+        f->flags |= FACT_LACKS_TIMESTAMP;
     f->first_partition = f->first_offset = -1;
     if (line->first_timestamp_ms > 0 && f->kind != FACT_COPY) {
-        f->first_ms = line->first_timestamp_ms < YEAR_2001_MS
+        f->first_ms = line->first_timestamp_ms < ORDER_TIMESTAMP_MIN_MS
                           ? f->line_ms
                           : MIN(line->first_timestamp_ms, f->line_ms);
         f->first_partition = line->first_partition;

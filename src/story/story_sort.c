@@ -8,6 +8,13 @@
  *   - An event takes the order out of a final status only if it is the later record, and its time
  *     is not earlier.
  *
+ * Two settings of a trace allow for more difference between the clocks:
+ *
+ *   - With `tolerate_skew`, the two seconds become ten, and an own time that agrees with the time of
+ *     its record gives way to that. So only events that come late, as in an import, depend on it.
+ *   - With `follows`, an event is not before the order's first event on that topic, unless more
+ *     than ten seconds are between them.
+ *
  * Events with equal times are in the order of their offsets in one partition. Otherwise they are in
  * the order of the topics in the settings, with a final status last. A record that was sent again
  * is no new event, and follows its original.
@@ -15,7 +22,7 @@
  * These rules cannot be one comparison for a sort, since three events could then each be before the
  * next. So story_sort first corrects the times, and then sorts by them alone:
  *
- *   find_events --> follow_offsets --> place_final --> prepare_ties --> by_time
+ *   find_events --> follow_topics --> follow_offsets --> place_final --> prepare_ties --> by_time
  *
  * For example, four services with different clocks write to one partition:
  *
@@ -30,6 +37,8 @@
 #include "story/story_steps.h"
 
 #include <string.h>
+
+#include "order/order_text.h"
 
 #define ARRIVAL_MS 2000
 
@@ -219,15 +228,75 @@ static int by_place(const void *left, const void *right)
     return order ? order : compare_lines(a->first, b->first);
 }
 
-/* The next three functions get the events by their places. */
+static const struct topic_rules *rules_of(const struct event *e)
+{
+    return topic_rules_of(e->first->log->topic);
+}
+
+static int64_t plain_time_of(const struct event *e, bool is_by_record)
+{
+    int64_t first_ms = fact_first_ms(e->first);
+    int64_t own_ms = MIN(e->line->own_ms, first_ms);
+
+    if (!rules_of(e)->tolerates_skew)
+        return is_by_record ? first_ms : own_ms;
+    if (fact_is(e->first, FACT_LACKS_TIMESTAMP))
+        return own_ms;
+    return is_by_record || first_ms - own_ms <= ORDER_TIMES_AGREE_MS ? first_ms : own_ms;
+}
+
+/* The next functions get the events by their places. */
+
+/* Returns the event that has led to the other topics, or NULL. */
+static const struct event *first_on(const struct event *events, size_t count,
+                                    const struct topic *topic)
+{
+    const struct event *first = NULL;
+
+    for (const struct event *e = events; e < events + count; e++)
+        if (e->first->log->topic == topic && has_step(e) &&
+            (!first || e->plain_ms < first->plain_ms))
+            first = e;
+    return first;
+}
+
+/* With equal times, by_time looks at the records. */
+static bool seems_older(const struct event *e, const struct event *cause)
+{
+    if (e->plain_ms == cause->plain_ms)
+        return fact_first_ms(e->first) < fact_first_ms(cause->first);
+    return e->plain_ms < cause->plain_ms && cause->plain_ms - e->plain_ms <= FACT_SKEW_MS;
+}
+
+/* Returns true if an event has moved. */
+static bool follow_topics(const struct topics *topics, struct event *events, size_t count)
+{
+    const struct event *cause = NULL;
+    bool has_moved = false;
+
+    for (struct event *e = events; e < events + count; e++) {
+        const char *follows = rules_of(e)->follows;
+
+        if (!*follows)
+            continue;
+        if (e == events || e[-1].first->log->topic != e->first->log->topic)
+            cause = first_on(events, count, topics_find(topics, follows));
+        if (!cause || !seems_older(e, cause))
+            continue;
+        e->plain_ms = cause->plain_ms + 1;
+        has_moved = true;
+    }
+    return has_moved;
+}
 
 static void follow_offsets(struct event *events, size_t at)
 {
     struct event *e = &events[at];
+    int64_t arrival_ms = rules_of(e)->tolerates_skew ? FACT_SKEW_MS : ARRIVAL_MS;
 
     e->at_ms = e->plain_ms;
     for (const struct event *other = e - MIN(at, STORY_NEAR); other < e; other++)
-        if (other->plain_ms < e->plain_ms + ARRIVAL_MS && have_an_order(e, other) &&
+        if (other->plain_ms < e->plain_ms + arrival_ms && have_an_order(e, other) &&
             has_step(other))
             e->at_ms = MAX(e->at_ms, other->plain_ms);
 }
@@ -282,8 +351,7 @@ static int by_time(const void *left, const void *right)
     if (!order)
         order = COMPARE(a->is_last, b->is_last);
     if (!order)
-        order = COMPARE(topic_rules_of(a->first->log->topic)->rank,
-                        topic_rules_of(b->first->log->topic)->rank);
+        order = COMPARE(rules_of(a)->rank, rules_of(b)->rank);
     return order ? order : by_place(a, b);
 }
 
@@ -302,12 +370,14 @@ void story_sort(struct story *s)
     bool by_record = has_one_time(events, count);
 
     array_sort_items(events, count, sizeof(*events), by_place);
-    for (size_t i = 0; i < count; i++) {
-        int64_t first_ms = fact_first_ms(events[i].first);
-
-        events[i].plain_ms = by_record ? first_ms : MIN(events[i].line->own_ms, first_ms);
+    for (size_t i = 0; i < count; i++)
+        events[i].plain_ms = plain_time_of(&events[i], by_record);
+    /* A move may lead to another one on the next topic. The settings may also describe a circle. */
+    for (size_t pass = 0; pass < s->catalog->topics.all.count; pass++)
+        if (!follow_topics(&s->catalog->topics, events, count))
+            break;
+    for (size_t i = 0; i < count; i++)
         follow_offsets(events, i);
-    }
     for (size_t i = 0; i < count; i++)
         if (is_final(&events[i]))
             place_final(events, count, i);

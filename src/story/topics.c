@@ -79,6 +79,8 @@ static void take_settings(struct topic *topic, const struct trace_settings *sett
         return;
     topic->own_rules.rank = (int)(set - settings->topics) + 1;
     utf8_copy(topic->own_rules.status, sizeof(topic->own_rules.status), set->status);
+    utf8_copy(topic->own_rules.follows, TOPIC_SIZE, set->follows);
+    topic->own_rules.tolerates_skew = settings->tolerates_skew;
     topic_take_endings(topic, set);
     has_confirmed = trace_settings_add_confirmed(settings, set->name, &confirmed);
     set_confirmed(&topic->own_rules, has_confirmed, (const char *const *)confirmed.items,
@@ -187,6 +189,8 @@ static void take_listed(struct topic_facts *f, const struct trace_line_topic *li
               listed->redrive_group ? listed->redrive_group : "");
     f->rules.rank = listed->role == TOPIC_ORDERS ? rank : 0;
     utf8_copy(f->rules.status, sizeof(f->rules.status), listed->status ? listed->status : "");
+    utf8_copy(f->rules.follows, TOPIC_SIZE, listed->follows ? listed->follows : "");
+    f->rules.tolerates_skew = listed->tolerates_skew;
     f->rules.sets_no_status = listed->sets_no_status;
     f->rules.has_final = listed->has_final;
     set_final(&f->rules, listed->final, listed->final_count);

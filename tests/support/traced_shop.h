@@ -56,7 +56,9 @@ struct shop_record {
     bool is_tombstone;
     const char *error; /* why the trace cannot read it */
     int32_t partition;
-    int64_t ago_ms;  /* how old the record is when the trace reads it */
+    int64_t ago_ms;     /* how old the record is when the trace reads it */
+    int64_t own_ago_ms; /* how old it is then by its own time; 0: it has none */
+    bool lacks_timestamp;
     int64_t skipped; /* offsets before it that have no record */
     int64_t offset;  /* set by shop_record */
 };

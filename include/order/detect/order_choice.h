@@ -32,6 +32,9 @@ struct order_field {
     size_t moves;           /* events in which such a field is another than before */
     size_t operations;      /* values such as INSERT, before the first other one */
     size_t old, recent;     /* times long before the timestamp of the record, and near it */
+    size_t agreeing;        /* and within ORDER_TIMES_AGREE_MS of it */
+    size_t hours_off;       /* and as near to a whole number of hours before or after it, */
+    int hours; /* which is this in the last such record; positive if the time is later */
     size_t trues;
     char *words[ORDER_FIELD_WORDS]; /* its different values, printable and shortened */
     size_t word_count;
@@ -44,6 +47,7 @@ struct order_field {
 struct order_fields {
     size_t records;
     size_t objects; /* JSON objects, and values that a schema has made such */
+    size_t untimed; /* records without a timestamp */
     struct order_field *fields;
     size_t field_count;
     size_t last_noted; /* its index: members mostly come in the same order */
@@ -121,9 +125,29 @@ const struct order_field *order_choice_later_status(const struct order_fields *a
 bool order_choice_is_new_state(const struct order_fields *all, const struct order_field *type,
                                const struct order_field *f);
 
-/* Return the paths for the members of struct order_guess with these names. */
-const char *order_choice_old_time(const struct order_fields *all);
+/* Why the events of a topic should get their time from a field. */
+enum time_reason {
+    TIME_UNUSED,
+    TIME_IS_OLD,   /* many are far older than their records */
+    TIME_IS_ALONE, /* the records have no timestamps */
+    TIME_AGREES,   /* so it changes nothing now, but will tell old events from new ones */
+};
+
+struct time_choice {
+    const char *path; /* NULL with TIME_UNUSED */
+    enum time_reason reason;
+    bool lacks_timestamps;
+    const struct order_field *in_other_zone; /* a time that is often whole hours off; or NULL */
+};
+
+/* It never takes a time such as createdAt, which may be that of the order. */
+struct time_choice order_choice_time(const struct order_fields *all);
+
+/* Returns the path of the time at which a row of a database was last changed, or NULL. */
 const char *order_choice_row_time(const struct order_fields *all);
+
+/* True if many times in this field differ by whole hours from the timestamps of their records. */
+bool order_choice_is_in_other_zone(const struct order_field *f);
 
 /* Returns the field at which orders have their customer, total or currency if they lack `best`, or
  * NULL. */

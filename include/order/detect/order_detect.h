@@ -3,6 +3,7 @@
 #include "base/json_reader.h"
 #include "base/strbuf.h"
 #include "order/detect/field_proposal.h"
+#include "order/detect/order_choice.h"
 #include "order/order_format.h"
 
 /* Finds out from some records of a topic which order.format and paths fit them. */
@@ -37,8 +38,7 @@ struct order_guess {
     const char *others[ORDER_PATH_DETECTED];   /* where other records have it; or NULL */
     /* As the setting has it, or "". It may lead to a place that has no JSON Pointer. */
     const char *status_path;
-    /* The time of the events if many are far older than their records, or NULL. */
-    const char *old_time;
+    struct time_choice time;
     const char *row_time;         /* when a row of a database was last changed, or NULL */
     enum piece_price piece_price; /* with PIECE_PRICE_YES, there is no path of the total */
     bool is_in_cents;
@@ -59,6 +59,10 @@ void order_detect_propose_fields(const struct order_detect *d, const struct orde
 
 /* True if a value that could not be read looks like Protobuf without the id of a schema. Pure. */
 bool order_detect_is_protobuf(const struct message *v);
+
+/* Appends the warning about a field for which order_choice_is_in_other_zone is true, without a
+ * full stop: "in 9 of 10 records, the time at occurredAt is 2 hours later than ...". */
+void order_detect_add_zone_hint(const struct order_field *time, struct strbuf *out);
 
 /* The comment for `may_be_in_cents`. */
 #define ORDER_CENTS_HINT \

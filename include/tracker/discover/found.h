@@ -55,6 +55,8 @@ struct found_topic {
     int64_t delay_ms;    /* after the start; see found_flow_delay_ms */
     size_t rank;         /* its place in the flow, from 1 */
     enum silence silence;
+    const struct found_topic *follows; /* the setting of that name, or NULL */
+    const struct found_topic *untimed; /* an earlier topic for whose sake it has no time_path */
 
     /* Of a topic with other orders. */
     const struct found_topic *family; /* what the start is to ours, as dev.orders; or NULL */

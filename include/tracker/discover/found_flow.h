@@ -83,6 +83,17 @@ void found_flow_gather(struct found_flow *f);
 int64_t found_flow_delay_ms(const struct found_flow *f, const struct found_topic *from,
                             const struct found_topic *to);
 
+#define FOUND_SKEW_MS 10000 /* as the setting `follows` allows */
+
+/* Does what that setting will do: moves the events on `to` that are a little before their order's
+ * first one on `from` behind it. */
+void found_flow_follow(struct found_flow *f, const struct found_topic *from,
+                       const struct found_topic *to);
+
+/* True if most orders on `to` are also on `from`, and nearly all of these were there first. */
+bool found_flow_always_precedes(const struct found_flow *f, const struct found_topic *from,
+                                const struct found_topic *to);
+
 /* True if most orders of the topic get one of its statuses again and again, as they take new steps
  * on other topics. */
 bool found_flow_is_echo(const struct found_flow *f, const struct found_topic *t);

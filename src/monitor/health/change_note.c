@@ -7,6 +7,7 @@
 
 #define NAMED_STATUSES_MAX 5 /* of one topic */
 #define NAMED_BYTES_MAX    60
+#define TOPICS_BYTES_MAX   120 /* of the names of further topics */
 
 bool change_note_is_flood(const struct shop_change *c)
 {
@@ -66,6 +67,23 @@ const char *change_note_repair(enum change_kind kind, const struct shop_change *
     return "check it with monitor --routes, then run monitor --confirm";
 }
 
+/* No command lists the new topics, so the note names as many as fit. */
+static void add_further_topics(const struct shop_changes *changes, struct strbuf *out)
+{
+    size_t end = out->len + TOPICS_BYTES_MAX;
+    size_t named = 1;
+
+    for (; named < shop_changes_kept(changes, CHANGE_NEW_TOPIC); named++) {
+        const char *topic = changes->kept[CHANGE_NEW_TOPIC][named].topic;
+
+        if (out->len + strlen(topic) > end)
+            break;
+        strbuf_addf(out, "%s%s", named == 1 ? ": " : ", ", topic);
+    }
+    if (named > 1 && named < changes->counts[CHANGE_NEW_TOPIC])
+        strbuf_adds(out, ", ...");
+}
+
 void change_note_add_all(const struct shop_changes *changes, struct strbuf *out)
 {
     const char *gap = "";
@@ -80,8 +98,12 @@ void change_note_add_all(const struct shop_changes *changes, struct strbuf *out)
         strbuf_adds(out, gap);
         change_note_add_what(kind, first, out);
         out->data[begin] = (char)toupper((unsigned char)out->data[begin]);
-        if (count > 1)
-            strbuf_addf(out, " (and %s more)", format_count((int64_t)count - 1).text);
+        if (count > 1) {
+            strbuf_addf(out, " (and %s more", format_count((int64_t)count - 1).text);
+            if (kind == CHANGE_NEW_TOPIC)
+                add_further_topics(changes, out);
+            strbuf_addc(out, ')');
+        }
         strbuf_addf(out, "; %s", change_note_repair(kind, first));
         gap = ". ";
     }

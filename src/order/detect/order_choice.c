@@ -535,10 +535,10 @@ bool order_choice_is_new_state(const struct order_fields *all, const struct orde
 /* ---- times ---- */
 
 /* Returns the time of an event with the best name for which `fits` is true, or NULL. */
-static const char *find_time(const struct order_fields *all,
-                             bool (*fits)(const struct order_field *f))
+static const struct order_field *find_time(const struct order_fields *all,
+                                           bool (*fits)(const struct order_field *f))
 {
-    const char *best = NULL;
+    const struct order_field *best = NULL;
     double best_score = 0;
 
     for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++) {
@@ -546,7 +546,7 @@ static const char *find_time(const struct order_fields *all,
 
         if (score > best_score &&
             score_by_name(all, f, ORDER_PATH_TIME) >= ORDER_NAMES_EVENT_TIME) {
-            best = f->path;
+            best = f;
             best_score = score;
         }
     }
@@ -564,14 +564,44 @@ static bool is_recent_column(const struct order_field *f)
     return strstr(f->path, "/after/") && f->recent * 2 >= f->count;
 }
 
-const char *order_choice_old_time(const struct order_fields *all)
+static bool agrees(const struct order_field *f)
 {
-    return find_time(all, is_often_old);
+    return (f->agreeing + f->old) * 10 >= f->count * 9;
+}
+
+static bool is_any_time(const struct order_field *f)
+{
+    return f->usable[ORDER_PATH_TIME] > 0;
+}
+
+/* It may be only one of the services that write to the topic. */
+bool order_choice_is_in_other_zone(const struct order_field *f)
+{
+    return f->hours_off > 0 && f->hours_off * 10 > f->count;
+}
+
+struct time_choice order_choice_time(const struct order_fields *all)
+{
+    struct time_choice c = {.lacks_timestamps = all->untimed * 20 > all->records};
+    const struct order_field *f;
+
+    if ((f = find_time(all, is_often_old)))
+        c.reason = TIME_IS_OLD;
+    else if (c.lacks_timestamps && (f = find_time(all, is_any_time)))
+        c.reason = TIME_IS_ALONE;
+    else if ((f = find_time(all, agrees)))
+        c.reason = TIME_AGREES;
+    c.path = f ? f->path : NULL;
+    if (!f || order_choice_is_in_other_zone(f))
+        c.in_other_zone = f ? f : find_time(all, order_choice_is_in_other_zone);
+    return c;
 }
 
 const char *order_choice_row_time(const struct order_fields *all)
 {
-    return find_time(all, is_recent_column);
+    const struct order_field *f = find_time(all, is_recent_column);
+
+    return f ? f->path : NULL;
 }
 
 struct order_choice order_choice_make(const struct order_fields *all, enum order_path path)

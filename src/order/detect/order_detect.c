@@ -8,6 +8,7 @@
 #include "base/json_writer.h"
 #include "base/mem.h"
 #include "base/stable_hash.h"
+#include "base/time_units.h"
 #include "base/utf8.h"
 #include "order/detect/field_proposal.h"
 #include "order/detect/order_choice.h"
@@ -21,15 +22,16 @@
 /* Notes every place in the records that has a text or a number, lets order_choice.c choose among
  * them, and writes the result as settings. */
 
-#define FIELDS_MAX    1000
-#define PLACES_MAX    5        /* that are named as possible ids */
-#define EXAMPLE_MAX   60       /* bytes */
-#define OLD_MS        86400000 /* more than a wrong time zone explains */
-#define RECENT_MS     300000
-#define BEFORE_MAX    80 /* bytes of the paths that come before that of the status */
-#define OTHERS_MAX    3  /* other statuses that are named */
-#define ELEMENTS_MAX  2  /* of an array, in which fields are looked for, */
-#define ELEMENT_DEPTH 5  /* and how many steps below it */
+#define FIELDS_MAX     1000
+#define PLACES_MAX     5        /* that are named as possible ids */
+#define EXAMPLE_MAX    60       /* bytes */
+#define OLD_MS         86400000 /* more than a wrong time zone explains */
+#define RECENT_MS      300000
+#define ZONE_HOURS_MAX 14
+#define BEFORE_MAX     80 /* bytes of the paths that come before that of the status */
+#define OTHERS_MAX     3  /* other statuses that are named */
+#define ELEMENTS_MAX   2  /* of an array, in which fields are looked for, */
+#define ELEMENT_DEPTH  5  /* and how many steps below it */
 
 /* What a value looks like that is no JSON object. */
 enum { LOOK_SCHEMA, LOOK_TEXT, LOOK_PROTOBUF, LOOK_BINARY, LOOKS_BY_BEGIN };
@@ -141,9 +143,22 @@ static void note_time(const struct order_detect *d, struct order_field *f,
                       const struct json_node *n)
 {
     int64_t time_ms = order_time_read(n->text, n->text_len);
+    int64_t later_ms, hours;
 
-    f->old += time_ms >= 0 && d->record_ms - time_ms > OLD_MS;
-    f->recent += time_ms >= 0 && llabs(d->record_ms - time_ms) < RECENT_MS;
+    if (time_ms < 0 || d->record_ms < ORDER_TIMESTAMP_MIN_MS)
+        return;
+    later_ms = time_ms - d->record_ms;
+    f->old += later_ms < -OLD_MS;
+    f->recent += llabs(later_ms) < RECENT_MS;
+    hours = (later_ms + (later_ms < 0 ? -HOUR_MS : HOUR_MS) / 2) / HOUR_MS;
+    if (llabs(later_ms - hours * HOUR_MS) > ORDER_TIMES_AGREE_MS || llabs(hours) > ZONE_HOURS_MAX)
+        return;
+    if (hours == 0) {
+        f->agreeing++;
+    } else {
+        f->hours_off++;
+        f->hours = (int)hours;
+    }
 }
 
 static void note_word(struct order_field *f, const struct json_node *n)
@@ -417,6 +432,7 @@ void order_detect_add(struct order_detect *d, const struct message *v)
     size_t look;
 
     d->seen.records++;
+    d->seen.untimed += v->timestamp_ms < ORDER_TIMESTAMP_MIN_MS;
     d->record_ms = v->timestamp_ms;
     if (!v->value) {
         d->nulls++;
@@ -537,7 +553,7 @@ void order_detect_guess(struct order_detect *d, const char *id, struct order_gue
         found[path] = path == ORDER_PATH_ID
                           ? d->seen.id
                           : order_choice_make(&d->seen, (enum order_path)path).best;
-    guess->old_time = order_choice_old_time(&d->seen);
+    guess->time = order_choice_time(&d->seen);
     guess->row_time = order_choice_row_time(&d->seen);
     for (int path = 0; path < ORDER_PATH_DETECTED; path++) {
         const struct order_field *other =
@@ -582,6 +598,16 @@ static void add_path(const struct order_field *f, struct strbuf *out)
 
     order_path_add(&path, f->path);
     printable_add(out, strbuf_text(&path), path.len, SIZE_MAX);
+}
+
+void order_detect_add_zone_hint(const struct order_field *time, struct strbuf *out)
+{
+    int hours = abs(time->hours);
+
+    strbuf_addf(out, "in %zu of %zu records, the time at ", time->hours_off, time->count);
+    add_path(time, out);
+    strbuf_addf(out, " is %d hour%s %s than Kafka's timestamp, so its time zone may be wrong",
+                hours, PLURAL_S(hours), time->hours > 0 ? "later" : "earlier");
 }
 
 /* What order.id_path and its like look for. */
@@ -684,6 +710,11 @@ static void add_setting(const struct order_detect *d, enum order_path path, stru
     strbuf_addc(yaml, '\n');
     if (path == ORDER_PATH_STATUS)
         add_other_statuses(d, &c, later, yaml);
+    if (path == ORDER_PATH_TIME && order_choice_is_in_other_zone(c.best)) {
+        strbuf_adds(yaml, "  # Warning: ");
+        order_detect_add_zone_hint(c.best, yaml);
+        strbuf_addc(yaml, '\n');
+    }
     if (path == ORDER_PATH_TOTAL)
         add_unit(d, c.best, yaml);
 }

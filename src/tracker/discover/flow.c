@@ -159,11 +159,28 @@ static struct found_topic *next_topic(const struct discovery *d)
     return best;
 }
 
+/* The payments seem to come a little before their orders, although the group "payment" reads the
+ * orders, and no group that is named after the orders reads the payments. */
+static bool has_slow_clock(const struct discovery *d, const struct found_topic *t)
+{
+    return t->delay_ms < 0 && t->delay_ms >= -FOUND_SKEW_MS && feeds(d, d->start, t) &&
+           !feeds(d, t, d->start);
+}
+
+static void measure_delay(struct discovery *d, struct found_topic *t)
+{
+    t->delay_ms = found_flow_delay_ms(&d->flow, d->start, t);
+    if (!has_slow_clock(d, t))
+        return;
+    found_flow_follow(&d->flow, d->start, t);
+    t->delay_ms = found_flow_delay_ms(&d->flow, d->start, t);
+}
+
 static void rank_topics(struct discovery *d)
 {
     for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
         if (discovery_has_orders(t))
-            t->delay_ms = found_flow_delay_ms(&d->flow, d->start, t);
+            measure_delay(d, t);
     for (struct found_topic *t; (t = next_topic(d));) {
         *array_add(&d->ranked) = t;
         t->rank = d->ranked.count;
@@ -238,6 +255,46 @@ static void drop_other_total(const struct discovery *d, struct found_topic *t)
     t->paths[ORDER_PATH_TOTAL] = t->paths[ORDER_PATH_CURRENCY] = "";
 }
 
+/* ---- clocks ---- */
+
+bool discovery_lacks_time(const struct found_topic *t)
+{
+    return t->guess.time.lacks_timestamps && !*t->paths[ORDER_PATH_TIME] &&
+           t->guess.format != ORDER_BUILTIN;
+}
+
+/* Steps that run side by side, such as paying and reserving, follow the same topic. Orders begin on
+ * the start even if some clock has said otherwise. */
+static const struct found_topic *find_cause(const struct discovery *d, const struct found_topic *t)
+{
+    for (size_t i = t->rank - 1; i-- > 0;) {
+        const struct found_topic *earlier = d->ranked.items[i];
+
+        if (earlier->silence != SILENCE_NONE)
+            continue;
+        if (earlier == d->start || found_flow_always_precedes(&d->flow, earlier, t))
+            return earlier;
+    }
+    return NULL;
+}
+
+/* In an import, the events of an earlier topic that has no time would all be the latest ones. */
+static void drop_lone_time(const struct discovery *d, struct found_topic *t)
+{
+    for (size_t i = 0; i + 1 < t->rank && t->guess.time.reason == TIME_AGREES; i++) {
+        const struct found_topic *earlier = d->ranked.items[i];
+
+        if (earlier->silence != SILENCE_NONE || earlier->model ||
+            earlier->guess.format == ORDER_BUILTIN || *earlier->paths[ORDER_PATH_TIME])
+            continue;
+        t->paths[ORDER_PATH_TIME] = "";
+        t->untimed = earlier;
+        return;
+    }
+}
+
+/* ---- all ---- */
+
 void discovery_judge_flow(struct discovery *d, int64_t now_ms)
 {
     found_flow_gather(&d->flow);
@@ -246,6 +303,9 @@ void discovery_judge_flow(struct discovery *d, int64_t now_ms)
         (*t)->silence = silence_of(d, *t);
         drop_other_total(d, *t);
         drop_idle_part(*t);
+        drop_lone_time(d, *t);
+        if ((*t)->silence == SILENCE_NONE)
+            (*t)->follows = find_cause(d, *t);
     }
     found_flow_count(&d->flow, d->start, now_ms);
 }

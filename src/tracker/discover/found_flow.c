@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "order/order_text.h"
 #include "tracker/discover/found.h"
 
 #define STEPS_MAX 300 /* with more, a status path leads to free text */
@@ -53,6 +54,17 @@ static struct found_step *step_of(struct found_flow *f, struct found_topic *t, c
     return s;
 }
 
+/* As the monitor has it with trace.tolerate_skew. */
+static int64_t time_of(const struct message *m, const struct order_facts *facts)
+{
+    if (facts->time_ms <= 0)
+        return m->timestamp_ms;
+    if (m->timestamp_ms < ORDER_TIMESTAMP_MIN_MS)
+        return facts->time_ms;
+    return m->timestamp_ms - facts->time_ms > ORDER_TIMES_AGREE_MS ? facts->time_ms
+                                                                   : m->timestamp_ms;
+}
+
 void found_flow_add(struct found_flow *f, struct found_topic *t, const struct message *m,
                     const struct order_facts *facts, bool is_waiting, const char **kinds)
 {
@@ -67,7 +79,7 @@ void found_flow_add(struct found_flow *f, struct found_topic *t, const struct me
         .step = step,
         .is_waiting = is_waiting,
         .kinds = kinds,
-        .time_ms = facts->time_ms > 0 ? MIN(facts->time_ms, m->timestamp_ms) : m->timestamp_ms,
+        .time_ms = time_of(m, facts),
         .partition = m->partition,
         .offset = m->offset,
         .id = keep(f, facts->id),
@@ -156,6 +168,34 @@ static const struct found_event *first_on(const struct found_order *o, const str
         if (e->step->topic == t)
             return e;
     return NULL;
+}
+
+void found_flow_follow(struct found_flow *f, const struct found_topic *from,
+                       const struct found_topic *to)
+{
+    ARRAY_EACH (o, &f->orders) {
+        const struct found_event *cause = first_on(o, from);
+
+        for (struct found_event *e = o->begin; cause && e < cause; e++)
+            if (e->step->topic == to && cause->time_ms - e->time_ms <= FOUND_SKEW_MS)
+                e->time_ms = cause->time_ms + 1;
+        qsort(o->begin, (size_t)(o->end - o->begin), sizeof(*o->begin), compare_events);
+    }
+}
+
+bool found_flow_always_precedes(const struct found_flow *f, const struct found_topic *from,
+                                const struct found_topic *to)
+{
+    size_t arrived = 0, both = 0, reversed = 0;
+
+    ARRAY_EACH (o, &f->orders) {
+        const struct found_event *a = first_on(o, from), *b = first_on(o, to);
+
+        arrived += b != NULL;
+        both += a && b;
+        reversed += a && b && b->time_ms < a->time_ms;
+    }
+    return both * 2 > arrived && reversed * 20 <= both;
 }
 
 int64_t found_flow_delay_ms(const struct found_flow *f, const struct found_topic *from,

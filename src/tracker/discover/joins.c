@@ -127,5 +127,7 @@ void discovery_join_empty_outcomes(struct discovery *d)
         t->ignores_key = model->ignores_key;
         for (int i = 0; i < ORDER_PATH_COUNT; i++)
             t->paths[i] = i == ORDER_PATH_ID && *t->match.field->path == '/' ? model->paths[i] : "";
+        t->paths[ORDER_PATH_TIME] = model->paths[ORDER_PATH_TIME];
+        t->guess.time.reason = model->guess.time.reason;
     }
 }

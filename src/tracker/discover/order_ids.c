@@ -14,6 +14,7 @@
 #include "base/mem.h"
 #include "base/strbuf.h"
 #include "order/detect/order_detect.h"
+#include "order/order_text.h"
 
 #define CLOCK_SKEW_MS 1000  /* between the machines of one company */
 #define AT_ONCE_MS    60000 /* a service that answers within this time has read the order */
@@ -160,6 +161,8 @@ static enum match_timing judge_timing(const struct tally *t)
     int64_t orders_ms = t->last_order_ms - t->first_order_ms;
     int64_t span_ms = MAX(orders_ms, t->last_ms - t->first_ms);
 
+    if (t->first_ms < ORDER_TIMESTAMP_MIN_MS) /* the records have no times that could object */
+        return TIMING_PLAUSIBLE;
     if (t->distinct < ENOUGH_IDS || t->spread_ms * SPREAD_RANDOM < span_ms ||
         t->spread_ms < AT_ONCE_MS || orders_ms * SNAPSHOT_FACTOR < t->spread_ms)
         return TIMING_PLAUSIBLE;

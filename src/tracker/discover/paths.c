@@ -79,9 +79,7 @@ static void set_paths(struct discovery *d, struct found_topic *t, const struct s
     const char *id = t->match.field->path;
     const char *pointers[ORDER_PATH_COUNT] = {
         [ORDER_PATH_ID] = t->request || (*id != '/' && !t->part) ? NULL : id,
-        /* Otherwise the times of Kafka's records are better: they are comparable across
-         * services. */
-        [ORDER_PATH_TIME] = g->old_time,
+        [ORDER_PATH_TIME] = g->time.path,
         [ORDER_PATH_CUSTOMER] = g->paths[ORDER_PATH_CUSTOMER],
         [ORDER_PATH_TOTAL] = g->paths[ORDER_PATH_TOTAL],
         [ORDER_PATH_CURRENCY] = g->paths[ORDER_PATH_CURRENCY],
@@ -144,8 +142,10 @@ void discovery_choose_paths(struct discovery *d)
         if (!has_number && !t->request)
             own = discovery_find_number(t, false);
         has_number |= own != NULL;
-        if (!t->guess.old_time && is_snapshot(&t->sample))
-            t->guess.old_time = t->guess.row_time;
+        if (t->guess.time.reason != TIME_IS_OLD && t->guess.row_time && is_snapshot(&t->sample)) {
+            t->guess.time.path = t->guess.row_time;
+            t->guess.time.reason = TIME_IS_OLD;
+        }
         t->ignores_zeros = !t->request && pads_differently(d, t->match.field);
         t->ignores_key = has_foreign_key(t);
         set_paths(d, t, own);

@@ -140,8 +140,15 @@ static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
 /* Appends the comment at the end of the line of a path, if it has one. */
 static void add_evidence(struct strbuf *out, const struct found_topic *t, enum order_path path)
 {
+    static const char *const times[] = {
+        [TIME_UNUSED] = "",
+        [TIME_IS_OLD] = "  # some events are much older than their records",
+        [TIME_IS_ALONE] = "  # Kafka has no timestamps for these records",
+        [TIME_AGREES] = "  # it agrees with Kafka's timestamps",
+    };
+
     if (path == ORDER_PATH_TIME)
-        strbuf_adds(out, "  # some events are much older than their records");
+        strbuf_adds(out, times[t->model ? TIME_UNUSED : t->guess.time.reason]);
     else if (path == ORDER_PATH_NUMBER)
         strbuf_adds(out, "  # each order has one, and can be found by it");
     else if (path == ORDER_PATH_PART && t->part_count > 0)
@@ -183,6 +190,26 @@ static void add_paths(struct strbuf *yaml, const struct found_topic *t)
         add_setting(yaml, 6, "minor_units", g->minor_units);
     if (g->may_be_in_cents)
         strbuf_adds(yaml, "      # " ORDER_CENTS_HINT "\n");
+}
+
+static void add_time_doubts(struct strbuf *yaml, const struct found_topic *t)
+{
+    LOCAL_STRBUF text = {0};
+
+    if (t->guess.time.in_other_zone) {
+        strbuf_adds(&text, "Note that ");
+        order_detect_add_zone_hint(t->guess.time.in_other_zone, &text);
+        strbuf_addc(&text, '.');
+    } else if (discovery_lacks_time(t)) {
+        strbuf_adds(
+            &text,
+            "Kafka has no timestamps for these records, and no time of the event was "
+            "recognized. Without a time_path, an event gets the time at which the trace reads it.");
+    } else if (t->untimed && !t->model) {
+        strbuf_addf(&text, "No time_path is set, because the earlier topic %s has none.",
+                    t->untimed->name);
+    }
+    add_comment(yaml, 6, strbuf_text(&text));
 }
 
 static void add_step_evidence(struct strbuf *text, const struct found_step *s)
@@ -262,6 +289,9 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
     }
     if (order_kind_has_paths(t->guess.format))
         add_paths(yaml, t);
+    add_time_doubts(yaml, t);
+    if (t->follows)
+        add_setting(yaml, 6, "follows", t->follows->name);
     if (t->ignores_zeros)
         strbuf_adds(
             yaml,
@@ -649,9 +679,11 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
     add_comment(yaml, 0,
                 "The monitor warns when orders stop coming, or fail far more often than usual.");
     add_setting(yaml, 0, "monitor.incidents", "warn");
-    strbuf_adds(yaml, "trace:\n"
-                      "  endings: guessed  # check them with monitor --routes\n"
-                      "  topics:\n");
+    strbuf_adds(yaml,
+                "trace:\n"
+                "  endings: guessed  # check them with monitor --routes\n"
+                "  tolerate_skew: true  # with \"follows\", this allows for clocks that differ\n"
+                "  topics:\n");
     ARRAY_EACH (t, &d->ranked)
         add_order_topic(yaml, d, *t);
     add_copy_topics(yaml, d, TOPIC_RETRY, "retry_topics");

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "tracker/discover/report.h"
+#include "tracker/discover/stages.h"
 
 #define NAMES_MAX      6 /* in one line */
 #define EXAMPLE_EVENTS 12
@@ -111,6 +112,18 @@ void discovery_tell_omissions(const struct discovery *d, struct strbuf *out)
         if ((*t)->with_several > 0)
             list_add(&list, (*t)->name);
     list_end(&list, out, "Some records have several orders, and only the first is followed: ", "");
+    ARRAY_EACH (t, &d->ranked)
+        if (discovery_lacks_time(*t))
+            list_add(&list, (*t)->name);
+    list_end(&list, out, "Kafka has no timestamps for the records of ",
+             ". Set time_path for these topics.");
+    ARRAY_EACH (t, &d->ranked)
+        if ((*t)->guess.time.in_other_zone)
+            list_add(&list, (*t)->name);
+    list_end(&list, out,
+             "The events' times differ by whole hours from Kafka's timestamps, as with a wrong "
+             "time zone: ",
+             "");
     for (const struct found_topic *t = d->topics; t < end; t++)
         if (t->family == t)
             list_add(&list, t->name);

@@ -115,6 +115,8 @@ void traced_topics_write(struct traced_topics *all, struct trace_env *env)
             list[i].has_guessed_endings =
                 t->role == TOPIC_ORDERS && all->settings->has_guessed_endings;
             list[i].sets_no_status = !set->sets_status;
+            list[i].follows = *set->follows ? set->follows : NULL;
+            list[i].tolerates_skew = t->role == TOPIC_ORDERS && all->settings->tolerates_skew;
         }
         if (t->role == TOPIC_ORDERS) {
             list[i].has_confirmed =

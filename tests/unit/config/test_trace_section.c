@@ -13,11 +13,13 @@ static const char shop[] =
     ORDERS "      id_path: orderId\n"
            "      total_in_cents: true\n"
            "      final: [DONE, 'a, b']\n"
-           "    payments: {format: bytes, status: paid, final: [], sets_status: false}\n"
+           "    payments: {format: bytes, status: paid, final: [], sets_status: false,\n"
+           "      follows: orders}\n"
            "  retry_topics:\n"
            "    again:\n"
            "  dead_letter_topics:\n"
            "    payments-dlt: {source: payments, service: shipping}\n"
+           "  tolerate_skew: true\n"
            "  empty_topics: [returns]\n"
            "  ignore_groups: [console-*, 'a,b', 'old[1]']\n"
            "  groups: console-mine, streams\n";
@@ -55,6 +57,8 @@ static void assert_is_the_shop(const struct config *cfg)
     assert_int_equal(t[1].format, ORDER_BYTES);
     assert_string_equal(t[1].paths[ORDER_PATH_ID], "");
     assert_string_equal(t[1].status, "paid");
+    assert_string_equal(t[1].follows, "orders");
+    assert_true(cfg->trace.tolerates_skew);
     assert_int_equal(t[2].role, TOPIC_RETRY);
     assert_string_equal(t[2].source, "");
     assert_int_equal(t[3].role, TOPIC_DEAD_LETTER);

@@ -40,12 +40,20 @@ static uint64_t hash_of_topics(const struct catalog *c)
     return sum;
 }
 
+/* Returns 30 bits for the rules by which the events of a topic are sorted. */
+static int64_t hash_of_sorting(const struct topic *topic)
+{
+    const struct topic_rules *rules = topic ? topic_rules_of(topic) : NULL;
+
+    return rules ? (int64_t)(add_text(rules->tolerates_skew, rules->follows) >> 34) : 0;
+}
+
 /* All that the derived rows take from a status. */
 static int64_t meaning_of(const struct status *status)
 {
-    return 16 * (int64_t)status_number(status->step) + (status->is_attempt ? 8 : 0) +
-           (status->ending == ENDING_FAILED ? 4 : 0) + (status->is_final ? 2 : 0) +
-           status_is_on_routes(status);
+    return (hash_of_sorting(status->topic) << 32) + 16 * (int64_t)status_number(status->step) +
+           (status->is_attempt ? 8 : 0) + (status->ending == ENDING_FAILED ? 4 : 0) +
+           (status->is_final ? 2 : 0) + status_is_on_routes(status);
 }
 
 static uint64_t hash_of_statuses(const struct catalog *c)

@@ -213,8 +213,9 @@ TEST(a_new_topic_is_named_until_the_settings_of_the_monitor_ignore_it)
     LOCAL_STRBUF lines = {0};
 
     SHOP_TOPICS({.name = "pay", .new_topics = found, .new_topic_count = 2});
-    assert_has(changed(), "The new topic pay.v2 is named like pay, but is not traced (and 1 more); "
-                          "add it to trace.topics");
+    assert_has(changed(),
+               "The new topic pay.v2 is named like pay, but is not traced (and 1 more: refunds); "
+               "add it to trace.topics");
     strbuf_adds(&lines, shop.journal.data);
     trace_names_split(&settings.ignore_topics, "pay.*");
     shop_read(lines.data, &(struct store_options){.trace = &settings});

@@ -739,3 +739,25 @@ TEST(a_number_with_two_keys_and_two_customers_gets_a_warning)
     assert_false(warns_of_shared_ids("fr", "de"));
     assert_false(warns_of_shared_ids("de", "fr"));
 }
+
+TEST(a_time_that_is_whole_hours_away_from_its_record_gets_a_warning)
+{
+    static const char value[] = "{\"orderId\":7,\"occurredAt\":1700000000000}";
+    static const struct {
+        int64_t late_s;
+        bool warns;
+    } cases[] = {{5 * 3600 + 2, true}, {5 * 3600 + 600, false}, {2, false}, {48 * 3600, false}};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        const struct message m = {.value = value,
+                                  .value_len = strlen(value),
+                                  .timestamp_ms = (1700000000 + cases[i].late_s) * 1000};
+        struct order_detect *d = order_detect_new();
+        LOCAL_STRBUF yaml = {0};
+
+        order_detect_add(d, &m);
+        report(d, &yaml);
+        assert_int_equal(strstr(yaml.data, "time zone may be wrong") != NULL, cases[i].warns);
+        assert_true(!cases[i].warns || strstr(yaml.data, "occurredAt is 5 hours earlier"));
+    }
+}

@@ -925,6 +925,103 @@ TEST(a_snapshot_has_the_times_of_its_rows_and_op_is_no_status)
     assert_setting("status_path", "");
 }
 
+#define NO_TIMESTAMP INT64_MIN
+
+/* Adds an event of each order, `delay_ms` after its beginning. Its record is `late_ms` newer. */
+static void add_timed(const char *name, const char *field, int64_t delay_ms, int64_t late_ms)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        int64_t own_ms = time_of(n) + delay_ms;
+
+        add(name, late_ms == NO_TIMESTAMP ? -1 : own_ms + late_ms, "{'orderId':%d,'%s':%lld}", n,
+            field, (long long)own_ms);
+    }
+}
+
+TEST(the_time_of_an_event_is_taken_if_it_agrees_with_the_records)
+{
+    add_timed("orders", "occurredAt", 0, 20);
+    add_timed("payments", "timestamp", 1000, 30000);
+    add_timed("parcels", "occurredAt", 50000, 10 * MINUTE_MS);
+    assert_setting("time_path", "orders=occurredAt payments=timestamp");
+    assert_says("tolerate_skew: true");
+}
+
+TEST(the_time_of_the_order_is_not_taken_and_then_neither_is_that_of_later_topics)
+{
+    add_timed("orders", "createdAt", 0, 20);
+    add_timed("payments", "occurredAt", 1000, 20);
+    assert_setting("time_path", "");
+    assert_says("the earlier topic orders has none");
+}
+
+TEST(a_time_that_all_events_of_an_order_have_is_not_taken_whatever_its_name_is)
+{
+    for (int n = 2; n < ORDERS; n++)
+        add("orders", time_of(n / 2) + n % 2, "{'orderId':%d,'status':'%s','timestamp':%lld}",
+            n / 2, n % 2 ? "paid" : "created", (long long)time_of(n / 2));
+    assert_setting("time_path", "");
+}
+
+TEST(without_timestamps_the_own_times_count_and_put_the_topics_in_order)
+{
+    add_timed("orders", "occurredAt", 0, NO_TIMESTAMP);
+    add_timed("parcels", "occurredAt", 9000, NO_TIMESTAMP);
+    add_timed("payments", "occurredAt", 1000, 20);
+    assert_setting("time_path", "orders=occurredAt payments=occurredAt parcels=occurredAt");
+}
+
+TEST(a_later_topic_without_timestamps_is_not_left_out_for_its_times)
+{
+    add_timed("orders", "occurredAt", 0, 20);
+    add_timed("payments", "occurredAt", 1000, NO_TIMESTAMP);
+    add_timed("parcels", "occurredAt", 9000, 20);
+    assert_setting("follows", "payments=orders parcels=payments");
+}
+
+TEST(records_without_any_time_are_mentioned)
+{
+    add_timed("orders", "createdAt", 0, NO_TIMESTAMP);
+    assert_setting("time_path", "");
+    assert_says("Kafka has no timestamps for these records");
+    assert_summary("Kafka has no timestamps for the records of orders.");
+}
+
+TEST(times_that_are_whole_hours_off_are_mentioned_and_not_taken)
+{
+    add_timed("orders", "occurredAt", 0, 20);
+    add_timed("payments", "occurredAt", 120 * MINUTE_MS, -120 * MINUTE_MS + 900);
+    assert_setting("time_path", "orders=occurredAt");
+    assert_says("in 200 of 200 records, the time at occurredAt is 2 hours later");
+    assert_summary("as with a wrong time zone: payments\n");
+}
+
+TEST(a_topic_follows_the_last_one_that_always_comes_before_it)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add_order("orders", n, 0);
+        add("payments", time_of(n) + 100 + any(900), "{'orderId':%d}", n);
+        add("stock", time_of(n) + 300 + any(900), "{'orderId':%d}", n);
+        if (n % 5 == 0)
+            add("reviews", time_of(n) + 2000, "{'orderId':%d}", n);
+        add("parcels", time_of(n) + 3000, "{'orderId':%d}", n);
+    }
+    assert_setting("follows", "payments=orders stock=orders reviews=stock parcels=stock");
+}
+
+TEST(a_topic_that_seems_to_precede_the_orders_follows_them_if_its_service_reads_them)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add_order("orders", n, 0);
+        add("checkouts", time_of(n) - 3000, "{'orderId':%d}", n);
+        add("payments", time_of(n) - 2000, "{'orderId':%d}", n);
+    }
+    add_group("payment-service", "orders", ORDERS, CLUSTER_GROUP_ACTIVE);
+    add_group("checkout-service", "orders", ORDERS, CLUSTER_GROUP_ACTIVE);
+    add_group("order-service", "checkouts", ORDERS, CLUSTER_GROUP_ACTIVE);
+    assert_setting("follows", "orders=checkouts payments=orders");
+}
+
 TEST(the_empty_topics_that_are_left_out_are_listed_for_the_trace)
 {
     add_orders(ORDERS);

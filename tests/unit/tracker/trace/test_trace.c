@@ -597,6 +597,14 @@ TEST(a_restart_neither_forgets_a_new_topic_nor_misses_one)
     assert_null(strstr(last_line("trace.topics"), "new_topics"));
 }
 
+TEST(the_list_of_topics_has_the_settings_about_clocks)
+{
+    w.settings.tolerates_skew = true;
+    mem_replace(&w.settings.topics[0].follows, "carts");
+    run(SOON_MS);
+    assert_last_has("trace.topics", "\"follows\":\"carts\",\"tolerate_skew\":true");
+}
+
 TEST(a_topic_without_confirmed_statuses_of_its_own_is_listed_with_those_of_the_others)
 {
     struct confirmed_statuses *entry = array_add(&w.settings.confirmed);

@@ -1,0 +1,98 @@
+/* How a trace allows for clocks that differ. test_story.c has the rules without these settings. */
+
+#include <string.h>
+
+#include "support/test.h"
+#include "support/traced_shop.h"
+
+EACH_TEST(shop_begin, shop_end)
+
+static void set_topics(bool tolerates_skew, bool follows)
+{
+    shop.now_ms += 1;
+    /* By their names, the effects come before their causes. */
+    SHOP_TOPICS(
+        {.name = "sales", .tolerates_skew = tolerates_skew},
+        {.name = "payments", .tolerates_skew = tolerates_skew, .follows = follows ? "sales" : NULL},
+        {.name = "labels",
+         .tolerates_skew = tolerates_skew,
+         .follows = follows ? "payments" : NULL});
+}
+
+TEST(an_own_time_that_agrees_with_its_record_gives_way_only_with_the_setting)
+{
+    set_topics(false, false);
+    RECORD("payments", "1", "paid", .ago_ms = SECONDS(9), .own_ago_ms = SECONDS(9));
+    RECORD("sales", "1", "confirmed", .ago_ms = SECONDS(8), .own_ago_ms = SECONDS(68));
+    assert_has(shop_headline("1"), "Last seen: paid");
+    set_topics(true, false);
+    assert_has(shop_headline("1"), "Last seen: confirmed 8 s ago");
+}
+
+TEST(an_event_that_comes_late_or_has_no_timestamp_keeps_its_own_time)
+{
+    set_topics(true, true);
+    RECORD("labels", "late", "packed", .ago_ms = SECONDS(30));
+    RECORD("payments", "late", "paid", .own_ago_ms = SECONDS(61));
+    assert_has(shop_headline("late"), "Last seen: packed");
+    RECORD("sales", "untimed", "created", .own_ago_ms = SECONDS(40), .lacks_timestamp = true);
+    assert_has(shop_headline("untimed"), "Last seen: created 40 s ago");
+}
+
+TEST(an_event_is_after_the_first_one_of_the_topic_that_it_follows_within_ten_seconds)
+{
+    set_topics(true, true);
+    RECORD("sales", "1", "created", .ago_ms = SECONDS(20));
+    RECORD("payments", "1", "paid", .ago_ms = SECONDS(24));
+    assert_has(shop_headline("1"), "Last seen: paid");
+    RECORD("labels", "1", "packed", .ago_ms = SECONDS(22));
+    assert_has(shop_headline("1"), "Last seen: packed");
+    RECORD("sales", "1", "confirmed", .ago_ms = SECONDS(19));
+    assert_has(shop_headline("1"), "Last seen: confirmed");
+
+    RECORD("sales", "2", "edited by hand", .ago_ms = SECONDS(20));
+    RECORD("payments", "2", "paid", .ago_ms = SECONDS(31));
+    RECORD("sales", "3", "created", .own_ago_ms = SECONDS(20), .lacks_timestamp = true);
+    RECORD("payments", "3", "paid", .ago_ms = SECONDS(20));
+    assert_lacks(shop_headline("2"), "Last seen: paid");
+    assert_has(shop_headline("3"), "Last seen: paid");
+}
+
+static int64_t count_orders(const char *status)
+{
+    const struct order_summary *all;
+
+    shop_take();
+    all = &store_answers(shop.stored.store)->orders;
+    for (int i = 0; i < all->status_count; i++)
+        if (strcmp(all->statuses[i].name, status) == 0)
+            return all->statuses[i].orders;
+    return 0;
+}
+
+TEST(a_new_setting_sorts_the_stored_orders_again)
+{
+    set_topics(false, false);
+    RECORD("sales", "1", "created", .ago_ms = SECONDS(20));
+    RECORD("payments", "1", "paid", .ago_ms = SECONDS(25));
+    assert_int_equal(count_orders("created"), 1);
+    set_topics(false, true);
+    assert_int_equal(count_orders("created"), 0);
+    assert_int_equal(count_orders("paid"), 1);
+}
+
+TEST(in_one_partition_the_offsets_decide_within_ten_seconds)
+{
+    set_topics(true, false);
+    RECORD("sales", "1", "created", .ago_ms = SECONDS(20));
+    RECORD("sales", "1", "paid", .ago_ms = SECONDS(29));
+    assert_has(shop_headline("1"), "Last seen: paid");
+}
+
+TEST(topics_that_follow_each_other_in_a_circle_still_give_a_status)
+{
+    SHOP_TOPICS({.name = "sales", .follows = "payments"}, {.name = "payments", .follows = "sales"});
+    RECORD("sales", "1", "created", .ago_ms = SECONDS(20));
+    RECORD("payments", "1", "paid", .ago_ms = SECONDS(21));
+    assert_has(shop_headline("1"), "Last seen: ");
+}
