@@ -10,6 +10,7 @@
 #include "base/standard.h"
 #include "base/stop.h"
 #include "base/time_units.h"
+#include "monitor/health/held_back.h"
 #include "text/format.h"
 #include "text/plural.h"
 #include "trace_hint.h"
@@ -80,8 +81,12 @@ static void report_waiting(const struct figures *f)
 {
     struct text_buffer since =
         figures_moment(f, f->services ? f->services->known_until_ms : 0, TO_MINUTES);
+    LOCAL_STRBUF held = {0};
 
-    if (f->services && (f->state == FLOW_STOPPED || f->state == FLOW_GONE))
+    held_back_add_doubt(f, &held);
+    if (held.len > 0)
+        fprintf(stderr, "monitor: %s\n", held.data);
+    else if (f->services && (f->state == FLOW_STOPPED || f->state == FLOW_GONE))
         fprintf(stderr,
                 "monitor: the tracker of the trace does not run, and has seen nothing since %s: "
                 "orders may be further than shown\n",

@@ -6,6 +6,7 @@
 
 #include "base/log.h"
 #include "record/log_event.h"
+#include "record/open_transaction.h"
 
 /* The monitor's reader of tracker.log. */
 
@@ -66,6 +67,7 @@ struct log_metrics {
     int64_t lanes_blocked;
     int64_t dlq_pending;
     struct processor_metrics processor;
+    struct open_transaction open_transaction;
     struct {
         int32_t partition;
         int64_t offset;
@@ -83,6 +85,9 @@ bool log_line_is_count(const struct log_line *line);
 
 /* Reads the metrics from the metadata of an EVENT_TRACKER_METRICS line. */
 void log_line_metrics(const struct log_line *line, struct log_metrics *m);
+
+/* Returns the part of the lag that the tracker could read, or -1 if the lag is unknown. */
+int64_t log_metrics_readable_lag(const struct log_metrics *m);
 
 /* Writes the line for the monitor's list: message, error, and the metadata as name=value, without
  * arrays and objects; of the metrics only a few. At most `cap` - 1 bytes and a NUL. */

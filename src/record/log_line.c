@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "base/json_doc.h"
 #include "base/rfc3339.h"
@@ -136,6 +137,7 @@ void log_line_metrics(const struct log_line *line, struct log_metrics *m)
     m->processor.p99 = rounded_or_unknown(times, "p99");
     m->processor.is_unavailable =
         cJSON_IsTrue(json_doc_get(line->metadata, "processor_unavailable"));
+    open_transaction_read(&m->open_transaction, line->metadata);
     m->has_no_partition = cJSON_IsArray(partitions) && !partitions->child;
     m->assigned = cJSON_GetArraySize(partitions);
     m->topic_partitions = rounded_or_unknown(line->metadata, "topic_partitions");
@@ -145,6 +147,14 @@ void log_line_metrics(const struct log_line *line, struct log_metrics *m)
     {
         read_partition(m, partition);
     }
+}
+
+/* The lag of a trace, which has no list of partitions, leaves the hidden records out itself. */
+int64_t log_metrics_readable_lag(const struct log_metrics *m)
+{
+    if (m->lag <= 0 || m->assigned == 0)
+        return m->lag;
+    return MAX(m->lag - m->open_transaction.records, 0);
 }
 
 static void add_value(struct strbuf *out, const cJSON *item)

@@ -17,7 +17,7 @@
 /* The lag in one metrics line of the log. */
 struct lag_reading {
     int64_t at_ms;
-    int64_t lag;
+    int64_t lag;     /* without what an open transaction hides */
     int64_t offsets; /* sum over the partitions: it grows while the tracker advances */
 };
 
@@ -64,3 +64,7 @@ struct tracker_log {
 
 /* Takes the next line of the log. `summary` is what log_line_summary makes of it. */
 void tracker_log_take(struct tracker_log *log, const struct log_line *line, const char *summary);
+
+/* Returns since when an open transaction has hidden records, if that has lasted for
+ * OPEN_TRANSACTION_NOTE_MS by the last metrics of this run. Otherwise 0. */
+int64_t tracker_log_held_since(const struct tracker_log *log);

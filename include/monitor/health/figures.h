@@ -130,6 +130,7 @@ enum trend { TREND_UNKNOWN, TREND_STEADY, TREND_DRAINING, TREND_GROWING };
 
 struct figure_lag {
     int64_t messages;
+    int64_t hidden;        /* so many of them are behind an open transaction */
     int64_t max_partition; /* the one with the largest lag; -1: none, or unknown */
     int64_t max_messages;  /* its lag */
     int64_t age_ms;        /* of the metrics line that has the lag */

@@ -20,6 +20,6 @@ void miss_report_matches(const struct search *s, int (*offset_at)(int64_t ms), s
 /* Writes the same as members of an object. */
 void miss_report_put_matches(struct json_writer *w, const struct search *s);
 
-/* Writes the members of the page's answer. The text begins with the `holes`. */
-void miss_report_put(struct json_writer *w, const struct search *s, const struct holes *holes,
+/* Writes the members of the page's answer. The text begins with `doubts`, which are whole lines. */
+void miss_report_put(struct json_writer *w, const struct search *s, const char *doubts,
                      int (*offset_at)(int64_t ms));

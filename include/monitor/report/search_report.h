@@ -13,9 +13,10 @@
 void search_report_text(const struct search *s, int width, int64_t now_ms,
                         int (*offset_at)(int64_t ms), struct strbuf *out);
 
-/* One JSON object for the page: the order, or else the related orders, or else the similar ids with
- * the `holes` of the history. It has the messages themselves only with `shows_messages`. */
-void search_report_object(const struct search *s, const struct holes *holes, bool shows_messages,
+/* One JSON object for the page: the order, or else the related orders, or else the similar ids.
+ * `doubts` are whole lines about what the journals may lack. It has the messages themselves only
+ * with `shows_messages`. */
+void search_report_object(const struct search *s, const char *doubts, bool shows_messages,
                           int64_t now_ms, int (*offset_at)(int64_t ms), struct strbuf *out);
 
 /* The journal lines of the order. */

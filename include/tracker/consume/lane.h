@@ -86,6 +86,12 @@ struct lane {
     struct same_log same_log;
     struct slots slots;
     bool is_parking_logged; /* that there are records in SLOT_PARKED */
+
+    /* For metrics_watch_ends. */
+    bool was_idle; /* since its last look, the source had nothing after the readable end */
+    int64_t
+        held_ms; /* since when Kafka has had records behind that end, monotonic; 0: it has none */
+    int64_t held_at; /* that end */
 };
 
 /* What the tracker counts, for the metrics in the log (tracker/consume/metrics.c). Times are

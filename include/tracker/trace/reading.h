@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #include "record/checkpoint.h"
+#include "record/open_transaction.h"
 #include "tracker/trace/trace_env.h"
 
 /* How far a trace has read one partition. Each record gets exactly one line, whatever happens to
@@ -20,8 +21,6 @@
  *   COMPARING --it is newer--> RUNNING from the start, in a new epoch
  *   RUNNING --CLUSTER_READ_DOUBT--> CHECKING
  *   any --an error, or reading_pause--> WAITING, for offsets that were asked for after that */
-
-#define READING_HELD_MS 4000 /* transactions that end sooner are no news */
 
 enum reading_state { READING_WAITING, READING_CHECKING, READING_COMPARING, READING_RUNNING };
 

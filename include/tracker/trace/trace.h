@@ -24,7 +24,7 @@
 
 /* A healthy trace may read nothing for so long before it has caught up, as it waits for open
  * transactions to end. */
-#define TRACE_PATIENCE_MS (READING_HELD_MS + 3 * TRACE_SURVEY_MS)
+#define TRACE_PATIENCE_MS (OPEN_TRANSACTION_MIN_MS + 3 * TRACE_SURVEY_MS)
 
 struct trace_options {
     const struct trace_settings *settings;

@@ -38,6 +38,7 @@ struct traced_topic {
 
     enum topic_problem problem;
     bool is_held;               /* by an open transaction */
+    bool hides_copies;          /* so long that the journal says it */
     bool lacks_oldest;          /* as in struct trace_line_topic */
     bool is_known;              /* Kafka has said whether it exists */
     struct reading *partitions; /* all that it ever had in this run, by their numbers */
@@ -78,8 +79,10 @@ int64_t traced_topics_written_after(const struct traced_topic *t, const struct m
 void traced_topics_set_problem(struct traced_topics *all, struct traced_topic *t,
                                enum topic_problem problem, const struct trace_env *env);
 
-/* Notes for each topic whether an open transaction holds it back. */
-void traced_topics_note_held(struct traced_topics *all, const struct trace_env *env);
+/* Notes for each topic whether an open transaction holds it back. While the trace `is_starting`, it
+ * may end soon, as with --drain. */
+void traced_topics_note_held(struct traced_topics *all, bool is_starting,
+                             const struct trace_env *env);
 
 /* True if a partition is about to find out whether its topic was recreated. */
 bool traced_topics_are_checking(const struct traced_topics *all);

@@ -131,7 +131,7 @@ static bool is_stuck(const struct signs *s, int64_t now_ms)
 {
     const struct tracker_log *log = &s->log;
 
-    if (log->metrics.lag <= 0 || log->metrics.processor.head_ms >= 0)
+    if (log_metrics_readable_lag(&log->metrics) <= 0 || log->metrics.processor.head_ms >= 0)
         return false;
     return log->metrics_ms >= s->event_ms && now_ms - s->event_ms >= MINUTE_MS;
 }
@@ -144,8 +144,9 @@ static int64_t find_waiting(const struct signs *s, int64_t now_ms)
     bool has_caught_up = log->metrics_ms && m->lag == 0;
     int64_t since_ms = NEVER;
 
+    lower(&since_ms, tracker_log_held_since(log));
     if (has_caught_up && !log->kafka.first_ms)
-        return NEVER;
+        return since_ms;
     lower(&since_ms, log->kafka.first_ms);
     lower(&since_ms, log->processor.first_ms);
     lower(&since_ms, log->journal.first_ms);

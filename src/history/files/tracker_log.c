@@ -25,8 +25,10 @@ static void add_reading(struct tracker_log *log, int64_t at_ms)
                 (TRACKER_LOG_READINGS - 1) * sizeof(log->readings[0]));
     else
         log->reading_count++;
-    log->readings[log->reading_count - 1] = (struct lag_reading){
-        .at_ms = at_ms, .lag = log->metrics.lag, .offsets = log->metrics.offsets};
+    log->readings[log->reading_count - 1] =
+        (struct lag_reading){.at_ms = at_ms,
+                             .lag = log_metrics_readable_lag(&log->metrics),
+                             .offsets = log->metrics.offsets};
 }
 
 /* By how much the ends of the partitions grew. Unknown if the partitions are others. */
@@ -271,4 +273,13 @@ void tracker_log_take(struct tracker_log *log, const struct log_line *line, cons
     take_memory(log, line);
     take_simulated(log, line);
     take_watch_report(log, line);
+}
+
+int64_t tracker_log_held_since(const struct tracker_log *log)
+{
+    const struct open_transaction *t = &log->metrics.open_transaction;
+
+    if (t->age_ms < OPEN_TRANSACTION_NOTE_MS || log->metrics_ms < log->started_ms)
+        return 0;
+    return log->metrics_ms - t->age_ms;
 }

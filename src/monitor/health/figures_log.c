@@ -59,6 +59,7 @@ static void take_lag(struct figures *f, const struct tracker_log *log)
     if (!log->metrics_ms || m->lag < 0)
         return;
     lag->messages = m->lag;
+    lag->hidden = m->lag - log_metrics_readable_lag(m);
     for (int i = 0; i < m->partition_count; i++) {
         if (m->partitions[i].lag > lag->max_messages) {
             lag->max_messages = m->partitions[i].lag;
@@ -190,6 +191,7 @@ static void take_lag_of_all(struct figures *f)
         if (lag->messages < 0 || (f->trackers[i].state >= FLOW_STOPPED && !counts_ended))
             continue;
         add_known(&sum->messages, lag->messages);
+        sum->hidden += lag->hidden;
         if (lag->max_messages > sum->max_messages) {
             sum->max_messages = lag->max_messages;
             sum->max_partition = lag->max_partition;
@@ -275,7 +277,7 @@ static bool is_stuck(const struct figures *f)
     bool has_waited =
         f->processor.head_ms >= 0 && f->processor.head_ms + f->lag.age_ms >= EVENT_FRESH_MS;
 
-    if (f->lag.messages <= 0)
+    if (f->lag.messages <= f->lag.hidden)
         return false;
     if (f->flow->log.has_watch_report)
         return f->flow->log.watch.state != GROUP_KEEPS_UP;

@@ -1,7 +1,10 @@
 #include "monitor/health/health.h"
 
+#include <sys/param.h>
+
 #include "base/time_units.h"
 #include "history/files/staleness.h"
+#include "monitor/health/held_back.h"
 
 const char *const level_names[] = {"OK", "UNKNOWN", "WARN", "CRIT"};
 const char *const level_symbols[] = {"+", "?", "!", "X"};
@@ -71,7 +74,8 @@ static bool repeats(const struct health *h, int rule)
 }
 
 /* Orders wait since a halt, unless other trackers have taken over the partitions of one that has
- * ended. Or a backlog is processed, whose last record has waited for more than a minute. */
+ * ended. Or a backlog is processed, whose last record has waited for more than a minute. Or an open
+ * transaction hides records. */
 static int64_t find_stale_since(const struct health *h, const struct figures *f)
 {
     int64_t since_ms = INT64_MAX;
@@ -92,6 +96,8 @@ static int64_t find_stale_since(const struct health *h, const struct figures *f)
             p->newest_ms > p->record_ms + MINUTE_MS)
             since_ms = p->record_ms;
     }
+    if (held_back_since(f))
+        since_ms = MIN(since_ms, held_back_since(f));
     return since_ms == INT64_MAX ? 0 : since_ms;
 }
 

@@ -52,6 +52,8 @@ static struct known_until of_tracker(const struct figures *t)
         h = while_records_wait(t);
     else if (has_ended)
         h.until_ms = MAX(h.until_ms, newest_record_ms(t));
+    if (log->metrics.open_transaction.partitions > 0)
+        h.until_ms = MIN(h.until_ms, log->metrics_ms - log->metrics.open_transaction.age_ms);
     if (log->kafka.first_ms)
         h.until_ms = MIN(h.until_ms, log->kafka.first_ms);
     h.until_ms = MIN(h.until_ms, t->now_ms);

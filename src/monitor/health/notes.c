@@ -10,6 +10,7 @@
 #include "history/summary/overdue.h"
 #include "monitor/health/change_note.h"
 #include "monitor/health/figures.h"
+#include "monitor/health/held_back.h"
 #include "monitor/health/incident_alarm.h"
 #include "text/plural.h"
 
@@ -120,6 +121,17 @@ static bool find_unread_topic(const struct figures *f, struct note *note)
     }
     return other && say(note, "kafka.topic is %s, but the tracker was started with the topic %s",
                         f->settings->topic, other);
+}
+
+/* Later the rule progress raises an alarm instead. */
+static bool find_open_transaction(const struct figures *f, struct note *note)
+{
+    LOCAL_STRBUF text = {0};
+
+    if (!held_back_since(f) || held_back_is_alarm(f))
+        return false;
+    held_back_add_doubt(f, &text);
+    return say(note, "%s", text.data);
 }
 
 /* ---- what a trace cannot see ---- */
@@ -496,6 +508,9 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_EMPTY_TOPIC] = {.name = "empty_topic", .find = find_empty_topic, .is_doubt = true},
     [NOTE_OTHER_TOPIC] = {.name = "other_topic", .find = find_other_topic, .is_doubt = true},
     [NOTE_UNREAD_TOPIC] = {.name = "unread_topic", .find = find_unread_topic, .is_doubt = true},
+    [NOTE_OPEN_TRANSACTION] = {.name = "open_transaction",
+                               .find = find_open_transaction,
+                               .is_doubt = true},
     [NOTE_TOPIC_PROBLEM] = {.name = "topic_problem",
                             .find = find_topic_problem,
                             .needs_history = true,

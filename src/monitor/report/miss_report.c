@@ -226,12 +226,12 @@ static void put_match(struct json_writer *w, const struct search *s,
     json_end_object(w);
 }
 
-void miss_report_put(struct json_writer *w, const struct search *s, const struct holes *holes,
+void miss_report_put(struct json_writer *w, const struct search *s, const char *doubts,
                      int (*offset_at)(int64_t ms))
 {
     LOCAL_STRBUF text = {0};
 
-    holes_report(holes, NULL, &text);
+    strbuf_adds(&text, doubts);
     miss_report_text(s, offset_at, &text);
     json_string(w, "id", s->id);
     json_string(w, "text", strbuf_text(&text));

@@ -302,7 +302,7 @@ static void put_related(struct writing x)
     json_end_array(x.w);
 }
 
-void search_report_object(const struct search *s, const struct holes *holes, bool shows_messages,
+void search_report_object(const struct search *s, const char *doubts, bool shows_messages,
                           int64_t now_ms, int (*offset_at)(int64_t ms), struct strbuf *out)
 {
     struct json_writer w = json_writer_on(out);
@@ -314,7 +314,9 @@ void search_report_object(const struct search *s, const struct holes *holes, boo
     else if (s->related.count > 0)
         put_related(x);
     else
-        miss_report_put(&w, s, holes, offset_at);
+        miss_report_put(&w, s, doubts, offset_at);
+    if (s->orders.count > 0 && *doubts)
+        json_string(&w, "doubts", doubts);
     if (s->orders.count > 1) {
         json_begin_array(&w, "same_id");
         for (size_t i = 1; i < s->orders.count; i++) {

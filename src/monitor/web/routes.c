@@ -16,6 +16,7 @@
 
 #include "base/url.h"
 #include "monitor/health/health.h"
+#include "monitor/health/held_back.h"
 #include "monitor/report/incidents_report.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/openmetrics.h"
@@ -42,16 +43,22 @@ static void answer_search(struct site *site, const char *id, bool wants_json,
                           struct httpd_answer *answer)
 {
     const struct figures *f = site->take(site->self);
+    LOCAL_STRBUF doubts = {0};
     struct search found;
 
+    holes_report(&store_status(site->store)->holes, NULL, &doubts);
+    if (held_back_since(f)) {
+        held_back_add_doubt(f, &doubts);
+        strbuf_addc(&doubts, '\n');
+    }
     store_search(site->store, id, f->since_ms, &found);
     answer->status = found.orders.count > 0 ? 200 : 404;
     answer->type = found.orders.count > 0 || wants_json ? "application/json" : NULL;
     if (answer->type) {
-        search_report_object(&found, &store_status(site->store)->holes, site->shows_messages,
-                             f->now_ms, f->settings->offset_at, &answer->body);
+        search_report_object(&found, strbuf_text(&doubts), site->shows_messages, f->now_ms,
+                             f->settings->offset_at, &answer->body);
     } else {
-        holes_report(&store_status(site->store)->holes, NULL, &answer->body);
+        strbuf_adds(&answer->body, strbuf_text(&doubts));
         search_report_text(&found, 0, f->now_ms, f->settings->offset_at, &answer->body);
     }
     search_release(&found);

@@ -55,6 +55,7 @@ int consume_turn(struct consume *c, struct err *e)
     drain_serve(c);
     warnings_log(c);
     first_contact_check(c);
+    metrics_watch_ends(c);
     metrics_log(c);
     return more || c->phase != before ? 0 : sleep_ms(c);
 }
@@ -231,6 +232,7 @@ static bool read_lane(struct consume *c, struct lane *lane)
             return false;
         switch (s->fetch(s->self, lane->partition, &m)) {
         case FETCH_NOTHING:
+            lane->was_idle = lane->is_caught_up;
             /* An open transaction may have more records, which cannot be read. */
             if (c->phase == CONSUME_DRAINING && lane->is_caught_up)
                 lane->end = lane->position;

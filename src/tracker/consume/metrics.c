@@ -7,6 +7,9 @@
 
 #include "base/json_writer.h"
 #include "record/log_event.h"
+#include "record/open_transaction.h"
+
+#define ENDS_MS 1000
 
 /* A rate is null if nothing is counted. The success rate is rounded down: at 100.00 none failed. */
 static void write_counters(struct json_writer *w, const struct metrics *m, int64_t now_ms)
@@ -106,6 +109,45 @@ static void write_handler(struct json_writer *w, const struct consume *c, int64_
     json_known(w, "processor_workers_busy", load.workers < 0 ? -1 : load.busy);
 }
 
+/* A lane that has no room does not ask for records, so what waits there proves nothing. */
+static void watch_end(struct lane *lane, const struct source *s, int64_t now_ms)
+{
+    bool is_at_end = lane->was_idle && lane->is_caught_up;
+
+    lane->was_idle = false;
+    if (!is_at_end || s->high_watermark(s->self, lane->partition) <= lane->position) {
+        lane->held_ms = 0;
+    } else if (lane->held_ms == 0 || lane->held_at != lane->position) {
+        lane->held_ms = now_ms;
+        lane->held_at = lane->position;
+    }
+}
+
+void metrics_watch_ends(struct consume *c)
+{
+    if (c->env.now_ms < c->ends_due_ms)
+        return;
+    c->ends_due_ms = c->env.now_ms + ENDS_MS;
+    for (size_t i = 0; i < c->lane_count; i++)
+        watch_end(c->lanes[i], c->ports.source, c->env.now_ms);
+}
+
+static void write_open_transaction(struct json_writer *w, const struct consume *c)
+{
+    const struct source *s = c->ports.source;
+    struct open_transaction all = {0};
+
+    for (size_t i = 0; i < c->lane_count; i++) {
+        const struct lane *lane = c->lanes[i];
+        int64_t age_ms = c->env.now_ms - lane->held_ms;
+
+        if (lane->held_ms && lane->held_at == lane->position && age_ms >= OPEN_TRANSACTION_MIN_MS)
+            open_transaction_add(&all, c->policy.topic, lane->partition, age_ms,
+                                 s->high_watermark(s->self, lane->partition) - lane->position);
+    }
+    open_transaction_write(&all, w);
+}
+
 void consume_write_metrics(const struct consume *c, struct strbuf *out)
 {
     const struct journal_port *j = c->ports.journal;
@@ -134,6 +176,7 @@ void consume_write_metrics(const struct consume *c, struct strbuf *out)
     json_known(&w, "head_of_line_offset", sum.oldest ? sum.oldest->message.offset : -1);
     json_text(&w, "head_of_line_order",
               sum.oldest && !sum.oldest->is_forgotten ? sum.oldest->order.id : NULL);
+    write_open_transaction(&w, c);
     if (c->ports.processor->watch)
         watch_report_write(c->ports.processor->watch->report(c->ports.processor->self), &w);
     json_end_object(&w);

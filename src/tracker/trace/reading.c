@@ -147,7 +147,7 @@ static void watch_end(struct reading *r, const struct trace_env *env)
         forget_hold(r);
     else if (r->is_at_end && r->held_ms == 0)
         r->held_ms = env->now_ms;
-    else if (r->is_at_end && !r->is_held && env->now_ms - r->held_ms >= READING_HELD_MS)
+    else if (r->is_at_end && !r->is_held && env->now_ms - r->held_ms >= OPEN_TRANSACTION_MIN_MS)
         start(r, READING_RUNNING, r->read_to, env);
 }
 
@@ -213,7 +213,7 @@ static void take_end(struct reading *r, int64_t end, int64_t now_ms)
         forget_hold(r);
     }
     r->is_at_end = true;
-    r->is_held = r->held_ms > 0 && now_ms - r->held_ms >= READING_HELD_MS;
+    r->is_held = r->held_ms > 0 && now_ms - r->held_ms >= OPEN_TRANSACTION_MIN_MS;
 }
 
 bool reading_take(struct reading *r, enum cluster_read result, const struct message *m,

@@ -313,6 +313,24 @@ int64_t trace_lag(const struct trace *t)
     return sum;
 }
 
+static void write_open_transaction(const struct trace *t, struct json_writer *w)
+{
+    struct open_transaction all = {0};
+
+    for (size_t i = 0; i < t->topics.count; i++) {
+        const struct traced_topic *topic = t->topics.items[i];
+
+        for (size_t k = 0; k < topic->partition_count; k++) {
+            const struct reading *r = &topic->partitions[k];
+
+            if (r->is_held)
+                open_transaction_add(&all, topic->name, r->partition, t->env.now_ms - r->held_ms,
+                                     r->high - r->read_to);
+        }
+    }
+    open_transaction_write(&all, w);
+}
+
 void trace_write_metrics(const struct trace *t, struct strbuf *out)
 {
     const struct journal_port *j = t->options.journal;
@@ -339,6 +357,7 @@ void trace_write_metrics(const struct trace *t, struct strbuf *out)
         json_end_object(&w);
     }
     json_end_array(&w);
+    write_open_transaction(t, &w);
     json_end_object(&w);
 }
 
@@ -387,7 +406,7 @@ int trace_turn(struct trace *t, struct err *e)
         j->flush_soon(j->self);
     else
         read_records(t);
-    traced_topics_note_held(&t->topics, &t->env);
+    traced_topics_note_held(&t->topics, !t->is_caught_up, &t->env);
     write_state(t);
     submit(t);
     report(t);

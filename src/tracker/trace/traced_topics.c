@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "record/log_event.h"
@@ -125,8 +126,7 @@ void traced_topics_write(struct traced_topics *all, struct trace_env *env)
             list[i].confirmed_count = confirmed[i].count;
             new_topics_beside(&all->new_topics, &list[i], &arena);
         }
-        /* Refusals may be hidden behind it. Orders that are hidden have reached no service. */
-        if (!list[i].problem && t->is_held && t->role != TOPIC_ORDERS)
+        if (!list[i].problem && t->hides_copies)
             list[i].problem = "an open transaction holds back its newest records";
     }
     trace_line_write_topics(&(struct trace_line_topics){env->wall_ms, list, all->count},
@@ -160,18 +160,35 @@ void traced_topics_set_problem(struct traced_topics *all, struct traced_topic *t
              LOG_TEXT("remedy", problems[problem].remedy));
 }
 
-void traced_topics_note_held(struct traced_topics *all, const struct trace_env *env)
+/* Returns for how long a partition of the topic has been held back, or 0. */
+static int64_t held_for_ms(const struct traced_topic *t, int64_t now_ms)
+{
+    int64_t longest_ms = 0;
+
+    for (size_t k = 0; k < t->partition_count; k++)
+        if (t->partitions[k].is_held)
+            longest_ms = MAX(longest_ms, now_ms - t->partitions[k].held_ms);
+    return longest_ms;
+}
+
+/* Services that read uncommitted records, as Java's do by default, go on behind the transaction.
+ * The metrics report every such partition. But a hidden dead letter lets a refused order look as if
+ * it was taken, so the journal must keep that, also after the trace has ended. */
+void traced_topics_note_held(struct traced_topics *all, bool is_starting,
+                             const struct trace_env *env)
 {
     for (size_t i = 0; i < all->count; i++) {
         struct traced_topic *t = all->items[i];
-        bool is_held = false;
+        int64_t held_ms = held_for_ms(t, env->now_ms);
+        bool is_held = held_ms > 0;
+        bool matters = is_starting || t->hides_copies || held_ms >= OPEN_TRANSACTION_NOTE_MS;
+        bool hides_copies = is_held && matters && t->role != TOPIC_ORDERS;
 
-        for (size_t k = 0; k < t->partition_count; k++)
-            is_held |= t->partitions[k].is_held;
         if (is_held && !t->is_held)
             log_with(env->log, EVENT_TRACE_TRANSACTION_OPEN, NULL, LOG_TEXT("topic", t->name));
-        all->has_changed |= is_held != t->is_held && t->role != TOPIC_ORDERS;
+        all->has_changed |= hides_copies != t->hides_copies;
         t->is_held = is_held;
+        t->hides_copies = hides_copies;
     }
 }
 

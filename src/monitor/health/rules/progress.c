@@ -1,10 +1,11 @@
-/* Does the tracker get on in Kafka? It may not reach Kafka, read records twice, miss some, or fall
- * behind. A trace must also know where the groups are. */
+/* Does the tracker get on in Kafka? It may not reach Kafka, read records twice, miss some, fall
+ * behind, or be held back. A trace must also know where the groups are. */
 
 #include "monitor/health/rules/shared.h"
 
 #include <inttypes.h>
 
+#include "monitor/health/held_back.h"
 #include "text/plural.h"
 
 enum kind {
@@ -15,6 +16,7 @@ enum kind {
     RECORDS_SKIPPED,
     LAG_FROZEN,
     LAG_GROWS,
+    HELD_BACK,
     TRACE_KEEPS_UP,
     TRACE_CANNOT_DECODE,
     TRACE_LACKS_ALL_ORDERS,
@@ -95,7 +97,7 @@ static struct problem judge_lag(const struct figures *f)
     return p;
 }
 
-static struct problem judge(const struct figures *f)
+static struct problem judge_reading(const struct figures *f)
 {
     const struct period *skips = &f->flow->log.skips;
     struct problem p;
@@ -115,6 +117,15 @@ static struct problem judge(const struct figures *f)
         return p;
     }
     return judge_lag(f);
+}
+
+static struct problem judge(const struct figures *f)
+{
+    struct problem reading = judge_reading(f);
+
+    if (reading.level < LEVEL_WARN && held_back_is_alarm(f))
+        return problem_alarm(HELD_BACK, LEVEL_WARN, held_back_since(f));
+    return reading;
 }
 
 /* ---- in words ---- */
@@ -171,6 +182,10 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     case LAG_GROWS:
         strbuf_addf(&w->what, "More orders come than are handled: %s wait", lag.text);
         rule_add_workers_remedy(f, &w->remedy);
+        break;
+    case HELD_BACK:
+        held_back_add_what(f, &w->what);
+        strbuf_adds(&w->remedy, HELD_BACK_REMEDY);
         break;
     case TRACE_KEEPS_UP:
         strbuf_addf(&w->what, "%s record%s not read yet", lag.text, PLURAL_S(f->lag.messages));

@@ -237,3 +237,55 @@ TEST(the_check_accounts_for_each_rule_that_has_not_passed)
     strbuf_cut(&f->out, strcspn(f->out.data, "|") + 1);
     assert_string_equal(f->out.data, line);
 }
+
+/* The tracker has handled a record, and 200 more have been behind a transaction for so long. */
+static void hold_back(struct fixture *f, int64_t age_ms)
+{
+    start(f->d, "orders", "command");
+    record(f->d, "16:40:00", "orders");
+    for (int64_t ago_ms = 15000; ago_ms >= 0; ago_ms -= 2500) {
+        LOCAL_STRBUF json = {0};
+
+        strbuf_addf(&json,
+                    "{\"lag\":200,\"partitions\":[{\"partition\":3,\"offset\":1,"
+                    "\"high_watermark\":201,\"lag\":200}],\"open_transaction\":{\"topic\":"
+                    "\"orders\",\"partition\":3,\"age_ms\":%d,\"partitions\":1,\"records\":200}}",
+                    (int)(age_ms - ago_ms));
+        feed_log(f->d, NOW - ago_ms, "INFO", "periodic metrics", json.data);
+    }
+}
+
+TEST(a_transaction_of_less_than_a_minute_is_nothing)
+{
+    struct fixture *f = *state;
+
+    hold_back(f, 59000);
+    assert_string_equal(take(f), "");
+    assert_int_equal(f->figures.health.level, LEVEL_OK);
+    assert_int_equal(f->figures.health.stale_since_ms, 0);
+}
+
+TEST(a_transaction_of_minutes_is_a_note_and_what_waits_behind_it_is_no_alarm)
+{
+    struct fixture *f = *state;
+
+    hold_back(f, 14 * MINUTE_MS);
+    assert_string_equal(take(f), "open_transaction ");
+    assert_int_equal(f->figures.health.level, LEVEL_OK);
+    assert_int_equal(f->figures.health.stale_since_ms, NOW - 14 * MINUTE_MS);
+    assert_non_null(
+        strstr(report(f, report_short_check), "Note: An open transaction in orders/3 "));
+}
+
+TEST(a_transaction_of_15_minutes_is_an_alarm_until_the_tracker_starts_again)
+{
+    struct fixture *f = *state;
+
+    hold_back(f, 15 * MINUTE_MS);
+    assert_string_equal(take(f), "");
+    assert_non_null(
+        strstr(report(f, report_check), "WARN progress An open transaction in orders/3"));
+    feed_log(f->d, NOW + 1, "INFO", "tracker started", "{}");
+    take(f);
+    assert_null(strstr(report(f, report_check), "transaction"));
+}

@@ -226,3 +226,31 @@ TEST(a_stop_ends_where_an_open_transaction_begins)
     assert_true(consume_is_drained(&w->c));
     assert_int_equal(w->c.remaining, 0);
 }
+
+static bool reports_transaction(struct world *w, const char *member)
+{
+    LOCAL_STRBUF metrics = {0};
+    const char *object;
+
+    consume_write_metrics(&w->c, &metrics);
+    object = strstr(metrics.data, "\"open_transaction\"");
+    return object && strstr(object, member);
+}
+
+TEST(the_metrics_name_a_partition_whose_readable_end_stands_still)
+{
+    struct world *w = *state;
+
+    world_begin_with_orders(w, 3);
+    world_run_for(w, 70000);
+    assert_false(reports_transaction(w, ""));
+    w->source.partitions[0].in_transaction = 100;
+    world_run_for(w, 2000);
+    assert_false(reports_transaction(w, ""));
+    world_run_for(w, 63000);
+    assert_true(reports_transaction(w, "\"partition\":0,\"age_ms\":6"));
+    assert_true(reports_transaction(w, "\"records\":100"));
+    world_add_orders(w, 0, 1); /* the oldest transaction ends, and another one is still open */
+    world_run_for(w, 2000);
+    assert_false(reports_transaction(w, ""));
+}

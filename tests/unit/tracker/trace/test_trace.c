@@ -633,6 +633,25 @@ TEST(a_dead_letter_behind_an_open_transaction_is_waited_for_and_not_forgotten)
     assert_null(strstr(last_line("trace.topics"), "problem"));
 }
 
+TEST(a_running_trace_reports_a_transaction_in_its_metrics_and_journals_only_a_long_one)
+{
+    struct fake_topic *letters = fake_cluster_topic(&w.kafka, "orders-dlt", 1);
+    LOCAL_STRBUF metrics = {0};
+
+    fake_cluster_send(&w.kafka, letters, 0, ORDER("a"));
+    run(TRACE_PATIENCE_MS);
+    assert_true(w.trace.is_caught_up);
+    letters->partitions[0].open_from = letters->partitions[0].high++;
+    fake_cluster_send(&w.kafka, letters, 0, ORDER("b"));
+    run(30000);
+    trace_write_metrics(&w.trace, &metrics);
+    assert_non_null(strstr(metrics.data, "\"open_transaction\":{\"topic\":\"orders-dlt\""));
+    assert_non_null(strstr(metrics.data, "\"partitions\":1,\"records\":2}"));
+    assert_int_equal(lines("an open transaction"), 0);
+    run(40000);
+    assert_last_has("trace.topics", "an open transaction");
+}
+
 /* ---- Groups ---- */
 
 TEST(a_group_gets_a_line_when_it_changes_and_in_each_new_file)
