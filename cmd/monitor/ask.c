@@ -189,6 +189,13 @@ static bool fails_with_hole(const struct monitor *m)
            (monitor_has_trait(m, FAILS_WITH_HOLE_OF_TRACKER) && !m->figures.services);
 }
 
+/* Right after a rotation only the rotated files may be there, and they are enough. */
+static bool lacks_journal(const struct monitor *m)
+{
+    return m->figures.events_reader.state == READER_WAITING &&
+           m->figures.completeness.level == COMPLETENESS_MISSING;
+}
+
 static int ask(struct monitor *m, struct err *e)
 {
     const struct options *o = m->options;
@@ -216,8 +223,7 @@ static int ask(struct monitor *m, struct err *e)
     }
     if (rc < 0 || standard_print(&out, e) < 0)
         return -1;
-    if (q->without_journal && !monitor_has_trait(m, NEEDS_JOURNALS) &&
-        m->figures.state == FLOW_WAITING && m->figures.events_reader.state == READER_WAITING)
+    if (q->without_journal && lacks_journal(m))
         return report_no_journal(m, e); /* an empty list is no good news */
     return fails_with_hole(m) ? store_status(m->store)->completeness.has_hole : stop_exit_status();
 }

@@ -27,6 +27,7 @@ bool monitor_update_store(struct monitor *m, int64_t slice_ms)
         const struct flow_summary *a = m->trackers.items[i]->flow;
 
         store_name_journal(m->store, a->events_reader.path, a->log.group);
+        store_name_log(m->store, a->events_reader.path, a->log_reader.path);
     }
     has_more = store_update(m->store, slice_ms);
     if (*status->warning && !m->has_warned && !m->has_screen &&
@@ -39,12 +40,15 @@ bool monitor_update_store(struct monitor *m, int64_t slice_ms)
     return has_more;
 }
 
-/* The store reads first, and hands the new lines on to the figures. */
+/* The logs come first, since they explain journal lines. Then the store reads, and hands the new
+ * lines on to the figures. */
 int monitor_poll(struct monitor *m)
 {
-    bool has_more = monitor_update_store(m, m->is_behind ? SHORT_SLICE_MS : LIVE_SLICE_MS);
+    bool has_more;
     int wait_ms;
 
+    trackers_poll_logs(&m->trackers);
+    has_more = monitor_update_store(m, m->is_behind ? SHORT_SLICE_MS : LIVE_SLICE_MS);
     store_check_daily(m->store);
     if (!has_more)
         trackers_leave_to_store(&m->trackers);

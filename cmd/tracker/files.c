@@ -66,8 +66,8 @@ static void log_recovery(struct files *f, const struct recovery_report *r)
                  LOG_INT("lines", r->broken_lines), LOG_INT("first_at", r->first_broken_at));
     log_with(&f->log, EVENT_JOURNAL_OPENED, NULL, LOG_TEXT("journal", path),
              LOG_JSON("after_clean_stop", r->was_clean ? "true" : "false"),
-             LOG_INT("scanned_lines", r->scanned_lines),
-             LOG_INT("scanned_bytes", r->scanned_bytes));
+             LOG_INT("scanned_lines", r->scanned_lines), LOG_INT("scanned_bytes", r->scanned_bytes),
+             LOG_TEXT("previous_group", r->previous_group));
 }
 
 int files_open_journal(struct files *f, int wake_fd, struct console *console, struct err *e)

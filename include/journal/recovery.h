@@ -23,8 +23,9 @@
 #define RECOVERY_LINE_MAX ((size_t)128 << 20)
 
 struct recovery_report {
-    bool had_state; /* there was a valid state file */
-    bool was_clean; /* the last run closed the journal in good order */
+    bool had_state;           /* there was a valid state file */
+    bool was_clean;           /* the last run closed the journal in good order */
+    char previous_group[250]; /* "" unless the last run had another consumer group */
     int64_t scanned_bytes;
     int64_t scanned_lines;
     int64_t torn_bytes;        /* after the last trusted line; moved to `torn_path` */

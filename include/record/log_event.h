@@ -553,7 +553,7 @@
     /* The tracker is starting. It has opened its journal and checked the last lines.
      * Metadata: `journal` (the path), `after_clean_stop` (false if the last run was killed),
      * `scanned_lines` and `scanned_bytes` (how much of the journal the state file did not
-     * cover yet). */ \
+     * cover yet). `previous_group` is empty unless `kafka.consumer_group` has changed. */ \
     ROW(EVENT_JOURNAL_OPENED, "journal.opened", LOG_INFO, "journal opened") \
     /* After a SIGHUP, the tracker has reopened the journal, but could not reopen the log.
      * Remedy: See `log.reopen_failed`, which is logged as well. */ \

@@ -80,6 +80,10 @@ struct log_metrics {
     bool has_no_partition;
 };
 
+/* True if a tracker starts with another consumer group than before. `last_group` is that of the
+ * last start in the log, or "": trackers up to 0.7.0 do not name their previous group. */
+bool log_line_changes_group(const struct log_line *line, const char *last_group);
+
 /* True for a line that only says how often an earlier line was repeated. */
 bool log_line_is_count(const struct log_line *line);
 

@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "base/rng.h"
+#include "base/utf8.h"
 #include "journal/journal_internal.h"
 
 /* ---- the queue ---- */
@@ -308,6 +309,8 @@ static int begin(struct journal *j, struct recovery_report *report, struct err *
         snprintf(found->format, sizeof(found->format), "%s", format_of(j));
     /* Earlier versions did not mark their commits, and did not write saved_ms. */
     j->has_marks = !report->had_state || found->saved_ms > 0;
+    if (found->group && strcmp(found->group, j->options.group) != 0)
+        utf8_copy(report->previous_group, sizeof(report->previous_group), found->group);
     j->must_save = checkpoint_set_group(found, j->options.group);
     checkpoint_copy(&j->submitted, found);
     for (size_t i = 0; i < found->entry_count; i++)

@@ -2,6 +2,7 @@
 
 #include <dirent.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/disk.h"
 #include "base/strbuf.h"
@@ -36,4 +37,40 @@ int rotation_search(const char *path,
             take(ctx, file.data, packing);
     }
     return folder ? closedir(folder) : -1;
+}
+
+#define DIGITS_SIZE 32
+#define DATE_DIGITS 8
+
+/* Writes the digits that rotation has put into the name. Returns how many they are. */
+static size_t digits_of(const char *path, const char *rotated, char out[DIGITS_SIZE])
+{
+    size_t count = 0;
+
+    while (*path && *path == *rotated) {
+        path++;
+        rotated++;
+    }
+    for (; *rotated && count < DIGITS_SIZE - 1; rotated++) {
+        if (*rotated >= '0' && *rotated <= '9')
+            out[count++] = *rotated;
+        else if (count > 0 && *rotated == '.' && (rotated[1] < '0' || rotated[1] > '9'))
+            break; /* as in .bz2 */
+    }
+    out[count] = '\0';
+    return count;
+}
+
+bool rotation_is_older(const char *path, const char *a, const char *b)
+{
+    char x[DIGITS_SIZE], y[DIGITS_SIZE];
+    size_t x_len = digits_of(path, a, x);
+    size_t y_len = digits_of(path, b, y);
+    struct stat of_a, of_b;
+
+    if (x_len >= DATE_DIGITS && y_len >= DATE_DIGITS)
+        return strcmp(x, y) < 0;
+    if (x_len > 0 && y_len > 0 && x_len < DATE_DIGITS && y_len < DATE_DIGITS)
+        return strverscmp(x, y) > 0;
+    return lstat(a, &of_a) == 0 && lstat(b, &of_b) == 0 && of_a.st_mtime < of_b.st_mtime;
 }

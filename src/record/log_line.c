@@ -101,6 +101,15 @@ static void read_partition(struct log_metrics *m, const cJSON *object)
     m->partition_count++;
 }
 
+bool log_line_changes_group(const struct log_line *line, const char *last_group)
+{
+    if (line->event == EVENT_JOURNAL_OPENED)
+        return *find_text(line->metadata, "previous_group") != '\0';
+    if (line->event != EVENT_TRACKER_STARTED || !*line->group || !*last_group)
+        return false;
+    return strcmp(line->group, last_group) != 0;
+}
+
 bool log_line_is_count(const struct log_line *line)
 {
     return json_doc_get(line->metadata, "similar_lines_omitted") ||

@@ -18,6 +18,10 @@ struct holes {
     struct arena arena;
 };
 
+/* The `until_ms` of a file that is older than all readable ones. The counts lack its orders, but it
+ * can have ended none of the others. So the rules judge as if it had been deleted. */
+#define HOLE_HIDES_NOTHING 0
+
 void holes_add(struct holes *h, int64_t until_ms, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 void holes_release(struct holes *h);
@@ -85,6 +89,12 @@ static inline bool completeness_is_whole(const struct completeness *c)
 static inline bool completeness_is_read(const struct completeness *c)
 {
     return c->level != COMPLETENESS_READING && !c->lacks_store;
+}
+
+/* True if a line that cannot be read may have changed what the others say. */
+static inline bool completeness_hole_may_hide(const struct completeness *c)
+{
+    return c->hole_until_ms != HOLE_HIDES_NOTHING;
 }
 
 /* True if the rules may raise an alarm by the answers. */

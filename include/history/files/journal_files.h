@@ -20,7 +20,8 @@ struct journal_file {
     int fd;         /* -1 once it was read */
     struct stat st; /* when it was opened */
     bool is_gzip;
-    int64_t end; /* it is read up to here; 0: to its end */
+    int64_t begin; /* a plain file is read from here, */
+    int64_t end;   /* and up to here; 0: to its end */
 
     /* For journal_files_sort. */
     bool is_journal;
@@ -43,6 +44,13 @@ struct journal_files {
  * `f`, which begins zeroed, in any case. Each file that is left out is among the `holes`. */
 int journal_files_add(struct journal_files *f, const char *journal, struct err *e);
 
+/* The same without the journal itself. */
+int journal_files_add_rotated(struct journal_files *f, const char *journal, struct err *e);
+
+/* True if `path` is a rotated file of the journal, and older than all its others that are open. */
+bool journal_files_begin_after(const struct journal_files *f, const char *journal,
+                               const char *path);
+
 /* Adds a file that the caller has opened as the first one. It is read up to `end`. */
 void journal_files_begin_with(struct journal_files *f, const char *path, int fd, int64_t end);
 
@@ -57,6 +65,9 @@ bool journal_file_is_since(const struct journal_file *file, int64_t since_ms);
 /* Sorts the files by the time of their lines. Removes `journal` itself, copies, and files without
  * lines since `since_ms`. */
 void journal_files_sort(struct journal_files *f, const char *journal, int64_t since_ms);
+
+/* Before the reading: removes all files but those from `first` to before `end`. */
+void journal_files_keep(struct journal_files *f, size_t first, size_t end);
 
 /* Reads the next block of at most a megabyte and passes its lines on, which are of the file `at`.
  * Returns false when all is read. An error is noted in `holes`. */

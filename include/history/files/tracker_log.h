@@ -33,6 +33,7 @@ struct tracker_log {
     struct period outage;  /* the last one that is over: `why` is "Kafka was unavailable" */
     int64_t down_ms;       /* the end of the tracker's last run, while it starts again; else 0 */
     int64_t revoked_ms;    /* when it last lost partitions, or started without one */
+    int64_t group_changed_ms; /* its last start with another consumer group than before; or 0 */
     int64_t begin_ms;      /* the first start of the tracker; 0: not in the lines read */
     bool is_registry_down; /* then `processor` is about the schema registry */
     bool is_unassigned;    /* the outage is a refusal: Kafka does not let the tracker read */

@@ -41,6 +41,9 @@ void store_free(struct store *s);
 /* Names a journal, and its consumer group or "". Call it again when the group becomes known. The
  * journals are numbered from 0 as they are named. */
 void store_name_journal(struct store *s, const char *path, const char *group);
+
+/* Names the log of a journal that has been named, or "-". It can explain offsets without lines. */
+void store_name_log(struct store *s, const char *journal, const char *log);
 size_t store_journal_count(const struct store *s);
 const char *store_journal_path(const struct store *s, size_t number);
 

@@ -67,7 +67,8 @@ struct flow_summary {
     int64_t latency_total_ms;       /* the sum of all latencies */
 
     bool has_event;
-    int64_t first_ms; /* earliest and latest time in the journal */
+    bool has_current_event; /* one that is of no rotated file */
+    int64_t first_ms;       /* the earliest time of those */
     int64_t newest_ms;
     uint64_t live;         /* records received, without those of the history */
     struct window minutes; /* records received; its seconds are minutes: times are divided by 60 */
@@ -110,15 +111,20 @@ void flow_summary_join(struct flow_summary *whole, struct flow_summary *part);
 /* Sums the readers and the histories of the parts up in the whole. */
 void flow_summary_sum_readers(struct flow_summary *whole);
 
-/* Count a line of the journal, or of the log. Lines of the history have no place: NULL. */
+/* Count a line of the journal, or of the log. Lines of the history and of rotated logs have no
+ * place: NULL. */
 void flow_summary_event(struct flow_summary *d, const struct journal_line *line,
                         const struct place *place, int64_t now_ms);
 void flow_summary_log_line(struct flow_summary *d, const struct log_line *line,
                            const struct place *place);
 
-/* Counts a line of which only the digest is known. It gets no row in the list. */
+/* Counts a line of a rotated file, or one of which only the digest is known. It gets no row in the
+ * list. */
 void flow_summary_recall(struct flow_summary *d, const struct journal_line *line,
                          const struct place *place, int64_t now_ms);
+
+/* Says that a rotated file has been read to its end. */
+void flow_summary_end_file(struct flow_summary *d);
 
 /* Ends the history, or gives it up. */
 void flow_summary_end_history(struct flow_summary *d);

@@ -57,6 +57,7 @@ uint64_t offset_gaps_missing_since(const struct offset_gaps *g, int64_t since_ms
 struct partition {
     char topic[PARTITION_TOPIC];
     int32_t number;
+    bool is_in_next_file; /* its next line is in another file, and one between them may be missing */
     int64_t newest_ms;     /* timestamp of the newest line */
     int64_t made_ms;       /* timestamp of the order in the newest line, 0 if unknown */
     int64_t record_ms;     /* timestamp of the record in the newest line */
@@ -97,6 +98,8 @@ struct partition_change {
  * duplicates here. */
 struct partition_change partition_count(struct partition *p, const struct journal_line *line,
                                         int journal, bool is_old, bool is_whole);
+
+void partition_count_totals(struct partition *p, const struct journal_line *line);
 
 /* The lines about the offsets from `from` to before `to` are not read: these are not missing. */
 void partition_skip_unread(struct partition *p, int64_t from, int64_t to);

@@ -66,9 +66,10 @@ const struct window_second *window_at(const struct window *w, int64_t second);
 
 /* Where a line is, so that the detail view can read it again. */
 struct place {
-    uint32_t file; /* as in struct file_line */
-    int tracker;   /* the number of its flow summary */
-    bool is_log;   /* it is in the log, not in the journal */
+    uint32_t file;   /* as in struct file_line */
+    int tracker;     /* the number of its flow summary */
+    bool is_log;     /* it is in the log, not in the journal */
+    bool is_rotated; /* its file had been rotated before the monitor started */
     int64_t offset;
     size_t len;
 };

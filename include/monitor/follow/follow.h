@@ -27,6 +27,9 @@ struct follow {
      * of the flow summary: a part of the journal that has no digests. */
     struct journal_files older;
 
+    /* What the rules need from before the last rotation, until it is read: see rotated.h. */
+    struct journal_files rotated_events, rotated_log;
+
     uint64_t rotations_noticed; /* rotations of the journal that the screen has announced */
     uint64_t truncations_noticed;
 };

@@ -29,6 +29,11 @@ int tail_poll(struct tail *t, const struct clock *clock, const struct line_sink 
  * file yet. The source belongs to the tail. */
 struct tail_source *tail_open(struct tail *t, const struct clock *clock);
 
+/* Somebody else has read a rotated file up to `offset`. If its writer may not have noticed the
+ * rotation yet, the tail follows it from there for a while, as if it had seen the rotation. */
+void tail_take_renamed(struct tail *t, const char *path, const struct stat *file, int64_t offset,
+                       const struct clock *clock);
+
 /* Somebody else has read this whole line of `file`. If it is the tail's next line, the tail goes
  * past it, sets `line->file`, and returns true. */
 bool tail_pass(struct tail *t, const struct stat *file, struct file_line *line);

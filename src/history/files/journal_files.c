@@ -64,50 +64,59 @@ static int64_t end_of(const char *path)
     return errno == ENOENT ? 0 : INT64_MAX;
 }
 
+/* A file that is there, but cannot be read. */
+struct unread {
+    const char *path, *text;
+    int64_t end_ms;
+};
+
+/* What journal_files_add_rotated has come to. */
+struct adding {
+    struct journal_files *files;
+    const char *journal;
+    ARRAY(struct unread) unread;
+    struct arena arena;
+    struct err *e;
+    int rc;
+};
+
 /* Returns false if the file is not there. */
-static bool note_unopened(struct journal_files *f, const char *path, const struct err *e)
+static bool note_unread(struct adding *a, const char *path, const char *text)
 {
     int64_t end_ms = end_of(path);
 
     if (end_ms > 0)
-        holes_add(&f->holes, end_ms, "%s", e->text);
+        *array_add(&a->unread) =
+            (struct unread){arena_strdup(&a->arena, path), arena_strdup(&a->arena, text), end_ms};
     return end_ms > 0;
 }
 
 /* While a file is being compressed, the plain one is still there. */
-static void note_packed(struct journal_files *f, const char *plain, const char *packing)
+static void note_packed(struct adding *a, const char *plain, const char *packing)
 {
-    LOCAL_STRBUF path = {0};
-    int64_t end_ms;
+    LOCAL_STRBUF path = {0}, text = {0};
 
     strbuf_addf(&path, "%s%s", plain, packing);
-    end_ms = end_of(path.data);
-    if (end_ms > f->since_ms && access(plain, F_OK) < 0)
-        holes_add(&f->holes, end_ms, "%s: is compressed and left out; unpack it first", path.data);
+    strbuf_addf(&text, "%s: is compressed and left out; unpack it first", path.data);
+    if (end_of(path.data) > a->files->since_ms && access(plain, F_OK) < 0)
+        note_unread(a, path.data, text.data);
 }
 
 /* Adds a file that rotation has renamed and perhaps compressed. While gzip is at work, the file
  * exists twice, and only the uncompressed one is whole. It may be deleted at any moment. */
-static int add_rotated(struct journal_files *f, const char *journal, const char *plain,
-                       struct err *e)
+static int add_rotated(struct adding *a, const char *plain, struct err *e)
 {
     LOCAL_STRBUF packed = {0};
 
-    if (add(f, journal, plain, e) == 0)
+    if (add(a->files, a->journal, plain, e) == 0)
         return 0;
-    if (note_unopened(f, plain, e))
+    if (note_unread(a, plain, e->text))
         return -1;
     strbuf_addf(&packed, "%s%s", plain, gzip_end);
-    return add(f, journal, packed.data, e) < 0 && note_unopened(f, packed.data, e) ? -1 : 0;
+    if (add(a->files, a->journal, packed.data, e) == 0)
+        return 0;
+    return note_unread(a, packed.data, e->text) ? -1 : 0;
 }
-
-/* What journal_files_add has come to. */
-struct adding {
-    struct journal_files *files;
-    const char *journal;
-    struct err *e;
-    int rc;
-};
 
 static void add_older(void *ctx, const char *path, const char *packing)
 {
@@ -115,29 +124,58 @@ static void add_older(void *ctx, const char *path, const char *packing)
     struct err e = {0};
 
     if (*packing && strcmp(packing, gzip_end) != 0)
-        note_packed(a->files, path, packing);
-    else if (add_rotated(a->files, a->journal, path, &e) < 0)
+        note_packed(a, path, packing);
+    else if (add_rotated(a, path, &e) < 0)
         a->rc = err_set(a->e, e.kind, "%s", e.text);
+}
+
+bool journal_files_begin_after(const struct journal_files *f, const char *journal, const char *path)
+{
+    for (size_t i = 0; i < f->count; i++) {
+        const struct journal_file *other = &f->items[i];
+
+        if (strcmp(other->journal, journal) != 0 || journal_file_is_current(other))
+            continue;
+        if (strcmp(other->path, path) != 0 && !rotation_is_older(journal, path, other->path))
+            return false;
+    }
+    return strcmp(path, journal) != 0;
+}
+
+int journal_files_add_rotated(struct journal_files *f, const char *journal, struct err *e)
+{
+    struct adding a = {.files = f, .journal = journal, .e = e};
+    struct err own = {0};
+
+    if (rotation_search(journal, add_older, &a) < 0) {
+        err_set(&own, ERR_RUNTIME, "folder of %s: %s", journal, strerror(errno));
+        holes_add(&f->holes, INT64_MAX, "%s", own.text);
+        a.rc = err_set(e, own.kind, "%s", own.text);
+    }
+    ARRAY_EACH (u, &a.unread) {
+        bool is_oldest = journal_files_begin_after(f, journal, u->path);
+
+        holes_add(&f->holes, is_oldest ? HOLE_HIDES_NOTHING : u->end_ms, "%s", u->text);
+    }
+    free(a.unread.items);
+    arena_release(&a.arena);
+    return a.rc;
 }
 
 /* Right after a rotation, the journal is missing. */
 int journal_files_add(struct journal_files *f, const char *journal, struct err *e)
 {
     bool is_missing = access(journal, F_OK) < 0 && state_file_exists(journal);
-    struct adding a = {.files = f, .journal = journal, .e = e};
     struct err own = {0};
 
     if (!is_missing && add(f, journal, journal, &own) < 0) {
-        if (access(journal, F_OK) == 0 || errno != ENOENT) /* else its tracker is yet to start */
-            note_unopened(f, journal, &own);
+        bool is_there = access(journal, F_OK) == 0 || errno != ENOENT;
+
+        if (is_there && end_of(journal) > 0) /* else its tracker is yet to start */
+            holes_add(&f->holes, end_of(journal), "%s", own.text);
         return err_set(e, own.kind, "%s", own.text);
     }
-    if (rotation_search(journal, add_older, &a) < 0) {
-        err_set(&own, ERR_RUNTIME, "folder of %s: %s", journal, strerror(errno));
-        holes_add(&f->holes, INT64_MAX, "%s", own.text);
-        return err_set(e, own.kind, "%s", own.text);
-    }
-    return a.rc;
+    return journal_files_add_rotated(f, journal, e);
 }
 
 static void close_file(struct journal_file *file)
@@ -223,6 +261,17 @@ void journal_files_sort(struct journal_files *f, const char *journal, int64_t si
         strbuf_release(&f->items[i].head);
 }
 
+void journal_files_keep(struct journal_files *f, size_t first, size_t end)
+{
+    for (size_t i = 0; i < f->count; i++) {
+        if (i < first || i >= end)
+            close_file(&f->items[i]);
+        else
+            f->items[i - first] = f->items[i];
+    }
+    f->count = end - first;
+}
+
 /* ---- reading ---- */
 
 int64_t journal_files_position(const struct journal_files *f, int64_t *size)
@@ -293,6 +342,9 @@ bool journal_files_read(struct journal_files *f, const struct line_sink *sink)
     if (!f->text) {
         f->text = line_file_open(file->fd);
         f->offset = 0;
+        if (file->begin &&
+            line_file_seek(f->text, &(struct line_point){.offset = file->begin}) == 0)
+            f->offset = file->begin;
         file->fd = -1;
     }
     rc = read_block(f, sink, &e);

@@ -202,7 +202,7 @@ void staleness_warn(struct staleness s, const struct completeness *history, bool
                                          [STALE_IS_STOPPED] = "is stopped",
                                          [STALE_IS_SILENT] = "gives no sign of life"};
 
-    if (history->has_hole)
+    if (completeness_hole_may_hide(history))
         strbuf_addf(out,
                     "warning: the history has a hole, in which an order may have moved on or been "
                     "corrected: %s\n",

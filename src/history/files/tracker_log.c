@@ -240,6 +240,8 @@ static void take_run(struct tracker_log *log, const struct log_line *line)
     if (line->event == EVENT_JOURNAL_OPENED && !log->down_ms) /* a tracker begins with it */
         log->down_ms = log->newest_ms;
     log->newest_ms = line->timestamp_ms;
+    if (log_line_changes_group(line, log->started_ms ? log->group : ""))
+        log->group_changed_ms = line->timestamp_ms;
     if (line->event == EVENT_TRACKER_STARTED) {
         log->started_ms = line->timestamp_ms;
         log->begin_ms = log->begin_ms ? log->begin_ms : line->timestamp_ms;

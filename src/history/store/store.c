@@ -58,6 +58,7 @@ void store_free(struct store *s)
         free(j->path);
         free(j->group);
         free(j->absolute);
+        free(j->log);
         checkpoint_release(&j->state);
     }
     free(s->journals.items);
@@ -104,6 +105,14 @@ void store_name_journal(struct store *s, const char *path, const char *group)
     }
     mem_replace(&found->group, group);
     store_look_again(s);
+}
+
+void store_name_log(struct store *s, const char *journal, const char *log)
+{
+    ARRAY_EACH (j, &s->journals) {
+        if (!j->log && strcmp(j->path, journal) == 0 && strcmp(log, "-") != 0)
+            j->log = mem_strdup(log);
+    }
 }
 
 void store_look_again(struct store *s)

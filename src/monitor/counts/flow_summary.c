@@ -176,15 +176,30 @@ static bool has_own_latency(const struct journal_line *line)
     return line->has_latency && line->is_deserialized && line->first_timestamp_ms <= 0 && !is_old;
 }
 
+/* Scripts rely on the totals of a new monitor being those of the current journal. */
+static bool is_rotated(const struct place *place)
+{
+    return place && place->is_rotated;
+}
+
+static void count_totals(struct flow_summary *d, const struct journal_line *line, bool has_latency)
+{
+    record_counts_add(&d->total, line);
+    if (line->is_failed)
+        d->failed_by[record_reason_find(line->reason.text, line->reason.len)]++;
+    if (!has_latency)
+        return;
+    histogram_add(&d->latency_total, line->latency_ms);
+    d->latency_total_ms += MAX(line->latency_ms, 0);
+    d->with_whole_second += (line->timestamp_ms - line->latency_ms) % 1000 == 0;
+}
+
 static void count_latency(struct flow_summary *d, const struct journal_line *line,
                           bool is_in_window)
 {
     int64_t second = line->timestamp_ms / 1000;
     struct latency_second *l = &d->latency[(uint64_t)second % FLOW_SUMMARY_LATENCY_SECONDS];
 
-    histogram_add(&d->latency_total, line->latency_ms);
-    d->latency_total_ms += MAX(line->latency_ms, 0);
-    d->with_whole_second += (line->timestamp_ms - line->latency_ms) % 1000 == 0;
     d->largest_skew_ms = MAX(d->largest_skew_ms, -line->latency_ms);
     if (!is_in_window)
         return;
@@ -207,18 +222,17 @@ static void count_message(struct flow_summary *d, const struct journal_line *lin
     const bool has_latency = has_own_latency(line);
     const bool is_late = d->late_ms && has_latency && line->latency_ms > d->late_ms;
 
-    record_counts_add(&d->total, line);
+    if (!is_rotated(place))
+        count_totals(d, line, has_latency);
     if (minute)
         record_counts_add(&minute->records, line);
     if (second)
         record_counts_add(&second->records, line);
     d->knows_outcome |= line->has_outcome;
-    if (line->is_failed) {
-        d->failed_by[record_reason_find(line->reason.text, line->reason.len)]++;
+    if (line->is_failed && (second || !is_rotated(place)))
         error_groups_count(&d->errors, line, place);
-    } else if (line->timestamp_ms > d->processed_ms) {
-        d->processed_ms = line->timestamp_ms;
-    }
+    if (!line->is_failed)
+        d->processed_ms = MAX(d->processed_ms, line->timestamp_ms);
     if (line->has_outcome && line->outcome == RECORD_DEAD_LETTERED)
         period_add(&d->refused, line->timestamp_ms, 1);
     if (line->is_taken && line->timestamp_ms > d->taken_ms)
@@ -247,7 +261,7 @@ static void count_message(struct flow_summary *d, const struct journal_line *lin
 /* A time in the future, of a clock that was wrong, counts until the next line only. */
 static void note_time(struct flow_summary *d, int64_t at_ms, int64_t now_ms)
 {
-    if (!d->has_event || at_ms < d->first_ms)
+    if (at_ms < d->first_ms)
         d->first_ms = at_ms;
     if (!d->has_event || at_ms > d->newest_ms || d->newest_ms > now_ms)
         d->newest_ms = at_ms;
@@ -272,6 +286,9 @@ static void count_line(struct flow_summary *d, const struct journal_line *line,
         memcpy(d->topic, topic, sizeof(d->topic));
     if (place || !d->has_event || line->timestamp_ms < d->newest_ms)
         note_time(d, line->timestamp_ms, !place ? INT64_MAX : now_ms);
+    if (!d->has_current_event) /* the totals begin with it */
+        d->first_ms = line->timestamp_ms;
+    d->has_current_event |= !is_rotated(place);
     if (line->kind != JOURNAL_MESSAGE)
         return;
     count_message(d, line, slot, place, now_ms);
@@ -308,6 +325,29 @@ static void skip_unread(struct flow_summary *d, struct partition *p)
     }
 }
 
+/* The tracker has lost no record if it has moved to a group that is further ahead, or if somebody
+ * has deleted a rotated file. The store reports such a file as a hole. */
+static void allow_jump(struct flow_summary *d, struct partition *p, const struct journal_line *line)
+{
+    int64_t changed_ms = d->log.group_changed_ms;
+    bool has_other_group = p->newest_ms < changed_ms && line->timestamp_ms >= changed_ms;
+    int64_t from = p->offsets.highest + 1;
+    int64_t to = line->kind == JOURNAL_MESSAGE ? line->offset - line->skipped : line->gap_from;
+
+    if (!p->offsets.has_any || (!has_other_group && !p->is_in_next_file))
+        return;
+    p->is_in_next_file = false;
+    partition_skip_unread(p, from, to);
+    if (d->whole)
+        partition_skip_unread(partition_of(&d->whole->partitions, line), from, to);
+}
+
+void flow_summary_end_file(struct flow_summary *d)
+{
+    for (size_t i = 0; i < d->partitions.count; i++)
+        d->partitions.items[i]->is_in_next_file = d->partitions.items[i]->offsets.has_any;
+}
+
 /* Without `order`, the line gets no row, and adds nothing to the value of the orders. */
 static void count_placed(struct flow_summary *d, const struct journal_line *line,
                          const struct journal_order *order, const struct place *place,
@@ -316,8 +356,13 @@ static void count_placed(struct flow_summary *d, const struct journal_line *line
     struct partition *p = partition_of(&d->partitions, line);
     uint64_t dups = p->dups;
     int64_t begin = p->begin;
-    struct partition_change change = partition_count(p, line, d->number, !place, false);
+    struct partition_change change;
 
+    if (place)
+        allow_jump(d, p, line);
+    change = partition_count(p, line, d->number, !place, false);
+    if (!is_rotated(place))
+        partition_count_totals(p, line);
     count_line(d, line, order, p->topic, place, now_ms);
     if (line->kind == JOURNAL_MESSAGE && p->is_rewound)
         period_add(&d->repeated, line->timestamp_ms, 1);
@@ -325,6 +370,8 @@ static void count_placed(struct flow_summary *d, const struct journal_line *line
         struct partition *q = partition_of(&d->whole->partitions, line);
 
         partition_count(q, line, d->number, !place, true);
+        if (!is_rotated(place))
+            partition_count_totals(q, line);
         q->dups += p->dups - dups;
         count_line(d->whole, line, order, p->topic, place, now_ms);
     }
@@ -406,7 +453,8 @@ static void add_waiting(struct flow_summary *d)
 void flow_summary_log_line(struct flow_summary *d, const struct log_line *line,
                            const struct place *place)
 {
-    struct row *row = recent_lines_add(d, true, line->timestamp_ms, place);
+    struct row unlisted;
+    struct row *row = place ? recent_lines_add(d, true, line->timestamp_ms, place) : &unlisted;
 
     row->level = line->level;
     log_line_summary(line, row->text, sizeof(row->text));

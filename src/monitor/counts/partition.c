@@ -107,11 +107,8 @@ struct partition_change partition_count(struct partition *p, const struct journa
     int64_t next = o->has_any ? o->highest + 1 : from;
 
     note_time(p, line, journal);
-    if (is_message) {
-        p->received++;
-        p->failed += line->is_failed;
+    if (is_message)
         tally_add(&p->seconds, line->timestamp_ms / 1000, 1, line->is_failed);
-    }
     if (line->kind == JOURNAL_REPLAY && line->is_recreated && line->timestamp_ms > p->recreated_ms)
         begin_topic(p, line);
     if (line->kind == JOURNAL_REPLAY || line->timestamp_ms < p->recreated_ms || from >= to)
@@ -135,6 +132,14 @@ struct partition_change partition_count(struct partition *p, const struct journa
     if (next < from)
         change.gap_from = next, change.gap_to = from;
     return change;
+}
+
+void partition_count_totals(struct partition *p, const struct journal_line *line)
+{
+    if (line->kind != JOURNAL_MESSAGE)
+        return;
+    p->received++;
+    p->failed += line->is_failed;
 }
 
 void partition_skip_unread(struct partition *p, int64_t from, int64_t to)

@@ -5,7 +5,9 @@
  *   the store is busy, behind or broken      the tail reads it
  *
  * The position of the tail says which line comes next, so the three never overlap. A digest has
- * nothing to show in a list, so the last lines before our start are read by the tail, too. */
+ * nothing to show in a list, so the last lines before our start are read by the tail, too. Before
+ * all these come the last lines of the rotated files, which count for the rules but not the
+ * totals. */
 
 #include "monitor/follow/follow.h"
 
@@ -20,6 +22,7 @@
 #include "history/files/file_end.h"
 #include "journal/state_file.h"
 #include "journal/tracker_paths.h"
+#include "monitor/follow/rotated.h"
 #include "monitor/follow/tail_source.h"
 #include "monitor/follow/trackers.h"
 #include "record/log_line.h"
@@ -72,16 +75,63 @@ static void on_log_line(void *self, const struct file_line *line)
     log_line_release(&parsed);
 }
 
+/* ---- rotated files ---- */
+
+static void on_rotated_event(void *self, const struct file_line *line)
+{
+    struct follow *f = self;
+    struct place place = {.tracker = f->flow->number, .is_rotated = true};
+    struct journal_line parsed;
+
+    if (line->offset == 0)
+        flow_summary_end_file(f->flow);
+    if (journal_line_parse(&parsed, line->text, line->len) == 0)
+        flow_summary_recall(f->flow, &parsed, &place, clock_wall_ms(f->all->clock));
+}
+
+static void on_rotated_log_line(void *self, const struct file_line *line)
+{
+    struct follow *f = self;
+    struct log_line parsed;
+
+    if (rotated_is_outdated(line, clock_wall_ms(f->all->clock)))
+        return;
+    if (log_line_parse(&parsed, line->text, line->len) == 0)
+        flow_summary_log_line(f->flow, &parsed, NULL);
+    log_line_release(&parsed);
+}
+
+/* Reads for a moment, and returns true if more remains. Then `tail` goes on. */
+static bool read_rotated(struct follow *f, struct journal_files *files, struct tail *tail,
+                         void (*on_line)(void *self, const struct file_line *line))
+{
+    const struct journal_file *newest;
+
+    if (files->count == 0)
+        return false;
+    if (journal_files_poll(files, f->all->clock, &(struct line_sink){on_line, f}))
+        return true;
+    newest = &files->items[files->count - 1];
+    if (!newest->is_gzip)
+        tail_take_renamed(tail, newest->path, &newest->st, files->offset, f->all->clock);
+    flow_summary_end_file(f->flow);
+    journal_files_release(files);
+    return false;
+}
+
 /* ---- life ---- */
 
 /* A log that is never rotated may grow for years. An outage is logged at its begin only. */
-static void skip_old_log(struct follow *f)
+static void begin_log(struct follow *f)
 {
     struct tail_source *s = tail_open(f->log, f->all->clock);
     int64_t now_ms = clock_wall_ms(f->all->clock);
 
-    if (s)
+    if (s && f->all->need >= NEED_RECENT)
         tail_source_seek(s, file_end_find(s->fd, now_ms - WEEK_MS, FILE_END_RECENT_ROWS));
+    if (f->all->need != NEED_LAST)
+        rotated_open_log(&f->rotated_log, f->flow->log_reader.path, s ? s->fd : -1,
+                         f->flow->events_reader.path, now_ms);
 }
 
 struct follow *follow_new(const struct trackers *all, const char *journal, const char *log)
@@ -105,8 +155,8 @@ struct follow *follow_new(const struct trackers *all, const char *journal, const
     flow->since_ms = all->since_ms;
     flow->late_ms = all->late_ms;
     flow->answers = all->answers;
-    if (f->log && all->need >= NEED_RECENT)
-        skip_old_log(f);
+    if (f->log)
+        begin_log(f);
     return f;
 }
 
@@ -115,6 +165,8 @@ void follow_free(struct follow *f)
     if (!f)
         return;
     journal_files_release(&f->older);
+    journal_files_release(&f->rotated_events);
+    journal_files_release(&f->rotated_log);
     tail_free(f->events);
     tail_free(f->log);
     flow_summary_free(f->flow);
@@ -240,10 +292,15 @@ static void begin(struct follow *f)
     struct tail_source *s = tail_open(f->events, f->all->clock);
 
     f->has_begun = true;
-    if (f->all->since_ms && f->all->need != NEED_LAST)
+    if (f->all->since_ms && f->all->need != NEED_LAST) {
         begin_since(f, s);
-    else if (s)
+        return;
+    }
+    if (s)
         begin_at(f, s);
+    if (f->all->need != NEED_LAST && !f->flow->history.size)
+        rotated_open_journal(&f->rotated_events, f->flow->events_reader.path, s ? s->fd : -1,
+                             clock_wall_ms(f->all->clock));
 }
 
 /* ---- following ---- */
@@ -254,7 +311,9 @@ static bool catch_up(struct follow *f, const struct line_sink *sink)
     struct reader *r = &f->flow->events_reader;
     int64_t position;
 
-    if (f->recall.file && recall(f)) {
+    if (read_rotated(f, &f->rotated_events, f->events, on_rotated_event)) {
+        position = journal_files_position(&f->rotated_events, &r->size);
+    } else if (f->recall.file && recall(f)) {
         r->size = f->recall.file->file.st_size;
         position = f->recall.from;
     } else if (f->all->since_ms && journal_files_poll(&f->older, f->all->clock, sink)) {
@@ -271,7 +330,10 @@ bool follow_poll_log(struct follow *f)
 {
     const struct line_sink sink = {.line = on_log_line, .self = f};
 
-    return f->log && tail_poll(f->log, f->all->clock, &sink);
+    if (!f->log)
+        return false;
+    return read_rotated(f, &f->rotated_log, f->log, on_rotated_log_line) ||
+           tail_poll(f->log, f->all->clock, &sink);
 }
 
 bool follow_poll(struct follow *f)

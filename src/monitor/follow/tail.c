@@ -375,6 +375,24 @@ struct tail_source *tail_open(struct tail *t, const struct clock *clock)
     return newest(t);
 }
 
+void tail_take_renamed(struct tail *t, const char *path, const struct stat *file, int64_t offset,
+                       const struct clock *clock)
+{
+    struct tail_source *s = tail_source_open(path);
+    bool is_same = s && disk_is_same_file(&s->file, file) && !has_file(t, file);
+    int64_t renamed_ms = file->st_ctim.tv_sec * INT64_C(1000);
+
+    if (!is_same ||
+        (journal_lock_is_held(s->fd) != 1 && clock_wall_ms(clock) - renamed_ms > DRAIN_MS)) {
+        tail_source_free(s);
+        return;
+    }
+    tail_source_seek(s, offset);
+    if (t->file_count > 0)
+        s->retire_ms = clock_mono_ms(clock) + DRAIN_MS;
+    insert(t, 0, s);
+}
+
 /* Around a rotation, the tail reads by itself, which keeps the lines of the files in order. */
 bool tail_pass(struct tail *t, const struct stat *file, struct file_line *line)
 {

@@ -53,5 +53,5 @@ bool figures_lack_recent_orders(const struct figures *f)
 
     if (figures_lack_history(f) || f->health.stale_since_ms)
         return true;
-    return c->has_hole && c->hole_until_ms > f->now_ms - PROBLEM_RECENT_MS;
+    return c->hole_until_ms > f->now_ms - PROBLEM_RECENT_MS;
 }

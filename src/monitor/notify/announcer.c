@@ -165,7 +165,8 @@ static void see_verdict(struct announcer *h, const struct figures *f)
             h->crossed_ms[i] = h->now_ms;
     h->found = f->health.level;
     h->lasting = lasting_level(h);
-    h->lacks_history = f->completeness.has_hole || f->completeness.level == COMPLETENESS_READING;
+    h->lacks_history = completeness_hole_may_hide(&f->completeness) ||
+                       f->completeness.level == COMPLETENESS_READING;
 }
 
 void announcer_observe(struct announcer *h, const struct problems *list, const struct figures *f,

@@ -54,13 +54,15 @@ static void mark(void *self, const struct refusal *r, bool is_on_its_way)
 /* ---- reading ---- */
 
 /* Perhaps only its owner may read a state file. The group and the cluster are unknown then. */
-static void add_journal(struct history *h, const char *path)
+static void add_journal(struct history *h, const struct found_journal *journal)
 {
+    const char *path = journal->path;
     struct checkpoint state = {0};
     bool has_state = state_file_read(path, &state, NULL) > 0;
     const char *cluster = has_state ? state.cluster_id : "";
 
     store_name_journal(h->store, path, has_state && state.group ? state.group : "");
+    store_name_log(h->store, path, journal->log);
     trace_names_add(&h->journals, path, strlen(path));
     trace_names_add(&h->clusters, cluster, strlen(cluster));
     checkpoint_release(&state);
@@ -99,7 +101,7 @@ struct history *history_open(const struct config *cfg, const struct arg_list *ev
         .clock = clock_system()});
     h->failures.store = h->store;
     ARRAY_EACH (journal, &h->found)
-        add_journal(h, journal->path);
+        add_journal(h, journal);
     return h;
 }
 
@@ -121,7 +123,7 @@ static void catch_up(struct history *h)
         poll(NULL, 0, store_status(h->store)->is_waiting ? WAIT_MS : 0);
     store_failures_release(&h->failures);
     h->read_ms = clock_wall_ms(clock_system());
-    if (store_status(h->store)->completeness.level == COMPLETENESS_HOLE)
+    if (completeness_hole_may_hide(&store_status(h->store)->completeness))
         h->read_ms = 0;
 }
 

@@ -84,3 +84,55 @@ teardown() {
   wait_for has_lines messages 3
   [ "$(jq -r .verdict messages | xargs)" = 'WARN UNKNOWN WARN' ]
 }
+
+started() { # GROUP SECONDS_AGO
+  jq -nc --arg at "$(stamp $((MONITOR_NOW - $2 * 1000)))" --arg group "$1" \
+    '{timestamp: $at, level: "INFO", event: "tracker.started", message: "tracker started", metadata: {group: $group}}'
+}
+
+coverage() {
+  "$monitor" --json | jq -r .coverage.level
+}
+
+@test "offsets that a change of the group has left out are no hole, if the log shows that change between the files" {
+  rm tracker.events.1
+  { started old 9000 && started old 1800; } >tracker.log
+  [ "$(coverage)" = hole ]
+  { started old 9000 && started new 8000 && started new 1800; } >tracker.log
+  [ "$(coverage)" = hole ]
+  started old 90000 | gzip >tracker.log.2.gz
+  touch -d yesterday tracker.log.2.gz
+  started new 1800 >tracker.log
+  [ "$(coverage)" = whole ]
+  run -0 "$monitor" --sql 'SELECT 1'
+  rm tracker.log.2.gz
+  [ "$(coverage)" = hole ]
+  started new 1800 | jq -c '.event = "journal.opened" | .metadata = {previous_group: "old"}' >tracker.log
+  [ "$(coverage)" = whole ]
+}
+
+@test "the oldest file changes no verdict if it cannot be read, also with a new time, and hides no other hole" {
+  local how
+  lines 11,12 1 | jq -c 'del(.dlq)' >tracker.events
+  export MONITOR_REFUSED_WARN_AFTER=5h
+  mv tracker.events.2 plain
+  for how in 'cp plain tracker.events.2.xz' 'gzip <plain | head -c 12 >tracker.events.2.gz' 'ln -s nowhere tracker.events.2'; do
+    eval "$how"
+    "$monitor" --json | jq -e '.health != "unknown" and any(.notes[]; .note == "unread_file") and (.refusals.is_complete | not)' ||
+      fail "$how: $("$monitor" --check)"
+    rm tracker.events.2*
+  done
+  mv plain tracker.events.2
+  mv tracker.events.1 tracker.events.3.xz
+  run -3 "$monitor" --check
+}
+
+@test "without a journal no question gives an empty list as a success, even if the log is there" {
+  local question
+  rm tracker.events*
+  started orders 5 >tracker.log
+  for question in orders overdue refused 'refused --by-cause' incidents routes services 'orders --status paid --json'; do
+    # shellcheck disable=SC2086
+    run -1 "$monitor" $question
+  done
+}

@@ -7,6 +7,7 @@
  * For the last, the table `extents` has the offsets that each file covers in each partition. The
  * journal's state file says where the last extent should end. All this follows from the files that
  * are there, so a new store finds the same holes. The oldest files may go without making one.
+ * Nor do offsets that a change of the consumer group has left out, if the log shows that change.
  *
  * Journals of early versions and of other programs leave out offsets without saying so. An extent
  * with such gaps inside proves nothing about its ends. Nor does one of a single offset, except in a
@@ -20,6 +21,7 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
+#include "history/files/group_change.h"
 #include "journal/state_file.h"
 
 #define STATE_EVERY_MS 1000
@@ -122,22 +124,51 @@ struct reach {
     char topic[TOPIC_SIZE];
     int64_t partition, next;
     int64_t file_ms; /* when the file with the last of them begins */
+    int64_t last_ms; /* of its newest record */
     bool is_vague;
 };
 
 /* The gaps of one journal. The largest one names them all. */
 struct gaps {
+    struct store_journal *journal;
     struct reach before;
     int64_t to;
     int64_t after_ms; /* when the newest file before a gap begins */
     int64_t until_ms; /* 0: there is none */
 };
 
+static bool is_between(int64_t ms, int64_t from_ms, int64_t to_ms)
+{
+    return ms > 0 && from_ms <= ms && ms <= to_ms;
+}
+
+/* A change of the group makes a gap in each partition, and a hole is looked at in each round. So
+ * the log is read only for a gap that is new, and only until one remains unexplained. */
+static bool follows_group_change(struct gaps *all, int64_t from_ms, int64_t to_ms)
+{
+    struct store_journal *j = all->journal;
+    int64_t found_ms;
+
+    if (is_between(j->group_changed_ms, from_ms, to_ms))
+        return true;
+    if (!j->log || all->until_ms || j->unexplained_ms == from_ms)
+        return false;
+    found_ms = group_change_find(j->log, from_ms, to_ms);
+    if (found_ms)
+        j->group_changed_ms = found_ms;
+    else
+        j->unexplained_ms = from_ms;
+    return found_ms > 0;
+}
+
 /* After a reset, or in a recreated topic, the higher offsets are in the older file. Those between
- * are still to come. */
-static void add_gap(struct gaps *all, const struct reach *before, int64_t to, int64_t until_ms)
+ * are still to come. The file after the gap has lines from `until_ms` to `end_ms`. */
+static void add_gap(struct gaps *all, const struct reach *before, int64_t to, int64_t until_ms,
+                    int64_t end_ms)
 {
     if (before->is_vague || to <= before->next || until_ms < before->file_ms)
+        return;
+    if (follows_group_change(all, MAX(before->last_ms, before->file_ms), end_ms))
         return;
     if (!all->until_ms || to - before->next > all->to - all->before.next) {
         all->before = *before;
@@ -175,20 +206,22 @@ static void add_gap_at_end(struct gaps *all, const struct reach *last,
         const struct checkpoint_entry *entry = &state->entries[i];
 
         if (entry->partition == last->partition && strcmp(entry->topic, last->topic) == 0)
-            add_gap(all, last, entry->next, current_ms);
+            add_gap(all, last, entry->next, current_ms, INT64_MAX);
     }
 }
 
-static struct gaps find_gaps(struct store *s, int64_t journal, const struct checkpoint *state)
+static struct gaps find_gaps(struct store *s, int64_t journal, struct store_journal *j)
 {
+    const struct checkpoint *state = &j->state;
     struct db_rows rows = db_select(
         &s->db,
         "SELECT topic, part, first, next, has_gaps OR (next - first < 2 AND NOT is_trace),"
-        " first_ms FROM extents JOIN files ON n = file WHERE journal = ? ORDER BY 1, 2, 3",
+        " first_ms, files.last_ms, extents.last_ms FROM extents JOIN files ON n = file"
+        " WHERE journal = ? ORDER BY 1, 2, 3",
         DB_INT(journal));
     int64_t current_ms = current_file_ms(s, journal);
     struct reach reach = {.partition = -1};
-    struct gaps all = {0};
+    struct gaps all = {.journal = j};
 
     while (db_next(&rows)) {
         const char *topic = db_text(&rows);
@@ -197,6 +230,7 @@ static struct gaps find_gaps(struct store *s, int64_t journal, const struct chec
         int64_t next = db_int(&rows);
         bool is_vague = db_int(&rows);
         int64_t file_ms = db_int(&rows);
+        int64_t file_end_ms = db_int(&rows);
 
         if (partition != reach.partition || strcmp(topic, reach.topic) != 0) {
             add_gap_at_end(&all, &reach, state, current_ms);
@@ -204,10 +238,11 @@ static struct gaps find_gaps(struct store *s, int64_t journal, const struct chec
             strncpy(reach.topic, topic, sizeof(reach.topic) - 1);
         }
         if (!is_vague)
-            add_gap(&all, &reach, first, file_ms);
+            add_gap(&all, &reach, first, file_ms, file_end_ms);
         reach.next = MAX(reach.next, next);
         reach.is_vague = is_vague;
         reach.file_ms = file_ms;
+        reach.last_ms = db_int(&rows);
     }
     add_gap_at_end(&all, &reach, state, current_ms);
     return all;
@@ -227,9 +262,9 @@ static const char *path_at(const struct store *s, int64_t journal, int64_t ms, c
 
 static void add_gaps(struct store *s, size_t number, bool names_them)
 {
-    const struct store_journal *j = &s->journals.items[number];
+    struct store_journal *j = &s->journals.items[number];
     int64_t journal = store_catalog_journal(s, number);
-    struct gaps found = find_gaps(s, journal, &j->state);
+    struct gaps found = find_gaps(s, journal, j);
 
     if (found.until_ms && names_them)
         holes_add(&s->status.holes, found.until_ms,
@@ -245,13 +280,13 @@ static void add_gaps(struct store *s, size_t number, bool names_them)
 static void find_missing_files(struct store *s)
 {
     int64_t version = db_number(&s->db, "SELECT count(*) + (sum(file) << 20) FROM extents", );
-    bool is_explained = s->status.holes.texts.count > 0;
+    bool is_explained = s->status.holes.until_ms != HOLE_HIDES_NOTHING;
 
     if (version == s->loader->joined_version && !is_explained)
         return;
     for (size_t i = 0; i < s->journals.count; i++)
         add_gaps(s, i, !is_explained);
-    s->loader->joined_version = s->status.holes.texts.count == 0 ? version : 0;
+    s->loader->joined_version = s->status.holes.until_ms == HOLE_HIDES_NOTHING ? version : 0;
 }
 
 /* Whoever copies the files of a running tracker may get a state that is newer than the journal. */
@@ -279,6 +314,17 @@ void store_holes_read_states(struct store *s)
 
 /* ---- all holes ---- */
 
+/* Returns up to when the rest of a damaged file may have had lines. */
+static int64_t end_of_cut(const struct store *s, const struct store_file *f)
+{
+    bool has_no_line = f->first_ms < 0;
+
+    if (has_no_line &&
+        journal_files_begin_after(&s->loader->listed, f->file->journal, f->file->path))
+        return HOLE_HIDES_NOTHING;
+    return next_file_ms(s, f->journal, f->first_ms);
+}
+
 static void find_cut_files(struct store *s)
 {
     ARRAY_EACH (f, &s->loader->files) {
@@ -286,8 +332,7 @@ static void find_cut_files(struct store *s)
             &s->db, "SELECT problem FROM files WHERE n = ? AND problem NOTNULL", DB_INT(f->number));
 
         if (f->file && db_next(&rows))
-            holes_add(&s->status.holes, next_file_ms(s, f->journal, f->first_ms), "%s: %s",
-                      f->file->path, db_text(&rows));
+            holes_add(&s->status.holes, end_of_cut(s, f), "%s: %s", f->file->path, db_text(&rows));
     }
 }
 
@@ -298,12 +343,14 @@ static int64_t end_of_unread(const struct store *s)
     int64_t until_ms = s->loader->listed.holes.until_ms;
     int64_t next_ms = INT64_MAX;
 
+    if (until_ms == HOLE_HIDES_NOTHING)
+        return until_ms;
     ARRAY_EACH (f, &s->loader->files) {
         next_ms = f->first_ms;
         if (next_ms >= until_ms - 1000)
             break;
     }
-    return MIN(until_ms, next_ms);
+    return MAX(MIN(until_ms, next_ms), 1);
 }
 
 void store_holes_find(struct store *s)

@@ -255,7 +255,7 @@ static void split(const struct figures *f, struct problem_parts *out)
     const struct inbox *box = f->inbox;
 
     out->is_blind |= figures_lack_recent_orders(f);
-    out->is_blind |= f->completeness.has_hole && f->settings->refused_warn_ms;
+    out->is_blind |= completeness_hole_may_hide(&f->completeness) && f->settings->refused_warn_ms;
     if (f->health.findings[HEALTH_DLQ].level < LEVEL_WARN)
         return;
     if (!completeness_can_judge(&f->completeness))

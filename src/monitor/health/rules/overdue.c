@@ -46,7 +46,7 @@ static struct problem judge_orders(const struct figures *f, const struct order_s
         return problem_none(LIMIT_FOR_UNKNOWN_STATUS);
     if (!orders->overdue)
         return problem_none(NONE_OVERDUE);
-    if (f->completeness.hole_until_ms > 0 && !has_overdue_after_hole(f))
+    if (completeness_hole_may_hide(&f->completeness) && !has_overdue_after_hole(f))
         return problem_unjudged(HOLE);
     p = problem_alarm(OVERDUE, has_limit ? LEVEL_WARN : LEVEL_OK, 0);
     p.count = orders->overdue;
@@ -67,7 +67,7 @@ static void split(const struct figures *f, struct problem_parts *out)
 {
     const struct order_summary *orders = f->order_summary;
 
-    out->is_blind |= figures_lack_history(f) || f->completeness.has_hole;
+    out->is_blind |= figures_lack_history(f) || completeness_hole_may_hide(&f->completeness);
     if (!orders)
         return;
     if (f->health.findings[HEALTH_OVERDUE].level < LEVEL_WARN) {

@@ -44,7 +44,7 @@ const struct watch_report *rule_watch_report(const struct figures *f)
 
 static bool has_hole(const struct figures *f)
 {
-    return f->completeness.has_hole && !f->is_part;
+    return completeness_hole_may_hide(&f->completeness) && !f->is_part;
 }
 
 /* True if the records right after a commit may have their lines in the hole. One offset may be the

@@ -16,7 +16,7 @@ static int rotations;
 /* The first rotation makes file 1, which is the oldest. */
 static struct text_buffer file(int number, const char *end)
 {
-    return format_text("%s.%d%s", shop.stored.path, number, end);
+    return format_text("%s-2026010%d%s", shop.stored.path, number, end);
 }
 
 static void begin_file(void)

@@ -270,6 +270,7 @@ TEST(a_hole_in_the_history_does_not_improve_the_verdict)
     announce(HEALTH_SERVICES, "mail", LEVEL_CRIT);
     end("mail");
     run.list.is_blind[HEALTH_SERVICES] = run.figures.completeness.has_hole = true;
+    run.figures.completeness.hole_until_ms = 1;
     begin(HEALTH_DLQ, "printer", LEVEL_WARN);
     assert_string_equal(pass(MINUTE), "[CRIT>CRIT printer began]");
 }
