@@ -7,6 +7,7 @@
 #include "base/arena.h"
 #include "base/err.h"
 #include "base/strbuf.h"
+#include "order/event_marks.h"
 #include "settings/settings.h"
 
 /* An order, the value of a record in the topic `orders`. Amounts are in cents. Texts are borrowed
@@ -96,11 +97,12 @@ struct order_facts {
     const char *customer;
     const char *total; /* a JSON number; ORDER_BUILTIN: in cents, else with the order's digits */
     const char *currency;
-    const char *part;       /* the id of the payment, parcel or the like that the record is about */
-    const char *number;     /* another name of the order */
-    int64_t count;          /* 0, or how many orders the record has; these facts are of the first */
-    int64_t time_ms;        /* since 1970; -1 if unknown */
-    const char *event_type; /* the next three are of ORDER_BUILTIN only */
+    const char *part;   /* the id of the payment, parcel or the like that the record is about */
+    const char *number; /* another name of the order */
+    int64_t count;      /* 0, or how many orders the record has; these facts are of the first */
+    int64_t time_ms;    /* since 1970; -1 if unknown */
+    struct event_marks marks; /* of the value */
+    const char *event_type;   /* the next three are of ORDER_BUILTIN only */
     const char *correlation_id;
     const struct order *order;
 };

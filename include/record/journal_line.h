@@ -53,6 +53,7 @@ struct journal_line {
     struct scan_value order_part;   /* the payment, parcel or the like that the record is about */
     struct scan_value order_number; /* another name of the order */
     struct scan_value order_fields; /* see kept_fields.h */
+    uint64_t event_hash;            /* see event_marks.h; 0 if the line has none */
     int64_t order_count; /* of the orders in the record, of which the line has the first; else 0 */
     struct scan_value order; /* the decoded order; JSON_NONE if not journaled */
     struct scan_value raw;   /* the message as received, likewise; it may be in base64 */

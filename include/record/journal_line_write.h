@@ -75,6 +75,7 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_FIRST_OFFSET, "first_offset") \
     ROW(JOURNAL_KEY_KEY, "kafka_key") \
     ROW(JOURNAL_KEY_KEY_ENCODING, "kafka_key_encoding") \
+    ROW(JOURNAL_KEY_EVENT_HASH, "event_hash") \
     ROW(JOURNAL_KEY_VALUE_HASH, "value_hash") \
     ROW(JOURNAL_KEY_EPOCH, "epoch") \
     ROW(JOURNAL_KEY_OUTCOME, "outcome") \
@@ -157,3 +158,10 @@ struct range_line {
 
 /* Appends the line and its newline. */
 void journal_line_write_range(const struct range_line *r, struct strbuf *out);
+
+/* Writes 16 hexadecimal digits. */
+void journal_line_write_hash(struct json_writer *w, const char *key, uint64_t hash);
+
+/* Writes the member `event_hash`, if the record has an id or a time of its event. */
+void journal_line_write_event(struct json_writer *w, const struct message *m,
+                              const struct order_facts *o);

@@ -101,6 +101,7 @@ struct fact {
     /* Hashes; 0: there is none. A tracker's line has no hash of the value, so an outcome has one of
      * the record's topic, first timestamp and size instead. */
     uint64_t value, key;
+    uint64_t event; /* see event_marks.h */
 
     const struct status *status; /* may be NULL, as may all texts */
     const char *part, *customer, *currency;
@@ -114,6 +115,7 @@ struct fact {
     int64_t at_ms;              /* when it happened */
     struct fact *first;         /* the first line about the same record, which may be this one */
     bool is_step;               /* it stands for its record in the order's history */
+    bool is_duplicate;          /* it repeats an earlier event, and so is no step */
     const struct action *send;  /* by which a person has sent this record again; or NULL */
     struct fact *original;      /* of a copy; NULL: not known */
     const struct topic *source; /* of a copy: the topic of its original; NULL: not known */

@@ -21,6 +21,9 @@ void story_match_copies(struct story *s);
 /* Sorts the facts as they happened, and sets `at_ms` and `is_step`. */
 void story_sort(struct story *s);
 
+/* After story_sort: sets `is_duplicate`. */
+void story_drop_duplicates(struct story *s);
+
 void story_find_refusals(struct story *s);
 
 /* A loop over the facts within STORY_NEAR places of the fact at `at`. */

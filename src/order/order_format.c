@@ -483,6 +483,7 @@ static void add_facts(const struct order_format *f, const struct message *v,
     if (facts->status && f->kind == ORDER_PROTOBUF &&
         protobuf_schema_is_unset(&v->schema->protobuf, facts->status))
         facts->status = NULL;
+    facts->marks = event_marks_of_value(root, v, facts->status, facts->time_ms);
     facts->customer = text_at(f, root, ORDER_PATH_CUSTOMER, arena);
     facts->currency = text_at(f, root, ORDER_PATH_CURRENCY, arena);
     facts->number = text_at(f, root, ORDER_PATH_NUMBER, arena);

@@ -202,6 +202,7 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     line->order_part = found[JOURNAL_KEY_ORDER_PART];
     line->order_number = found[JOURNAL_KEY_ORDER_NUMBER];
     line->order_fields = found[JOURNAL_KEY_ORDER_FIELDS];
+    line->event_hash = read_hash(&found[JOURNAL_KEY_EVENT_HASH]);
     line->order_count = int_or(&found[JOURNAL_KEY_ORDER_COUNT], 0);
     line->order_time_ms = int_or(&found[JOURNAL_KEY_ORDER_TIME], -1);
     line->order = found[JOURNAL_KEY_ORDER];

@@ -128,6 +128,24 @@ void journal_line_write_order(struct json_writer *w, const struct order_facts *o
         json_int(w, KEY(ORDER_COUNT), o->count);
 }
 
+void journal_line_write_hash(struct json_writer *w, const char *key, uint64_t hash)
+{
+    char quoted[] = "\"0123456789abcdef\"";
+
+    for (size_t i = 16; i > 0; i--, hash >>= 4)
+        quoted[i] = "0123456789abcdef"[hash & 15];
+    json_raw(w, key, quoted, strlen(quoted));
+}
+
+void journal_line_write_event(struct json_writer *w, const struct message *m,
+                              const struct order_facts *o)
+{
+    uint64_t hash = event_hash_of(m, o->marks);
+
+    if (hash)
+        journal_line_write_hash(w, KEY(EVENT_HASH), hash);
+}
+
 static void write_result(struct json_writer *w, const struct record_line *r)
 {
     json_string(w, KEY(OUTCOME), record_outcome_name(r->outcome));
@@ -144,6 +162,7 @@ static void write_result(struct json_writer *w, const struct record_line *r)
         json_text(w, KEY(WATCHED_GROUP), r->watched_group);
     json_int(w, KEY(LATENCY), r->latency_ms);
     journal_line_write_order(w, r->order);
+    journal_line_write_event(w, &r->message, r->order);
     if (r->dlq_topic) {
         json_begin_object(w, KEY(DLQ));
         json_text(w, "topic", r->dlq_topic);

@@ -63,12 +63,7 @@ static void write_if_known(struct json_writer *w, const char *key, const char *t
 
 static void write_hash(struct json_writer *w, const char *value, size_t len)
 {
-    uint64_t hash = stable_hash(0, value, len);
-    char digits[16];
-
-    for (size_t i = sizeof(digits); i-- > 0; hash >>= 4)
-        digits[i] = "0123456789abcdef"[hash & 15];
-    json_string_n(w, KEY(VALUE_HASH), digits, sizeof(digits));
+    journal_line_write_hash(w, KEY(VALUE_HASH), stable_hash(0, value, len));
 }
 
 /* Only the dead letters of a tracker come back with a header that names their first place. */
@@ -116,6 +111,8 @@ static void write_record(struct json_writer *w, const struct trace_record *r,
         write_if_known(w, KEY(ORDER_STATUS), r->step);
     if (!copy && r->order->time_ms > 0)
         json_int(w, KEY(ORDER_TIME), r->order->time_ms);
+    if (!copy)
+        journal_line_write_event(w, m, r->order);
     if (r->skipped > 0)
         json_int(w, KEY(SKIPPED), r->skipped);
 }

@@ -218,7 +218,8 @@ void fact_read(struct fact *f, char key[ORDER_ID_SIZE], const struct journal_lin
                                                              : FACT_COPY,
                        .log = topics_add_record(&catalog->topics, line),
                        .offset = line->offset,
-                       .value = line->value_hash};
+                       .value = line->value_hash,
+                       .event = line->event_hash};
     read_times(f, line);
     read_order(f, line, catalog, arena);
     if (line->has_null_value && f->kind != FACT_COPY)

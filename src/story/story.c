@@ -2,6 +2,7 @@
  *
  *   - The latest event with a status gives the order its status. A record that a tracker has
  *     refused gives none, unless the order has no other.
+ *   - An event that is published again moves no order back: see story_duplicates.c.
  *   - Once the order is finished, only another final status changes that, or an event on the topic
  *     that finished it.
  *   - A failed attempt fails the order only while that has no step on a later topic, and it leaves
@@ -342,6 +343,7 @@ void story_decide(struct story *s)
     story_join_sends(s);
     story_match_copies(s);
     story_sort(s);
+    story_drop_duplicates(s);
     if (s->id) {
         follow(s);
         take_details(s, false);

@@ -88,6 +88,7 @@ function eventItem(story, event, before) {
     h('p', null, h('strong', null, capital(event.label || (event.taken ? 'taken' : 'event'))), event.part && ' ', whole(event.part),
       amount && ', ', whole(amount), soft(`${amount && ','} ${time(event.time)}`, gapMs >= 1000 && `, ${duration(gapMs)} later`),
       event.is_repeat && ' ', event.is_repeat && badge('plain', 'repeat'),
+      event.is_duplicate && ' ', event.is_duplicate && badge('plain', 'duplicate'),
       ' ', h('span.place', { title: 'topic/partition @offset' }, `${event.topic}/${event.partition} @${event.offset}`)),
     event.why && h('p.reason', null, soft('Reason: '), event.why),
     ...(event.changes ?? []).map(changeLine),

@@ -230,6 +230,7 @@
  * @property {?string} [currency]
  * @property {boolean} is_superseded
  * @property {boolean} is_repeat
+ * @property {boolean} [is_duplicate]
  * @property {?Refusal} refusal null in a trace, where each service has its own
  * @property {number} attempts
  * @property {string} topic

@@ -165,6 +165,8 @@ static void put_event(const struct writing *x, size_t at)
     if (f->part)
         json_text(w, "part", f->part);
     json_bool(w, "is_repeat", fact_is_repeat(f));
+    if (f->is_duplicate)
+        json_bool(w, "is_duplicate", true);
     json_bool(w, "is_superseded", story_is_superseded(x->order.story, at));
     if (line->trace)
         json_null(w, "outcome");

@@ -199,6 +199,8 @@ static void add_row(struct table *t, const struct story *s, const struct fact *f
                     status_without_package(order_summary_name(&answers->orders, s->now.step)));
     else
         fact_add_status(f, &text);
+    if (!is_of_order && f->is_duplicate)
+        strbuf_adds(&text, " (duplicate)");
     add_printable(&t->rows, strbuf_text(&text));
     strbuf_addc(&t->rows, '\t');
     if (story_is_traced(s)) {

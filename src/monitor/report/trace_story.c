@@ -331,6 +331,8 @@ static void add_event_cells(struct table *table, const struct fact *f)
     fact_add_status(f, &text);
     if (f->kind != FACT_COPY && fact_is_repeat(f))
         strbuf_adds(&text, f->send && f->send->is_edited ? " (edited repeat)" : " (repeat)");
+    else if (f->is_duplicate)
+        strbuf_adds(&text, " (duplicate)");
     add_cell(table, strbuf_text(&text), '\t');
     strbuf_reset(&text);
     add_place(f, &text);

@@ -154,11 +154,18 @@ void lane_write_lines(struct lane *lane, struct lane_env *env)
 
 /* ---- reading orders ---- */
 
+/* The built-in orders have their own time, so one that comes twice moves no order back. */
+static bool may_have_event_header(const struct order_facts *order)
+{
+    return order->kind != ORDER_BUILTIN && order->status && !order->marks.id;
+}
+
 /* Returns RECORD_REASON_NONE, or why the record can never be processed, with `e`. */
 static enum record_reason decode(struct slot *slot, struct lane_env *env, struct err *e)
 {
     const struct lane_policy *policy = env->policy;
     struct message *m = &slot->message;
+    enum record_reason reason;
 
     /* The headers would take a tenth of the time of a simulated order. */
     if (policy->processor || policy->format.reads_headers)
@@ -176,7 +183,10 @@ static enum record_reason decode(struct slot *slot, struct lane_env *env, struct
                 m->value_len, policy->max_message_bytes);
         return RECORD_TOO_LARGE;
     }
-    return policy->format.read(&policy->format, m, &slot->arena, &slot->order, e);
+    reason = policy->format.read(&policy->format, m, &slot->arena, &slot->order, e);
+    if (!m->headers && may_have_event_header(&slot->order))
+        env->source->read_headers(env->source->self, m, &slot->arena);
+    return reason;
 }
 
 /* Whoever has set no format may not have meant to start a consumer at all. Then no invalid record

@@ -14,7 +14,8 @@ enum {
     HAS_DETAIL = 1 << 1,
     NEW_KEY = 1 << 2,
     NEW_TOTAL = 1 << 3,
-    NEW_TEXT = 1 << 4, /* and one more bit for each further text */
+    HAS_EVENT = 1 << 4,
+    NEW_TEXT = 1 << 5, /* and one more bit for each further text */
 };
 
 static const char *text_of(const struct fact *f, size_t i)
@@ -28,6 +29,8 @@ static int parts_of(const struct fact_pack *pack, const struct fact *f)
     int parts = (f->first_ms ? HAS_FIRST : 0) | (f->detail ? HAS_DETAIL : 0) |
                 (f->key != pack->key ? NEW_KEY : 0) | (is_same_total ? 0 : NEW_TOTAL);
 
+    if (f->event)
+        parts |= HAS_EVENT;
     for (size_t i = 0; i < FACT_TEXTS; i++) {
         const char *before = pack->texts[i] ? pack->bytes.data + pack->texts[i] : NULL;
         const char *text = text_of(f, i);
@@ -71,6 +74,8 @@ void fact_pack_add(struct fact_pack *pack, const struct fact *f)
                  status_number(f->status), f->line - pack->line, f->record_ms - pack->record_ms,
                  f->line_ms - f->record_ms, f->own_ms - f->record_ms);
     strbuf_add(out, (const char *)&f->value, sizeof(f->value));
+    if (parts & HAS_EVENT)
+        strbuf_add(out, (const char *)&f->event, sizeof(f->event));
     if (parts & NEW_KEY)
         strbuf_add(out, (const char *)&f->key, sizeof(f->key));
     if (parts & NEW_TOTAL)
@@ -132,6 +137,9 @@ bool fact_pack_next(struct unpacker *u, const struct catalog *catalog, struct fa
     f->line_ms = unpack_after(u, f->record_ms);
     f->own_ms = unpack_after(u, f->record_ms);
     unpack_raw(u, &f->value, sizeof(f->value));
+    f->event = 0;
+    if (parts & HAS_EVENT)
+        unpack_raw(u, &f->event, sizeof(f->event));
     if (parts & NEW_KEY)
         unpack_raw(u, &f->key, sizeof(f->key));
     if (parts & NEW_TOTAL)
