@@ -30,6 +30,10 @@ check() { # ARGUMENT...
   check --first-seed 4 --seeds 8 steps
 }
 
+@test "a new monitor and a running one have the same alarms around rotations" {
+  TMPDIR=$BATS_TEST_TMPDIR "$ROOT/tests/stress/model/rotations.py"
+}
+
 @test "strange lines, and a store of other settings, give the answers of a new store" {
   check --first-seed 1 --seeds 2 mess settings
 }

@@ -6,27 +6,42 @@ import random
 from pathlib import Path
 from typing import Iterator
 
-from history import CONFIRMED, COPY_TOPICS, NOW_MS, TOPICS, TRACKER_GROUP, History
+from history import CONFIRMED, COPY_TOPICS, FIRST_GROUP, NOW_MS, TOPICS, TRACKER_GROUP, History
 from journal_lines import append, log_line, stamp, text_of
 
 
 class Journal:
-    def __init__(self, folder: Path, lines: list[dict], dismissals: list[dict]) -> None:
+    def __init__(self, folder: Path, lines: list[dict], dismissals: list[dict], regrouped_ms: int) -> None:
         self.path = folder / "tracker.events"
         self.lines, self.dismissals = list(lines), list(dismissals)
         self.rest = b""  # of a line that is half written
         self.headings = {}  # the lines that a trace repeats at the top of each file
         folder.mkdir()
         self.path.touch()
+        self.regrouped_ms = None  # until it has happened
         if folder.name.startswith("tracker"):
-            append(self.path.with_suffix(".log"), log_line(
-                NOW_MS - 86400_000, "tracker.started", message="started", service="order-tracker",
-                metadata={"topic": "shop", "group": TRACKER_GROUP}))
-            Path(f"{self.path}.state").write_text(text_of({
-                "version": 1, "cluster_id": "", "group": TRACKER_GROUP, "device": "0", "inode": "0", "length": 0,
-                "tail_hash": "0", "saved_ms": NOW_MS, "clean": True, "partitions": []}))
+            self.regrouped_ms = regrouped_ms
+            self.start(NOW_MS - 86400_000, FIRST_GROUP)
+
+    def start(self, ms: int, group: str) -> None:
+        append(self.path.with_suffix(".log"), log_line(ms, "tracker.started", message="started", service="order-tracker",
+                                                       metadata={"topic": "shop", "group": group}))
+        Path(f"{self.path}.state").write_text(text_of({
+            "version": 1, "cluster_id": "", "group": group, "device": "0", "inode": "0", "length": 0,
+            "tail_hash": "0", "saved_ms": NOW_MS, "clean": True, "partitions": []}))
 
     def append(self, count: int, held_back: int = 0) -> None:
+        """The group changes right after a rotation, where the jump of the offsets looks like a missing file."""
+        if self.regrouped_ms and self.lines:
+            earlier = sum(line["timestamp"] < stamp(self.regrouped_ms) for line in self.lines)
+            if earlier < count or count >= len(self.lines):
+                self.write(earlier)
+                self.rotate()
+                self.start(self.regrouped_ms, TRACKER_GROUP)
+                self.regrouped_ms, count = None, max(0, count - earlier)
+        self.write(count, held_back)
+
+    def write(self, count: int, held_back: int = 0) -> None:
         lines, self.lines = self.lines[:count], self.lines[count:]
         self.headings |= {line.get("group", {}).get("name"): line for line in lines if "kafka_topic" not in line}
         text = self.rest + text_of(*lines).encode()
@@ -44,7 +59,7 @@ class Journal:
         return sorted(self.path.parent.glob("tracker.events.[0-9]*"), key=lambda path: -int(path.name.split(".")[2]))
 
     def rotate(self) -> None:
-        self.append(0)
+        self.write(0)
         for path in self.rotated():
             words = path.name.split(".")
             words[2] = str(int(words[2]) + 1)
@@ -69,7 +84,7 @@ class Journal:
 class Files:
     def __init__(self, history: History, folder: Path, seed: int) -> None:
         self.folder, self.rng = folder, random.Random(seed)
-        self.journals = [Journal(folder / name, history.lines[name], history.dismissals[name])
+        self.journals = [Journal(folder / name, history.lines[name], history.dismissals[name], history.regrouped_ms)
                          for name in sorted(history.lines)]
         self.options = [word for journal in self.journals for word in ("--events", str(journal.path.relative_to(folder)))]
         if "trace" in history.lines:

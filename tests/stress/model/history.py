@@ -36,7 +36,7 @@ COPY_TOPICS = {"orders-dlt": {"role": "dead_letter", "source": "orders", "servic
                "shipments-dlt": {"role": "dead_letter", "source": "shipments"},
                "payments-retry": {"role": "retry", "source": "payments"}}
 ERRORS = ["the address of {} has no postcode", "timeout", "timeout after charging the card", "it's 100% \"wrong\""]
-TRACKER_GROUP, WATCHED_GROUP = "accounting", "warehouse"
+FIRST_GROUP, TRACKER_GROUP, WATCHED_GROUP = "bookkeeping", "accounting", "warehouse"
 
 Story = Iterator[float]
 
@@ -55,8 +55,9 @@ class History:
     def __init__(self, seed: int, orders: int) -> None:
         self.rng = rng = random.Random(seed)
         self.now = self.began = NOW_MS - HOURS * 3600_000
-        self.ends = Counter()
+        self.ends, self.event_ids = Counter(), itertools.count()
         self.lines, self.dismissals = defaultdict(list), defaultdict(list)
+        self.regrouped_ms = NOW_MS  # when the trackers move from their first group to the other one
         self.watcher_journal = rng.choice(["watcher", "trace"])
         kinds = [["trace"], ["tracker"], ["trace", "tracker", "watcher"], ["trace", "watcher"]][seed % 4]
         stories = [self.service(name, topic) for topic in READERS for name in READERS[topic]] if "trace" in kinds else []
@@ -65,6 +66,8 @@ class History:
             order = {"order_id": f"{kind}-{number}", "order_customer": f"C-{rng.randrange(9)}",
                      "order_total": rng.randrange(100, 40000) / 4, "order_currency": rng.choice(["EUR", "EUR", "USD"])}
             stories.append(self.life(order, kind))
+        if "tracker" in kinds:
+            stories.append(self.change_group())
         self.run(stories)
         if "trace" in kinds:
             self.mix_topics()
@@ -91,7 +94,7 @@ class History:
 
     def life(self, order: dict, kind: str) -> Story:
         yield self.rng.uniform(1, HOURS * 3600 - 100)
-        id, state = order["order_id"], {"is_finished": False}
+        id, state = order["order_id"], {"is_finished": False, "has_failed": False, "accepted": []}
         parts = {"payments": [f"payment-{n}-of-{id}" for n in range(self.rng.choice([0, 1, 2]))],
                  "shipments": [f"parcel-{n}-of-{id}" for n in range(self.rng.choice([0, 1, 2])) if kind == "trace"]}
         for status in STEPS:
@@ -118,6 +121,8 @@ class History:
                 yield self.pause()
                 if self.chance(0.1):
                     return
+                if self.chance(0.15):
+                    yield from self.publish_again(kind, state)
             if state["is_finished"]:
                 break
         if kind == "trace" and self.chance(0.2):
@@ -129,6 +134,19 @@ class History:
         self.write("trace", self.record("payments", {"order_id": id, "order_status": "declined"}, self.rng.getrandbits(64)))
         yield self.pause()
 
+    def publish_again(self, kind: str, state: dict) -> Story:
+        """An outbox repeats the first event of an order that has had no trouble."""
+        if state["has_failed"] or len(state["accepted"]) < 2:
+            return
+        journal, line = state["accepted"][0]
+        value = int(line["value_hash"], 16) if kind == "trace" else line["message_size"] - 100
+        record = self.record(line["kafka_topic"], event_of(line), value)
+        where = {name: record[name] for name in record if name.startswith("kafka_")}
+        if kind != "trace":
+            yield 0  # the latency
+        self.write(journal, line | where | {"timestamp": stamp(self.now)})
+        yield self.pause()
+
     def side_effects(self, event: dict) -> Story:
         yield 4
         if event["order_status"] == "completed" and "order_part" in event and self.chance(0.5):
@@ -138,6 +156,10 @@ class History:
 
     def send(self, event: dict, kind: str, state: dict) -> None:
         value = self.rng.getrandbits(64)
+        if self.chance(0.7):  # The event has an id: the hash has 16 bits of that, none of a time, and 32 of the value.
+            event = {**event, "event_hash": f"{next(self.event_ids) % 0xffff + 1:04x}0000{value % 2 ** 32:08x}"}
+        else:
+            event = {name: event[name] for name in event if name != "event_hash"}
         if kind == "trace":
             self.traced(STEPS.get(event["order_status"], "orders"), event, value, state)
         else:
@@ -168,6 +190,13 @@ class History:
 
     # ---- trackers and a watcher
 
+    def change_group(self) -> Story:
+        """The new group is further ahead, so some offsets get no line."""
+        yield self.rng.uniform(600, HOURS * 3600 - 600)
+        self.regrouped_ms = self.now
+        for partition in range(PARTITIONS):
+            self.ends["shop", partition] += 7
+
     def tracked(self, first: dict, kind: str, state: dict) -> Story:
         """Two trackers share a group, and a record may have a line in both of their journals."""
         record, event = first, event_of(first)
@@ -185,7 +214,9 @@ class History:
                     line["assumed"] = "409 Conflict"
                 for name in ["tracker-a", "tracker-b"] if kind == "tracker" and self.chance(0.05) else [journal]:
                     self.write(name, line)
+                state["accepted"].append((journal, line))
                 return
+            state["has_failed"] = True
             line |= {"event_type": f"message.received.{'processing' if event else 'deserialization'}_error",
                      "reason": "PROCESS" if event else "DESERIALIZE", "error": self.error(record)}
             letter, refused_ms = None, self.now
@@ -197,8 +228,9 @@ class History:
             self.write(journal, line)
             yield self.pause()
             if not attempt and self.chance(0.3):
-                group = TRACKER_GROUP if kind == "tracker" else WATCHED_GROUP
-                yield from self.dismiss(journal, record, letter and place_of(letter), group, refused_ms)
+                group = FIRST_GROUP if self.now < self.regrouped_ms else TRACKER_GROUP
+                yield from self.dismiss(journal, record, letter and place_of(letter),
+                                        group if kind == "tracker" else WATCHED_GROUP, refused_ms)
             if not letter or self.chance(0.55):
                 break
             record = self.record(first["kafka_topic"], event, int(first["value_hash"], 16))
@@ -211,7 +243,10 @@ class History:
         record = self.record(topic, event, value)
         self.write("trace", record)
         if topic in READERS and self.chance(0.25):
+            state["has_failed"] = True
             self.spawned.append(self.failure(record, state))
+        elif topic in READERS:
+            state["accepted"].append(("trace", record))
 
     def copy(self, topic: str, record: dict, says: dict) -> dict:
         says, value = {**COPY_TOPICS[topic], **says, "error": self.error(record)}, int(record["value_hash"], 16)
@@ -279,4 +314,4 @@ class History:
 
 
 def event_of(line: dict) -> dict:
-    return {name: value for name, value in line.items() if name.startswith("order_")}
+    return {name: value for name, value in line.items() if name.startswith("order_") or name == "event_hash"}

@@ -79,10 +79,17 @@ def is_overtaken(record: Record, earlier: list[Record]) -> bool:
                for other in earlier)
 
 
+def is_duplicate(record: Record, earlier: list[Record]) -> bool:
+    """Without an id or a time of its event, a record has no hash, and is a new event."""
+    event = record.line.get("event_hash")
+    return bool(event) and any((other.topic, other.line.get("event_hash")) == (record.topic, event) for other in earlier)
+
+
 def status_of(events: list[Record]) -> tuple[str, str | None]:
     """The manual does not say since when an order with several parcels has its status, so that is None."""
     steps = [record for record in events if not record.has_failed and record.topic != "mails"] or events[:1]
     steps = [record for at, record in enumerate(steps) if not is_overtaken(record, steps[:at])]
+    steps = [record for at, record in enumerate(steps) if not is_duplicate(record, steps[:at])]
     status = since = None
     for record in steps:
         if status in ATTEMPTS and record.status not in FINAL and is_later("payments", record.topic):
@@ -113,7 +120,7 @@ class Oracle:
         records, copies = {}, defaultdict(list)
         for journal in sorted(folder.glob("*/tracker.events")):
             log, dismissed = journal.with_suffix(".log"), Path(f"{journal}.dismissed")
-            group = read(log)[0]["metadata"]["group"] if log.exists() else None
+            group = read(log)[-1]["metadata"]["group"] if log.exists() else None
             self.dismissals += read(dismissed) if dismissed.exists() else []
             rotated = sorted(journal.parent.glob("*.events.[0-9]*"), key=lambda path: -int(path.name.split(".")[2]))
             for line in (line for path in [*rotated, journal] for line in read(path)):
@@ -205,7 +212,8 @@ class Oracle:
 
     def traced_refusals(self, records: list[Record], copies: list[dict]) -> list[Refusal]:
         for record in records:
-            record.first = next(r for r in records if r.line["value_hash"] == record.line["value_hash"])
+            is_copied = any(original_of(copy, records).line["value_hash"] == record.line["value_hash"] for copy in copies)
+            record.first = next(r for r in records if r.line["value_hash"] == record.line["value_hash"]) if is_copied else record
         for copy in sorted(copies, key=lambda line: line["kafka_timestamp_ms"]):
             original_of(copy, records).copies.append(copy)
         letters = {}
