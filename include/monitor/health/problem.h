@@ -27,6 +27,9 @@ struct problem {
     /* As in struct health_finding. */
     bool is_halt, is_symptom, is_repeat, is_unjudged, is_absent, is_blind;
 
+    /* It has spread from a part of the shop to more of it. The chat gets one message about that. */
+    bool has_widened;
+
     /* From this time on, its rule may leave it out although it goes on. 0: never. */
     int64_t reported_until_ms;
 

@@ -23,6 +23,7 @@ struct worded_problem {
     /* Its `level`, `text` and `count`. With LEVEL_OK, it is only a note. With `is_repeat`, it is
      * not worth a message of its own, but it is not over either. */
     struct health_finding finding;
+    bool has_widened; /* as in struct problem; only the parts of a rule have it */
 
     /* From this time of the wall clock on, the source may leave the problem out although it goes
      * on. 0: never. */

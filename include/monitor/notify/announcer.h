@@ -10,6 +10,7 @@
  * delivered. announcer.c has the rules. All times are monotonic. Pure. */
 
 #define ANNOUNCER_CALM_MS      (INT64_C(15) * 60 * 1000)
+#define ANNOUNCER_FLAPS        4 /* changes of the verdict within an hour that are all announced */
 #define ANNOUNCER_BUSY_COUNT   8 /* messages about one source within an hour */
 #define ANNOUNCER_BUSY_WAIT_MS (INT64_C(10) * 60 * 1000)
 
@@ -17,7 +18,8 @@
 enum news {
     NEWS_BEGAN,
     NEWS_WORSE, /* its level has risen */
-    NEWS_GREW,  /* tenfold */
+    NEWS_WIDENED,
+    NEWS_GREW, /* tenfold */
     NEWS_OVER,
     NEWS_UNREPORTED, /* it is no longer listed, but nobody knows that it is over */
     NEWS_NONE,
@@ -40,6 +42,7 @@ struct episode {
     char *list; /* "": it has none */
     enum level level;
     int64_t count, reported_until_ms;
+    bool has_widened;
 
     enum sighting sighting;
     int64_t listed_ms;  /* when it was last listed */
@@ -53,6 +56,7 @@ struct episode {
     bool is_known;  /* the chat has got a message about it */
     enum level announced_level;
     int64_t announced_count;
+    bool is_widening_announced;
     enum news news; /* announced, but not yet delivered */
 };
 
@@ -76,8 +80,12 @@ struct announcer {
     enum level lasting;         /* the latest one that has lasted for `hold_ms` */
     int64_t crossed_ms[LEVELS]; /* when `found` last rose to this level, or fell below it */
     bool lacks_history;         /* so a hidden problem still counts for the verdict */
-    int64_t changed_ms;         /* when a message last had a new verdict; 0: never */
-    int64_t ready_ms;           /* since when news has been waiting for other news; 0: none is */
+    enum level verdict; /* `lasting` together with the open problems: a message would have it */
+    int64_t
+        flapped_ms[ANNOUNCER_FLAPS + 1]; /* when `verdict` changed, the newest first; 0: never */
+    int64_t confirmed_ms;                /* when `verdict` was last as bad as that of `last` */
+    int64_t changed_ms;                  /* when a message last had a new verdict; 0: never */
+    int64_t ready_ms; /* since when news has been waiting for other news; 0: none is */
     int64_t sent_ms[PROBLEM_SOURCES][ANNOUNCER_BUSY_COUNT]; /* the newest first; 0: never */
 };
 

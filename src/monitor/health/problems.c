@@ -192,6 +192,7 @@ static struct worded_problem word_part(struct problems *list, const struct figur
                                                   .name = strbuf_text(&names.name),
                                                   .list = names.list.len ? names.list.data : NULL,
                                                   .finding = finding_of(f, rule, &p),
+                                                  .has_widened = p.has_widened,
                                                   .reported_until_ms = p.reported_until_ms});
 }
 

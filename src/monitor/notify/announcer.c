@@ -5,7 +5,8 @@
  *                                     | +------ comes back -------+
  *                                     +--hidden for a day, or lapsed--> ended, but not "over"
  *
- * An open episode is announced again when its level has risen or its count has grown tenfold.
+ * An open episode is announced again when its level has risen, when it has widened, or when its
+ * count has grown tenfold.
  *
  * Three things keep the chat quiet:
  *
@@ -16,8 +17,10 @@
  *              news is worse than all its open problems. A fault may have a new cause in each
  *              order.
  *
- * Scripts act on the verdict in a message. So a verdict that becomes CRIT or OK gets a message even
- * if no problem has news, as when a rule only remembers for 15 minutes what is over. */
+ * Scripts act on the verdict in a message. So each message has the verdict that has lasted, and
+ * each change of it gets a message even if no problem has news. None of the three rules holds that
+ * up. Only while the verdict itself keeps changing must an improvement last for ANNOUNCER_CALM_MS
+ * to be worth a message of its own. */
 
 #include "monitor/notify/announcer.h"
 
@@ -90,14 +93,17 @@ static void see_listed(struct announcer *h, const struct worded_problem *p, int 
 
     if (e->has_ended && !e->is_open && !p->finding.is_repeat)
         e->calm_ms = MIN(MAX(MAX(e->calm_ms, ANNOUNCER_CALM_MS), 2 * e->gone_ms), CALM_MAX_MS);
-    if (e->level != p->finding.level)
+    if (e->level != p->finding.level || e->sighting == SEEN_HIDDEN)
         e->level_ms = h->now_ms;
+    if (e->sighting == SEEN_GONE && !p->has_widened) /* it is the next one with this key */
+        e->is_widening_announced = false;
     e->sighting = p->finding.is_repeat ? SEEN_REPEAT : SEEN_PRESENT;
     e->listed_ms = h->now_ms;
     e->rank = rank;
     e->level = p->finding.level;
     e->count = p->finding.count;
     e->reported_until_ms = p->reported_until_ms;
+    e->has_widened = p->has_widened;
     mem_replace(&e->name, p->name);
     finding_add_for_chat(&p->finding, &text);
     mem_replace(&e->text, strbuf_text(&text));
@@ -143,16 +149,16 @@ static void forget(struct announcer *h)
     h->episodes.count = kept;
 }
 
-/* The level closest to `found` that has lasted long enough. On the way between OK and WARN the
- * verdict does not pass through UNKNOWN. */
-static enum level lasting_level(const struct announcer *h)
+/* The level closest to `found` that has lasted long enough by `at_ms`. On the way between OK and
+ * WARN the verdict does not pass through UNKNOWN. */
+static enum level lasting_level(const struct announcer *h, int64_t at_ms)
 {
     bool rises = h->found > h->lasting;
 
     for (int level = (int)h->found; level != (int)h->lasting; level += rises ? -1 : 1) {
         if (level == LEVEL_UNKNOWN && h->found != LEVEL_UNKNOWN)
             continue;
-        if (h->now_ms - h->crossed_ms[rises ? level : level + 1] >= h->hold_ms)
+        if (at_ms - h->crossed_ms[rises ? level : level + 1] >= h->hold_ms)
             return (enum level)level;
     }
     return h->lasting;
@@ -164,7 +170,7 @@ static void see_verdict(struct announcer *h, const struct figures *f)
         if (((int)f->health.level >= i) != ((int)h->found >= i))
             h->crossed_ms[i] = h->now_ms;
     h->found = f->health.level;
-    h->lasting = lasting_level(h);
+    h->lasting = lasting_level(h, h->now_ms);
     h->lacks_history = completeness_hole_may_hide(&f->completeness) ||
                        f->completeness.level == COMPLETENESS_READING;
 }
@@ -192,6 +198,8 @@ static struct outlook outlook_of_present(const struct announcer *h, const struct
 {
     if (!e->is_open)
         return (struct outlook){NEWS_BEGAN, h->hold_ms - e->present_ms};
+    if (e->has_widened && !e->is_widening_announced)
+        return (struct outlook){NEWS_WIDENED, 0};
     if (e->count / GROWTH >= MAX(e->announced_count, 1))
         return (struct outlook){NEWS_GREW, 0};
     if (e->level > e->announced_level)
@@ -235,41 +243,58 @@ static int64_t wait_of(const struct announcer *h, const struct episode *e)
     return MAX(wait_ms, sent_ms[0] + ANNOUNCER_BUSY_WAIT_MS - h->now_ms);
 }
 
-/* An open problem keeps the verdict up during a pause, and while history is missing. UNKNOWN is not
- * replaced for that, because it says that something is missing. */
+/* An open problem keeps the verdict up during a short pause, and while history is missing. UNKNOWN
+ * is not replaced for that, because it says that something is missing. */
 static bool counts_for_verdict(const struct announcer *h, const struct episode *e)
 {
     if (!e->is_open || is_listed(e))
         return e->is_open;
-    return h->lasting != LEVEL_UNKNOWN && (e->sighting == SEEN_GONE || h->lacks_history);
+    if (h->lasting == LEVEL_UNKNOWN)
+        return false;
+    if (e->sighting == SEEN_GONE)
+        return e->gone_ms < h->hold_ms;
+    return h->lacks_history;
 }
 
-static enum level verdict_of(const struct announcer *h)
+/* A lower level counts when it has lasted, and a higher one when it is announced. */
+static enum level settled_level(const struct announcer *h, const struct episode *e)
+{
+    if (h->now_ms - e->level_ms < h->hold_ms)
+        return MIN(e->announced_level, MAX(e->level, h->verdict));
+    return MIN(e->announced_level, e->level);
+}
+
+static void follow_verdict(struct announcer *h)
 {
     enum level level = h->lasting;
 
     ARRAY_EACH (e, &h->episodes) {
         if (counts_for_verdict(h, e))
-            level = MAX(level, MIN(e->level, e->announced_level));
+            level = MAX(level, settled_level(h, e));
     }
-    return level;
+    if (level != h->verdict) {
+        memmove(h->flapped_ms + 1, h->flapped_ms, ANNOUNCER_FLAPS * sizeof(*h->flapped_ms));
+        h->flapped_ms[0] = h->now_ms;
+    }
+    h->verdict = level;
+    if (level >= h->last.level)
+        h->confirmed_ms = h->now_ms;
 }
 
-static bool has_open_alarm(const struct announcer *h)
+static bool is_flapping(const struct announcer *h)
 {
-    ARRAY_EACH (e, &h->episodes) {
-        if (e->is_open && e->level != LEVEL_OK)
-            return true;
-    }
-    return false;
+    int64_t oldest_ms = h->flapped_ms[ANNOUNCER_FLAPS];
+
+    return oldest_ms && h->now_ms - oldest_ms < HOUR_MS;
 }
 
 static bool is_verdict_news(const struct announcer *h)
 {
-    enum level level = verdict_of(h);
+    int64_t better_ms = h->now_ms - h->confirmed_ms + h->hold_ms;
 
-    return level != h->last.level &&
-           (level == LEVEL_CRIT || (level == LEVEL_OK && !has_open_alarm(h)));
+    if (h->verdict < h->last.level && is_flapping(h))
+        return better_ms >= ANNOUNCER_CALM_MS;
+    return h->verdict != h->last.level;
 }
 
 static bool has_due_news(const struct announcer *h)
@@ -289,8 +314,7 @@ static bool expects_news(const struct announcer *h, int64_t within_ms)
         if (wait_ms > 0 && wait_ms <= within_ms)
             return true;
     }
-    return h->found == LEVEL_OK && h->lasting != LEVEL_OK &&
-           h->crossed_ms[LEVEL_UNKNOWN] + h->hold_ms - h->now_ms <= within_ms;
+    return lasting_level(h, h->now_ms + within_ms) != h->lasting;
 }
 
 /* ---- announcing ---- */
@@ -303,6 +327,8 @@ static void announce_episode(struct episode *e, enum news news)
         e->news = news;
     e->announced_level = news == NEWS_BEGAN ? e->level : MAX(e->level, e->announced_level);
     e->announced_count = news == NEWS_BEGAN ? e->count : MAX(e->count, e->announced_count);
+    if (e->has_widened || news == NEWS_BEGAN)
+        e->is_widening_announced = e->has_widened;
 }
 
 static void count_message(struct announcer *h, int source)
@@ -315,11 +341,24 @@ static void count_message(struct announcer *h, int source)
     sent_ms[0] = h->now_ms;
 }
 
+/* No problem stays announced at a level above the verdict. One that is gone ends now, even if it
+ * had to stay away for longer, and one that rises again is news again. */
+static void lower_episodes(struct announcer *h)
+{
+    ARRAY_EACH (e, &h->episodes) {
+        if (!e->is_open || e->announced_level <= h->verdict)
+            continue;
+        if (e->sighting == SEEN_GONE && e->gone_ms >= h->hold_ms)
+            announce_episode(e, NEWS_OVER);
+        e->announced_level = h->verdict;
+    }
+}
+
 /* A change of the verdict that is not delivered stays in the message. */
 static void announce_verdict(struct announcer *h)
 {
     struct announcement *a = &h->last;
-    enum level level = verdict_of(h);
+    enum level level = h->verdict;
 
     a->missed = h->is_waiting ? a->missed + 1 : 0;
     if (level != a->level) {
@@ -330,11 +369,13 @@ static void announce_verdict(struct announcer *h)
     } else if (!h->is_waiting) {
         a->previous = level;
     }
+    h->confirmed_ms = h->now_ms;
     h->is_waiting = true;
 }
 
 bool announcer_announce(struct announcer *h)
 {
+    follow_verdict(h);
     if (!has_due_news(h)) {
         h->ready_ms = 0;
         return false;
@@ -352,6 +393,8 @@ bool announcer_announce(struct announcer *h)
         announce_episode(e, next.news);
         count_message(h, e->source);
     }
+    follow_verdict(h);
+    lower_episodes(h);
     announce_verdict(h);
     return true;
 }

@@ -62,7 +62,7 @@ static void add_summary(const struct announcer *h, struct strbuf *out)
     ARRAY_EACH (e, &h->episodes)
         counts[e->news]++;
     began = counts[NEWS_BEGAN];
-    worse = counts[NEWS_WORSE] + counts[NEWS_GREW];
+    worse = counts[NEWS_WORSE] + counts[NEWS_WIDENED] + counts[NEWS_GREW];
     if (began > 0)
         strbuf_addf(out, " has %d new problem%s.", began, PLURAL_S(began));
     else if (worse > 0)
@@ -107,6 +107,8 @@ static struct text_buffer label_of(const struct episode *e)
         return format_text("%s", level);
     case NEWS_WORSE:
         return format_text("Now %s", level);
+    case NEWS_WIDENED:
+        return format_text("%s, has spread", level);
     case NEWS_GREW:
         return format_text("%s, grown tenfold", level);
     case NEWS_OVER:

@@ -68,7 +68,7 @@ static void end(const char *key)
 
 static void note_message(void)
 {
-    static const char *const words[] = {"began", "worse", "grew", "over", "unreported"};
+    static const char *const words[] = {"began", "worse", "widened", "grew", "over", "unreported"};
     const struct announcement *a = &run.announcer.last;
 
     run.messages++;
@@ -180,12 +180,145 @@ TEST(a_problem_is_announced_again_each_time_that_it_has_grown_tenfold)
     assert_string_equal(pass(MINUTE), "[WARN>WARN printer grew]");
 }
 
-TEST(a_level_that_comes_and_goes_is_announced_once)
+TEST(a_problem_that_widens_gets_one_more_message_and_has_one_end)
 {
+    announce(HEALTH_INCIDENTS, "declined", LEVEL_WARN);
+    find("declined")->has_widened = true;
+    assert_string_equal(pass(HOUR), "[WARN>WARN declined widened]");
+    find("declined")->has_widened = false;
+    assert_string_equal(pass(MINUTE), "");
+    find("declined")->has_widened = true;
+    assert_string_equal(pass(MINUTE), "");
+    end("declined");
+    assert_string_equal(pass(HOUR), "[WARN>OK declined over]");
+}
+
+TEST(a_problem_that_widens_before_its_first_message_gets_no_second)
+{
+    begin(HEALTH_INCIDENTS, "declined", LEVEL_OK);
+    pass(HOLD / 2);
+    find("declined")->has_widened = true;
+    assert_string_equal(pass(HOUR), "[OK>OK declined began]");
+}
+
+TEST(the_next_incident_with_the_same_key_may_widen_too)
+{
+    begin(HEALTH_INCIDENTS, "declined", LEVEL_OK)->has_widened = true;
+    pass(MINUTE);
+    end("declined");
+    pass(MINUTE);
+    begin(HEALTH_INCIDENTS, "declined", LEVEL_OK)->has_widened = true;
+    pass(MINUTE);
+    end("declined");
+    assert_string_equal(pass(5 * MINUTE), ""); /* its end has to last longer now */
+    begin(HEALTH_INCIDENTS, "declined", LEVEL_OK);
+    assert_string_equal(pass(MINUTE), "");
+    find("declined")->has_widened = true;
+    assert_string_equal(pass(MINUTE), "[OK>OK declined widened]");
+}
+
+TEST(a_fall_of_the_verdict_is_sent_so_that_the_next_outage_is_a_change)
+{
+    announce(HEALTH_DLQ, "printer", LEVEL_CRIT);
+    find("printer")->finding.level = LEVEL_WARN;
+    assert_string_equal(pass(HOLD), "");
+    assert_string_equal(pass(1), "[CRIT>WARN]");
+    begin(HEALTH_FRESHNESS, "stopped", LEVEL_CRIT);
+    assert_string_equal(pass(MINUTE), "[WARN>CRIT stopped began]");
+}
+
+TEST(each_lasting_change_of_the_verdict_is_sent_even_if_no_problem_has_news)
+{
+    for (enum level from = LEVEL_OK; from < LEVELS; from++) {
+        for (enum level to = LEVEL_OK; to < LEVELS; to++) {
+            struct text_buffer change = format_text("[%s>%s]", level_names[from], level_names[to]);
+
+            run.unlisted = from;
+            pass(HOUR);
+            run.unlisted = to;
+            assert_string_equal(pass(HOLD), "");
+            assert_string_equal(pass(1), from == to ? "" : change.text);
+        }
+    }
+}
+
+TEST(after_a_fall_a_moment_at_the_old_level_is_no_news)
+{
+    announce(HEALTH_DLQ, "printer", LEVEL_CRIT);
+    find("printer")->finding.level = LEVEL_WARN;
+    pass(MINUTE);
+    find("printer")->finding.level = LEVEL_CRIT;
+    assert_string_equal(pass(HOLD), "");
+    find("printer")->finding.level = LEVEL_WARN;
+    assert_string_equal(pass(MINUTE), "");
+    find("printer")->finding.level = LEVEL_CRIT;
+    assert_string_equal(pass(MINUTE), "[WARN>CRIT printer worse]");
+}
+
+TEST(a_short_alarm_delays_the_fall_of_the_verdict_but_does_not_swallow_it)
+{
+    announce(HEALTH_OVERDUE, "parcel", LEVEL_WARN);
+    announce(HEALTH_FRESHNESS, "killed", LEVEL_CRIT);
+    end("killed");
+    pass(20);
+    begin(HEALTH_SERVICES, "mail", LEVEL_CRIT);
+    pass(5);
+    end("mail");
+    assert_string_equal(pass(HOUR), "[CRIT>CRIT killed over][CRIT>WARN]");
+}
+
+TEST(a_fall_that_comes_just_after_an_end_shares_its_message)
+{
+    announce(HEALTH_OVERDUE, "parcel", LEVEL_WARN);
+    announce(HEALTH_FRESHNESS, "killed", LEVEL_CRIT);
+    end("killed");
+    run.unlisted = LEVEL_CRIT;
+    pass(10);
+    run.unlisted = LEVEL_OK;
+    assert_string_equal(pass(HOUR), "[CRIT>WARN killed over]");
+}
+
+TEST(a_problem_that_has_come_back_does_not_keep_the_verdict_up)
+{
+    for (int i = 0; i < 2; i++) {
+        announce(HEALTH_FRESHNESS, "stopped", LEVEL_CRIT);
+        end("stopped");
+        assert_string_equal(pass(HOLD + 1), "[CRIT>OK stopped over]");
+        pass(20 * MINUTE);
+    }
+}
+
+TEST(a_verdict_that_keeps_changing_improves_only_after_a_quarter_of_an_hour)
+{
+    announce(HEALTH_DLQ, "printer", LEVEL_WARN);
+    for (int i = 0; i < 201; i++) {
+        find("printer")->finding.level = i % 2 ? LEVEL_WARN : LEVEL_CRIT;
+        pass(2 * MINUTE);
+    }
+    assert_int_equal(run.messages, ANNOUNCER_FLAPS);
+    assert_int_equal(run.announcer.last.level, LEVEL_CRIT);
+    find("printer")->finding.level = LEVEL_WARN;
+    assert_string_equal(pass(15 * MINUTE - 1), "");
+    assert_string_equal(pass(2), "[CRIT>WARN]");
+}
+
+TEST(a_message_about_other_news_has_the_true_verdict_while_it_keeps_changing)
+{
+    for (int i = 0; i < 10; i++) {
+        run.unlisted = i % 2 ? LEVEL_WARN : LEVEL_CRIT;
+        pass(MINUTE);
+    }
+    begin(HEALTH_DLQ, "printer", LEVEL_WARN);
+    assert_string_equal(pass(MINUTE), "[CRIT>WARN printer began]");
+}
+
+TEST(a_level_that_comes_and_goes_below_the_verdict_is_announced_once)
+{
+    announce(HEALTH_DISK, "disk", LEVEL_CRIT);
     announce(HEALTH_DLQ, "printer", LEVEL_WARN);
     for (int i = 0; i < 50; i++) {
         find("printer")->finding.level = i % 2 ? LEVEL_WARN : LEVEL_CRIT;
-        assert_string_equal(pass(2 * MINUTE), i == 0 ? "[WARN>CRIT printer worse]" : "");
+        assert_string_equal(pass(2 * MINUTE), i == 0 ? "[CRIT>CRIT printer worse]" : "");
     }
     assert_string_equal(pass(HOUR), "");
     find("printer")->finding.level = LEVEL_CRIT;
@@ -206,6 +339,7 @@ TEST(a_fault_with_short_pauses_is_one_problem)
 
 TEST(a_fault_with_long_pauses_is_called_over_only_once_before_it_really_is)
 {
+    announce(HEALTH_OVERDUE, "parcel", LEVEL_WARN); /* so the verdict does not change */
     for (int pause = HOLD + 1; pause < HOUR; pause += 397) {
         run.messages = 0;
         for (int seconds = 0; seconds < 8 * HOUR; seconds += MINUTE + pause) {
@@ -215,8 +349,20 @@ TEST(a_fault_with_long_pauses_is_called_over_only_once_before_it_really_is)
             pass(pause);
         }
         assert_int_equal(run.messages, 3);
-        assert_string_equal(pass(4 * HOUR), "[WARN>OK printer over]");
+        assert_string_equal(pass(4 * HOUR), "[WARN>WARN printer over]");
     }
+}
+
+TEST(a_fault_that_changes_the_verdict_all_day_sends_five_messages)
+{
+    for (int i = 0; i < 300; i++) {
+        begin(HEALTH_DLQ, "printer", LEVEL_WARN);
+        pass(MINUTE);
+        end("printer");
+        pass(4 * MINUTE);
+    }
+    assert_int_equal(run.messages, ANNOUNCER_FLAPS + 1);
+    assert_string_equal(pass(12 * MINUTE), "[WARN>OK printer over]");
 }
 
 TEST(a_fault_with_ever_new_causes_sends_few_messages_and_hides_no_other)
@@ -242,27 +388,26 @@ TEST(a_repeat_is_not_announced_and_is_not_over)
     assert_string_equal(pass(HOUR), "");
 }
 
-TEST(a_verdict_of_crit_or_ok_is_sent_even_if_no_problem_has_news)
-{
-    announce(HEALTH_PROCESSOR, "slow", LEVEL_WARN);
-    run.unlisted = LEVEL_CRIT;
-    assert_string_equal(pass(HOUR), "[WARN>CRIT]");
-    run.unlisted = LEVEL_WARN;
-    end("slow");
-    assert_string_equal(pass(15 * MINUTE), "[CRIT>WARN slow over]");
-    run.unlisted = LEVEL_OK;
-    assert_string_equal(pass(HOUR), "[WARN>OK]");
-}
-
 TEST(a_problem_whose_rule_cannot_judge_is_not_over)
 {
     announce(HEALTH_SERVICES, "mail", LEVEL_CRIT);
     end("mail");
     run.list.is_blind[HEALTH_SERVICES] = true;
-    assert_string_equal(pass(23 * HOUR), "");
-    assert_string_equal(pass(2 * HOUR), "[CRIT>OK mail unreported]");
+    assert_string_equal(pass(23 * HOUR), "[CRIT>OK]");
+    assert_string_equal(pass(2 * HOUR), "[OK>OK mail unreported]");
     run.list.is_blind[HEALTH_SERVICES] = false;
     assert_string_equal(pass(HOUR), "");
+}
+
+TEST(a_hidden_problem_must_last_again_before_it_raises_the_verdict)
+{
+    announce(HEALTH_SERVICES, "mail", LEVEL_CRIT);
+    end("mail");
+    run.list.is_blind[HEALTH_SERVICES] = true;
+    pass(MINUTE);
+    begin(HEALTH_SERVICES, "mail", LEVEL_CRIT);
+    assert_string_equal(pass(HOLD), "");
+    assert_string_equal(pass(1), "[OK>CRIT mail worse]");
 }
 
 TEST(a_hole_in_the_history_does_not_improve_the_verdict)
