@@ -131,6 +131,7 @@ static int64_t write_record(const char *topic, const struct shop_record *r,
         .skipped = r->skipped,
         .order = &order,
         .error = r->error,
+        .with_raw = r->keeps_value,
     };
 
     line.message.value_len = strlen(line.message.value);

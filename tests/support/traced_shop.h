@@ -54,6 +54,7 @@ struct shop_record {
     const char *part, *number, *customer;
     const char *total; /* in EUR */
     bool is_tombstone;
+    bool keeps_value;  /* in the journal, for monitor.fields */
     const char *error; /* why the trace cannot read it */
     int32_t partition;
     int64_t ago_ms;     /* how old the record is when the trace reads it */

@@ -62,6 +62,13 @@ struct figures_settings {
 
 #define FINDING_PART_SIZE 600
 
+/* What a chat gets where the other words do not suit it. All are constants, or NULL. */
+struct chat_wording {
+    const char *what;   /* instead of one that only an operator understands */
+    const char *remedy; /* instead of one that needs a terminal; may be "" */
+    const char *end;    /* instead of the rule's */
+};
+
 /* A problem in words: see problem.h and finding.h. */
 struct health_finding {
     enum level level;
@@ -80,7 +87,7 @@ struct health_finding {
     /* The parts of `text`, as in struct problem_words; "" or 0 where it has none. */
     char what[FINDING_PART_SIZE], cause[FINDING_PART_SIZE], remedy[FINDING_PART_SIZE];
     size_t remedy_at; /* where `text` has the "; " before the remedy; 0: nowhere */
-    char chat_remedy[FINDING_PART_SIZE];
+    struct chat_wording chat;
     char service[256];
     int64_t until_ms, count;
     bool waits, is_minimum;

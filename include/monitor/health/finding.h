@@ -13,8 +13,10 @@ struct health_finding finding_make(enum level level, const char *fmt, ...)
 /* Puts the name of one tracker among several before the text of its finding. */
 void finding_name_tracker(struct health_finding *found, const struct figures *tracker);
 
-/* Appends the text of a finding as a chat may have it. */
-void finding_add_for_chat(const struct health_finding *found, struct strbuf *out);
+/* Appends " since 14:05, 12 orders wait", as far as that is known. `moment` writes a time. */
+void finding_add_extent(const struct figures *f, const struct health_finding *found,
+                        struct text_buffer (*moment)(const struct figures *f, int64_t ms),
+                        struct strbuf *out);
 
 /* Like printf, for a part of a finding. */
 struct alarm_part {

@@ -61,9 +61,10 @@ struct note_rule {
     /* Writes the text of the note and returns true, if there is something to say. With several
      * trackers, `f` are the figures of all together. */
     bool (*find)(const struct figures *f, struct note *note);
-    bool is_doubt;      /* the rules may pass for the wrong reason: nobody says "All is well" */
-    bool needs_history; /* a part of the history could give it wrongly */
-    bool is_on_screen;  /* the screen and --once say it in a place of their own */
+    const char *chat_text; /* what a chat gets if the text is about files; or NULL */
+    bool is_doubt;         /* the rules may pass for the wrong reason: nobody says "All is well" */
+    bool needs_history;    /* a part of the history could give it wrongly */
+    bool is_on_screen;     /* the screen and --once say it in a place of their own */
 };
 extern const struct note_rule note_rules[NOTE_KINDS];
 

@@ -17,7 +17,8 @@
 struct worded_problem {
     int source;
     const char *key;  /* "services/shipping": the same for as long as the problem lasts */
-    const char *name; /* for the message about its end, so without counts: "shipping is stuck" */
+    const char *name; /* for later messages, so without counts: "shipping is stuck" */
+    const char *end;  /* says that things work again: "The service shipping keeps up again" */
     const char *list; /* the page's address of its orders: "?orders&waits_for=shipping"; or NULL */
 
     /* Its `level`, `text` and `count`. With LEVEL_OK, it is only a note. With `is_repeat`, it is
@@ -43,6 +44,10 @@ struct problems {
 /* Replaces the list by the problems of the figures, which must have their health. */
 void problems_take(struct problems *list, const struct figures *f);
 void problems_release(struct problems *list);
+
+/* Finds what the problem with this key costs the shop, if the figures still have it. That asks the
+ * store. */
+void problems_weigh(const struct figures *f, int source, const char *key, struct stake *out);
 
 /* For the sources: adds a copy. Add the worst first, because only PROBLEMS_LISTED are kept. */
 void problems_add(struct problems *list, const struct worded_problem *p);

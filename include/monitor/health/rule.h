@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/strbuf.h"
 #include "monitor/health/problem.h"
+#include "monitor/health/stake.h"
 
 /* A rule of the verdict. Each has a file in rules/, which first judges and then words:
  *
@@ -18,16 +19,14 @@
  * the remedy has commands. */
 struct problem_words {
     struct strbuf what, cause, remedy;
-    /* What a chat gets instead, if the remedy has a command with the text of an order. A chat
-     * replaces some characters, and so would break the quoting of that command. */
-    struct strbuf chat_remedy;
+    struct chat_wording chat;
     const char *service; /* of a trace; or NULL */
     bool is_plain;       /* `what` is the whole text */
 };
 
 /* How the page and the chat know a problem: see struct worded_problem. */
 struct problem_names {
-    struct strbuf key, name, list;
+    struct strbuf key, name, end, list;
 };
 
 /* The page and the chat name so many problems of a rule, and one more for all the others. */
@@ -44,13 +43,17 @@ struct problem_parts {
 
 struct health_rule {
     const char *name;
-    const char *subject; /* of any of its alarms, for the message about the end; or NULL */
+    const char *subject; /* of any of its alarms, for the chat: "orders are delayed"; or NULL */
+    const char *end;     /* says that things work again: "Orders are handled in time again" */
     struct problem (*judge)(const struct figures *f);
     void (*word)(const struct figures *f, const struct problem *p, struct problem_words *out);
 
     /* Both or none. They come after the verdict, so the figures have their health. */
     void (*split)(const struct figures *f, struct problem_parts *out);
     void (*name_part)(const struct problem *p, struct problem_names *out);
+
+    /* What one of these parts costs the shop; may be NULL. Only a message asks for it. */
+    void (*weigh)(const struct figures *f, const struct problem *p, struct stake *out);
 };
 
 extern const struct health_rule *const health_rules[HEALTH_RULES];

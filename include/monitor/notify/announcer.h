@@ -38,15 +38,16 @@ enum sighting {
 struct episode {
     int source;
     int rank; /* among the problems of its source; 0: the worst */
-    char *key, *name, *text;
-    char *list; /* "": it has none */
-    enum level level;
-    int64_t count, reported_until_ms;
+    char *key, *name, *end;
+    char *list;                    /* "": it has none */
+    char *tracker;                 /* its name among several; else "" */
+    struct health_finding finding; /* without its `tracker` */
+    int64_t reported_until_ms;
     bool has_widened;
 
     enum sighting sighting;
     int64_t listed_ms;  /* when it was last listed */
-    int64_t level_ms;   /* since when it has had `level` */
+    int64_t level_ms;   /* since when it has had its level */
     int64_t present_ms; /* for how long it has been present, without its short pauses */
     int64_t gone_ms;    /* for how long it has been known to be gone */
     int64_t calm_ms;    /* it has come back, so it must be gone for this long; else 0 */

@@ -10,7 +10,7 @@
 /* The words of a message, for whichever chat. chat_body.h makes JSON of them. Pure. */
 
 struct chat_line {
-    const char *text;       /* not safe to print */
+    const char *text;       /* not safe to print; "" if there is only a link */
     const char *link;       /* a whole URL, or NULL */
     const char *link_label; /* our own words */
     bool is_news;           /* the message says how many of these it leaves out */
@@ -19,9 +19,11 @@ struct chat_line {
 /* A zeroed struct is empty. It owns all texts, so another thread can use it. */
 struct chat_message {
     const char *sign;
-    const char *name;              /* "orders on shop-1"; not safe to print */
-    const char *says;              /* what follows the name: our own words only */
+    const char *title;             /* what has happened; not safe to print */
+    const char *tag;               /* after the title, in our own words: " (WARN)", or "" */
     ARRAY(struct chat_line) lines; /* the most important first */
+    const char *name;              /* for the footer: "orders on shop-1"; not safe to print */
+    const char *says;              /* after the name, in our own words: " is WARN." */
     const char *page_url;          /* ends with a slash; or NULL */
     enum level verdict, previous_verdict;
     struct arena arena;

@@ -46,17 +46,17 @@ struct alarm_part finding_part(const char *fmt, ...)
 
 /* ---- the words of a problem ---- */
 
-static void add_time(const struct figures *f, const struct problem *p, struct strbuf *text)
+static struct text_buffer local_moment(const struct figures *f, int64_t ms)
 {
-    struct text_buffer since = figures_moment(f, p->since_ms, TO_MINUTES);
-    struct text_buffer until = figures_moment(f, p->until_ms, TO_MINUTES);
+    return figures_moment(f, ms, TO_MINUTES);
+}
 
-    if (!p->until_ms)
-        strbuf_addf(text, " since %s", since.text);
-    else if (strcmp(since.text, until.text) == 0)
-        strbuf_addf(text, " at %s", since.text);
+static void add_period(const char *since, const char *until, struct strbuf *text)
+{
+    if (strcmp(since, until) == 0)
+        strbuf_addf(text, " at %s", since);
     else
-        strbuf_addf(text, " from %s to %s", since.text, until.text);
+        strbuf_addf(text, " from %s to %s", since, until);
 }
 
 static void add_waiting(const struct health_finding *found, struct strbuf *text)
@@ -68,13 +68,21 @@ static void add_waiting(const struct health_finding *found, struct strbuf *text)
         strbuf_adds(text, " for it");
 }
 
-static void add_rest(const struct figures *f, const struct problem *p, struct health_finding *found,
-                     struct strbuf *text)
+void finding_add_extent(const struct figures *f, const struct health_finding *found,
+                        struct text_buffer (*moment)(const struct figures *f, int64_t ms),
+                        struct strbuf *out)
 {
-    if (p->since_ms)
-        add_time(f, p, text);
-    if (p->waits)
-        add_waiting(found, text);
+    if (found->since_ms && found->until_ms)
+        add_period(moment(f, found->since_ms).text, moment(f, found->until_ms).text, out);
+    else if (found->since_ms)
+        strbuf_addf(out, " since %s", moment(f, found->since_ms).text);
+    if (found->waits)
+        add_waiting(found, out);
+}
+
+static void add_rest(const struct figures *f, struct health_finding *found, struct strbuf *text)
+{
+    finding_add_extent(f, found, local_moment, text);
     if (*found->cause)
         strbuf_addf(text, ": %s", found->cause);
     if (*found->remedy) {
@@ -83,13 +91,17 @@ static void add_rest(const struct figures *f, const struct problem *p, struct he
     }
 }
 
-static void warn_of_retention(const struct tracker_log *log, struct strbuf *remedy)
+static void warn_of_retention(const struct tracker_log *log, struct problem_words *w)
 {
+    static const char warning[] = "Kafka will soon delete the first: raise retention.ms";
+
     if (log->expiring_ms <= 0 || log->newest_ms - log->expiring_ms >= PROBLEM_RECENT_MS)
         return;
-    if (remedy->len > 0)
-        strbuf_adds(remedy, "; ");
-    strbuf_adds(remedy, "Kafka will soon delete the first: raise retention.ms");
+    if (w->remedy.len > 0)
+        strbuf_adds(&w->remedy, "; ");
+    strbuf_adds(&w->remedy, warning);
+    if (w->chat.remedy)
+        w->chat.remedy = warning;
 }
 
 static void keep(char part[FINDING_PART_SIZE], struct strbuf *words)
@@ -121,25 +133,15 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
         return found;
     health_rules[rule]->word(f, p, &w);
     if (p->is_halt && p->waits)
-        warn_of_retention(&f->flow->log, &w.remedy);
+        warn_of_retention(&f->flow->log, &w);
     strbuf_adds(&text, strbuf_text(&w.what));
     keep(found.what, &w.what);
     keep(found.cause, &w.cause);
     keep(found.remedy, &w.remedy);
-    keep(found.chat_remedy, &w.chat_remedy);
+    found.chat = w.chat;
     utf8_copy(found.service, sizeof(found.service), w.service ? w.service : "");
     if (!w.is_plain)
-        add_rest(f, p, &found, &text);
+        add_rest(f, &found, &text);
     utf8_copy(found.text, sizeof(found.text), strbuf_text(&text));
     return found;
-}
-
-void finding_add_for_chat(const struct health_finding *found, struct strbuf *out)
-{
-    if (!*found->chat_remedy) {
-        strbuf_adds(out, found->text);
-        return;
-    }
-    strbuf_add(out, found->text, strnlen(found->text, found->remedy_at));
-    strbuf_addf(out, "; %s", found->chat_remedy);
 }

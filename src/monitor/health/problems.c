@@ -28,6 +28,7 @@ static struct worded_problem copy_of(struct problems *list, const struct worded_
 
     copy.key = arena_strdup(&list->arena, p->key);
     copy.name = arena_strdup(&list->arena, p->name);
+    copy.end = arena_strdup(&list->arena, p->end);
     copy.list = arena_strdup(&list->arena, p->list);
     return copy;
 }
@@ -60,8 +61,11 @@ static void add_rest(struct problems *list, int rule)
     struct text_buffer key = format_text("%s+", health_rules[rule]->name);
     struct text_buffer name =
         format_text("further problems of the rule %s", health_rules[rule]->name);
+    struct text_buffer end =
+        format_text("The rule %s finds no further problems", health_rules[rule]->name);
     int64_t count = list->listed[rule] - PROBLEMS_LISTED;
-    struct worded_problem rest = {.source = rule, .key = key.text, .name = name.text};
+    struct worded_problem rest = {
+        .source = rule, .key = key.text, .name = name.text, .end = end.text};
 
     if (count <= 0) {
         if (list->listed[rule] > 0)
@@ -125,6 +129,7 @@ static struct worded_problem problem_of_rule(const struct figures *f, int rule)
     struct worded_problem p = {.source = rule,
                                .key = health_rules[rule]->name,
                                .name = subject ? subject : found->what,
+                               .end = found->chat.end ? found->chat.end : health_rules[rule]->end,
                                .finding = *found};
 
     if (rule == HEALTH_DLQ || rule == HEALTH_SUCCESS)
@@ -138,7 +143,6 @@ static void list_tracker(struct problems *list, const struct figures *tracker, i
 {
     struct worded_problem p = problem_of_rule(tracker, rule);
     struct alarm_part key = finding_part("%s/%s", p.key, tracker->name);
-    struct alarm_part name = finding_part("%s: %s", tracker->name, p.name);
 
     if (!p.finding.counts) {
         if (is_blind(tracker, rule))
@@ -146,7 +150,6 @@ static void list_tracker(struct problems *list, const struct figures *tracker, i
         return;
     }
     p.key = key.text;
-    p.name = name.text;
     p.finding.is_repeat |= is_repeat;
     finding_name_tracker(&p.finding, tracker);
     problems_add(list, &p);
@@ -176,6 +179,7 @@ static void names_release(struct problem_names *names)
 {
     strbuf_release(&names->key);
     strbuf_release(&names->name);
+    strbuf_release(&names->end);
     strbuf_release(&names->list);
 }
 #define LOCAL_NAMES __attribute__((cleanup(names_release))) struct problem_names
@@ -190,6 +194,7 @@ static struct worded_problem word_part(struct problems *list, const struct figur
     return copy_of(list, &(struct worded_problem){.source = rule,
                                                   .key = strbuf_text(&names.key),
                                                   .name = strbuf_text(&names.name),
+                                                  .end = strbuf_text(&names.end),
                                                   .list = names.list.len ? names.list.data : NULL,
                                                   .finding = finding_of(f, rule, &p),
                                                   .has_widened = p.has_widened,
@@ -218,6 +223,13 @@ static void list_whole(struct problems *list, const struct figures *f, int rule)
         problems_hide(list, whole.key);
 }
 
+static void parts_release(struct problem_parts *parts)
+{
+    free(parts->present.items);
+    free(parts->hidden.items);
+    free(parts->quiet.items);
+}
+
 static void list_parts(struct problems *list, const struct figures *f, int rule)
 {
     struct problem_parts parts = {.is_blind = list->is_blind[rule]};
@@ -236,9 +248,26 @@ static void list_parts(struct problems *list, const struct figures *f, int rule)
     ARRAY_EACH (p, &parts.quiet)
         *array_add(&list->quiet) = word_part(list, f, rule, *p);
     list_whole(list, f, rule);
-    free(parts.present.items);
-    free(parts.hidden.items);
-    free(parts.quiet.items);
+    parts_release(&parts);
+}
+
+void problems_weigh(const struct figures *f, int source, const char *key, struct stake *out)
+{
+    struct problem_parts parts = {0};
+
+    if (source == PROBLEM_OF_NOTE || !health_rules[source]->weigh)
+        return;
+    health_rules[source]->split(f, &parts);
+    ARRAY_EACH (p, &parts.present) {
+        LOCAL_NAMES names = {0};
+
+        health_rules[source]->name_part(p, &names);
+        if (strcmp(strbuf_text(&names.key), key) != 0)
+            continue;
+        health_rules[source]->weigh(f, p, out);
+        break;
+    }
+    parts_release(&parts);
 }
 
 /* ---- notes ---- */
@@ -249,19 +278,20 @@ static void add_change(struct problems *list, enum change_kind kind, const struc
     uint64_t status = change_note_is_flood(c) ? 0 : c->status_key;
     struct alarm_part key =
         finding_part("note/shop_changed/%d/%" PRIx64 "/%s", (int)kind, status, c->topic);
+    struct worded_problem p = {.source = PROBLEM_OF_NOTE, .key = key.text};
     LOCAL_STRBUF what = {0};
+    LOCAL_STRBUF end = {0};
 
     if (problems_find(list, key.text))
         return;
     change_note_add_what(kind, c, &what);
-    problems_add(list, &(struct worded_problem){
-                           .source = PROBLEM_OF_NOTE,
-                           .key = key.text,
-                           .name = what.data,
-                           .list = kind == CHANGE_NEW_STATUS ? "?routes" : NULL,
-                           .finding = finding_make(LEVEL_OK, "The shop has changed: %s; %s",
-                                                   what.data, change_note_repair(kind, c)),
-                       });
+    strbuf_addf(&end, "This change of the shop no longer needs attention: %s", what.data);
+    p.name = what.data;
+    p.end = end.data;
+    p.list = kind == CHANGE_NEW_STATUS ? "?routes" : NULL;
+    p.finding = finding_make(LEVEL_OK, "The shop has changed: %s", what.data);
+    p.finding.chat.remedy = change_note_repair(kind, c);
+    problems_add(list, &p);
 }
 
 /* Each change is a problem of its own. One that is not listed by itself is not over. */

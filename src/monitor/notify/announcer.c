@@ -30,7 +30,6 @@
 
 #include "base/mem.h"
 #include "base/time_units.h"
-#include "monitor/health/finding.h"
 
 #define CALM_MAX_MS (4 * HOUR_MS)
 #define GATHER_MS   15000
@@ -52,7 +51,8 @@ static void episode_release(struct episode *e)
 {
     free(e->key);
     free(e->name);
-    free(e->text);
+    free(e->end);
+    free(e->tracker);
     free(e->list);
 }
 
@@ -89,29 +89,28 @@ static void count_time(struct announcer *h, struct episode *e, int64_t passed_ms
 static void see_listed(struct announcer *h, const struct worded_problem *p, int rank)
 {
     struct episode *e = episode_of(h, p);
-    LOCAL_STRBUF text = {0};
 
     if (e->has_ended && !e->is_open && !p->finding.is_repeat)
         e->calm_ms = MIN(MAX(MAX(e->calm_ms, ANNOUNCER_CALM_MS), 2 * e->gone_ms), CALM_MAX_MS);
-    if (e->level != p->finding.level || e->sighting == SEEN_HIDDEN)
+    if (e->finding.level != p->finding.level || e->sighting == SEEN_HIDDEN)
         e->level_ms = h->now_ms;
     if (e->sighting == SEEN_GONE && !p->has_widened) /* it is the next one with this key */
         e->is_widening_announced = false;
     e->sighting = p->finding.is_repeat ? SEEN_REPEAT : SEEN_PRESENT;
     e->listed_ms = h->now_ms;
     e->rank = rank;
-    e->level = p->finding.level;
-    e->count = p->finding.count;
+    e->finding = p->finding;
+    e->finding.tracker = NULL; /* the figures do not live that long */
     e->reported_until_ms = p->reported_until_ms;
     e->has_widened = p->has_widened;
     mem_replace(&e->name, p->name);
-    finding_add_for_chat(&p->finding, &text);
-    mem_replace(&e->text, strbuf_text(&text));
+    mem_replace(&e->end, p->end);
+    mem_replace(&e->tracker, p->finding.tracker ? p->finding.tracker->name : "");
     mem_replace(&e->list, p->list ? p->list : "");
 
     /* A fall is no news, but a rise after a long one is. */
-    if (e->level < e->announced_level && h->now_ms - e->level_ms >= ANNOUNCER_CALM_MS)
-        e->announced_level = e->level;
+    if (e->finding.level < e->announced_level && h->now_ms - e->level_ms >= ANNOUNCER_CALM_MS)
+        e->announced_level = e->finding.level;
 }
 
 static enum sighting why_missing(const struct episode *e, const struct problems *list,
@@ -200,9 +199,9 @@ static struct outlook outlook_of_present(const struct announcer *h, const struct
         return (struct outlook){NEWS_BEGAN, h->hold_ms - e->present_ms};
     if (e->has_widened && !e->is_widening_announced)
         return (struct outlook){NEWS_WIDENED, 0};
-    if (e->count / GROWTH >= MAX(e->announced_count, 1))
+    if (e->finding.count / GROWTH >= MAX(e->announced_count, 1))
         return (struct outlook){NEWS_GREW, 0};
-    if (e->level > e->announced_level)
+    if (e->finding.level > e->announced_level)
         return (struct outlook){NEWS_WORSE, e->level_ms + h->hold_ms - h->now_ms};
     return (struct outlook){NEWS_NONE, NEVER};
 }
@@ -225,7 +224,8 @@ static struct outlook outlook_of(const struct announcer *h, const struct episode
 static bool is_worst_of_source(const struct announcer *h, const struct episode *e)
 {
     ARRAY_EACH (other, &h->episodes) {
-        if (other->is_open && other->source == e->source && other->announced_level >= e->level)
+        if (other->is_open && other->source == e->source &&
+            other->announced_level >= e->finding.level)
             return false;
     }
     return true;
@@ -260,8 +260,8 @@ static bool counts_for_verdict(const struct announcer *h, const struct episode *
 static enum level settled_level(const struct announcer *h, const struct episode *e)
 {
     if (h->now_ms - e->level_ms < h->hold_ms)
-        return MIN(e->announced_level, MAX(e->level, h->verdict));
-    return MIN(e->announced_level, e->level);
+        return MIN(e->announced_level, MAX(e->finding.level, h->verdict));
+    return MIN(e->announced_level, e->finding.level);
 }
 
 static void follow_verdict(struct announcer *h)
@@ -325,8 +325,10 @@ static void announce_episode(struct episode *e, enum news news)
     e->has_ended = e->has_ended || news == NEWS_OVER;
     if (!e->is_open || e->news != NEWS_BEGAN) /* a beginning that is not delivered remains one */
         e->news = news;
-    e->announced_level = news == NEWS_BEGAN ? e->level : MAX(e->level, e->announced_level);
-    e->announced_count = news == NEWS_BEGAN ? e->count : MAX(e->count, e->announced_count);
+    e->announced_level =
+        news == NEWS_BEGAN ? e->finding.level : MAX(e->finding.level, e->announced_level);
+    e->announced_count =
+        news == NEWS_BEGAN ? e->finding.count : MAX(e->finding.count, e->announced_count);
     if (e->has_widened || news == NEWS_BEGAN)
         e->is_widening_announced = e->has_widened;
 }

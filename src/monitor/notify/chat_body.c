@@ -3,7 +3,7 @@
  *
  *   Slack        shows "blocks" instead of "text", and does not interpret a block of plain_text.
  *   Mattermost   gets Slack's body, ignores the blocks, and reads "text" as Markdown. It finds no
- *                mention and no link in code, so the name of the flow and the findings are code.
+ *                mention and no link in code, so the title, the lines and the name are code.
  *   Google Chat  gets code, too. It refuses a member that it does not know.
  *   Discord      gets code, and "allowed_mentions" turns all mentions off.
  *   Teams        gets an Adaptive Card. A TextRun has no Markdown, but it expands {{DATE(...)}}.
@@ -28,18 +28,21 @@
 #define DISCORD_ROOM 2000
 #define LINES_MAX    20
 
-#define NAME_MAX_BYTES 200
-#define TEXT_MAX_BYTES 800
-#define LINK_MAX_BYTES 700 /* a longer one would displace its own line */
-#define MARKUP_BYTES   32  /* around the headline, and around a link with its label */
-#define REST_BYTES     64  /* for the line that counts what is left out */
+#define NAME_MAX_BYTES  200
+#define TITLE_MAX_BYTES 400
+#define TEXT_MAX_BYTES  800
+#define LINK_MAX_BYTES  700 /* a longer one would displace its own line */
+#define MARKUP_BYTES    32  /* around the title, the footer, or a link with its label */
+#define REST_BYTES      64  /* for the line that counts what is left out */
+
+#define FOOTER "The verdict of "
 
 #define DISCORD_SUPPRESS_EMBEDS 4
 
 /* What fits of a message, with harmless texts. */
 struct excerpt {
     const struct chat_message *message;
-    const char *name;
+    const char *title, *name;
     ARRAY(struct chat_line) lines;
     struct arena arena;
 };
@@ -85,6 +88,8 @@ static void add_rest(struct excerpt *x, int left_out)
         has_link = has_link || line->link;
     if (left_out > 0)
         array_add(&x->lines)->text = arena_strdup(&x->arena, text.text);
+    if (x->lines.count == 0 && x->message->page_url)
+        array_add(&x->lines)->text = "";
     if (x->lines.count > 0 && (left_out > 0 || !has_link)) {
         x->lines.items[x->lines.count - 1].link = x->message->page_url;
         x->lines.items[x->lines.count - 1].link_label = "Open the page";
@@ -93,12 +98,14 @@ static void add_rest(struct excerpt *x, int left_out)
 
 static void take_excerpt(struct excerpt *x, const struct chat_message *m, size_t room)
 {
-    size_t used = strlen(m->says) + MARKUP_BYTES + REST_BYTES;
+    size_t used = strlen(m->tag) + strlen(m->says) + MARKUP_BYTES + MARKUP_BYTES + REST_BYTES;
     int left_out = 0;
 
     *x = (struct excerpt){.message = m};
     x->name = make_inert(x, m->name, NAME_MAX_BYTES);
-    used += strlen(x->name) + (m->page_url ? strlen(m->page_url) + MARKUP_BYTES : 0);
+    x->title = make_inert(x, m->title, TITLE_MAX_BYTES);
+    used += strlen(x->title) + strlen(x->name);
+    used += m->page_url ? strlen(m->page_url) + MARKUP_BYTES : 0;
     ARRAY_EACH (whole, &m->lines) {
         struct chat_line line = *whole;
 
@@ -106,6 +113,8 @@ static void take_excerpt(struct excerpt *x, const struct chat_message *m, size_t
         if (line.link && (strlen(line.link) > LINK_MAX_BYTES ||
                           (x->lines.count == 0 && used + size_of(&line) > room)))
             line.link = NULL;
+        if (!*line.text && !line.link)
+            continue;
         if (left_out > 0 || x->lines.count == LINES_MAX || used + size_of(&line) > room) {
             left_out += line.is_news;
             continue;
@@ -147,20 +156,31 @@ static void write_markup(struct json_writer *w, const char *key, const struct ex
     LOCAL_STRBUF text = {0};
     LOCAL_STRBUF code = {0};
 
-    strbuf_addf(&text, "%s `%s`%s", x->message->sign, x->name, x->message->says);
+    strbuf_addf(&text, "%s `%s`%s", x->message->sign, x->title, x->message->tag);
     for (size_t next = 0; next < x->lines.count;) {
         const struct chat_line *last = join_lines(x, &next, &code);
 
-        strbuf_addf(&text, "\n```\n%s\n```", code.data);
+        if (code.len > 0)
+            strbuf_addf(&text, "\n```\n%s\n```", code.data);
         if (last->link)
             add_link(last, format, &text);
     }
+    strbuf_addf(&text, "\n" FOOTER "`%s`%s", x->name, x->message->says);
     json_string(w, key, text.data);
 }
 
-static void add_plain_headline(const struct excerpt *x, struct strbuf *out)
+static const char *plain_title(const struct excerpt *x, struct strbuf *out)
 {
-    strbuf_addf(out, "%s %s%s", x->message->sign, x->name, x->message->says);
+    strbuf_reset(out);
+    strbuf_addf(out, "%s %s%s", x->message->sign, x->title, x->message->tag);
+    return out->data;
+}
+
+static const char *plain_footer(const struct excerpt *x, struct strbuf *out)
+{
+    strbuf_reset(out);
+    strbuf_addf(out, FOOTER "%s%s", x->name, x->message->says);
+    return out->data;
 }
 
 static void write_verdicts(struct json_writer *w, const struct chat_message *m)
@@ -205,15 +225,16 @@ static void write_slack(struct json_writer *w, const struct excerpt *x)
 
     write_markup(w, "text", x, CHAT_SLACK);
     json_begin_array(w, "blocks");
-    add_plain_headline(x, &text);
-    write_section(w, text.data, true);
+    write_section(w, plain_title(x, &text), true);
     for (size_t next = 0; next < x->lines.count;) {
         const struct chat_line *last = join_lines(x, &next, &text);
 
-        write_section(w, text.data, true);
+        if (text.len > 0)
+            write_section(w, text.data, true);
         if (last->link)
             write_link_section(w, last);
     }
+    write_section(w, plain_footer(x, &text), true);
     json_end_array(w);
     json_bool(w, "unfurl_links", false);
     json_bool(w, "unfurl_media", false);
@@ -253,20 +274,21 @@ static void write_button(struct json_writer *w, const struct chat_line *line)
 
 static void write_card(struct json_writer *w, const struct excerpt *x)
 {
-    LOCAL_STRBUF headline = {0};
+    LOCAL_STRBUF text = {0};
 
     json_begin_object(w, "content");
     json_string(w, "$schema", "http://adaptivecards.io/schemas/adaptive-card.json");
     json_string(w, "type", "AdaptiveCard");
     json_string(w, "version", "1.2");
     json_begin_array(w, "body");
-    add_plain_headline(x, &headline);
-    write_run(w, headline.data, true);
+    write_run(w, plain_title(x, &text), true);
     ARRAY_EACH (line, &x->lines) {
-        write_run(w, line->text, false);
+        if (*line->text)
+            write_run(w, line->text, false);
         if (line->link)
             write_button(w, line);
     }
+    write_run(w, plain_footer(x, &text), false);
     json_end_array(w);
     json_end_object(w);
 }
@@ -307,6 +329,9 @@ static void write_discord(struct json_writer *w, const struct excerpt *x)
 /* ---- all chats ---- */
 
 #define HOST(name) "^https?://([a-z0-9-]+\\.)*" name "(:[0-9]+)?/"
+#define TEAMS_HOSTS                                                      \
+    "(logic\\.azure\\.com|logic\\.azure\\.us|api\\.powerplatform\\.com|" \
+    "powerautomate\\.com|flow\\.microsoft\\.com)"
 
 static const struct {
     const char *url; /* a regular expression for its webhooks */
@@ -314,7 +339,7 @@ static const struct {
 } chats[] = {
     /* Discord takes Slack's body at an address of its own. */
     [CHAT_SLACK] = {"^[^?]*/slack/?(\\?|$)", write_slack},
-    [CHAT_TEAMS] = {HOST("(logic\\.azure|api\\.powerplatform)\\.com"), write_teams},
+    [CHAT_TEAMS] = {HOST(TEAMS_HOSTS), write_teams},
     [CHAT_GOOGLE_CHAT] = {HOST("chat\\.googleapis\\.com"), write_google_chat},
     [CHAT_DISCORD] = {HOST("discord(app)?\\.com"), write_discord},
 };
@@ -329,8 +354,8 @@ enum chat_format chat_body_format(enum chat_format setting, const char *url)
     return CHAT_SLACK;
 }
 
-/* In bytes, for the headline, the lines and their links. Discord refuses a longer text in Slack's
- * body, too. */
+/* In bytes, for the title, the lines, their links and the footer. Discord refuses a longer text in
+ * Slack's body, too. */
 static size_t room_of(enum chat_format format, const char *url)
 {
     bool is_discord =

@@ -1,3 +1,9 @@
+/* A phone shows the first line of a message, so that line says what has happened:
+ *
+ *   title    the most important news, and the verdict's word
+ *   lines    the details of that news, the other news, what is still open, notes, who helps
+ *   footer   whose verdict it is, and how it has changed */
+
 #include "monitor/notify/chat_message.h"
 
 #include <stdlib.h>
@@ -7,21 +13,30 @@
 #include "base/strbuf.h"
 #include "monitor/health/finding.h"
 #include "monitor/health/health.h"
+#include "monitor/notify/chat_words.h"
+#include "monitor/notify/file_names.h"
 #include "text/plural.h"
 
 static const char *const signs[LEVELS] = {"🟢", "⚪", "🟡", "🔴"};
+
+/* What a message is made from. */
+struct draft {
+    struct chat_message *message;
+    const struct figures *figures;
+    const struct announcer *announcer;
+    ARRAY(const struct episode *) episodes; /* the most important first */
+    const struct episode *lead;             /* that of the title; or NULL */
+};
 
 static struct chat_line *add_line(struct chat_message *m, const char *label, const char *text)
 {
     LOCAL_STRBUF whole = {0};
     struct chat_line *line = array_add(&m->lines);
 
-    strbuf_addf(&whole, "%s: %s", label, text);
-    line->text = arena_strdup(&m->arena, whole.data);
+    strbuf_addf(&whole, "%s%s%s", label, *label ? ": " : "", text);
+    line->text = arena_strdup(&m->arena, strbuf_text(&whole));
     return line;
 }
-
-/* ---- the headline ---- */
 
 static void begin(struct chat_message *m, const struct figures *f, struct chat_sender from)
 {
@@ -40,8 +55,10 @@ static void begin(struct chat_message *m, const struct figures *f, struct chat_s
     m->page_url = arena_strdup(&m->arena, url.data);
 }
 
+/* ---- the verdict ---- */
+
 /* An incident may leave the verdict OK, but must not look like good news. */
-static const char *sign_of(const struct announcer *h)
+static enum level look_of(const struct announcer *h)
 {
     enum level level = h->last.level;
 
@@ -51,202 +68,275 @@ static const char *sign_of(const struct announcer *h)
         if (e->news == NEWS_UNREPORTED)
             level = MAX(level, LEVEL_UNKNOWN);
     }
-    return signs[level];
+    return level;
 }
 
-static void add_summary(const struct announcer *h, struct strbuf *out)
+static void add_footer(const struct announcement *a, struct strbuf *out)
 {
-    int counts[NEWS_NONE + 1] = {0};
-    int began, worse;
-
-    ARRAY_EACH (e, &h->episodes)
-        counts[e->news]++;
-    began = counts[NEWS_BEGAN];
-    worse = counts[NEWS_WORSE] + counts[NEWS_WIDENED] + counts[NEWS_GREW];
-    if (began > 0)
-        strbuf_addf(out, " has %d new problem%s.", began, PLURAL_S(began));
-    else if (worse > 0)
-        strbuf_addf(out, " has %d problem%s that got worse.", worse, PLURAL_S(worse));
-    else if (counts[NEWS_OVER] > 0)
-        strbuf_addf(out, " has %d problem%s fewer.", counts[NEWS_OVER],
-                    PLURAL_S(counts[NEWS_OVER]));
-    else
-        strbuf_adds(out, " has stopped reporting a problem.");
-}
-
-static void add_headline(const struct announcer *h, struct strbuf *out)
-{
-    const struct announcement *a = &h->last;
-
-    if (a->level == a->previous) {
-        add_summary(h, out);
-        if (a->level != LEVEL_OK)
-            strbuf_addf(out, " The verdict is still %s.", level_names[a->level]);
-    } else if (a->previous_ms < 0) {
-        strbuf_addf(out, " is %s.", level_names[a->level]);
-    } else {
-        strbuf_addf(out, " is %s after %s of %s.", level_names[a->level],
-                    format_wait(a->previous_ms).text, level_names[a->previous]);
-    }
+    strbuf_addf(out, " is %s%s", a->level == a->previous ? "still " : "", level_names[a->level]);
+    if (a->level != a->previous && a->previous_ms >= 0)
+        strbuf_addf(out, " after %s of %s", format_wait(a->previous_ms).text,
+                    level_names[a->previous]);
+    strbuf_addc(out, '.');
     if (a->missed > 0)
         strbuf_addf(out, " %d earlier message%s could not be delivered.", a->missed,
                     PLURAL_S(a->missed));
 }
 
-/* ---- the problems ---- */
-
-static struct text_buffer label_of(const struct episode *e)
+static void say_verdict(struct chat_message *m, const struct announcer *h)
 {
-    const char *level = e->level == LEVEL_OK ? "Problem" : level_names[e->level];
+    const struct announcement *a = &h->last;
+    bool is_still = a->level == a->previous && a->level != LEVEL_OK;
+    struct text_buffer tag =
+        format_text(" (%s%s)", is_still ? "still " : "", level_names[a->level]);
+    enum level look = look_of(h);
+    LOCAL_STRBUF says = {0};
 
-    switch (e->news) {
-    case NEWS_BEGAN:
-        if (e->calm_ms)
-            return format_text("%s again (its end must now last %s)", level,
-                               format_wait(e->calm_ms).text);
-        return format_text("%s", level);
-    case NEWS_WORSE:
-        return format_text("Now %s", level);
-    case NEWS_WIDENED:
-        return format_text("%s, has spread", level);
-    case NEWS_GREW:
-        return format_text("%s, grown tenfold", level);
-    case NEWS_OVER:
-        return format_text("Over");
-    case NEWS_UNREPORTED:
-        return format_text("No longer reported, but it may go on");
-    case NEWS_NONE:
-        break;
-    }
-    return format_text("Still open");
+    m->sign = signs[look];
+    m->tag = look == a->level ? arena_strdup(&m->arena, tag.text) : "";
+    add_footer(a, &says);
+    m->says = arena_strdup(&m->arena, says.data);
+    m->verdict = a->level;
+    m->previous_verdict = a->previous;
 }
 
-/* The orders of an incident and refused orders may still need care after the end. */
-static bool has_link(const struct episode *e)
-{
-    if (e->news == NEWS_NONE || !*e->list)
-        return false;
-    return e->is_open || e->source == HEALTH_INCIDENTS || e->source == HEALTH_DLQ;
-}
+/* ---- which problem comes first ---- */
 
-static void add_episode(struct chat_message *m, const struct episode *e)
+static bool is_bad_news(const struct episode *e)
 {
-    struct chat_line *line = add_line(m, label_of(e).text, e->news < NEWS_OVER ? e->text : e->name);
-    LOCAL_STRBUF link = {0};
-
-    line->is_news = e->news != NEWS_NONE;
-    if (!m->page_url || !has_link(e))
-        return;
-    strbuf_addf(&link, "%s%s", m->page_url, e->list);
-    line->link = arena_strdup(&m->arena, link.data);
-    line->link_label = "Open the list";
+    return e->news < NEWS_OVER;
 }
 
 /* A chat has room for only a few lines. Each source gets one before any gets its second, so that
  * twenty causes of refusals do not displace an incident. */
 static int most_important_first(const void *left, const void *right)
 {
-    const struct episode *a = left, *b = right;
+    const struct episode *a = *(const struct episode *const *)left;
+    const struct episode *b = *(const struct episode *const *)right;
     int a_group = MAX((int)a->news, NEWS_GREW), b_group = MAX((int)b->news, NEWS_GREW);
 
     if (a_group != b_group)
         return COMPARE(a_group, b_group);
     if (a->rank != b->rank)
         return COMPARE(a->rank, b->rank);
-    if (a->level != b->level)
-        return COMPARE(b->level, a->level);
+    if (a->finding.level != b->finding.level)
+        return COMPARE(b->finding.level, a->finding.level);
     return a->source != b->source ? COMPARE(a->source, b->source) : strcmp(a->key, b->key);
 }
 
-/* Returns true if a problem is open. */
-static bool add_episodes(struct chat_message *m, const struct announcer *h, const struct figures *f)
+/* Returns the problem because of which the verdict is not OK, or NULL. It may never have had a
+ * message, as when a rule only remembers for 15 minutes what is over. */
+static const struct episode *find_cause_of_verdict(const struct draft *d)
 {
-    ARRAY(struct episode) named = {0}; /* they borrow their texts */
-    bool has_guide[PROBLEM_SOURCES] = {[PROBLEM_OF_NOTE] = true};
-    bool has_open = false;
+    enum level verdict = d->announcer->last.level;
+    const struct episode *repeat = NULL;
 
-    ARRAY_EACH (e, &h->episodes) {
-        if (e->is_open || e->news != NEWS_NONE)
-            *array_add(&named) = *e;
-        has_open = has_open || e->is_open;
+    ARRAY_EACH (each, &d->episodes) {
+        const struct episode *e = *each;
+
+        if (verdict == LEVEL_OK || e->finding.level != verdict)
+            continue;
+        if (e->sighting == SEEN_PRESENT)
+            return e;
+        if (e->sighting == SEEN_REPEAT && !repeat)
+            repeat = e;
     }
-    array_sort(&named, most_important_first);
-    ARRAY_EACH (e, &named) {
-        if (e->news != NEWS_NONE)
-            add_episode(m, e);
-    }
-    ARRAY_EACH (e, &named) {
-        if (e->news < NEWS_OVER && !has_guide[e->source]) {
-            add_line(m, "See", health_guide(f, e->source).text);
-            has_guide[e->source] = true;
-        }
-    }
-    ARRAY_EACH (e, &named) {
-        if (e->news == NEWS_NONE)
-            add_episode(m, e);
-    }
-    free(named.items);
-    return has_open;
+    return repeat;
 }
 
-static bool has_problem_at(const struct announcer *h, enum level level)
+/* Returns the worst news, or else the first end, or NULL. */
+static const struct episode *find_top_news(const struct draft *d)
+{
+    const struct episode *top = NULL;
+
+    ARRAY_EACH (each, &d->episodes) {
+        const struct episode *e = *each;
+
+        if (e->news == NEWS_NONE)
+            continue;
+        if (!top || (is_bad_news(e) && e->finding.level > top->finding.level))
+            top = e;
+    }
+    return top;
+}
+
+static const struct episode *find_lead(const struct draft *d)
+{
+    const struct announcement *a = &d->announcer->last;
+    const struct episode *cause = find_cause_of_verdict(d);
+    const struct episode *top = find_top_news(d);
+
+    if (!top)
+        return cause;
+    if (!cause || a->level <= a->previous)
+        return top;
+    return is_bad_news(top) && top->finding.level >= a->level ? top : cause;
+}
+
+/* ---- the title ---- */
+
+static bool has_open(const struct announcer *h)
 {
     ARRAY_EACH (e, &h->episodes) {
-        if (e->is_open && e->announced_level >= level)
+        if (e->is_open)
             return true;
     }
     return false;
 }
 
-/* Names the finding behind a verdict that no problem explains. */
-static void add_reason(struct chat_message *m, const struct announcer *h, const struct figures *f)
+/* For a change of the verdict without any problem to name. The lines have those that are open. */
+static const char *title_of_verdict(const struct announcer *h)
 {
-    const struct health_finding *worst = &f->health.findings[f->health.ranking[0]];
-    LOCAL_STRBUF text = {0};
+    if (h->last.level != LEVEL_OK)
+        return "The verdict has changed";
+    return has_open(h) ? "The alarms have ended, but a problem is still open" : "Things work again";
+}
 
-    if (h->last.level < LEVEL_WARN || worst->level != h->last.level)
+/* The orders of an incident and refused orders may still need care after the end. */
+static void add_link(struct chat_message *m, const struct episode *e, struct chat_line *line)
+{
+    bool needs_care = e->source == HEALTH_INCIDENTS || e->source == HEALTH_DLQ;
+    LOCAL_STRBUF link = {0};
+
+    if (!m->page_url || !*e->list || (e->news == NEWS_OVER && !needs_care))
         return;
-    if (has_problem_at(h, worst->level))
+    strbuf_addf(&link, "%s%s", m->page_url, e->list);
+    line->link = arena_strdup(&m->arena, link.data);
+    line->link_label = "Open the list";
+}
+
+static void word_episode(const struct figures *f, const struct episode *e, struct strbuf *headline,
+                         struct strbuf *details)
+{
+    if (e->news == NEWS_OVER) {
+        chat_words_add_end(f, e, headline);
+    } else if (e->news == NEWS_UNREPORTED) {
+        strbuf_adds(headline, "No longer reported, but it may go on: ");
+        chat_words_add_name(f, e, headline);
+    } else {
+        chat_words_of_problem(f, e, headline, details);
+    }
+}
+
+static void add_lead(const struct draft *d)
+{
+    struct chat_message *m = d->message;
+    const struct episode *e = d->lead;
+    LOCAL_STRBUF title = {0};
+    LOCAL_STRBUF details = {0};
+    struct chat_line line = {0};
+
+    if (!e) {
+        m->title = title_of_verdict(d->announcer);
         return;
-    finding_add_for_chat(worst, &text);
-    add_line(m, level_names[worst->level], strbuf_text(&text));
+    }
+    if (e->news == NEWS_NONE && m->previous_verdict == LEVEL_CRIT && m->verdict == LEVEL_WARN)
+        strbuf_adds(&title, "No longer critical: ");
+    word_episode(d->figures, e, &title, &details);
+    m->title = arena_strdup(&m->arena, strbuf_text(&title));
+    line.text = arena_strdup(&m->arena, strbuf_text(&details));
+    add_link(m, e, &line);
+    if (*line.text || line.link)
+        *array_add(&m->lines) = line;
+}
+
+/* ---- the lines ---- */
+
+static struct text_buffer label_of(const struct episode *e)
+{
+    const char *level = e->finding.level == LEVEL_OK ? "Problem" : level_names[e->finding.level];
+
+    if (e->news == NEWS_OVER)
+        return format_text("Resolved");
+    if (e->news == NEWS_UNREPORTED)
+        return (struct text_buffer){""};
+    return format_text("%s%s", e->news == NEWS_WORSE ? "Now " : "", level);
+}
+
+static void add_episode(const struct draft *d, const struct episode *e)
+{
+    LOCAL_STRBUF text = {0};
+    LOCAL_STRBUF details = {0};
+    struct chat_line *line;
+
+    word_episode(d->figures, e, &text, &details);
+    if (details.len > 0)
+        strbuf_addf(&text, ". %s", details.data);
+    line = add_line(d->message, label_of(e).text, strbuf_text(&text));
+    line->is_news = true;
+    add_link(d->message, e, line);
+}
+
+static void add_open(const struct draft *d, const struct episode *e)
+{
+    LOCAL_STRBUF name = {0};
+
+    chat_words_add_name(d->figures, e, &name);
+    add_line(d->message, e->sighting == SEEN_HIDDEN ? "Cannot be checked now" : "Still open",
+             strbuf_text(&name));
+}
+
+static void add_episodes(const struct draft *d)
+{
+    const struct episode *cause = find_cause_of_verdict(d);
+
+    ARRAY_EACH (each, &d->episodes) {
+        const struct episode *e = *each;
+
+        if (e == d->lead)
+            continue;
+        if (e->news != NEWS_NONE || (e == cause && !e->is_open))
+            add_episode(d, e);
+        else if (e->is_open)
+            add_open(d, e);
+    }
 }
 
 /* The two notes that are problems have had their lines. */
-static void add_notes(struct chat_message *m, const struct notes *notes)
+static void add_notes(struct chat_message *m, const struct figures *f)
 {
-    for (const struct note *n = notes->items; n < notes->items + notes->count; n++)
-        if (note_rules[n->kind].is_doubt && n->kind != NOTE_INCIDENT &&
-            n->kind != NOTE_SHOP_CHANGED)
-            add_line(m, "Note", n->text);
+    const struct notes *notes = &f->health.notes;
+
+    for (const struct note *n = notes->items; n < notes->items + notes->count; n++) {
+        const struct note_rule *rule = &note_rules[n->kind];
+        LOCAL_STRBUF text = {0};
+
+        if (!rule->is_doubt || n->kind == NOTE_INCIDENT || n->kind == NOTE_SHOP_CHANGED)
+            continue;
+        file_names_shorten(f, rule->chat_text ? rule->chat_text : n->text, &text);
+        add_line(m, "Note", strbuf_text(&text));
+    }
 }
 
 void chat_message_of_news(struct chat_message *m, const struct announcer *h,
                           const struct figures *f, struct chat_sender from)
 {
-    LOCAL_STRBUF says = {0};
-    bool has_open;
+    struct draft d = {.message = m, .figures = f, .announcer = h};
+
+    ARRAY_EACH (e, &h->episodes)
+        *array_add(&d.episodes) = e;
+    array_sort(&d.episodes, most_important_first);
+    d.lead = find_lead(&d);
 
     begin(m, f, from);
-    add_headline(h, &says);
-    m->says = arena_strdup(&m->arena, says.data);
-    m->sign = sign_of(h);
-    m->verdict = h->last.level;
-    m->previous_verdict = h->last.previous;
-    has_open = add_episodes(m, h, f);
-    add_reason(m, h, f);
-    add_notes(m, &f->health.notes);
-    if (f->settings->contact && (has_open || m->verdict != LEVEL_OK))
+    say_verdict(m, h);
+    add_lead(&d);
+    add_episodes(&d);
+    add_notes(m, f);
+    if (f->settings->contact && (has_open(h) || m->verdict != LEVEL_OK))
         add_line(m, "Who helps", f->settings->contact);
+    free(d.episodes.items);
 }
 
 void chat_message_of_test(struct chat_message *m, const struct figures *f, struct chat_sender from)
 {
     begin(m, f, from);
-    m->says = " sends a test message.";
     m->sign = "🔔";
+    m->title = "This is a test message";
+    m->tag = "";
+    m->says = arena_strdup(&m->arena, format_text(" is %s.", level_names[f->health.level]).text);
     m->verdict = m->previous_verdict = f->health.level;
-    add_line(m, "Test", "problems and their ends will be reported here");
+    add_line(m, "", "Problems and their ends will be reported here.");
 }
 
 void chat_message_release(struct chat_message *m)

@@ -76,7 +76,8 @@ teardown() {
   wait_for has_lines messages 1
   mv tracker.events.1 tracker.events.1.xz
   wait_for has_lines messages 2
-  jq -rs '.[1].text' messages | grep -F 'tracker.events.1.xz: is compressed and left out'
+  jq -rs '.[1].text' messages | grep -F 'a part of the journal cannot be read'
+  run -1 grep -F tracker.events messages
   curl -sS -D headers -o /dev/null -b "order-monitor-$port=$KEY" "http://127.0.0.1:$port/list.csv?refused"
   grep -i '^History-Coverage: hole' headers
   grep -F 'filename=refused-incomplete.csv' headers

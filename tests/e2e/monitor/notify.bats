@@ -68,8 +68,8 @@ start_tracker() {
   wait_for has_lines messages 2
   [ "$(jq -r '"\(.previous_verdict) \(.verdict)"' messages)" = $'OK CRIT\nCRIT OK' ]
   [ "$(cat requests)" = $'/hooks/sesame application/json\n/hooks/renewed application/json' ]
-  [[ $(jq -rs '.[0].text' messages) == *' `orders on '*'` is CRIT.'*'CRIT: '*stopped*'See: '*'alarms.md#freshness'*'Who helps: the night shift'* ]]
-  [[ $(jq -rs '.[1].text' messages) == *'` is OK after '*' of CRIT.'*'Over: no new order is recorded'* ]]
+  [[ $(jq -rs '.[0].text' messages) == '🔴 `The tracker was stopped '*' UTC'*'` (CRIT)'*'Who helps: the night shift'*' `orders on '*'` is CRIT.' ]]
+  [[ $(jq -rs '.[1].text' messages) == '🟢 `The tracker runs again` (OK)'*'` is OK after '*' of CRIT.' ]]
 }
 
 @test "what an order's error says stays text: no mention, link or markup" {
@@ -81,9 +81,9 @@ start_tracker() {
 import json
 message = json.loads(open("messages").readline())
 headline, code, rest = message["text"].split("```")
-assert "!channel" in code and "[a](https://x.example)" in code and "channel" not in headline and not rest, message
+assert "!channel" in code and "[a](https://x.example)" in code and "channel" not in headline + rest, message
 assert "<" not in message["text"] and "`" not in code and "\n# c" not in code, message
-assert [block["text"]["type"] for block in message["blocks"]] == ["plain_text"] * 2, message
+assert [block["text"]["type"] for block in message["blocks"]] == ["plain_text"] * 3, message
 assert message["blocks"][1]["text"]["text"] == code.strip(), message
 END
 }
@@ -100,7 +100,7 @@ END
   rm answer
   wait_for grep -q 'the message is delivered' out
   [ "$(jq -r .verdict messages)" = OK ]
-  grep -q '1 earlier message could not be delivered.*Over: no new order' messages
+  grep -q 'The tracker runs again.*1 earlier message could not be delivered' messages
   [ "$(grep -c 'answers 404.*; trying again' out)" = 1 ]
   run -1 health_has notify_url
   "$ROOT/bin/monitor" --print-config >>out
@@ -140,7 +140,7 @@ END
 @test "--test-message prints the chat's answer without the secret, and fails if the chat refuses" {
   run -0 "$ROOT/bin/monitor" --test-message -s monitor.notify_format=discord -s monitor.page_url=http://shop.example
   [ "$output" = 'The chat answers 200: /hooks/********?wait=********' ]
-  [[ $(jq -r .content messages) == *' sends a test message.'*'(http://shop.example/)' ]]
+  [[ $(jq -r .content messages) == *'This is a test message'*'(http://shop.example/)'* ]]
   echo 404 >answer
   run -1 --separate-stderr "$ROOT/bin/monitor" --test-message
   [ "$output" = 'The chat answers 404: /hooks/********' ]

@@ -45,5 +45,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     }
 }
 
-const struct health_rule rule_disk = {
-    .name = "disk", .subject = "the disk has too little room", .judge = judge, .word = word};
+const struct health_rule rule_disk = {.name = "disk",
+                                      .subject = "the disk has too little room",
+                                      .end = "The disk has enough room again",
+                                      .judge = judge,
+                                      .word = word};

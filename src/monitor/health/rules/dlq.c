@@ -274,9 +274,18 @@ static void split(const struct figures *f, struct problem_parts *out)
             *array_add(&out->hidden) = refused(f, &box->causes[i], LEVEL_WARN);
 }
 
+static void weigh(const struct figures *f, const struct problem *p, struct stake *out)
+{
+    (void)f;
+    stake_of_value(&p->cause->value, p->cause->orders, out);
+}
+
 const struct health_rule rule_dlq = {.name = "dlq",
                                      .subject = "orders are refused",
+                                     .end = "Orders are no longer refused",
+
                                      .judge = judge,
                                      .word = dlq_word,
                                      .split = split,
-                                     .name_part = dlq_name_part};
+                                     .name_part = dlq_name_part,
+                                     .weigh = weigh};

@@ -10,34 +10,31 @@
 #include "text/plural.h"
 
 #define COMMAND_MAX 200 /* bytes; a longer one may not fit into the finding */
-#define PLACES_MAX  10  /* more refusals never fit into such a command */
 
 #define DETECT "if their format has changed, tracker --detect proposes settings"
 
 /* ---- the remedy ---- */
 
-static bool offers_redrive(const struct figures *f, const struct inbox_cause *c, bool is_for_chat,
-                           struct strbuf *out)
+static bool offers_redrive(const struct figures *f, const struct inbox_cause *c, struct strbuf *out)
 {
     if (c->is_shape || c->refusals[0]->is_foreign || f->flow->log.dlq_lost_ms >= c->first_ms)
         return false;
-    if (is_for_chat && (c->open > PLACES_MAX || !inbox_add_redrive_by_places(f->inbox, c, out)))
-        return false;
-    if (!is_for_chat && !inbox_add_redrive(f->inbox, c, out))
+    if (!inbox_add_redrive(f->inbox, c, out))
         return false;
     /* --check would replace a | in the command. */
     return out->len <= COMMAND_MAX && !strchr(out->data, '|');
 }
 
-static void advise(const struct figures *f, const struct inbox_cause *c, bool is_for_chat,
-                   struct strbuf *out)
+static void advise(const struct figures *f, const struct inbox_cause *c, struct problem_words *w)
 {
+    struct strbuf *out = &w->remedy;
     const struct refusal *example = c->refusals[0];
     bool is_format_wrong =
         example->is_unread && !example->is_by_handler && 2 * f->minute.dlq > f->minute.received;
     LOCAL_STRBUF command = {0};
-    bool can_resend = offers_redrive(f, c, is_for_chat, &command);
+    bool can_resend = offers_redrive(f, c, &command);
 
+    w->chat.remedy = is_format_wrong ? DETECT : "";
     if (example->is_by_handler && can_resend) {
         strbuf_adds(out, "once that is corrected");
         if (strcmp(f->flow->log.kind, "command") == 0)
@@ -90,9 +87,7 @@ static void explain(const struct figures *f, const struct problem *p, struct pro
         add_other_open(f->inbox, c, &w->cause);
     if (example->refused_by)
         w->service = c->service;
-    advise(f, c, false, &w->remedy);
-    if (example->is_by_handler)
-        advise(f, c, true, &w->chat_remedy);
+    advise(f, c, w);
 }
 
 static void add_refused(const struct figures *f, const struct problem *p, struct strbuf *out)
@@ -139,6 +134,7 @@ void dlq_word(const struct figures *f, const struct problem *p, struct problem_w
         break;
     case DLQ_NOT_IN_STORE_YET:
         strbuf_adds(&w->what, "Orders have been refused");
+        w->chat.remedy = "";
         strbuf_adds(&w->remedy, "monitor --refused lists them");
         break;
     case DLQ_ALL_PROCESSED:
@@ -154,6 +150,8 @@ void dlq_word(const struct figures *f, const struct problem *p, struct problem_w
                     ONE_OR_MANY(p->count, " has", "s have"));
         strbuf_adds(&w->cause, "refused orders count as taken");
         strbuf_adds(&w->remedy, "a trace shows them: start.sh --trace");
+        w->chat.remedy = "a trace shows them";
+        w->chat.end = "Dead letters come in time again";
         break;
     case DLQ_REFUSED:
         add_refused(f, p, &w->what);
@@ -175,6 +173,8 @@ void dlq_name_part(const struct problem *p, struct problem_names *out)
 
     strbuf_addf(&out->key, "dlq/%s/%s", service, c->cause);
     strbuf_addf(&out->name, "%s refuses orders: %s", c->service ? service : "a service", c->text);
+    strbuf_addf(&out->end, "Orders are no longer refused%s%s with this error: %s",
+                *service ? " by " : "", service, c->text);
     strbuf_adds(&out->list, LIST_OF_REFUSED "&open");
     problem_names_add_filter(out, c->is_shape ? "like" : "cause", c->cause);
     problem_names_add_filter(out, "service", service);

@@ -48,9 +48,13 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case FATAL:
         strbuf_adds(&w->what, "FATAL in the log");
+        w->chat.what = "The tracker reports a fatal error";
         break;
     }
 }
 
-const struct health_rule rule_errors = {
-    .name = "errors", .subject = "the log has errors", .judge = judge, .word = word};
+const struct health_rule rule_errors = {.name = "errors",
+                                        .subject = "the log has errors",
+                                        .end = "The tracker runs without errors again",
+                                        .judge = judge,
+                                        .word = word};

@@ -206,6 +206,29 @@ static const struct {
     [NO_SIGN] = {"There has been no sign of the tracker", START},
 };
 
+#define RUNS_AGAIN "The tracker runs again"
+#define SEEN_AGAIN "The monitor can see the tracker again"
+
+static const struct chat_wording chat_words[] = {
+    [CLOCKS_DISAGREE] = {.end = "The clocks agree again"},
+    [FILE_UNREADABLE] = {.end = SEEN_AGAIN},
+    [NO_JOURNAL_LINE] = {"The monitor's file is no journal of a tracker", .end = SEEN_AGAIN},
+    [JOURNAL_MISSING] = {"The monitor cannot find the journal", .end = SEEN_AGAIN},
+    [NOTHING_READ] = {"The tracker has recorded nothing yet"},
+    [TRACE_HAS_NO_RECORD] = {"The trace has recorded nothing yet"},
+    [NO_EVENT_NO_LAG] = {"The tracker has recorded nothing yet, and orders may wait"},
+    [NO_LOG] = {"The monitor cannot find the log, so orders may wait", .end = SEEN_AGAIN},
+    [REPLACED_BY_ANOTHER] = {.remedy = "if it should not run, end it",
+                             .end = "The takeover by another tracker is no longer an alarm"},
+    [WATCHED_GROUP_STUCK] = {.end = "The group commits again"},
+    [STUCK] = {.remedy = WORDS_SEE_LOG},
+    [TRACE_STUCK] = {.remedy = WORDS_SEE_LOG, .end = "The trace reads records again"},
+    [JOURNAL_STAYS_EMPTY] = {.end = RUNS_AGAIN},
+    [KILLED] = {.end = RUNS_AGAIN},
+    [STOPPED] = {.end = RUNS_AGAIN},
+    [NO_SIGN] = {.end = RUNS_AGAIN},
+};
+
 static const char *why_idle(const struct figures *f)
 {
     if (f->lag.messages < 0)
@@ -257,6 +280,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     word_figures(f, kind, &w->what);
     if (p->level == LEVEL_OK)
         rule_add_members(f, "; ", &w->what);
+    if ((size_t)kind < sizeof(chat_words) / sizeof(*chat_words))
+        w->chat = chat_words[kind];
     w->is_plain = kind == STANDS_BY;
 
     if (kind == REPLACED_BY_ANOTHER)
@@ -273,8 +298,11 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     if (kind == WATCHED_GROUP_STUCK)
         rule_add_members(f, "", &w->remedy);
     if (kind == STUCK || kind == TRACE_STUCK)
-        strbuf_addf(&w->remedy, "the log says more: %s", f->log_reader.path);
+        strbuf_addf(&w->remedy, WORDS_SEE_LOG ": %s", f->log_reader.path);
 }
 
-const struct health_rule rule_freshness = {
-    .name = "freshness", .subject = "no new order is recorded", .judge = judge, .word = word};
+const struct health_rule rule_freshness = {.name = "freshness",
+                                           .subject = "no new order is recorded",
+                                           .end = "The tracker works again",
+                                           .judge = judge,
+                                           .word = word};

@@ -141,17 +141,31 @@ static void split(const struct figures *f, struct problem_parts *out)
 
 /* ---- in words ---- */
 
-/* These texts reach /health and the chat, so they name no value of a single customer. */
+/* These texts reach /health and the chat, so they name no value of a single customer. Where the
+ * orders fail says more than why, and the chat has a sentence of its own for the reason. */
+static const struct common_value *find_common(const struct incident *i)
+{
+    const struct common_value *reason = NULL;
+
+    for (size_t n = 0; n < i->common.count; n++) {
+        const struct common_value *v = &i->common.items[n];
+
+        if (v->is_impersonal && v->kind != COMMON_REASON)
+            return v;
+        if (v->is_impersonal && !reason)
+            reason = v;
+    }
+    return reason;
+}
+
 static void add_common(const struct incident *i, struct strbuf *out)
 {
-    for (const struct common_value *v = i->common.items; v < i->common.items + i->common.count;
-         v++) {
-        if (v->is_impersonal) {
-            strbuf_adds(out, "; ");
-            common_value_add_text(v, i->common.is_sample, out);
-            return;
-        }
-    }
+    const struct common_value *v = find_common(i);
+
+    if (!v)
+        return;
+    strbuf_adds(out, "; ");
+    common_value_add_text(v, i->common.is_sample, out);
 }
 
 static void word_incident(const struct incident *i, int others, struct problem_words *w)
@@ -164,6 +178,7 @@ static void word_incident(const struct incident *i, int others, struct problem_w
     if (others > 0)
         strbuf_addf(&w->cause, "; %d more incident%s", others, PLURAL_S(others));
     strbuf_adds(&w->remedy, "see monitor incidents");
+    w->chat.remedy = "";
 }
 
 static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
@@ -190,6 +205,17 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     }
 }
 
+static void add_end(const struct incident *i, struct strbuf *out)
+{
+    if (i->kind == INCIDENT_FAILURES)
+        strbuf_addf(out, "Orders go through again: no more than usual reach the status %s",
+                    i->label);
+    else if (i->label)
+        strbuf_addf(out, "Orders reach the status %s again", i->label);
+    else
+        strbuf_adds(out, "New orders come again");
+}
+
 static void name_part(const struct problem *p, struct problem_names *out)
 {
     const struct incident *i = p->incident;
@@ -207,9 +233,19 @@ static void name_part(const struct problem *p, struct problem_names *out)
         strbuf_addf(&out->name, "orders do not reach the status %s", i->label);
     else
         strbuf_adds(&out->name, "new orders do not come");
+    add_end(i, &out->end);
     strbuf_addc(&out->list, '?');
     if (!incident_add_address(i, &out->list))
         strbuf_reset(&out->list);
+}
+
+static void weigh(const struct figures *f, const struct problem *p, struct stake *out)
+{
+    const struct common_value *named = find_common(p->incident);
+
+    stake_of_incident(f, p->incident, out);
+    if (!named || named->kind != COMMON_REASON)
+        stake_find_reason(f, p->incident, out);
 }
 
 bool incident_alarm_note(const struct figures *f, struct note *note)
@@ -224,5 +260,10 @@ bool incident_alarm_note(const struct figures *f, struct note *note)
     return p.incident != NULL;
 }
 
-const struct health_rule rule_incidents = {
-    .name = "incidents", .judge = judge, .word = word, .split = split, .name_part = name_part};
+const struct health_rule rule_incidents = {.name = "incidents",
+                                           .end = "Orders flow as usual again",
+                                           .judge = judge,
+                                           .word = word,
+                                           .split = split,
+                                           .name_part = name_part,
+                                           .weigh = weigh};

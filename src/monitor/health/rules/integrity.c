@@ -41,5 +41,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
 
 const struct health_rule rule_integrity = {.name = "integrity",
                                            .subject = "records are missing in the journal",
+                                           .end = "All new records reach the journal again",
+
                                            .judge = judge,
                                            .word = word};

@@ -173,5 +173,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     }
 }
 
-const struct health_rule rule_latency = {
-    .name = "latency", .subject = "orders are delayed", .judge = judge, .word = word};
+const struct health_rule rule_latency = {.name = "latency",
+                                         .subject = "orders are delayed",
+                                         .end = "Orders are handled in time again",
+                                         .judge = judge,
+                                         .word = word};

@@ -140,8 +140,22 @@ static void name_part(const struct problem *p, struct problem_names *out)
         return;
     strbuf_addf(&out->key, "overdue/%s/%s", p->status->topic, p->status->label);
     strbuf_addf(&out->name, "orders are overdue in the status %s", p->status->label);
+    strbuf_addf(&out->end, "Orders are no longer overdue in the status %s", p->status->label);
     problem_names_add_filter(out, "status", p->status->name);
 }
 
-const struct health_rule rule_overdue = {
-    .name = "overdue", .judge = judge, .word = word, .split = split, .name_part = name_part};
+static void weigh(const struct figures *f, const struct problem *p, struct stake *out)
+{
+    const struct list_spec overdue = {LIST_WHERE(SELECT_OVERDUE, ""),
+                                      LIST_WHERE(SELECT_STATUS, p->status->name)};
+
+    stake_of_orders(f, &overdue.selection, out);
+}
+
+const struct health_rule rule_overdue = {.name = "overdue",
+                                         .end = "Orders are no longer overdue",
+                                         .judge = judge,
+                                         .word = word,
+                                         .split = split,
+                                         .name_part = name_part,
+                                         .weigh = weigh};

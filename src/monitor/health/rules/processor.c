@@ -150,6 +150,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_addf(&w->cause, "it takes %s per order",
                     format_latency(llround(f->processor.handler_ms)).text);
         rule_add_workers_remedy(f, &w->remedy);
+        w->chat.end = "The handler keeps up again";
         break;
     case ONE_ORDER_WAITS:
         word_one_order(f, w);
@@ -166,5 +167,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     }
 }
 
-const struct health_rule rule_processor = {
-    .name = "processor", .subject = "orders wait for the handler", .judge = judge, .word = word};
+const struct health_rule rule_processor = {.name = "processor",
+                                           .subject = "orders wait for the handler",
+                                           .end = "Orders are processed again",
+                                           .judge = judge,
+                                           .word = word};

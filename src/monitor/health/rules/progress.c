@@ -130,6 +130,19 @@ static struct problem judge(const struct figures *f)
 
 /* ---- in words ---- */
 
+static const char *const ends[] = {
+    [KAFKA_UNAVAILABLE] = "The tracker can read from Kafka again",
+    [OFFSETS_RESET] = "Records are no longer processed twice",
+    [RECORDS_SKIPPED] = "New records are read without losses again",
+    [LAG_FROZEN] = "Orders are handled again",
+    [LAG_GROWS] = "The tracker keeps up again",
+    [HELD_BACK] = "An open transaction no longer hides records",
+    [TRACE_CANNOT_DECODE] = "The trace can read records again",
+    [TRACE_LACKS_ALL_ORDERS] = "The trace can read orders again",
+    [TRACE_LACKS_GROUPS] = "The trace knows again where the groups are",
+    [TRACE_MISSED_RECORDS] = "New records reach the trace without losses again",
+};
+
 static void word_reset(const struct figures *f, const struct problem *p, struct problem_words *w)
 {
     strbuf_addf(&w->what, "The group's offsets were reset: %s records have been processed again",
@@ -139,12 +152,14 @@ static void word_reset(const struct figures *f, const struct problem *p, struct 
     strbuf_addf(&w->remedy,
                 "was anything done twice? jq -r 'select(.replay).order_id' %.400s lists them",
                 f->events_reader.path);
+    w->chat.remedy = "check whether anything was done twice";
 }
 
 static void word_blind_trace(const struct figures *f, const char *what, struct problem_words *w)
 {
     strbuf_adds(&w->what, what);
-    strbuf_addf(&w->remedy, "the log says more: %s", f->log_reader.path);
+    strbuf_addf(&w->remedy, WORDS_SEE_LOG ": %s", f->log_reader.path);
+    w->chat.remedy = WORDS_SEE_LOG;
 }
 
 static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
@@ -152,6 +167,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     const struct tracker_log *log = &f->flow->log;
     struct text_buffer lag = format_count(f->lag.messages);
 
+    if ((size_t)p->kind < sizeof(ends) / sizeof(*ends))
+        w->chat.end = ends[p->kind];
     switch ((enum kind)p->kind) {
     case KEEPS_UP:
         strbuf_addf(&w->what, "lag %" PRId64, f->lag.messages);
@@ -209,5 +226,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
 
 const struct health_rule rule_progress = {.name = "progress",
                                           .subject = "the reading of Kafka is disturbed",
+                                          .end = "Kafka is read as usual again",
+
                                           .judge = judge,
                                           .word = word};

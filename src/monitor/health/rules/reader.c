@@ -80,6 +80,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case NO_STORE:
         strbuf_adds(&w->what, "some rules cannot judge without a store");
+        w->chat.what = "The monitor cannot check the orders, because it has no store";
         break;
     case BEHIND:
         strbuf_addf(&w->what, "The monitor is %.1f s behind the journal",
@@ -87,6 +88,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case HOLE:
         strbuf_adds(&w->what, "the history has a hole");
+        w->chat.what = "The monitor may miss an alarm, because its history has a hole";
         break;
     case ONLY_A_HOLE:
         strbuf_addf(&w->what, "cannot read %s", f->completeness.why);
@@ -96,5 +98,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
 
 const struct health_rule rule_reader = {.name = "reader",
                                         .subject = "the monitor cannot read everything",
+                                        .end = "The monitor can read everything again",
+
                                         .judge = judge,
                                         .word = word};

@@ -223,10 +223,24 @@ static void name_part(const struct problem *p, struct problem_names *out)
 {
     strbuf_addf(&out->key, "services/%s", p->service->name);
     strbuf_addf(&out->name, "the service %s does not keep up", p->service->name);
+    strbuf_addf(&out->end, "The service %s keeps up again", p->service->name);
     strbuf_adds(&out->list, p->waits ? "?orders" : "?services");
     if (p->waits)
         problem_names_add_filter(out, "waits_for", p->service->name);
 }
 
-const struct health_rule rule_services = {
-    .name = "services", .judge = judge, .word = word, .split = split, .name_part = name_part};
+static void weigh(const struct figures *f, const struct problem *p, struct stake *out)
+{
+    const struct list_spec waiting = {LIST_WHERE(SELECT_WAITS_FOR, p->service->name)};
+
+    if (p->waits)
+        stake_of_orders(f, &waiting.selection, out);
+}
+
+const struct health_rule rule_services = {.name = "services",
+                                          .end = "The services keep up again",
+                                          .judge = judge,
+                                          .word = word,
+                                          .split = split,
+                                          .name_part = name_part,
+                                          .weigh = weigh};

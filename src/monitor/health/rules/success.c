@@ -107,5 +107,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     }
 }
 
-const struct health_rule rule_success = {
-    .name = "success", .subject = "too few orders succeed", .judge = judge, .word = word};
+const struct health_rule rule_success = {.name = "success",
+                                         .subject = "too few orders succeed",
+                                         .end = "Enough orders succeed again",
+                                         .judge = judge,
+                                         .word = word};

@@ -62,6 +62,7 @@ class FailingProvider(test_page.PageTest):
         declined = self.sell(200, 140, failing="Sunpay")
         alarm = self.hear(1)
         self.assertIn("Provider is Sunpay in 30 of 30", alarm["text"])
+        self.assertRegex(alarm["text"], r"^🟡 `30 of .* were declined since .* UTC.*300\.00.* affected` \(WARN\)\n")
         self.assertNotRegex(json.dumps(alarm), "SO-|buyer|key=")
         self.tab.open(re.search(r"Open the list: (\S+)", alarm["text"])[1])
         self.tab.wait(".login")
@@ -71,7 +72,7 @@ class FailingProvider(test_page.PageTest):
         self.assertCountEqual(self.ids(), declined)
 
         self.sell(140, 0)
-        self.assertIn("Over: unusually many orders reach the status declined", self.hear(2)["text"])
+        self.assertIn("Orders go through again", self.hear(2)["text"])
         self.assertEqual([(m["previous_verdict"], m["verdict"]) for m in messages()], [("OK", "WARN"), ("WARN", "OK")])
 
 

@@ -54,6 +54,7 @@ static struct worded_problem *begin(int source, const char *key, enum level leve
     problems_add(&run.list, &(struct worded_problem){.source = source,
                                                      .key = key,
                                                      .name = key,
+                                                     .end = key,
                                                      .finding = {.level = level, .count = 1}});
     return find(key);
 }

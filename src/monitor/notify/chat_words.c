@@ -1,0 +1,102 @@
+#include "monitor/notify/chat_words.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "monitor/health/finding.h"
+#include "monitor/notify/file_names.h"
+
+/* ---- times ---- */
+
+static struct text_buffer zone_at(const struct figures *f, int64_t ms)
+{
+    int offset_s = figures_offset(f, ms);
+    int minutes = abs(offset_s) / 60;
+    char sign = offset_s < 0 ? '-' : '+';
+
+    if (minutes == 0)
+        return format_text("UTC");
+    if (minutes % 60 == 0)
+        return format_text("UTC%c%d", sign, minutes / 60);
+    return format_text("UTC%c%d:%02d", sign, minutes / 60, minutes % 60);
+}
+
+static struct text_buffer moment_at(const struct figures *f, int64_t ms)
+{
+    return format_text("%s %s", figures_moment(f, ms, TO_MINUTES).text, zone_at(f, ms).text);
+}
+
+/* ---- sentences ---- */
+
+static void add_capitalized(const struct figures *f, const char *text, struct strbuf *out)
+{
+    size_t begin = out->len;
+
+    file_names_shorten(f, text, out);
+    if (out->len > begin)
+        out->data[begin] = (char)toupper((unsigned char)out->data[begin]);
+}
+
+/* A quoted text comes after a label, so that its first letter stays as it is. */
+static void add_sentence(const struct figures *f, const char *label, const char *text,
+                         struct strbuf *out)
+{
+    LOCAL_STRBUF whole = {0};
+
+    if (!*text)
+        return;
+    strbuf_addf(&whole, "%s%s", label, text);
+    if (out->len > 0)
+        strbuf_addc(out, ' ');
+    add_capitalized(f, whole.data, out);
+    if (!strchr(".!?", out->data[out->len - 1]))
+        strbuf_addc(out, '.');
+}
+
+static void add_tracker(const struct episode *e, struct strbuf *out)
+{
+    if (*e->tracker)
+        strbuf_addf(out, "%s: ", e->tracker);
+}
+
+/* Says why a problem that the chat knows has a message again. */
+static const char *remark_of(const struct episode *e)
+{
+    if (e->news == NEWS_BEGAN && e->calm_ms)
+        return "it has come back";
+    if (e->news == NEWS_WIDENED)
+        return "it has spread";
+    return e->news == NEWS_GREW ? "it has grown tenfold" : "";
+}
+
+void chat_words_of_problem(const struct figures *f, const struct episode *e,
+                           struct strbuf *headline, struct strbuf *details)
+{
+    const struct health_finding *found = &e->finding;
+    LOCAL_STAKE stake = {0};
+
+    problems_weigh(f, e->source, e->key, &stake);
+    add_tracker(e, headline);
+    add_capitalized(f, found->chat.what ? found->chat.what : found->what, headline);
+    finding_add_extent(f, found, moment_at, headline);
+    if (stake.money.len > 0)
+        strbuf_addf(headline, "; %s", stake.money.data);
+
+    add_sentence(f, "", remark_of(e), details);
+    add_sentence(f, "Reason: ", strbuf_text(&stake.reason), details);
+    add_sentence(f, "Details: ", found->cause, details);
+    add_sentence(f, "", found->chat.remedy ? found->chat.remedy : found->remedy, details);
+}
+
+void chat_words_add_name(const struct figures *f, const struct episode *e, struct strbuf *out)
+{
+    add_tracker(e, out);
+    file_names_shorten(f, e->name, out);
+}
+
+void chat_words_add_end(const struct figures *f, const struct episode *e, struct strbuf *out)
+{
+    add_tracker(e, out);
+    file_names_shorten(f, e->end, out);
+}
