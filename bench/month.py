@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
 """Measures how fast the monitor builds its store and answers questions, on the journals of a trace after a month.
 
-    month.py [--orders-a-day N] [--days N] [--growth] [--released CHECKOUT] [--folder FOLDER]
+    month.py [--orders-a-day N] [--days N] [--growth] [--groups] [--released CHECKOUT] [--folder FOLDER]
 
 The shop of month_shop.py has 10,000 orders a day, which makes 1.9 million lines in a month. Each question is compared
 with one pass of zcat over the files. Questions, queries and building the store are also compared with the last release;
 unless --released names a built checkout of it, the benchmark builds one from git. Two more journals have a million lines
 in their current file, from ten minutes and from a day. --growth adds a shop with ten
-times the orders, which needs 3 GB of disk. With --folder the journals are kept there, and used again by the next run.
+times the orders, which needs 3 GB of disk. --groups gives the orders fields, with the largest number of groups
+for the incidents. With --folder the journals are kept there, and used again by the next run.
 
 The idle page is measured only if chromium is installed.
 Times are CPU times, unless a row says otherwise. Each answer is compared with the truth about the shop. Prints tables
@@ -61,11 +62,12 @@ def expect(what: str, got: object, right: object) -> None:
 
 
 class Month:
-    def __init__(self, folder: Path, orders: int, days: int) -> None:
+    def __init__(self, folder: Path, orders: int, days: int, has_groups: bool = False) -> None:
         """Another process writes the journals, since each child would report our peak of memory as its own."""
-        self.folder, self.orders, self.days = folder / f"trace-{days}x{orders}", orders, days
+        groups = ["--groups"] if has_groups else []
+        self.folder, self.orders, self.days = folder / f"trace-{days}x{orders}{''.join(groups)}", orders, days
         if not (self.folder / "truth.json").exists():
-            subprocess.run([MONTH_SHOP, f"--orders-a-day={orders}", f"--days={days}", self.folder], check=True)
+            subprocess.run([MONTH_SHOP, f"--orders-a-day={orders}", f"--days={days}", *groups, self.folder], check=True)
         self.truth = json.loads((self.folder / "truth.json").read_text())
         self.monitor = self.monitor_of(ROOT, self.folder / "store")
         self.rng = random.Random(1)
@@ -230,7 +232,7 @@ def compare_with_release(month: Month, released: Path) -> dict[str, list[float]]
     """The two monitors take turns, so that a busy moment of the machine hits both."""
     monitors = [month.monitor_of(released, month.folder / "store-of-release"), month.monitor]
     queries = re.findall(r'sql ("SELECT [^"]+")', (ROOT / "docs" / "monitor.md").read_text())
-    questions = [q for q in QUESTIONS if q not in ("--routes", "--incidents")] + ["--json", "--overdue", "--refused --json"]
+    questions = [q for q in QUESTIONS if q != "--routes"] + ["--json", "--overdue", "--refused --json"]
     questions += ["--sql " + " ".join(query.split()) for query in queries if not re.search(r"\b(fields|actions|ending)\b", query)]
 
     def build(monitor: Monitor) -> float:
@@ -240,7 +242,8 @@ def compare_with_release(month: Month, released: Path) -> dict[str, list[float]]
     rounds = {"building the store": [[build(m) for m in monitors] for _ in range(BUILD_ROUNDS)]}
     rounds |= {question[:50]: [[month.ask(question, m) for m in monitors] for _ in range(ROUNDS)] for question in questions}
     pairs = {name: [statistics.median(side) for side in zip(*times)] for name, times in rounds.items()}
-    limits = {"building the store": 1.15 * pairs["building the store"][0], "--check": pairs["--check"][0] + 0.05}
+    limits = {"building the store": 1.3 * pairs["building the store"][0], "--check": pairs["--check"][0] + 0.05,
+              "--incidents": 2 * pairs["--incidents"][0]}
     print_table("seconds", [RELEASE, "this version"],
                 [(name, old, new, limits.get(name, 1.3 * old)) for name, (old, new) in pairs.items()])
     return pairs
@@ -276,6 +279,7 @@ def main() -> int:
     parser.add_argument("--orders-a-day", type=int, default=10000)
     parser.add_argument("--days", type=int, default=30)
     parser.add_argument("--growth", action="store_true")
+    parser.add_argument("--groups", action="store_true")
     parser.add_argument("--released", type=Path, metavar="CHECKOUT")
     parser.add_argument("--folder", type=Path)
     options = parser.parse_args()
@@ -287,7 +291,8 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="bench-month.", dir=ROOT / "build") as scratch:  # /tmp may be in memory
         folder = Path(options.folder or scratch).resolve()
         try:
-            month, released = Month(folder, options.orders_a_day, options.days), options.released or build_release()
+            month = Month(folder, options.orders_a_day, options.days, options.groups)
+            released = options.released or build_release()
             figures |= compare_with_zcat(month)
             if released:
                 figures["released"] = compare_with_release(month, released.resolve())

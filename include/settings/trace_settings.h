@@ -130,5 +130,6 @@ void trace_names_release(struct trace_names *names);
  * them, and is part of the file's format: ending_settings_left_out looks for it. */
 #define TRACE_LEFT_OUT "Left out"
 
-/* A failed discovery of version 0.7.0 wrote only this key, with the reason. Whoever loads it stops. */
+/* A failed discovery of version 0.7.0 wrote only this key, with the reason. Whoever loads it
+ * stops. */
 #define TRACE_DISCOVERY_FAILED "discovery_failed"

@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """Writes the journals that the trace of a made-up shop has after some days, and the truth about them.
 
-    month_shop.py [--orders-a-day N] [--days N] [--values] FOLDER
+    month_shop.py [--orders-a-day N] [--days N] [--values | --groups] FOLDER
 
 There is a journal file for each day, and all but the latest two are compressed. Order n of day d is SO-d-n. It passes
 five topics, and a service reads each of the first four. The service mail also reads the first topic, and stops two hours
 before the end. Of each thousand orders, shipping refuses four: see FATES. With --values, the lines have the records'
 values, with the fields of FIELDS. Each order that is too heavy is paid with Sunpay, as is a fifth of the others.
+With --groups, each order has four fields with 12 values each, and one more with a value of its own. Then 4 % of the
+payments are declined, and 2 % take half an hour.
 
 A shop of two weeks or more has two incidents. Five days before the end, nine of ten payments are declined for an hour.
 Three days before the end, nothing is shipped for four hours.
@@ -43,6 +45,7 @@ FATES = {1: ("the address of # has no postcode", REFUSED),
 DECLINED = [USUAL[0], (600, "payments", "declined")]
 INCIDENTS_NEED_DAYS = 14
 FIELDS = "Name=customer.name, E-mail=customer.email, Country=country, Provider=provider"
+GROUP_FIELDS = "A=a, B=b, C=c, D=d, Code=code"
 SYLLABLES = ["mü", "lé", "ran", "ko", "ña", "vi", "ber", "sø", "ta", "din"]
 COUNTRIES = ["DE", "FR", "ES", "PL", "NL"]
 
@@ -60,8 +63,8 @@ def stamp_of_second(at: int) -> str:
 
 
 class Shop:
-    def __init__(self, orders: int, days: int, has_values: bool) -> None:
-        self.orders, self.days, self.has_values = orders, days, has_values
+    def __init__(self, orders: int, days: int, has_values: bool, has_groups: bool = False) -> None:
+        self.orders, self.days, self.has_values, self.has_groups = orders, days, has_values, has_groups
         self.end = int(time.time())
         self.began = self.end - days * DAY_SECONDS
         self.ends = {topic: [0] * PARTITIONS for topic in [topic for _, topic, _ in USUAL] + [DEAD_LETTERS]}
@@ -99,6 +102,9 @@ class Shop:
             more += (f',"order_full":{{"id":"{order}","status":"{status}","customer":{{"name":"{name_of(int(customer[1:]))}",'
                      f'"email":"{customer.lower()}@shop.example"}},"country":"{COUNTRIES[int(customer[1:]) % len(COUNTRIES)]}",'
                      f'"provider":"{provider}"}}')
+        if self.has_groups:
+            groups = "".join(f'"{name}":"value-{(mixed >> shift) % 1009 % 12}",' for name, shift in zip("abcd", (8, 20, 32, 44)))
+            more += f',"order_full":{{{groups}"code":"{mixed:x}"}}'
         return (f'{{"timestamp":"{stamp_of_second(at)}","event_type":"trace.{"copy" if topic == DEAD_LETTERS else "record"}",'
                 f'"kafka_topic":"{topic}","kafka_partition":{partition},"kafka_offset":{offset},"message_size":300,'
                 f'"deserialized":true,"kafka_timestamp_ms":{at}000,"kafka_key":"{order}","value_hash":"{value:016x}",'
@@ -113,10 +119,13 @@ class Shop:
         declines, stop = self.end - 5 * DAY_SECONDS, self.end - 3 * DAY_SECONDS
         if declines <= ordered < declines + 3600 and number % 10:
             return DECLINED
+        percent = (number + ordered) * 2654435761 % 2 ** 32 * 100 >> 32
+        if self.has_groups and percent < 4:
+            return DECLINED
         shipped, resumed = ordered + USUAL[3][0], stop + 4 * 3600
         if stop <= shipped < resumed:
             return [*USUAL[:3], (resumed - ordered, "shipments", "shipped"), USUAL[4]]
-        return USUAL
+        return [USUAL[0], (1800, "payments", "paid"), *USUAL[2:]] if self.has_groups and percent < 6 else USUAL
 
     def lines(self, day: int) -> Iterator[str]:
         start = self.began + day * DAY_SECONDS
@@ -140,7 +149,9 @@ class Shop:
             name = "trace.events" + (f".{age}" if age else "") + (".gz" if age > 1 else "")
             (folder / name).write_bytes(gzip.compress(text, 1) if age > 1 else text)
         topics = "".join(f"    {topic}: {{id_path: id, status_path: status}}\n" for _, topic, _ in USUAL)
-        (folder / "trace.yaml").write_text(f"trace:\n  topics:\n{topics}  dead_letter_topics:\n    {DEAD_LETTERS}: {{source: packing}}\n")
+        fields = f"monitor: {{fields: '{GROUP_FIELDS}'}}\n" if self.has_groups else ""
+        (folder / "trace.yaml").write_text(
+            f"{fields}trace:\n  topics:\n{topics}  dead_letter_topics:\n    {DEAD_LETTERS}: {{source: packing}}\n")
         (folder / "truth.json").write_text(json.dumps({
             "end_ms": self.end * 1000, "orders_by_status": Counter(self.statuses.values()),
             "incidents": [["silence", "shipped"], ["failures", "declined"]] if self.days >= INCIDENTS_NEED_DAYS else [],
@@ -153,9 +164,10 @@ def main() -> None:
     parser.add_argument("--orders-a-day", type=int, default=10000)
     parser.add_argument("--days", type=int, default=30)
     parser.add_argument("--values", action="store_true")
+    parser.add_argument("--groups", action="store_true")
     parser.add_argument("folder", type=Path)
     options = parser.parse_args()
-    Shop(options.orders_a_day, options.days, options.values).write(options.folder)
+    Shop(options.orders_a_day, options.days, options.values, options.groups).write(options.folder)
 
 
 if __name__ == "__main__":

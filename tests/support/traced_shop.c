@@ -116,7 +116,10 @@ static int64_t write_record(const char *topic, const struct shop_record *r,
                                 .number = r->number,
                                 .customer = r->customer,
                                 .total = r->total,
-                                .currency = r->total ? "EUR" : NULL};
+                                .currency = r->total ? "EUR" : NULL,
+                                .is_json = r->json != NULL,
+                                .body = r->json,
+                                .body_len = r->json ? strlen(r->json) : 0};
     struct text_buffer value = format_text("%s %s", r->id ? r->id : "", r->status);
     struct trace_record line = {
         .timestamp_ms = shop.now_ms,
@@ -132,6 +135,7 @@ static int64_t write_record(const char *topic, const struct shop_record *r,
         .order = &order,
         .error = r->error,
         .with_raw = r->keeps_value,
+        .with_order = r->json != NULL,
     };
 
     line.message.value_len = strlen(line.message.value);

@@ -50,6 +50,7 @@ struct shop_record {
     const char *id;     /* NULL: none can be read */
     const char *status; /* default: the topic */
     const char *value;  /* default: made of id and status */
+    const char *json;   /* written as order_full */
     const char *key;
     const char *part, *number, *customer;
     const char *total; /* in EUR */

@@ -3,7 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "history/incidents/traffic.h"
+#include "history/incidents/bad_orders.h"
 #include "history/summary/common_values.h"
 #include "record/incident_id.h"
 
@@ -12,7 +12,8 @@
 
 enum incident_kind {
     INCIDENT_SILENCE,  /* silence.c */
-    INCIDENT_FAILURES, /* failure_surge.c */
+    INCIDENT_FAILURES, /* surge.c */
+    INCIDENT_STALL,    /* surge.c */
     INCIDENT_REFUSALS, /* store_incidents.c */
     INCIDENT_KINDS,
 };
@@ -20,7 +21,7 @@ enum incident_kind {
 enum incident_state {
     INCIDENT_ONGOING,
     INCIDENT_OVER,
-    INCIDENT_UNREPORTED, /* it has lasted for a week, so it is what is usual now */
+    INCIDENT_UNREPORTED, /* it has lasted for a week, or its group gets no orders any more */
 };
 
 /* For programs. */
@@ -29,8 +30,12 @@ extern const char *const incident_state_names[];
 
 #define INCIDENT_NEW_ORDERS (-1)
 
-struct incident_window {
-    int64_t from_ms, to_ms;
+/* The part of the shop that failures or a stall have hit, with its own figures. */
+struct incident_group {
+    const char *field, *value; /* NULL: it is the whole shop */
+    int64_t count, of;
+    double usual;
+    bool is_impersonal; /* so a chat may get its name */
 };
 
 /* Its texts are not safe to print. */
@@ -38,10 +43,9 @@ struct incident {
     enum incident_kind kind;
     enum incident_state state;
     int64_t began_ms;
-    int64_t ended_ms; /* of an ongoing one: up to which time it is known */
-
-    /* The window that has raised it, and the one that has ended failures; zero if there is none. */
-    struct incident_window raised_by, ended_by;
+    int64_t ended_ms;   /* of an ongoing one: up to which time it is known */
+    int64_t noticed_ms; /* since about when a running monitor has reported it */
+    bool is_echo;       /* another incident is its cause, or has said the same before */
 
     int row;                     /* of its status in the summary, or INCIDENT_NEW_ORDERS */
     int step;                    /* the number of that status */
@@ -49,12 +53,21 @@ struct incident {
     const char *service, *cause; /* of refusals; the first may be NULL */
     const char *wording;         /* that cause for people */
 
-    int64_t count;   /* the orders that came, the orders that failed, or the refusals */
-    int64_t of;      /* failures: all new orders of the period */
-    double usual;    /* silence: so many orders at least; failures: this share of them */
+    int64_t count;   /* the orders that came, the shop's bad orders, or the refusals */
+    int64_t of;      /* surges: all orders of the shop that could have been bad */
+    double usual;    /* silence: so many orders at least; surges: this share of them */
     double expected; /* silence: so many orders on an ordinary day */
     int64_t lead_ms; /* silence: nearly all orders reach the step within this time;
                         failures: they come so long after the order's beginning, on average */
+
+    /* Only of a surge. */
+    struct incident_group group;
+    bool has_widened;
+    int64_t troubled_to_ms; /* the orders since then look ordinary */
+    struct bad_orders bad_orders;
+
+    /* Only of refusals: when they were refused last, which a redrive may have changed. */
+    int64_t listed_from_ms, listed_to_ms;
 
     /* What the store says about its orders. */
     int64_t orders;    /* those of its list */
@@ -62,6 +75,11 @@ struct incident {
     struct money_sum value;
     struct common_values common;
 };
+
+static inline bool incident_is_surge(const struct incident *i)
+{
+    return i->kind == INCIDENT_FAILURES || i->kind == INCIDENT_STALL;
+}
 
 /* Orders that never came are in no list. */
 static inline bool incident_has_orders(const struct incident *i)
@@ -81,14 +99,11 @@ struct incidents {
 void incidents_release(struct incidents *all);
 #define LOCAL_INCIDENTS __attribute__((cleanup(incidents_release))) struct incidents
 
-/* Adds the silences and the failures of this traffic. One that only follows from another is left
- * out.
- *
- * A window may raise or end an incident while its last slot still fills, and fall just short of the
- * rule a minute later. So a running monitor passes what it has found the last time as `earlier`.
- * Those windows count until they miss the rule by far, as after late records. */
-void incidents_find(const struct traffic *t, const struct incidents *earlier,
+/* Adds the silences and the surges of this traffic. A silence that only follows from an incident
+ * which was noticed before it is left out. */
+void incidents_find(const struct traffic *t, const struct order_source *source,
                     struct incidents *out);
+
 void incidents_sort(struct incidents *all);
 
 /* The id names the kind, the subject and the beginning. That may still move when late records
@@ -101,19 +116,22 @@ bool incident_step_follows(const struct order_summary *summary, int before, int 
 
 /* ---- The rules. Each adds the incidents of one series, without their status. ---- */
 
-/* The windows of the earlier incidents of that series. */
-struct earlier_windows {
-    struct stretches raised, ended;
+/* When orders could not set out for a step, and from which slot on that was known. */
+struct causes {
+    struct cause {
+        int from, to, known_from;
+    } * items;
+    size_t count, capacity;
 };
 
-/* No silence begins in the stretches that another incident explains. They are NULL for the new
- * orders, which come more regularly than the later steps. */
-void silence_find(const struct traffic *t, const struct series *orders,
-                  const struct earlier_windows *earlier, const struct stretches *explained,
+/* No silence begins in a stretch that a known cause explains. `causes` is NULL for the new orders,
+ * which come more regularly than the later steps. */
+void silence_find(const struct traffic *t, const struct series *orders, const struct causes *causes,
                   struct incidents *out);
 
 /* Says in `blind` why silence_find cannot see a silence of the new orders now, if that is so. */
 void silence_explain(const struct traffic *t, struct incidents *out);
 
-void failure_surge_find(const struct traffic *t, const struct traffic_status *failure,
-                        const struct earlier_windows *earlier, struct incidents *out);
+/* Finds failures if the status is a failed one, and otherwise stalls. */
+void surge_find(const struct traffic *t, const struct order_source *source,
+                const struct traffic_status *status, struct stretch known, struct incidents *out);

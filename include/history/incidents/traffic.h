@@ -34,10 +34,10 @@ struct stretches {
     size_t count, capacity;
 };
 
-static inline bool stretches_have(const struct stretches *all, int from, int to)
+static inline bool stretches_overlap(const struct stretches *all, int from, int to)
 {
     ARRAY_EACH (s, all)
-        if (s->from == from && s->to == to)
+        if (from < s->to && to > s->from)
             return true;
     return false;
 }
@@ -63,8 +63,9 @@ struct traffic {
 
     struct series new_orders;
     ARRAY(struct traffic_status) steps, failures;
-    struct series left_out; /* 1 for a holiday, and for a time that the journals do not cover */
-    int16_t *offsets;       /* of the local clock from UTC, in slots */
+    struct series uncovered; /* 1 for a time that the journals do not cover */
+    struct series left_out;  /* 1 for such a time, and for a holiday */
+    int16_t *offsets;        /* of the local clock from UTC, in slots */
     struct arena arena;
 };
 
@@ -116,14 +117,14 @@ static inline bool traffic_knows(const struct traffic *t, const struct series *s
     return from >= s->from && to <= s->to && series_between(&t->left_out, from, to) == 0;
 }
 
+static inline bool traffic_is_holiday(const struct traffic *t, int slot)
+{
+    return series_between(&t->left_out, slot, slot + 1) >
+           series_between(&t->uncovered, slot, slot + 1);
+}
+
 /* Ends a series with its last order, since the journals may lack the later ones. */
 void series_end_at_last(struct series *s);
-
-/* A window is the last 10, 20, 40 minutes and so on, up to about 21 hours. A large shop is judged
- * by the short windows and a small one by the long ones, so nobody sets a threshold. */
-#define WINDOW_MAX_SLOTS 256
-#define EACH_WINDOW(w) \
-    for (int w = 2; w <= WINDOW_MAX_SLOTS; w *= 2) // NOLINT(bugprone-macro-parentheses)
 
 /* Sorts the values, and returns the lower one of the middle; 0 if there are none. */
 double traffic_median(double *values, int count);

@@ -54,3 +54,6 @@ void common_counts_finish(struct common_counts *c, struct common_values *out);
 
 /* Appends "Provider is Sunpay in 31 of 31, and in 2 % of the others". */
 void common_value_add_text(const struct common_value *v, bool is_sample, struct strbuf *out);
+
+/* True if the field's name or its value suggests that it is about a person. */
+bool common_value_may_be_personal(const char *name, const char *value);

@@ -130,7 +130,8 @@ int discovery_list_groups(const struct discover_options *o, struct discovery *d,
 /* Adds the newest events of the topics with orders to `d->flow`. */
 int discovery_read_flow(const struct discover_options *o, struct discovery *d, struct err *e);
 
-/* Ranks the topics, decides which set no status and which follow another, and counts the steps. It needs the groups. */
+/* Ranks the topics, decides which set no status and which follow another, and counts the steps. It
+ * needs the groups. */
 void discovery_judge_flow(struct discovery *d, int64_t now_ms);
 
 /* True if neither the records of the topic nor its name, such as order-shipped, give a status. */

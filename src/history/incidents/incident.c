@@ -11,7 +11,7 @@
 #define STEP_SHARE  5  /* a step is judged if a fifth of the orders reach it */
 #define EXCESS_MIN  10 /* so many failed orders in a row can silence a step */
 
-const char *const incident_kind_names[] = {"silence", "failures", "refusals"};
+const char *const incident_kind_names[] = {"silence", "failures", "stall", "refusals"};
 const char *const incident_state_names[] = {"ongoing", "over", "no_longer_reported"};
 
 void incidents_release(struct incidents *all)
@@ -74,63 +74,51 @@ static void name_status(const struct traffic *t, int row, struct incidents *out,
     }
 }
 
-/* ---- what was found the last time ---- */
+/* ---- surges ---- */
 
-static void add_window(const struct traffic *t, struct incident_window w, struct stretches *out)
+static void find_failures(const struct traffic *t, const struct order_source *source,
+                          const struct traffic_status *failure, struct incidents *out)
 {
-    if (w.to_ms)
-        *array_add(out) = (struct stretch){traffic_slot(t, w.from_ms), traffic_slot(t, w.to_ms)};
+    struct stretch known = {MAX(t->new_orders.from, failure->orders.from), t->slots};
+    size_t first = out->all.count;
+
+    surge_find(t, source, failure, known, out);
+    name_status(t, failure->row, out, first);
 }
 
-static struct earlier_windows windows_of(const struct traffic *t, const struct incidents *earlier,
-                                         int row)
+/* An order has stalled only if the journals would have its next step by now. */
+static struct stretch known_for_stalls(const struct traffic *t, int row)
 {
-    int step = row == INCIDENT_NEW_ORDERS ? 0 : t->summary->statuses[row].number;
-    struct earlier_windows windows = {0};
+    struct stretch known = {0, t->slots};
 
-    ARRAY_EACH (i, &earlier->all) {
-        if (i->step == step) {
-            add_window(t, i->raised_by, &windows.raised);
-            add_window(t, i->ended_by, &windows.ended);
-        }
+    ARRAY_EACH (next, &t->steps) {
+        if (!incident_step_follows(t->summary, row, next->row))
+            continue;
+        known.from = MAX(known.from, next->orders.from);
+        known.to = MIN(known.to, next->orders.to);
     }
-    return windows;
+    known.to -= STALL_SLOTS + 1;
+    return known;
 }
 
-static void windows_release(struct earlier_windows *windows)
+static void find_stalls(const struct traffic *t, const struct order_source *source,
+                        const struct traffic_status *step, struct incidents *out)
 {
-    free(windows->raised.items);
-    free(windows->ended.items);
+    size_t first = out->all.count;
+
+    if (t->summary->statuses[step->row].is_final)
+        return;
+    surge_find(t, source, step, known_for_stalls(t, step->row), out);
+    name_status(t, step->row, out, first);
 }
 
 /* ---- causes and effects ---- */
-
-static void find_silent_shop(const struct traffic *t, const struct incidents *earlier,
-                             struct incidents *out)
-{
-    struct earlier_windows windows = windows_of(t, earlier, INCIDENT_NEW_ORDERS);
-
-    silence_find(t, &t->new_orders, &windows, NULL, out);
-    name_status(t, INCIDENT_NEW_ORDERS, out, 0);
-    windows_release(&windows);
-}
-
-static void find_surges(const struct traffic *t, const struct traffic_status *failure,
-                        const struct incidents *earlier, struct incidents *out)
-{
-    struct earlier_windows windows = windows_of(t, earlier, failure->row);
-    size_t first = out->all.count;
-
-    failure_surge_find(t, failure, &windows, out);
-    name_status(t, failure->row, out, first);
-    windows_release(&windows);
-}
 
 /* Adds the parts of a surge in which two thirds of the orders have failed, since it may be mild for
  * hours before all fail. Failures that come late are an effect themselves, as when a job cancels
  * the unpaid orders. */
 static void add_worst_parts(const struct traffic *t, const struct incident *surge,
-                            const struct series *failed, struct stretches *out)
+                            const struct series *failed, struct causes *out)
 {
     int end = traffic_slot(t, surge->ended_ms + SLOT_MS - 1);
     int young = (int)(2 * surge->lead_ms / SLOT_MS); /* these orders may not have failed yet */
@@ -149,12 +137,13 @@ static void add_worst_parts(const struct traffic *t, const struct incident *surg
             }
         }
         if (highest >= EXCESS_MIN && surge->lead_ms < (peak - from) * SLOT_MS)
-            *array_add(out) = (struct stretch){from, MIN(peak + young, end)};
+            *array_add(out) =
+                (struct cause){from, MIN(peak + young, end), traffic_slot(t, surge->noticed_ms)};
     }
 }
 
 /* A holiday lasts until the next order. With a change of the clock, it may lack an hour. */
-static void add_holidays(const struct traffic *t, struct stretches *out)
+static void add_holidays(const struct traffic *t, struct causes *out)
 {
     for (int from = 0; from < t->slots; from++) {
         int to = from;
@@ -164,22 +153,23 @@ static void add_holidays(const struct traffic *t, struct stretches *out)
         if (to - from >= DAY_SLOTS - HOUR_SLOTS) {
             while (to < t->slots && series_between(&t->new_orders, to, to + 1) == 0)
                 to++;
-            *array_add(out) = (struct stretch){from, to};
+            *array_add(out) = (struct cause){from, to, 0};
         }
         from = to;
     }
 }
 
 /* When orders could not set out for the step in this row. The caller frees the items. */
-static struct stretches find_causes(const struct traffic *t, const struct incidents *found, int row)
+static struct causes find_causes(const struct traffic *t, const struct incidents *found, int row)
 {
-    struct stretches causes = {0};
+    struct causes causes = {0};
 
     add_holidays(t, &causes);
     ARRAY_EACH (i, &found->all) {
         if (i->kind == INCIDENT_SILENCE && comes_before(t->summary, i->row, row))
             *array_add(&causes) =
-                (struct stretch){traffic_slot(t, i->began_ms), traffic_slot(t, i->ended_ms)};
+                (struct cause){traffic_slot(t, i->began_ms), traffic_slot(t, i->ended_ms),
+                               traffic_slot(t, i->noticed_ms)};
         ARRAY_EACH (failure, &t->failures)
             if (failure->row == i->row)
                 add_worst_parts(t, i, &failure->orders, &causes);
@@ -187,37 +177,83 @@ static struct stretches find_causes(const struct traffic *t, const struct incide
     return causes;
 }
 
+/* True if a cause that was found only later explains a silence up to its end. */
+static bool has_cause(const struct traffic *t, const struct incident *silence,
+                      const struct causes *causes)
+{
+    ARRAY_EACH (c, causes)
+        if (c->from <= traffic_slot(t, silence->noticed_ms) &&
+            c->to >= traffic_slot(t, silence->ended_ms))
+            return true;
+    return false;
+}
+
 /* A step cannot be reached during one of its causes, nor until the next orders have had the time to
  * get there. */
 static void find_silent_step(const struct traffic *t, const struct traffic_status *step,
-                             const struct incidents *earlier, struct incidents *out)
+                             struct incidents *out)
 {
     int64_t lead_ms = lead_of(t, step->row);
     size_t first = out->all.count;
-    struct earlier_windows windows = windows_of(t, earlier, step->row);
-    struct stretches explained = find_causes(t, out, step->row);
+    struct causes causes = find_causes(t, out, step->row);
 
-    ARRAY_EACH (cause, &explained)
+    ARRAY_EACH (cause, &causes)
         cause->to += (int)(lead_ms / SLOT_MS);
-    silence_find(t, &step->orders, &windows, &explained, out);
+    silence_find(t, &step->orders, &causes, out);
     name_status(t, step->row, out, first);
-    for (size_t n = first; n < out->all.count; n++)
-        out->all.items[n].lead_ms = lead_ms;
-    free(explained.items);
-    windows_release(&windows);
+    for (size_t n = first; n < out->all.count; n++) {
+        struct incident *i = &out->all.items[n];
+
+        i->lead_ms = lead_ms;
+        i->is_echo = has_cause(t, i, &causes);
+    }
+    free(causes.items);
+}
+
+/* When all orders hang, a stall and the silence of the next step say the same. A stall that goes on
+ * after that silence is news of its own. */
+static void mark_echo(const struct traffic *t, struct incident *stall, struct incident *silence)
+{
+    if (!comes_before(t->summary, stall->row, silence->row))
+        return;
+    if (silence->began_ms > stall->ended_ms + silence->lead_ms ||
+        stall->began_ms > silence->ended_ms)
+        return;
+    if (stall->noticed_ms < silence->noticed_ms)
+        silence->is_echo = true;
+    else if (silence->state == INCIDENT_ONGOING || stall->troubled_to_ms <= silence->ended_ms)
+        stall->is_echo = true;
+}
+
+static void mark_echoes(const struct traffic *t, struct incidents *all)
+{
+    ARRAY_EACH (stall, &all->all) {
+        if (stall->kind != INCIDENT_STALL)
+            continue;
+        ARRAY_EACH (other, &all->all)
+            if (other->kind == INCIDENT_SILENCE)
+                mark_echo(t, stall, other);
+    }
 }
 
 /* Causes are found before their effects. */
-void incidents_find(const struct traffic *t, const struct incidents *earlier, struct incidents *out)
+void incidents_find(const struct traffic *t, const struct order_source *source,
+                    struct incidents *out)
 {
-    find_silent_shop(t, earlier, out);
+    silence_find(t, &t->new_orders, NULL, out);
+    name_status(t, INCIDENT_NEW_ORDERS, out, 0);
     ARRAY_EACH (failure, &t->failures)
-        find_surges(t, failure, earlier, out);
+        find_failures(t, source, failure, out);
     for (int i = 0; i < t->summary->shown_count; i++) {
-        ARRAY_EACH (step, &t->steps)
-            if (step->row == t->summary->shown[i] && is_judged(t, step))
-                find_silent_step(t, step, earlier, out);
+        ARRAY_EACH (step, &t->steps) {
+            if (step->row != t->summary->shown[i])
+                continue;
+            find_stalls(t, source, step, out);
+            if (is_judged(t, step))
+                find_silent_step(t, step, out);
+        }
     }
+    mark_echoes(t, out);
     silence_explain(t, out);
 }
 

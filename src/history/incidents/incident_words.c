@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "base/time_units.h"
 #include "base/url.h"
 #include "text/plural.h"
 
@@ -34,15 +35,39 @@ static void add_silence(const struct incident *i, struct strbuf *out)
         strbuf_adds(out, " came");
 }
 
+static void add_surge(const struct incident *i, bool may_name_group, struct strbuf *out)
+{
+    const struct incident_group *g = &i->group;
+
+    strbuf_addf(out, "%s of %s %s", format_count(g->field ? g->count : i->count).text,
+                format_count(g->field ? g->of : i->of).text,
+                i->kind == INCIDENT_FAILURES ? "new orders" : "orders");
+    if (g->field && may_name_group)
+        strbuf_addf(out, " with %s %s", g->field, g->value);
+    else if (g->field)
+        strbuf_adds(out, " of one group");
+    if (i->kind == INCIDENT_FAILURES)
+        add_status(i, false, out);
+    else
+        strbuf_addf(out, " waited more than %d min in %s", (int)(STALL_MS / MINUTE_MS), i->label);
+}
+
+void incident_add_what_for_all(const struct incident *i, struct strbuf *out)
+{
+    if (incident_is_surge(i))
+        add_surge(i, i->group.is_impersonal, out);
+    else
+        incident_add_what(i, out);
+}
+
 void incident_add_what(const struct incident *i, struct strbuf *out)
 {
     struct text_buffer count = format_count(i->count);
 
     if (i->kind == INCIDENT_SILENCE) {
         add_silence(i, out);
-    } else if (i->kind == INCIDENT_FAILURES) {
-        strbuf_addf(out, "%s of %s new orders", count.text, format_count(i->of).text);
-        add_status(i, false, out);
+    } else if (incident_is_surge(i)) {
+        add_surge(i, true, out);
     } else if (i->service) {
         strbuf_addf(out, "%s refused %s records: %s", i->service, count.text, i->wording);
     } else {
@@ -52,12 +77,14 @@ void incident_add_what(const struct incident *i, struct strbuf *out)
 
 void incident_add_usual(const struct incident *i, struct strbuf *out)
 {
+    double share = i->group.field ? i->group.usual : i->usual;
+
     if (i->kind == INCIDENT_SILENCE)
         strbuf_addf(out, "usually at least %s", format_count(llround(i->usual)).text);
-    else if (i->usual < 0.01)
+    else if (share < 0.01)
         strbuf_adds(out, "usually less than 1 %");
     else
-        strbuf_addf(out, "usually %.0f %%", 100 * i->usual);
+        strbuf_addf(out, "usually %.0f %%", 100 * share);
 }
 
 void incident_add_text(const struct incident *i, struct strbuf *out)
@@ -84,8 +111,8 @@ void incident_select(const struct incident *i, struct incident_selection *out)
         choose(out, SELECT_INCIDENT, out->id.text);
         return;
     }
-    rfc3339_format(i->began_ms, out->after);
-    rfc3339_format(i->ended_ms + 1, out->before);
+    rfc3339_format(i->listed_from_ms, out->after);
+    rfc3339_format(i->listed_to_ms + 1, out->before);
     choose(out, SELECT_SERVICE, i->service ? i->service : "");
     choose(out, SELECT_EXACT_CAUSE, i->cause);
     choose(out, SELECT_AFTER, out->after);

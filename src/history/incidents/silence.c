@@ -11,8 +11,12 @@
  * each day gives the whole window, and the days of the silence itself do not count. And if
  * orders have trickled, the window needs more of them than that trickle brings by chance.
  *
- * After a silence of days, the last week is made up of the days before it. The weekdays still count
- * it, so that they learn when a shop begins to close on weekends. */
+ * A window is judged at the moment when its last slot begins, and the orders of that slot do not
+ * count. So they cannot take back a silence that was announced.
+ *
+ * After a silence of days, the last week is made up of the days before it. The weekdays leave out
+ * their silences, too, unless three of them had one: then the shop has begun to close on that
+ * day. */
 
 #include "history/incidents/incident.h"
 
@@ -32,20 +36,29 @@
 #define HISTORY_DAYS    8
 #define DAILY_ORDERS    20
 #define UNKNOWN_STRETCH (-1)
+#define HABIT_WEEKS     3
+
+/* A window is the last 10, 20, 40 minutes and so on, up to about 21 hours. A large shop is judged
+ * by the short windows and a small one by the long ones, so nobody sets a threshold. */
+#define WINDOW_MAX_SLOTS 256
+#define EACH_WINDOW(w) \
+    for (int w = 2; w <= WINDOW_MAX_SLOTS; w *= 2) // NOLINT(bugprone-macro-parentheses)
 
 struct watch {
     const struct traffic *traffic;
     const struct series *orders;
-    const struct stretches *raised;
-    struct stretches explained;
+    struct causes causes;
     struct stretches over; /* the silences so far that have ended */
     int margin;
+    int shortest;                          /* stretch that can be silent, in slots */
+    int64_t busiest[WINDOW_MAX_SLOTS + 1]; /* by the length of a window: the most orders in one */
+    int now;                               /* the slot in which the monitor is imagined to be */
 };
 
 static bool is_judged(const struct watch *w, int from, int to)
 {
-    ARRAY_EACH (s, &w->explained)
-        if (from < s->to && to > s->from)
+    ARRAY_EACH (c, &w->causes)
+        if (from < c->to && to > c->from && c->known_from <= w->now)
             return false;
     return traffic_knows(w->traffic, w->orders, from, to);
 }
@@ -69,6 +82,22 @@ static int64_t emptiest_stretch(const struct watch *w, struct comparison c, int 
     return least;
 }
 
+static bool was_silent(const struct watch *w, struct comparison c, int days)
+{
+    int end = traffic_days_before(w->traffic, c.end, days);
+
+    return stretches_overlap(&w->over, end - c.length - w->margin, end + w->margin);
+}
+
+static bool is_habit(const struct watch *w, struct comparison c, int first_week)
+{
+    int weeks = 0;
+
+    for (int week = first_week; week < first_week + WEEKS; week++)
+        weeks += was_silent(w, c, 7 * week);
+    return weeks >= HABIT_WEEKS;
+}
+
 static double median_of_days(const struct watch *w, struct comparison c, int every, int count)
 {
     double days[7];
@@ -84,6 +113,8 @@ static double median_of_days(const struct watch *w, struct comparison c, int eve
         if (every == 1 && stretches_span_days(&w->over, end - c.length, end))
             continue;
         count--;
+        if (every == 7 && was_silent(w, c, i * every) && !is_habit(w, c, first))
+            continue;
         orders = emptiest_stretch(w, c, end);
         if (orders != UNKNOWN_STRETCH)
             days[known++] = (double)orders;
@@ -122,17 +153,20 @@ static double usual_in_period(const struct watch *w, int from, int to,
     return sum;
 }
 
-/* Nearly all windows are ordinary, and the weekdays without the margin show that quickly. */
+/* Nearly all windows are ordinary. The busiest one shows that at once, and otherwise the weekdays
+ * without the margin show it quickly. */
 static bool is_silent(const struct watch *w, int from, int to)
 {
     struct comparison quick = cautious(w, from, to);
-    int factor = stretches_have(w->raised, from, to) ? 2 : SILENT_SHARE;
+    int first = MIN(from, to - 1 - w->shortest);
     double needed;
 
-    if (!is_judged(w, from, to))
+    if (!is_judged(w, first, to))
         return false;
     quick.margin = 0;
-    needed = (double)MAX(factor * series_between(w->orders, from, to), USUAL_MIN);
+    needed = (double)MAX(SILENT_SHARE * series_between(w->orders, first, to - 1), USUAL_MIN);
+    if (needed > (double)w->busiest[to - from])
+        return false;
     return median_of_days(w, quick, 7, WEEKS) >= needed &&
            usual_orders(w, cautious(w, from, to)) >= needed;
 }
@@ -234,24 +268,24 @@ static int find_end(const struct watch *w, int from, int to)
 /* ---- one silence after the other ---- */
 
 struct silence {
-    int from, noticed; /* the window that has raised it */
+    int noticed; /* the last slot of the window that has raised it */
     int began, ended;
     int resumes; /* only the windows from here on count for the next one */
     double usual;
     enum incident_state state;
 };
 
-static bool find_next(const struct watch *w, const struct silence *last, struct silence *next)
+static bool find_next(struct watch *w, const struct silence *last, struct silence *next)
 {
     for (int now = last->resumes + 1; now <= w->orders->to; now++) {
+        w->now = now - 1;
         EACH_WINDOW (window) {
             if (now - window < last->resumes || !is_silent(w, now - window, now))
                 continue;
             *next = (struct silence){
-                .from = now - window,
-                .began = find_trickle(w, find_beginning(w, now - window, now, last->resumes),
+                .began = find_trickle(w, find_beginning(w, now - window, now - 1, last->resumes),
                                       last->resumes),
-                .noticed = now,
+                .noticed = now - 1,
                 .usual = usual_orders(w, cautious(w, now - window, now))};
             return true;
         }
@@ -261,7 +295,7 @@ static bool find_next(const struct watch *w, const struct silence *last, struct 
 
 static void follow(const struct watch *w, struct silence *s)
 {
-    s->ended = s->resumes = MIN(s->noticed + WEEK_SLOTS, w->orders->to);
+    s->ended = s->resumes = MIN(s->noticed + 1 + WEEK_SLOTS, w->orders->to);
     s->state = s->ended == w->traffic->slots ? INCIDENT_ONGOING : INCIDENT_UNREPORTED;
     for (int now = s->noticed + 1; now <= s->ended; now++) {
         EACH_WINDOW (window) {
@@ -275,18 +309,27 @@ static void follow(const struct watch *w, struct silence *s)
     }
 }
 
-void silence_find(const struct traffic *t, const struct series *orders,
-                  const struct earlier_windows *earlier, const struct stretches *explained,
+static void find_busiest(struct watch *w)
+{
+    EACH_WINDOW (window) {
+        for (int to = 1; to <= w->traffic->slots; to++)
+            w->busiest[window] =
+                MAX(w->busiest[window], series_between(w->orders, to - window, to));
+    }
+}
+
+void silence_find(const struct traffic *t, const struct series *orders, const struct causes *causes,
                   struct incidents *out)
 {
-    struct watch w = {
-        .traffic = t, .orders = orders, .raised = &earlier->raised, .margin = FIRST_MARGIN};
+    struct watch w = {.traffic = t, .orders = orders, .margin = FIRST_MARGIN, .shortest = 1};
     struct silence s = {.resumes = orders->from};
 
-    if (explained) {
-        w.explained = *explained;
+    if (causes) {
+        w.causes = *causes;
         w.margin = LATER_MARGIN;
+        w.shortest = 2; /* a deployment may stop a service for five minutes */
     }
+    find_busiest(&w);
     while (find_next(&w, &s, &s)) {
         double usual;
 
@@ -297,7 +340,7 @@ void silence_find(const struct traffic *t, const struct series *orders,
             .state = s.state,
             .began_ms = traffic_ms(t, s.began),
             .ended_ms = MIN(traffic_ms(t, s.ended), t->until_ms),
-            .raised_by = {traffic_ms(t, s.from), traffic_ms(t, s.noticed)},
+            .noticed_ms = traffic_ms(t, s.noticed),
             .count = series_between(orders, s.began, s.ended),
             .usual = usual,
             .expected = fmax(usual, usual_in_period(&w, s.began, s.ended, whole))};

@@ -41,6 +41,7 @@ void traffic_init(struct traffic *t, const struct order_summary *summary, int64_
         (struct traffic){.summary = summary, .first_slot = from_ms / SLOT_MS, .until_ms = until_ms};
     t->slots = (int)MAX(until_ms / SLOT_MS + 1 - t->first_slot, 0);
     t->new_orders = traffic_new_series(t);
+    t->uncovered = traffic_new_series(t);
     t->left_out = traffic_new_series(t);
     t->offsets = arena_alloc(&t->arena, ((size_t)t->slots + 1) * sizeof(*t->offsets));
     take_calendar(t, calendar);
@@ -69,8 +70,10 @@ void traffic_leave_out(struct traffic *t, int64_t from_ms, int64_t to_ms)
     if (to_ms < traffic_ms(t, 0))
         return;
     for (int slot = traffic_slot(t, from_ms); slot <= traffic_slot(t, to_ms) && slot < t->slots;
-         slot++)
+         slot++) {
+        t->uncovered.sums[slot + 1] = 1;
         t->left_out.sums[slot + 1] = 1;
+    }
 }
 
 static void sum_up(const struct traffic *t, struct series *s)
@@ -93,6 +96,7 @@ void series_end_at_last(struct series *s)
 
 void traffic_finish(struct traffic *t)
 {
+    sum_up(t, &t->uncovered);
     sum_up(t, &t->left_out);
     sum_up(t, &t->new_orders);
     begin_at_first(&t->new_orders);

@@ -130,7 +130,7 @@ static void judge(const struct common_counts *c, struct common_count *n)
             log_chance(n->orders[CHOSEN], c->orders[CHOSEN], n->orders[OTHERS], of_others);
 }
 
-static bool has_personal_name(const char *name)
+bool common_value_may_be_personal(const char *name, const char *value)
 {
     const char *words = PERSONAL_WORDS;
     const char *word;
@@ -140,7 +140,7 @@ static bool has_personal_name(const char *name)
         for (const char *at = name; *at; at++)
             if (strncasecmp(at, word, len) == 0)
                 return true;
-    return false;
+    return strchr(value, '@') != NULL;
 }
 
 /* One customer may have made all the chosen orders, as when stolen cards are tried. A guest has a
@@ -151,7 +151,7 @@ static bool is_impersonal(const struct common_count *n)
 
     if (n->kind == COMMON_PARTITION)
         return true;
-    if (!is_category || strchr(n->value, '@') || has_personal_name(n->name))
+    if (!is_category || common_value_may_be_personal(n->name, n->value))
         return false;
     return n->customer == 0 || n->customer == SEVERAL;
 }

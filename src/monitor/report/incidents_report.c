@@ -123,13 +123,28 @@ void incidents_report_text(const struct incidents *all, const struct inbox *comm
 
 /* ---- JSON ---- */
 
+static void put_group(struct json_writer *w, const struct incident_group *g)
+{
+    if (!g->field) {
+        json_null(w, "group");
+        return;
+    }
+    json_begin_object(w, "group");
+    json_text(w, "field", g->field);
+    json_text(w, "value", g->value);
+    json_int(w, "count", g->count);
+    json_int(w, "of", g->of);
+    json_number(w, "usual_share", g->usual, 4);
+    json_end_object(w);
+}
+
 static void put_figures(struct json_writer *w, const struct incidents *all,
                         const struct incident *i)
 {
     json_int(w, "count", i->count);
-    json_known(w, "of", i->kind == INCIDENT_FAILURES ? i->of : -1);
+    json_known(w, "of", incident_is_surge(i) ? i->of : -1);
     json_known(w, "usual_count", i->kind == INCIDENT_SILENCE ? llround(i->usual) : -1);
-    json_number(w, "usual_share", i->kind == INCIDENT_FAILURES ? i->usual : NAN, 4);
+    json_number(w, "usual_share", incident_is_surge(i) ? i->usual : NAN, 4);
     json_int(w, "orders", i->orders);
     json_int(w, "recovered", i->recovered);
     money_report_put_sum(w, "value", &i->value);
@@ -162,6 +177,7 @@ void incidents_report_json(const struct incidents *all, struct strbuf *out)
         json_time(&w, "began", i->began_ms);
         json_known_time(&w, "ended", i->state == INCIDENT_ONGOING ? 0 : i->ended_ms);
         json_text(&w, "text", text.data);
+        put_group(&w, &i->group);
         put_figures(&w, all, i);
         fields_report_put_common(&w, &i->common);
         json_text(&w, "list", incident_add_address(i, &address) ? address.data : NULL);

@@ -445,9 +445,10 @@ static void write_services(struct writer *w)
 static void write_incidents(struct writer *w)
 {
     begin(w, "incidents", "gauge",
-          "Incidents that have not ended. The kind is `silence` or `failures`. The value is absent "
+          "Incidents that have not ended. The kind is `silence`, `failures` or `stall`. The value "
+          "is absent "
           "while the latest orders are not known. Labels: kind.");
-    for (enum incident_kind kind = INCIDENT_SILENCE; kind <= INCIDENT_FAILURES; kind++)
+    for (enum incident_kind kind = INCIDENT_SILENCE; kind <= INCIDENT_STALL; kind++)
         add_labelled(w, "kind", incident_kind_names[kind], incident_alarm_count(w->all, kind));
 }
 

@@ -96,3 +96,26 @@ screen_shows() { # TEXT
   : >tracker.log
   [ "$(found)" = 'silence delivered ongoing,failures declined over' ]
 }
+
+@test "a field gets groups when the journal with its many values is deleted, as in a new store, and no value stays" {
+  PYTHONPATH=$ROOT/tests/support python3 -B - <<'END'
+import os, time
+from shop import HOUR, Journal
+began, journal = time.time() - 40 * HOUR, Journal()
+for n in range(600):
+    if n == 100:
+        os.rename("tracker.events", "tracker.events.1")
+        journal.file = Journal().file
+    order = {"id": f"SO-{n}", "provider": f"Gonepay-{n}" if n < 40 else "Walletto" if n % 8 == 0 else "Northpay"}
+    journal.event(began + 240 * n, order | {"status": "created"})
+    journal.event(began + 240 * n + 5, order | {"status": "declined" if n > 520 and n % 8 == 0 else "delivered"})
+END
+  metrics_line 0 >tracker.log
+  [ -z "$(found)" ]
+  rm tracker.events.1
+  "$monitor" incidents --json >kept
+  [ "$(jq -c '[.group.value, .group.count, .orders]' kept)" = '["Walletto",9,9]' ]
+  run -1 grep -rlia gonepay cache
+  rm -r cache
+  "$monitor" incidents --json | diff - kept
+}

@@ -52,6 +52,30 @@ void store_compare(struct store *s, struct order_numbers *chosen, struct selecti
 void store_compare_of_refusals(void *self, const struct refusal *const *refusals, size_t count,
                                struct selection_values filters, struct common_values *out);
 
+/* ---- store_bad_orders.c ---- */
+
+struct stored_source {
+    struct order_source source;
+    struct store *store;
+    const struct traffic *traffic;
+    struct group_keys groups; /* those that are judged */
+};
+void stored_source_init(struct stored_source *out, struct store *s, const struct traffic *t);
+void stored_source_release(struct stored_source *source);
+
+/* Goes through bad orders, the newest first. After store_bad_orders_next, `rows` has three more
+ * columns: the order's number, its total and its currency. */
+struct bad_order_cursor {
+    struct store *store;
+    const struct bad_orders *which;
+    struct db_rows rows;
+    const char *names, *customer; /* of the present order; both may be NULL */
+    bool has_recovered;
+    int64_t found, undecided; /* so far: see struct inspection */
+};
+struct bad_order_cursor store_bad_orders_open(struct store *s, const struct bad_orders *which);
+bool store_bad_orders_next(struct bad_order_cursor *c);
+
 /* ---- store_traffic.c and store_incidents.c ---- */
 
 /* Up to the horizon. The caller releases `out`. */

@@ -45,6 +45,14 @@ struct file_summary {
     ARRAY(int64_t) mentions[MENTION_KINDS]; /* since they were last saved, by number */
 };
 
+/* See store_groups.c. */
+struct tallied_groups {
+    struct group_keys known[FIELD_LIST_MAX];
+    unsigned crowded; /* a bit for each field */
+    bool needs_review;
+    struct group_keys of_order;
+};
+
 struct store_loader {
     struct store_listener listener; /* may be zeroed */
     struct file_summary file_summary;
@@ -84,6 +92,8 @@ struct store_loader {
     struct word_changes words;
     struct hash_table tallies;
     ARRAY(struct tally_change *) changes;
+    struct slot_changes slots;
+    struct tallied_groups groups;
     struct hash_table steps;
     ARRAY(struct step_list *) step_lists;
     struct story story;
@@ -234,11 +244,28 @@ void store_derive_nothing(struct store *s);
 
 /* `by` is 1 to add an order, and -1 to take it out. */
 void store_tally_past(struct store *s, const void *bytes, size_t len, int64_t kind, int by);
+void store_tally_groups(struct store *s, const void *past, size_t len,
+                        const struct group_keys *groups, int by);
 void store_tally_kind(struct store *s, int64_t status, int64_t kind, int by);
 void store_tally_order(struct store *s, int64_t status, double total, const char *currency, int by);
 void store_tally_route(struct store *s, int64_t route, int64_t status, int by);
 void store_tally_fields(struct store *s, const char *names, int by);
 void store_tallies_save(struct store *s);
+
+/* ---- store_groups.c ---- */
+
+/* The next three functions need it in the same transaction. */
+void store_groups_load(struct store *s);
+
+/* Returns the tallied groups of an order with these names. They stay until the next call. */
+const struct group_keys *store_groups_of(struct store *s, const char *names);
+void store_groups_note_change(struct store *s, const char *names_before, const char *names_now);
+
+/* Call the first after store_tallies_save, and then the second if no order is stale. */
+void store_groups_save(struct store *s);
+void store_groups_review(struct store *s);
+
+void store_groups_release(struct tallied_groups *g);
 
 /* ---- store_erase.c ---- */
 

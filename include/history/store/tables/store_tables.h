@@ -1,5 +1,6 @@
 #pragma once
 
+#include "history/incidents/bad_orders.h"
 #include "history/store/store_internal.h"
 #include "history/store/tables/word_index.h"
 
@@ -155,8 +156,10 @@ enum past_kind {
 #define PAST_STEPS_MAX 16
 struct order_past {
     int64_t first; /* its first step; 0: it has none */
+    int64_t began_ms;
     struct {
         int64_t status, at_ms;
+        bool is_failure;
     } steps[PAST_STEPS_MAX];
     size_t count;
 };
@@ -165,6 +168,9 @@ struct order_past {
  * the order began. */
 int64_t store_past_write(const struct story *story, struct strbuf *past);
 void store_past_read(const void *bytes, size_t len, struct order_past *out);
+
+/* True if no other step has followed the one with this number in time, or none so far. */
+bool store_past_has_stalled(const struct order_past *past, size_t step);
 
 /* ---- store_slots.c ---- */
 
@@ -179,26 +185,31 @@ enum tally_kind {
     TALLY_FIELDS,     /* orders whose store_names_fields is a */
     TALLY_KINDS,      /* orders in the status a that are of the kind b */
     TALLY_KIND_WAITS, /* in the status a for c ms, by orders of the kind b */
-    TALLY_AGES, /* orders that were up to b days old at the step a, but older than half a day */
+    TALLY_AGES,   /* orders that were up to b days old at the step a, but older than half a day */
+    TALLY_GROUPS, /* orders in the group with the key a */
 
-    /* These count in the slot c, and are in the table `slots`. */
+    /* These are in the table `slots`. Only TALLY_REACHED is not counted for each group. */
     TALLY_BEGAN,   /* orders whose first step is a */
     TALLY_REACHED, /* orders that have reached the step a */
     TALLY_FAILED, /* orders that began with b, and had the failed status a `amount` seconds later */
+    TALLY_QUICK,  /* orders that have reached the step a, and the next one in time */
+    TALLY_STALLED, /* the other orders that have reached it */
 };
 
-struct tally_change {
-    struct tally_key {
-        int64_t a, b, c;
-        int32_t kind;
-        char currency[12];
-    } key;
-    int64_t count;
-    uint64_t amount;
+/* What a row of the table `slots` counts, for each slot of one day. */
+struct slot_tally {
+    int64_t group, kind, a, b;
 };
 
-/* Adds the changes to the table, and sorts them. */
-void store_slots_save(struct store *s, struct tally_change **changes, size_t count);
+/* Changes to that table that wait in memory. It begins zeroed. */
+struct slot_changes {
+    struct hash_table table;
+    ARRAY(struct day_change *) days;
+};
+
+void store_slots_add(struct store *s, struct slot_changes *changes, struct slot_tally tally,
+                     int64_t ms, int count, int64_t amount);
+void store_slots_save(struct store *s, struct slot_changes *changes);
 
 /* Reads the column `packed` of a day's row. store_slots_next returns false after the last slot. */
 struct slot_reader {
@@ -206,9 +217,19 @@ struct slot_reader {
     int64_t slot, count, amount;
 };
 struct slot_reader store_slots_open(struct db_rows *rows, int64_t day);
-bool store_slots_next(struct slot_reader *r);
 
-/* Adds up all tallies of a kind in periods of ARRIVAL_PERIOD_MS. */
+/* Inline, because the incidents read millions of slots. */
+static inline bool store_slots_next(struct slot_reader *r)
+{
+    if (!unpack_has_more(&r->bytes))
+        return false;
+    r->slot += unpack_number(&r->bytes);
+    r->count = unpack_number(&r->bytes);
+    r->amount = unpack_number(&r->bytes);
+    return true;
+}
+
+/* Adds up the whole shop's tallies of a kind in periods of ARRIVAL_PERIOD_MS. */
 void store_slots_count(struct store *s, enum tally_kind kind, int64_t first_period,
                        int64_t *periods, size_t count);
 

@@ -27,8 +27,8 @@ static struct sample *sample_of(struct store *s, struct sample *samples, int64_t
 static void take_samples(struct store *s, struct sample *samples)
 {
     struct db_rows rows = db_select(&s->db,
-                                    "SELECT kind, day, a, count FROM slots WHERE kind IN (?, ?)"
-                                    " ORDER BY kind DESC, day DESC",
+                                    "SELECT kind, day, a, count FROM slots WHERE order_group = 0"
+                                    " AND kind IN (?, ?) ORDER BY kind DESC, day DESC",
                                     DB_INT(TALLY_BEGAN), DB_INT(TALLY_REACHED));
 
     _Static_assert(TALLY_REACHED > TALLY_BEGAN, "the sample is chosen first");
@@ -50,9 +50,10 @@ static void take_samples(struct store *s, struct sample *samples)
 static void take_first_times(struct store *s, struct sample *samples)
 {
     int64_t oldest_ms = db_number(&s->db, "SELECT min(began_ms) FROM order_rows", );
-    struct db_rows rows =
-        db_select(&s->db, "SELECT a, min(day), packed FROM slots WHERE kind = ? GROUP BY a",
-                  DB_INT(TALLY_REACHED));
+    struct db_rows rows = db_select(
+        &s->db,
+        "SELECT a, min(day), packed FROM slots WHERE order_group = 0 AND kind = ? GROUP BY a",
+        DB_INT(TALLY_REACHED));
 
     while (db_next(&rows)) {
         struct sample *x = sample_of(s, samples, db_int(&rows));

@@ -1,6 +1,6 @@
 /* The incidents, and the orders that each one has hit. incident.c finds them in the traffic
- * alone, so that takes the same time for any number of orders. Only the description of an incident
- * reads the orders of its period. */
+ * alone, so that takes the same time for any number of orders. Only for an incident are the
+ * orders of its period read. */
 
 #include "history/store/ask/store_asker.h"
 
@@ -14,6 +14,7 @@
 
 #define HISTORY_MAX_MS (3660 * DAY_MS) /* an older time is a mistake */
 #define COMPARED_MS    (44 * DAY_MS)   /* two incidents of a week, and four weeks before them */
+#define KEPT_MS        (2 * DAY_MS) /* the chat waits a day before it says "no longer reported" */
 #define REFUSALS_MIN   5
 #define PAUSE_MS       INT64_C(900000)
 #define TAKE_EVERY_MS  5000
@@ -40,11 +41,13 @@ static void end_series(const struct store *s, struct incident *series, const cha
     *array_add(&out->all) = *series;
 }
 
+/* A refusal counts at its first failure, so that a redrive which comes too early moves no
+ * outage. */
 static void find_refusals(struct store *s, struct incidents *out)
 {
     struct db_rows rows = db_select(&s->db,
                                     "SELECT service, ifnull(cause, ''), ifnull(wording, ''),"
-                                    " refused_ms FROM refusal_rows ORDER BY 1, 2, 4", );
+                                    " first_ms, refused_ms FROM refusal_rows ORDER BY 1, 2, 4", );
     struct incident series = {.kind = INCIDENT_REFUSALS};
     char shared[CAUSE_WORDING_SIZE] = "";
 
@@ -53,12 +56,15 @@ static void find_refusals(struct store *s, struct incidents *out)
         const char *cause = db_text(&rows);
         const char *wording = db_text(&rows);
         int64_t at_ms = db_int(&rows);
+        int64_t latest_ms = db_int(&rows);
         bool is_same = is_same_text(service, series.service) && is_same_text(cause, series.cause);
 
         if (!is_same || at_ms - series.ended_ms >= PAUSE_MS) {
             end_series(s, &series, shared, out);
             series.count = 0;
             series.began_ms = at_ms;
+            series.listed_from_ms = latest_ms;
+            series.listed_to_ms = latest_ms;
             snprintf(shared, sizeof(shared), "%s", wording);
         }
         if (!is_same) {
@@ -67,6 +73,8 @@ static void find_refusals(struct store *s, struct incidents *out)
         }
         cause_share(shared, wording);
         series.ended_ms = at_ms;
+        series.listed_from_ms = MIN(series.listed_from_ms, latest_ms);
+        series.listed_to_ms = MAX(series.listed_to_ms, latest_ms);
         series.count++;
     }
     end_series(s, &series, shared, out);
@@ -101,6 +109,7 @@ static void find_in_traffic(struct store *s, int64_t since_ms, struct incidents 
 {
     int64_t until_ms = store_traffic_until_ms(s);
     const struct money *usual = money_sum_usual(&s->asker->answers.orders.value);
+    struct stored_source stored;
     struct traffic traffic;
 
     if (why_unjudged(s)) {
@@ -110,7 +119,9 @@ static void find_in_traffic(struct store *s, int64_t since_ms, struct incidents 
     }
     since_ms = MAX(MIN(since_ms, until_ms) - COMPARED_MS, until_ms - HISTORY_MAX_MS);
     store_traffic_load(s, MAX(since_ms, 0), &traffic);
-    incidents_find(&traffic, &s->asker->answers.incidents, out);
+    stored_source_init(&stored, s, &traffic);
+    incidents_find(&traffic, &stored.source, out);
+    stored_source_release(&stored);
     traffic_release(&traffic);
     out->is_current = s->asker->known_until.is_current;
     if (usual)
@@ -160,19 +171,19 @@ static void hit_by_refusals(struct hits *h)
         &h->store->db,
         "SELECT state IN (?, ?), order_n, total, currency FROM refusal_rows WHERE refused_ms"
         " BETWEEN ? AND ? AND service IS ? AND ifnull(cause, '') = ? ORDER BY order_n",
-        DB_INT(REFUSAL_PROCESSED), DB_INT(REFUSAL_CORRECTED), DB_INT(i->began_ms),
-        DB_INT(i->ended_ms), DB_TEXT(i->service), DB_TEXT(i->cause));
+        DB_INT(REFUSAL_PROCESSED), DB_INT(REFUSAL_CORRECTED), DB_INT(i->listed_from_ms),
+        DB_INT(i->listed_to_ms), DB_TEXT(i->service), DB_TEXT(i->cause));
 
     while (db_next(&rows))
         add_hit(h, &rows, db_int(&rows));
 }
 
-static bool has_failed(const struct hits *h, const struct order_past *past)
+static void hit_by_surge(struct hits *h, int64_t max_orders)
 {
-    for (size_t n = 0; n < past->count; n++)
-        if (past->steps[n].status == h->incident->step)
-            return store_row_of(h->store, past->first)->is_beginning;
-    return false;
+    struct bad_order_cursor c = store_bad_orders_open(h->store, &h->incident->bad_orders);
+
+    while (c.found != max_orders && store_bad_orders_next(&c))
+        add_hit(h, &c.rows, c.has_recovered);
 }
 
 /* True if the order was waiting for the silent step when the silence ended, or is so now. A
@@ -204,15 +215,14 @@ static bool has_waited(const struct hits *h, const struct order_past *past, bool
 }
 
 /* The newest orders come first, so a sample has what is happening now. */
-static void hit_by_traffic(struct hits *h, int64_t max_orders)
+static void hit_by_silence(struct hits *h, int64_t max_orders)
 {
     const struct incident *i = h->incident;
-    bool is_silence = i->kind == INCIDENT_SILENCE;
     struct db_rows rows =
         db_select(&h->store->db,
                   "SELECT status, past, n, total, currency FROM order_rows WHERE began_ms >= ?"
                   " AND began_ms < ? AND +status NOTNULL ORDER BY began_ms DESC LIMIT ?",
-                  DB_INT(i->began_ms - (is_silence ? i->lead_ms : 0)),
+                  DB_INT(i->began_ms - i->lead_ms),
                   DB_INT((i->ended_ms + SLOT_MS - 1) / SLOT_MS * SLOT_MS), DB_INT(max_orders));
 
     while (db_next(&rows)) {
@@ -224,7 +234,7 @@ static void hit_by_traffic(struct hits *h, int64_t max_orders)
         struct order_past past;
 
         store_past_read(bytes, len, &past);
-        if (is_silence ? has_waited(h, &past, is_sound, &has_recovered) : has_failed(h, &past))
+        if (has_waited(h, &past, is_sound, &has_recovered))
             add_hit(h, &rows, has_recovered);
     }
 }
@@ -233,8 +243,10 @@ static void find_hits(struct hits *h, int64_t max_orders)
 {
     if (h->incident->kind == INCIDENT_REFUSALS)
         hit_by_refusals(h);
+    else if (incident_is_surge(h->incident))
+        hit_by_surge(h, max_orders);
     else if (incident_has_orders(h->incident))
-        hit_by_traffic(h, max_orders);
+        hit_by_silence(h, max_orders);
 }
 
 static void describe(struct store *s, struct incidents *all, struct incident *i, int64_t max_orders)
@@ -242,6 +254,10 @@ static void describe(struct store *s, struct incidents *all, struct incident *i,
     struct hits h = {s, all, i, .arena = &all->arena};
 
     find_hits(&h, max_orders);
+    if (i->group.field && i->orders != max_orders) { /* its tallies have the slow groups, too */
+        i->group.of -= i->group.count - i->orders;
+        i->group.count = i->orders;
+    }
     store_compare(s, &h.orders, (struct selection_values){0}, &i->common);
     free(h.orders.items);
 }
@@ -301,7 +317,7 @@ void store_take_incidents(struct store *s, struct known_until known_until)
     find_in_traffic(s, s->asker->now_ms - DAY_MS, &found);
     incidents_release(all);
     *all = found;
-    keep_since(all, s->asker->now_ms - DAY_MS);
+    keep_since(all, s->asker->now_ms - KEPT_MS);
     incidents_sort(all);
     ARRAY_EACH (i, &all->all)
         if (i->state == INCIDENT_ONGOING)

@@ -151,8 +151,9 @@ int64_t store_traffic_until_ms(struct store *s)
 void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out)
 {
     struct loading l = {s, out, .count = s->catalog.statuses.all.count + 1};
-    int64_t first_day = db_number(&s->db, "SELECT min(day) FROM slots WHERE kind = ? AND day >= ?",
-                                  DB_INT(TALLY_BEGAN), DB_INT(since_ms / SLOT_MS / DAY_SLOTS));
+    int64_t first_day = db_number(
+        &s->db, "SELECT min(day) FROM slots WHERE order_group = 0 AND kind = ? AND day >= ?",
+        DB_INT(TALLY_BEGAN), DB_INT(since_ms / SLOT_MS / DAY_SLOTS));
     struct db_rows rows;
 
     traffic_init(out, &s->asker->answers.orders, MAX(first_day * DAY_SLOTS * SLOT_MS, since_ms),
@@ -161,8 +162,10 @@ void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out)
     for (size_t i = 0; i < l.count; i++)
         l.roles[i].is_beginning = store_row_of(s, (int64_t)i)->is_beginning;
     add_series(&l);
-    rows = db_select(&s->db, "SELECT kind, a, b, day, packed FROM slots WHERE day >= ?",
-                     DB_INT(out->first_slot / DAY_SLOTS));
+    rows = db_select(&s->db,
+                     "SELECT kind, a, b, day, packed FROM slots WHERE order_group = 0"
+                     " AND kind <= ? AND day >= ?",
+                     DB_INT(TALLY_FAILED), DB_INT(out->first_slot / DAY_SLOTS));
     while (db_next(&rows))
         add_day(&l, &rows);
     store_holes_leave_out(s, out);

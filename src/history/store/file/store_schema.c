@@ -6,7 +6,7 @@
 #include "history/store/tables/store_tables.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 24
+#define SCHEMA_VERSION 25
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -88,8 +88,8 @@ static const char derived[] =
     "CREATE TABLE words " WORD_INDEX_COLUMNS ";"
     "CREATE TABLE tallies (kind INT, a INT, b INT, c INT, currency TEXT, count INT, amount INT,"
     " PRIMARY KEY (kind, a, b, c, currency)) WITHOUT ROWID;"
-    "CREATE TABLE slots (kind INT, day INT, a INT, b INT, count INT, packed BLOB,"
-    " PRIMARY KEY (kind, day, a, b));"
+    "CREATE TABLE slots (order_group INT, kind INT, day INT, a INT, b INT, count INT, packed BLOB,"
+    " PRIMARY KEY (order_group, kind, day, a, b));"
 
     /* See struct refusal. States below 2 are open. */
     "CREATE TABLE refusal_rows (order_n INT, state INT, id TEXT, part TEXT, status TEXT,"

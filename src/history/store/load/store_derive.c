@@ -32,6 +32,7 @@ static void replace_names(struct store *s, int64_t order, const char *before, co
 {
     if (strcmp(before, now) == 0)
         return;
+    store_groups_note_change(s, before, now);
     search_words_each(before, file_word, &(struct filing){&s->loader->words, order, false});
     search_words_each(now, file_word, &(struct filing){&s->loader->words, order, true});
     if (s->loader->words.all.count >= WORD_CHANGES_MAX)
@@ -152,6 +153,7 @@ static const char *take_back(struct store *s, int64_t order)
     past = db_blob(&rows, &len);
     store_tally_past(s, past, len, kind, -1);
     text = db_keep(&rows, &s->loader->story.arena);
+    store_tally_groups(s, past, len, store_groups_of(s, text), -1);
     if (db_int(&rows)) {
         db_run(&s->db, "DELETE FROM refusal_rows WHERE order_n = ?", DB_INT(order));
         db_run(&s->db, "DELETE FROM unconfirmed WHERE order_n = ?", DB_INT(order));
@@ -203,6 +205,7 @@ static void save_order(struct store *s, struct deriving *d, int64_t order, bool 
     old_names = has_row ? take_back(s, order) : "";
     save_failures(s, order);
     store_tally_past(s, past->data, past->len, kind, 1);
+    store_tally_groups(s, past->data, past->len, store_groups_of(s, names), 1);
     if (story->exists) {
         store_tally_order(s, status, story->total, story->currency, 1);
         store_tally_route(s, route, status, 1);
@@ -329,6 +332,7 @@ bool store_derive(struct store *s)
     size_t count;
 
     store_kinds_load(s);
+    store_groups_load(s);
     do {
         count = find_stale(s, ids);
         if (count > 0)
@@ -337,7 +341,11 @@ bool store_derive(struct store *s)
     } while (count == BATCH && store_has_time(s));
     word_index_save(&s->db, &s->loader->words);
     store_tallies_save(s);
-    return count < BATCH && !store_kinds_refill(s);
+    store_groups_save(s);
+    if (count == BATCH)
+        return false;
+    store_groups_review(s);
+    return !store_kinds_refill(s);
 }
 
 void store_derive_nothing(struct store *s)
@@ -347,12 +355,14 @@ void store_derive_nothing(struct store *s)
                                     " ON o.n >= stale.n AND o.n < stale.n + ?",
                                     DB_INT(SHOPS_MAX));
 
+    store_groups_load(s);
     while (db_next(&rows)) {
         remove_order(s, db_int(&rows));
         story_reset(&s->loader->story);
     }
     word_index_save(&s->db, &s->loader->words);
     store_tallies_save(s);
+    store_groups_save(s);
     db_script(&s->db, "DELETE FROM ids WHERE n IN stale"
                       " AND NOT EXISTS (SELECT 1 FROM packs WHERE order_n = n)");
 }

@@ -43,6 +43,8 @@ void store_loader_free(struct store_loader *loader)
 {
     free(loader->files.items);
     free(loader->changes.items);
+    free(loader->slots.days.items);
+    store_groups_release(&loader->groups);
     free(loader->step_lists.items);
     free(loader->unsaved_packs.items);
     free(loader->unsaved_records.items);

@@ -12,6 +12,16 @@
 #define DAY_SECONDS 86400
 #define TOTAL_MAX   1e13 /* a larger total is no price, and would not fit into a sum */
 
+struct tally_change {
+    struct tally_key {
+        int64_t a, b, c;
+        int32_t kind;
+        char currency[12];
+    } key;
+    int64_t count;
+    uint64_t amount;
+};
+
 static void tally(struct store *s, struct tally_key key, int by, int64_t amount)
 {
     struct tally_change *change =
@@ -55,15 +65,61 @@ static void tally_pairs(struct store *s, const struct step_list *list)
     }
 }
 
-static int64_t slot_of(int64_t seconds)
+/* ---- by slots ---- */
+
+static void tally_slot(struct store *s, struct slot_tally tally, int64_t ms, int by)
 {
-    return MAX(seconds, 0) * 1000 / SLOT_MS;
+    store_slots_add(s, &s->loader->slots, tally, ms, by, 0);
 }
+
+static void tally_group(struct store *s, const struct order_past *past, int64_t group, int by)
+{
+    tally_slot(s, (struct slot_tally){group, TALLY_BEGAN, past->first, 0}, past->began_ms, by);
+    for (size_t n = 0; n < past->count; n++) {
+        struct slot_tally tally = {group, .a = past->steps[n].status};
+        int64_t at_ms = past->steps[n].at_ms;
+
+        if (past->steps[n].is_failure) {
+            tally.kind = TALLY_FAILED;
+            tally.b = past->first;
+            store_slots_add(s, &s->loader->slots, tally, past->began_ms, by,
+                            (at_ms - past->began_ms) / 1000);
+        } else {
+            tally.kind = store_past_has_stalled(past, n) ? TALLY_STALLED : TALLY_QUICK;
+            tally_slot(s, tally, at_ms, by);
+        }
+    }
+}
+
+static void tally_shop(struct store *s, const void *bytes, size_t len, int by)
+{
+    struct order_past past;
+
+    store_past_read(bytes, len, &past);
+    tally_group(s, &past, WHOLE_SHOP, by);
+    for (size_t n = 0; n < past.count; n++)
+        tally_slot(s, (struct slot_tally){WHOLE_SHOP, TALLY_REACHED, past.steps[n].status, 0},
+                   past.steps[n].at_ms, by);
+}
+
+void store_tally_groups(struct store *s, const void *bytes, size_t len,
+                        const struct group_keys *groups, int by)
+{
+    struct order_past past;
+
+    if (groups->count > 0 && len > 0)
+        store_past_read(bytes, len, &past);
+    ARRAY_EACH (group, groups) {
+        tally(s, (struct tally_key){*group, .kind = TALLY_GROUPS}, by, 0);
+        if (len > 0)
+            tally_group(s, &past, *group, by);
+    }
+}
+
+/* ---- all ---- */
 
 void store_tally_past(struct store *s, const void *bytes, size_t len, int64_t order_kind, int by)
 {
-    int64_t first = 0;
-    int64_t began = 0;
     int64_t changes = 0;
     int64_t before = 0;
 
@@ -74,20 +130,11 @@ void store_tally_past(struct store *s, const void *bytes, size_t len, int64_t or
         int64_t kind = head % PAST_KINDS;
         int64_t status = head / PAST_KINDS;
 
-        if (kind == PAST_BEGINNING) {
-            first = status;
-            began = value;
-            tally(s, (struct tally_key){first, .c = slot_of(began), .kind = TALLY_BEGAN}, by, 0);
-        }
-        if (kind == PAST_REACHED || kind == PAST_FAILED)
-            tally(s, (struct tally_key){status, .c = slot_of(began + value), .kind = TALLY_REACHED},
-                  by, 0);
+        if (kind == PAST_BEGINNING)
+            tally_shop(s, bytes, len, by);
         if (kind == PAST_REACHED && value > DAY_SECONDS / 2)
             tally(s, (struct tally_key){status, value / DAY_SECONDS + 1, .kind = TALLY_AGES}, by,
                   0);
-        if (kind == PAST_FAILED)
-            tally(s, (struct tally_key){status, first, slot_of(began), .kind = TALLY_FAILED}, by,
-                  value);
         if (kind == PAST_SECOND_EVENT)
             tally(s, (struct tally_key){.kind = TALLY_MOVING}, by, 0);
         if (kind == PAST_FIRST_CHANGE || kind == PAST_CHANGE)
@@ -107,8 +154,6 @@ void store_tally_past(struct store *s, const void *bytes, size_t len, int64_t or
 
 void store_tallies_save(struct store *s)
 {
-    size_t slots = 0;
-
     ARRAY_EACH (list, &s->loader->step_lists)
         tally_pairs(s, *list);
     s->loader->step_lists.count = 0;
@@ -118,10 +163,6 @@ void store_tallies_save(struct store *s)
 
         if (c->count == 0 && c->amount == 0)
             continue;
-        if (c->key.kind >= TALLY_BEGAN) {
-            s->loader->changes.items[slots++] = *each;
-            continue;
-        }
         db_run(&s->db,
                "INSERT INTO tallies VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)"
                " ON CONFLICT (kind, a, b, c, currency)"
@@ -133,7 +174,7 @@ void store_tallies_save(struct store *s)
                    "DELETE FROM tallies WHERE kind = ? AND a = ? AND b = ? AND c = ? AND count = 0",
                    DB_INT(c->key.kind), DB_INT(c->key.a), DB_INT(c->key.b), DB_INT(c->key.c));
     }
-    store_slots_save(s, s->loader->changes.items, slots);
+    store_slots_save(s, &s->loader->slots);
     s->loader->changes.count = 0;
     hash_table_release(&s->loader->tallies);
 }

@@ -75,12 +75,20 @@ void store_past_read(const void *bytes, size_t len, struct order_past *out)
 
     out->first = unpack_number(&past) / PAST_KINDS;
     began = unpack_number(&past);
+    out->began_ms = 1000 * began;
     for (out->count = 0; unpack_has_more(&past) && out->count < PAST_STEPS_MAX; out->count++) {
         int64_t head = unpack_number(&past);
 
         if (head % PAST_KINDS != PAST_REACHED && head % PAST_KINDS != PAST_FAILED)
             return;
         out->steps[out->count].status = head / PAST_KINDS;
+        out->steps[out->count].is_failure = head % PAST_KINDS == PAST_FAILED;
         out->steps[out->count].at_ms = 1000 * (began + unpack_number(&past));
     }
+}
+
+bool store_past_has_stalled(const struct order_past *past, size_t step)
+{
+    return step + 1 == past->count ||
+           past->steps[step + 1].at_ms - past->steps[step].at_ms > STALL_MS;
 }

@@ -36,15 +36,23 @@ static bool reads(const struct service *v, const char *topic)
     return false;
 }
 
+/* True if the orders of the incident wait in the status of this row. */
+static bool wait_in(const struct order_summary *orders, const struct incident *i, int row)
+{
+    if (i->kind == INCIDENT_STALL)
+        return row == i->row;
+    if (i->kind != INCIDENT_SILENCE || i->row == INCIDENT_NEW_ORDERS)
+        return false;
+    return incident_step_follows(orders, row, i->row);
+}
+
 /* The rule `services` then names the cause. */
 static bool waits_for_stuck_service(const struct figures *f, const struct incident *i)
 {
     const struct order_summary *orders = f->order_summary;
 
-    if (!f->services || i->kind != INCIDENT_SILENCE || i->row == INCIDENT_NEW_ORDERS)
-        return false;
-    for (int row = 0; row < orders->status_count; row++) {
-        if (!incident_step_follows(orders, row, i->row))
+    for (int row = 0; f->services && row < orders->status_count; row++) {
+        if (!wait_in(orders, i, row))
             continue;
         ARRAY_EACH (v, &f->services->all) {
             if (v->state != GROUP_KEEPS_UP && reads(v, orders->statuses[row].topic))
@@ -54,9 +62,14 @@ static bool waits_for_stuck_service(const struct figures *f, const struct incide
     return false;
 }
 
-static bool is_alarm(const struct figures *f, const struct incident *i)
+static bool is_counted(const struct figures *f, const struct incident *i)
 {
     return i->state == INCIDENT_ONGOING && !waits_for_stuck_service(f, i);
+}
+
+static bool is_alarm(const struct figures *f, const struct incident *i)
+{
+    return is_counted(f, i) && !i->is_echo;
 }
 
 int incident_alarm_count(const struct figures *f, enum incident_kind kind)
@@ -66,7 +79,7 @@ int incident_alarm_count(const struct figures *f, enum incident_kind kind)
     if (!can_judge(f))
         return -1;
     ARRAY_EACH (i, &f->incidents->all)
-        count += i->kind == kind && is_alarm(f, i);
+        count += i->kind == kind && is_counted(f, i);
     return count;
 }
 
@@ -78,6 +91,9 @@ static struct problem judge_incident(const struct figures *f, const struct incid
         p.level = LEVEL_WARN;
     if (i->kind == INCIDENT_SILENCE)
         p.count = llround(i->usual) - i->count;
+    if (i->group.field)
+        p.count = i->group.count;
+    p.has_widened = i->has_widened;
     p.is_repeat = !is_alarm(f, i);
     p.reported_until_ms = i->began_ms + WEEK_MS;
     return p;
@@ -150,6 +166,8 @@ static const struct common_value *find_common(const struct incident *i)
     for (size_t n = 0; n < i->common.count; n++) {
         const struct common_value *v = &i->common.items[n];
 
+        if (i->group.field && strcmp(v->name, i->group.field) == 0)
+            continue;
         if (v->is_impersonal && v->kind != COMMON_REASON)
             return v;
         if (v->is_impersonal && !reason)
@@ -170,7 +188,7 @@ static void add_common(const struct incident *i, struct strbuf *out)
 
 static void word_incident(const struct incident *i, int others, struct problem_words *w)
 {
-    incident_add_what(i, &w->what);
+    incident_add_what_for_all(i, &w->what);
     if (*w->what.data >= 'a' && *w->what.data <= 'z')
         *w->what.data = (char)(*w->what.data - 'a' + 'A');
     incident_add_usual(i, &w->cause);
@@ -210,6 +228,8 @@ static void add_end(const struct incident *i, struct strbuf *out)
     if (i->kind == INCIDENT_FAILURES)
         strbuf_addf(out, "Orders go through again: no more than usual reach the status %s",
                     i->label);
+    else if (i->kind == INCIDENT_STALL)
+        strbuf_addf(out, "Orders move on again after the status %s", i->label);
     else if (i->label)
         strbuf_addf(out, "Orders reach the status %s again", i->label);
     else
@@ -229,6 +249,8 @@ static void name_part(const struct problem *p, struct problem_names *out)
                 i->label ? i->label : "");
     if (i->kind == INCIDENT_FAILURES)
         strbuf_addf(&out->name, "unusually many orders reach the status %s", i->label);
+    else if (i->kind == INCIDENT_STALL)
+        strbuf_addf(&out->name, "unusually many orders wait in the status %s", i->label);
     else if (i->label)
         strbuf_addf(&out->name, "orders do not reach the status %s", i->label);
     else

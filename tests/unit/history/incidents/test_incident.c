@@ -37,8 +37,9 @@ struct plan {
     int64_t until_ms;
     int a_day; /* default: 150 */
     bool closes_on_weekends;
-    int batch_hours;    /* the warehouse ships so often, and not on Sundays */
-    int shipping_hours; /* it needs so much longer */
+    int closed_on_tuesdays_from; /* this day on */
+    int batch_hours;             /* the warehouse ships so often, and not on Sundays */
+    int shipping_hours;          /* it needs so much longer */
     struct when sale;
     int renewals; /* at 3 o'clock, and 30 % are declined */
     int clock_change_hours;
@@ -143,6 +144,8 @@ static void add_day(int day)
     for (int i = 0; i < plan.renewals; i++)
         add_order(from_local(AT(day, 3)) + SECONDS(2 * i), 0.3);
     if (plan.closes_on_weekends && day % 7 >= 5)
+        return;
+    if (plan.closed_on_tuesdays_from && day >= plan.closed_on_tuesdays_from && day % 7 == 1)
         return;
     a_day *= (is_in(plan.sale, AT(day, 12)) ? 10 : 1) * (0.8 + 0.4 * rng_unit(&rng));
     for (int i = 0; i < a_day; i++)
@@ -422,6 +425,20 @@ TEST(a_silence_of_days_does_not_hide_the_next_one)
     assert_has(alarm_text(), "No new order came since ");
 }
 
+TEST(two_silences_on_that_weekday_do_not_make_the_third_usual)
+{
+    RUN(AT(29, 22), .a_day = 100, .closed_on_tuesdays_from = 15);
+    report();
+    assert_int_equal(found.all.count, 3);
+}
+
+TEST(a_shop_that_begins_to_close_on_one_weekday_has_three_silences)
+{
+    RUN(AT(45, 22), .a_day = 60, .closed_on_tuesdays_from = 15);
+    report();
+    assert_int_equal(found.all.count, 3);
+}
+
 TEST(the_missing_orders_are_those_of_an_ordinary_day)
 {
     RUN(AT(10, 16), .a_day = 1400, .no_orders = {AT(10, 12), AT(10, 14)});
@@ -672,7 +689,7 @@ TEST(orders_that_are_too_young_to_have_failed_end_nothing)
     only_incident(INCIDENT_FAILURES, INCIDENT_ONGOING);
 }
 
-TEST(orders_that_are_too_young_to_have_failed_silence_no_step)
+TEST(a_silence_stays_listed_when_late_failures_explain_it_but_they_take_over_the_alarm)
 {
     plan_events(
         (struct plan){.until_ms = AT(10, 18), .a_day = 400, .declines = {AT(10, 10), AT(11, 0)}},
@@ -684,7 +701,9 @@ TEST(orders_that_are_too_young_to_have_failed_silence_no_step)
     ARRAY_EACH (e, &events)
         if (e->at_ms < plan.until_ms)
             write_event(e);
-    only_incident(INCIDENT_FAILURES, INCIDENT_ONGOING);
+    assert_has(report(), "no order was paid");
+    assert_has(alarm_text(), "new orders were declined");
+    assert_lacks(alarm_text(), "more incident");
 }
 
 TEST(an_id_still_works_after_the_beginning_has_moved_a_little)
@@ -736,15 +755,19 @@ static const char *sell_at(int64_t at_ms, int count, const char *status)
     return alarm_text();
 }
 
-TEST(the_rest_of_a_slot_takes_back_neither_the_beginning_of_failures_nor_their_end)
+TEST(failures_end_within_a_slot_and_its_rest_does_not_take_that_back)
 {
     RUN(AT(2, 22));
     assert_has(sell_at(AT(2, 23), 6, "declined"), "6 of 6 new orders were declined");
-    assert_has(sell_at(AT(2, 23) + MINUTES(1), 20, "paid"), "6 of 26 new orders were declined");
-    assert_int_equal(only_incident(INCIDENT_FAILURES, INCIDENT_ONGOING)->orders, 6);
-    assert_has(sell_at(AT(2, 23) + MINUTES(5), 30, "declined"), "declined");
+    assert_has(sell_at(AT(2, 23) + MINUTES(5), 30, "declined"), "36 of 36");
     assert_string_equal(sell_at(AT(2, 23) + MINUTES(20), 60, "paid"), "");
-    assert_string_equal(sell_at(AT(2, 23) + MINUTES(21), 8, "declined"), "");
+    assert_string_equal(sell_at(AT(2, 23) + MINUTES(21), 4, "declined"), "");
+}
+
+TEST(a_silence_that_was_announced_stays_listed)
+{
+    RUN(AT(8, 11), .a_day = 4000, .no_orders = {AT(8, 10) + MINUTES(1), AT(8, 10) + MINUTES(11)});
+    assert_int_equal(only_incident(INCIDENT_SILENCE, INCIDENT_OVER)->count, 0);
 }
 
 TEST(the_rest_of_a_slot_does_not_take_back_a_silence_but_the_missing_orders_do)
@@ -793,6 +816,22 @@ TEST(five_refusals_of_one_cause_without_a_long_pause_are_an_incident)
     assert_string_equal(address.data,
                         "refused&service=shipping&cause=printer%20%23%20is%20offline"
                         "&from=2026-11-22T11%3A04%3A00.000Z&to=2026-11-22T12%3A14%3A00.001Z");
+}
+
+TEST(an_outage_keeps_its_time_and_its_list_when_its_records_are_refused_again)
+{
+    LOCAL_STRBUF address = {0};
+    int64_t began_ms;
+
+    refuse(5, MINUTES(1));
+    began_ms = only_incident(INCIDENT_REFUSALS, INCIDENT_ONGOING)->began_ms;
+    shop.now_ms += DAYS(1);
+    orders -= 5;
+    refuse(5, SECONDS(1));
+    assert_int_equal(only_incident(INCIDENT_REFUSALS, INCIDENT_OVER)->began_ms, began_ms);
+    assert_int_equal(found.all.items->orders, 5);
+    incident_add_address(found.all.items, &address);
+    assert_has(address.data, "&from=2026-11-23T");
 }
 
 /* ---- the chart ---- */
