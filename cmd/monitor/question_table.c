@@ -121,7 +121,7 @@ const struct question questions[] = {
         .name = "incidents",
         .option = "incidents",
         .help = "List the periods in which orders did not flow as usual. These are silences, "
-                "unusually many failures, and series of refusals. The newest is first.",
+                "unusually many failures or stalls, and series of refusals. The newest is first.",
         .examples = {{"incidents", "See what has gone wrong, and when."},
                      {"incidents --since 24h", "See what happened last night."}},
         .options = READING,

@@ -373,6 +373,17 @@ TEST(a_provider_that_is_switched_off_is_no_longer_reported)
     only_at(AT(10, 20), INCIDENT_UNREPORTED);
 }
 
+static bool does_chat_hear_of_widening(void)
+{
+    struct problems problems = {0};
+    bool has_widened;
+
+    problems_take(&problems, shop_take());
+    has_widened = problems_find(&problems, "incidents/failures/declined")->has_widened;
+    problems_release(&problems);
+    return has_widened;
+}
+
 TEST(an_incident_widens_once_keeps_its_id_and_waits_for_its_first_group)
 {
     struct incident_id id;
@@ -385,6 +396,7 @@ TEST(an_incident_widens_once_keeps_its_id_and_waits_for_its_first_group)
     assert_true(only_at(AT(4, 14.5), INCIDENT_ONGOING)->has_widened);
     assert_null(found.all.items->group.field);
     assert_int_equal(incident_id(found.all.items).began_ms, id.began_ms);
+    assert_true(does_chat_hear_of_widening());
     only_at(AT(5, 11), INCIDENT_ONGOING);
     only_at(AT(6, 12), INCIDENT_OVER);
 }
