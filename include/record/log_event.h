@@ -415,8 +415,8 @@
      * dead letters. Parked orders wait until any order succeeds. If one particular order keeps
      * failing, `error` identifies that order.
      * Remedy: Repair the handler. The parked orders are then processed automatically.
-     * Metadata: `partition`, `offset`, `waiting` (the number of parked orders in the
-     * partition), `pause_ms` (the time between two tries), `remedy`. */ \
+     * Metadata: `partition`, `offset`, `reason` (as in the journal), `waiting` (the number of
+     * parked orders in the partition), `pause_ms` (the time between two tries), `remedy`. */ \
     ROW(EVENT_CIRCUIT_BREAKER_OPENED, "circuit_breaker.opened", LOG_ERROR, \
         "the handler seems to be down, failed orders are parked") \
     /* The partition has no parked orders any more.

@@ -29,17 +29,18 @@ struct tracker_log {
     char failure[240];   /* which is this */
     struct period kafka; /* since when it is unavailable, and why; this ends with the outage */
     struct period processor;
-    struct period journal; /* since when it cannot be written, and why */
-    struct period outage;  /* the last one that is over: `why` is "Kafka was unavailable" */
-    int64_t down_ms;       /* the end of the tracker's last run, while it starts again; else 0 */
-    int64_t revoked_ms;    /* when it last lost partitions, or started without one */
+    struct period journal;    /* since when it cannot be written, and why */
+    struct period outage;     /* the last one that is over: `why` is "Kafka was unavailable" */
+    int64_t down_ms;          /* the end of the tracker's last run, while it starts again; else 0 */
+    int64_t revoked_ms;       /* when it last lost partitions, or started without one */
     int64_t group_changed_ms; /* its last start with another consumer group than before; or 0 */
-    int64_t begin_ms;      /* the first start of the tracker; 0: not in the lines read */
-    bool is_registry_down; /* then `processor` is about the schema registry */
-    bool is_unassigned;    /* the outage is a refusal: Kafka does not let the tracker read */
-    bool is_assigned;      /* it got partitions after that */
-    struct period retries; /* failed attempts */
-    struct period skips;   /* records that were not processed, or are again, by the log */
+    int64_t begin_ms;         /* the first start of the tracker; 0: not in the lines read */
+    bool is_registry_down;    /* then `processor` is about the schema registry */
+    bool is_unassigned;       /* the outage is a refusal: Kafka does not let the tracker read */
+    bool is_assigned;         /* it got partitions after that */
+    struct period retries;    /* failed attempts */
+    int64_t other_failure_ms; /* of the last failure that was not the handler's answer; 0: none */
+    struct period skips;      /* records that were not processed, or are again, by the log */
     int64_t expired_to[LOG_METRICS_PARTITIONS]; /* by partition, modulo their number */
     int64_t dlq_lost_ms;    /* when the dead letter topic was found to be a new one; 0: never */
     int64_t expiring_ms;    /* when retention last came close to orders that wait; 0: never */

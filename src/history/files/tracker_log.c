@@ -15,6 +15,7 @@
 
 #include "base/json_doc.h"
 #include "base/utf8.h"
+#include "order/outcome.h"
 
 static void add_reading(struct tracker_log *log, int64_t at_ms)
 {
@@ -119,6 +120,19 @@ static void take_kafka(struct tracker_log *log, const struct log_line *line)
         log->is_unassigned = is_denied;
 }
 
+/* A command ends when it crashes or times out. Orders that do not fit the settings are parked
+ * before the handler gets them. Trackers up to 0.7.0 do not log the reason. */
+static bool is_other_failure(const struct log_line *line)
+{
+    const char *reason;
+
+    if (line->event != EVENT_CIRCUIT_BREAKER_OPENED)
+        return line->event == EVENT_PROCESSOR_ENDED || line->event == EVENT_PROCESSOR_UNAVAILABLE ||
+               line->event == EVENT_REGISTRY_UNAVAILABLE;
+    reason = json_doc_text(line->metadata, "reason");
+    return reason && record_reason_find(reason, strlen(reason)) != RECORD_PROCESS;
+}
+
 /* The log counts repeated lines and writes their number later, when the outage may be over: such a
  * line is ignored. A metrics line has the current state. */
 static void take_processor(struct tracker_log *log, const struct log_line *line)
@@ -143,6 +157,8 @@ static void take_processor(struct tracker_log *log, const struct log_line *line)
         period_add(&log->retries, line->timestamp_ms, 1);
         utf8_copy(log->retries.why, sizeof(log->retries.why), log->processor.why);
     }
+    if (is_other_failure(line))
+        log->other_failure_ms = line->timestamp_ms;
 }
 
 static void take_journal(struct tracker_log *log, const struct log_line *line)

@@ -73,6 +73,7 @@ static void log_parked(const struct consume *c, const struct lane *lane, const s
                     is_hours ? max_s / 3600 : max_s, is_hours ? "h" : "s");
     log_with(c->ports.log, EVENT_CIRCUIT_BREAKER_OPENED, error,
              LOG_INT("partition", lane->partition), LOG_INT("offset", slot->message.offset),
+             LOG_TEXT("reason", record_reason_name(slot->line.reason)),
              LOG_INT("pause_ms", p->pause_ms),
              LOG_INT("waiting", (int64_t)lane->slots.counts[SLOT_PARKED]),
              LOG_TEXT("remedy",

@@ -39,6 +39,16 @@ drain() {
   [ "$(python3 -c 'import sqlite3; print(*sqlite3.connect("shop.db").execute("select sum(total) from bookings"))')" = '(10.0,)' ]
 }
 
+@test "handlers.md: the idempotent handler survives an order that fails, and exits when its database fails" {
+  blocks python "$ROOT/docs/handlers.md" | grep -v '^```' >booking.py
+  printf '{"id":"a","order":%s}\n' '{}' '{"total":5}' | python3 booking.py >answers
+  [ "$(jq -r .result answers | paste -s -d ' ')" = 'retry ok' ]
+  # SQLite has no connection to lose, but raises the same exception for a missing table.
+  python3 -c 'import sqlite3; sqlite3.connect("shop.db").execute("create trigger t after insert on done begin delete from gone; end")'
+  run -1 python3 booking.py <<<'{"id":"b","order":{"total":5}}'
+  [[ $output == 'database error: '* ]]
+}
+
 @test "the recipe for trying a handler gives each event of an order an id of its own" {
   echo 'import sys; open("requests", "w").write(sys.stdin.read())' >handler.py
   jq -nc 'range(3) | {kafka_topic: "t", kafka_partition: 0, kafka_offset: ., order_id: "A", order_full: {}}' >tracker.events

@@ -5,6 +5,11 @@
 
 #include <inttypes.h>
 #include <math.h>
+#include <string.h>
+#include <sys/param.h>
+
+/* A process that has failed for less time may simply wait for its database. */
+#define RESTART_AFTER_MS MINUTE_MS
 
 enum kind {
     WORKS,
@@ -120,6 +125,26 @@ static void word_watched_group(const struct tracker_log *log, struct problem_wor
         strbuf_addf(&w->cause, "; in the group: %s", log->others);
 }
 
+/* A command that has lost its connection to a database may answer `retry` for as long as it runs.
+ * The tracker restarts a command only when it ends or times out. */
+static bool has_only_asked_for_retries(const struct figures *f)
+{
+    const struct tracker_log *log = &f->flow->log;
+    bool is_command = strcmp(log->kind, "command") == 0 || f->processor.workers > 0;
+    int64_t failing_since_ms = f->now_ms - MAX(f->failing_ms, f->processor_down_ms);
+    int64_t since_ms = MAX(failing_since_ms, MAX(f->flow->processed_ms, log->started_ms));
+
+    if (!is_command || log->stopped_ms || log->is_registry_down)
+        return false;
+    return log->other_failure_ms < since_ms && f->now_ms - since_ms >= RESTART_AFTER_MS;
+}
+
+static void propose_restart(const struct figures *f, struct strbuf *remedy)
+{
+    if (has_only_asked_for_retries(f))
+        strbuf_adds(remedy, "if the cause is gone, a restart of the tracker may help");
+}
+
 static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
 {
     const struct tracker_log *log = &f->flow->log;
@@ -140,10 +165,12 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_adds(&w->what, "Orders cannot be processed");
         strbuf_adds(&w->cause,
                     *log->processor.why ? log->processor.why : "the handler is unavailable");
+        propose_restart(f, &w->remedy);
         break;
     case ALL_ATTEMPTS_FAIL:
         strbuf_adds(&w->what, "The handler has processed no order");
         strbuf_adds(&w->cause, log->retries.why);
+        propose_restart(f, &w->remedy);
         break;
     case TOO_SLOW:
         strbuf_adds(&w->what, "The handler has been too slow");

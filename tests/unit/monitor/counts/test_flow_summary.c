@@ -1158,6 +1158,43 @@ TEST(a_loss_that_is_logged_again_counts_once)
     flow_summary_free(d);
 }
 
+TEST(a_restart_is_proposed_only_for_a_command_that_has_answered_retry_for_a_minute)
+{
+    static const char retried[] = "attempt failed, retrying";
+    static const char parked[] = "the handler seems to be down, failed orders are parked";
+    static const char command[] = "{\"processor\":\"command\"}";
+    static const struct {
+        const char *start;
+        int64_t failing_ms;
+        const char *message, *metadata; /* of a later line */
+        bool is_proposed;
+    } cases[] = {
+        {command, 70000, retried, "{}", true},
+        {command, 70000, parked, "{\"reason\":\"PROCESS\"}", true},
+        {command, 50000, parked, "{\"reason\":\"PROCESS\"}", false},
+        {"{\"processor\":\"http\"}", 70000, parked, "{\"reason\":\"PROCESS\"}", false},
+        {command, 70000, parked, "{\"reason\":\"VALIDATE\"}", false},
+        {command, 70000, "the command ended, restarting it", "{}", false},
+        {command, 70000, "the handler is unavailable, orders are waiting", "{}", false},
+        {command, 70000, "schema registry is unavailable, orders are waiting", "{}", false},
+        {command, 70000, "tracker started", command, false},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct flow_summary *d = flow_summary_new(10, 10);
+        struct figures f;
+
+        feed_log(d, NOW - 90000, "INFO", "tracker started", cases[i].start);
+        feed_log_error(d, NOW - cases[i].failing_ms, "WARN", retried, "gone away", "{}");
+        feed_log_error(d, NOW - 1000, "WARN", cases[i].message, "gone away", cases[i].metadata);
+        f = take(d);
+        assert_non_null(strstr(f.health.findings[HEALTH_PROCESSOR].text, "gone away"));
+        assert_int_equal(strstr(f.health.findings[HEALTH_PROCESSOR].text, "a restart") != NULL,
+                         cases[i].is_proposed);
+        flow_summary_free(d);
+    }
+}
+
 TEST(while_the_processor_is_unavailable_the_verdict_is_critical_and_says_why)
 {
     static const char down[] = "the handler is unavailable, orders are waiting";

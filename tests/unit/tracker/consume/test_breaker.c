@@ -876,6 +876,7 @@ TEST(the_log_says_for_each_partition_what_happens_to_the_orders_that_wait)
     assert_int_equal(fake_log_count(&w->log, EVENT_CIRCUIT_BREAKER_OPENED), 2);
     line = fake_log_last(&w->log, EVENT_CIRCUIT_BREAKER_OPENED);
     assert_string_equal(line->error, "answered 502");
+    assert_non_null(strstr(line->fields, "reason=PROCESS "));
     assert_non_null(strstr(line->fields, "every 30 s"));
     assert_non_null(strstr(line->fields, "dead letters if no order succeeds for 5400 s"));
     w->processor.decide = NULL;
