@@ -54,7 +54,7 @@ static int complete_http(struct config *cfg, struct err *e)
         resolve("processor.cert_file", &cfg->processor.cert_file, e) < 0 ||
         resolve("processor.key_file", &cfg->processor.key_file, e) < 0)
         return -1;
-    return 0;
+    return config_resolve_headers(cfg, e);
 }
 
 int processors_complete_settings(struct config *cfg, struct err *e)

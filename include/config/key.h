@@ -31,7 +31,7 @@ struct key {
     int (*check)(const char *text, struct err *e);
     const char *choices[6]; /* ends with NULL */
     size_t offset;          /* of the member in struct config */
-    bool is_secret;         /* a KEY_TEXT that is masked, unless it is a reference */
+    bool is_secret;         /* a KEY_TEXT that is masked; its `check` must not quote it */
     const char *help;       /* see config/help.h */
     const char *follows;    /* while the value is empty, the key takes the value of this one */
     /* Used if key_variable is not set in the environment; or NULL. It is set for other programs,
@@ -78,3 +78,6 @@ const char *key_text(const struct key *key, const struct config *cfg);
 
 /* True for order.id_path and its like. */
 bool key_is_path(const struct key *key);
+
+/* True for processor.headers, which has a secret in each of its elements. */
+bool key_is_headers(const struct key *key);

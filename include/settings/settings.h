@@ -127,6 +127,7 @@ struct processor_settings {
     char *command; /* for /bin/sh -c */
     int64_t workers;
     char *url;        /* http://..., https://..., or unix:/path/to/socket:/url/path */
+    char *headers;    /* see settings/header_list.h */
     char *token_file; /* read again when it changes, and after a 401, 403 or 407 */
     char *ca_file;
     char *cert_file;

@@ -46,13 +46,7 @@ static const char *property_of(const char *option, const char *name)
 
 static bool has_secret(const char *property, const struct key *key, const char *value)
 {
-    LOCAL_STRBUF shown = {0};
-
-    if (property)
-        secret_mask(&shown, value, secret_is_possible(property));
-    else
-        secret_mask(&shown, value, !key || key->is_secret);
-    return strcmp(strbuf_text(&shown), value) != 0;
+    return property ? secret_is_in_property(property, value) : secret_is_in_setting(key, value);
 }
 
 static void add_variable_of(const char *property, const struct key *key, struct strbuf *out)

@@ -139,12 +139,26 @@ static int refuse_long(const struct command_line *cl, const char *word, size_t l
 
 /* ---- One option ---- */
 
-/* Checks the argument of -s or -X. Errors do not show it, since it may contain a secret; an
- * argument of -s that has no = cannot. */
+/* Returns the secret setting with whose name the argument of a -s begins, or NULL. */
+static const struct key *secret_key_of(const struct given *o)
+{
+    for (size_t i = 0; i < key_count && o->arg->kind == ARG_ANY_SETTING; i++) {
+        const struct key *key = &key_table[i];
+
+        if (key->is_secret && strncmp(o->value, key->name, strlen(key->name)) == 0)
+            return key;
+    }
+    return NULL;
+}
+
+/* Checks the argument of -s or -X. Errors do not show it if it may contain a secret. */
 static int check_pair(const struct given *o, struct err *e)
 {
     const char *equals = strchr(o->value, '=');
+    const struct key *secret = secret_key_of(o);
 
+    if (secret && o->value[strlen(secret->name)] != '=')
+        return err_set(e, ERR_USAGE, "expected %s=value", secret->name);
     if (!equals && o->arg->kind != ARG_PROPERTY)
         return err_set(e, ERR_USAGE, "%s: expected %s", value_quote(o->value).text,
                        o->arg->operand);
@@ -242,6 +256,15 @@ static int take_operand(const struct command_line *cl, const char *text, struct 
     if (cl->program->words) {
         *array_add(cl->program->words) = (struct arg_word){.value = text};
         return 0;
+    }
+    /* The shell has split -s processor.headers=x-api-key: SECRET. */
+    for (int i = 0; i < cl->setting_count; i++) {
+        const struct key *secret = secret_key_of(&cl->settings[i]);
+
+        if (secret)
+            return err_set(e, ERR_USAGE,
+                           "unexpected argument after -s %s; a value with spaces needs quotes",
+                           secret->name);
     }
     return err_set(e, ERR_USAGE,
                    "%s: unexpected argument; this program takes only options, see --help",

@@ -14,6 +14,7 @@
 #include "config/trace_section.h"
 #include "config/value.h"
 #include "record/field_filter.h"
+#include "settings/header_list.h"
 #include "settings/limit_list.h"
 
 /* ---- Life ---- */
@@ -262,6 +263,30 @@ int config_named_property(const struct config *cfg, const char *name, struct str
     return 0;
 }
 
+/* ---- Values of headers ---- */
+
+static int add_resolved(struct strbuf *list, const struct listed_header *h, struct err *e)
+{
+    LOCAL_STRBUF value = {0};
+
+    if (reference_expand(strbuf_text(&h->value), false, &value, e) < 0)
+        return err_wrap(e, "%s", strbuf_text(&h->name));
+    return header_list_add(list, strbuf_text(&h->name), strbuf_text(&value), e);
+}
+
+/* Each value is resolved by itself, so that no secret can add a header. */
+int config_resolve_headers(struct config *cfg, struct err *e)
+{
+    LOCAL_LISTED_HEADER h = {0};
+    LOCAL_STRBUF resolved = {0};
+
+    for (const char *rest = cfg->processor.headers; header_list_next(&rest, &h);)
+        if (add_resolved(&resolved, &h, e) < 0)
+            return err_wrap(e, "processor.headers");
+    mem_replace(&cfg->processor.headers, strbuf_text(&resolved));
+    return 0;
+}
+
 /* ---- Checking across keys ---- */
 
 static double number_of(const struct key *key, const struct config *cfg)
@@ -368,6 +393,12 @@ static int check_needs(const struct config *cfg, struct err *e)
                        "only one of them can say where the token comes from",
                        config_origin(cfg, "kafka.oauth_token_file"),
                        config_origin(cfg, "kafka.oauth_token_command"));
+    if (*cfg->processor.token_file && header_list_has(cfg->processor.headers, "authorization"))
+        return err_set(e, ERR_USAGE,
+                       "processor.headers (from %s) and processor.token_file (from %s): only one "
+                       "of them can set the header authorization",
+                       config_origin(cfg, "processor.headers"),
+                       config_origin(cfg, "processor.token_file"));
     for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++)
         if (rules[i].is_wrong)
             return err_set(e, ERR_USAGE, "%s: %s (from %s) needs %s, which is not set",

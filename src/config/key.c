@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "config/suggest.h"
 #include "config/value.h"
+#include "settings/header_list.h"
 
 /* ---- Names ---- */
 
@@ -134,7 +135,7 @@ int key_store(const struct key *key, struct config *cfg, const char *text, struc
     case KEY_TEXT:
         if (key->check == value_check_brokers)
             return store_brokers(place, text, e);
-        if (key->is_secret && value_check_text(text, key->min, key->max, NULL) < 0)
+        if (key->is_secret && !key->check && value_check_text(text, key->min, key->max, NULL) < 0)
             return err_set(e, ERR_USAGE,
                            "is too long, or no text on one line (allowed: up to %lld bytes)",
                            (long long)key->max);
@@ -177,4 +178,9 @@ void key_format(const struct key *key, const struct config *cfg, struct strbuf *
 bool key_is_path(const struct key *key)
 {
     return key->check == value_check_path || key->check == value_check_status_path;
+}
+
+bool key_is_headers(const struct key *key)
+{
+    return key->check == header_list_check;
 }

@@ -16,6 +16,7 @@
 #include "config/value.h"
 #include "config/yaml_text.h"
 #include "settings/date_list.h"
+#include "settings/header_list.h"
 
 enum {
     GROUP_LONGEST = 1000,
@@ -34,9 +35,10 @@ struct file {
     struct err *e;
     size_t setting_count; /* of a properties file, so far */
     yaml_document_t document;
-    const char *section;  /* the current one */
-    const char *within;   /* in the section `trace`: the names down to the current mapping */
-    enum topic_role role; /* of the topics in that mapping */
+    const char *section;   /* the current one */
+    const char *within;    /* in the section `trace`: the names down to the current mapping */
+    enum topic_role role;  /* of the topics in that mapping */
+    struct strbuf headers; /* of processor.headers, so far */
 };
 
 /* "FILE:LINE" */
@@ -133,6 +135,7 @@ static int finish(struct file *f, const char *path, int rc)
         secret_note_exposed(f->cfg, path, strbuf_text(&f->path));
     strbuf_release(&f->path);
     strbuf_release(&f->text);
+    strbuf_release(&f->headers);
     return rc;
 }
 
@@ -480,6 +483,86 @@ static int take_trace(struct file *f, const yaml_node_t *section)
     return 0;
 }
 
+/* ---- The headers of an endpoint ---- */
+
+#define HEADERS "processor.headers"
+
+/* The error of scalar_text would quote a secret that begins with !, which YAML takes for a tag. */
+static const char *secret_text(const yaml_node_t *node, struct err *e)
+{
+    if (check_tag(node, NULL) == 0)
+        return scalar_text(node, e);
+    err_set(e, ERR_USAGE, "a value that begins with ! needs quotes");
+    return NULL;
+}
+
+static int take_header(struct file *f, const char *name, const yaml_node_t *value)
+{
+    const char *text = secret_text(value, f->e);
+
+    if (text && yaml_text_is_null(value))
+        text = "";
+    if (!text || header_list_add(&f->headers, name, text, f->e) < 0)
+        return refuse_within(f, HEADERS);
+    return 0;
+}
+
+/* Without quotes, "- Name: value" is a mapping with one key. */
+static int take_header_element(struct file *f, const yaml_node_t *node)
+{
+    const char *line;
+
+    go_to(f, node);
+    if (node->type == YAML_MAPPING_NODE) {
+        if (node->data.mapping.pairs.top - node->data.mapping.pairs.start == 1)
+            return each_pair(f, HEADERS, node, take_header);
+        err_set(f->e, ERR_USAGE, "write each element of the list as \"- Name: value\"");
+        return refuse_within(f, HEADERS);
+    }
+    line = secret_text(node, f->e);
+    if (!line || header_list_add_line(&f->headers, line, f->e) < 0)
+        return refuse_within(f, HEADERS);
+    return 0;
+}
+
+static int take_header_elements(struct file *f, const yaml_node_t *list)
+{
+    for (const yaml_node_item_t *item = list->data.sequence.items.start;
+         item < list->data.sequence.items.top; item++)
+        if (take_header_element(f, yaml_document_get_node(&f->document, *item)) < 0)
+            return -1;
+    return 0;
+}
+
+static int take_header_line(struct file *f, const yaml_node_t *node)
+{
+    const char *text = secret_text(node, f->e);
+
+    if (!text)
+        return refuse_within(f, HEADERS);
+    strbuf_adds(&f->headers, text);
+    return 0;
+}
+
+/* Takes a mapping, a list, or one line with commas as the command line has it. */
+static int take_headers(struct file *f, const yaml_node_t *value)
+{
+    struct place place = place_of(f);
+    int rc;
+
+    strbuf_reset(&f->headers);
+    if (value->type == YAML_SEQUENCE_NODE)
+        rc = take_header_elements(f, value);
+    else if (value->type == YAML_MAPPING_NODE || yaml_text_is_null(value))
+        rc = each_pair(f, HEADERS, value, take_header);
+    else
+        rc = take_header_line(f, value);
+    if (rc < 0)
+        return -1;
+    return config_set(f->cfg, HEADERS, strbuf_text(&f->headers), place.text, f->e) < 0 ? refuse(f)
+                                                                                       : 0;
+}
+
 /* ---- Settings ---- */
 
 static int take_property(struct file *f, const char *name, const yaml_node_t *value)
@@ -529,6 +612,8 @@ static int take_key(struct file *f, const char *leaf, const yaml_node_t *value)
     known = key_find(name.data);
     if (known && known->type == KEY_MAP)
         return each_pair(f, name.data, value, take_property);
+    if (known && key_is_headers(known))
+        return take_headers(f, value);
     if (known && known->check == value_check_names && value->type == YAML_SEQUENCE_NODE)
         return take_list(f, name.data, value);
     if (known && yaml_text_is_null(value)) {

@@ -9,11 +9,19 @@
 
 /* ---- Effective settings ---- */
 
-static void add_text(struct strbuf *out, const char *value, bool is_secret)
+static void add_property_value(struct strbuf *out, const struct config_property *p)
 {
     LOCAL_STRBUF shown = {0};
 
-    secret_mask(&shown, value, is_secret);
+    secret_mask(&shown, p->value, secret_is_possible(p->name));
+    yaml_string(out, strbuf_text(&shown));
+}
+
+static void add_text(struct strbuf *out, const struct key *key, const struct config *cfg)
+{
+    LOCAL_STRBUF shown = {0};
+
+    secret_mask_setting(&shown, key, key_text(key, cfg));
     yaml_string(out, strbuf_text(&shown));
 }
 
@@ -30,7 +38,7 @@ static void print_properties(const struct config *cfg, const struct key *key, st
         strbuf_adds(out, "    ");
         yaml_string(out, p->name);
         strbuf_adds(out, ": ");
-        add_text(out, p->value, secret_is_possible(p->name));
+        add_property_value(out, p);
         strbuf_addf(out, "  # %s\n", p->origin);
     }
 }
@@ -39,7 +47,7 @@ static void print_value(const struct config *cfg, const struct key *key, struct 
 {
     strbuf_addf(out, "  %s: ", key_leaf(key));
     if (key->type == KEY_TEXT)
-        add_text(out, key_text(key, cfg), key->is_secret);
+        add_text(out, key, cfg);
     else
         key_format(key, cfg, out);
     strbuf_addf(out, "  # %s", cfg->origins[key - key_table]);
@@ -81,27 +89,25 @@ static const char *source_of(const char *origin, const char **place)
     return strncmp(origin, "env ", 4) == 0 ? "env" : "flag";
 }
 
-static void add_row(const char *name, const char *origin, const char *value, bool is_secret,
+static void add_row(const char *name, const char *origin, const char *value, const char *shown,
                     struct strbuf *out)
 {
-    LOCAL_STRBUF shown = {0};
     const char *place;
     const char *source = source_of(origin, &place);
-    const char *form;
+    const char *form = strcmp(shown, value) == 0 ? "whole" : "masked";
 
-    secret_mask(&shown, value, is_secret);
-    form = strcmp(strbuf_text(&shown), value) == 0 ? "whole" : "masked";
-    porcelain_add_line(out, (const char *[]){name, source, place, form, strbuf_text(&shown), NULL});
+    porcelain_add_line(out, (const char *[]){name, source, place, form, shown, NULL});
 }
 
 static void add_property_rows(const struct config *cfg, const struct key *key, struct strbuf *out)
 {
     for (size_t i = 0; i < cfg->kafka.property_count; i++) {
         const struct config_property *p = &cfg->kafka.properties[i];
-        LOCAL_STRBUF name = {0};
+        LOCAL_STRBUF name = {0}, shown = {0};
 
         strbuf_addf(&name, "%s.%s", key->name, p->name);
-        add_row(name.data, p->origin, p->value, secret_is_possible(p->name), out);
+        secret_mask(&shown, p->value, secret_is_possible(p->name));
+        add_row(name.data, p->origin, p->value, strbuf_text(&shown), out);
     }
 }
 
@@ -109,12 +115,13 @@ void config_print_porcelain(const struct config *cfg, struct strbuf *out)
 {
     for (size_t i = 0; i < key_count; i++) {
         const struct key *key = &key_table[i];
-        LOCAL_STRBUF value = {0};
+        LOCAL_STRBUF value = {0}, shown = {0};
 
         key_format(key, cfg, &value);
+        secret_mask_setting(&shown, key, strbuf_text(&value));
         if (key->type == KEY_MAP)
             add_property_rows(cfg, key, out);
         else
-            add_row(key->name, cfg->origins[i], strbuf_text(&value), key->is_secret, out);
+            add_row(key->name, cfg->origins[i], strbuf_text(&value), strbuf_text(&shown), out);
     }
 }

@@ -1,6 +1,7 @@
 #include "config/secret.h"
 
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 
 #include "base/list.h"
@@ -9,6 +10,7 @@
 #include "config/config.h"
 #include "config/key.h"
 #include "config/reference.h"
+#include "settings/header_list.h"
 
 /* Prefixes of librdkafka properties, none of which is secret. */
 static const char *const public_prefixes[] = {
@@ -53,15 +55,64 @@ void secret_mask(struct strbuf *out, const char *value, bool is_secret)
         url_mask(out, value);
 }
 
-/* Returns true if `origin` is "FILE:LINE" with this file, and the value has a secret. */
-static bool is_exposed(const char *file, const char *origin, const char *value, bool is_secret)
+/* "Bearer ${file:token}" gives away as little as the reference alone. */
+static bool is_scheme_with_reference(const char *value)
+{
+    static const char *const schemes[] = {"ApiKey ", "Basic ", "Bearer ", "Token "};
+
+    for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++)
+        if (strncasecmp(value, schemes[i], strlen(schemes[i])) == 0)
+            return reference_is_whole(value + strlen(schemes[i]));
+    return false;
+}
+
+/* A list without a secret stays as it was written, because callers compare the two. */
+static void mask_headers(struct strbuf *out, const char *list)
+{
+    LOCAL_LISTED_HEADER h = {0};
+    LOCAL_STRBUF shown = {0};
+    bool has_secret = false;
+
+    for (const char *rest = list; header_list_next(&rest, &h);) {
+        const char *value = strbuf_text(&h.value);
+        bool is_secret = !reference_is_whole(value) && !is_scheme_with_reference(value);
+
+        strbuf_addf(&shown, "%s%s: %s", shown.len > 0 ? ", " : "", strbuf_text(&h.name),
+                    is_secret ? SECRET_MASK : value);
+        has_secret |= is_secret;
+    }
+    strbuf_adds(out, has_secret ? shown.data : list);
+}
+
+void secret_mask_setting(struct strbuf *out, const struct key *key, const char *value)
+{
+    if (key_is_headers(key))
+        mask_headers(out, value);
+    else
+        secret_mask(out, value, key->is_secret);
+}
+
+/* Returns true if `origin` is "FILE:LINE" with this file. */
+static bool is_from(const char *file, const char *origin)
 {
     size_t len = strlen(file);
+
+    return strncmp(origin, file, len) == 0 && origin[len] == ':';
+}
+
+bool secret_is_in_property(const char *property, const char *value)
+{
     LOCAL_STRBUF shown = {0};
 
-    if (strncmp(origin, file, len) != 0 || origin[len] != ':')
-        return false;
-    secret_mask(&shown, value, is_secret);
+    secret_mask(&shown, value, secret_is_possible(property));
+    return strcmp(strbuf_text(&shown), value) != 0;
+}
+
+bool secret_is_in_setting(const struct key *key, const char *value)
+{
+    LOCAL_STRBUF shown = {0};
+
+    secret_mask_setting(&shown, key, value);
     return strcmp(strbuf_text(&shown), value) != 0;
 }
 
@@ -70,12 +121,12 @@ static bool contains_secret(const struct config *cfg, const char *file)
     for (size_t i = 0; i < cfg->kafka.property_count; i++) {
         const struct config_property *p = &cfg->kafka.properties[i];
 
-        if (is_exposed(file, p->origin, p->value, secret_is_possible(p->name)))
+        if (is_from(file, p->origin) && secret_is_in_property(p->name, p->value))
             return true;
     }
     for (size_t i = 0; i < key_count; i++)
-        if (key_table[i].type == KEY_TEXT &&
-            is_exposed(file, cfg->origins[i], key_text(&key_table[i], cfg), key_table[i].is_secret))
+        if (key_table[i].type == KEY_TEXT && is_from(file, cfg->origins[i]) &&
+            secret_is_in_setting(&key_table[i], key_text(&key_table[i], cfg)))
             return true;
     return false;
 }

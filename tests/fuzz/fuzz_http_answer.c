@@ -22,6 +22,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const char *p = (const char *)data;
     const char *end = p + size;
     const char *line_end;
+    const struct http_context context = {.headers = "authorization: Bearer a/b+c=d"};
     struct http_answer answer = {0};
     struct attempt_result result = {0};
 
@@ -36,7 +37,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     strbuf_add(&answer.body, p, (size_t)(end - p));
     answer.end = HTTP_ANSWERED;
     answer.status = size ? INTERIM_MAX + data[size - 1] * 2 : 0;
-    http_answer_judge(&answer, ASSUME_BARE_409, &result);
+    http_answer_judge(&answer, &context, &result);
     EXPECT(result.kind == ATTEMPT_OK || *result.text);
     EXPECT(utf8_valid(result.text, strlen(result.text), NULL));
     strbuf_release(&answer.head);

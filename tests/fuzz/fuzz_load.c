@@ -44,7 +44,8 @@ static void expect_one_printable_line(const struct err *e)
 static void add_values(const struct config *cfg, struct strbuf *out)
 {
     for (size_t i = 0; i < key_count; i++) {
-        key_format(&key_table[i], cfg, out);
+        if (!key_table[i].is_secret)
+            key_format(&key_table[i], cfg, out);
         strbuf_addc(out, '\n');
     }
     for (size_t i = 0; i < cfg->kafka.property_count; i++)

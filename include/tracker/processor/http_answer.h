@@ -1,5 +1,6 @@
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/strbuf.h"
@@ -28,7 +29,13 @@ struct http_answer {
     char why[256];          /* the error, unless HTTP_ANSWERED */
 };
 
-/* Fills all of `r` except the tag. r->receipt borrows from `a`. `assume` is the setting
- * processor.assume_success. */
-void http_answer_judge(const struct http_answer *a, enum assume_success assume,
+/* What else the result depends on. */
+struct http_context {
+    enum assume_success assume; /* processor.assume_success */
+    const char *headers;        /* processor.headers, whose values no error may repeat */
+    bool has_accepted;          /* the endpoint has accepted an order since the start */
+};
+
+/* Fills all of `r` except the tag. r->receipt borrows from `a`. */
+void http_answer_judge(const struct http_answer *a, const struct http_context *context,
                        struct attempt_result *r);

@@ -36,7 +36,7 @@ struct http_call {
     struct http_call *older; /* allocated before this one */
     uint64_t tag;
     atomic_bool is_cancelled; /* it is not sent any more, and an answer is dropped */
-    struct strbuf headers;    /* of the request; as written by http_request_headers */
+    struct strbuf headers;    /* of the request; as http_request.h writes them */
     struct strbuf body;       /* of the request */
     struct http_answer answer;
 
@@ -103,6 +103,8 @@ struct http {
     bool has_answers; /* in this turn; the flow thread is not woken yet */
 
     /* Used by the flow thread only. */
+    struct strbuf common_headers; /* the lines with which each request begins */
+    struct http_context context;
     bool has_asked;           /* a call was queued since the last flush */
     struct http_call *judged; /* has the receipt of the last result */
     struct http_call *newest; /* start of the list of all calls */

@@ -2,13 +2,19 @@
 
 #include "base/strbuf.h"
 #include "port/processor.h"
+#include "settings/header_list.h"
 
 /* The headers that the tracker sends to an endpoint with each order. Needs no libcurl. */
 
 #define HTTP_OTHERS            "order-header-" /* begins the names of the record's other headers */
 #define HTTP_OTHERS_MAX_BYTES  4096
-#define HTTP_REQUEST_MAX_LINES (15 + HTTP_OTHERS_MAX_BYTES / 16)
+#define HTTP_REQUEST_MAX_LINES (16 + HEADER_LIST_MAX + HTTP_OTHERS_MAX_BYTES / 16)
 
-/* Appends the header lines of an attempt's request, each with a NUL at its end, at most
- * HTTP_REQUEST_MAX_LINES. docs/protocol.md lists them. Pure. */
+/* A request has the lines of both functions, at most HTTP_REQUEST_MAX_LINES. Each line has a NUL at
+ * its end. docs/protocol.md lists them. Pure. */
+
+/* Appends the lines of `headers`, which is processor.headers, and those that it could replace. */
+void http_request_common_headers(const char *headers, struct strbuf *out);
+
+/* Appends the lines that belong to the protocol. */
 void http_request_headers(const struct attempt *a, struct strbuf *out);

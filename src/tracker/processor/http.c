@@ -50,6 +50,7 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
     c->tag = a->tag;
     c->is_cancelled = false;
     strbuf_reset(&c->headers);
+    strbuf_add(&c->headers, h->common_headers.data, h->common_headers.len);
     http_request_headers(a, &c->headers);
     strbuf_reset(&c->body);
     strbuf_add(&c->body, a->order->body, a->order->body_len);
@@ -81,7 +82,8 @@ static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
     if (!c)
         return 0;
     r->tag = c->tag;
-    http_answer_judge(&c->answer, h->o.settings->assume_success, r);
+    http_answer_judge(&c->answer, &h->context, r);
+    h->context.has_accepted |= r->kind == ATTEMPT_OK;
     return 1;
 }
 
@@ -178,6 +180,7 @@ static void release(struct http *h)
         free(c);
     }
     release_endpoint(&h->endpoint);
+    strbuf_release(&h->common_headers);
     pthread_mutex_destroy(&h->asked.lock);
     pthread_mutex_destroy(&h->answered.lock);
     free(h);
@@ -197,6 +200,9 @@ struct http *http_open(const struct processor_options *options, struct processor
         .cancel = cancel,
     };
     h->o = *options;
+    h->context.assume = options->settings->assume_success;
+    h->context.headers = options->settings->headers;
+    http_request_common_headers(options->settings->headers, &h->common_headers);
     pthread_mutex_init(&h->asked.lock, NULL);
     pthread_mutex_init(&h->answered.lock, NULL);
     if (http_client_open(h) < 0)

@@ -10,6 +10,7 @@
 #include "base/scan.h"
 #include "base/url.h"
 #include "base/utf8.h"
+#include "tracker/processor/http_secrets.h"
 
 #define BODY_SHOWN    256 /* in the error text */
 #define VALUE_MAX     64  /* longest order-result */
@@ -194,13 +195,20 @@ static enum result_hint hint_of_conflict(const struct http_answer *a, enum assum
     return HINT_STILL_RUNNING;
 }
 
+/* Django answers each request for an unknown host with 400 and a web page. Once the endpoint has
+ * accepted an order, the address is right, and such a page is about the order. */
+static bool is_about_order(const struct http_answer *a, const struct http_context *context)
+{
+    if (a->status == 400)
+        return context->has_accepted || !is_page(&a->body);
+    return a->status == 413 || a->status == 422;
+}
+
 /* `is_explicit`: the header order-result has decided the result. */
 static enum result_hint hint_of_status(const struct http_answer *a, enum result_kind kind,
-                                       bool is_explicit, enum assume_success assume)
+                                       bool is_explicit, const struct http_context *context)
 {
-    bool is_about_order = a->status == 400 || a->status == 413 || a->status == 422;
-
-    if (kind == ATTEMPT_REJECT && !is_explicit && !is_about_order)
+    if (kind == ATTEMPT_REJECT && !is_explicit && !is_about_order(a, context))
         return HINT_DOUBTFUL_REFUSAL;
     if (kind != ATTEMPT_RETRY)
         return HINT_NONE;
@@ -208,7 +216,7 @@ static enum result_hint hint_of_status(const struct http_answer *a, enum result_
         return HINT_BUSY;
     if (a->status == 504) /* a proxy got no answer */
         return HINT_NO_ANSWER;
-    return a->status == 409 && !is_explicit ? hint_of_conflict(a, assume) : HINT_NONE;
+    return a->status == 409 && !is_explicit ? hint_of_conflict(a, context->assume) : HINT_NONE;
 }
 
 /* ---- the error text ---- */
@@ -260,29 +268,33 @@ static void add_body(const struct strbuf *body, struct strbuf *out)
     }
 }
 
-static void describe(const struct http_answer *a, const struct header *result, char *out,
-                     size_t size)
+/* The secrets go first: they could not be recognized in a text that is cut or joined. */
+static void describe(const struct http_answer *a, const struct header *verdict, const char *headers,
+                     char *out, size_t size)
 {
-    const struct header location = find_answered(a, "location");
-    LOCAL_STRBUF text = {0};
+    const struct header address = find_answered(a, "location");
+    LOCAL_STRBUF result = {0}, location = {0}, body = {0}, text = {0};
 
+    http_secrets_mask(&result, verdict->value, verdict->value_len, headers);
+    http_secrets_mask(&location, address.value, address.value_len, headers);
+    http_secrets_mask(&body, strbuf_text(&a->body), a->body.len, headers);
     strbuf_addf(&text, "answered %d", a->status);
-    if (result->value_len > 0) {
+    if (result.len > 0) {
         strbuf_adds(&text, " (header order-result: ");
-        printable_add(&text, result->value, result->value_len, VALUE_MAX);
+        printable_add(&text, result.data, result.len, VALUE_MAX);
         strbuf_addc(&text, ')');
     }
-    if (a->status / 100 == 3 && location.value_len > 0) {
+    if (a->status / 100 == 3 && location.len > 0) {
         strbuf_adds(&text, ", the address is ");
-        add_masked(&text, location.value, location.value_len, LOCATION_MAX);
+        add_masked(&text, location.data, location.len, LOCATION_MAX);
     }
-    add_body(&a->body, &text);
+    add_body(&body, &text);
     utf8_copy(out, size, text.data);
 }
 
 /* ---- the result ---- */
 
-static void judge_answer(const struct http_answer *a, enum assume_success assume,
+static void judge_answer(const struct http_answer *a, const struct http_context *context,
                          struct attempt_result *r)
 {
     const struct header result = find_answered(a, "order-result");
@@ -293,7 +305,7 @@ static void judge_answer(const struct http_answer *a, enum assume_success assume
               : header_is(&result, "ok")     ? ATTEMPT_OK
               : header_is(&result, "reject") ? ATTEMPT_REJECT
                                              : ATTEMPT_RETRY;
-    r->hint = hint_of_status(a, r->kind, result.value_len > 0, assume);
+    r->hint = hint_of_status(a, r->kind, result.value_len > 0, context);
     if (receipt.value_len > 0) {
         r->receipt = receipt.value;
         r->receipt_len = receipt.value_len;
@@ -304,12 +316,12 @@ static void judge_answer(const struct http_answer *a, enum assume_success assume
         r->hint = HINT_SAYS_FAILED;
     else if (r->kind == ATTEMPT_OK && !is_page(&a->body))
         return;
-    describe(a, &result, r->text, sizeof(r->text));
+    describe(a, &result, context->headers, r->text, sizeof(r->text));
     if (r->kind == ATTEMPT_RETRY)
         r->retry_after_ms = a->retry_after_ms;
 }
 
-void http_answer_judge(const struct http_answer *a, enum assume_success assume,
+void http_answer_judge(const struct http_answer *a, const struct http_context *context,
                        struct attempt_result *r)
 {
     int repeats = MAX(a->requests - (a->end != HTTP_UNREACHABLE), 0);
@@ -321,7 +333,7 @@ void http_answer_judge(const struct http_answer *a, enum assume_success assume,
                                      repeats > a->answers || a->status == PROXY_TIMEOUT};
     if (a->end == HTTP_ANSWERED) {
         r->status = a->status;
-        judge_answer(a, assume, r);
+        judge_answer(a, context, r);
         r->is_alone = r->kind == ATTEMPT_UNAVAILABLE;
     } else {
         r->kind = a->end == HTTP_UNREACHABLE ? ATTEMPT_UNAVAILABLE : ATTEMPT_RETRY;

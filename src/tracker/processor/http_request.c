@@ -78,12 +78,31 @@ static void add_others(const struct header *headers, size_t count, struct strbuf
     }
 }
 
+static void add_plain(struct strbuf *out, const char *name, const char *value)
+{
+    strbuf_addf(out, "%s: %s", name, value);
+    strbuf_addc(out, '\0');
+}
+
+/* User-Agent is among the lines since CURLOPT_USERAGENT is slower. Laravel gives the reason of a
+ * failed validation only if JSON is the first type in Accept, and otherwise redirects. */
+void http_request_common_headers(const char *headers, struct strbuf *out)
+{
+    LOCAL_LISTED_HEADER h = {0};
+
+    if (!header_list_has(headers, "User-Agent"))
+        add_plain(out, "User-Agent", "order-tracker/" SUITE_VERSION);
+    if (!header_list_has(headers, "Accept"))
+        add_plain(out, "Accept", "application/json, */*;q=0.1");
+    while (header_list_next(&headers, &h))
+        add_plain(out, strbuf_text(&h.name), strbuf_text(&h.value));
+}
+
 /* An empty `expect` header stops libcurl from asking the endpoint (100-continue) before it sends a
- * large body. User-Agent is among the lines since CURLOPT_USERAGENT is slower. */
+ * large body. */
 void http_request_headers(const struct attempt *a, struct strbuf *out)
 {
-    static const char fixed[] =
-        "User-Agent: order-tracker/" SUITE_VERSION "\0expect:\0ce-specversion: 1.0";
+    static const char fixed[] = "expect:\0ce-specversion: 1.0";
     const struct message *m = a->message;
     const struct order_facts *o = a->order;
     const struct header *event_id = find_own(m, "ce_id");

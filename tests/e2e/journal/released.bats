@@ -185,7 +185,8 @@ keeps_ids() {
 }
 
 # `requests` and `posts` are what a program and an endpoint got of their trackers for the records in topic.jsonl. If a
-# later version adds a member to the requests of a program, take it out here before the comparison.
+# later version adds a member to the requests of a program, take it out here before the comparison. The header
+# `accept` still accepts every type, but now prefers JSON.
 @test "programs and endpoints that were written for them get the same, byte for byte, but for new headers" {
   local release lost
   unset PROCESSOR_TIMEOUT_MS # the requests contain its default
@@ -204,7 +205,8 @@ keeps_ids() {
     wait_for test -f posted.port
     KAFKA_CONSUMER_GROUP=$release-http PROCESSOR_KIND=http \
       PROCESSOR_URL=http://127.0.0.1:$(<posted.port)/orders drain
-    lost=$(jq -r -f "$ROOT/tests/released/posted_parts.jq" posted | LC_ALL=C sort | LC_ALL=C comm -13 - posts)
+    lost=$(jq -r -f "$ROOT/tests/released/posted_parts.jq" posted |
+      sed 's|accept: application/json, \*/\*;q=0.1$|accept: */*|' | LC_ALL=C sort | LC_ALL=C comm -13 - posts)
     [ -z "$lost" ] || fail "$release: $lost"
     unset PROCESSOR_SHORT_ID
   done

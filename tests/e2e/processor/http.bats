@@ -107,16 +107,17 @@ no_dead_letters() {
   diff <(jq -r .id requests | sort -u) <(topic_offsets "$KAFKA_TOPIC" | sed "s|^|$KAFKA_TOPIC/|; s| |/|" | sort)
 }
 
-@test "the endpoint and its token may come from files and variables" {
+@test "the endpoint, its token and its headers may come from files and variables" {
   make_topics 1
   produce -n 5
   start_endpoint 0
   printf 'of-the-file\n' >token
   printf 'me:too' >login
   export ENDPOINT=127.0.0.1:$where PROCESSOR_KIND=http PROCESSOR_URL='http://${file:login}@${env:ENDPOINT}/orders'
-  drain -s 'processor.token_file=${env:PWD}/token'
+  PROCESSOR_HEADERS='x-api-key: ${file:token}, x-tenant: berlin' drain -s 'processor.token_file=${env:PWD}/token'
   [ "$(count_where '.outcome == "processed"')" -eq 5 ]
   jq -s -e 'all(.[]; .path == "/orders" and .headers.authorization == "Bearer of-the-file")' requests
+  jq -s -e 'all(.[].headers; .["x-api-key"] == "of-the-file" and .["x-tenant"] == "berlin")' requests
   "$ROOT/bin/tracker" --print-config | grep -F '"http://${file:login}@${env:ENDPOINT}/orders"'
 }
 
@@ -447,6 +448,11 @@ processor.url: what it refers to makes no URL|-s processor.url=${env:NOT_A_URL}
 processor.url: environment variable UNSET: not set|-s processor.url=http://a:${env:UNSET}@b/
 processor.url: not a URL: Port number was not a decimal number between 0 and 65535|-s processor.url=http://a:99999
 processor.token_file: none: No such file or directory|-s processor.url=http://a -s processor.token_file=none
+-s: processor.headers: ce-id: belongs to the protocol, and cannot be set|-s processor.headers=ce-id:secret
+-s: expected processor.headers=value|-s processor.headers:x-api-key:secret
+unexpected argument after -s processor.headers; a value with spaces needs quotes|-s processor.headers=x-api-key: secret
+processor.headers: a: environment variable UNSET: not set|-s processor.url=http://a -s processor.headers=a:${env:UNSET}
+processor.headers (from flag -s) and processor.token_file (from flag -s): only one of them can set the header authorization|-s processor.token_file=t -s processor.headers=Authorization:secret
 processor.ca_file: none: No such file or directory|-s processor.url=http://a -s processor.ca_file=none
 processor.key_file: "k" (from flag -s) needs processor.cert_file, which is not set|-s processor.url=http://a -s processor.key_file=k
 END

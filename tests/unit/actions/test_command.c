@@ -17,6 +17,7 @@ static const char *settings[] = {
     "-s", "monitor.operator_key=the-key-of-the-operators",
     "-s", "order.registry_url=https://anna:lion@registry.example",
     "-X", "ssl.key.password=${file:key}",
+    "-s", "processor.headers=a: ${file:a}, x-api-key: puma",
 };
 
 TEST(a_printed_command_has_the_settings_but_no_secret)

@@ -629,3 +629,38 @@ TEST(the_example_changes_nothing_and_its_keys_are_the_defaults)
     config_release(&copied);
     config_release(&active);
 }
+
+TEST(printed_headers_have_their_names_and_references_but_no_value)
+{
+    struct config cfg;
+    LOCAL_STRBUF out = {0};
+
+    config_init(&cfg);
+    config_set(&cfg, "processor.headers",
+               "a: s3cret, b: ${env:B}, c: Bearer ${env:C}, d: s3cret ${env:D}", "flag -s", NULL);
+    config_print(&cfg, &out);
+    config_print_porcelain(&cfg, &out);
+    assert_non_null(strstr(out.data, "headers: \"a: ********, b: ${env:B}, c: Bearer ${env:C}, d"));
+    assert_non_null(strstr(out.data, "processor.headers\tflag\t-s\tmasked\ta: ********, b: "));
+    assert_null(strstr(out.data, "s3cret"));
+    config_release(&cfg);
+}
+
+TEST(the_secret_of_a_header_cannot_add_another_header)
+{
+    struct config cfg;
+    struct err e = {0};
+
+    config_init(&cfg);
+    config_set(&cfg, "processor.headers", "a: Bearer ${env:TEST_KEY}", "test", NULL);
+    setenv("TEST_KEY", "s3cret\r\nb: c", 1);
+    assert_int_equal(config_resolve_headers(&cfg, &e), -1);
+    assert_string_equal(
+        e.text,
+        "processor.headers: a: the value has a line break or another control character in it");
+    setenv("TEST_KEY", "s3cret, b: c", 1);
+    assert_int_equal(config_resolve_headers(&cfg, &e), 0);
+    assert_string_equal(cfg.processor.headers, "a: Bearer s3cret\\, b: c");
+    unsetenv("TEST_KEY");
+    config_release(&cfg);
+}

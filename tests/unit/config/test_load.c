@@ -520,6 +520,7 @@ TEST(every_key_with_a_variable_takes_it)
                                ? "2h"
                            : key_table[i].check == value_check_fields ? "A=a"
                            : key_table[i].check == date_list_check    ? "12-25"
+                           : key_is_headers(&key_table[i])            ? "a: b"
                            : key_table[i].check                       ? "http://a"
                                                                       : "a";
 
@@ -604,4 +605,56 @@ TEST(a_setting_may_have_its_whole_name_but_its_section_counts_more)
     assert_int_equal(cfg.retry.max_attempts, 7);
     assert_int_equal(cfg.retry.jitter, RETRY_JITTER_NONE);
     config_release(&cfg);
+}
+
+TEST(headers_are_a_mapping_a_list_or_one_line)
+{
+    static const char *const files[] = {
+        "processor:\n  headers:\n    a: ${env:A}\n    b: c,d:e\n",
+        "processor:\n  headers:\n    - a: ${env:A}\n    - b: c,d:e\n",
+        "processor:\n  headers: ['a: ${env:A}', 'b:c,d:e']\n",
+        "processor.headers: {a: '${env:A}', b: 'c,d:e'}\n",
+        "processor.headers: 'a: ${env:A}, b: c\\,d:e'\n",
+    };
+    struct config cfg;
+
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+        load_good(&cfg, files[i]);
+        assert_string_equal(cfg.processor.headers, "a: ${env:A}, b: c\\,d:e");
+        config_release(&cfg);
+    }
+    load_good(&cfg, "processor:\n  headers:\n    # a: b\n");
+    assert_string_equal(cfg.processor.headers, "");
+    config_release(&cfg);
+}
+
+TEST(a_wrong_header_is_refused_with_its_line_and_without_its_value)
+{
+#define AT(line) FILE_NAME ":" #line ": processor.headers: "
+    assert_refused("processor.headers:\n  a: b\n  c: \"s3cret\\nd: e\"\n",
+                   AT(3) "c: the value has a line break or another control character in it");
+    assert_refused("processor.headers:\n  - a: b\n  - 'Content-Type: s3cret'\n",
+                   AT(3) "Content-Type: belongs to the protocol, and cannot be set");
+    assert_refused("processor.headers: {a: b,s3cret}\n", AT(1) "header 2 has no value");
+    assert_refused("processor.headers:\n  a: !s3cret\n",
+                   AT(2) "a value that begins with ! needs quotes");
+    assert_refused("processor.headers:\n  - name: a\n    value: s3cret\n",
+                   AT(2) "write each element of the list as \"- Name: value\"");
+#undef AT
+}
+
+TEST(a_file_is_exposed_by_the_value_of_a_header_but_not_by_a_reference)
+{
+    static const char *const files[] = {
+        "processor.headers: 'a:${env:A},authorization: Bearer ${file:b}'\n",
+        "processor.headers: 'a: ${env:A}, b: s3cret'\n"};
+    struct config cfg;
+
+    for (size_t i = 0; i < 2; i++) {
+        write_bytes("", 0);
+        assert_int_equal(chmod(FILE_NAME, 0644), 0);
+        load_good(&cfg, files[i]);
+        assert_int_equal(cfg.exposed_file != NULL, i);
+        config_release(&cfg);
+    }
 }

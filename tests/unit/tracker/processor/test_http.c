@@ -15,6 +15,7 @@
 
 #include "base/clock.h"
 #include "base/stop.h"
+#include "base/version.h"
 #include "base/wake.h"
 #include "record/record_id.h"
 #include "support/test.h"
@@ -26,14 +27,14 @@
 /* An endpoint that reads a request from each connection, sends the same answer and closes it. */
 struct endpoint {
     int fd;
-    bool drops_next;         /* it reads another request before it closes the connection */
-    bool keeps_open;         /* it answers each request of a connection */
-    bool skips_bodies;       /* it does not understand the second one of a connection */
-    _Atomic bool waits;      /* it answers later */
-    _Atomic int connections; /* that it accepted */
-    char request[4096];      /* the last one */
-    const char *answer;      /* NULL: it accepts no connection */
-    size_t answer_len;
+    bool drops_next;            /* it reads another request before it closes the connection */
+    bool keeps_open;            /* it answers each request of a connection */
+    bool skips_bodies;          /* it does not understand the second one of a connection */
+    _Atomic bool waits;         /* it answers later */
+    _Atomic int connections;    /* that it accepted */
+    char request[4096];         /* the last one */
+    const char *_Atomic answer; /* NULL: it accepts no connection */
+    _Atomic size_t answer_len;
     const char *_Atomic login; /* it refuses requests without this text; NULL: none */
     pthread_t thread;
 };
@@ -154,6 +155,7 @@ static int set_up(void **state)
     one_header = (struct header){0};
     f->settings = (struct processor_settings){
         .url = f->url,
+        .headers = "",
         .token_file = "",
         .ca_file = "",
         .cert_file = "",
@@ -637,4 +639,60 @@ TEST(a_close_does_not_wait_for_answers)
     http_close(f->http);
     f->http = NULL;
     assert_true(clock_now_ms() - began_ms < PATIENCE_MS / 2);
+}
+
+TEST(a_request_asks_for_json)
+{
+    struct fixture *f = *state;
+
+    open_endpoint(f, OK_ANSWER);
+    open_http(f);
+    ask(f, 1);
+    assert_answer(f, 1, ATTEMPT_OK, RECORD_REASON_NONE);
+    assert_non_null(strstr(f->endpoint.request, "\nAccept: application/json, */*;q=0.1\r"));
+    assert_non_null(strstr(f->endpoint.request, "\nUser-Agent: order-tracker/" SUITE_VERSION "\r"));
+    assert_null(strstr(f->endpoint.request, "Accept: */*"));
+}
+
+TEST(the_headers_of_the_settings_are_sent_and_replace_the_defaults)
+{
+    struct fixture *f = *state;
+
+    f->settings.headers = "x-api-key: s3cret, accept: a/b, c/d, user-agent: shop, host: shop.test";
+    open_endpoint(f, "HTTP/1.1 422 No\r\ncontent-length: 9\r\n\r\nno s3cret");
+    open_http(f);
+    ask(f, 1);
+    assert_string_equal(assert_answer(f, 1, ATTEMPT_REJECT, RECORD_PROCESS),
+                        "answered 422: no ********");
+    assert_non_null(strstr(f->endpoint.request,
+                           "\nx-api-key: s3cret\r\naccept: a/b, c/d\r\nuser-agent: shop\r"));
+    assert_non_null(strcasestr(f->endpoint.request, "\nhost: shop.test\r"));
+    assert_null(strstr(f->endpoint.request, "Accept:"));
+    assert_null(strstr(f->endpoint.request, "User-Agent:"));
+    assert_null(strstr(f->endpoint.request, "127.0.0.1"));
+}
+
+TEST(only_an_accepted_order_ends_the_doubt_about_a_400_with_a_web_page)
+{
+    static const char page[] = "HTTP/1.1 400 Bad\r\ncontent-length: 6\r\n\r\n<html>";
+    static const struct {
+        const char *answer;
+        enum result_hint hint;
+    } steps[] = {{"HTTP/1.1 422 No\r\ncontent-length: 0\r\n\r\n", HINT_NONE},
+                 {page, HINT_DOUBTFUL_REFUSAL},
+                 {OK_ANSWER, HINT_NONE},
+                 {page, HINT_NONE},
+                 {page, HINT_NONE}};
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    open_endpoint(f, page);
+    open_http(f);
+    for (size_t i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
+        f->endpoint.answer = steps[i].answer;
+        f->endpoint.answer_len = strlen(steps[i].answer);
+        ask(f, i + 1);
+        wait_result(f, &r);
+        assert_int_equal(r.hint, steps[i].hint);
+    }
 }

@@ -8,6 +8,8 @@
 #include "tracker/processor/http.h"
 #include "tracker/processor/http_answer.h"
 
+static const struct http_context usual = {.assume = ASSUME_BARE_409, .headers = ""};
+
 static void add_head(struct http_answer *a, const char *line)
 {
     if (line)
@@ -80,7 +82,7 @@ TEST(each_answer_has_its_result)
         struct attempt_result r = {.tag = 7};
 
         add_head(&a, cases[i].head);
-        http_answer_judge(&a, ASSUME_BARE_409, &r);
+        http_answer_judge(&a, &usual, &r);
         if (r.kind != cases[i].kind)
             fail_msg("%d %s: kind %d", cases[i].status, cases[i].head ? cases[i].head : "",
                      (int)r.kind);
@@ -99,7 +101,7 @@ TEST(an_order_is_too_large_unless_it_may_come_later)
     struct attempt_result r = {0};
 
     (void)state;
-    http_answer_judge(&a, ASSUME_BARE_409, &r);
+    http_answer_judge(&a, &usual, &r);
     assert_int_equal(r.kind, ATTEMPT_RETRY);
     release(&a);
 }
@@ -127,7 +129,7 @@ TEST(a_400_about_the_connection_is_not_about_the_order)
         struct attempt_result r = {0};
 
         strbuf_adds(&a.body, cases[i].body);
-        http_answer_judge(&a, ASSUME_BARE_409, &r);
+        http_answer_judge(&a, &usual, &r);
         assert_int_equal(r.kind, cases[i].kind);
         release(&a);
     }
@@ -176,7 +178,7 @@ TEST(a_page_or_an_error_is_doubtful_and_a_login_is_no_answer)
 
         add_head(&a, cases[i].head);
         strbuf_adds(&a.body, cases[i].body);
-        http_answer_judge(&a, ASSUME_BARE_409, &r);
+        http_answer_judge(&a, &usual, &r);
         assert_int_equal(r.kind, cases[i].kind);
         assert_int_equal(*r.text != '\0', cases[i].has_text);
         if (r.kind == ATTEMPT_OK && *cases[i].body == '{')
@@ -224,7 +226,7 @@ TEST(the_hint_says_what_else_a_status_means)
         struct attempt_result r = {0};
 
         add_head(&a, cases[i].head);
-        http_answer_judge(&a, cases[i].assume, &r);
+        http_answer_judge(&a, &(struct http_context){.assume = cases[i].assume, .headers = ""}, &r);
         assert_int_equal(r.hint, cases[i].hint);
         release(&a);
     }
@@ -239,7 +241,7 @@ TEST(a_redirect_names_the_new_address_without_its_key)
     add_head(&a, "Location: https://shop.example/orders/?key=s3cret");
     strbuf_adds(&a.body, "<html><style>p { margin: 0 }</style><p>See "
                          "<a>https://shop.example/orders/?key=s3cret</a>");
-    http_answer_judge(&a, ASSUME_BARE_409, &r);
+    http_answer_judge(&a, &usual, &r);
     assert_non_null(strstr(
         r.text, "answered 308, the address is https://shop.example/orders/?key=********: See"));
     assert_null(strstr(r.text, "s3cret"));
@@ -270,7 +272,7 @@ TEST(a_key_is_hidden_without_a_host_too_and_nothing_else_is)
 
         add_head(&a, "Location: /Tk3n55x/orders/?key=s3cret");
         strbuf_adds(&a.body, cases[i].body);
-        http_answer_judge(&a, ASSUME_BARE_409, &r);
+        http_answer_judge(&a, &usual, &r);
         assert_string_equal(r.text, cases[i].text);
         release(&a);
     }
@@ -296,7 +298,7 @@ TEST(no_answer_has_its_result_too)
 
         add_head(&a, "order-result: ok");
         add_head(&a, "order-receipt: 7");
-        http_answer_judge(&a, ASSUME_BARE_409, &r);
+        http_answer_judge(&a, &usual, &r);
         assert_int_equal(r.kind, cases[i].kind);
         assert_int_equal(r.reason, cases[i].reason);
         assert_int_equal(r.status, 0);
@@ -314,12 +316,12 @@ TEST(the_error_is_the_status_and_the_beginning_of_the_body)
 
     (void)state;
     a.status = 422;
-    http_answer_judge(&a, ASSUME_BARE_409, &r);
+    http_answer_judge(&a, &usual, &r);
     assert_string_equal(r.text, "answered 422");
 
     strbuf_add(&a.body, "{\r\n  \"error\": \"no", 17);
     strbuf_add(&a.body, " such item \x1b[31m\"\n}\n", 20);
-    http_answer_judge(&a, ASSUME_BARE_409, &r);
+    http_answer_judge(&a, &usual, &r);
     assert_string_equal(r.text, "answered 422: { \"error\": \"no such item ?[31m\" }");
 
     strbuf_reset(&a.body);
@@ -328,7 +330,7 @@ TEST(the_error_is_the_status_and_the_beginning_of_the_body)
     memcpy(body + 254, "\xc3\xa9\xc3\xa9", 4);
     strbuf_add(&a.body, body, sizeof(body));
     strbuf_add(&a.body, body, sizeof(body));
-    http_answer_judge(&a, ASSUME_BARE_409, &r);
+    http_answer_judge(&a, &usual, &r);
     assert_memory_equal(r.text, "answered 422 (header order-result: fi?ne): xxx", 46);
     assert_int_equal(strlen(r.text), 43 + 256);
     assert_string_equal(r.text + 43 + 254, "\xc3\xa9");
@@ -345,20 +347,20 @@ TEST(the_error_of_a_page_is_its_text)
 
     (void)state;
     strbuf_adds(&a.body, page);
-    http_answer_judge(&a, ASSUME_BARE_409, &r);
+    http_answer_judge(&a, &usual, &r);
     assert_string_equal(r.text,
                         "answered 400: Error response Message: Bad request syntax (a&lt;b).");
     strbuf_reset(&a.body);
     strbuf_adds(&a.body, "<html><script>if (a < b || c > d) f();</script><p>No such item");
-    http_answer_judge(&a, ASSUME_BARE_409, &r);
+    http_answer_judge(&a, &usual, &r);
     assert_string_equal(r.text, "answered 400: No such item");
     strbuf_reset(&a.body);
     strbuf_adds(&a.body, "<html>\n<input type=text>");
-    http_answer_judge(&a, ASSUME_BARE_409, &r);
+    http_answer_judge(&a, &usual, &r);
     assert_string_equal(r.text, "answered 400: <html> <input type=text>");
     strbuf_reset(&a.body);
     strbuf_adds(&a.body, "quantity <b> > 0");
-    http_answer_judge(&a, ASSUME_BARE_409, &r);
+    http_answer_judge(&a, &usual, &r);
     assert_string_equal(r.text, "answered 400: quantity <b> > 0");
     release(&a);
 }
@@ -376,7 +378,7 @@ TEST(a_long_error_is_cut_between_two_characters)
         strbuf_adds(&a.body, "x");
         for (int n = 0; n < 120; n++)
             strbuf_adds(&a.body, "\u00fc");
-        http_answer_judge(&a, ASSUME_BARE_409, &r);
+        http_answer_judge(&a, &usual, &r);
         assert_true(strlen(r.text) > sizeof(r.text) - 3);
         assert_true(utf8_valid(r.text, strlen(r.text), NULL));
         strbuf_reset(&a.body);
@@ -399,9 +401,57 @@ TEST(the_receipt_is_that_of_the_last_head)
     add_head(&a, "Order-Receipt:  inv 77\t");
     add_head(&a, "");
     a.status = 201;
-    http_answer_judge(&a, ASSUME_BARE_409, &r);
+    http_answer_judge(&a, &usual, &r);
     assert_int_equal(r.kind, ATTEMPT_OK);
     assert_int_equal(r.receipt_len, 6);
     assert_memory_equal(r.receipt, "inv 77", 6);
+    release(&a);
+}
+
+TEST(a_400_with_a_web_page_is_doubtful_until_an_order_is_accepted)
+{
+    static const char page[] = "\n<!doctype html>\n<html><h1>Bad Request (400)</h1></html>";
+    static const struct {
+        int status;
+        const char *head, *body;
+        bool has_accepted;
+        enum result_hint hint;
+    } cases[] = {
+        {400, NULL, page, false, HINT_DOUBTFUL_REFUSAL},
+        {400, NULL, "<HTML><p>Invalid Hostname", false, HINT_DOUBTFUL_REFUSAL},
+        {400, NULL, page, true, HINT_NONE},
+        {400, "order-result: reject", page, false, HINT_NONE},
+        {400, "content-type: text/html", "<b>no postcode</b>", false, HINT_NONE},
+        {400, NULL, "{\"error\":\"<html>\"}", false, HINT_NONE},
+        {413, NULL, page, false, HINT_NONE},
+        {422, NULL, page, false, HINT_NONE},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        const struct http_context context = {.headers = "", .has_accepted = cases[i].has_accepted};
+        struct http_answer a = {.status = cases[i].status};
+        struct attempt_result r = {0};
+
+        add_head(&a, cases[i].head);
+        strbuf_adds(&a.body, cases[i].body);
+        http_answer_judge(&a, &context, &r);
+        assert_int_equal(r.kind, ATTEMPT_REJECT);
+        assert_int_equal(r.hint, cases[i].hint);
+        release(&a);
+    }
+}
+
+TEST(an_error_has_no_value_of_a_header_not_even_where_it_is_cut)
+{
+    const struct http_context context = {.headers = "x-api-key: s3cret-s3cret"};
+    struct http_answer a = {.status = 302};
+    struct attempt_result r = {0};
+
+    add_head(&a, "location: login-s3cret-s3cret");
+    add_head(&a, "order-result: s3cret-s3cret");
+    strbuf_addf(&a.body, "%0252ds3cret-s3cret", 0);
+    http_answer_judge(&a, &context, &r);
+    assert_non_null(strstr(r.text, "order-result: ********), the address is login-********: 000"));
+    assert_null(strstr(r.text, "s3"));
     release(&a);
 }

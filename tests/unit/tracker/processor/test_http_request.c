@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/version.h"
 #include "record/record_id.h"
 #include "support/test.h"
 #include "tracker/processor/http.h"
@@ -11,10 +10,9 @@
 
 /* `time` is the record's timestamp. The last part of the id is the hash of a record without key and
  * value. */
-#define ID(time) "orders/3/17/" time "/a706dd2f"
-#define HEAD(time)                             \
-    "User-Agent: order-tracker/" SUITE_VERSION \
-    "|expect:|ce-specversion: 1.0|content-type: application/json|ce-id: " ID(time) "|"
+#define ID(time)               "orders/3/17/" time "/a706dd2f"
+#define FIXED                  "expect:|ce-specversion: 1.0|content-type: application/json|"
+#define HEAD(time)             FIXED "ce-id: " ID(time) "|"
 #define TAIL(time)             TAIL_WITH(time, "")
 #define TAIL_WITH(time, lines) "idempotency-key: " ID(time) "|" lines "order-attempt: 2|"
 
@@ -185,6 +183,7 @@ TEST(a_request_has_no_more_lines_than_there_is_room_for)
     const struct record_id id = record_id_of(&m);
     const struct attempt a = {.message = &m, .order = &order, .id = &id, .number = 1};
     struct strbuf lines = {0};
+    LOCAL_STRBUF settings = {0};
     size_t count = 0;
 
     (void)state;
@@ -200,6 +199,9 @@ TEST(a_request_has_no_more_lines_than_there_is_room_for)
     assert_in_range(lines.len, 4096, 5120);
     lines.len = count = 0;
     m.header_count = 6;
+    for (int i = 0; i < HEADER_LIST_MAX; i++)
+        strbuf_addf(&settings, "%sh%d: 1", i ? "," : "", i);
+    http_request_common_headers(settings.data, &lines);
     http_request_headers(&a, &lines);
     for (size_t i = 0; i < lines.len; i++)
         count += lines.data[i] == '\0';

@@ -1,0 +1,30 @@
+#include "tracker/processor/http_secrets.h"
+
+#include <string.h>
+
+#include "support/test.h"
+
+TEST(a_value_is_hidden_however_the_endpoint_repeats_it)
+{
+    static const char headers[] =
+        "x-api-key: k3y/with+signs==, authorization: Bearer t0ken-1, cookie: session=c00kie-1; "
+        "theme=dark, x-version: 2, x-old-key: k3y/with";
+    static const char *const cases[][2] = {
+        {"wrong key k3y/with+signs==.", "wrong key ********."},
+        {"{\"key\":\"k3y\\/with+signs==\"}", "{\"key\":\"********\"}"},
+        {"/login/k3y%2fwith%2Bsigns%3D%3D/", "/login/********/"},
+        {"Bearer t0ken-1 has expired", "******** has expired"},
+        {"the Bearer token t0ken-1 has expired", "the Bearer token ******** has expired"},
+        {"no session c00kie-1", "no session ********"},
+        {"the body ends in k3y/wi", "the body ends in ********"},
+        {"2 items are dark, k3y", "2 items are dark, k3y"},
+        {"", ""},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        LOCAL_STRBUF shown = {0};
+
+        http_secrets_mask(&shown, cases[i][0], strlen(cases[i][0]), headers);
+        assert_string_equal(strbuf_text(&shown), cases[i][1]);
+    }
+}
