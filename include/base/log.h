@@ -47,5 +47,7 @@ extern const char *const log_level_names[]; /* by level: "DEBUG" and so on */
     ((struct log_field){.name = (field), .kind = LOG_FIELD_TEXT, .text = (value)})
 #define LOG_INT(field, value) \
     ((struct log_field){.name = (field), .kind = LOG_FIELD_INT, .integer = (value)})
+/* Like LOG_TEXT, but with a NULL value the entry has no such field. */
+#define LOG_TEXT_IF_ANY(field, value) ((value) ? LOG_TEXT(field, value) : LOG_JSON(NULL, "{}"))
 #define LOG_JSON(field, value) \
     ((struct log_field){.name = (field), .kind = LOG_FIELD_JSON, .text = (value)})

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/log.h"
@@ -359,9 +360,24 @@
         "no order id found in the records, so their orders cannot be looked up") \
     /* An attempt failed, and the order will [get another attempt](handlers.md#retries). `error`
      * has the reason.
-     * Metadata: `partition`, `offset`, `attempt` (the number of the failed attempt),
-     * `delay_ms` (the time until the next attempt). */ \
+     * Metadata: `order_id` (if the record has one), `partition`, `offset`, `attempt` (the number
+     * of the failed attempt), `delay_ms` (the time until the next attempt). */ \
     ROW(EVENT_RECORD_RETRIED, "record.retried", LOG_WARN, "attempt failed, retrying") \
+    /* The tracker has given an order up, and Kafka has acknowledged its dead letter. `error` says
+     * why. In a flood, [one line stands for many](formats.md#the-log).
+     * Remedy: [Deal with the refusal](dead-letters.md). `monitor refused` lists all of them.
+     * Metadata: `order_id` (if the record has one), `partition`, `offset`, `reason` and
+     * `attempts`, all as in the journal. */ \
+    ROW(EVENT_RECORD_DEAD_LETTERED, "record.dead_lettered", LOG_WARN, \
+        "order became a dead letter") \
+    /* The tracker has given an order up, and `dlq.enabled` is false. Only the journal keeps a copy
+     * of the order. `error` says why. In a flood, [one line stands for many](formats.md#the-log).
+     * Remedy: Repair the cause, and [send the order again from the
+     * journal](dead-letters.md#when-the-dead-letter-is-gone).
+     * Metadata: `order_id` (if the record has one), `partition`, `offset`, `reason` and
+     * `attempts`, all as in the journal. */ \
+    ROW(EVENT_RECORD_DROPPED, "record.dropped", LOG_WARN, \
+        "order dropped, dead letters are disabled") \
     /* The tracker counts the order as processed, but the answer of the endpoint is doubtful.
      * For example, a 2xx response contained an error message or a whole web page. A [409 that
      * is assumed to mean success](protocol.md#409-conflict) also causes this event. `error`
@@ -669,6 +685,9 @@ extern const struct log_event log_events[EVENT_COUNT];
 
 /* The event of this name, or EVENT_NONE. Pure. */
 enum log_event_id log_event_find(const char *name, size_t len);
+
+/* True for the events that say that the tracker has given an order up. Pure. */
+bool log_event_is_refusal(const struct log_event *event);
 
 /* The log of commit 493f350 had no events and other names for some fields. Programs that read them
  * still find them: such a field is written under both names. Returns the earlier name of the field

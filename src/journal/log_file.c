@@ -23,6 +23,7 @@
 #define REPEAT_SLOTS     32
 #define REPEAT_WINDOW_MS 10000
 #define EVENT_TEXTS_MAX  20 /* error texts of one event, see is_repeated */
+#define FLOOD_MIN        20 /* refusals within REPEAT_WINDOW_MS, see struct flood */
 #define TEXT_MAX_BYTES   4096
 #define READER_MS        1000             /* how long a line waits for a reader who is slow */
 #define RESERVE_BYTES    ((off_t)1 << 20) /* the periodic metrics of two hours or more */
@@ -36,6 +37,14 @@ struct repeat {
     int64_t count;                 /* since then */
 };
 
+/* Each refusal is about another order, so it gets a line even if its error repeats. That ends after
+ * FLOOD_MIN lines within a window. Refusals are then only counted, whatever their errors are, until
+ * a window has fewer than FLOOD_MIN. */
+struct flood {
+    struct repeat omitted; /* with the error of the first one that was omitted in this window */
+    int written;           /* lines since the flood began */
+};
+
 struct log_file {
     pthread_mutex_t lock; /* the journal's thread writes entries, too */
     struct log_file_options options;
@@ -43,6 +52,7 @@ struct log_file {
     struct file_watch watch;
     struct strbuf line;
     struct repeat repeats[REPEAT_SLOTS];
+    struct flood flood;
     int64_t until_reserve; /* bytes to be written until room is reserved again */
     int64_t lost_lines;    /* lines that could not be written */
     bool is_stuck;         /* nobody reads them: a stopped terminal, a pager */
@@ -293,7 +303,54 @@ static bool is_repeated(struct log_file *l, const struct log_entry *entry)
     return false;
 }
 
+/* ---- floods of refusals ---- */
+
+static void end_flood(struct log_file *l)
+{
+    end_repeat(l, &l->flood.omitted);
+    l->flood.written = 0;
+}
+
+/* Returns true if the refusal was counted, and gets no line. */
+static bool add_to_flood(struct log_file *l, const struct log_entry *entry)
+{
+    struct repeat *omitted = &l->flood.omitted;
+
+    if (l->flood.written == 0)
+        omitted->since_ms = clock_mono_ms(l->options.clock);
+    if (l->flood.written < FLOOD_MIN) {
+        l->flood.written++;
+        return false;
+    }
+    if (omitted->count++ == 0) {
+        omitted->level = entry->level;
+        omitted->event = entry->event;
+        omitted->error = entry->error ? mem_strdup(entry->error) : NULL;
+    }
+    return true;
+}
+
+static void write_flood_count(struct log_file *l, int64_t now)
+{
+    struct repeat *omitted = &l->flood.omitted;
+
+    if (now - omitted->since_ms < REPEAT_WINDOW_MS)
+        return;
+    if (omitted->count < FLOOD_MIN)
+        l->flood.written = 0;
+    end_repeat(l, omitted);
+    omitted->since_ms = now;
+}
+
 /* ---- life ---- */
+
+/* Returns true if the entry was counted, and gets no line. */
+static bool omit(struct log_file *l, const struct log_entry *entry)
+{
+    if (log_event_is_refusal(entry->event))
+        return add_to_flood(l, entry);
+    return entry->level >= LOG_WARN && is_repeated(l, entry);
+}
 
 static void write_port(void *self, const struct log_entry *entry)
 {
@@ -301,7 +358,7 @@ static void write_port(void *self, const struct log_entry *entry)
 
     pthread_mutex_lock(&l->lock);
     end_outage(l, entry->event);
-    if (entry->level >= l->options.level && (entry->level < LOG_WARN || !is_repeated(l, entry))) {
+    if (entry->level >= l->options.level && !omit(l, entry)) {
         write_entry(l, entry);
         echo_entry(l, entry);
     }
@@ -393,6 +450,7 @@ void log_file_tick(struct log_file *l)
     pthread_mutex_lock(&l->lock);
     write_lost_count(l);
     write_due_counts(l, now);
+    write_flood_count(l, now);
     pthread_mutex_unlock(&l->lock);
 }
 
@@ -402,6 +460,7 @@ void log_file_settle(struct log_file *l)
     write_lost_count(l);
     for (int i = 0; i < REPEAT_SLOTS; i++)
         end_repeat(l, &l->repeats[i]);
+    end_flood(l);
     pthread_mutex_unlock(&l->lock);
 }
 

@@ -19,6 +19,12 @@ enum log_event_id log_event_find(const char *name, size_t len)
     return EVENT_NONE;
 }
 
+bool log_event_is_refusal(const struct log_event *event)
+{
+    return event == &log_events[EVENT_RECORD_DEAD_LETTERED] ||
+           event == &log_events[EVENT_RECORD_DROPPED];
+}
+
 static const struct {
     enum log_event_id event; /* EVENT_NONE: all events */
     const char *name;

@@ -281,6 +281,10 @@ static void take_watch_report(struct tracker_log *log, const struct log_line *li
 
 void tracker_log_take(struct tracker_log *log, const struct log_line *line, const char *summary)
 {
+    /* Refusals are judged by the journal, which has all of them. Here, such a line would end a run
+     * of errors, or look like a sign of life in a log that has no metrics. */
+    if (log_event_is_refusal(&log_events[line->event]))
+        return;
     take_error(log, line, summary);
     take_run(log, line);
     if (line->event == EVENT_TRACKER_STOPPED || line->event == EVENT_TRACKER_METRICS)

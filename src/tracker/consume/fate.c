@@ -157,7 +157,8 @@ static void retry_later(struct lane *lane, struct slot *slot, struct lane_env *e
     slot->must_wait = delay < asked;
     if (slot->must_wait)
         delay = asked;
-    log_with(env->log, EVENT_RECORD_RETRIED, slot->error, LOG_INT("partition", lane->partition),
+    log_with(env->log, EVENT_RECORD_RETRIED, slot->error,
+             LOG_TEXT_IF_ANY("order_id", slot->order.id), LOG_INT("partition", lane->partition),
              LOG_INT("offset", slot->message.offset), LOG_INT("attempt", slot->line.attempts),
              LOG_INT("delay_ms", delay));
     slots_sleep(&lane->slots, slot, SLOT_WAITING, env->now_ms + delay);

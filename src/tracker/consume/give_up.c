@@ -11,6 +11,16 @@
 #define RESEND_FIRST_MS 500
 #define RESEND_MAX_MS   10000
 
+/* The line has nothing of the order that the journal lacks with `tracker.events_payload: none`. */
+static void log_refusal(const struct slot *slot, const struct lane_env *env,
+                        enum log_event_id event)
+{
+    log_with(env->log, event, slot->error, LOG_TEXT_IF_ANY("order_id", slot->order.id),
+             LOG_INT("partition", slot->message.partition), LOG_INT("offset", slot->message.offset),
+             LOG_TEXT("reason", record_reason_name(slot->line.reason)),
+             LOG_INT("attempts", slot->line.attempts));
+}
+
 /* The dead letter was not delivered. It is sent again without a limit, until the topic takes it. */
 static void block(struct lane *lane, struct slot *slot, struct lane_env *env, const char *why)
 {
@@ -106,6 +116,7 @@ void give_up_reported(struct lane *lane, struct lane_env *env, const struct sink
     check_dlq(env, r);
     slot->line.dlq_partition = r->partition;
     slot->line.dlq_offset = r->offset;
+    log_refusal(slot, env, EVENT_RECORD_DEAD_LETTERED);
     slots_settle(&lane->slots, slot, RECORD_DEAD_LETTERED);
 }
 
@@ -118,6 +129,12 @@ static void add_warning(struct slot *slot)
         utf8_copy(slot->error + len, sizeof(slot->error) - len, slot->may_be_booked);
 }
 
+static void drop(struct lane *lane, struct slot *slot, const struct lane_env *env)
+{
+    log_refusal(slot, env, EVENT_RECORD_DROPPED);
+    slots_settle(&lane->slots, slot, RECORD_DROPPED);
+}
+
 /* Invariant 4 of docs/internals.md: each of these ends with a dead letter that Kafka acknowledges,
  * with the record's bytes in the journal, or with the tracker. */
 void give_up(struct lane *lane, struct slot *slot, struct lane_env *env)
@@ -128,5 +145,5 @@ void give_up(struct lane *lane, struct slot *slot, struct lane_env *env)
     else if (env->policy->dlq_topic)
         give_up_send(lane, slot, env);
     else
-        slots_settle(&lane->slots, slot, RECORD_DROPPED);
+        drop(lane, slot, env);
 }

@@ -371,6 +371,76 @@ TEST(an_error_whose_text_differs_each_time_is_no_flood)
     assert_int_equal(field(f, 21, "similar_lines_omitted"), 980);
 }
 
+/* Logs `count` refusals. Their errors are equal, or have the offsets. */
+static void refuse(struct fixture *f, enum log_event_id event, int count, bool is_error_equal)
+{
+    for (int i = 0; i < count; i++) {
+        char error[32];
+
+        snprintf(error, sizeof(error), "no stock %d", is_error_equal ? 0 : i);
+        log_with(&f->port, event, error, LOG_INT("offset", i));
+    }
+}
+
+static void end_window(struct fixture *f)
+{
+    fake_clock_advance(&f->clock, 10000);
+    log_file_tick(f->log);
+    read_lines(f, f->path);
+}
+
+TEST(each_refusal_has_a_line_although_its_error_repeats)
+{
+    struct fixture *f = *state;
+
+    for (int window = 0; window < 3; window++) {
+        refuse(f, EVENT_RECORD_DEAD_LETTERED, 20, true);
+        end_window(f);
+    }
+    assert_int_equal(f->line_count, 60);
+    assert_int_equal(field(f, 59, "offset"), 19);
+}
+
+TEST(a_flood_of_refusals_has_one_line_in_ten_seconds_until_it_ebbs)
+{
+    struct fixture *f = *state;
+
+    for (int window = 0; window < 100; window++) {
+        refuse(f, EVENT_RECORD_DROPPED, 1000, false);
+        end_window(f);
+    }
+    assert_int_equal(f->line_count, 20 + 100);
+    assert_int_equal(field(f, 20, "similar_lines_omitted"), 980);
+    assert_string_equal(text_of(f->lines[20], "error"), "no stock 20");
+    assert_int_equal(field(f, 119, "similar_lines_omitted"), 1000);
+    assert_string_equal(text_of(f->lines[119], "event"), "record.dropped");
+    assert_string_equal(text_of(f->lines[119], "level"), "WARN");
+
+    refuse(f, EVENT_RECORD_DROPPED, 19, false);
+    end_window(f);
+    assert_int_equal(field(f, 120, "similar_lines_omitted"), 19);
+    refuse(f, EVENT_RECORD_DROPPED, 25, false);
+    log_file_settle(f->log);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 121 + 20 + 1);
+    assert_int_equal(field(f, 141, "similar_lines_omitted"), 5);
+}
+
+TEST(a_flood_of_refusals_does_not_make_other_repeats_come_again)
+{
+    struct fixture *f = *state;
+
+    for (int i = 0; i < 1000; i++) {
+        char error[32];
+
+        snprintf(error, sizeof(error), "request %d has failed", i);
+        log_plain(&f->port, EVENT_RECORD_RETRIED, error);
+        log_plain(&f->port, EVENT_RECORD_DEAD_LETTERED, error);
+    }
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 20 + 20);
+}
+
 TEST(what_was_settled_leaves_the_last_line_to_the_caller)
 {
     struct fixture *f = *state;

@@ -1231,6 +1231,18 @@ TEST(while_the_processor_is_unavailable_the_verdict_is_critical_and_says_why)
     flow_summary_free(d);
 }
 
+TEST(log_lines_about_refusals_change_nothing_that_the_verdict_uses)
+{
+    struct flow_summary *d = *state;
+    const struct tracker_log *log = &d->log;
+
+    feed_log(d, NOW - 3000, "ERROR", "log file cannot be reopened", "{}");
+    feed_log(d, NOW - 2000, "WARN", log_events[EVENT_RECORD_DEAD_LETTERED].message, "{}");
+    feed_log(d, NOW - 1000, "WARN", log_events[EVENT_RECORD_DROPPED].message, "{}");
+    assert_int_equal(log->errors_in_a_row, 1);
+    assert_int_equal(log->newest_ms, NOW - 3000);
+}
+
 TEST(an_error_is_over_only_with_its_own_outage)
 {
     static const struct {

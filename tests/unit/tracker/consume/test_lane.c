@@ -313,6 +313,8 @@ TEST(a_transient_failure_is_retried_after_its_delay)
     assert_held(f, SLOT_WAITING);
     assert_int_equal(slot_at(f, 0)->deadline_ms, 5100);
     assert_int_equal(fake_log_count(&f->log, EVENT_RECORD_RETRIED), 1);
+    assert_string_equal(fake_log_last(&f->log, EVENT_RECORD_RETRIED)->fields,
+                        "order_id=o-1 partition=2 offset=0 attempt=1 delay_ms=100 ");
     sleep_to_deadline(f);
     assert_held(f, SLOT_WAITING);
     assert_int_equal(slot_at(f, 0)->deadline_ms, 5300);
@@ -408,6 +410,24 @@ TEST(a_permanent_failure_is_a_dead_letter_at_once)
     assert_settled(f, RECORD_DEAD_LETTERED, RECORD_PROCESS, 1);
     assert_int_equal(f->processor.starts, 1);
     assert_int_equal(f->env.metrics.retried, 0);
+}
+
+TEST(an_acknowledged_dead_letter_is_logged_with_its_order_and_no_other_part_of_the_record)
+{
+    struct fixture *f = *state;
+    const struct fake_log_entry *entry;
+
+    f->processor.otherwise.kind = ATTEMPT_REJECT;
+    take(f, VALID_ORDER);
+    assert_int_equal(f->log.count, 0);
+    report(f);
+    assert_int_equal(f->log.count, 1);
+    entry = fake_log_last(&f->log, EVENT_RECORD_DEAD_LETTERED);
+    assert_int_equal(entry->level, LOG_WARN);
+    assert_string_equal(entry->fields,
+                        "order_id=o-1 partition=2 offset=0 reason=PROCESS attempts=1 ");
+    assert_true(*entry->error);
+    assert_non_null(strstr(f->line.data, entry->error));
 }
 
 TEST(dead_letters_that_are_lost_with_their_topic_are_reported)
@@ -709,6 +729,22 @@ TEST(without_dead_letters_a_failed_record_is_dropped_with_its_bytes)
         assert_null(f->last.dlq_topic);
         assert_non_null(strstr(f->line.data, "\"raw_message\":\"not an order\""));
     }
+}
+
+TEST(a_dropped_record_is_logged_also_if_it_has_no_order_id)
+{
+    struct fixture *f = *state;
+    const struct fake_log_entry *entry;
+
+    f->policy.dlq_topic = NULL;
+    f->env.sink = NULL;
+    take(f, "not an order");
+    assert_int_equal(f->log.count, 1);
+    entry = fake_log_last(&f->log, EVENT_RECORD_DROPPED);
+    assert_int_equal(entry->level, LOG_WARN);
+    assert_null(strstr(entry->fields, "order_id"));
+    assert_non_null(strstr(entry->fields, "partition=2 offset=0 reason=DESERIALIZE attempts=1 "));
+    assert_null(strstr(entry->error, "not an order"));
 }
 
 TEST(without_dead_letters_the_lane_halts_if_configured_to)
