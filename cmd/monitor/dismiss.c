@@ -45,7 +45,7 @@ static int change_all(const struct monitor *m, const struct inbox *box, struct p
                 " left dismissed, because the order is closed; use --unclose --order ID\n",
                 preview.of_closed_orders);
     if (preview.refusals == 0)
-        return err_set(e, ERR_RUNTIME, "no %s refusal matches; monitor --refused lists them",
+        return err_set(e, ERR_RUNTIME, "no %s refusal matches; monitor refused lists them",
                        o->reopen ? "dismissed" : "open");
     return plan_carry_out(&plan, m->store, NULL, what, result, e);
 }

@@ -268,7 +268,7 @@ static int grant(const struct monitor *m, const struct correction *c, struct str
         add_restarts(m->cfg, out);
     }
     if (!c->confirms && needs_confirming(m)) {
-        strbuf_adds(out, "When all rows of --routes are right:  ");
+        strbuf_adds(out, "When all rows of monitor routes are right:  ");
         add_invocation(m, out);
         strbuf_adds(out, " --confirm\n");
     }

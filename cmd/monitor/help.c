@@ -9,6 +9,7 @@
 #include "config/value.h"
 
 #define QUESTION_COLUMN 22
+#define ACT             "act" /* an option of the screen, which has no name to ask help for */
 
 static void add_head(const struct question *q, struct strbuf *out)
 {
@@ -35,17 +36,27 @@ static bool is_own_option(const struct question *q, const struct arg *arg)
            !question_is_common_option(arg->name);
 }
 
-/* ---- the three kinds of help ---- */
+static const char *help_of_act(const struct arg *args)
+{
+    while (strcmp(args->name, ACT) != 0)
+        args++;
+    return args->help;
+}
+
+/* ---- the kinds of help ---- */
 
 /* It must fit on a screen of 24 rows. */
-static void add_overview(const struct arg_program *program, struct strbuf *out)
+static void add_overview(const struct arg_program *program, const struct arg *args,
+                         struct strbuf *out)
 {
     LOCAL_STRBUF more = {0};
 
     usage_add_synopsis(program, out);
     strbuf_adds(out,
                 "Shows where your orders are. Without a question, it shows a live screen.\n\n");
-    strbuf_adds(&more, "`monitor help NAME` has examples and options for each question, and for");
+    strbuf_adds(&more,
+                "`monitor help NAME` has examples and options for each question, and for --" ACT
+                ",");
     EACH_QUESTION (q) {
         if (q->name)
             add_question(q, out);
@@ -56,6 +67,7 @@ static void add_overview(const struct arg_program *program, struct strbuf *out)
     strbuf_adds(&more, " `monitor --help all` lists all options and settings.");
     usage_add_brief("  ID", "Search for this order, customer or name.", QUESTION_COLUMN, out);
     usage_add_brief("  -c FILE", "Read these settings, such as trace.yaml.", QUESTION_COLUMN, out);
+    usage_add_brief("  --" ACT, help_of_act(args), QUESTION_COLUMN, out);
     add_question(question_of_option("listen"), out);
     usage_add_brief("  --json", "Print JSON.", QUESTION_COLUMN, out);
     strbuf_addc(out, '\n');
@@ -85,6 +97,17 @@ static void add_details(const struct arg_program *program, const struct question
     selection_args_add_help(q->filters, out);
     strbuf_adds(out,
                 "\n`monitor --help all` says more about each option, and lists the common ones.\n");
+}
+
+static void add_acting(const struct arg_program *program, const struct question *screen,
+                       const struct arg *args, struct strbuf *out)
+{
+    strbuf_addf(out, "Usage: %s --" ACT " [options] [ID] [JOURNAL]\n\n", program->name);
+    help_add_text(help_of_act(args), 0, out);
+    usage_add_examples(program->name, screen->examples, QUESTION_EXAMPLES, out);
+    strbuf_adds(out, "\nFilters:\n");
+    selection_args_add_help(screen->filters, out);
+    strbuf_adds(out, "\nOn the screen, ? lists the keys.\n");
 }
 
 /* The manual pages and the completions are made from this. */
@@ -117,8 +140,11 @@ static void add_all(const struct arg_program *program, const struct arg *args, s
 static const struct question *find_topic(const char *word)
 {
     const struct question *q = question_named(strcasecmp(word, "ID") == 0 ? "order" : word);
+    const char *option = word + strspn(word, "-");
 
-    return q ? q : question_of_option(word + strspn(word, "-"));
+    if (strcmp(option, ACT) == 0)
+        return &questions[0];
+    return q ? q : question_of_option(option);
 }
 
 static int refuse_topic(const char *word, struct err *e)
@@ -131,6 +157,7 @@ static int refuse_topic(const char *word, struct err *e)
         if (name)
             suggest_consider(&s, name, strlen(name));
     }
+    suggest_consider(&s, ACT, strlen(ACT));
     suggest_refuse(&s, "unknown question", "", e);
     return err_wrap(e, "help %s", value_quote(word).text);
 }
@@ -172,9 +199,11 @@ int help_answer(const struct arg_program *program, const struct arg *args, struc
         if (!q && is_topic && w != help)
             return refuse_topic(word, e);
     }
-    if (q)
-        add_details(program, q, args, out);
+    if (!q)
+        add_overview(program, args, out);
+    else if (q == &questions[0])
+        add_acting(program, q, args, out);
     else
-        add_overview(program, out);
+        add_details(program, q, args, out);
     return 0;
 }

@@ -19,13 +19,14 @@ int check_screen(const struct options *o, struct err *e)
 
 int check_causes(const struct options *o, struct err *e)
 {
-    return options_has(o, "refused") ? 0 : err_set(e, ERR_USAGE, "--by-cause needs --refused");
+    return options_has(o, "refused") ? 0
+                                     : err_set(e, ERR_USAGE, "--by-cause needs monitor refused");
 }
 
 int check_report(const struct options *o, struct err *e)
 {
     if (o->size && o->json)
-        return err_set(e, ERR_USAGE, "--size needs --once, and no --json");
+        return err_set(e, ERR_USAGE, "--size needs monitor report, and no --json");
     if (o->ascii && !o->size)
         fputs("monitor: --ascii has no effect on a report without --size\n", stderr);
     return 0;

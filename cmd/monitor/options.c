@@ -40,7 +40,7 @@ static void add_details(struct arg_table *t, struct options *o)
         arg_group("Shape the answer"),
         arg_flag(0, "json", &o->json,
                  "Print JSON. By itself, this option prints one report as a JSON object."),
-        arg_flag(0, "csv", &o->csv, "Print CSV for a spreadsheet. This applies to --sql."),
+        arg_flag(0, "csv", &o->csv, "Print CSV for a spreadsheet. This applies to `sql`."),
         arg_text(0, "since", "DURATION", &o->since,
                  "Ignore lines that are older, such as `15m` or `2h`. Other examples are `90s` and "
                  "`1d12h`. The time counts back from the start of the monitor, and also applies to "
@@ -48,13 +48,13 @@ static void add_details(struct arg_table *t, struct options *o)
                  "An older refusal is left out even if a trace has read it just now, but an older "
                  "record that waits for a service is not."),
         arg_text(0, "fail-on", "LEVEL", &o->fail_on,
-                 "With --check: fail from `warn` or from `crit` on. With `warn`, the default, all "
+                 "With `check`: fail from `warn` or from `crit` on. With `warn`, the default, all "
                  "verdicts except OK give a nonzero exit status. With `crit`, only CRIT does."),
         arg_text(0, "output", "FILE", &o->output,
-                 "With --metrics: replace FILE instead of printing. FILE is replaced atomically, "
+                 "With `metrics`: replace FILE instead of printing. FILE is replaced atomically, "
                  "and gets the classic text format of Prometheus, which node_exporter reads."),
         arg_int(0, "watch", "SECONDS", 1, 86400, &o->watch_seconds,
-                "Repeat --once, --json or --metrics at this interval."),
+                "Repeat `report`, `metrics` or --json this often."),
         arg_flag(0, "force", &o->force, "With --ending: even if most orders go on from there."),
 
         arg_rare_group("Journals"),
@@ -83,7 +83,7 @@ static void add_details(struct arg_table *t, struct options *o)
                  "Ask the terminal to draw each update of the screen in one piece. Use this option "
                  "if the screen flickers."),
         arg_text(0, "size", "WxH", &o->size,
-                 "With --once: print the screen as text, W columns wide and H rows high."),
+                 "With `report`: print the screen as text, W columns wide and H rows high."),
         arg_int(0, "frames", "N", 1, 1000000, &o->frames, "Exit after N updates of the screen."),
 
         arg_rare_group("Limits of the verdict"),
@@ -168,22 +168,33 @@ static void take_values(struct options *o)
 
 /* ---- options that the question does not take ---- */
 
+/* A question that has a name is called by it, as in the help. */
+static void add_taker(const struct question *q, const char *separator, struct strbuf *takers)
+{
+    if (takers->len > 0)
+        strbuf_adds(takers, separator);
+    if (q->name)
+        strbuf_addf(takers, "monitor %s", q->name);
+    else
+        strbuf_addf(takers, "--%s", q->option);
+}
+
 int options_refuse(const char *option, struct err *e)
 {
     LOCAL_STRBUF takers = {0};
-    const char *last = NULL;
+    const struct question *last = NULL;
 
     EACH_QUESTION (q) {
         if (!q->option || q->route.by || !question_takes(q, option))
             continue;
         if (last)
-            strbuf_addf(&takers, "%s--%s", takers.len > 0 ? ", " : "", last);
-        last = q->option;
+            add_taker(last, ", ", &takers);
+        last = q;
     }
     if (!last)
         return err_set(e, ERR_USAGE, "--%s is only for the screen in a terminal", option);
-    return err_set(e, ERR_USAGE, "--%s needs %s%s--%s", option, strbuf_text(&takers),
-                   takers.len > 0 ? " or " : "", last);
+    add_taker(last, " or ", &takers);
+    return err_set(e, ERR_USAGE, "--%s needs %s", option, takers.data);
 }
 
 static bool is_harmless(const struct options *o, const char *option)

@@ -17,6 +17,9 @@
 
 const struct question questions[] = {
     {
+        .examples = {{"--act", "Work through the refused orders."},
+                     {"--act 1007", "Begin with one order."},
+                     {"--act --overdue", "Begin with the overdue orders."}},
         .options = JUDGING ", color, ascii, sync, frames, act",
         .filters = FOR_ORDERS | FOR_REFUSALS,
         .check = check_screen,
@@ -92,7 +95,7 @@ const struct question questions[] = {
     },
     {
         .option = "by-cause",
-        .help = "With --refused: group the open refusals by cause. Each cause has the commands "
+        .help = "With `refused`: group the open refusals by cause. Each cause has the commands "
                 "that send its orders again or dismiss them.",
         .examples = {{"refused --by-cause", "See why orders were refused."}},
         .options = READING ", refused",

@@ -117,9 +117,10 @@ static int check_names(const struct monitor *m, const struct request *r, bool ma
     for (size_t i = 0; i < sizeof(services) / sizeof(*services); i++) {
         ARRAY_EACH (name, &r->selection.values[services[i]]) {
             if ((a->is_traced || services[i] == SELECT_WAITS_FOR) && !is_known_service(m, *name))
-                strbuf_addf(&out->remarks,
-                            "monitor: --%s %s: no service has this name; --services lists them\n",
-                            selection_option_name(services[i]), *name);
+                strbuf_addf(
+                    &out->remarks,
+                    "monitor: --%s %s: no service has this name; monitor services lists them\n",
+                    selection_option_name(services[i]), *name);
         }
     }
     ARRAY_EACH (name, &r->selection.values[SELECT_STATUS]) {

@@ -73,6 +73,15 @@ static int check_options(const struct options *o, const struct config *cfg, stru
                         ACTION_NOTE_MAX, e);
 }
 
+static const struct arg_mode redrive = {
+    .option = "redrive",
+    .summary = "Sends dead letters to their topics again. Run it on the tracker's machine and with "
+               "its settings. `monitor refused --by-cause` prints the command for each cause.",
+    .examples = {{"--redrive --dry-run", "Show which dead letters would be sent."},
+                 {"--redrive --order A-7", "Send one refused order again."},
+                 {"--redrive --after 2h", "Send those of the last two hours."}},
+};
+
 static const struct arg_program producer = {
     .name = "producer",
     .summary = "Sends orders to a Kafka topic. By default, the producer generates "
@@ -83,11 +92,20 @@ static const struct arg_program producer = {
                  {"--input orders.jsonl", "Send the orders in a file."},
                  {"--redrive --dry-run", "Show which dead letters would be sent."},
                  {"--redrive --order A-7", "Send one refused order again."}},
+    .mode = &redrive,
 };
 
-static struct arg_table brokers_table(void)
+/* Both helps begin with these. */
+static struct arg_table shared_table(struct options *o)
 {
-    const struct arg args[] = {arg_group("Reach Kafka"), arg_brokers()};
+    const struct arg args[] = {
+        arg_group("With or without --redrive"),
+        arg_brokers(),
+        arg_int(0, "timeout-ms", "N", 0, 86400000, &o->timeout_ms,
+                "Wait at most N milliseconds for Kafka. This applies to --init and --redrive. The "
+                "default is kafka.connect_timeout_ms."),
+        arg_flag('q', "quiet", &o->quiet, "Print no progress and no summary."),
+    };
     struct arg_table table = {0};
 
     arg_table_add(&table, args, sizeof(args) / sizeof(*args));
@@ -95,7 +113,7 @@ static struct arg_table brokers_table(void)
 }
 
 /* These come after the options of the selection. */
-static void add_rare_args(struct options *o, struct arg_table *table)
+static void add_last_args(struct options *o, struct arg_table *table)
 {
     const struct arg args[] = {
         arg_flag(0, "all-groups", &o->all_groups,
@@ -108,7 +126,7 @@ static void add_rare_args(struct options *o, struct arg_table *table)
         arg_int(0, "max-replays", "N", 1, 1000000, &o->max_replays,
                 "Skip an order that N earlier redrives have sent. The default is 3."),
 
-        arg_rare_group("Send what a redrive has left out, with --redrive"),
+        arg_group_of(ARG_WITH_MODE, "Send what a redrive has left out, with --redrive"),
         arg_flag(0, "as-is", &o->as_is,
                  "Also send what the journal contradicts. That includes dead letters of another "
                  "format, order or status, if the refused record itself is not available. Nothing "
@@ -117,7 +135,7 @@ static void add_rare_args(struct options *o, struct arg_table *table)
                  "Also send what a run with --to has sent. That needs the journal, and repairs a "
                  "run to the wrong topic."),
 
-        arg_rare_group("Send for another person, with --redrive"),
+        arg_group_of(ARG_WITH_MODE, "Send for another person, with --redrive"),
         arg_wary("by", "NAME", &o->by,
                  "Record NAME instead of your user name. If the sends cannot be recorded, nothing "
                  "is sent."),
@@ -131,7 +149,7 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
                                    struct err *e)
 {
     const struct arg args[] = {
-        arg_group("Send orders"),
+        arg_group_of(ARG_WITHOUT_MODE, "Send orders"),
         arg_int('n', "count", "N", 0, INT64_MAX, &o->count,
                 "Send N orders, then exit. With 0, the default, the producer sends until you stop "
                 "it or until --input ends."),
@@ -151,15 +169,11 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
          .setting = "producer.invalid_rate"},
         arg_flag(0, "init", &o->init,
                  "Create the missing topics, then exit. The producer first waits for Kafka."),
-        arg_int(0, "timeout-ms", "N", 0, 86400000, &o->timeout_ms,
-                "Wait at most N milliseconds for Kafka. This applies to --init and --redrive. The "
-                "default is kafka.connect_timeout_ms."),
-        arg_flag('q', "quiet", &o->quiet, "Print no progress and no summary."),
-
-        arg_group("Send dead letters again, with --redrive"),
         arg_flag(0, "redrive", &o->redrive,
                  "Send dead letters to their topics again, then exit. The dead letters also stay "
                  "in the dead letter topic."),
+
+        arg_group_of(ARG_WITH_MODE, "Send dead letters again, with --redrive"),
         arg_flag(0, "dry-run", &o->dry_run, "Show what would be sent, but change nothing."),
         arg_wary("note", "TEXT", &o->note,
                  "Record TEXT as your reason. The history of each order shows it. If the sends "
@@ -178,15 +192,15 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
          "FILE may be a pattern. Can be repeated.",
          "monitor.events_file", .list = &o->events},
 
-        arg_group("Choose the dead letters, with --redrive"),
+        arg_group_of(ARG_WITH_MODE, "Choose the dead letters, with --redrive"),
     };
     struct arg_program program = producer;
-    struct arg_table table = brokers_table();
+    struct arg_table table = shared_table(o);
     enum args_result result;
 
     arg_table_add(&table, args, sizeof(args) / sizeof(*args));
     selection_args_add(&o->selecting, FOR_ACTIONS, &table);
-    add_rare_args(o, &table);
+    add_last_args(o, &table);
     program.args = table.args;
     program.arg_count = table.count;
     result = args_load(&program, argc, argv, kafka_library_version(), cfg, e);

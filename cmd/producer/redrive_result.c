@@ -288,7 +288,7 @@ static void report_unmatched(const struct result *result)
     others.values[SELECT_REASON].count = 0; /* a script may try each reason in turn */
     if (!r->outlook.has_met_any && text.len == 0 && selection_first_option(&others))
         strbuf_adds(&text, "producer: no dead letter matches, or all were sent again already; "
-                           "monitor --refused --by-cause lists the causes\n");
+                           "monitor refused --by-cause lists the causes\n");
     if (!r->outlook.has_met_any && text.len > 0)
         strbuf_addf(&text, "producer: searched %s%s%s; -c FILE selects other settings\n",
                     strbuf_text(&result->searched),

@@ -151,7 +151,7 @@ static void add_routes(const struct discovery *d, struct story *s, struct catalo
     if (table.rows.count > 0) {
         strbuf_addc(out, '\n');
         route_report_table(&table, out);
-        strbuf_adds(out, "\nThese endings are guesses. Once the trace runs, monitor --routes shows "
+        strbuf_adds(out, "\nThese endings are guesses. Once the trace runs, monitor routes shows "
                          "how to correct them.\n");
     }
     route_table_release(&table);

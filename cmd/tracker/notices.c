@@ -37,10 +37,10 @@ void notice_refused(const struct config *cfg, const int64_t outcomes[RECORD_OUTC
     if (files_log_is_stderr(cfg) || cfg->processor.kind == PROCESSOR_WATCH)
         return;
     if (letters > 0)
-        fprintf(stderr, "tracker: %" PRId64 " %s in %s; monitor --refused says why\n", letters,
+        fprintf(stderr, "tracker: %" PRId64 " %s in %s; monitor refused says why\n", letters,
                 ONE_OR_MANY(letters, "order became a dead letter", "orders became dead letters"),
                 cfg->dlq.topic);
     if (dropped > 0)
-        fprintf(stderr, "tracker: %" PRId64 " %s dropped; monitor --refused says why\n", dropped,
+        fprintf(stderr, "tracker: %" PRId64 " %s dropped; monitor refused says why\n", dropped,
                 ONE_OR_MANY(dropped, "order was", "orders were"));
 }

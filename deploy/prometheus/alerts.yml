@@ -149,7 +149,7 @@ groups:
           severity: ticket
         annotations:
           summary: "Rule {{ $labels.rule }} on {{ $labels.instance }} is CRIT"
-          description: "`monitor --check` and /health say why."
+          description: "`monitor check` and /health say why."
           runbook: "/usr/share/doc/order-monitor/alarms.md#{{ $labels.rule }}"
 
       - alert: OrderTrackerJournalUnreadable
@@ -159,7 +159,7 @@ groups:
           severity: ticket
         annotations:
           summary: "The monitor on {{ $labels.instance }} cannot read a journal or log"
-          description: "`monitor --check` and /health name the file."
+          description: "`monitor check` and /health name the file."
           runbook: "/usr/share/doc/order-monitor/alarms.md#reader"
 
       - alert: OrderIncident
@@ -182,7 +182,7 @@ groups:
           severity: page
         annotations:
           summary: "The service {{ $labels.service }} is stuck, and {{ $value | humanize }} orders wait for it"
-          description: "It has not committed for much longer than it usually takes. `monitor --services` says whether it has members."
+          description: "It has not committed for much longer than it usually takes. `monitor services` says whether it has members."
           runbook: "/usr/share/doc/order-monitor/alarms.md#services"
 
       - alert: OrderServiceBehind
@@ -217,7 +217,7 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ with $labels.service }}{{ . }}{{ else }}A service{{ end }} has refused {{ $value | humanize }} more records in 15 minutes"
-          description: "`monitor --refused` lists them with their causes."
+          description: "`monitor refused` lists them with their causes."
           runbook: "/usr/share/doc/order-monitor/alarms.md#dlq"
 
       - alert: OrderServiceMissesRecords

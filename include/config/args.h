@@ -46,6 +46,9 @@ struct arg_words {
     size_t count, capacity;
 };
 
+/* Which short help has the options of a group, in a program with a mode. --help all has all. */
+enum arg_scope { ARG_ALWAYS, ARG_WITHOUT_MODE, ARG_WITH_MODE };
+
 struct arg {
     const char *name; /* long name without dashes */
     char letter;      /* short name, or 0 */
@@ -56,7 +59,8 @@ struct arg {
     const char *help;
     const char *setting;
     int64_t min, max;
-    bool is_wary; /* a next word that is an option is no value, as in --note --dry-run */
+    enum arg_scope scope; /* of a group */
+    bool is_wary;         /* a next word that is an option is no value, as in --note --dry-run */
     /* Where the value goes. A program that collects `words` may leave these NULL. */
     bool *flag;
     const char **text;
@@ -84,8 +88,9 @@ struct arg {
         "bootstrap-server", 'b', ARG_SETTING, "HOST:PORT",                                        \
         "Connect to these brokers. Separate several with commas. This option sets kafka.broker.", \
         .setting = "kafka.broker"})
-#define arg_group(title)      ((struct arg){.kind = ARG_GROUP, .help = (title)})
-#define arg_rare_group(title) ((struct arg){.kind = ARG_RARE_GROUP, .help = (title)})
+#define arg_group(title)        ((struct arg){.kind = ARG_GROUP, .help = (title)})
+#define arg_group_of(in, title) ((struct arg){.kind = ARG_GROUP, .help = (title), .scope = (in)})
+#define arg_rare_group(title)   ((struct arg){.kind = ARG_RARE_GROUP, .help = (title)})
 
 /* A table that is put together from parts. It begins zeroed, and the caller frees `args`. */
 struct arg_table {
@@ -102,10 +107,18 @@ struct arg_example {
     const char *purpose;
 };
 
+/* A flag that gives the program another job, and has a help of its own: producer --redrive. */
+struct arg_mode {
+    const char *option; /* without dashes */
+    const char *summary;
+    struct arg_example examples[ARG_EXAMPLES];
+};
+
 struct arg_program {
     const char *name;    /* "producer" */
     const char *summary; /* for --help; the first sentence is the title of the manual page */
     struct arg_example examples[ARG_EXAMPLES];
+    const struct arg_mode *mode; /* or NULL */
     const char *features; /* optional features of this build, for --version: "http"; or NULL */
     const struct arg *args;
     int arg_count;

@@ -11,6 +11,9 @@
 void usage_add(const struct arg_program *program, const struct arg *args, bool is_whole,
                struct strbuf *out);
 
+/* Appends the short help of `program->mode`. */
+void usage_add_mode(const struct arg_program *program, const struct arg *args, struct strbuf *out);
+
 /* ---- The parts, for a program that puts its own help together ---- */
 
 void usage_add_synopsis(const struct arg_program *program, struct strbuf *out);

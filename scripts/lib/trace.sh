@@ -10,7 +10,6 @@
 
 trace_file=''     # the settings
 traced_address='' # the Kafka of the trace that runs already
-is_new_trace=''   # this start has written the settings
 
 trace_runs() {
   running trace.pid tracker . >/dev/null
@@ -102,7 +101,6 @@ discover_flow() {
   [ "$trace" != shop ] || printf 'tracker:\n  events_file: shop.events\n  log_file: shop.log\nmonitor:\n  show_message: true\n' >>"$new"
   mv "$new" "$trace_file" || die "$trace_file cannot be written" "see the line above"
   note "see $trace_file, and correct it if a guess is wrong"
-  is_new_trace=yes
   export CONFIG_FILE=$trace_file
 }
 
@@ -137,17 +135,12 @@ tell_how_to_trace() {
   printf '          %-48s # %s\n' \
     "$monitor" "the live screen; ? lists the keys, q quits" \
     "$monitor --act" "the same, with keys that send orders again" \
-    "$monitor --services" "who holds orders up?" \
-    "$monitor --refused" "which orders were refused, and why?" \
-    "$monitor --routes" "how do orders end?" \
-    "$monitor --order $id" "where is this order?" \
+    "$monitor services" "who holds orders up?" \
+    "$monitor refused" "which orders were refused, and why?" \
+    "$monitor routes" "how do orders end?" \
+    "$monitor order $id" "where is this order?" \
     "$monitor --listen 9464" "the same in a browser"
   echo "  stop    ./stop.sh"
-  # The routes of half a history would mislead, and a long history must not hold up the start.
-  if [ "$is_new_trace" ] && grep -qs '"caught_up":true' "$log"; then
-    echo
-    timeout 30 ./bin/monitor -c "$trace_file" --routes 8>&-
-  fi
 }
 
 run_trace() {

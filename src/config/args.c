@@ -415,6 +415,22 @@ static int set_all(const struct command_line *cl, struct config *cfg, struct err
 
 /* ---- --help, --version, --print-config ---- */
 
+/* The mode may come before or after --help, and after it also without its dashes. */
+static bool wants_help_of_mode(const struct command_line *cl)
+{
+    const struct arg_mode *mode = cl->program->mode;
+
+    if (!mode || !cl->wants_help || cl->wants_all_help)
+        return false;
+    for (int i = 1; i < cl->argc; i++) {
+        size_t dashes = strspn(cl->argv[i], "-");
+
+        if ((dashes > 0 || i == cl->next) && strcmp(cl->argv[i] + dashes, mode->option) == 0)
+            return true;
+    }
+    return false;
+}
+
 static void warn_of_variables(const char *program)
 {
     struct key_variable meant;
@@ -435,6 +451,10 @@ static int prepare(struct command_line *cl, const char *library_version, struct 
 {
     const char *features = cl->program->features;
 
+    if (wants_help_of_mode(cl)) {
+        usage_add_mode(cl->program, cl->args, answer);
+        return 0;
+    }
     if (cl->wants_help) {
         usage_add(cl->program, cl->args, cl->wants_all_help, answer);
         return 0;

@@ -60,6 +60,23 @@ static const struct arg *add_group(const struct arg *arg, bool is_whole, struct 
     return arg;
 }
 
+/* Appends the short help of the groups, except those of one scope. */
+static void add_groups_but(enum arg_scope other, const struct arg *arg, struct strbuf *out)
+{
+    while (arg->name) {
+        if (arg->group && arg->group->scope == other)
+            arg++;
+        else
+            arg = add_group(arg, false, out);
+    }
+}
+
+static void add_footer(const struct arg_program *program, struct strbuf *out)
+{
+    strbuf_addf(out, "`%s --help all` says more about each option, and lists the settings.\n",
+                program->name);
+}
+
 void usage_add_examples(const char *program, const struct arg_example *examples, size_t max,
                         struct strbuf *out)
 {
@@ -106,13 +123,17 @@ void usage_add(const struct arg_program *program, const struct arg *args, bool i
     usage_add_examples(program->name, program->examples, ARG_EXAMPLES, out);
     if (program->more_help)
         strbuf_adds(out, program->more_help);
-    for (const struct arg *arg = args; arg->name;)
-        arg = add_group(arg, is_whole, out);
     if (!is_whole) {
-        strbuf_addf(out, "\n`%s --help all` says more about each option, and lists the settings.\n",
-                    program->name);
+        add_groups_but(ARG_WITH_MODE, args, out);
+        strbuf_addc(out, '\n');
+        if (program->mode)
+            strbuf_addf(out, "`%s --%s --help` has the options of --%s.\n", program->name,
+                        program->mode->option, program->mode->option);
+        add_footer(program, out);
         return;
     }
+    for (const struct arg *arg = args; arg->name;)
+        arg = add_group(arg, true, out);
     add_settings(out);
     strbuf_addf(out,
                 "\nExit status%s:\n"
@@ -120,4 +141,16 @@ void usage_add(const struct arg_program *program, const struct arg *args, bool i
                 "  1  The program failed while it was running.\n"
                 "  2  An option or a setting is wrong.\n",
                 program->exit_scope ? program->exit_scope : "");
+}
+
+void usage_add_mode(const struct arg_program *program, const struct arg *args, struct strbuf *out)
+{
+    const struct arg_mode *mode = program->mode;
+
+    strbuf_addf(out, "Usage: %s --%s [options]\n\n", program->name, mode->option);
+    help_add_text(mode->summary, 0, out);
+    usage_add_examples(program->name, mode->examples, ARG_EXAMPLES, out);
+    add_groups_but(ARG_WITHOUT_MODE, args, out);
+    strbuf_addc(out, '\n');
+    add_footer(program, out);
 }

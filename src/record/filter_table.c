@@ -313,7 +313,7 @@ const struct filter filter_table[SELECT_KEYS] = {
                       FOR_REFUSALS | FOR_ACTIONS, .read = read_cause, .fits = contains_cause},
     [SELECT_EXACT_CAUSE] = {"exact-cause", "cause", "TEXT",
                             "Select those whose whole cause is TEXT. The commands that `monitor "
-                            "--refused --by-cause` prints have this option.",
+                            "refused --by-cause` prints have this option.",
                             FOR_REFUSALS | FOR_ACTIONS, .fits = has_cause},
     [SELECT_SHAPE] = {"like", "like", "TEXT",
                       "Select the similar causes that are shown as TEXT. The grouping is a guess, "

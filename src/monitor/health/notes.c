@@ -185,7 +185,7 @@ static bool find_open_refusals(const struct figures *f, struct note *note)
 
     if (s->open == 0 || f->is_part || f->health.findings[HEALTH_DLQ].level >= LEVEL_WARN)
         return false;
-    return say(note, "%s refusal%s %s; monitor --refused --by-cause lists them",
+    return say(note, "%s refusal%s %s; monitor refused --by-cause lists them",
                format_count(s->open).text, PLURAL_S(s->open),
                !s->is_complete ? "may be open, as far as the journal is read"
                                : ONE_OR_MANY(s->open, "is open", "are open"));
@@ -342,7 +342,7 @@ static bool find_overdue_orders(const struct figures *f, struct note *note)
     const struct order_summary *orders = f->order_summary;
 
     return orders && orders->overdue > 0 && !*orders->rules.overdue_after && !*orders->lacks &&
-           say(note, "%s order%s overdue by an estimate; see monitor --overdue",
+           say(note, "%s order%s overdue by an estimate; see monitor overdue",
                format_count(orders->overdue).text, ONE_OR_MANY(orders->overdue, " is", "s are"));
 }
 
@@ -428,8 +428,7 @@ static bool find_assumed(const struct figures *f, struct note *note)
     bool is_recent = assumed->count > 0 && f->now_ms - assumed->last_ms < PERIOD_GAP_MS;
 
     return open > 0 && !f->is_part &&
-           say(note,
-               "%s order%s unconfirmed: the success was only assumed%s; see monitor --refused",
+           say(note, "%s order%s unconfirmed: the success was only assumed%s; see monitor refused",
                format_count(open).text, ONE_OR_MANY(open, " is", "s are"),
                is_recent ? ", also in the last 15 minutes" : "");
 }

@@ -149,7 +149,7 @@ static void add_findings(struct line *l, const struct health *h, bool says_why_u
 static void add_pointers(struct line *l, const struct figures *f)
 {
     if (l->is_shortened)
-        strbuf_adds(&l->text, ". More: monitor --once");
+        strbuf_adds(&l->text, ". More: monitor report");
     if (f->health.level == LEVEL_OK)
         return;
     strbuf_adds(&l->text, ". See ");

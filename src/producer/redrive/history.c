@@ -186,9 +186,8 @@ int history_read(struct history *h, const struct selection *selection, struct er
     if (h->missing.kind != ERR_NONE) /* a state file without its journal proves nothing */
         trace_names_release(&h->clusters);
     if (!history_is_whole(h))
-        strbuf_adds(
-            &h->problem,
-            "a file of the journal cannot be read or is missing; monitor --refused names it");
+        strbuf_adds(&h->problem,
+                    "a file of the journal cannot be read or is missing; monitor refused names it");
     else if (h->missing.kind != ERR_NONE)
         strbuf_addf(&h->problem, "%s; --events names the journal", h->missing.text);
     else

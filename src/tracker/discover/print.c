@@ -681,7 +681,7 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
     add_setting(yaml, 0, "monitor.incidents", "warn");
     strbuf_adds(yaml,
                 "trace:\n"
-                "  endings: guessed  # check them with monitor --routes\n"
+                "  endings: guessed  # check them with monitor routes\n"
                 "  tolerate_skew: true  # with \"follows\", this allows for clocks that differ\n"
                 "  topics:\n");
     ARRAY_EACH (t, &d->ranked)

@@ -355,10 +355,27 @@ END
     [ "$(wc -l <<<"$output")" -le 80 ]
     [ "$(wc -L <<<"$output")" -le 80 ]
     [ "$(grep -c "^  $program\b" <<<"$output")" -eq 5 ]
+    [ "$program" != producer ] || output+=$("$ROOT/bin/producer" --redrive --help)
     while read -r option; do
       grep -qwe "$option" <<<"$output" || fail "$program --help: no $option"
     done < <("$ROOT/bin/$program" --help all | sed -n '/^Settings /q; s/^ \{2,6\}\(-., \)\{0,1\}\(--[a-z-]*\).*/\2/p')
   done
+}
+
+@test "the options of a redrive have a help of their own" {
+  local words
+  "$ROOT/bin/producer" --redrive --help >redrive.txt
+  [ "$(wc -L <redrive.txt)" -le 80 ]
+  grep -e '--as-is  ' redrive.txt
+  grep -e --bootstrap-server redrive.txt
+  run -1 grep -e --seed redrive.txt
+  for words in '--help --redrive' '--help redrive' '--redrive --order 7 -h'; do
+    # shellcheck disable=SC2086 # several words
+    "$ROOT/bin/producer" $words | diff redrive.txt -
+  done
+  run_program producer --input redrive --help
+  [[ $output == *--seed*'producer --redrive --help'* && $output != *--skip-outdated* ]] || fail "$output"
+  "$ROOT/bin/producer" --redrive --help all | grep -e --seed
 }
 
 @test "version names the program and librdkafka" {

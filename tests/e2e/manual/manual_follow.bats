@@ -65,7 +65,7 @@ has_caught_up() { # start.sh waits only 15 s for that
   prints './start.sh --trace --kafka HOST:PORT' '4 topics with orders, 3 services.*see trace.yaml'
   before '*trace.yaml services' 'wait_for has_caught_up trace.log'
   prints '* order ORDER_ID' 'shipping.*has no postcode'
-  prints './start.sh --trace --kafka HOST:PORT' 'may still be reading|stop.sh.*orders +ending.*--ending ORDER'
+  prints './start.sh --trace --kafka HOST:PORT' 'orders +ending.*trace.yaml refused .*trace.yaml routes .*stop.sh'
   prints '* routes' 'done .* created > .*delivered'
   prints '* --ending *' 'failed: .delivered.*changed (its|their) ending'
   prints '* --preflight' 'ok +topic shop.orders: can be read.*ok +groups: '

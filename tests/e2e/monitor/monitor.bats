@@ -114,7 +114,7 @@ screen_shows() { # TEXT
 
 @test "wrong usage is one clear line and exit 2" {
   run -2 --separate-stderr "$monitor" --size 80x24
-  [ "$stderr" = "monitor: --size needs --once" ]
+  [ "$stderr" = "monitor: --size needs monitor report" ]
   run -2 --separate-stderr "$monitor" --once --size 80
   [[ $stderr == "monitor: --size 80: expected WIDTHxHEIGHT"* ]]
   for size in +80x24 " 80x24" 80x-24 80x024x 0x5; do

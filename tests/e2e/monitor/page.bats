@@ -235,7 +235,7 @@ END
   mv tracker.events tracker.events.1
   event 1 SO-2 paid
   run -0 "$ROOT/bin/monitor" --check
-  [[ $output == OK*"1 order is unconfirmed: the success was only assumed; see monitor --refused"* ]]
+  [[ $output == OK*"1 order is unconfirmed: the success was only assumed; see monitor refused"* ]]
   sed 's/,"assumed":"status 409"//' tracker.events.1 >tracker.events.2
   run -0 "$ROOT/bin/monitor" --check
   [[ $output != *unconfirmed* ]]

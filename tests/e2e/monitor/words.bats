@@ -144,10 +144,10 @@ END
     run -2 monitor $options
     [ "$output" = "monitor: $message" ] || fail "$options: $output"
   done <<'END'
---csv needs --sql|refused --csv
---watch needs --once or --metrics|--orders --watch 1
---cause needs --refused, --dismiss or --reopen|services --cause stock
---by-cause needs --refused|--by-cause
+--csv needs monitor sql|refused --csv
+--watch needs monitor report or monitor metrics|--orders --watch 1
+--cause needs monitor refused, --dismiss or --reopen|services --cause stock
+--by-cause needs monitor refused|--by-cause
 --force needs --ending|--confirm --force
 --act opens the screen, so it takes an ID or filters, but no question|--act refused
 "muller": a search takes no --status; filter with --order, --customer or --field|--act muller --status paid
@@ -171,6 +171,9 @@ END
   for words in "refused --help" "--refused -h" "--help refused" "help --refused"; do
     same "$words" "help refused"
   done
+  monitor --help | grep -e '^  --act  '
+  monitor help act | grep -F 'asks for a confirmation'
+  same "--act --help" "help act"
   run -2 monitor help refusd
   [ "$output" = 'monitor: help "refusd": unknown question (did you mean refused?)' ]
   rm config.yaml
@@ -182,7 +185,7 @@ END
   [ "$(wc -l <examples.txt)" -gt 25 ]
   while read -r example; do
     example=${example/-c trace.yaml/}
-    [[ $example != *--listen* && $example != *--test-message* ]] || continue
+    [[ $example != *--listen* && $example != *--test-message* && $example != *--act* ]] || continue
     run env MONITOR_FIELDS=Country=country bash -c "${example/ --watch [0-9]*/}"
     [ "$status" -ne 2 ] || [[ $output == CRIT* || $output == *settings* ]] || fail "$example: $output"
   done <examples.txt

@@ -99,8 +99,9 @@ services_are() {
   says "2 topics with orders, 1 service, 0 dead letter topics"
   says "created > paid"
   says "These endings are guesses."
+  [ "$(grep -cE 'orders +ending' <<<"$output")" -eq 1 ] || fail "$output"
   says "Done: paid"
-  says "./bin/monitor -c trace.yaml --services"
+  says "./bin/monitor -c trace.yaml services"
   cd "$checkout"
   wait_for services_are trace.yaml "web-billing 4 0"
   [ "$(stat -c %a trace.yaml)" = 600 ]

@@ -109,7 +109,7 @@ static const char *add_wish(struct store *s, struct route_samples *out,
     for (; db_next(&rows); count++)
         sample = add_sample(s, out, db_int(&rows), 0);
     if (!sample)
-        return "No order has this id. Take one of the examples that --routes shows.";
+        return "No order has this id. Take one of the examples that monitor routes shows.";
     if (count > 1)
         return "Several orders have this id. Take another example.";
     if (sample->wanted == ENDING_CLOSED)

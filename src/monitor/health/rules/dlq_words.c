@@ -48,9 +48,9 @@ static void advise(const struct figures *f, const struct inbox_cause *c, struct 
     } else if (is_format_wrong) {
         strbuf_adds(out, DETECT);
     } else if (f->inbox->cause_count > 1) {
-        strbuf_adds(out, "monitor --refused --by-cause lists them");
+        strbuf_adds(out, "monitor refused --by-cause lists them");
     } else {
-        strbuf_adds(out, "monitor --refused lists them");
+        strbuf_adds(out, "monitor refused lists them");
     }
 }
 
@@ -135,7 +135,7 @@ void dlq_word(const struct figures *f, const struct problem *p, struct problem_w
     case DLQ_NOT_IN_STORE_YET:
         strbuf_adds(&w->what, "Orders have been refused");
         w->chat.remedy = "";
-        strbuf_adds(&w->remedy, "monitor --refused lists them");
+        strbuf_adds(&w->remedy, "monitor refused lists them");
         break;
     case DLQ_ALL_PROCESSED:
     case DLQ_ALL_DEALT_WITH:

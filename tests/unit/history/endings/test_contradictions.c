@@ -19,7 +19,7 @@ TEST(orders_that_go_on_after_a_final_status_get_a_hint)
     RECORD("payments", "other", "CANCELLED");
     assert_lacks(shop_check(), "--routes");
     all_orders("shipments", "SHIPPED");
-    assert_has(shop_check(), "correct its ending with monitor --routes; "
+    assert_has(shop_check(), "correct its ending with monitor routes; "
                              "if it does, write \"sets_status: false\" for the topic shipments");
     SHOP_TOPICS({.name = "orders"}, {.name = "payments", .has_final = true}, {.name = "shipments"});
     assert_lacks(shop_check(), "--routes");

@@ -63,9 +63,8 @@ TEST(a_new_word_for_success_finishes_no_order_but_a_new_cancellation_does)
     confirm();
     PAY(3, "COMPLETED");
     assert_int_equal(count_of(ENDING_OPEN), 3);
-    assert_string_equal(changed(),
-                        "The status \"COMPLETED\" is new on pay, and finishes no order "
-                        "yet; check it with monitor --routes, then run monitor --confirm");
+    assert_string_equal(changed(), "The status \"COMPLETED\" is new on pay, and finishes no order "
+                                   "yet; check it with monitor routes, then run monitor --confirm");
     PAY(2, "CANCELLED");
     assert_int_equal(count_of(ENDING_FAILED), 2);
     assert_has(changed(), "\"CANCELLED\" is new on pay (and 1 more);");

@@ -841,7 +841,7 @@ TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
     assert_string_equal(
         f.health.findings[HEALTH_DLQ].text,
         "1 order has been refused since 17:03: no answer in 2000 ms; 5 more refusals "
-        "are open with other causes; monitor --refused --by-cause lists them");
+        "are open with other causes; monitor refused --by-cause lists them");
     feed(d, message(0, 6, NOW - 1000));
     f = take(d);
     assert_int_equal(f.health.findings[HEALTH_DLQ].level, LEVEL_WARN);
@@ -891,7 +891,7 @@ TEST(an_old_refusal_is_a_note_and_with_the_setting_an_alarm)
     f = take(*state);
     assert_int_equal(f.health.findings[HEALTH_DLQ].level, LEVEL_OK);
     assert_string_equal(notes_find(&f.health.notes, NOTE_OPEN_REFUSALS)->text,
-                        "1 refusal is open; monitor --refused --by-cause lists them");
+                        "1 refusal is open; monitor refused --by-cause lists them");
     for (int hours = 1; hours <= 3; hours += 2) {
         settings.refused_warn_ms = hours * 3600000;
         figures_take(&f, *state, &settings, NOW);
@@ -926,7 +926,7 @@ TEST(dead_letters_whose_topic_was_deleted_cannot_be_sent_again)
              "{}");
     assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
                         "1 order was refused at 17:02: your software says: no stock; monitor "
-                        "--refused lists them");
+                        "refused lists them");
 }
 
 TEST(after_a_change_of_format_the_dead_letters_of_a_deleted_topic_are_lost_too)
