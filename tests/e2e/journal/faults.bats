@@ -299,6 +299,23 @@ is_logged_times() { # COUNT EVENT
   [ "$(cat "$files/tracker.events.1")" = line ]
 }
 
+@test "logrotate deletes a torn end with the journal file of its time, by the example file and by the package's" {
+  local kept=(tracker.events.torn-later other.events.torn-early tracker.events.actions) file
+  echo line >"$files/tracker.events"
+  echo line | gzip >"$files/tracker.events.30.gz"
+  touch -d '31 days ago' "$files/tracker.events.30.gz"
+  (cd "$files" && touch -d '32 days ago' tracker.events.torn-early tracker.events.1.torn-early "${kept[@]}")
+  touch -d '30 days ago' "$files/tracker.events.torn-later"
+  rotate
+  [ ! -e "$files/tracker.events.torn-early" ]
+  [ ! -e "$files/tracker.events.1.torn-early" ]
+  for file in "${kept[@]}"; do
+    [ -e "$files/$file" ]
+  done
+  diff <(sed -n '/^ *preremove/,/endscript/p' "$CONF") \
+    <(sed -n '/^ *preremove/,/endscript/p' "$ROOT/deploy/debian/order-tracker.logrotate")
+}
+
 @test "logrotate with the example file, under load and with a crash in between: nothing lost, doubled or torn" {
   produce 4000 5 3>&- &
   producer=$!
