@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Builds the programs and starts them in the background. By default, it starts a demonstration: a Kafka with
 # its topics, the tracker, and a producer of sample orders. It installs missing Debian packages with apt-get,
-# which needs root or sudo. ./stop.sh stops everything that start.sh has started.
+# which needs root or sudo. ./stop.sh stops everything that start.sh has started. Unless you have a settings
+# file or variables for the tracker, one attempt in ten fails on purpose, so that you see retries.
 #
 #   ./start.sh [--kafka auto|docker|java|embedded|HOST:PORT] [--no-producer] [--force] [--no-install]
 #   ./start.sh --trace [--kafka HOST:PORT] [KAFKA_TOPIC=NAME]
@@ -269,6 +270,13 @@ build_programs() {
   make_here build || die "the build failed" "fix the errors above, then run ./start.sh again"
 }
 
+# is_plain_demonstration: the orders are made up, and the user has chosen at most the Kafka of the tracker.
+is_plain_demonstration() {
+  [ -z "$no_producer" ] || return 1
+  [ -z "${CONFIG_FILE-}" ] && [ ! -e config.yaml ] || return 1
+  [ -z "$(names_from_variables | only_of_tracker)" ]
+}
+
 start_tracker() {
   local seconds=15
   step "5/6  Start the tracker"
@@ -277,10 +285,15 @@ start_tracker() {
   running tracker.pid tracker . >/dev/null || check_needs
   log_begin=$(size_of "$log")
   [ "$log" != .kafka/run/tracker.out ] || log_begin=0
+  if is_plain_demonstration; then
+    # The verdict must stay OK. With ten attempts no order fails for good, and with short delays none is late.
+    local -x SIMULATE_TRANSIENT_RATE=0.1 RETRY_MAX_ATTEMPTS=10 RETRY_MAX_DELAY_MS=200
+  fi
   if ! start_program tracker bin/tracker --quiet; then
     ! settings_have_changed || not_applied=yes
     return 0
   fi
+  ! is_plain_demonstration || note "one attempt in ten fails on purpose, and is retried"
   remember_settings
   [ "$watch" ] || remember_variables
   # At these log levels the tracker does not log its start, so start.sh only checks that it does not exit.
@@ -316,6 +329,12 @@ start_producer() {
   note "no order was processed in 30 s; see $log"
 }
 
+# With this seed, the order has no items, with or without producer.life_cycle.
+tell_how_to_refuse() {
+  echo "  try     ./bin/producer -b $address -n 1 --invalid-rate 1 --seed 112    # makes a dead letter"
+  echo "          ./bin/monitor --dismiss --cause 'items is missing'    # deals with it"
+}
+
 tell_how_to_watch() {
   local events files='' page=''
   events=$(setting tracker.events_file)
@@ -333,6 +352,7 @@ tell_how_to_watch() {
   printf '          tail -f %q | jq%s\n' "$log" "$(have_command jq || echo '     # apt-get install jq')"
   [ "$rung" = given ] || [ "${address##*:}" = 9092 ] ||
     echo "  by hand export KAFKA_BROKER=$address   # it is not on the usual port"
+  ! is_plain_demonstration || tell_how_to_refuse
   echo "  stop    ./stop.sh"
 }
 

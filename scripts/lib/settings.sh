@@ -50,10 +50,15 @@ names_from_variables() {
 
 # ---- the settings of the tracker that runs
 
-# comparable_settings: without those of the other programs, and without kafka.broker, since the running programs keep
-# their Kafka whatever that setting says. Secrets are masked, so a changed password goes unnoticed.
+# only_of_tracker: of lines that begin with the name of a setting, drops those of the other programs. Also drops
+# kafka.broker, since the running programs keep their Kafka whatever that setting says.
+only_of_tracker() {
+  grep -Ev $'^(kafka\\.broker(\t|$)|monitor\\.|producer\\.)'
+}
+
+# comparable_settings: secrets are masked, so a changed password goes unnoticed.
 comparable_settings() {
-  cut -f 1,5 .kafka/run/settings | grep -Ev $'^(kafka\\.broker\t|monitor\\.|producer\\.)'
+  cut -f 1,5 .kafka/run/settings | only_of_tracker
 }
 
 remember_settings() {

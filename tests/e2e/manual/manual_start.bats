@@ -42,6 +42,8 @@ has_status() { # STATUS
   endless 'tail -f *'
   prints 'tail -f tracker.events *' '"outcome":'
   prints 'tail -f tracker.log *' '"event": '
+  before '* --dismiss *' 'wait_for grep -q dead_lettered tracker.events'
+  prints '* --dismiss *' 'dismissed 1|1 .*dismissed'
   follow README.md
   blocks python "$ROOT/README.md" | grep -v '^```' >handler.py
   [ "$(echo '{"id":"a","order":{}}' | python3 handler.py)" = '{"id": "a", "result": "ok"}' ]

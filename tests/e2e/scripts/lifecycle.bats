@@ -25,11 +25,13 @@ each_order_once() {
   done
   says "./bin/monitor"
   says "./stop.sh"
+  says_not --dismiss # the variables of be_patient are settings of the user, so nothing fails on purpose
   flow_runs
   stop
   succeeded
   nothing_is_left
   jq -e . "$checkout/tracker.log" >/dev/null
+  run -1 grep record.retried "$checkout/tracker.log"
   each_order_once
   before=$(orders)
 
@@ -41,6 +43,28 @@ each_order_once() {
   nothing_is_left
   each_order_once
   [ "$(jq -s 'map(.kafka_offset) | max' "$checkout/tracker.events")" -eq $(($(orders) - 1)) ]
+}
+
+has_logged_order() { # EVENT
+  jq -se --arg event "$1" 'any(.event == $event and .level == "WARN" and .metadata.order_id)' tracker.log >/dev/null
+}
+
+@test "the demonstration retries and stays OK, and its last lines make and dismiss a dead letter" {
+  local commands
+  cd "$checkout"
+  unset PROCESSOR_TIMEOUT_MS PROCESSOR_CONNECT_TIMEOUT_MS # they would be settings of the user
+  PRODUCER_INTERVAL_MS=5 start --kafka embedded
+  succeeded
+  mapfile -t commands < <(sed -n 's/^  try  *//p; /--dismiss/p' <<<"$output")
+  wait_for has_logged_order record.retried
+  wait_for more_orders_than 200
+  run -1 grep dead_lettered tracker.events
+  ./bin/monitor check --warn-latency 60000 --crit-latency 60000 --warn-silence 600
+  eval "${commands[0]}"
+  wait_for has_logged_order record.dead_lettered
+  wait_for grep -q dead_lettered tracker.events
+  eval "${commands[1]}"
+  [ "$(line_count tracker.events.dismissed)" -eq 1 ]
 }
 
 @test "a given Kafka is used, every order on it is recorded once, and it stays up" {
