@@ -479,8 +479,6 @@ int live_run(struct monitor *m, struct err *e)
     }
     m->has_screen = true;
     m->ui.can_act = desk != NULL;
-    if (desk)
-        term_mark_pastes();
     name_trace(m);
     browse_filters(m);
     status = monitor_begin_notify(m, e) < 0 ? -1 : run_loop(m, desk);

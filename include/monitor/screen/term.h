@@ -28,11 +28,9 @@ void term_redraw(void);
 #define TERM_RESIZE (-2) /* the window has a new size */
 
 /* Returns the next key: a character, an enum ui_key, TERM_RESIZE, 0 for a key without meaning, or
- * TERM_NO_KEY if none was pressed. Does not wait. */
+ * TERM_NO_KEY if none was pressed. Waits only for the rest of a key. Pasted text is between
+ * UI_KEY_PASTE_BEGIN and UI_KEY_PASTE_END if the terminal can mark it. */
 int term_key(void);
-
-/* Asks the terminal to mark pasted text with UI_KEY_PASTE_BEGIN and UI_KEY_PASTE_END. */
-void term_mark_pastes(void);
 
 /* Makes the mouse wheel act as the arrow keys up and down, or gives it back to the terminal. */
 void term_mouse(bool on);

@@ -2,6 +2,7 @@
 
 #define NCURSES_WIDECHAR 1
 #include <curses.h>
+#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +14,7 @@
 #include "base/base64.h"
 #include "base/strbuf.h"
 #include "base/terminal.h"
+#include "monitor/screen/escape.h"
 #include "monitor/screen/ui.h"
 
 /* Declared here because <term.h> defines `lines`, `columns` and many other words as macros. */
@@ -24,11 +26,13 @@ int setupterm(const char *name, int fd, int *status);
  * today's terminals understand the control sequences of xterm. */
 #define USUAL_TERM "xterm-256color"
 
-#define KEY_PASTE_BEGIN (KEY_MAX + 1000) /* beyond those that curses makes for terminfo */
-#define KEY_PASTE_END   (KEY_MAX + 1001)
+#define MARK_PASTES   "\033[?2004h"
+#define UNMARK_PASTES "\033[?2004l"
+
+#define SEQUENCE_MS 200 /* for the rest of a key that a slow connection has split */
 
 static bool has_color;
-static bool marks_pastes;
+static struct sigaction suspension; /* what curses does for Ctrl+Z */
 
 /* For the crash handler. */
 static volatile sig_atomic_t is_guarded; /* the terminal must be restored */
@@ -64,19 +68,10 @@ static const struct {
     int curses;
     int key;
 } keys[] = {
-    {KEY_UP, UI_KEY_UP},
-    {KEY_DOWN, UI_KEY_DOWN},
-    {KEY_PPAGE, UI_KEY_PAGE_UP},
-    {KEY_NPAGE, UI_KEY_PAGE_DOWN},
-    {KEY_HOME, UI_KEY_HOME},
-    {KEY_END, UI_KEY_END},
-    {KEY_BTAB, UI_KEY_BACK_TAB},
-    {KEY_BACKSPACE, UI_KEY_BACKSPACE},
-    {KEY_ENTER, UI_KEY_ENTER},
-    {'\r', UI_KEY_ENTER},
-    {KEY_RESIZE, TERM_RESIZE},
-    {KEY_PASTE_BEGIN, UI_KEY_PASTE_BEGIN},
-    {KEY_PASTE_END, UI_KEY_PASTE_END},
+    {KEY_UP, UI_KEY_UP},           {KEY_DOWN, UI_KEY_DOWN},           {KEY_PPAGE, UI_KEY_PAGE_UP},
+    {KEY_NPAGE, UI_KEY_PAGE_DOWN}, {KEY_HOME, UI_KEY_HOME},           {KEY_END, UI_KEY_END},
+    {KEY_BTAB, UI_KEY_BACK_TAB},   {KEY_BACKSPACE, UI_KEY_BACKSPACE}, {KEY_ENTER, UI_KEY_ENTER},
+    {'\r', UI_KEY_ENTER},          {KEY_RESIZE, TERM_RESIZE},
 };
 
 /* curses prefers COLUMNS and LINES to the real size of the terminal, and would keep to them after a
@@ -104,7 +99,14 @@ static const char *choose_name(const char *name)
     return setupterm(USUAL_TERM, STDOUT_FILENO, &status) == OK ? USUAL_TERM : NULL;
 }
 
-/* ---- a crash ---- */
+/* ---- a crash, and Ctrl+Z ---- */
+
+static void send_from_handler(const char *text)
+{
+    if (write(STDOUT_FILENO, text, strlen(text)) < 0) {
+        /* the terminal is gone: nothing to restore */
+    }
+}
 
 /* Restores the terminal with async-signal-safe calls only. The bytes switch synchronized updates,
  * marked pastes and the mouse off, reset the attributes, leave the alternate screen and show the
@@ -116,12 +118,43 @@ static void on_crash(int signo)
 
     if (is_guarded) {
         is_guarded = 0;
-        if (write(STDOUT_FILENO, restore, sizeof(restore) - 1) < 0) {
-            /* the terminal is gone: nothing to restore */
-        }
+        send_from_handler(restore);
         tcsetattr(STDIN_FILENO, TCSANOW, &saved);
     }
     raise(signo); /* SA_RESETHAND restored the default action, which ends the program */
+}
+
+/* The handler of curses gives the terminal to the shell, and returns after `fg`. It knows nothing of
+ * marked pastes, which a shell either does not understand or switches off. */
+static void on_suspend(int signo)
+{
+    int saved_errno = errno;
+
+    send_from_handler(UNMARK_PASTES);
+    suspension.sa_handler(signo);
+    if (is_guarded)
+        send_from_handler(MARK_PASTES);
+    errno = saved_errno;
+}
+
+static void wrap_suspension(void)
+{
+    struct sigaction wrapped;
+
+    sigaction(SIGTSTP, NULL, &suspension);
+    if (suspension.sa_handler == SIG_IGN || suspension.sa_handler == SIG_DFL)
+        return;
+    wrapped = suspension;
+    wrapped.sa_handler = on_suspend;
+    sigaction(SIGTSTP, &wrapped, NULL);
+}
+
+/* ---- the screen ---- */
+
+static void send(const char *text)
+{
+    fputs(text, terminal_raw_output());
+    fflush(terminal_raw_output());
 }
 
 /* Switches to the full screen, with curses' defaults. Returns 0, or -1 with `e`. */
@@ -171,27 +204,14 @@ int term_open(bool color, struct err *e)
         use_default_colors();
     for (int i = 0; has_color && i < STYLE_COUNT; i++)
         init_pair((short)(i + 1), looks[i].color, -1);
+    wrap_suspension();
+    send(MARK_PASTES);
     return 0;
-}
-
-static void send(const char *text)
-{
-    fputs(text, terminal_raw_output());
-    fflush(terminal_raw_output());
-}
-
-void term_mark_pastes(void)
-{
-    define_key("\033[200~", KEY_PASTE_BEGIN);
-    define_key("\033[201~", KEY_PASTE_END);
-    send("\033[?2004h");
-    marks_pastes = true;
 }
 
 void term_close(void)
 {
-    if (marks_pastes)
-        send("\033[?2004l");
+    send(UNMARK_PASTES);
     endwin();
     is_guarded = 0;
 }
@@ -232,10 +252,34 @@ void term_redraw(void)
     clear();
 }
 
+static int next_byte(void *self, bool is_expected)
+{
+    int byte;
+
+    (void)self;
+    timeout(is_expected ? SEQUENCE_MS : 0);
+    byte = getch();
+    timeout(0);
+    if (byte == KEY_RESIZE) { /* it is no part of a key */
+        ungetch(byte);
+        return ESCAPE_NO_BYTE;
+    }
+    return byte == ERR ? ESCAPE_NO_BYTE : byte;
+}
+
+static void put_back(void *self, int byte)
+{
+    (void)self;
+    ungetch(byte);
+}
+
 int term_key(void)
 {
+    static const struct escape_input input = {next_byte, put_back, NULL};
     int key = getch();
 
+    if (key == UI_KEY_ESCAPE)
+        return escape_read(&input);
     if (key == ERR)
         return TERM_NO_KEY;
     if (key == KEY_MOUSE) {

@@ -535,6 +535,10 @@ without_rights() {
   [ "$(tmux -L "$terminal" display -p '#{alternate_on}#{cursor_flag}')" = 01 ]
   keys fg Enter
   wait_for screen_shows "following"
+  keys M-q l # Alt+q is not q
+  wait_for screen_shows "[Log]"
+  tmux -L "$terminal" set-buffer quinn \; paste-buffer -p
+  wait_for screen_shows "pasted text is never taken for keys"
   keys q
   wait_for screen_shows "prompt> fg"
 }
