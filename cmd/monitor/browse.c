@@ -162,7 +162,7 @@ void browse_filters(struct monitor *m)
         ui_open(&m->ui, worklist_new(kind, options.data + 1, filters));
 }
 
-void browse_search(struct monitor *m)
+static void search_from_tables(struct monitor *m)
 {
     struct ui *ui = &m->ui;
     bool has_rows =
@@ -180,4 +180,16 @@ void browse_search(struct monitor *m)
     if (!has_rows)
         *ui->filter = '\0'; /* Escape would lead to an empty list */
     ui_open(ui, w);
+}
+
+void browse_search(struct monitor *m)
+{
+    struct worklist *refusals = m->ui.work;
+
+    if (!refusals) {
+        search_from_tables(m);
+        return;
+    }
+    ui_open(&m->ui, worklist_new(WORKLIST_SEARCH, refusals->filter, NULL));
+    worklist_narrow(refusals, ""); /* Escape would lead to an empty list */
 }

@@ -108,6 +108,9 @@ static inline bool refusal_is_outdated(const struct refusal *r)
     return refusal_is_open(r) && r->outdated_ms != 0;
 }
 
+/* True if it was sent again, has failed again, and nothing has happened since. */
+bool refusal_is_refused_again(const struct refusal *r);
+
 /* Who has refused it and why, as lists show that. Both may be "". */
 static inline const char *refusal_refuser(const struct refusal *r)
 {

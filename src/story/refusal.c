@@ -98,6 +98,17 @@ struct selectable refusal_selectable(const struct refusal *r, char letter[DISMIS
                                .refused_ms = r->refused_ms};
 }
 
+/* A tracker that reads a record a second time refuses it at the same place, and nobody has sent
+ * it. */
+bool refusal_is_refused_again(const struct refusal *r)
+{
+    char latest[DISMISSAL_PLACE_SIZE];
+
+    if (r->state != REFUSAL_REFUSED || r->first_ms >= r->refused_ms)
+        return false;
+    return r->refused_by || !record_place_text(latest, r->record) || strcmp(latest, r->place) != 0;
+}
+
 bool refusal_is_selected(const struct refusal *r, const struct selection *s)
 {
     char letter[DISMISSAL_PLACE_SIZE];

@@ -67,7 +67,7 @@ enum ui_action {
     UI_STRAY_PASTE, /* say that the pasted text has no place to go */
 };
 
-#define UI_FILTER_MAX 64
+#define UI_FILTER_MAX WORKLIST_FILTER_MAX
 
 /* The position in a list. While a list of lines is paused or has a cursor, it shows a copy of the
  * rows, to which no new ones come. */
@@ -103,7 +103,7 @@ struct ui {
     int row_count;               /* of the table */
     ARRAY(struct ui_row_name) shown; /* its rows in the last picture */
     struct worklist *work;           /* the open list, which covers the others; or NULL */
-    bool is_typing;                  /* the user is entering the filter */
+    bool is_typing;                  /* the user is entering the filter, or that of `work` */
     char filter[UI_FILTER_MAX];
     bool shows_detail;
     bool shows_story;      /* the detail is the story of an order */

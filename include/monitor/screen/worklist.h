@@ -5,12 +5,15 @@
 
 #include "history/search/search.h"
 #include "monitor/health/figures.h"
+#include "text/format.h"
 
 /* A list that a key has opened, and that covers the screen until Escape. It asks the store what the
  * page asks: a selection and a sort. It owns the rows of the last answer, so a key is always about
  * the row that is on the screen. Pure. */
 
 enum worklist_kind { WORKLIST_ORDERS, WORKLIST_REFUSALS, WORKLIST_SEARCH, WORKLIST_INCIDENTS };
+
+#define WORKLIST_FILTER_MAX 64
 
 struct worklist {
     struct worklist *parent; /* to which Escape leads; NULL: to the tables */
@@ -21,6 +24,12 @@ struct worklist {
     int sort_step; /* how often the sort was changed */
 
     struct order_list orders; /* or refusals */
+
+    /* Only a list of refusals has a filter. `orders` then has the rows with that text. */
+    char filter[WORKLIST_FILTER_MAX];
+    ARRAY(struct list_row) unfiltered; /* all rows, whose texts belong to `orders` */
+    bool was_narrowed;                 /* so a mark may be in any row, however long the list is */
+
     struct incidents incidents;
     struct strbuf remarks; /* lines, such as what the orders have in common */
     int cursor;
@@ -62,13 +71,21 @@ void worklist_move(struct worklist *w, int step);
 void worklist_sort(struct worklist *w);
 const char *worklist_sort_name(const struct worklist *w);
 
-/* Only open refusals can be marked. A mark follows its row, and ends when the refusal is closed or
- * fails again. worklist_mark changes the cursor's row, and moves on. worklist_mark_all marks all
- * that the list has now, or none if some are marked. */
+/* Shows only the refusals with this text in their id, state, event, service, record or error. With
+ * "", it shows all again. */
+void worklist_narrow(struct worklist *w, const char *text);
+
+/* The state of a refusal as its row says it, such as "refused again, outdated". */
+struct text_buffer worklist_state(const struct refusal *r);
+
+/* Only open refusals can be marked. A mark follows its row, also while the filter hides that, and
+ * ends when the refusal is closed or fails again. worklist_mark changes the cursor's row, and moves
+ * on. worklist_mark_all marks all that the list shows now, or none of them if some are marked. */
 void worklist_mark(struct worklist *w);
 void worklist_mark_all(struct worklist *w);
 void worklist_unmark(struct worklist *w);
 bool worklist_is_marked(const struct worklist *w, const struct list_row *row);
+size_t worklist_count_hidden_marks(const struct worklist *w);
 
 /* Adds the keys of the marked refusals to a set, or without marks that of the cursor's row. */
 void worklist_add_chosen(const struct worklist *w, struct hash_table *keys);

@@ -17,17 +17,6 @@ static const char *state_of(const struct refusal *r)
     return refusal_state_name(refusal_is_processed(r) ? REFUSAL_PROCESSED : r->state);
 }
 
-/* A tracker that reads a record a second time refuses it at the same place, and nobody has sent
- * it. */
-static bool is_refused_again(const struct refusal *r)
-{
-    char latest[DISMISSAL_PLACE_SIZE];
-
-    if (r->state != REFUSAL_REFUSED || r->first_ms >= r->refused_ms)
-        return false;
-    return r->refused_by || !record_place_text(latest, r->record) || strcmp(latest, r->place) != 0;
-}
-
 /* ---- JSON ---- */
 
 void list_report_put_refusal(struct json_writer *w, const char *key, const struct refusal *r)
@@ -43,7 +32,7 @@ void list_report_put_refusal(struct json_writer *w, const char *key, const struc
     json_string(w, "exact_state", refusal_state_name(r->state));
     json_bool(w, "is_open", refusal_is_open(r));
     json_bool(w, "is_outdated", refusal_is_outdated(r));
-    json_bool(w, "is_refused_again", is_refused_again(r));
+    json_bool(w, "is_refused_again", refusal_is_refused_again(r));
     json_string(w, "key", refusal_key(r, name));
     json_text(w, "record", r->place);
     json_text(w, "status", r->status);

@@ -80,7 +80,7 @@ static void describe_refusal(const struct view *v, const struct refusal *r, stru
     add_line(out, "record: ", r->place);
     if (*refusal_refuser(r))
         add_line(out, "service: ", refusal_refuser(r));
-    add_line(out, "state: ", refusal_state_name(r->state));
+    add_line(out, "state: ", worklist_state(r).text);
     add_time(v, out, "refused", r->refused_ms);
     add_line(out, "error: ", r->whole_error ? r->whole_error : refusal_error(r));
     if (record_place_text(place, r->dead_letter))

@@ -84,7 +84,8 @@ static const struct {
     {"Enter", "Open", ON_ROWS, "the orders of this row, the story of this order, or the details"},
     {"d", "Details", DETAILS, "the details of a cause, with its commands, or of a service"},
     {"o", "Sort", SORTS, "sort the orders, the refusals or the partitions in another way"},
-    {"/", "Search", ON_WORKLIST, NULL},
+    {"/", "Search", ON_WORKLIST,
+     "in a list of refusals: show only rows with this text; marks stay"},
     {"x", "Refused", REFUSALS, NULL},
     {"h", "This order", ON_LISTS | ON_DETAIL, "the story of this row's order"},
     {"i", "Incidents", INCIDENT, NULL},
@@ -208,7 +209,7 @@ static unsigned situation_of(const struct view *v)
 
     if (ui->dialog.step != DIALOG_CLOSED)
         return in_dialog(&ui->dialog);
-    if (ui->is_typing && ui->panel == PANEL_LOGS)
+    if (ui->is_typing && (ui->work ? worklist_count(ui->work) > 0 : ui->panel == PANEL_LOGS))
         return ON_FILTER | ONLY_FILTER;
     if (ui->is_typing)
         return ON_FILTER | FILTER_SEARCHES;

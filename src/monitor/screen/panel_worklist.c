@@ -14,7 +14,8 @@
 #include "text/money.h"
 #include "text/plural.h"
 
-#define ROWS_MIN 13 /* that the remarks leave to the rows and their titles */
+#define ROWS_MIN     13 /* that the remarks leave to the rows and their titles */
+#define FILTER_SHOWN 14 /* columns, so that the marks have room in the frame */
 
 static void add_total(struct table *t, const struct list_row *row)
 {
@@ -44,7 +45,8 @@ static void add_order(struct table *t, const struct figures *f, const struct lis
     add_total(t, row);
     table_add(t, STYLE_TEXT, "%s", row->customer);
     if (row->refusal)
-        table_add(t, STYLE_ERROR, "REFUSED");
+        table_add(t, STYLE_ERROR, "REFUSED%s",
+                  refusal_is_refused_again(row->refusal) ? " again" : "");
     else
         table_add(t, STYLE_WARN, "%s", row->is_overdue ? "overdue" : "");
     table_add(t, STYLE_NOTE, "%s", row->note ? "note" : "");
@@ -64,8 +66,8 @@ static void add_refusal(struct table *t, const struct view *v, const struct list
     else
         table_skip(t, 1);
     table_add(t, STYLE_TEXT, "%s", *row->id ? row->id : r->place);
-    table_add(t, r->state == REFUSAL_REFUSED ? STYLE_ERROR : STYLE_NOTE, "%s%s",
-              refusal_state_name(r->state), refusal_is_outdated(r) ? ", outdated" : "");
+    table_add(t, r->state == REFUSAL_REFUSED ? STYLE_ERROR : STYLE_NOTE, "%s",
+              worklist_state(r).text);
     table_add(t, STYLE_NOTE, "%s", row->note ? "note" : "");
     table_add(t, STYLE_DIM, "%s ago", format_age(figures_age(f->now_ms, r->refused_ms)).text);
     table_add(t, STYLE_CHART, "%s", label);
@@ -143,12 +145,32 @@ static void put_rows(struct screen *s, const struct view *v, struct rect r)
     table_release(&t);
 }
 
+/* As in "/SO-12  3 of 30 refusals, 2 marked (1 hidden)". */
+static void add_narrowed_note(const struct ui *ui, struct strbuf *out)
+{
+    const struct worklist *w = ui->work;
+    size_t all = *w->filter ? w->unfiltered.count : w->orders.count;
+    size_t hidden = worklist_count_hidden_marks(w);
+
+    strbuf_addf(out, "/%s%s  %s of %s refusal%s", panel_name(w->filter, FILTER_SHOWN).text,
+                ui->is_typing ? "_" : "", format_count((int64_t)w->orders.count).text,
+                format_count((int64_t)all).text, PLURAL_S(all));
+    if (w->mark_count > 0)
+        strbuf_addf(out, ", %s marked", format_count((int64_t)w->mark_count).text);
+    if (hidden > 0)
+        strbuf_addf(out, " (%s hidden)", format_count((int64_t)hidden).text);
+}
+
 /* As in "3 orders, 12.50 EUR, oldest first". */
 static void add_note(const struct view *v, struct strbuf *out)
 {
     const struct worklist *w = v->ui->work;
     const struct order_summary *all = v->figures->order_summary;
 
+    if (*w->filter || v->ui->is_typing) {
+        add_narrowed_note(v->ui, out);
+        return;
+    }
     if (w->kind == WORKLIST_INCIDENTS || w->orders.count == 0)
         return;
     if (w->mark_count > 0)
@@ -174,7 +196,8 @@ static struct rect put_frame(struct screen *s, const struct view *v, struct rect
     struct cell c;
 
     add_note(v, &note);
-    for (int room = MAX(r.width - (int)note.len - 22, 12); subject[len] && room > 0;) {
+    for (int room = MAX(r.width - (int)note.len - 22, *v->ui->work->filter ? 0 : 12);
+         subject[len] && room > 0;) {
         len += text_next(subject + len, strlen(subject + len), s->ascii, &c);
         room -= c.width;
     }
@@ -201,7 +224,10 @@ void panel_worklist(struct screen *s, const struct view *v, struct rect r)
         return;
     worklist_describe(w, v->figures, &remarks);
     if (worklist_count(w) == 0) {
-        if (remarks.len == 0)
+        if (*w->filter)
+            strbuf_addf(&remarks, "no refusal with \"%s\"%s   Esc shows all", w->filter,
+                        v->ui->is_typing ? "   Enter searches all orders" : "");
+        else if (remarks.len == 0)
             strbuf_addf(&remarks, "no %s is in this list now",
                         w->kind == WORKLIST_REFUSALS ? "refusal" : "order");
         panel_text(s, r, remarks.data, 0, NULL);

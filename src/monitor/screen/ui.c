@@ -211,6 +211,8 @@ static void escape(struct ui *ui)
 {
     if (ui->notice_until_ms)
         ui->notice_until_ms = 0;
+    else if (ui->work && *ui->work->filter)
+        worklist_narrow(ui->work, "");
     else if (ui->work)
         ui->work = worklist_close(ui->work);
     else if (ui->filter[0] || ui->only_failures)
@@ -221,21 +223,41 @@ static void escape(struct ui *ui)
         follow(ui);
 }
 
+static void edit(char filter[UI_FILTER_MAX], int key)
+{
+    size_t len = strlen(filter);
+
+    if (key == UI_KEY_BACKSPACE || key == '\b') {
+        while (len && ((unsigned char)filter[--len] & 0xc0) == 0x80)
+            ;
+        filter[len] = '\0';
+    } else if (key == UI_KEY_ESCAPE || key == UI_KEY_CLEAR_LINE) {
+        filter[0] = '\0';
+    } else if (key >= ' ' && key < 256 && len + 1 < UI_FILTER_MAX) {
+        filter[len] = (char)key;
+        filter[len + 1] = '\0';
+    }
+}
+
 static void type(struct ui *ui, int key)
 {
-    size_t len = strlen(ui->filter);
+    char filter[UI_FILTER_MAX];
 
     ui->is_typing = key != UI_KEY_ENTER && key != UI_KEY_ESCAPE;
-    if (key == UI_KEY_BACKSPACE || key == '\b') {
-        while (len && ((unsigned char)ui->filter[--len] & 0xc0) == 0x80)
-            ;
-        ui->filter[len] = '\0';
-    } else if (key == UI_KEY_ESCAPE || key == UI_KEY_CLEAR_LINE) {
-        ui->filter[0] = '\0';
-    } else if (key >= ' ' && key < 256 && len + 1 < sizeof(ui->filter)) {
-        ui->filter[len] = (char)key;
-        ui->filter[len + 1] = '\0';
+    if (!ui->work) {
+        edit(ui->filter, key);
+        return;
     }
+    memcpy(filter, ui->work->filter, sizeof(filter));
+    edit(filter, key);
+    worklist_narrow(ui->work, filter);
+}
+
+static bool wants_search(const struct ui *ui)
+{
+    if (ui->work)
+        return *ui->work->filter && worklist_count(ui->work) == 0;
+    return *ui->filter && ui->panel != PANEL_LOGS;
 }
 
 static int step_of(int key, int page)
@@ -377,6 +399,23 @@ static void begin_filter(struct ui *ui)
         ui->lists[i].cursor = MIN(ui->lists[i].cursor, 0);
 }
 
+/* A list of refusals stays, since it may have marks. The other lists that keys have opened may be
+ * too long to be narrowed, so they give way to a search. */
+static void begin_typing(struct ui *ui, const struct flow_summary *d)
+{
+    while (ui->work && ui->work->kind != WORKLIST_REFUSALS)
+        ui->work = worklist_close(ui->work);
+    ui->is_typing = true;
+    if (ui->work) {
+        worklist_narrow(ui->work, "");
+        return;
+    }
+    if (ui->panel > PANEL_REFUSED)
+        choose_panel(ui, d, PANEL_EVENTS); /* these tables have no filter */
+    ui->filter[0] = '\0';
+    begin_filter(ui);
+}
+
 static void press_in_lists(struct ui *ui, const struct flow_summary *d, int key, int page)
 {
     const char *list = key > 0 && key < 128 ? strchr(list_keys, key) : NULL;
@@ -403,12 +442,7 @@ static void press_in_lists(struct ui *ui, const struct flow_summary *d, int key,
         pause_or_resume(ui, d);
         break;
     case '/':
-        close_worklists(ui);
-        if (ui->panel > PANEL_REFUSED)
-            choose_panel(ui, d, PANEL_EVENTS); /* these tables have no filter */
-        ui->is_typing = true;
-        ui->filter[0] = '\0';
-        begin_filter(ui);
+        begin_typing(ui, d);
         break;
     case 'f':
         close_worklists(ui);
@@ -509,8 +543,7 @@ enum ui_action ui_press(struct ui *ui, const struct flow_summary *d, int key, in
         return press_in_dialog(ui, key);
     if (ui->is_typing) {
         type(ui, key);
-        return key == UI_KEY_ENTER && *ui->filter && ui->panel != PANEL_LOGS ? UI_SEARCH
-                                                                             : UI_NOTHING;
+        return key == UI_KEY_ENTER && wants_search(ui) ? UI_SEARCH : UI_NOTHING;
     }
     if (ui->sheet && press_in_sheet(ui, key, page))
         return UI_NOTHING;

@@ -12,6 +12,7 @@
 #include "monitor/report/incidents_report.h"
 #include "monitor/report/miss_report.h"
 #include "monitor/report/story_report.h"
+#include "order/status/status_words.h"
 
 #define WORKLIST_NAME_SIZE ((size_t)2 * ORDER_ID_SIZE)
 
@@ -53,8 +54,7 @@ struct worklist *worklist_new(enum worklist_kind kind, const char *subject,
 
     w->kind = kind;
     w->subject = arena_strdup(&w->arena, subject);
-    w->spec = (struct list_spec){
-        .of_refusals = kind == WORKLIST_REFUSALS, .needs_sums = true, .needs_common = true};
+    w->spec = (struct list_spec){.of_refusals = kind == WORKLIST_REFUSALS, .needs_sums = true};
     w->sort_step = w->spec.of_refusals ? NEWEST_FIRST : 0;
     if (!selection)
         return w;
@@ -69,6 +69,7 @@ struct worklist *worklist_close(struct worklist *w)
     struct worklist *parent = w->parent;
 
     order_list_release(&w->orders);
+    free(w->unfiltered.items);
     incidents_release(&w->incidents);
     hash_table_release(&w->marks);
     strbuf_release(&w->remarks);
@@ -214,6 +215,7 @@ void worklist_sort(struct worklist *w)
         w->sort_step++;
     order_list_release(&w->orders);
     w->orders = (struct order_list){0};
+    w->unfiltered.count = 0;
     w->cursor = w->goal = 0;
     w->due_ms = 0;
 }
@@ -221,6 +223,66 @@ void worklist_sort(struct worklist *w)
 const char *worklist_sort_name(const struct worklist *w)
 {
     return w->kind == WORKLIST_INCIDENTS ? "" : sorts[w->sort_step].name;
+}
+
+/* ---- the filter ---- */
+
+/* A mere number is that of an order, and "@17" finds an offset. */
+static bool has_text(const struct list_row *row, const char *text)
+{
+    const struct refusal *r = row->refusal;
+    char label[STATUS_SIZE];
+
+    if (strcasestr(row->id, text) || strcasestr(refusal_error(r), text))
+        return true;
+    if (strcasestr(refusal_refuser(r), text) || strcasestr(worklist_state(r).text, text))
+        return true;
+    if ((!*row->id || strpbrk(text, "@/")) && strcasestr(r->place, text))
+        return true;
+    status_label(r->status, strlen(r->status), label);
+    return strcasestr(label, text) != NULL;
+}
+
+static void apply_filter(struct worklist *w)
+{
+    w->orders.rows.count = 0;
+    ARRAY_EACH (row, &w->unfiltered) {
+        if (!*w->filter || has_text(row, w->filter))
+            *array_add(&w->orders.rows) = *row;
+    }
+    w->orders.count = w->orders.rows.count;
+}
+
+/* Returns the place that the cursor's row has without the filter. */
+static int find_unfiltered(const struct worklist *w)
+{
+    const struct list_row *chosen = worklist_row(w);
+
+    for (size_t i = 0; chosen && i < w->unfiltered.count; i++)
+        if (w->unfiltered.items[i].refusal == chosen->refusal)
+            return (int)i;
+    return 0;
+}
+
+/* The first character fetches all rows, so that the others need not ask the store. */
+void worklist_narrow(struct worklist *w, const char *text)
+{
+    if (strcmp(w->filter, text) == 0)
+        return;
+    if (!*w->filter || !*text)
+        w->due_ms = 0;
+    w->goal = *text ? 0 : find_unfiltered(w);
+    w->cursor = 0;
+    w->was_narrowed = true;
+    snprintf(w->filter, sizeof(w->filter), "%s", text);
+    apply_filter(w);
+}
+
+struct text_buffer worklist_state(const struct refusal *r)
+{
+    return format_text("%s%s",
+                       refusal_is_refused_again(r) ? "refused again" : refusal_state_name(r->state),
+                       refusal_is_outdated(r) ? ", outdated" : "");
 }
 
 /* ---- marks ---- */
@@ -248,15 +310,30 @@ bool worklist_is_marked(const struct worklist *w, const struct list_row *row)
     return mark && *mark;
 }
 
+static void toggle_mark(struct worklist *w, const struct list_row *row)
+{
+    bool *mark = add_key(&w->marks, row);
+
+    *mark = !*mark;
+    w->mark_count = *mark ? w->mark_count + 1 : w->mark_count - 1;
+}
+
 void worklist_mark(struct worklist *w)
 {
-    if (can_mark(w, worklist_row(w))) {
-        bool *mark = add_key(&w->marks, worklist_row(w));
-
-        *mark = !*mark;
-        w->mark_count = *mark ? w->mark_count + 1 : w->mark_count - 1;
-    }
+    if (can_mark(w, worklist_row(w)))
+        toggle_mark(w, worklist_row(w));
     worklist_move(w, 1);
+}
+
+size_t worklist_count_hidden_marks(const struct worklist *w)
+{
+    size_t hidden = w->mark_count;
+
+    if (!*w->filter)
+        return 0;
+    ARRAY_EACH (row, &w->orders.rows)
+        hidden -= worklist_is_marked(w, row);
+    return hidden;
 }
 
 void worklist_unmark(struct worklist *w)
@@ -265,8 +342,22 @@ void worklist_unmark(struct worklist *w)
     w->mark_count = 0;
 }
 
+static void mark_all_shown(struct worklist *w)
+{
+    bool has_marks = worklist_count_hidden_marks(w) < w->mark_count;
+
+    ARRAY_EACH (row, &w->orders.rows) {
+        if (has_marks ? worklist_is_marked(w, row) : can_mark(w, row))
+            toggle_mark(w, row);
+    }
+}
+
 void worklist_mark_all(struct worklist *w)
 {
+    if (*w->filter) {
+        mark_all_shown(w);
+        return;
+    }
     w->marks_all = w->mark_count == 0;
     w->due_ms = 0;
     worklist_unmark(w);
@@ -274,8 +365,10 @@ void worklist_mark_all(struct worklist *w)
 
 void worklist_add_chosen(const struct worklist *w, struct hash_table *keys)
 {
-    ARRAY_EACH (row, &w->orders.rows) {
-        if (w->mark_count > 0 ? worklist_is_marked(w, row) : row == worklist_row(w))
+    if (w->mark_count == 0 && worklist_row(w))
+        add_key(keys, worklist_row(w));
+    ARRAY_EACH (row, &w->unfiltered) {
+        if (worklist_is_marked(w, row))
             add_key(keys, row);
     }
 }
@@ -284,7 +377,7 @@ static void renew_marks(struct worklist *w)
 {
     struct hash_table kept = {0};
 
-    ARRAY_EACH (row, &w->orders.rows) {
+    ARRAY_EACH (row, &w->unfiltered) {
         if (w->marks_all ? can_mark(w, row) : worklist_is_marked(w, row))
             *add_key(&kept, row) = true;
     }
@@ -296,6 +389,17 @@ static void renew_marks(struct worklist *w)
 
 /* ---- taking the rows ---- */
 
+static size_t count_wanted_rows(const struct worklist *w)
+{
+    size_t visible = (size_t)MAX(w->cursor, w->goal) + MORE_ROWS;
+
+    if (*w->filter || (w->was_narrowed && w->mark_count > 0))
+        return SIZE_MAX;
+    if (w->mark_count > 0 || w->marks_all)
+        return MAX(visible, MARKED_ROWS);
+    return visible;
+}
+
 static void take_rows(struct worklist *w, const struct answers *answers, struct list_spec spec)
 {
     char chosen[WORKLIST_NAME_SIZE];
@@ -303,11 +407,15 @@ static void take_rows(struct worklist *w, const struct answers *answers, struct 
     name_row(w, w->cursor, chosen);
     spec.sort = sorts[w->sort_step].sort;
     spec.is_descending = sorts[w->sort_step].is_descending;
-    spec.max_rows = (size_t)MAX(w->cursor, w->goal) + MORE_ROWS;
-    if (w->mark_count > 0 || w->marks_all)
-        spec.max_rows = MAX(spec.max_rows, MARKED_ROWS);
+    spec.max_rows = count_wanted_rows(w);
+    spec.needs_common = !*w->filter; /* it would also be about the hidden rows */
     order_list_release(&w->orders);
     answers->list(answers->self, &spec, &w->orders);
+    w->unfiltered.count = 0;
+    ARRAY_EACH (row, &w->orders.rows)
+        *array_add(&w->unfiltered) = *row;
+    if (*w->filter)
+        apply_filter(w);
     if (w->goal > 0)
         w->cursor = MAX(MIN(w->goal, worklist_count(w) - 1), 0);
     else

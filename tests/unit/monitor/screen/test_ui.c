@@ -427,6 +427,70 @@ TEST(marks_stay_on_their_refusals_while_the_list_changes)
     assert_int_equal(ui.work->mark_count, 5);
 }
 
+/* As the loop does it: after each key, the list is taken again if it asks for that. */
+static void type_in_list(const char *keys)
+{
+    for (; *keys; keys++) {
+        ui_press(&ui, flow, (unsigned char)*keys, PAGE);
+        if (ui.work->due_ms == 0)
+            keep_row();
+        ui.work->due_ms = 1;
+    }
+}
+
+static size_t count_chosen(void)
+{
+    struct hash_table keys = {0};
+    size_t count;
+
+    worklist_add_chosen(ui.work, &keys);
+    count = keys.count;
+    hash_table_release(&keys);
+    return count;
+}
+
+TEST(a_slash_narrows_a_list_of_refusals_and_keeps_its_marks)
+{
+    ui.can_act = true;
+    feed(1, 5000); /* more refusals than the list fetches at first */
+    press("x\n");
+    type_in_list("/D-4990\n");
+    assert_int_equal(worklist_count(ui.work), 1);
+    type_in_list(" /id-109\n");
+    assert_string_equal(worklist_row(ui.work)->id, "id-1090");
+    assert_int_equal(worklist_count_hidden_marks(ui.work), 1);
+    assert_int_equal(count_chosen(), 1);
+    type_in_list("/id-109\177\n*");
+    assert_int_equal(worklist_count(ui.work), 12); /* id-10, id-100, and id-1000 to id-1090 */
+    assert_int_equal(count_chosen(), 13);
+    type_in_list("*\033");
+    assert_int_equal(ui.work->orders.count, 500);
+    assert_int_equal(strncmp(worklist_row(ui.work)->id, "id-10", 5), 0);
+    assert_int_equal(count_chosen(), 1);
+    assert_int_equal(ui.work->mark_count, 1);
+    press("\033");
+    assert_null(ui.work);
+}
+
+TEST(a_text_that_no_refusal_has_is_searched_in_all_orders)
+{
+    feed(1, 30);
+    press("x\n");
+    type_in_list("/broken");
+    assert_int_equal(ui_press(&ui, flow, UI_KEY_ENTER, PAGE), UI_NOTHING);
+    type_in_list("/id-17");
+    assert_int_equal(ui_press(&ui, flow, UI_KEY_ENTER, PAGE), UI_SEARCH);
+}
+
+TEST(a_row_says_that_it_was_refused_again)
+{
+    struct refusal r = {.place = "t/0 @1", .record = {"t", 0, 1}, .first_ms = 1, .refused_ms = 2};
+
+    assert_string_equal(worklist_state(&r).text, "refused"); /* it was only read twice */
+    r.record.offset = 9;
+    assert_string_equal(worklist_state(&r).text, "refused again");
+}
+
 static void search(const char *text)
 {
     struct search found;
