@@ -126,6 +126,7 @@ static int preview(struct operator_desk *d, enum action_kind kind, struct err *e
 {
     struct monitor *m = d->m;
     LOCAL_PLAN_PREVIEW shown = {0};
+    LOCAL_STRBUF warnings = {0};
     int rc;
 
     if (plan_catch_up(m->store, m->clock, e) < 0)
@@ -143,8 +144,8 @@ static int preview(struct operator_desk *d, enum action_kind kind, struct err *e
         rc = plan_order(&d->plan, m->store, d->order, &shown, e);
     if (rc < 0)
         return -1;
-    health_warn_if_stale(&m->figures, &shown.text);
-    dialog_show(&m->ui.dialog, kind, &shown);
+    health_warn_if_stale(&m->figures, &warnings);
+    dialog_show(&m->ui.dialog, kind, &shown, strbuf_text(&warnings));
     return 0;
 }
 

@@ -44,6 +44,7 @@ struct plan_preview {
     struct trace_names examples; /* the first orders */
     int64_t more_examples;
     struct strbuf text;      /* of a send: see preview_write */
+    struct strbuf remarks;   /* for the screen, `text` has only the topics, and this has the rest */
     struct strbuf unmatched; /* a line for each value of the selection that selects nothing */
 };
 

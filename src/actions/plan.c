@@ -23,6 +23,7 @@ void plan_preview_release(struct plan_preview *preview)
 {
     trace_names_release(&preview->examples);
     strbuf_release(&preview->text);
+    strbuf_release(&preview->remarks);
     strbuf_release(&preview->unmatched);
 }
 
@@ -129,7 +130,7 @@ static const struct refusal *prove(const struct refusal *r, struct store_failure
 
 /* Leaves only the refusals that a redrive would send, and returns how many records they are. */
 static int64_t keep_sendable(struct chosen *c, const struct plan *p, struct store *store,
-                             int64_t now_ms, struct strbuf *text)
+                             int64_t now_ms, struct plan_preview *out)
 {
     struct store_failures failures = {.store = store};
     struct preview preview;
@@ -143,7 +144,12 @@ static int64_t keep_sendable(struct chosen *c, const struct plan *p, struct stor
     preview_make(&preview, c->items, c->count, p->skips_outdated, &store_answers(store)->services);
     preview.reader = p->reader;
     preview.broker = p->broker;
-    preview_write(&preview, now_ms, text);
+    if (p->reader == PREVIEW_FOR_SCREEN) {
+        preview_write_topics(&preview, &out->text);
+        preview_write_sent_first(&preview, now_ms, &out->remarks);
+    } else {
+        preview_write(&preview, now_ms, &out->text);
+    }
     records = preview.records;
     preview_release(&preview);
 
@@ -192,7 +198,7 @@ void plan_refusals(struct plan *p, struct store *store, const struct refusal *co
         *array_add(&c) = r;
     }
     if (p->kind == ACTION_SENT)
-        out->records = keep_sendable(&c, p, store, now_ms, &out->text);
+        out->records = keep_sendable(&c, p, store, now_ms, out);
     out->refusals = (int64_t)c.count;
     name_examples(&c, out);
     ARRAY_EACH (r, &c)
@@ -272,7 +278,7 @@ static int act_on_refusals(const struct plan *p, struct store *store, struct red
     struct redrive_task task = {
         .skips_outdated = p->skips_outdated, .rate = p->rate, .request = what};
     LOCAL_CHOSEN c = {0};
-    LOCAL_STRBUF text = {0};
+    LOCAL_PLAN_PREVIEW unused = {0};
 
     if (p->kind == ACTION_SENT && child->pid)
         return err_set(e, ERR_IN_USE, "a redrive by %s is still running; wait for its end",
@@ -280,7 +286,7 @@ static int act_on_refusals(const struct plan *p, struct store *store, struct red
     if (choose(store, p->kind, (struct list_spec){.sort = SORT_SINCE}, &p->refusals, &c, e) < 0)
         return -1;
     if (p->kind == ACTION_SENT)
-        task.records = keep_sendable(&c, p, store, what->at_ms, &text);
+        task.records = keep_sendable(&c, p, store, what->at_ms, &unused);
     if (c.count == 0)
         return err_set(
             e, ERR_IN_USE,

@@ -301,8 +301,8 @@ static void write_lists(const struct preview *p, const char *would_be, struct st
     }
 }
 
-static void write_remarks(const struct preview *p, const char *would_be, int64_t now_ms,
-                          struct strbuf *out)
+static void write_fates(const struct preview *p, const char *would_be, int64_t now_ms,
+                        struct strbuf *out)
 {
     static const struct {
         enum preview_fate fate;
@@ -322,6 +322,12 @@ static void write_remarks(const struct preview *p, const char *would_be, int64_t
                         remarks[i].why);
     if (p->counts[PREVIEW_RESENT] > 0)
         write_resent(p, would_be, now_ms, out);
+}
+
+static void write_remarks(const struct preview *p, const char *would_be, int64_t now_ms,
+                          struct strbuf *out)
+{
+    write_fates(p, would_be, now_ms, out);
     if (p->lists[REMARK_OUTDATED].count > 0)
         write_outdated(p, would_be, out);
     write_lists(p, would_be, out);
@@ -359,7 +365,7 @@ void preview_write_readers(const struct refusal *const *refusals, size_t count,
     preview_release(&p);
 }
 
-void preview_write(const struct preview *p, int64_t now_ms, struct strbuf *out)
+void preview_write_topics(const struct preview *p, struct strbuf *out)
 {
     if (p->topics.count > 0 && p->broker) {
         strbuf_adds(out, "the broker is ");
@@ -372,8 +378,26 @@ void preview_write(const struct preview *p, int64_t now_ms, struct strbuf *out)
         if (!p->knows_readers)
             strbuf_adds(out, "    any other group that reads this topic would get them, too\n");
     }
+}
+
+void preview_write(const struct preview *p, int64_t now_ms, struct strbuf *out)
+{
+    preview_write_topics(p, out);
     write_held_back(p, "", "would be ", out);
     write_remarks(p, "would be ", now_ms, out);
+}
+
+void preview_write_sent_first(const struct preview *p, int64_t now_ms, struct strbuf *out)
+{
+    bool leaves_outdated = p->counts[PREVIEW_OUTDATED] > 0;
+
+    if (p->lists[REMARK_OUTDATED].count > 0 && !leaves_outdated)
+        write_outdated(p, "would be ", out);
+    write_lists(p, "would be ", out);
+    write_fates(p, "would be ", now_ms, out);
+    write_held_back(p, "", "would be ", out);
+    if (leaves_outdated)
+        write_outdated(p, "would be ", out);
 }
 
 void preview_write_done(const struct preview *p, int64_t now_ms, struct strbuf *out)

@@ -34,8 +34,10 @@ struct dialog {
     int scroll;
 };
 
-/* Shows the preview of a plan. It keeps the note. */
-void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_preview *preview);
+/* Shows the preview of a plan. It keeps the note. A send begins with the lines of `warnings` and
+ * the orders that are sent, since a small window shows no more. */
+void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_preview *preview,
+                 const char *warnings);
 void dialog_close(struct dialog *d);
 
 const char *dialog_title(const struct dialog *d);

@@ -36,10 +36,13 @@ static void describe_refusals(struct dialog *d, const struct plan_preview *previ
         add_id(&d->text, id == preview->examples.items ? "\nOrders: " : ", ", *id);
     if (preview->more_examples > 0)
         strbuf_addf(&d->text, " and %s more", format_count(preview->more_examples).text);
-    strbuf_addc(&d->text, '\n');
+    if (preview->examples.count > 0)
+        strbuf_addc(&d->text, '\n');
     if (preview->gone > 0)
         strbuf_addf(&d->text, "%s changed meanwhile, and will be left out.\n",
                     plural(preview->gone, "chosen refusal").text);
+    if (preview->remarks.len > 0)
+        strbuf_addf(&d->text, "\n%s", preview->remarks.data);
     if (count > 0 && d->kind == ACTION_SENT)
         strbuf_addf(&d->question, "Send %s again?", plural(preview->records, "record").text);
     else if (count > 0)
@@ -62,13 +65,17 @@ static void describe_order(struct dialog *d, const char *order, int64_t refusals
     strbuf_addf(&d->question, "%s?", dialog_title(d));
 }
 
-void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_preview *preview)
+void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_preview *preview,
+                 const char *warnings)
 {
     d->step = DIALOG_NOTE;
     d->kind = kind;
     d->has_outdated = kind == ACTION_SENT && preview->outdated > 0;
     strbuf_reset(&d->text);
     strbuf_reset(&d->question);
+    d->scroll = 0;
+    if (kind == ACTION_SENT)
+        strbuf_adds(&d->text, warnings);
     if (kind == ACTION_SENT || kind == ACTION_DISMISSED)
         describe_refusals(d, preview);
     else
@@ -141,6 +148,7 @@ static void ask(struct dialog *d)
 {
     if (d->question.len == 0)
         return;
+    d->scroll = 0; /* the question stands beside the warning and what it is about */
     if (action_needs_note(d->kind) && d->note.len == 0)
         strbuf_adds(&d->error, "this needs a note");
     else

@@ -45,6 +45,13 @@ static void put_lower_rows(struct screen *s, const struct dialog *d, struct rect
         panel_sentences(s, below, STYLE_WARN, question.data);
 }
 
+static struct line_look preview_look(const char *line, size_t len)
+{
+    (void)len;
+    return (struct line_look){.style =
+                                  strncmp(line, "warning: ", 9) == 0 ? STYLE_WARN : STYLE_TEXT};
+}
+
 void panel_dialog(struct screen *s, const struct view *v, struct rect r)
 {
     const struct dialog *d = &v->ui->dialog;
@@ -55,7 +62,7 @@ void panel_dialog(struct screen *s, const struct view *v, struct rect r)
 
     panel_frame(s, r, STYLE_TITLE, dialog_title(d), shown < rows ? "the arrows show more" : "");
     panel_text(s, (struct rect){inside.x, inside.y, inside.width, shown}, text,
-               MIN(d->scroll, rows - shown), NULL);
+               MIN(d->scroll, rows - shown), preview_look);
     if (inside.height >= LOWER_ROWS)
         put_lower_rows(
             s, d,

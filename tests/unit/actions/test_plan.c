@@ -69,6 +69,7 @@ static const char *preview_sending(bool skips_outdated, enum preview_reader read
         plan_list(&p, shop.stored.store, &(struct selection){0}, NULL, now_ms, &preview, &e), 0);
     strbuf_reset(&shop.answer);
     strbuf_adds(&shop.answer, strbuf_text(&preview.text));
+    strbuf_adds(&shop.answer, strbuf_text(&preview.remarks));
     return strbuf_text(&shop.answer);
 }
 
@@ -83,6 +84,21 @@ TEST(a_preview_names_the_way_that_its_reader_has_to_send_outdated_events)
     assert_has(preview_sending(true, PREVIEW_FOR_PAGE), "tick the box below to send them too");
     assert_lacks(preview_sending(false, PREVIEW_FOR_PAGE), "--skip-outdated");
     assert_has(preview_sending(false, PREVIEW_FOR_COMMAND), "since; --skip-outdated leaves");
+}
+
+TEST(the_preview_of_the_screen_has_what_is_sent_before_what_is_not)
+{
+    struct shop_record rolled_back = {.topic = "orders", .id = "B", .status = "paid", .offset = 1};
+    struct shop_record outdated = RECORD("orders", "A", "paid");
+    const char *text;
+
+    RECORD("orders", "C", "paid", .skipped = 1);
+    refuse(outdated);
+    refuse(rolled_back);
+    RECORD("orders", "A", "cancelled");
+    text = strstr(preview_sending(false, PREVIEW_FOR_SCREEN), "outdated event would be sent");
+    assert_non_null(text);
+    assert_has(text, "would be held back");
 }
 
 TEST(a_preview_names_the_topic_and_the_broker)

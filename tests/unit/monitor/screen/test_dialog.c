@@ -28,7 +28,7 @@ static void show(enum action_kind kind, struct plan_preview preview)
     strbuf_adds(&preview.text, "3 records would go to a\n");
     trace_names_add(&preview.examples, "A", 1);
     trace_names_add(&preview.examples, "B\n", 2);
-    dialog_show(&ui.dialog, kind, &preview);
+    dialog_show(&ui.dialog, kind, &preview, "");
     plan_preview_release(&preview);
 }
 
@@ -56,6 +56,21 @@ TEST(only_a_y_after_the_armed_question_confirms)
     dialog_arm(&ui.dialog);
     assert_int_equal(press('y'), UI_CONFIRM);
     assert_string_equal(ui.dialog.note.data, "why");
+}
+
+TEST(the_question_stands_beside_the_warning_and_the_orders_that_are_sent)
+{
+    LOCAL_PLAN_PREVIEW preview = THREE;
+
+    strbuf_adds(&preview.text, "3 records would go to a\n");
+    strbuf_adds(&preview.remarks, "15 would be left out\n");
+    trace_names_add(&preview.examples, "A", 1);
+    dialog_show(&ui.dialog, ACTION_SENT, &preview, "warning: stopped\n");
+    assert_string_equal(ui.dialog.text.data, "warning: stopped\n3 records would go to a\n\n"
+                                             "Orders: A\n\n15 would be left out\n");
+    press(UI_KEY_DOWN);
+    press(UI_KEY_ENTER);
+    assert_int_equal(ui.dialog.scroll, 0);
 }
 
 TEST(any_other_key_takes_the_question_back)
