@@ -22,7 +22,7 @@ void trace_story_add_headline(const struct trace_story *t, struct strbuf *out);
 
 /* Appends the headline and a table with a row for each event and service. `offset_at` is
  * clock_utc_offset. If the table is wider than `width` columns, the services are below their event;
- * 0: any width. */
+ * 0: any width, and no amounts, as in story_report_text. */
 void trace_story_text(const struct trace_story *t, int width, int (*offset_at)(int64_t ms),
                       struct strbuf *out);
 

@@ -28,6 +28,7 @@ struct table {
     int (*offset_at)(int64_t ms);
     bool is_related; /* each row is an order, and not an event */
     bool is_short;
+    bool has_amounts;
     struct strbuf rows; /* cells for text_align_rows */
     int64_t day;        /* of the last row, in local time */
     int64_t before_ms;  /* the time of the last row */
@@ -61,6 +62,15 @@ const char *story_report_outcome(const struct journal_line *line)
     if (line->is_taken && !line->is_failed)
         return "taken"; /* by a consumer that only commits */
     return line->has_outcome ? names[line->outcome] : line->is_failed ? "refused" : "processed";
+}
+
+void story_report_add_amount(const struct story *s, const struct fact *f, struct strbuf *out)
+{
+    bool is_of_order = !f->part && f->log->topic == s->facts.items[0]->log->topic;
+
+    if (isnan(f->total) || (is_of_order && f->total == s->total))
+        return;
+    strbuf_addf(out, ", %s", money_text(f->total, f->currency ? f->currency : "").text);
 }
 
 static void add_place(struct strbuf *out, struct record_place place)
@@ -201,6 +211,8 @@ static void add_row(struct table *t, const struct story *s, const struct fact *f
         fact_add_status(f, &text);
     if (!is_of_order && f->is_duplicate)
         strbuf_adds(&text, " (duplicate)");
+    if (t->has_amounts && !t->is_related)
+        story_report_add_amount(s, f, &text);
     add_printable(&t->rows, strbuf_text(&text));
     strbuf_addc(&t->rows, '\t');
     if (story_is_traced(s)) {
@@ -270,10 +282,30 @@ static void add_title(const struct table *t, const struct story *s, struct strbu
     add_line(out, &title);
 }
 
-/* Appends a line with the fields of monitor.fields, and one with the parts. */
-static void add_details(const struct search *search, const struct story *s, struct strbuf *out)
+/* Moves a field to the end of the line, or to a new line if it does not fit. A window would continue
+ * a long line under one of its fields, and leave the room before that empty. */
+static void place_field(struct strbuf *field, struct strbuf *line, int width, struct strbuf *out)
+{
+    int needed;
+
+    if (field->len == 0)
+        return;
+    needed = text_width(strbuf_text(line), line->len, false) + (int)strlen(GAP) +
+             text_width(field->data, field->len, false);
+    if (width > 0 && needed > width) {
+        add_line(out, line);
+        strbuf_reset(line);
+    }
+    strbuf_addf(line, "%s%s", line->len ? GAP : "", field->data);
+    strbuf_reset(field);
+}
+
+/* Appends the fields of monitor.fields, and a line with the parts. */
+static void add_details(const struct search *search, const struct story *s, int width,
+                        struct strbuf *out)
 {
     LOCAL_STRBUF line = {0};
+    LOCAL_STRBUF field = {0};
     struct arena arena = {0};
     struct search_fields found;
 
@@ -281,11 +313,14 @@ static void add_details(const struct search *search, const struct story *s, stru
     for (const struct search_field *f = found.items; f < found.items + found.count; f++) {
         if (f->is_json)
             continue;
-        if (f > found.items && f[-1].name == f->name && !f[-1].is_json)
-            strbuf_addf(&line, ", %s", f->value);
-        else
-            strbuf_addf(&line, "%s%s %s", line.len ? GAP : "", f->name, f->value);
+        if (f > found.items && f[-1].name == f->name && !f[-1].is_json) {
+            strbuf_addf(&field, ", %s", f->value);
+            continue;
+        }
+        place_field(&field, &line, width, out);
+        strbuf_addf(&field, "%s %s", f->name, f->value);
     }
+    place_field(&field, &line, width, out);
     arena_release(&arena);
     add_line(out, &line);
     strbuf_reset(&line);
@@ -306,12 +341,13 @@ static void add_limit(const struct table *t, const struct story *s, struct strbu
 void story_report_text(const struct search *s, int width, int64_t now_ms,
                        int (*offset_at)(int64_t ms), struct strbuf *out)
 {
-    const struct table t = {.search = s, .now_ms = now_ms, .offset_at = offset_at};
+    const struct table t = {
+        .search = s, .now_ms = now_ms, .offset_at = offset_at, .has_amounts = width > 0};
     LOCAL_STRBUF title = {0};
 
     ARRAY_EACH (story, &s->orders) {
         add_title(&t, story, out);
-        add_details(s, story, out);
+        add_details(s, story, width, out);
         if (story_is_traced(story))
             trace_story_text(&(struct trace_story){story, s->answers, now_ms}, width, offset_at,
                              out);

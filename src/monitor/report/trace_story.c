@@ -288,6 +288,7 @@ struct table {
     int64_t day;        /* of the last row with a time, in local time */
     int (*offset_at)(int64_t ms);
     bool is_short; /* the services have rows of their own */
+    bool has_amounts;
 };
 
 /* Appends a text of strangers and the end of its cell. */
@@ -318,7 +319,7 @@ static void add_place(const struct fact *f, struct strbuf *out)
 }
 
 /* A date is a row of its own, too. */
-static void add_event_cells(struct table *table, const struct fact *f)
+static void add_event_cells(struct table *table, const struct story *s, const struct fact *f)
 {
     int offset_s = table->offset_at(f->at_ms);
     int64_t day = (f->at_ms + offset_s * INT64_C(1000)) / DAY_MS;
@@ -333,6 +334,8 @@ static void add_event_cells(struct table *table, const struct fact *f)
         strbuf_adds(&text, f->send && f->send->is_edited ? " (edited repeat)" : " (repeat)");
     else if (f->is_duplicate)
         strbuf_adds(&text, " (duplicate)");
+    if (table->has_amounts)
+        story_report_add_amount(s, f, &text);
     add_cell(table, strbuf_text(&text), '\t');
     strbuf_reset(&text);
     add_place(f, &text);
@@ -362,7 +365,7 @@ static void add_stray(struct table *table, const struct trace_story *t, const st
     LOCAL_STRBUF text = {0};
     char error[ERROR_SIZE];
 
-    add_event_cells(table, letter);
+    add_event_cells(table, t->story, letter);
     strbuf_adds(&text, "refused by ");
     story_add_owner(t->story, letter, &text);
     add_fate(letter, &text);
@@ -378,7 +381,7 @@ static void add_record(struct table *table, const struct trace_story *t, size_t 
     const struct fact *shown = NULL;
 
     story_services(t->story, at, &views);
-    add_event_cells(table, t->story->facts.items[at]);
+    add_event_cells(table, t->story, t->story->facts.items[at]);
     if (views.count == 0)
         strbuf_adds(&table->rows, "no service reads it\n");
     ARRAY_EACH (v, &views) {
@@ -407,9 +410,9 @@ static void add_record(struct table *table, const struct trace_story *t, size_t 
 }
 
 /* A tracker has the order, too. */
-static void add_outcome(struct table *table, const struct fact *f)
+static void add_outcome(struct table *table, const struct story *s, const struct fact *f)
 {
-    add_event_cells(table, f);
+    add_event_cells(table, s, f);
     add_service(table, f->group ? f->group : "tracker",
                 f->text ? story_report_outcome(&f->text->parsed) : "");
     add_remark(table, f->detail ? f->detail->error : NULL);
@@ -426,7 +429,7 @@ static int add_table(struct table table, const struct trace_story *t, struct str
         if (s->facts.items[i]->kind == FACT_RECORD)
             add_record(&table, t, i);
         else if (s->facts.items[i]->kind == FACT_OUTCOME)
-            add_outcome(&table, s->facts.items[i]);
+            add_outcome(&table, s, s->facts.items[i]);
         else if (story_is_stray(s, i))
             add_stray(&table, t, s->facts.items[i]);
         add_reason(&table, s, s->facts.items[i]);
@@ -439,7 +442,7 @@ static int add_table(struct table table, const struct trace_story *t, struct str
 void trace_story_text(const struct trace_story *t, int width, int (*offset_at)(int64_t ms),
                       struct strbuf *out)
 {
-    struct table table = {.day = -1, .offset_at = offset_at};
+    struct table table = {.day = -1, .offset_at = offset_at, .has_amounts = width > 0};
     LOCAL_STRBUF headline = {0};
     size_t from;
 

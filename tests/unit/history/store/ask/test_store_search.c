@@ -110,6 +110,28 @@ TEST(in_a_narrow_window_each_event_has_a_short_row_below_its_day)
                                       "09:50:00  +20m00s  shipped  refused    orders/0 @2");
 }
 
+TEST(in_a_window_each_payment_has_its_amount_and_the_order_does_not_repeat_its_value)
+{
+    EVENT("A", "created", AGO(HOURS(1)), .total = "30");
+    EVENT("A", "paid", AGO(MINUTES(30)), .topic = "payments", .part = "P1", .total = "10");
+    EVENT("A", "paid", AGO(MINUTES(10)), .topic = "payments", .part = "P2", .total = "20");
+    assert_has(tracked_text("A", 76), "paid P1, 10.00 EUR");
+    assert_has(tracked_text("A", 200), "paid P2, 20.00 EUR");
+    assert_lacks(tracked_text("A", 76), "created, ");
+    assert_lacks(tracked_text("A", 0), "P1, 10.00");
+}
+
+TEST(in_a_window_the_fields_fill_each_line_from_its_beginning)
+{
+    static struct field_list fields;
+
+    assert_true(field_list_parse(&fields, "Name=n, City=c, E-mail=e"));
+    TRACKED_WITH(.fields = &fields);
+    EVENT("A", "new", .json = "{\"n\":\"Eva Berg\",\"c\":\"Bonn\",\"e\":\"eva@shop.example\"}");
+    assert_has(tracked_text("A", 40), "\nName Eva Berg   City Bonn\nE-mail eva@shop.example\n");
+    assert_has(tracked_text("A", 0), "\nName Eva Berg   City Bonn   E-mail eva@shop.example\n");
+}
+
 TEST(a_very_long_status_does_not_widen_the_other_rows_and_a_deletion_is_named)
 {
     EVENT("A", "paid");
