@@ -30,6 +30,7 @@ void record_counts_add(struct record_counts *c, const struct journal_line *line)
 struct window_second {
     int64_t second; /* since 1970; 0 if the slot is unused */
     struct record_counts records;
+    uint64_t backlog; /* of these records, those that were in Kafka before a trace started */
 };
 
 struct window {

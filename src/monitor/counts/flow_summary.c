@@ -215,6 +215,18 @@ static void count_latency(struct flow_summary *d, const struct journal_line *lin
 
 #define ORDERS_MS 62000 /* order_sums reports the last 60 complete seconds */
 
+/* Without a log, the trace has started with the first line of its journal. */
+static bool is_backlog(const struct flow_summary *d, const struct journal_line *line)
+{
+    int64_t started_ms = d->first_ms;
+
+    if (!line->trace || line->kafka_timestamp_ms <= 0)
+        return false;
+    if (d->log.started_ms <= line->timestamp_ms)
+        started_ms = MAX(started_ms, d->log.started_ms);
+    return line->kafka_timestamp_ms < started_ms;
+}
+
 static void count_message(struct flow_summary *d, const struct journal_line *line,
                           struct window_second *second, const struct place *place, int64_t now_ms)
 {
@@ -226,8 +238,10 @@ static void count_message(struct flow_summary *d, const struct journal_line *lin
         count_totals(d, line, has_latency);
     if (minute)
         record_counts_add(&minute->records, line);
-    if (second)
+    if (second) {
         record_counts_add(&second->records, line);
+        second->backlog += is_backlog(d, line);
+    }
     d->knows_outcome |= line->has_outcome;
     if (line->is_failed && (second || !is_rotated(place)))
         error_groups_count(&d->errors, line, place);

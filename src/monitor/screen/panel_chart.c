@@ -17,11 +17,12 @@
 #define IDLE_STEP_MS INT64_C(20000)
 #define FEW_A_SECOND 5
 #define SMOOTH_S     30
+#define RECURRING    3 /* a pause that has come so often is no outage, but part of the flow */
 #define BRAILLE      0x2800
 #define SCALE_WIDTH  6  /* "1.5k ┤" */
 #define TICK_ROOM    14 /* columns between two times, at least */
 
-/* The rates of one column of dots; NAN before the first line of the journal. */
+/* The rates of one column of dots; NAN where they are not known. */
 struct sample {
     double events, refused;
 };
@@ -30,7 +31,7 @@ struct chart {
     struct sample *samples; /* the oldest first */
     int count;
     int step_s;   /* the seconds of one sample */
-    bool is_slow; /* less than an event a second: a sample is the sum of the minute before it */
+    bool is_slow; /* less than an event a second: the rates are per minute */
     double top;   /* of the scale */
     bool has_refused;
 };
@@ -47,51 +48,132 @@ static double round_up(double n)
     return steps[i] * unit;
 }
 
-/* The sum of the seconds from `first` up to before `end`. */
-static struct sample sum_of(const struct window *w, int64_t first, int64_t end)
+static bool is_mostly_backlog(const struct window_second *at)
 {
-    struct sample sum = {0, 0};
-
-    if (!w->first_second || w->first_second >= end)
-        return (struct sample){NAN, NAN};
-    for (int64_t second = first; second < end; second++) {
-        const struct window_second *at = window_at(w, second);
-
-        sum.events += at ? (double)at->records.received : 0;
-        sum.refused += at ? (double)at->records.failed : 0;
-    }
-    return sum;
+    return at && 2 * at->backlog > at->records.received;
 }
 
-static struct sample mean_of(const struct window *w, int64_t first, int64_t end)
+/* A trace that starts reads days in seconds, which says nothing about the flow. The second after
+ * that has the records that have come meanwhile. */
+static bool is_first_reading(const struct window *w, int64_t second)
 {
-    struct sample sum = sum_of(w, first, end);
-    double seconds = (double)MAX(end - MAX(first, w->first_second), 1);
+    return is_mostly_backlog(window_at(w, second)) || is_mostly_backlog(window_at(w, second - 1));
+}
 
-    return (struct sample){sum.events / seconds, sum.refused / seconds};
+/* What the seconds from `first` up to before `end` have, without the first reading. */
+struct survey {
+    int64_t first, end;
+    double rate;                 /* of the events */
+    int64_t pauses_s[RECURRING]; /* from one event to the next, the longest first; 0: none */
+};
+
+static void add_pause(struct survey *all, int64_t pause_s)
+{
+    for (int i = 0; i < RECURRING; i++) {
+        int64_t shorter_s = MIN(all->pauses_s[i], pause_s);
+
+        all->pauses_s[i] = MAX(all->pauses_s[i], pause_s);
+        pause_s = shorter_s;
+    }
+}
+
+static struct survey survey_take(const struct window *w, int64_t now)
+{
+    struct survey all = {.first = MAX(w->first_second, now - WINDOW_LONGEST), .end = now};
+    int64_t last_busy = 0;
+    int seconds = 0;
+
+    if (!w->first_second)
+        all.first = now;
+    for (int64_t second = all.first; second < now; second++) {
+        const struct window_second *at = window_at(w, second);
+
+        if (is_first_reading(w, second))
+            continue;
+        seconds++;
+        if (!at || at->records.received == 0)
+            continue;
+        all.rate += (double)at->records.received;
+        if (last_busy)
+            add_pause(&all, second - last_busy);
+        last_busy = second;
+    }
+    all.rate /= MAX(seconds, 1);
+    return all;
+}
+
+/* Over how long a slow flow is averaged. With an even number of its pauses, a flow that comes at
+ * fixed times is a straight line. */
+static int64_t smoothing_s(const struct survey *all, int step_s)
+{
+    int64_t min_s = MAX(SMOOTH_S, step_s);
+    int64_t pair_s = 2;
+
+    for (int i = 0; i < RECURRING && all->pauses_s[i] > 0; i++)
+        pair_s = 2 * all->pauses_s[i];
+    return pair_s * MAX((min_s + pair_s - 1) / pair_s, 2);
+}
+
+/* With `is_smooth`, the seconds in the middle weigh most. An event then fades in and out, instead of
+ * making a step when it comes and another one when it leaves. */
+static struct sample mean_of(const struct window *w, int64_t first, int64_t end, bool is_smooth)
+{
+    struct sample sum = {0, 0};
+    double weights = 0;
+
+    for (int64_t second = first; second < end; second++) {
+        const struct window_second *at = window_at(w, second);
+        double weight = is_smooth ? (double)MIN(second + 1 - first, end - second) : 1;
+
+        if (is_first_reading(w, second))
+            continue;
+        weights += weight;
+        sum.events += at ? weight * (double)at->records.received : 0;
+        sum.refused += at ? weight * (double)at->records.failed : 0;
+    }
+    if (weights == 0)
+        return (struct sample){NAN, NAN};
+    return (struct sample){sum.events / weights, sum.refused / weights};
+}
+
+/* The sample that ends before `end`. With few events in a sample, one more or less would make a
+ * steady flow look like a comb, so it is the mean of a longer time. The oldest samples have no such
+ * time before them, and share the first one. */
+static struct sample sample_take(const struct window *w, const struct survey *all, int64_t end,
+                                 int step_s)
+{
+    struct sample own = mean_of(w, MAX(end - step_s, all->first), end, false);
+    int64_t span_s = smoothing_s(all, step_s);
+    int64_t first = MAX(end - span_s, all->first);
+    struct sample mean;
+
+    if (all->rate >= FEW_A_SECOND || isnan(own.events))
+        return own;
+    mean = mean_of(w, first, MIN(first + span_s, all->end), true);
+    if (own.refused == 0) /* a refusal is shown only at its own time */
+        mean.refused = 0;
+    return mean;
 }
 
 /* The chart shows all that is known, up to WINDOW_LONGEST. Samples begin at multiples of their
  * length, so that the line moves on and keeps its shape. */
 static struct chart chart_take(const struct window *w, int64_t now_ms, int count)
 {
-    int64_t now = now_ms / 1000;
-    int64_t known = w->first_second ? MIN(now - w->first_second, WINDOW_LONGEST) : 0;
+    const struct survey all = survey_take(w, now_ms / 1000);
+    int64_t known = all.end - all.first;
     struct chart c = {.samples = mem_alloc_array((size_t)count, sizeof(*c.samples)),
                       .count = count};
-    double rate = mean_of(w, now - known, now).events;
     double peak = 0;
-    int span_s;
     int64_t end;
 
     c.step_s = (int)MAX(MIN((known + count - 1) / count, WINDOW_LONGEST / count), 1);
-    c.is_slow = known >= INT64_C(2) * MINUTE_S && rate < 1;
-    /* With few events in a sample, one more or less would make a steady flow look like a saw. */
-    span_s =
-        known >= INT64_C(2) * MINUTE_S && rate < FEW_A_SECOND ? MAX(SMOOTH_S, c.step_s) : c.step_s;
-    end = now / c.step_s * c.step_s;
+    c.is_slow = known >= INT64_C(2) * MINUTE_S && all.rate < 1;
+    end = all.end / c.step_s * c.step_s;
     for (int i = count - 1; i >= 0; i--, end -= c.step_s) {
-        c.samples[i] = c.is_slow ? sum_of(w, end - MINUTE_S, end) : mean_of(w, end - span_s, end);
+        struct sample per_second = sample_take(w, &all, end, c.step_s);
+        int unit_s = c.is_slow ? MINUTE_S : 1;
+
+        c.samples[i] = (struct sample){per_second.events * unit_s, per_second.refused * unit_s};
         peak = fmax(peak, c.samples[i].events);
         c.has_refused |= c.samples[i].refused > 0;
     }

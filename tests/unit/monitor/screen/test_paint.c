@@ -859,8 +859,71 @@ TEST(the_chart_of_a_few_events_a_second_is_no_saw)
 
         feed(&s, &r);
     }
-    assert_shows(&s, 120, 40, "⠉⠉⠉⠉⠉⠉⠉⠉ │\n│    0 ┤");
+    assert_shows(&s, 120, 40, "⠒⠒⠒⠒⠒⠒⠒⠒ │\n│    1 ┤");
     stage_release(&s);
+}
+
+/* Returns how many characters of the chart at 120x40 have dots in more than two rows of dots. */
+static int count_teeth(struct stage *s)
+{
+    LOCAL_STRBUF text = {0};
+    int teeth = 0;
+
+    paint_text(s, 120, 40, false, &text);
+    assert_non_null(strstr(text.data, " Events per "));
+    for (const unsigned char *at = (unsigned char *)text.data; *at; at++) {
+        if (at[0] == 0xe2 && (at[1] & 0xfc) == 0xa0) {
+            int dots = (at[1] & 3) << 6 | (at[2] & 0x3f);
+
+            teeth += !!(dots & 0x09) + !!(dots & 0x12) + !!(dots & 0x24) + !!(dots & 0xc0) > 2;
+        }
+    }
+    return teeth;
+}
+
+TEST(the_chart_of_a_slow_and_steady_flow_is_no_comb)
+{
+    static const struct {
+        int every_s, events, for_s;
+    } flows[] = {{2, 1, 100}, {3, 2, 60}, {45, 1, 900}, {100, 1, 900}, {120, 10, 900}};
+
+    for (size_t i = 0; i < sizeof(flows) / sizeof(*flows); i++) {
+        struct stage s;
+
+        stage_init(&s);
+        open_files(&s);
+        for (int k = 0; k < flows[i].for_s / flows[i].every_s * flows[i].events; k++) {
+            int64_t ago_s = flows[i].for_s - k / flows[i].events * flows[i].every_s;
+
+            feed(&s, &(struct record_line){.timestamp_ms = NOW - ago_s * 1000,
+                                           .message = {.topic = "orders", .offset = k},
+                                           .order = &(struct order_facts){.is_decoded = true},
+                                           .attempts = 1});
+        }
+        assert_int_equal(count_teeth(&s), 0);
+        stage_release(&s);
+    }
+}
+
+TEST(the_first_reading_of_a_trace_does_not_set_the_scale_of_the_chart)
+{
+    struct stage s;
+
+    shop_begin(state);
+    for (int i = 0; i < 500; i++)
+        RECORD("orders", format_text("old %d", i).text, "created", .ago_ms = HOURS(48));
+    for (int i = 0; i < 60; i++) {
+        shop.now_ms += SECONDS(1);
+        RECORD("orders", format_text("new %d", i).text, "created");
+    }
+    shop_take();
+    s = (struct stage){.flow = shop.flow, .settings = usual_settings, .now_ms = shop.now_ms};
+    ui_init(&s.ui);
+    assert_shows(&s, 120, 40, " Events per ");
+    assert_shows(&s, 120, 40, "    2 ┤");
+    s.flow = NULL;
+    stage_release(&s);
+    shop_end(state);
 }
 
 TEST(the_tile_of_the_verdict_has_room_for_all_rules_of_a_tracker)
