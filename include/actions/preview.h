@@ -86,8 +86,9 @@ void preview_add_reader(struct preview *p, const char *topic, const char *group)
 /* Appends lines for people, which are safe to print. */
 void preview_write(const struct preview *p, int64_t now_ms, struct strbuf *out);
 
-/* The same lines in two parts, for a window that shows only the first ones. The first part says what
- * goes where. The second has the remarks about the records that are sent, and then the others. */
+/* The same lines in two parts, for a window that shows only the first ones. The first part says
+ * what goes where. The second has the remarks about the records that are sent, and then the
+ * others. */
 void preview_write_topics(const struct preview *p, struct strbuf *out);
 void preview_write_sent_first(const struct preview *p, int64_t now_ms, struct strbuf *out);
 

@@ -26,6 +26,7 @@ enum list_sort {
 struct list_spec {
     bool of_refusals;           /* the open ones always come first */
     struct selection selection; /* only with filters that apply to such a list */
+    bool only_unconfirmed;      /* of orders: those with a success that is only assumed */
     enum list_sort sort;
     bool is_descending;
     size_t skip, max_rows;

@@ -6,6 +6,9 @@
 /* The words of the note `shop_changed`: what has changed, and how to repair it. They name no order
  * and no customer. Pure. */
 
+/* The end of the repair of a new status. */
+#define CHANGE_NOTE_COMMANDS "monitor routes, then run monitor --confirm"
+
 /* True if the topic of a new status has so many that its status_path is probably wrong. */
 bool change_note_is_flood(const struct shop_change *c);
 

@@ -83,6 +83,7 @@ struct health_finding {
     bool is_blind;      /* a file cannot be read: the verdict is at least UNKNOWN */
     const struct figures *tracker; /* of several: the one that `text` names; else NULL */
     char text[720];                /* room for the reason of an outage and its remedy */
+    char screen_text[800];         /* the same with keys instead of shell commands */
 
     /* The parts of `text`, as in struct problem_words; "" or 0 where it has none. */
     char what[FINDING_PART_SIZE], cause[FINDING_PART_SIZE], remedy[FINDING_PART_SIZE];

@@ -16,5 +16,5 @@ bool held_back_is_alarm(const struct figures *f);
 void held_back_add_what(const struct figures *f, struct strbuf *out);
 void held_back_add_doubt(const struct figures *f, struct strbuf *out);
 
-#define HELD_BACK_REMEDY \
-    "restart the producer that has left it open; kafka-transactions find-hanging looks for it"
+#define HELD_BACK_RESTART "restart the producer that has left it open"
+#define HELD_BACK_REMEDY  HELD_BACK_RESTART "; kafka-transactions find-hanging looks for it"

@@ -53,13 +53,15 @@ enum note_kind {
 
 struct note {
     enum note_kind kind;
-    char text[720]; /* whole sentences without the last full stop; not safe to print */
+    char text[720];        /* whole sentences without the last full stop; not safe to print */
+    char screen_text[800]; /* the same with keys instead of shell commands */
 };
 
 struct note_rule {
     const char *name; /* for programs */
     /* Writes the text of the note and returns true, if there is something to say. With several
-     * trackers, `f` are the figures of all together. */
+     * trackers, `f` are the figures of all together. It writes `screen_text` only if that
+     * differs. */
     bool (*find)(const struct figures *f, struct note *note);
     const char *chat_text; /* what a chat gets if the text is about files; or NULL */
     bool is_doubt;         /* the rules may pass for the wrong reason: nobody says "All is well" */

@@ -20,9 +20,22 @@
 struct problem_words {
     struct strbuf what, cause, remedy;
     struct chat_wording chat;
-    const char *service; /* of a trace; or NULL */
-    bool is_plain;       /* `what` is the whole text */
+    /* The screen names no shell command. It has the keys that list the orders, if there are any,
+     * and `screen_remedy` instead of a remedy with a command. Both may be NULL. */
+    const char *keys, *screen_remedy;
+    bool is_command_in_guide; /* the screen names the rule's entry in the manual instead */
+    const char *service;      /* of a trace; or NULL */
+    bool is_plain;            /* `what` is the whole text */
 };
+
+/* The keys of the screen that list orders: see monitor/screen/ui.c. */
+#define KEYS_OF_ONLY_CAUSE     "x, then Enter, lists them"
+#define KEYS_OF_CAUSE          "x, then Enter on a cause, lists them"
+#define KEYS_OF_LATEST_REFUSED "f lists the latest refusals"
+#define KEYS_OF_OVERDUE        "u lists them"
+#define KEYS_OF_UNCONFIRMED    "U lists them"
+#define KEYS_OF_SERVICE        "s, then Enter on the service, lists the orders"
+#define KEYS_OF_INCIDENT       "i, then Enter on the incident, lists the orders"
 
 /* How the page and the chat know a problem: see struct worded_problem. */
 struct problem_names {

@@ -13,8 +13,8 @@
 void story_report_text(const struct search *s, int width, int64_t now_ms,
                        int (*offset_at)(int64_t ms), struct strbuf *out);
 
-/* Appends the amount of an event after a comma, as the page has it: not if the event has none, or is
- * one of the order itself and only repeats its value. */
+/* Appends the amount of an event after a comma, as the page has it: not if the event has none, or
+ * is one of the order itself and only repeats its value. */
 void story_report_add_amount(const struct story *s, const struct fact *f, struct strbuf *out);
 
 /* What became of a tracker's record: "processed", "simulated", "refused", and so on. */

@@ -55,6 +55,10 @@ struct worklist *worklist_of_cause(const struct inbox_cause *cause);
 struct worklist *worklist_of_service(const struct service *service);
 struct worklist *worklist_of_incident(const struct incident *incident);
 
+/* The lists that alarms and notes name. */
+struct worklist *worklist_of_overdue(void);
+struct worklist *worklist_of_unconfirmed(void);
+
 /* Says which list the filters of a command line ask for. Returns false if they fit none. */
 bool worklist_kind_of(const struct selection *selection, enum worklist_kind *kind);
 

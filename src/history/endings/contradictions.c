@@ -5,7 +5,7 @@
 #include "order/status/status_words.h"
 
 #define ENOUGH_ORDERS 20
-#define REMEDY        "correct its ending with monitor routes"
+#define REMEDY        "correct its ending " CONTRADICTIONS_COMMAND
 
 /* Of the topics that have the status of this row, returns the one that is first in the settings. */
 static const struct topic *topic_of(const struct statuses *all, const struct status_summary *row)

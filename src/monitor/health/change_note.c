@@ -63,8 +63,8 @@ const char *change_note_repair(enum change_kind kind, const struct shop_change *
     if (kind == CHANGE_LOST_STATUS)
         return "correct the topic's status_path and restart the trace";
     if (strcmp(c->status, c->topic) == 0 || change_note_is_flood(c))
-        return "check the topic's status_path and monitor routes, then run monitor --confirm";
-    return "check it with monitor routes, then run monitor --confirm";
+        return "check the topic's status_path and " CHANGE_NOTE_COMMANDS;
+    return "check it with " CHANGE_NOTE_COMMANDS;
 }
 
 /* No command lists the new topics, so the note names as many as fit. */

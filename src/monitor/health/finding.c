@@ -6,6 +6,7 @@
 
 #include "base/strbuf.h"
 #include "base/utf8.h"
+#include "monitor/health/health.h"
 #include "text/plural.h"
 
 struct health_finding finding_make(enum level level, const char *fmt, ...)
@@ -18,14 +19,18 @@ struct health_finding finding_make(enum level level, const char *fmt, ...)
     va_end(ap);
     utf8_trim(f.text);
     utf8_copy(f.what, sizeof(f.what), f.text);
+    utf8_copy(f.screen_text, sizeof(f.screen_text), f.text);
     return f;
 }
 
 void finding_name_tracker(struct health_finding *found, const struct figures *tracker)
 {
     struct alarm_part text = finding_part("%s", found->text);
+    LOCAL_STRBUF for_screen = {0};
 
     found->tracker = tracker;
+    strbuf_addf(&for_screen, "%.100s: %s", tracker->name, found->screen_text);
+    utf8_copy(found->screen_text, sizeof(found->screen_text), for_screen.data);
     snprintf(found->text, sizeof(found->text), "%.100s: %.600s", tracker->name, text.text);
     utf8_trim(found->text);
     if (found->remedy_at)
@@ -80,29 +85,71 @@ void finding_add_extent(const struct figures *f, const struct health_finding *fo
         add_waiting(found, out);
 }
 
-static void add_rest(const struct figures *f, struct health_finding *found, struct strbuf *text)
+static void add_facts(const struct figures *f, const struct health_finding *found,
+                      struct strbuf *text)
 {
     finding_add_extent(f, found, local_moment, text);
     if (*found->cause)
         strbuf_addf(text, ": %s", found->cause);
-    if (*found->remedy) {
-        found->remedy_at = text->len;
-        strbuf_addf(text, "; %s", found->remedy);
-    }
 }
 
-static void warn_of_retention(const struct tracker_log *log, struct problem_words *w)
+static void add_clause(struct strbuf *text, const char *clause)
 {
-    static const char warning[] = "Kafka will soon delete the first: raise retention.ms";
-
-    if (log->expiring_ms <= 0 || log->newest_ms - log->expiring_ms >= PROBLEM_RECENT_MS)
-        return;
-    if (w->remedy.len > 0)
-        strbuf_adds(&w->remedy, "; ");
-    strbuf_adds(&w->remedy, warning);
-    if (w->chat.remedy)
-        w->chat.remedy = warning;
+    if (clause && *clause)
+        strbuf_addf(text, "%s%s", text->len > 0 ? "; " : "", clause);
 }
+
+#define EXPIRING "Kafka will soon delete the first: raise retention.ms"
+
+static bool is_expiring(const struct figures *f, const struct problem *p)
+{
+    const struct tracker_log *log = &f->flow->log;
+
+    if (!p->is_halt || !p->waits)
+        return false;
+    return log->expiring_ms > 0 && log->newest_ms - log->expiring_ms < PROBLEM_RECENT_MS;
+}
+
+/* ---- for the screen ---- */
+
+/* A cause may end with the remedy of a log line, of whatever version of the tracker. Returns the
+ * length of the text before the first clause that has a command. */
+static size_t find_logged_command(const char *text)
+{
+    static const char *const commands[] = {"tracker --", "kafka-consumer-groups "};
+    size_t clause = 0;
+
+    for (size_t at = 0; text[at]; at++) {
+        if (text[at] == ';' && text[at + 1] == ' ')
+            clause = at;
+        for (size_t i = 0; clause > 0 && i < sizeof(commands) / sizeof(*commands); i++)
+            if (strncmp(text + at, commands[i], strlen(commands[i])) == 0)
+                return clause;
+    }
+    return strlen(text);
+}
+
+/* `text` is all that comes before the remedy. The keys come first, since the end may be cut off. */
+static void word_for_screen(const struct figures *f, int rule, const struct problem *p,
+                            const struct problem_words *w, const char *text,
+                            struct health_finding *found)
+{
+    size_t len = find_logged_command(text);
+    LOCAL_STRBUF out = {0};
+
+    strbuf_add(&out, text, len);
+    if (text[len])
+        add_clause(&out, "l shows the log, and Enter on the line its remedy");
+    add_clause(&out, w->keys);
+    add_clause(&out, w->screen_remedy ? w->screen_remedy : strbuf_text(&w->remedy));
+    if (w->is_command_in_guide)
+        add_clause(&out, finding_part("see %.560s", health_guide(f, rule).text).text);
+    if (is_expiring(f, p))
+        add_clause(&out, EXPIRING);
+    utf8_copy(found->screen_text, sizeof(found->screen_text), strbuf_text(&out));
+}
+
+/* ---- all words ---- */
 
 static void keep(char part[FINDING_PART_SIZE], struct strbuf *words)
 {
@@ -132,16 +179,23 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
     if (p->is_absent)
         return found;
     health_rules[rule]->word(f, p, &w);
-    if (p->is_halt && p->waits)
-        warn_of_retention(&f->flow->log, &w);
     strbuf_adds(&text, strbuf_text(&w.what));
     keep(found.what, &w.what);
     keep(found.cause, &w.cause);
-    keep(found.remedy, &w.remedy);
     found.chat = w.chat;
     utf8_copy(found.service, sizeof(found.service), w.service ? w.service : "");
     if (!w.is_plain)
-        add_rest(f, &found, &text);
+        add_facts(f, &found, &text);
+    word_for_screen(f, rule, p, &w, strbuf_text(&text), &found);
+    if (is_expiring(f, p))
+        add_clause(&w.remedy, EXPIRING);
+    if (is_expiring(f, p) && w.chat.remedy)
+        found.chat.remedy = EXPIRING;
+    keep(found.remedy, &w.remedy);
+    if (!w.is_plain && *found.remedy) {
+        found.remedy_at = text.len;
+        strbuf_addf(&text, "; %s", found.remedy);
+    }
     utf8_copy(found.text, sizeof(found.text), strbuf_text(&text));
     return found;
 }

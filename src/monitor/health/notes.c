@@ -6,12 +6,14 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "history/endings/contradictions.h"
 #include "history/summary/inbox.h"
 #include "history/summary/overdue.h"
 #include "monitor/health/change_note.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/held_back.h"
 #include "monitor/health/incident_alarm.h"
+#include "monitor/health/rule.h"
 #include "text/plural.h"
 
 /* Writes the text. Returns true, so that a rule can end with it. */
@@ -586,6 +588,38 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_PROGRESS] = {.name = "progress", .find = find_progress, .is_doubt = true},
 };
 
+/* What the screen says instead of a shell command. Without `command`, that is all after the first
+ * semicolon. */
+static const struct {
+    const char *command, *instead;
+} on_screen[NOTE_KINDS] = {
+    [NOTE_OPEN_REFUSALS] = {NULL, KEYS_OF_CAUSE},
+    [NOTE_OVERDUE_ORDERS] = {NULL, KEYS_OF_OVERDUE},
+    [NOTE_ASSUMED] = {NULL, KEYS_OF_UNCONFIRMED},
+    [NOTE_ONLY_SIMULATED] = {NULL,
+                             "to process them, follow the remedy of group.simulated in the log"},
+    [NOTE_EARLY_FINAL] = {CONTRADICTIONS_COMMAND, "(see \"Check how orders end\" in the manual)"},
+    [NOTE_MISSING_FINAL] = {CONTRADICTIONS_COMMAND, "(see \"Check how orders end\" in the manual)"},
+    [NOTE_SHOP_CHANGED] =
+        {CHANGE_NOTE_COMMANDS,
+         "the table of routes, then confirm it (see \"When your shop changes\" in the manual)"},
+};
+
+static void word_for_screen(struct note *note)
+{
+    const char *command = on_screen[note->kind].command;
+    const char *instead = on_screen[note->kind].instead;
+    const char *at = instead ? strstr(note->text, command ? command : "; ") : NULL;
+    LOCAL_STRBUF text = {0};
+
+    strbuf_add(&text, note->text, at ? (size_t)(at - note->text) : strlen(note->text));
+    if (at && command)
+        strbuf_addf(&text, "%s%s", instead, at + strlen(command));
+    else if (at)
+        strbuf_addf(&text, "; %s", instead);
+    utf8_copy(note->screen_text, sizeof(note->screen_text), strbuf_text(&text));
+}
+
 void notes_take(struct notes *notes, const struct figures *f)
 {
     notes->count = 0;
@@ -593,8 +627,14 @@ void notes_take(struct notes *notes, const struct figures *f)
         struct note *note = &notes->items[notes->count];
 
         note->kind = (enum note_kind)kind;
-        if (completeness_can_judge(&f->completeness) || !note_rules[kind].needs_history)
-            notes->count += note_rules[kind].find(f, note);
+        *note->screen_text = '\0';
+        if (note_rules[kind].needs_history && !completeness_can_judge(&f->completeness))
+            continue;
+        if (!note_rules[kind].find(f, note))
+            continue;
+        if (!*note->screen_text)
+            word_for_screen(note);
+        notes->count++;
     }
 }
 

@@ -282,8 +282,8 @@ static void add_title(const struct table *t, const struct story *s, struct strbu
     add_line(out, &title);
 }
 
-/* Moves a field to the end of the line, or to a new line if it does not fit. A window would continue
- * a long line under one of its fields, and leave the room before that empty. */
+/* Moves a field to the end of the line, or to a new line if it does not fit. A window would
+ * continue a long line under one of its fields, and leave the room before that empty. */
 static void place_field(struct strbuf *field, struct strbuf *line, int width, struct strbuf *out)
 {
     int needed;

@@ -69,7 +69,7 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
         add_line(out, "  ", r->status);
     }
     if (c->open > REFUSALS_MAX)
-        strbuf_addf(out, "%zu more: monitor --refused lists all\n", c->open - REFUSALS_MAX);
+        strbuf_addf(out, "%zu more: monitor refused lists all\n", c->open - REFUSALS_MAX);
 }
 
 static void describe_refusal(const struct view *v, const struct refusal *r, struct strbuf *out)

@@ -105,8 +105,8 @@ static void skip_rest_of_character(const struct escape_input *in)
         in->put_back(in->self, byte);
 }
 
-/* Alt+/ comes alone. With text right after it, these are Escape and a search that a script or a slow
- * connection has joined. Without the slash, that text would count as keys. */
+/* Alt+/ comes alone. With text right after it, these are Escape and a search that a script or a
+ * slow connection has joined. Without the slash, that text would count as keys. */
 static int read_after_slash(const struct escape_input *in)
 {
     int byte = in->next(in->self, false);

@@ -114,8 +114,8 @@ static int64_t smoothing_s(const struct survey *all, int step_s)
     return pair_s * MAX((min_s + pair_s - 1) / pair_s, 2);
 }
 
-/* With `is_smooth`, the seconds in the middle weigh most. An event then fades in and out, instead of
- * making a step when it comes and another one when it leaves. */
+/* With `is_smooth`, the seconds in the middle weigh most. An event then fades in and out, instead
+ * of making a step when it comes and another one when it leaves. */
 static struct sample mean_of(const struct window *w, int64_t first, int64_t end, bool is_smooth)
 {
     struct sample sum = {0, 0};

@@ -242,7 +242,7 @@ void panel_health(struct screen *s, const struct view *v, struct rect r)
         if (!found->is_repeat)
             field_add(
                 add_marked(&t, found->level, panel_mark_finding(v, rule), health_rules[rule]->name),
-                "%s", found->text);
+                "%s", found->screen_text);
     }
     fields_put(&t, s, panel_frame(s, r, STYLE_FRAME, "Verdict", note.text));
 }

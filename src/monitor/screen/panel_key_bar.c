@@ -99,6 +99,7 @@ static const struct {
     {"Space", "Pause", RUNNING, "pause the lists; again: resume"},
     {"Tab", "List", ON_LISTS, "the next list; Shift+Tab: the previous one"},
     {"t", "Trackers", SEVERAL, "the trackers, each with its health"},
+    {"u U", "", 0, "the overdue orders; the orders whose success is only assumed"},
     {"j k", "", 0, "move down and up (also arrows, PgDn, PgUp)"},
     {"g G", "", 0, "the oldest row, and the newest; of orders the first and the last"},
     {"n N", "Next", ON_DETAIL | ON_STORY, "next and previous row, within the details too"},

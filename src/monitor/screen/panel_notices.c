@@ -11,6 +11,7 @@
 
 #include "base/utf8.h"
 #include "history/summary/overdue.h"
+#include "monitor/health/rule.h"
 
 #define NOTICES_MAX (HEALTH_RULES + NOTE_KINDS + 5)
 #define TEXT_X      3 /* after the symbol */
@@ -75,7 +76,7 @@ static void add_verdict(struct notices *all, const struct view *v)
         struct panel_mark mark = panel_mark_finding(v, rule);
 
         if (is_reason(v, rule) && !f->health.findings[rule].is_repeat)
-            add(all, mark.symbol, mark.style, "%s", f->health.findings[rule].text);
+            add(all, mark.symbol, mark.style, "%s", f->health.findings[rule].screen_text);
     }
     if (all->count > before && f->settings->contact && f->health.level > LEVEL_UNKNOWN)
         add(all, "i", STYLE_NOTE, "Who helps: %s", f->settings->contact);
@@ -84,7 +85,7 @@ static void add_verdict(struct notices *all, const struct view *v)
         const struct note_rule *rule = &note_rules[note->kind];
 
         if (!rule->is_on_screen && note->kind != NOTE_OPEN_REFUSALS) /* the header has those */
-            add(all, "i", rule->is_doubt ? STYLE_WARN : STYLE_NOTE, "%s", note->text);
+            add(all, "i", rule->is_doubt ? STYLE_WARN : STYLE_NOTE, "%s", note->screen_text);
     }
 }
 
@@ -108,7 +109,7 @@ static void collect(struct notices *all, const struct view *v, bool only_answer)
     if (f->order_summary && f->order_summary->overdue > 0 && !*f->order_summary->lacks &&
         !is_reason(v, HEALTH_OVERDUE)) {
         overdue_sum_up(f->order_summary, f->now_ms, text, sizeof(text));
-        add(all, "i", STYLE_NOTE, "%s; v lists them", text);
+        add(all, "i", STYLE_NOTE, "%s; " KEYS_OF_OVERDUE, text);
     }
 }
 
@@ -224,14 +225,14 @@ void panel_verdict_text(const struct view *v, struct strbuf *out)
 
         if (!h->findings[rule].is_repeat)
             add_row(out, panel_mark_finding(v, rule).symbol, health_rules[rule]->name,
-                    h->findings[rule].text);
+                    h->findings[rule].screen_text);
         if (health_is_cause(h, rule))
             add_row(out, "i", "see", health_guide(f, rule).text);
     }
     if (h->notes.count || f->settings->contact)
         strbuf_addc(out, '\n');
     for (int i = 0; i < h->notes.count; i++)
-        add_row(out, "i", "note", h->notes.items[i].text);
+        add_row(out, "i", "note", h->notes.items[i].screen_text);
     if (f->settings->contact)
         add_row(out, "i", "who helps", f->settings->contact);
 }

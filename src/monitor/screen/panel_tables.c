@@ -135,7 +135,7 @@ void panel_trackers_put(struct screen *s, const struct view *v, struct rect r,
         if (h->level == LEVEL_OK)
             table_add(&t, STYLE_DIM, "%s", health_passed(h).text);
         else
-            table_add(&t, mark.style, "%s", h->findings[h->reason].text);
+            table_add(&t, mark.style, "%s", h->findings[h->reason].screen_text);
     }
     table_put(&t, s, r, rows->has_titles, rows->cursor);
     table_release(&t);

@@ -124,8 +124,8 @@ static void on_crash(int signo)
     raise(signo); /* SA_RESETHAND restored the default action, which ends the program */
 }
 
-/* The handler of curses gives the terminal to the shell, and returns after `fg`. It knows nothing of
- * marked pastes, which a shell either does not understand or switches off. */
+/* The handler of curses gives the terminal to the shell, and returns after `fg`. It knows nothing
+ * of marked pastes, which a shell either does not understand or switches off. */
 static void on_suspend(int signo)
 {
     int saved_errno = errno;

@@ -478,6 +478,15 @@ static void toggle_incidents(struct ui *ui)
         ui_open(ui, worklist_new(WORKLIST_INCIDENTS, "", NULL));
 }
 
+/* It lies on top of the open list, whose marks stay, unless that is the same one. */
+static void open_named_list(struct ui *ui, struct worklist *w)
+{
+    close_detail(ui);
+    if (ui->work && ui->work->kind == w->kind && strcmp(ui->work->subject, w->subject) == 0)
+        ui->work = worklist_close(ui->work);
+    ui_open(ui, w);
+}
+
 static enum ui_action press_in_worklist(struct ui *ui, const struct flow_summary *d, int key,
                                         int page)
 {
@@ -531,9 +540,20 @@ static enum ui_action press_in_dialog(struct ui *ui, int key)
     return actions[dialog_press(&ui->dialog, key)];
 }
 
+/* A sheet names the keys of lists, so they work there even if a detail lies below it. */
+static bool leaves_detail(const struct ui *ui, int key, bool was_in_sheet)
+{
+    bool is_list_key = key > 0 && key < 128 && strchr(list_keys, key);
+
+    if (was_in_sheet && (is_list_key || key == 'f'))
+        return true;
+    return key == '/' || (ui->work && is_list_key);
+}
+
 enum ui_action ui_press(struct ui *ui, const struct flow_summary *d, int key, int page)
 {
     enum ui_action action = action_of(key);
+    bool was_in_sheet = ui->sheet != UI_SHEET_NONE;
 
     if (key == 3) /* Ctrl+C always quits */
         return UI_QUIT;
@@ -556,7 +576,11 @@ enum ui_action ui_press(struct ui *ui, const struct flow_summary *d, int key, in
         toggle_incidents(ui);
         return UI_NOTHING;
     }
-    if (key == '/' || (ui->work && key > 0 && key < 128 && strchr(list_keys, key)))
+    if (key == 'u' || key == 'U') {
+        open_named_list(ui, key == 'u' ? worklist_of_overdue() : worklist_of_unconfirmed());
+        return UI_NOTHING;
+    }
+    if (leaves_detail(ui, key, was_in_sheet))
         close_detail(ui);
     if (ui->shows_detail)
         return press_in_detail(ui, d, key, page);

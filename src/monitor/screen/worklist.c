@@ -129,6 +129,24 @@ struct worklist *worklist_of_incident(const struct incident *incident)
                         subject.data, &list.selection);
 }
 
+struct worklist *worklist_of_overdue(void)
+{
+    struct selection s = {.values[SELECT_OVERDUE] = SELECTION_OF("")};
+    struct worklist *w = worklist_new(WORKLIST_ORDERS, "overdue", &s);
+
+    w->sort_step = OLDEST_FIRST;
+    return w;
+}
+
+struct worklist *worklist_of_unconfirmed(void)
+{
+    struct worklist *w = worklist_new(WORKLIST_ORDERS, "unconfirmed", NULL);
+
+    w->spec.only_unconfirmed = true;
+    w->hint = "Their success is only assumed. Check that your system has them.";
+    return w;
+}
+
 bool worklist_kind_of(const struct selection *selection, enum worklist_kind *kind)
 {
     unsigned uses = FOR_ORDERS | FOR_REFUSALS;

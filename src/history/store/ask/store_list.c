@@ -319,6 +319,8 @@ static void select_orders(struct query *q, const struct selection *s)
         assert(conditions[key].add);
         conditions[key].add(q, s);
     }
+    if (q->list->only_unconfirmed)
+        strbuf_adds(&q->from, " AND o.n IN (SELECT order_n FROM unconfirmed)");
 }
 
 /* Most refusals are closed, so those are not even loaded if only the open ones are wanted. */

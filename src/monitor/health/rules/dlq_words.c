@@ -25,12 +25,16 @@ static bool offers_redrive(const struct figures *f, const struct inbox_cause *c,
     return out->len <= COMMAND_MAX && !strchr(out->data, '|');
 }
 
+static bool seems_format_wrong(const struct figures *f, const struct refusal *example)
+{
+    return example->is_unread && !example->is_by_handler && 2 * f->minute.dlq > f->minute.received;
+}
+
 static void advise(const struct figures *f, const struct inbox_cause *c, struct problem_words *w)
 {
     struct strbuf *out = &w->remedy;
     const struct refusal *example = c->refusals[0];
-    bool is_format_wrong =
-        example->is_unread && !example->is_by_handler && 2 * f->minute.dlq > f->minute.received;
+    bool is_format_wrong = seems_format_wrong(f, example);
     LOCAL_STRBUF command = {0};
     bool can_resend = offers_redrive(f, c, &command);
 
@@ -51,6 +55,21 @@ static void advise(const struct figures *f, const struct inbox_cause *c, struct 
         strbuf_adds(out, "monitor refused --by-cause lists them");
     } else {
         strbuf_adds(out, "monitor refused lists them");
+    }
+}
+
+static void advise_on_screen(const struct figures *f, const struct inbox_cause *c,
+                             struct problem_words *w)
+{
+    const struct refusal *example = c->refusals[0];
+
+    w->keys = f->inbox->entry_count > 1 ? KEYS_OF_CAUSE : KEYS_OF_ONLY_CAUSE;
+    w->screen_remedy = "";
+    if (example->is_by_handler && strcmp(f->flow->log.kind, "command") == 0)
+        w->screen_remedy = "restart the tracker for new code";
+    if (seems_format_wrong(f, example)) {
+        w->screen_remedy = "their format may have changed";
+        w->is_command_in_guide = true;
     }
 }
 
@@ -88,6 +107,7 @@ static void explain(const struct figures *f, const struct problem *p, struct pro
     if (example->refused_by)
         w->service = c->service;
     advise(f, c, w);
+    advise_on_screen(f, c, w);
 }
 
 static void add_refused(const struct figures *f, const struct problem *p, struct strbuf *out)
@@ -133,6 +153,8 @@ void dlq_word(const struct figures *f, const struct problem *p, struct problem_w
         strbuf_adds(&w->what, fixed[p->kind]);
         break;
     case DLQ_NOT_IN_STORE_YET:
+        w->keys = KEYS_OF_LATEST_REFUSED;
+        w->screen_remedy = "";
         strbuf_adds(&w->what, "Orders have been refused");
         w->chat.remedy = "";
         strbuf_adds(&w->remedy, "monitor refused lists them");
@@ -144,6 +166,7 @@ void dlq_word(const struct figures *f, const struct problem *p, struct problem_w
         strbuf_addf(&w->cause, "all %s since",
                     p->kind == DLQ_ALL_PROCESSED ? "processed" : "dealt with");
         add_other_open(f->inbox, NULL, &w->cause);
+        w->keys = f->inbox->open > 0 ? KEYS_OF_CAUSE : NULL;
         break;
     case DLQ_LATE_LETTERS:
         strbuf_addf(&w->what, "%s dead letter%s come after the commit", count.text,
@@ -152,6 +175,7 @@ void dlq_word(const struct figures *f, const struct problem *p, struct problem_w
         strbuf_adds(&w->remedy, "a trace shows them: start.sh --trace");
         w->chat.remedy = "a trace shows them";
         w->chat.end = "Dead letters come in time again";
+        w->screen_remedy = "only a trace shows them";
         break;
     case DLQ_REFUSED:
         add_refused(f, p, &w->what);

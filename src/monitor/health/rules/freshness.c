@@ -291,6 +291,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     if (kind == STOPPED)
         strbuf_adds(&w->cause, log->failure);
 
+    if (kind == REPLACED_BY_ANOTHER)
+        w->screen_remedy = "if it should not run, end it";
     if (kind == FLOW_BROKE_OFF)
         strbuf_addf(&w->remedy, "before, there were %s/s%s",
                     format_rate(f->rate_before_silence).text,

@@ -191,6 +191,8 @@ static void word_incident(const struct incident *i, int others, struct problem_w
     incident_add_what_for_all(i, &w->what);
     if (*w->what.data >= 'a' && *w->what.data <= 'z')
         *w->what.data = (char)(*w->what.data - 'a' + 'A');
+    w->keys = incident_has_orders(i) ? KEYS_OF_INCIDENT : "i shows the incident";
+    w->screen_remedy = "";
     incident_add_usual(i, &w->cause);
     add_common(i, &w->cause);
     if (others > 0)
@@ -272,14 +274,18 @@ static void weigh(const struct figures *f, const struct problem *p, struct stake
 
 bool incident_alarm_note(const struct figures *f, struct note *note)
 {
+    struct health_finding found;
     struct problem p;
 
     if (f->settings->incidents != INCIDENTS_NOTE || !can_judge(f))
         return false;
     p = judge_newest(f);
-    if (p.incident)
-        utf8_copy(note->text, sizeof(note->text), finding_of(f, HEALTH_INCIDENTS, &p).text);
-    return p.incident != NULL;
+    if (!p.incident)
+        return false;
+    found = finding_of(f, HEALTH_INCIDENTS, &p);
+    utf8_copy(note->text, sizeof(note->text), found.text);
+    utf8_copy(note->screen_text, sizeof(note->screen_text), found.screen_text);
+    return true;
 }
 
 const struct health_rule rule_incidents = {.name = "incidents",

@@ -92,6 +92,7 @@ static void word_overdue(const struct figures *f, const struct problem *p, struc
 
     strbuf_addf(&w->what, "%s order%s overdue", format_count(p->count).text,
                 ONE_OR_MANY(p->count, " is", "s are"));
+    w->keys = KEYS_OF_OVERDUE;
     if (p->status) {
         strbuf_addf(&w->what, " in the status %s", p->status->label);
         strbuf_addf(&w->cause, "the longest wait is %s",

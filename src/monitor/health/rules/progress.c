@@ -153,6 +153,7 @@ static void word_reset(const struct figures *f, const struct problem *p, struct 
                 "was anything done twice? jq -r 'select(.replay).order_id' %.400s lists them",
                 f->events_reader.path);
     w->chat.remedy = "check whether anything was done twice";
+    w->screen_remedy = "was anything done twice? e marks such events as reprocessed";
 }
 
 static void word_blind_trace(const struct figures *f, const char *what, struct problem_words *w)
@@ -203,6 +204,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     case HELD_BACK:
         held_back_add_what(f, &w->what);
         strbuf_adds(&w->remedy, HELD_BACK_REMEDY);
+        w->screen_remedy = HELD_BACK_RESTART;
+        w->is_command_in_guide = true;
         break;
     case TRACE_KEEPS_UP:
         strbuf_addf(&w->what, "%s record%s not read yet", lag.text, PLURAL_S(f->lag.messages));

@@ -215,6 +215,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     }
     w->service = v->name;
+    if (p->waits && p->count > 0)
+        w->keys = KEYS_OF_SERVICE;
     if (p->counts) /* it speaks for all services */
         add_others(f, v, &w->cause);
 }

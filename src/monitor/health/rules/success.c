@@ -85,6 +85,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         figures_only_takes(f) ? "were taken without a known refusal" : "have succeeded";
     struct text_buffer share = format_percent(p->value);
 
+    if (p->level >= LEVEL_WARN)
+        w->keys = KEYS_OF_LATEST_REFUSED;
     switch ((enum kind)p->kind) {
     case OF_BURST:
     case OF_MINUTE:

@@ -765,6 +765,72 @@ TEST(no_order_is_called_overdue_while_lines_are_missing_that_may_move_it_on)
     shop_end(state);
 }
 
+TEST(the_key_that_the_note_names_lists_the_overdue_orders_and_no_others)
+{
+    struct stage s;
+
+    shop_begin(state);
+    for (int i = 0; i < 25; i++) {
+        RECORD("orders", format_text("SO-%d", i).text, "created");
+        shop.now_ms += MINUTES(1);
+        if (i > 0)
+            RECORD("orders", format_text("SO-%d", i).text, "delivered");
+    }
+    RECORD("orders", "young", "created");
+    shop_take();
+    s = (struct stage){.flow = shop.flow, .settings = usual_settings, .now_ms = shop.now_ms};
+    ui_init(&s.ui);
+    assert_says(&s, 120, 40, "1 order is overdue: SO-0, created 25 min ago; u lists them");
+    ui_press(&s.ui, s.flow, 'a', 8);
+    assert_says(&s, 120, 40, "overdue by an estimate; u lists them");
+    ui_press(&s.ui, s.flow, 'u', 8);
+    worklist_take(s.ui.work, store_answers(shop.stored.store));
+    assert_int_equal(worklist_count(s.ui.work), 1);
+    assert_string_equal(worklist_row(s.ui.work)->id, "SO-0");
+    s.flow = NULL;
+    stage_release(&s);
+    shop_end(state);
+}
+
+TEST(the_key_that_the_note_names_lists_the_unconfirmed_orders_and_no_others)
+{
+    struct stage s;
+
+    stage_init(&s);
+    open_files(&s);
+    for (int i = 0; i < 2; i++)
+        feed(&s,
+             &(struct record_line){
+                 .timestamp_ms = NOW - 5000,
+                 .message = {.topic = "orders", .offset = i, .value = "{}", .value_len = 2},
+                 .order = &(
+                     struct order_facts){.is_decoded = true, .id = i ? "B" : "A", .status = "paid"},
+                 .assumed = i ? "the handler ended" : NULL,
+                 .attempts = 1});
+    assert_says(&s, 120, 40, "also in the last 15 minutes; U lists them");
+    ui_press(&s.ui, s.flow, 'U', 8);
+    worklist_take(s.ui.work, s.flow->answers);
+    assert_int_equal(worklist_count(s.ui.work), 1);
+    assert_string_equal(worklist_row(s.ui.work)->id, "B");
+    stage_release(&s);
+}
+
+TEST(an_alarm_leaves_the_command_of_a_log_line_to_the_log)
+{
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 0, 0);
+    feed_log(s.flow, NOW - 100, log_level_names[LOG_ERROR],
+             log_events[EVENT_OFFSETS_SKIPPED].message,
+             "{\"partition\":0,\"from\":1,\"to\":9,\"remedy\":\"stop the group, then "
+             "kafka-consumer-groups --reset-offsets\"}");
+    assert_says(&s, 200, 40, "; l shows the log, and Enter on the line its remedy");
+    assert_null(strstr(s.figures.health.findings[HEALTH_PROGRESS].screen_text, "--reset-offsets"));
+    assert_non_null(strstr(s.figures.health.findings[HEALTH_PROGRESS].text, "--reset-offsets"));
+    stage_release(&s);
+}
+
 TEST(partitions_of_several_topics_name_them)
 {
     struct stage s;
@@ -812,7 +878,7 @@ TEST(an_alarm_is_whole_or_ends_with_a_clause_and_says_where_the_rest_is)
         struct health_finding found = s.figures.health.findings[rule];
 
         if (found.level >= LEVEL_WARN && !found.is_repeat)
-            assert_says(&s, 80, 24, found.text);
+            assert_says(&s, 80, 24, found.screen_text);
     }
     assert_says(&s, 50, 18, " a shows all ");
     assert_says(&s, 50, 8, " … a shows all ");
