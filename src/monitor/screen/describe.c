@@ -2,11 +2,13 @@
 
 #include <inttypes.h>
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "actions/inbox_commands.h"
 #include "actions/preview.h"
 #include "base/json_reader.h"
+#include "base/mem.h"
 #include "base/utf8.h"
 #include "monitor/health/figures.h"
 #include "monitor/report/report.h"
@@ -110,6 +112,21 @@ static void describe_partition(const struct view *v, const struct figure_partiti
     add_time(v, out, "newest line", of->newest_ms);
 }
 
+/* The tracker's report, with the screen's words for its alarms and notes. */
+static void describe_tracker(const struct figures *tracker, struct strbuf *out)
+{
+    struct figures *copy = memcpy(mem_alloc(sizeof(*copy)), tracker, sizeof(*copy));
+    struct health *h = &copy->health;
+
+    for (int i = 0; i < HEALTH_RULES; i++)
+        utf8_copy(h->findings[i].text, sizeof(h->findings[i].text), h->findings[i].screen_text);
+    for (struct note *note = h->notes.items; note < h->notes.items + h->notes.count; note++)
+        utf8_copy(note->text, sizeof(note->text), note->screen_text);
+    strbuf_addf(out, "tracker: %s\n", tracker->name);
+    report_text(copy, out);
+    free(copy);
+}
+
 const struct place *describe_chosen(const struct view *v, struct strbuf *out)
 {
     enum panel panel = v->ui->panel;
@@ -137,8 +154,7 @@ const struct place *describe_chosen(const struct view *v, struct strbuf *out)
     } else if (panel == PANEL_SERVICES) {
         panel_trace_describe(v, row, out);
     } else {
-        strbuf_addf(out, "tracker: %s\n", ((const struct figures *)row)->name);
-        report_text(row, out);
+        describe_tracker(row, out);
     }
     return NULL;
 }

@@ -12,6 +12,7 @@
 #include "base/utf8.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
+#include "monitor/screen/describe.h"
 #include "monitor/screen/paint.h"
 #include "monitor/screen/panel.h"
 #include "record/journal_line_write.h"
@@ -544,6 +545,25 @@ static void assert_says(struct stage *s, int width, int height, const char *text
         memmove(p, p + 1, strlen(p));
     if (!strstr(words.data, text))
         fail_msg("\"%s\" is not in\n%s", text, words.data);
+}
+
+static void has_no_command_in_details(struct stage *s, const char *name)
+{
+    LOCAL_STRBUF details = {0};
+
+    (void)name;
+    ui_press(&s->ui, s->flow, 't', 8);
+    assert_shows(s, 120, 40, "f lists the latest refusals");
+    s->ui.lists[PANEL_TRACKERS].cursor = 0;
+    describe_chosen(&(struct view){.figures = &s->figures, .ui = &s->ui}, &details);
+    assert_has(details.data, "f lists the latest refusals");
+}
+
+TEST(the_alarms_in_the_details_of_a_tracker_name_keys_too)
+{
+    struct stage s;
+
+    two_trackers(&s, has_no_command_in_details, NULL);
 }
 
 static void is_calm(struct stage *s, const char *name)
