@@ -47,9 +47,9 @@ static const struct {
                "trace.ignore_groups matches them. The trace finds all other groups automatically."},
     {"tolerate_skew",
      "Whether Kafka decides the order of events that are close in time. If so, the time at "
-     "`time_path` counts only if the record has no timestamp or is more than a minute newer, and "
-     "events in one partition that are less than ten seconds apart are sorted by offset. Discovery "
-     "writes `true`. A change applies to all history."},
+     "`time_path` counts only for an order with a record that has no timestamp or is more than a "
+     "minute newer than its event, and events in one partition that are less than ten seconds "
+     "apart are sorted by offset. Discovery writes `true`. A change applies to all history."},
     {"endings",
      "Whether somebody has checked how the orders end. Discovery writes `guessed`, and the monitor "
      "then says that the endings are guesses. `monitor --confirm` removes the setting."},

@@ -10,8 +10,10 @@
  *
  * Two settings of a trace allow for more difference between the clocks:
  *
- *   - With `tolerate_skew`, the two seconds become ten, and an own time that agrees with the time of
- *     its record gives way to that. So only events that come late, as in an import, depend on it.
+ *   - With `tolerate_skew`, the two seconds become ten, and the times of the records count. Only
+ *     an order with an event that comes late, as in an import, has its own times, and then for all
+ *     its events: two clocks in one order would swap them. An event that is published again is not
+ *     late, and keeps the time of its record, so that it stays behind its original.
  *   - With `follows`, an event is not before the order's first event on that topic, unless more
  *     than ten seconds are between them.
  *
@@ -160,6 +162,7 @@ struct event {
     int64_t at_ms;
     int64_t written_ms; /* these two decide between equal times */
     bool is_last;
+    bool is_published_again; /* set only with `tolerate_skew` */
 };
 
 static bool has_step(const struct event *e)
@@ -233,16 +236,60 @@ static const struct topic_rules *rules_of(const struct event *e)
     return topic_rules_of(e->first->log->topic);
 }
 
-static int64_t plain_time_of(const struct event *e, bool is_by_record)
+/* Gets the events in the order in which they were written. */
+static bool has_original(const struct event *events, size_t at)
+{
+    const struct fact *f = events[at].line;
+
+    for (size_t i = at - MIN(at, STORY_NEAR); f->event && i < at; i++) {
+        const struct fact *first = events[i].line;
+
+        if (first->event == f->event && first->log->topic == f->log->topic && first->key == f->key)
+            return true;
+    }
+    return false;
+}
+
+/* True if the time of the record says nothing about when the event happened. */
+static bool is_late(const struct event *e)
+{
+    if (e->line->kind == FACT_COPY || !has_step(e) || e->is_published_again)
+        return false;
+    return fact_is(e->first, FACT_LACKS_TIMESTAMP) ||
+           fact_first_ms(e->first) - e->line->own_ms > ORDER_TIMES_AGREE_MS;
+}
+
+enum clock_choice {
+    BY_RECORDS,   /* all events have the same own time */
+    BY_OWN_TIMES, /* an event has come late */
+    BY_SETTING,
+};
+
+static enum clock_choice choose_clock(struct event *events, size_t count)
+{
+    bool has_late = false;
+
+    if (has_one_time(events, count))
+        return BY_RECORDS;
+    for (size_t i = 0; i < count; i++) {
+        if (!rules_of(&events[i])->tolerates_skew)
+            continue;
+        events[i].is_published_again = has_original(events, i);
+        has_late |= is_late(&events[i]);
+    }
+    return has_late ? BY_OWN_TIMES : BY_SETTING;
+}
+
+static int64_t plain_time_of(const struct event *e, enum clock_choice clock)
 {
     int64_t first_ms = fact_first_ms(e->first);
     int64_t own_ms = MIN(e->line->own_ms, first_ms);
 
     if (!rules_of(e)->tolerates_skew)
-        return is_by_record ? first_ms : own_ms;
+        return clock == BY_RECORDS ? first_ms : own_ms;
     if (fact_is(e->first, FACT_LACKS_TIMESTAMP))
         return own_ms;
-    return is_by_record || first_ms - own_ms <= ORDER_TIMES_AGREE_MS ? first_ms : own_ms;
+    return clock == BY_OWN_TIMES && !e->is_published_again ? own_ms : first_ms;
 }
 
 /* The next functions get the events by their places. */
@@ -367,11 +414,11 @@ void story_sort(struct story *s)
 {
     struct event *events = arena_alloc(&s->arena, (s->facts.count + 1) * sizeof(*events));
     size_t count = find_events(s, events);
-    bool by_record = has_one_time(events, count);
+    enum clock_choice clock = choose_clock(events, count);
 
     array_sort_items(events, count, sizeof(*events), by_place);
     for (size_t i = 0; i < count; i++)
-        events[i].plain_ms = plain_time_of(&events[i], by_record);
+        events[i].plain_ms = plain_time_of(&events[i], clock);
     /* A move may lead to another one on the next topic. The settings may also describe a circle. */
     for (size_t pass = 0; pass < s->catalog->topics.all.count; pass++)
         if (!follow_topics(&s->catalog->topics, events, count))

@@ -61,6 +61,7 @@ struct shop_record {
     int64_t ago_ms;     /* how old the record is when the trace reads it */
     int64_t own_ago_ms; /* how old it is then by its own time; 0: it has none */
     bool lacks_timestamp;
+    uint16_t event;  /* stands for the id of the event; 0: it has none */
     int64_t skipped; /* offsets before it that have no record */
     int64_t offset;  /* set by shop_record */
 };

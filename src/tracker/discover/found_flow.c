@@ -54,7 +54,7 @@ static struct found_step *step_of(struct found_flow *f, struct found_topic *t, c
     return s;
 }
 
-/* As the monitor has it with trace.tolerate_skew. */
+/* As with trace.tolerate_skew, the own time counts only for an event that has come late. */
 static int64_t time_of(const struct message *m, const struct order_facts *facts)
 {
     if (facts->time_ms <= 0)

@@ -39,6 +39,26 @@ TEST(an_event_that_comes_late_or_has_no_timestamp_keeps_its_own_time)
     assert_has(shop_headline("untimed"), "Last seen: created 40 s ago");
 }
 
+TEST(all_events_of_an_order_have_one_clock)
+{
+    set_topics(true, false);
+    RECORD("sales", "1", "created", .ago_ms = SECONDS(50), .own_ago_ms = SECONDS(100));
+    RECORD("payments", "1", "paid", .ago_ms = SECONDS(30), .own_ago_ms = SECONDS(95));
+    assert_has(shop_headline("1"), "Last seen: paid");
+}
+
+TEST(an_event_that_is_published_again_stays_behind_its_original_and_changes_no_clock)
+{
+    set_topics(true, false);
+    RECORD("sales", "1", "created", .ago_ms = SECONDS(970), .own_ago_ms = SECONDS(1000));
+    RECORD("payments", "1", "paid", .ago_ms = SECONDS(965), .own_ago_ms = SECONDS(1003),
+           .event = 7);
+    RECORD("payments", "1", "paid", .own_ago_ms = SECONDS(1003), .event = 7);
+    assert_has(shop_headline("1"), "Last seen: paid");
+    RECORD("labels", "1", "packed", .ago_ms = SECONDS(960), .own_ago_ms = SECONDS(1005));
+    assert_has(shop_headline("1"), "Last seen: packed");
+}
+
 TEST(an_event_is_after_the_first_one_of_the_topic_that_it_follows_within_ten_seconds)
 {
     set_topics(true, true);
