@@ -2,14 +2,15 @@
 
 #include <endian.h>
 #include <string.h>
-#include <strings.h>
 
 #include "base/stable_hash.h"
 
-#define WORD_SIZE 24
-#define DATE_LEN  10 /* a day without a time does not tell two events apart */
+#define DATE_LEN 10 /* a day without a time does not tell two events apart */
 
-enum meaning { NOTHING, ID, BARE_ID, TIME, ENVELOPE, ORDER };
+/* In the mark of an id that may be that of a payment, a parcel or a request instead. */
+#define DOUBTFUL 0x8000
+
+enum meaning { NOTHING, ID, BARE_ID, REQUEST_ID, TIME, ENVELOPE, ORDER };
 
 struct name {
     char text[15]; /* in small letters, and without separators */
@@ -18,15 +19,15 @@ struct name {
 
 /* By their first letter, since each member of each order is looked up. */
 /* clang-format off */
-static const struct name names['z' - 'a' + 1][8] = {
+static const struct name names['z' - 'a' + 1][9] = {
     ['a' - 'a'] = {{"after", ENVELOPE}},
     ['c' - 'a'] = {{"ceid", ID}, {"cetime", TIME}, {"changedat", TIME}},
     ['d' - 'a'] = {{"data", ORDER}},
-    ['e' - 'a'] = {{"eventid", ID}, {"eventtime", TIME}, {"eventtimestamp", TIME},
-                   {"eventdate", TIME}, {"emittedat", TIME}, {"event", ENVELOPE},
-                   {"envelope", ENVELOPE}},
+    ['e' - 'a'] = {{"eventid", ID}, {"eventuuid", ID}, {"eventtime", TIME},
+                   {"eventtimestamp", TIME}, {"eventdate", TIME}, {"emittedat", TIME},
+                   {"event", ENVELOPE}, {"envelope", ENVELOPE}},
     ['h' - 'a'] = {{"header", ENVELOPE}, {"headers", ENVELOPE}, {"happenedat", TIME}},
-    ['i' - 'a'] = {{"id", BARE_ID}},
+    ['i' - 'a'] = {{"id", BARE_ID}, {"idempotencykey", REQUEST_ID}},
     ['l' - 'a'] = {{"lastmodified", TIME}, {"lastmodifiedat", TIME}},
     ['m' - 'a'] = {{"metadata", ENVELOPE}, {"meta", ENVELOPE}, {"messageid", ID}, {"msgid", ID},
                    {"modifiedat", TIME}},
@@ -68,51 +69,29 @@ static enum meaning meaning_of(const char *name, size_t len)
     return NOTHING;
 }
 
-static uint16_t mark_of(const char *bytes, size_t len)
+/* `mark` is 0, or that of other texts which belong to this one. */
+static uint16_t add_to_mark(uint16_t mark, const char *bytes, size_t len)
 {
-    uint16_t mark = (uint16_t)stable_hash(0, bytes, len);
-
+    mark = (uint16_t)(stable_hash(mark, bytes, len) % DOUBTFUL);
     return mark ? mark : 1;
 }
 
 /* ---- in the value ---- */
-
-struct search {
-    const char *status, *topic;
-    struct event_marks marks;
-};
-
-/* `paidAt` is the time of the event "paid". In any other event, it is only a time of the order. */
-static bool is_named_after_event(const struct search *s, const struct json_node *n)
-{
-    size_t len = n->name_len;
-    char word[WORD_SIZE];
-
-    if (len < 6 || len >= WORD_SIZE || strncasecmp(n->name + len - 2, "at", 2) != 0)
-        return false;
-    len -= is_separator(n->name[len - 3]) ? 3 : 2;
-    memcpy(word, n->name, len);
-    word[len] = '\0';
-    return strcasestr(s->status ? s->status : s->topic, word) != NULL;
-}
 
 static bool has_time_of_day(const struct json_node *n)
 {
     return n->kind == JSON_NUMBER || n->text_len > DATE_LEN;
 }
 
-static void take_member(struct search *s, const struct json_node *n, enum meaning meaning)
+static bool has_text(const struct json_node *n, const char *text)
 {
-    if (meaning == ID && !s->marks.id)
-        s->marks.id = mark_of(n->text, n->text_len);
-    if (s->marks.time || !has_time_of_day(n))
-        return;
-    if (meaning == TIME || (meaning == NOTHING && is_named_after_event(s, n)))
-        s->marks.time = mark_of(n->text, n->text_len);
+    return text && strlen(text) == n->text_len && memcmp(text, n->text, n->text_len) == 0;
 }
 
-/* A plain `id` is the event's only next to a member that has the order, as in a CloudEvent. */
-static void search_object(struct search *s, const struct json_node *object, bool is_root)
+/* All times count together, since one of them may be the order's, which never changes. Returns the
+ * member `id`, or NULL. A member that has the order makes that the event's id, as in a CloudEvent. */
+static const struct json_node *search_object(struct event_marks *marks,
+                                             const struct json_node *object, bool is_root)
 {
     const struct json_node *bare_id = NULL;
     bool wraps_order = false;
@@ -120,59 +99,86 @@ static void search_object(struct search *s, const struct json_node *object, bool
     for (const struct json_node *n = object->child; n; n = n->next) {
         enum meaning meaning = meaning_of(n->name, n->name_len);
 
-        if (meaning == NOTHING && s->marks.time)
+        if (meaning == NOTHING)
             continue;
         wraps_order |= meaning == ORDER;
         if (n->kind == JSON_OBJECT && is_root && (meaning == ENVELOPE || meaning == ORDER))
-            search_object(s, n, false);
+            search_object(marks, n, false);
         if ((n->kind != JSON_NUMBER && n->kind != JSON_STRING) || n->text_len == 0)
             continue;
         if (meaning == BARE_ID)
             bare_id = n;
-        take_member(s, n, meaning);
+        if (meaning == ID && !marks->id)
+            marks->id = add_to_mark(0, n->text, n->text_len);
+        if (meaning == TIME && has_time_of_day(n))
+            marks->time = add_to_mark(marks->time, n->text, n->text_len);
     }
-    if (bare_id && wraps_order && is_root)
-        take_member(s, bare_id, ID);
+    if (bare_id && wraps_order && is_root && !marks->id)
+        marks->id = add_to_mark(0, bare_id->text, bare_id->text_len);
+    return bare_id;
 }
 
-struct event_marks event_marks_of_value(const struct json_node *root, const struct message *m,
-                                        const char *status, int64_t time_ms)
+struct event_marks event_marks_of_value(const struct json_node *root, const char *order_id,
+                                        const char *part_id, int64_t time_ms)
 {
-    struct search s = {.status = status, .topic = m->topic ? m->topic : ""};
+    struct event_marks marks = {0};
+    const struct json_node *id;
 
     if (time_ms > 0)
-        s.marks.time = (uint16_t)(stable_hash_number((uint64_t)time_ms) | 1);
-    search_object(&s, root, true);
-    return s.marks;
+        marks.time = (uint16_t)(stable_hash_number((uint64_t)time_ms) | 1);
+    id = search_object(&marks, root, true);
+    if (id && !marks.id && !has_text(id, order_id) && !has_text(id, part_id))
+        marks.doubtful_id = add_to_mark(0, id->text, id->text_len);
+    return marks;
 }
 
 /* ---- in the headers ---- */
 
+static enum meaning meaning_of_header(const struct header *h)
+{
+    const char *name = h->name;
+
+    if (h->value_len == 0)
+        return NOTHING;
+    if (lower(name[0]) == 'x' && is_separator(name[1]))
+        name += 2;
+    return meaning_of(name, strlen(name));
+}
+
 /* Debezium's outbox calls the event's id `id`, but Spring gives each message a new one of that
- * name. So any other name goes first. */
+ * name. So any other name goes first. A time in a header may be that of the publishing, so those in
+ * the value go first. */
 static struct event_marks add_headers(struct event_marks marks, const struct message *m)
 {
     uint16_t bare_id = 0;
+    uint16_t time = 0;
 
     for (size_t i = 0; i < m->header_count; i++) {
         const struct header *h = &m->headers[i];
-        enum meaning meaning = h->value_len > 0 ? meaning_of(h->name, strlen(h->name)) : NOTHING;
+        enum meaning meaning = meaning_of_header(h);
 
         if (meaning == ID && !marks.id)
-            marks.id = mark_of(h->value, h->value_len);
+            marks.id = add_to_mark(0, h->value, h->value_len);
         if (meaning == BARE_ID)
-            bare_id = mark_of(h->value, h->value_len);
-        if (meaning == TIME && !marks.time)
-            marks.time = mark_of(h->value, h->value_len);
+            bare_id = add_to_mark(0, h->value, h->value_len);
+        if (meaning == REQUEST_ID)
+            marks.doubtful_id = add_to_mark(0, h->value, h->value_len);
+        if (meaning == TIME)
+            time = add_to_mark(time, h->value, h->value_len);
     }
     if (!marks.id)
         marks.id = bare_id;
+    if (!marks.id && marks.doubtful_id)
+        marks.id = marks.doubtful_id | DOUBTFUL;
+    if (!marks.time)
+        marks.time = time;
     return marks;
 }
 
 /* ---- the hash ---- */
 
 #define ID_BITS    (UINT64_C(0xffff) << 48)
+#define DOUBT_BIT  ((uint64_t)DOUBTFUL << 48)
 #define TIME_BITS  (UINT64_C(0xffff) << 32)
 #define VALUE_BITS UINT64_C(0xffffffff)
 
@@ -209,11 +215,24 @@ static bool share(uint64_t a, uint64_t b, uint64_t bits)
     return (a & bits) != 0 && (a & bits) == (b & bits);
 }
 
-bool event_hash_repeats(uint64_t again, uint64_t first, uint64_t latest)
+static bool differ(uint64_t a, uint64_t b, uint64_t bits)
 {
-    if (!share(again, first, VALUE_BITS))
+    return (a & bits) != 0 && (b & bits) != 0 && !share(a, b, bits);
+}
+
+/* A doubtful id needs the proof that its topic gives each event another one. */
+static bool has_id_of_event(uint64_t hash, uint64_t latest, bool is_on_same_topic)
+{
+    if (hash & DOUBT_BIT)
+        return is_on_same_topic && differ(hash, latest, ID_BITS);
+    return !share(hash, latest, ID_BITS);
+}
+
+bool event_hash_repeats(uint64_t again, uint64_t first, uint64_t latest, bool is_on_same_topic)
+{
+    if (!share(again, first, VALUE_BITS) || differ(again, first, ID_BITS))
         return false;
-    if (share(again, first, ID_BITS) && !share(again, latest, ID_BITS))
+    if (share(again, first, ID_BITS) && has_id_of_event(again, latest, is_on_same_topic))
         return true;
     return share(again, first, TIME_BITS) && !share(again, latest, TIME_BITS);
 }

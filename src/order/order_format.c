@@ -483,7 +483,6 @@ static void add_facts(const struct order_format *f, const struct message *v,
     if (facts->status && f->kind == ORDER_PROTOBUF &&
         protobuf_schema_is_unset(&v->schema->protobuf, facts->status))
         facts->status = NULL;
-    facts->marks = event_marks_of_value(root, v, facts->status, facts->time_ms);
     facts->customer = text_at(f, root, ORDER_PATH_CUSTOMER, arena);
     facts->currency = text_at(f, root, ORDER_PATH_CURRENCY, arena);
     facts->number = text_at(f, root, ORDER_PATH_NUMBER, arena);
@@ -605,6 +604,7 @@ static enum record_reason read_json(const struct order_format *f, const struct m
         facts->id = deleted_id(f->id_path, root, arena);
     if (f->part_path)
         facts->part = part_of(f, v, root, arena);
+    facts->marks = event_marks_of_value(root, facts->id, facts->part, facts->time_ms);
     drop_leading_zeros(f, facts);
     if (facts->id || facts->part || f->is_key_the_id)
         return RECORD_REASON_NONE;

@@ -18,13 +18,14 @@ static bool is_duplicate(const struct story *s, size_t at, size_t latest)
 {
     const struct fact *f = s->facts.items[at];
     uint64_t latest_event = s->facts.items[latest]->event;
+    bool is_on_same_topic = s->facts.items[latest]->log->topic == f->log->topic;
 
     for (size_t i = latest - MIN(latest, STORY_NEAR); i < latest; i++) {
         const struct fact *first = s->facts.items[i];
 
         if (first->log->topic != f->log->topic || first->key != f->key)
             continue;
-        if (event_hash_repeats(f->event, first->event, latest_event))
+        if (event_hash_repeats(f->event, first->event, latest_event, is_on_same_topic))
             return true;
     }
     return false;

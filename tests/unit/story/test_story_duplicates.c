@@ -77,7 +77,7 @@ TEST(an_event_with_an_id_or_a_time_moves_no_order_back_when_it_comes_again)
         "'status':'paid','id':'e1','data':{}",
         "'status':'paid','occurredAt':'2026-11-22T10:00:00Z'",
         "'status':'paid','after':{'updated_at':1795341600}",
-        "'status':'ORDER_PAID','paid_at':'2026-11-22 10:00'",
+        "'status':'paid','event_uuid':'e1'",
     };
 
     for (size_t i = 0; i < sizeof(paid) / sizeof(*paid); i++)
@@ -89,6 +89,7 @@ TEST(without_an_id_or_a_time_of_the_event_the_same_value_is_a_new_event)
     static const char *const packed[] = {
         "'status':'packed'",
         "'status':'packed','id':'parcel-1'",
+        "'status':'packed','packedAt':'2026-11-22T10:00:00Z'",
         "'status':'packed','createdAt':'2026-11-22T10:00:00Z'",
         "'status':'packed','timestamp':'2026-11-22'",
         "'status':'packed','eventId':null,'time':''",
@@ -105,6 +106,55 @@ TEST(a_time_that_all_events_share_is_that_of_the_order)
 
     assert_string_equal(status_after(packed, "'status':'on hold','timestamp':1795341600", packed),
                         "packed");
+}
+
+TEST(a_time_of_the_order_does_not_hide_that_of_the_event)
+{
+    const char *paid = "'status':'paid','timestamp':1795341600,'updatedAt':1795341600";
+
+    assert_string_equal(
+        status_after(paid, "'status':'shipped','timestamp':1795341600,'updatedAt':1795341700",
+                     paid),
+        "shipped");
+}
+
+TEST(two_different_ids_are_two_events_although_their_time_is_the_same)
+{
+    const char *paid = "'status':'paid','timestamp':1795341600";
+
+    SEND(paid, .header = {"eventId", "1", 1});
+    SEND("'status':'on hold'", .header = {"eventId", "2", 1});
+    SEND(paid, .header = {"eventId", "3", 1});
+    assert_string_equal(status(), "paid");
+}
+
+TEST(the_usual_headers_have_the_id)
+{
+    static const char *const names[] = {"X-Event-Id", "x-message-id", "Idempotency-Key"};
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+        tracked_begin(NULL);
+        SEND("'status':'paid'", .header = {names[i], "1", 1});
+        SEND("'status':'packed'", .header = {names[i], "2", 1});
+        SEND("'status':'paid'", .header = {names[i], "1", 1});
+        assert_string_equal(status(), "packed");
+    }
+}
+
+TEST(a_plain_id_counts_only_if_the_latest_event_has_another_one_on_the_same_topic)
+{
+    const char *paid = "'status':'paid','id':'e1'";
+    const char *with_order_id = "'status':'paid','id':'A'";
+
+    assert_string_equal(status_after(paid, "'status':'packed','id':'e2'", paid), "packed");
+    assert_string_equal(status_after(paid, "'status':'on hold','id':'e1'", paid), "paid");
+    assert_string_equal(status_after(with_order_id, "'status':'on hold','id':'e2'", with_order_id),
+                        "paid");
+    tracked_begin(NULL);
+    SEND(paid, .topic = "payments");
+    SEND("'status':'on hold','id':'e2'");
+    SEND(paid, .topic = "payments");
+    assert_string_equal(status(), "paid");
 }
 
 TEST(another_value_key_or_topic_makes_a_new_event_despite_the_id)
