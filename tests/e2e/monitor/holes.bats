@@ -101,6 +101,9 @@ coverage() {
   [ "$(coverage)" = hole ]
   { started old 9000 && started new 8000 && started new 1800; } >tracker.log
   [ "$(coverage)" = hole ]
+  { lines 11 1000 && lines 12 1; } >tracker.events
+  { started old 9000 && started new 500; } >tracker.log
+  [ "$(coverage)" = hole ]
   started old 90000 | gzip >tracker.log.2.gz
   touch -d yesterday tracker.log.2.gz
   started new 1800 >tracker.log

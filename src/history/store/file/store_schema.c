@@ -28,7 +28,8 @@ static const char facts[] =
 
     /* See store_holes.c and store_losses.c. */
     "CREATE TABLE extents (file INT, topic TEXT, part INT, first INT, next INT, has_gaps INT,"
-    " last_ms INT, before_loss_ms INT, loss_ms INT, PRIMARY KEY (file, topic, part)) WITHOUT ROWID;"
+    " last_ms INT, before_loss_ms INT, loss_ms INT, begin_ms INT,"
+    " PRIMARY KEY (file, topic, part)) WITHOUT ROWID;"
     "CREATE TABLE losses (file INTEGER PRIMARY KEY, journal INT, first_ms INT, last_ms INT,"
     " gone_ms INT, newest_file INT);"
     "CREATE TABLE lost_offsets (file INT, topic TEXT, part INT, first INT, next INT, refusals INT,"

@@ -38,7 +38,8 @@ struct extent {
     struct extent_key key;
     int64_t first, next;
     bool has_gaps;
-    int64_t last_ms; /* of its newest record */
+    int64_t begin_ms; /* of its first line */
+    int64_t last_ms;  /* of its newest record */
 
     /* If records were lost: of the record before the first loss, and of the line about the last. */
     int64_t before_loss_ms, loss_ms;
@@ -59,6 +60,7 @@ static struct extent *get_extent(struct store *s, const struct store_file *f,
     if (s->loader->extents.count > s->loader->unsaved_extents.count) {
         memcpy(&x->key, &key, offsetof(struct extent_key, topic) + len);
         x->first = x->next = first;
+        x->begin_ms = line->timestamp_ms;
         *array_add(&s->loader->unsaved_extents) = x;
     }
     return x;
@@ -103,7 +105,7 @@ void store_holes_save(struct store *s)
         const struct extent *x = *each;
 
         db_run(&s->db,
-               "INSERT INTO extents VALUES (?, ?, ?, ?4, ?5, ?6, ?7, ?8, ?9)"
+               "INSERT INTO extents VALUES (?, ?, ?, ?4, ?5, ?6, ?7, ?8, ?9, ?10)"
                " ON CONFLICT (file, topic, part)"
                " DO UPDATE SET has_gaps = has_gaps OR ?6 OR ?4 > next, first = min(first, ?4),"
                " next = max(next, ?5), last_ms = max(last_ms, ?7), loss_ms = max(loss_ms, ?9),"
@@ -111,7 +113,7 @@ void store_holes_save(struct store *s)
                " ELSE before_loss_ms END",
                DB_INT(x->key.file), DB_TEXT(x->key.topic), DB_INT(x->key.partition),
                DB_INT(x->first), DB_INT(x->next), DB_INT(x->has_gaps), DB_INT(x->last_ms),
-               DB_INT(x->before_loss_ms), DB_INT(x->loss_ms));
+               DB_INT(x->before_loss_ms), DB_INT(x->loss_ms), DB_INT(x->begin_ms));
     }
     s->loader->unsaved_extents.count = 0;
     hash_table_release(&s->loader->extents);
@@ -162,7 +164,8 @@ static bool follows_group_change(struct gaps *all, int64_t from_ms, int64_t to_m
 }
 
 /* After a reset, or in a recreated topic, the higher offsets are in the older file. Those between
- * are still to come. The file after the gap has lines from `until_ms` to `end_ms`. */
+ * are still to come. The file after the gap begins at `until_ms`, and has its first line of this
+ * partition at `end_ms`. A later change of the group cannot have made the gap. */
 static void add_gap(struct gaps *all, const struct reach *before, int64_t to, int64_t until_ms,
                     int64_t end_ms)
 {
@@ -216,7 +219,7 @@ static struct gaps find_gaps(struct store *s, int64_t journal, struct store_jour
     struct db_rows rows = db_select(
         &s->db,
         "SELECT topic, part, first, next, has_gaps OR (next - first < 2 AND NOT is_trace),"
-        " first_ms, files.last_ms, extents.last_ms FROM extents JOIN files ON n = file"
+        " first_ms, begin_ms, extents.last_ms FROM extents JOIN files ON n = file"
         " WHERE journal = ? ORDER BY 1, 2, 3",
         DB_INT(journal));
     int64_t current_ms = current_file_ms(s, journal);
@@ -230,7 +233,7 @@ static struct gaps find_gaps(struct store *s, int64_t journal, struct store_jour
         int64_t next = db_int(&rows);
         bool is_vague = db_int(&rows);
         int64_t file_ms = db_int(&rows);
-        int64_t file_end_ms = db_int(&rows);
+        int64_t begin_ms = db_int(&rows);
 
         if (partition != reach.partition || strcmp(topic, reach.topic) != 0) {
             add_gap_at_end(&all, &reach, state, current_ms);
@@ -238,7 +241,7 @@ static struct gaps find_gaps(struct store *s, int64_t journal, struct store_jour
             strncpy(reach.topic, topic, sizeof(reach.topic) - 1);
         }
         if (!is_vague)
-            add_gap(&all, &reach, first, file_ms, file_end_ms);
+            add_gap(&all, &reach, first, file_ms, begin_ms);
         reach.next = MAX(reach.next, next);
         reach.is_vague = is_vague;
         reach.file_ms = file_ms;
