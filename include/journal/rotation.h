@@ -11,3 +11,7 @@ int rotation_search(const char *path,
 /* True if the rotated file `a` of the journal at `path` has older lines than `b`. Their numbers or
  * dates decide, since compressing or copying a file may change its time. */
 bool rotation_is_older(const char *path, const char *a, const char *b);
+
+/* True if the names leave out a number between the rotated file `older` and `newer`, which may be
+ * the journal at `path` itself. Dates never tell that, since a day may have no file. */
+bool rotation_skips_number(const char *path, const char *older, const char *newer);

@@ -1,6 +1,7 @@
 #include "journal/rotation.h"
 
 #include <dirent.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -73,4 +74,13 @@ bool rotation_is_older(const char *path, const char *a, const char *b)
     if (x_len > 0 && y_len > 0 && x_len < DATE_DIGITS && y_len < DATE_DIGITS)
         return strverscmp(x, y) > 0;
     return lstat(a, &of_a) == 0 && lstat(b, &of_b) == 0 && of_a.st_mtime < of_b.st_mtime;
+}
+
+bool rotation_skips_number(const char *path, const char *older, const char *newer)
+{
+    char x[DIGITS_SIZE], y[DIGITS_SIZE];
+
+    if (digits_of(path, older, x) >= DATE_DIGITS || digits_of(path, newer, y) >= DATE_DIGITS)
+        return false;
+    return strtol(x, NULL, 10) > strtol(y, NULL, 10) + 1;
 }

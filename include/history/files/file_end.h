@@ -4,6 +4,8 @@
 
 /* Finds the newest lines of a large file, without reading the older ones. */
 
+#define FILE_END_SMALL_BYTES ((int64_t)4 << 20) /* a file up to this size is read at once */
+
 /* Returns an offset near the end of a journal or log: all lines since `since_ms`, and at least
  * `rows` lines, follow it. Returns 0 in a file of up to 4 MiB, or if the file cannot be
  * examined. */

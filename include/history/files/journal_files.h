@@ -20,8 +20,9 @@ struct journal_file {
     int fd;         /* -1 once it was read */
     struct stat st; /* when it was opened */
     bool is_gzip;
-    int64_t begin; /* a plain file is read from here, */
-    int64_t end;   /* and up to here; 0: to its end */
+    int64_t begin;     /* a plain file is read from here, */
+    int64_t end;       /* and up to here; 0: to its end */
+    int64_t last_part; /* for the caller: where the last lines of a compressed file's text begin */
 
     /* For journal_files_sort. */
     bool is_journal;

@@ -66,6 +66,8 @@ struct flow_summary {
     struct histogram latency_total; /* of all lines, history included */
     int64_t latency_total_ms;       /* the sum of all latencies */
 
+    bool has_file_ended, is_next_file_missing; /* since the last line */
+
     bool has_event;
     bool has_current_event; /* one that is of no rotated file */
     int64_t first_ms;       /* the earliest time of those */
@@ -123,8 +125,9 @@ void flow_summary_log_line(struct flow_summary *d, const struct log_line *line,
 void flow_summary_recall(struct flow_summary *d, const struct journal_line *line,
                          const struct place *place, int64_t now_ms);
 
-/* Says that a rotated file has been read to its end. */
-void flow_summary_end_file(struct flow_summary *d);
+/* Says that the next line is in another file. `is_next_missing` if the names of the two files show
+ * that one between them is gone. */
+void flow_summary_end_file(struct flow_summary *d, bool is_next_missing);
 
 /* Ends the history, or gives it up. */
 void flow_summary_end_history(struct flow_summary *d);

@@ -57,7 +57,7 @@ uint64_t offset_gaps_missing_since(const struct offset_gaps *g, int64_t since_ms
 struct partition {
     char topic[PARTITION_TOPIC];
     int32_t number;
-    bool is_in_next_file;  /* its next line is in a later file; one may be missing between */
+    bool may_lack_file;    /* a rotated file may be missing before its next line */
     int64_t newest_ms;     /* timestamp of the newest line */
     int64_t made_ms;       /* timestamp of the order in the newest line, 0 if unknown */
     int64_t record_ms;     /* timestamp of the record in the newest line */

@@ -15,6 +15,7 @@ struct follow {
     struct flow_summary *flow;
     const struct trackers *all;
     bool has_begun;
+    uint32_t file; /* the newest one of which the tail has given a line; 0: none */
 
     /* The part of the journal that has yet to be counted from digests, before the tail begins. */
     struct {

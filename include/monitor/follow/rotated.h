@@ -15,5 +15,10 @@ void rotated_open_journal(struct journal_files *out, const char *path, int curre
 void rotated_open_log(struct journal_files *out, const char *path, int current, const char *journal,
                       int64_t now_ms);
 
+/* A compressed file can only be read from its beginning. True for a line of the journal that is
+ * neither recent nor among the last ones of such a file, and so need not be parsed. */
+bool rotated_is_before_end(const struct journal_files *files, const struct file_line *line,
+                           int64_t now_ms);
+
 /* True for an old line of the log that no rule needs. Most lines are such, and it parses none. */
 bool rotated_is_outdated(const struct file_line *log_line, int64_t now_ms);

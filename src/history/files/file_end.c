@@ -9,7 +9,6 @@
 #include "base/mem.h"
 #include "record/journal_line.h"
 
-#define SMALL_BYTES ((int64_t)4 << 20) /* a file up to this size is read at once */
 #define PROBE_BYTES ((size_t)64 << 10)
 
 /* Binary search for `since_ms`. Returns the start of a line not far before that time. If no line
@@ -43,7 +42,7 @@ int64_t file_end_find(int fd, int64_t since_ms, int rows)
     int64_t by_time;
     int64_t by_rows;
 
-    if (fstat(fd, &st) < 0 || st.st_size <= SMALL_BYTES)
+    if (fstat(fd, &st) < 0 || st.st_size <= FILE_END_SMALL_BYTES)
         return 0;
     by_time = bisect(fd, st.st_size, since_ms);
     by_rows = disk_find_row(fd, st.st_size, rows);

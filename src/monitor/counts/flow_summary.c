@@ -17,6 +17,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "base/time_units.h"
 #include "base/utf8.h"
 #include "record/cause.h"
 
@@ -348,18 +349,30 @@ static void allow_jump(struct flow_summary *d, struct partition *p, const struct
     int64_t from = p->offsets.highest + 1;
     int64_t to = line->kind == JOURNAL_MESSAGE ? line->offset - line->skipped : line->gap_from;
 
-    if (!p->offsets.has_any || (!has_other_group && !p->is_in_next_file))
+    if (!p->offsets.has_any || (!has_other_group && !p->may_lack_file))
         return;
-    p->is_in_next_file = false;
+    p->may_lack_file = false;
     partition_skip_unread(p, from, to);
     if (d->whole)
         partition_skip_unread(partition_of(&d->whole->partitions, line), from, to);
 }
 
-void flow_summary_end_file(struct flow_summary *d)
+void flow_summary_end_file(struct flow_summary *d, bool is_next_missing)
 {
-    for (size_t i = 0; i < d->partitions.count; i++)
-        d->partitions.items[i]->is_in_next_file = d->partitions.items[i]->offsets.has_any;
+    d->has_file_ended = true;
+    d->is_next_file_missing |= is_next_missing;
+}
+
+#define FILE_MIN_MS (15 * MINUTE_MS) /* a shorter pause has no room for a rotated file */
+
+/* Unless a file may be missing before this line, a jump means that the rotation has lost lines. */
+static void begin_file(struct flow_summary *d, const struct journal_line *line)
+{
+    bool may_lack_file = d->is_next_file_missing || line->timestamp_ms - d->newest_ms > FILE_MIN_MS;
+
+    d->has_file_ended = d->is_next_file_missing = false;
+    for (size_t i = 0; may_lack_file && i < d->partitions.count; i++)
+        d->partitions.items[i]->may_lack_file = d->partitions.items[i]->offsets.has_any;
 }
 
 /* Without `order`, the line gets no row, and adds nothing to the value of the orders. */
@@ -372,6 +385,8 @@ static void count_placed(struct flow_summary *d, const struct journal_line *line
     int64_t begin = p->begin;
     struct partition_change change;
 
+    if (place && d->has_file_ended)
+        begin_file(d, line);
     if (place)
         allow_jump(d, p, line);
     change = partition_count(p, line, d->number, !place, false);

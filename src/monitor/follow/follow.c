@@ -20,6 +20,7 @@
 #include "base/time_units.h"
 #include "base/utf8.h"
 #include "history/files/file_end.h"
+#include "journal/rotation.h"
 #include "journal/state_file.h"
 #include "journal/tracker_paths.h"
 #include "monitor/follow/rotated.h"
@@ -47,6 +48,9 @@ void follow_count(struct follow *f, const struct file_line *line, const struct j
     struct place place = place_of(f, line);
     int64_t now_ms = clock_wall_ms(f->all->clock);
 
+    if (f->file && line->file > f->file)
+        flow_summary_end_file(f->flow, false);
+    f->file = MAX(f->file, line->file);
     /* A line about a group holds until the next one, however old it is. */
     if (!parsed)
         flow_summary_bad_event(f->flow, line->text, line->len, &place, line->is_torn, now_ms);
@@ -77,16 +81,30 @@ static void on_log_line(void *self, const struct file_line *line)
 
 /* ---- rotated files ---- */
 
+/* `next` is the file after the one that has ended, or the number of files after the last one. */
+static void end_rotated_file(struct follow *f, size_t next)
+{
+    const struct journal_files *files = &f->rotated_events;
+    const char *journal = f->flow->events_reader.path;
+    const char *newer = next < files->count ? files->items[next].path : journal;
+
+    flow_summary_end_file(f->flow,
+                          rotation_skips_number(journal, files->items[next - 1].path, newer));
+}
+
 static void on_rotated_event(void *self, const struct file_line *line)
 {
     struct follow *f = self;
     struct place place = {.tracker = f->flow->number, .is_rotated = true};
+    int64_t now_ms = clock_wall_ms(f->all->clock);
     struct journal_line parsed;
 
-    if (line->offset == 0)
-        flow_summary_end_file(f->flow);
+    if (line->offset == 0 && f->rotated_events.at > 0)
+        end_rotated_file(f, f->rotated_events.at);
+    if (rotated_is_before_end(&f->rotated_events, line, now_ms))
+        return;
     if (journal_line_parse(&parsed, line->text, line->len) == 0)
-        flow_summary_recall(f->flow, &parsed, &place, clock_wall_ms(f->all->clock));
+        flow_summary_recall(f->flow, &parsed, &place, now_ms);
 }
 
 static void on_rotated_log_line(void *self, const struct file_line *line)
@@ -114,7 +132,8 @@ static bool read_rotated(struct follow *f, struct journal_files *files, struct t
     newest = &files->items[files->count - 1];
     if (!newest->is_gzip)
         tail_take_renamed(tail, newest->path, &newest->st, files->offset, f->all->clock);
-    flow_summary_end_file(f->flow);
+    if (files == &f->rotated_events)
+        end_rotated_file(f, files->count);
     journal_files_release(files);
     return false;
 }

@@ -1,8 +1,10 @@
 #include "monitor/follow/rotated.h"
 
+#include <endian.h>
 #include <fcntl.h>
 #include <string.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "base/disk.h"
 #include "base/time_units.h"
@@ -56,6 +58,18 @@ static bool has_enough_rows(int fd)
     return fd >= 0 && fstat(fd, &st) == 0 && disk_find_row(fd, st.st_size, FLOW_SUMMARY_LAST) > 0;
 }
 
+/* Returns where the last FILE_END_SMALL_BYTES of a compressed file's text begin. gzip ends with the
+ * size of that text. Beyond 4 GiB, or after several runs of gzip, that is too small, which only
+ * costs time. */
+static int64_t find_packed_end(const struct journal_file *file)
+{
+    uint32_t size;
+
+    if (pread(file->fd, &size, sizeof(size), file->st.st_size - 4) != sizeof(size))
+        return 0;
+    return MAX((int64_t)le32toh(size) - FILE_END_SMALL_BYTES, 0);
+}
+
 /* Keeps the newest files: those with lines since `since_ms`, and as many as give `bytes`. */
 static void choose(struct journal_files *f, const char *path, int current, int64_t since_ms,
                    int64_t bytes)
@@ -76,7 +90,9 @@ static void choose(struct journal_files *f, const char *path, int current, int64
         bytes -= file->st.st_size;
     }
     journal_files_keep(f, first, f->count);
-    if (f->count > 0 && !f->items[0].is_gzip)
+    if (f->count > 0 && f->items[0].is_gzip)
+        f->items[0].last_part = find_packed_end(&f->items[0]);
+    else if (f->count > 0)
         f->items[0].begin = file_end_find(f->items[0].fd, since_ms, FLOW_SUMMARY_LAST);
 }
 
@@ -88,7 +104,8 @@ void rotated_open_journal(struct journal_files *out, const char *path, int curre
     if (has_rows && reaches_back_to(current, since_ms))
         return;
     journal_files_add(out, path, NULL); /* the store reports what cannot be read */
-    choose(out, path, current, since_ms, has_rows ? 0 : ROWS_BYTES);
+    /* The newest file is needed in any case, to see whether the offsets join. */
+    choose(out, path, current, since_ms, has_rows ? 1 : ROWS_BYTES);
 }
 
 void rotated_open_log(struct journal_files *out, const char *path, int current, const char *journal,
@@ -102,6 +119,14 @@ void rotated_open_log(struct journal_files *out, const char *path, int current, 
     if (journal_files_add(out, path, NULL) < 0) /* the tracker has not made the new log yet */
         journal_files_add_rotated(out, path, NULL);
     choose(out, path, current, since_ms, 0);
+}
+
+bool rotated_is_before_end(const struct journal_files *files, const struct file_line *line,
+                           int64_t now_ms)
+{
+    if (line->offset >= files->items[files->at].last_part)
+        return false;
+    return journal_line_time(line->text, line->len) < now_ms - FILE_END_RECENT_MS;
 }
 
 bool rotated_is_outdated(const struct file_line *log_line, int64_t now_ms)

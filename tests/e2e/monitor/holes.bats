@@ -115,6 +115,45 @@ coverage() {
   [ "$(coverage)" = whole ]
 }
 
+gaps_of() { # a report on standard input
+  jq -r '[.reasons[] | select(.rule == "integrity") | .level] | first // "ok"'
+}
+
+@test "a running monitor and a new one agree on offsets that are lost at a rotation" {
+  local case ago level
+  running() { curl -sS -b "order-monitor-$port=$KEY" "http://127.0.0.1:$port/json"; }
+  has_read() { [ "$(running | jq '.partitions[0].offset')" = "$1" ]; }
+  for case in '60 warn' '3600 ok'; do
+    read -r ago level <<<"$case"
+    rm tracker.events*
+    lines 1,8 "$ago" >tracker.events
+    port=$(random_free_port)
+    MONITOR_INDEX_FOLDER=cache$ago MONITOR_PAGE_KEY=$KEY start_in_background out "$monitor" --listen "127.0.0.1:$port"
+    wait_for has_read 7
+    mv tracker.events tracker.events.1
+    lines 11,12 1 >tracker.events
+    wait_for has_read 11
+    [ "$(running | gaps_of)" = "$level" ]
+    [ "$("$monitor" --json | gaps_of)" = "$level" ]
+  done
+}
+
+@test "a file that is missing by its number is a hole and no gap, however short its time was" {
+  lines 1,8 60 >tracker.events.2
+  rm tracker.events.1
+  [ "$("$monitor" --json | gaps_of)" = ok ]
+  [ "$(coverage)" = hole ]
+}
+
+@test "the rules get only the end of a large rotated file, also if it is compressed" {
+  rm tracker.events.2
+  lines 1 7200 | jq -c '.kafka_partition = 5' >tracker.events.1
+  lines 10 3600 | jq -c '.padding = "x" * 10000 | . as $line | range(500) | $line' >>tracker.events.1
+  [ "$("$monitor" --json | jq -c '[.partitions[].p]')" = '[0]' ]
+  gzip -1 tracker.events.1
+  [ "$("$monitor" --json | jq -c '[.partitions[].p]')" = '[0]' ]
+}
+
 @test "the oldest file changes no verdict if it cannot be read, also with a new time, and hides no other hole" {
   local how
   lines 11,12 1 | jq -c 'del(.dlq)' >tracker.events
