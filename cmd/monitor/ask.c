@@ -86,7 +86,9 @@ static void report_waiting(const struct figures *f)
     held_back_add_doubt(f, &held);
     if (held.len > 0)
         fprintf(stderr, "monitor: %s\n", held.data);
-    else if (f->services && (f->state == FLOW_STOPPED || f->state == FLOW_GONE))
+    if (held_back_since(f))
+        return;
+    if (f->services && (f->state == FLOW_STOPPED || f->state == FLOW_GONE))
         fprintf(stderr,
                 "monitor: the tracker of the trace does not run, and has seen nothing since %s: "
                 "orders may be further than shown\n",

@@ -11,9 +11,11 @@
 int64_t held_back_since(const struct figures *f);
 bool held_back_is_alarm(const struct figures *f);
 
-/* Both append nothing if held_back_since is 0. The first names the transaction. The second also
- * says for how long it has been open, and what that means for an answer. */
+/* Names the transaction, unless held_back_since is 0. */
 void held_back_add_what(const struct figures *f, struct strbuf *out);
+
+/* Also says what that means for an answer. If held_back_since is 0, it names a transaction behind
+ * which a tracker has stopped, or else appends nothing. */
 void held_back_add_doubt(const struct figures *f, struct strbuf *out);
 
 #define HELD_BACK_RESTART "restart the producer that has left it open"

@@ -38,14 +38,8 @@ bool held_back_is_alarm(const struct figures *f)
     return log && log->metrics.open_transaction.age_ms >= OPEN_TRANSACTION_WARN_MS;
 }
 
-void held_back_add_what(const struct figures *f, struct strbuf *out)
+static void add_transaction(const struct open_transaction *t, struct strbuf *out)
 {
-    const struct tracker_log *log = find_held(f);
-    const struct open_transaction *t;
-
-    if (!log)
-        return;
-    t = &log->metrics.open_transaction;
     strbuf_adds(out, "An open transaction in ");
     printable_adds(out, t->topic);
     strbuf_addf(out, "/%" PRId32, t->partition);
@@ -56,12 +50,42 @@ void held_back_add_what(const struct figures *f, struct strbuf *out)
                 PLURAL_S(t->records));
 }
 
+void held_back_add_what(const struct figures *f, struct strbuf *out)
+{
+    const struct tracker_log *log = find_held(f);
+
+    if (log)
+        add_transaction(&log->metrics.open_transaction, out);
+}
+
+/* What a tracker has not read stays unknown until it runs again. So the age does not matter, and a
+ * run with --drain has not seen much of it. */
+static void add_doubt_of_stopped(const struct figures *f, struct strbuf *out)
+{
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++) {
+        const struct tracker_log *log = &t->flow->log;
+
+        if (!log->stopped_ms || log->metrics_ms < log->started_ms)
+            continue;
+        if (log->metrics.open_transaction.partitions == 0)
+            continue;
+        add_transaction(&log->metrics.open_transaction, out);
+        strbuf_adds(
+            out, " from the tracker's last run, so orders may be missing, or further than shown");
+        return;
+    }
+}
+
 void held_back_add_doubt(const struct figures *f, struct strbuf *out)
 {
     int64_t since_ms = held_back_since(f);
 
-    if (!since_ms)
+    if (!since_ms) {
+        add_doubt_of_stopped(f, out);
         return;
+    }
     held_back_add_what(f, out);
     strbuf_addf(out, " for %s, so orders may be missing, or further than shown",
                 format_duration(f->now_ms - since_ms).text);

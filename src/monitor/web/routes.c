@@ -43,14 +43,13 @@ static void answer_search(struct site *site, const char *id, bool wants_json,
                           struct httpd_answer *answer)
 {
     const struct figures *f = site->take(site->self);
-    LOCAL_STRBUF doubts = {0};
+    LOCAL_STRBUF doubts = {0}, held = {0};
     struct search found;
 
     holes_report(&store_status(site->store)->holes, NULL, &doubts);
-    if (held_back_since(f)) {
-        held_back_add_doubt(f, &doubts);
-        strbuf_addc(&doubts, '\n');
-    }
+    held_back_add_doubt(f, &held);
+    if (held.len > 0)
+        strbuf_addf(&doubts, "%s\n", held.data);
     store_search(site->store, id, f->since_ms, &found);
     answer->status = found.orders.count > 0 ? 200 : 404;
     answer->type = found.orders.count > 0 || wants_json ? "application/json" : NULL;

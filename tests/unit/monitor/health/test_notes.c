@@ -1,6 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "monitor/health/held_back.h"
 #include "monitor/health/health.h"
 #include "monitor/report/report.h"
 #include "monitor/screen/paint.h"
@@ -288,4 +289,19 @@ TEST(a_transaction_of_15_minutes_is_an_alarm_until_the_tracker_starts_again)
     feed_log(f->d, NOW + 1, "INFO", "tracker started", "{}");
     take(f);
     assert_null(strstr(report(f, report_check), "transaction"));
+}
+
+TEST(the_answers_name_even_a_short_transaction_behind_which_the_tracker_has_stopped)
+{
+    struct fixture *f = *state;
+    LOCAL_STRBUF doubt = {0};
+
+    hold_back(f, 5000);
+    take(f);
+    held_back_add_doubt(&f->figures, &doubt);
+    assert_int_equal(doubt.len, 0);
+    feed_log(f->d, NOW, "INFO", "tracker stopped", "{}");
+    assert_null(strstr(take(f), "open_transaction"));
+    held_back_add_doubt(&f->figures, &doubt);
+    assert_non_null(strstr(strbuf_text(&doubt), "An open transaction in orders/3 "));
 }
