@@ -65,6 +65,10 @@ int trace_section_set(struct trace_settings *s, const char *key, const char *tex
 /* Checks the topics against each other and against the other sections. Returns 0 or -1. */
 int trace_section_check(const struct config *cfg, struct err *e);
 
+/* True if the monitor ignores the end of the topic's list `final`. Released versions take such a
+ * list, so it is no error. */
+bool trace_section_cuts_final(const struct trace_topic *t);
+
 /* Appends the section as YAML for load_file; nothing if it has no topics. */
 void trace_section_print(const struct trace_settings *s, struct strbuf *out);
 

@@ -14,6 +14,7 @@
 #include "base/strbuf.h"
 #include "base/utf8.h"
 #include "base/version.h"
+#include "config/trace_section.h"
 #include "config/key.h"
 #include "config/suggest.h"
 #include "config/usage.h"
@@ -445,6 +446,16 @@ static void warn_of_variables(const char *program)
     }
 }
 
+static void warn_of_long_lists(const char *program, const struct trace_settings *trace)
+{
+    for (const struct trace_topic *t = trace->topics; t < trace->topics + trace->topic_count; t++)
+        if (trace_section_cuts_final(t))
+            fprintf(stderr,
+                    "%s: topic %s: final is too long, and the monitor ignores all but its first %d "
+                    "bytes\n",
+                    program, t->name, TRACE_LIST_SIZE - 1);
+}
+
 /* Loads the settings, or fills `answer` with the text to print. Returns 0, or -1 with `e`. */
 static int prepare(struct command_line *cl, const char *library_version, struct config *cfg,
                    struct strbuf *answer, struct err *e)
@@ -473,6 +484,7 @@ static int prepare(struct command_line *cl, const char *library_version, struct 
         set_all(cl, cfg, e) < 0 || config_check(cfg, e) < 0)
         return -1;
     warn_of_variables(cl->program->name);
+    warn_of_long_lists(cl->program->name, &cfg->trace);
     if (cl->wants_print && cl->wants_porcelain)
         config_print_porcelain(cfg, answer);
     else if (cl->wants_print)

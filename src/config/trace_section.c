@@ -122,7 +122,8 @@ static const struct topic_key {
      "The only statuses that finish an order on this topic, apart from `done`, `failed` and "
      "`failed_attempts`. `[]` means that none does, as on a topic of payments. If you leave this "
      "setting out, order.done, "
-     "order.failed and order.final_statuses apply. A change applies to all history."},
+     "order.failed and order.final_statuses apply. Only the first 1,999 bytes of the list count. A "
+     "change applies to all history."},
     {"sets_status", true, VALUE_BOOL, AT(sets_status),
      "Whether the records of this topic are steps of an order. Set it to `false` for a topic such "
      "as sent mails: its records then appear in the story of an order, but do not change its "
@@ -364,12 +365,15 @@ static int check_endings(const struct trace_topic *t, struct err *e)
     if (length_of(&t->failed_attempts) > TRACE_LIST_SIZE)
         return err_set(e, ERR_USAGE, "failed_attempts is too long (allowed: up to %d bytes)",
                        TRACE_LIST_SIZE);
-    if (length_of(&t->final) > TRACE_LIST_SIZE + 1) /* the last name needs a NUL instead of ", " */
-        return err_set(e, ERR_USAGE, "final is too long (allowed: up to %d bytes)",
-                       TRACE_LIST_SIZE - 1);
     if (check_attempts(t, "done", &t->done, e) < 0)
         return -1;
     return check_attempts(t, "failed", &t->failed, e);
+}
+
+/* The last name needs a NUL instead of ", ". */
+bool trace_section_cuts_final(const struct trace_topic *t)
+{
+    return length_of(&t->final) > TRACE_LIST_SIZE + 1;
 }
 
 static int check_source(const struct trace_settings *s, const struct trace_topic *t, struct err *e)

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "config/config.h"
+#include "config/trace_section.h"
 #include "support/no_settings.h"
 #include "support/test.h"
 
@@ -169,7 +170,7 @@ TEST(pasted_blanks_in_lists_do_not_count_unless_they_are_in_quotes)
     config_release(&cfg);
 }
 
-TEST(final_statuses_that_the_monitor_would_cut_are_refused)
+TEST(final_statuses_that_the_monitor_would_cut_still_load)
 {
     for (int len = 1999; len <= 2000; len++) {
         LOCAL_STRBUF text = {0};
@@ -177,8 +178,8 @@ TEST(final_statuses_that_the_monitor_would_cut_are_refused)
         struct err e = {0};
 
         strbuf_addf(&text, ORDERS "      final: [%01000d, %0*d]\n", 1, len - 1002, 2);
-        assert_int_equal(load(&cfg, text.data, &e), len == 1999 ? 0 : -1);
-        assert_true(len == 1999 || strstr(e.text, "up to 1999 bytes"));
+        assert_int_equal(load(&cfg, text.data, &e), 0);
+        assert_int_equal(trace_section_cuts_final(&cfg.trace.topics[0]), len == 2000);
         config_release(&cfg);
     }
 }
