@@ -19,7 +19,7 @@
  * topics and that file is written often, so it has only a short hash of each name.
  *
  * A topic that discovery has found empty was not left out on purpose. It becomes new when it has
- * records and a service reads it. */
+ * records and any group reads it. */
 
 struct new_topic {
     char *name;

@@ -17,7 +17,8 @@
  * nothing to do with orders:
  *
  *   each round     the list of groups; the commits of those that read a traced topic; the offsets
- *   every 10 s     the list of topics; the members of those groups
+ *   every 10 s     the list of topics; the members of those groups; the groups that read only a
+ *                  topic which was empty at discovery
  *   in turn        a few of the other groups in each round, each at most once a minute; at once
  *                  one that is new or has changed its state */
 
@@ -62,8 +63,10 @@ struct survey {
     size_t group_count;
     bool has_all_groups; /* each group that was to be asked has answered */
     size_t visible_groups;
-    /* The offsets of the partitions that these groups read of the settings' `empty_topics`. */
+    /* The partitions of the settings' `empty_topics` that a group of this round reads, whether or
+     * not it reads a traced topic: their offsets, and such a group for each. */
     struct cluster_range *once_empty;
+    const struct cluster_group **once_empty_readers;
     size_t once_empty_count;
 
     /* Its own. */

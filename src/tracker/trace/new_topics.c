@@ -164,17 +164,6 @@ static bool add_new(struct new_topics *all, const struct survey *survey)
     return has_changed;
 }
 
-/* A service reads each of these topics, so note_reader reports them in the same round. */
-static void add_filled(struct new_topics *all, const struct survey *survey)
-{
-    for (size_t i = 0; i < survey->once_empty_count; i++) {
-        const struct cluster_range *r = &survey->once_empty[i];
-
-        if (r->high > r->low && !find(all, r->topic) && may_be_reported(survey, r->topic))
-            add(all, r->topic);
-    }
-}
-
 /* ---- Who reads them ---- */
 
 /* A group reads the topics of its commits and of its members. Returns NULL after the last one. */
@@ -209,6 +198,16 @@ static const char *first_order_topic(const struct trace_settings *settings)
     return NULL;
 }
 
+static void set_reader(struct new_topic *t, const struct cluster_group *g,
+                       const struct trace_settings *settings)
+{
+    t->service = mem_strdup(g->name);
+    if (!t->beside)
+        t->beside = order_topic_of(g, settings);
+    if (!t->beside)
+        t->beside = first_order_topic(settings);
+}
+
 /* Returns true if the group is the first service that is known to read one of the topics. */
 static bool note_reader(struct new_topics *all, const struct cluster_group *g,
                         const struct trace_settings *settings)
@@ -221,11 +220,24 @@ static bool note_reader(struct new_topics *all, const struct cluster_group *g,
 
         if (!t || t->service)
             continue;
-        t->service = mem_strdup(g->name);
-        if (!t->beside)
-            t->beside = order_topic_of(g, settings);
-        if (!t->beside)
-            t->beside = first_order_topic(settings);
+        set_reader(t, g, settings);
+        has_changed = true;
+    }
+    return has_changed;
+}
+
+/* Returns true if a topic that was empty at discovery has its first records and a reader. */
+static bool add_filled(struct new_topics *all, const struct survey *survey)
+{
+    bool has_changed = false;
+
+    for (size_t i = 0; i < survey->once_empty_count; i++) {
+        const struct cluster_range *r = &survey->once_empty[i];
+        struct new_topic *t = find(all, r->topic);
+
+        if (r->high <= r->low || (t && t->service) || !may_be_reported(survey, r->topic))
+            continue;
+        set_reader(t ? t : add(all, r->topic), survey->once_empty_readers[i], survey->settings);
         has_changed = true;
     }
     return has_changed;
@@ -242,7 +254,7 @@ bool new_topics_take_survey(struct new_topics *all, const struct survey *survey)
         has_changed |= drop_gone(all, survey);
         has_changed |= add_new(all, survey);
     }
-    add_filled(all, survey);
+    has_changed |= add_filled(all, survey);
     for (size_t i = 0; all->list.count > 0 && i < survey->group_count; i++)
         has_changed |= note_reader(all, &survey->groups[i].asked, survey->settings);
     return has_changed;

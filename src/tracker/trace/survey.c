@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "tracker/trace/topic_name.h"
@@ -284,6 +285,50 @@ static void choose_others(struct survey *s)
     }
 }
 
+/* Kafka refuses a question that names a partition twice. */
+static bool has_once_empty(const struct survey *s, const struct cluster_place *p)
+{
+    for (size_t i = 0; i < s->once_empty_count; i++)
+        if (s->once_empty[i].partition == p->partition &&
+            strcmp(s->once_empty[i].topic, p->topic) == 0)
+            return true;
+    return false;
+}
+
+static void add_once_empty(struct survey *s, const struct cluster_group *reader,
+                           const struct cluster_place *places, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        const struct cluster_place *p = &places[i];
+        struct known_group *g;
+
+        if (find_topic(s, p->topic) || !trace_names_has(&s->settings->empty_topics, p->topic))
+            continue;
+        g = know(s, reader->name);
+        g->commits_ms = MIN(g->commits_ms, s->now_ms + MEMBERS_MS);
+        if (has_once_empty(s, p))
+            continue;
+        s->once_empty_readers[s->once_empty_count] = reader;
+        s->once_empty[s->once_empty_count++] =
+            (struct cluster_range){.topic = p->topic, .partition = p->partition};
+    }
+}
+
+/* The service of a step that was new at discovery usually reads no traced topic. */
+static void find_once_empty(struct survey *s, const struct cluster_group *asked, size_t count)
+{
+    size_t room = 0;
+
+    for (size_t i = 0; i < count; i++)
+        room += asked[i].commit_count + asked[i].assigned_count;
+    s->once_empty = arena_alloc(&s->arena, room * sizeof(*s->once_empty));
+    s->once_empty_readers = arena_alloc(&s->arena, room * sizeof(struct cluster_group *));
+    for (const struct cluster_group *g = asked; g < asked + count; g++) {
+        add_once_empty(s, g, g->commits, g->commit_count);
+        add_once_empty(s, g, g->assigned, g->assigned_count);
+    }
+}
+
 static void ask_groups(struct survey *s)
 {
     struct cluster_group *due = arena_alloc(&s->arena, s->known.count * sizeof(*due));
@@ -308,6 +353,7 @@ static void ask_groups(struct survey *s)
             found[s->group_count++] = (struct survey_group){
                 .asked = *a, .is_listed = g->is_listed || !s->has_listed_groups};
     }
+    find_once_empty(s, due, count);
 }
 
 /* Kafka Streams begins the names of an application's topics with that of its group. */
@@ -342,43 +388,6 @@ static void read_internal_ranges(struct survey *s)
     s->cluster->read_ranges(s->cluster->self, ranges, count, ANSWER_MS);
 }
 
-/* Kafka refuses a question that names a partition twice. */
-static bool has_once_empty(const struct survey *s, const struct cluster_place *p)
-{
-    for (size_t i = 0; i < s->once_empty_count; i++)
-        if (s->once_empty[i].partition == p->partition &&
-            strcmp(s->once_empty[i].topic, p->topic) == 0)
-            return true;
-    return false;
-}
-
-static void add_once_empty(struct survey *s, const struct cluster_place *places, size_t count)
-{
-    for (size_t i = 0; i < count; i++) {
-        const struct cluster_place *p = &places[i];
-
-        if (find_topic(s, p->topic) || !trace_names_has(&s->settings->empty_topics, p->topic))
-            continue;
-        if (!has_once_empty(s, p))
-            s->once_empty[s->once_empty_count++] =
-                (struct cluster_range){.topic = p->topic, .partition = p->partition};
-    }
-}
-
-static void read_once_empty_ranges(struct survey *s)
-{
-    size_t room = 0;
-
-    for (size_t i = 0; i < s->group_count; i++)
-        room += s->groups[i].asked.commit_count + s->groups[i].asked.assigned_count;
-    s->once_empty = arena_alloc(&s->arena, room * sizeof(*s->once_empty));
-    for (const struct survey_group *g = s->groups; g < s->groups + s->group_count; g++) {
-        add_once_empty(s, g->asked.commits, g->asked.commit_count);
-        add_once_empty(s, g->asked.assigned, g->asked.assigned_count);
-    }
-    s->cluster->read_ranges(s->cluster->self, s->once_empty, s->once_empty_count, ANSWER_MS);
-}
-
 /* ---- A round ---- */
 
 static void forget_ranges(struct survey *s)
@@ -408,7 +417,7 @@ void survey_run(void *survey)
     ask_groups(s);
     read_ranges(s);
     read_internal_ranges(s);
-    read_once_empty_ranges(s);
+    s->cluster->read_ranges(s->cluster->self, s->once_empty, s->once_empty_count, ANSWER_MS);
 }
 
 void survey_release(struct survey *s)

@@ -580,6 +580,20 @@ TEST(a_topic_that_was_empty_at_discovery_is_listed_when_it_fills_and_a_service_r
     assert_null(strstr(last_line("trace.topics"), "new_topics"));
 }
 
+TEST(a_topic_that_was_empty_is_also_listed_if_its_reader_reads_nothing_else)
+{
+    struct fake_topic *parcels = fake_cluster_topic(&w.kafka, "parcels", 1);
+
+    trace_names_split(&w.settings.empty_topics, "parcels");
+    fake_cluster_group(&w.kafka, "mail")->commit = (struct cluster_place){"parcels", 0, 0};
+    run(LIST_MS);
+    assert_null(strstr(last_line("trace.topics"), "new_topics"));
+    fake_cluster_send(&w.kafka, parcels, 0, ORDER("a"));
+    run(LIST_MS);
+    assert_last_has("trace.topics", "[{\"name\":\"parcels\",\"service\":\"mail\"}]");
+    assert_int_equal(lines("trace.group"), 0);
+}
+
 TEST(a_restart_neither_forgets_a_new_topic_nor_misses_one)
 {
     fake_cluster_topic(&w.kafka, "orders.old", 1);
