@@ -14,6 +14,7 @@
 #define FLOW_RECORDS 20000 /* of each topic with orders */
 #define BUSY_RECORDS 100   /* the oldest of fewer does not tell when the deleted ones end */
 #define STEM_LEN     5
+#define CLOCK_PASSES 10
 
 /* ---- reading ---- */
 
@@ -103,18 +104,32 @@ int discovery_read_flow(const struct discover_options *o, struct discovery *d, s
 
 /* ---- the order of the topics ---- */
 
-/* The group "validator" probably writes to the topic orders-validated. */
+static bool has_stem(const struct found_topic *t, const char *word, size_t len,
+                     const struct found_topic *input)
+{
+    char stem[STEM_LEN + 1] = "";
+
+    memcpy(stem, word, len);
+    return strcasestr(t->name, stem) && !strcasestr(input->name, stem);
+}
+
+/* The group "validator" probably writes to the topic orders-validated. A short verb has a shorter
+ * stem: "shipping" writes to shipments, and "packing" to packages. */
 static bool is_named_after(const struct found_topic *t, const char *group,
                            const struct found_topic *input)
 {
     for (const char *p = group; *p; p++) {
-        char stem[STEM_LEN + 1] = "";
         size_t len = 0;
+        bool is_short_verb;
 
-        for (; len < STEM_LEN && isalpha((unsigned char)p[len]); len++)
-            stem[len] = p[len];
-        if (len == STEM_LEN && (p == group || !isalpha((unsigned char)p[-1])) &&
-            strcasestr(t->name, stem) && !strcasestr(input->name, stem))
+        if (p > group && isalpha((unsigned char)p[-1]))
+            continue;
+        while (isalpha((unsigned char)p[len]))
+            len++;
+        if (len >= STEM_LEN && has_stem(t, p, STEM_LEN, input))
+            return true;
+        is_short_verb = (len == 7 || len == 8) && strncasecmp(p + len - 3, "ing", 3) == 0;
+        if (is_short_verb && has_stem(t, p, STEM_LEN - 1, input))
             return true;
     }
     return false;
@@ -159,28 +174,63 @@ static struct found_topic *next_topic(const struct discovery *d)
     return best;
 }
 
-/* The payments seem to come a little before their orders, although the group "payment" reads the
- * orders, and no group that is named after the orders reads the payments. */
-static bool has_slow_clock(const struct discovery *d, const struct found_topic *t)
+/* A payment service may read the shipments, too, but the orders are what it answers. */
+static bool has_earlier_input(const struct discovery *d, const struct found_topic *t)
 {
-    return t->delay_ms < 0 && t->delay_ms >= -FOUND_SKEW_MS && feeds(d, d->start, t) &&
-           !feeds(d, t, d->start);
+    for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++) {
+        int64_t delay_ms;
+
+        if (!discovery_has_orders(o) || !feeds(d, o, t))
+            continue;
+        delay_ms = found_flow_delay_ms(&d->flow, o, t);
+        if (delay_ms >= 0 && delay_ms != INT64_MAX)
+            return true;
+    }
+    return false;
 }
 
-static void measure_delay(struct discovery *d, struct found_topic *t)
+/* The shipments seem to come a little before their payments, although the group "shipping" reads
+ * the payments, and no group that is named after the payments reads the shipments. The service that
+ * begins the orders often reads all later topics, so its name says nothing. */
+static bool has_wrong_clock(const struct discovery *d, const struct found_topic *from,
+                            const struct found_topic *to)
 {
-    t->delay_ms = found_flow_delay_ms(&d->flow, d->start, t);
-    if (!has_slow_clock(d, t))
-        return;
-    found_flow_follow(&d->flow, d->start, t);
-    t->delay_ms = found_flow_delay_ms(&d->flow, d->start, t);
+    int64_t delay_ms;
+
+    if (!discovery_has_orders(from) || !discovery_has_orders(to) || to == d->start)
+        return false;
+    if (!feeds(d, from, to) || feeds(d, to, from) || feeds(d, to, d->start))
+        return false;
+    delay_ms = found_flow_delay_ms(&d->flow, from, to);
+    return delay_ms < 0 && delay_ms >= -FOUND_SKEW_MS && !has_earlier_input(d, to);
+}
+
+/* Returns true if a topic has moved. */
+static bool correct_clocks(struct discovery *d)
+{
+    const struct found_topic *end = d->topics + d->topic_count;
+    bool has_moved = false;
+
+    for (const struct found_topic *from = d->topics; from < end; from++) {
+        for (const struct found_topic *to = d->topics; to < end; to++) {
+            if (!has_wrong_clock(d, from, to))
+                continue;
+            found_flow_follow(&d->flow, from, to);
+            has_moved = true;
+        }
+    }
+    return has_moved;
 }
 
 static void rank_topics(struct discovery *d)
 {
+    /* A move may lead to another one on the next topic. The names may also describe a circle. */
+    for (size_t pass = 0; pass < CLOCK_PASSES; pass++)
+        if (!correct_clocks(d))
+            break;
     for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
         if (discovery_has_orders(t))
-            measure_delay(d, t);
+            t->delay_ms = found_flow_delay_ms(&d->flow, d->start, t);
     for (struct found_topic *t; (t = next_topic(d));) {
         *array_add(&d->ranked) = t;
         t->rank = d->ranked.count;

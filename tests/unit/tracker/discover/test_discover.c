@@ -1022,6 +1022,30 @@ TEST(a_topic_that_seems_to_precede_the_orders_follows_them_if_its_service_reads_
     assert_setting("follows", "orders=checkouts payments=orders");
 }
 
+TEST(a_fast_clock_does_not_put_a_topic_behind_the_one_whose_service_reads_it)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add_order("orders", n, 0);
+        add("payments", time_of(n) + 7000, "{'orderId':%d}", n);
+        add("shipments", time_of(n) + 5000, "{'orderId':%d}", n);
+    }
+    add_group("shipping", "payments", ORDERS, CLUSTER_GROUP_ACTIVE);
+    assert_setting("follows", "payments=orders shipments=payments");
+}
+
+TEST(a_service_that_also_reads_a_later_topic_stays_in_its_place)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        add_order("orders", n, 0);
+        add("payments", time_of(n) + 1000, "{'orderId':%d}", n);
+        add("parcels", time_of(n) + 5000, "{'orderId':%d}", n);
+    }
+    add_group("order-service", "parcels", ORDERS, CLUSTER_GROUP_ACTIVE);
+    add_group("payment-charge", "orders", ORDERS, CLUSTER_GROUP_ACTIVE);
+    add_group("payment-capture", "parcels", ORDERS, CLUSTER_GROUP_ACTIVE);
+    assert_setting("follows", "payments=orders parcels=payments");
+}
+
 TEST(the_empty_topics_that_are_left_out_are_listed_for_the_trace)
 {
     add_orders(ORDERS);
