@@ -120,7 +120,7 @@ int list_request_read_first(const struct httpd_request *r, size_t *max_rows, str
         return 0;
     number = strtod(text, &end);
     if (end == text || end[strspn(end, " ")] || number != floor(number) || number < -1)
-        return err_set(e, ERR_USAGE, "first must be a whole number, 0 or more");
+        return err_set(e, ERR_USAGE, "first must be a whole number: 0 or more, or -1 for all");
     *max_rows = number < 0 || number > INT32_MAX ? SIZE_MAX : (size_t)number;
     return 0;
 }

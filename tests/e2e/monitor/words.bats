@@ -263,6 +263,7 @@ END
     /list?{open,overdue,refused}=false /list.csv?decimal_comma=0 /refused?open=no; do
     [ "$(get "$address" -o /dev/null -w '%{http_code}')" = 400 ] || fail "$address"
   done
+  [[ $(get /overdue?first=abc) == *'or -1 for all'* ]]
   [ "$(get /overdue?first=1.0 | wc -l)" = 1 ]
   for address in /overdue?{first=-1,first=99999999999999999999999,open=true,by=service}; do
     [ "$(get "$address")" = "$(get /overdue)" ] || fail "$address"
