@@ -89,7 +89,8 @@ static bool has_text(const struct json_node *n, const char *text)
 }
 
 /* All times count together, since one of them may be the order's, which never changes. Returns the
- * member `id`, or NULL. A member that has the order makes that the event's id, as in a CloudEvent. */
+ * member `id`, or NULL. A member that has the order makes that the event's id, as in a
+ * CloudEvent. */
 static const struct json_node *search_object(struct event_marks *marks,
                                              const struct json_node *object, bool is_root)
 {
