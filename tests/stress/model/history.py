@@ -139,6 +139,8 @@ class History:
         if state["has_failed"] or len(state["accepted"]) < 2:
             return
         journal, line = state["accepted"][0]
+        if "event_hash" not in line and state["is_finished"]:
+            return  # a new event after the end, which the oracle does not judge
         value = int(line["value_hash"], 16) if kind == "trace" else line["message_size"] - 100
         record = self.record(line["kafka_topic"], event_of(line), value)
         where = {name: record[name] for name in record if name.startswith("kafka_")}
