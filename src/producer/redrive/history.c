@@ -123,7 +123,7 @@ static void catch_up(struct history *h)
         poll(NULL, 0, store_status(h->store)->is_waiting ? WAIT_MS : 0);
     store_failures_release(&h->failures);
     h->read_ms = clock_wall_ms(clock_system());
-    if (completeness_hole_may_hide(&store_status(h->store)->completeness))
+    if (store_status(h->store)->completeness.level == COMPLETENESS_HOLE)
         h->read_ms = 0;
 }
 
