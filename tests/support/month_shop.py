@@ -7,7 +7,7 @@ There is a journal file for each day, and all but the latest two are compressed.
 five topics, and a service reads each of the first four. The service mail also reads the first topic, and stops two hours
 before the end. Of each thousand orders, shipping refuses four: see FATES. With --values, the lines have the records'
 values, with the fields of FIELDS. Each order that is too heavy is paid with Sunpay, as is a fifth of the others.
-With --groups, each order has four fields with 12 values each, and one more with a value of its own. Then 4 % of the
+With --groups, each order has four fields with 10 values each, and one more with a value of its own. Then 4 % of the
 payments are declined, and 2 % take half an hour.
 
 A shop of two weeks or more has two incidents. Five days before the end, nine of ten payments are declined for an hour.
@@ -103,7 +103,7 @@ class Shop:
                      f'"email":"{customer.lower()}@shop.example"}},"country":"{COUNTRIES[int(customer[1:]) % len(COUNTRIES)]}",'
                      f'"provider":"{provider}"}}')
         if self.has_groups:
-            groups = "".join(f'"{name}":"value-{(mixed >> shift) % 1009 % 12}",' for name, shift in zip("abcd", (8, 20, 32, 44)))
+            groups = "".join(f'"{name}":"value-{(mixed >> shift) % 1009 % 10}",' for name, shift in zip("abcd", (8, 20, 32, 44)))
             more += f',"order_full":{{{groups}"code":"{mixed:x}"}}'
         return (f'{{"timestamp":"{stamp_of_second(at)}","event_type":"trace.{"copy" if topic == DEAD_LETTERS else "record"}",'
                 f'"kafka_topic":"{topic}","kafka_partition":{partition},"kafka_offset":{offset},"message_size":300,'

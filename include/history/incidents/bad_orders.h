@@ -11,9 +11,10 @@
  *
  * This is what the rule in surge.c asks the store about them. */
 
-#define STALL_MS    INT64_C(900000)
-#define STALL_SLOTS ((int)(STALL_MS / SLOT_MS))
-#define SURGE_MIN   5 /* bad orders, and customers */
+#define STALL_MS      INT64_C(900000)
+#define STALL_SLOTS   ((int)(STALL_MS / SLOT_MS))
+#define STALL_HISTORY (15 * DAY_SLOTS) /* so that each weekday was seen twice */
+#define SURGE_MIN     5                /* bad orders, and customers */
 
 struct share {
     int64_t bad, orders;

@@ -8,7 +8,7 @@
 #include "record/incident_id.h"
 
 /* An incident is a period in which orders did not flow as they usually do. It follows from the
- * store, so it needs no file, and it is a guess. docs/answers.md has the rules. Pure. */
+ * store, so it needs no file, and it is a guess. Pure. */
 
 enum incident_kind {
     INCIDENT_SILENCE,  /* silence.c */

@@ -13,7 +13,7 @@
 
 #define WHOLE_SHOP       0  /* its key */
 #define FIELD_GROUPS_MAX 32 /* a field with more values has no groups */
-#define ORDER_GROUPS_MAX 48 /* of all fields */
+#define ORDER_GROUPS_MAX 40 /* of all fields */
 
 struct group_keys {
     int64_t *items;

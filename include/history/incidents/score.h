@@ -46,7 +46,7 @@ struct recovery {
     double missed; /* so many orders would usually have come since its last one */
 };
 
-struct recovery recovery_begin(const struct run *proof, int slot);
+struct recovery recovery_begin(struct share trouble, int slot);
 void recovery_add(struct recovery *r, struct group_slot slot, double usual);
 bool recovery_is_proved(const struct recovery *r);
 

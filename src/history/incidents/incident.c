@@ -210,19 +210,20 @@ static void find_silent_step(const struct traffic *t, const struct traffic_statu
     free(causes.items);
 }
 
-/* When all orders hang, a stall and the silence of the next step say the same. A stall that goes on
- * after that silence is news of its own. */
+/* When all orders hang, a stall and the silence of the next step say the same, and the later one is
+ * an echo. But an incident that goes on after the other one has ended is news of its own. */
 static void mark_echo(const struct traffic *t, struct incident *stall, struct incident *silence)
 {
-    if (!comes_before(t->summary, stall->row, silence->row))
+    if (silence->row == INCIDENT_NEW_ORDERS || stall->group.field)
         return;
-    if (silence->began_ms > stall->ended_ms + silence->lead_ms ||
-        stall->began_ms > silence->ended_ms)
+    if (!incident_step_follows(t->summary, stall->row, silence->row))
         return;
     if (stall->noticed_ms < silence->noticed_ms)
-        silence->is_echo = true;
-    else if (silence->state == INCIDENT_ONGOING || stall->troubled_to_ms <= silence->ended_ms)
+        silence->is_echo |= stall->state == INCIDENT_ONGOING;
+    else if (silence->state == INCIDENT_ONGOING)
         stall->is_echo = true;
+    else /* a stall shows its end 20 minutes later */
+        stall->is_echo |= stall->troubled_to_ms <= silence->ended_ms;
 }
 
 static void mark_echoes(const struct traffic *t, struct incidents *all)

@@ -91,14 +91,14 @@ const struct run *score_proof(const struct score *s, const struct usual *usual, 
 
 /* ---- the end ---- */
 
-struct recovery recovery_begin(const struct run *proof, int slot)
+struct recovery recovery_begin(struct share trouble, int slot)
 {
-    return (struct recovery){.since = proof->share, .troubled_to = slot + 1};
+    return (struct recovery){.since = trouble, .troubled_to = slot + 1};
 }
 
 void recovery_add(struct recovery *r, struct group_slot slot, double usual)
 {
-    double so_far = fmin((double)r->since.bad / (double)r->since.orders, TROUBLED_MAX);
+    double so_far = fmin((double)r->since.bad / (double)MAX(r->since.orders, 1), TROUBLED_MAX);
     double troubled = fmax(so_far, usual + SURGE_LEAD * (1 - usual));
     bool goes_on = slot.slot == r->troubled_to && slot.bad >= slot.orders * (usual + SURGE_LEAD);
 

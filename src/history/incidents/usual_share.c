@@ -107,18 +107,15 @@ static void add_fresh_orders(struct usual_share *u, int now)
     }
 }
 
-/* A small group keeps its orders for longer, so that it has enough. */
 static void learn(struct usual_share *u, int now)
 {
     int hour = hour_of(u->basis->traffic, now);
 
     for (; u->next < hour - FRESH_HOURS; u->next++)
         count_hour(u, u->next, 1);
+    /* Hours without orders at the beginning would make the shop look smaller. */
     for (; u->oldest < u->next; u->oldest++) {
-        int64_t orders = u->hours[u->oldest].orders;
-
-        if (orders > 0 &&
-            (u->oldest >= u->next - LEARNED_HOURS || u->learned.orders - orders < EARLIER_MIN))
+        if (u->oldest >= u->next - LEARNED_HOURS && u->hours[u->oldest].orders > 0)
             break;
         count_hour(u, u->oldest, -1);
     }

@@ -142,9 +142,10 @@ const char *store_kinds_unknown(const struct store *s, size_t *len);
 /* The column `past` has what an order has gone through. Each entry is two packed numbers: its kind
  * together with a status, and a value. */
 enum past_kind {
-    PAST_BEGINNING, /* with this step, in the second `value` since 1970 */
-    PAST_REACHED,   /* this step, `value` seconds after the beginning */
-    PAST_FAILED,    /* the same for a failed status */
+    PAST_BEGINNING,  /* with this step, in the second `value` since 1970 */
+    PAST_REACHED,    /* this step, `value` seconds after the beginning */
+    PAST_FAILED,     /* the same for a failed status */
+    PAST_LATE_GROUP, /* the key `value`; in place of a status it has the `from_step` */
     PAST_SECOND_EVENT,
     PAST_FIRST_CHANGE,
     PAST_CHANGE, /* `value` ms after the change before */
@@ -154,6 +155,7 @@ enum past_kind {
 
 /* The steps of an order and their times, to the second. */
 #define PAST_STEPS_MAX 16
+#define PAST_LATE_MAX  16
 struct order_past {
     int64_t first; /* its first step; 0: it has none */
     int64_t began_ms;
@@ -162,12 +164,23 @@ struct order_past {
         bool is_failure;
     } steps[PAST_STEPS_MAX];
     size_t count;
+
+    /* The groups that the order was not known to be in while it waited after its first steps. */
+    struct {
+        int64_t group;
+        size_t from_step;
+    } late[PAST_LATE_MAX];
+    size_t late_count;
 };
 
 /* Appends what an order has gone through, for store_tally_past and store_past_read. Returns when
  * the order began. */
 int64_t store_past_write(const struct story *story, struct strbuf *past);
 void store_past_read(const void *bytes, size_t len, struct order_past *out);
+
+/* A value that comes later, such as the reason of a cancellation, cannot explain a stall. The
+ * orders that still wait do not have it, and would be compared with the wrong ones. */
+bool store_past_knows(const struct order_past *past, int64_t group, size_t step);
 
 /* True if no other step has followed the one with this number in time, or none so far. */
 bool store_past_has_stalled(const struct order_past *past, size_t step);

@@ -172,39 +172,46 @@ static void load(void *self, bool are_stalled, int row, struct stretch known,
 
 /* ---- the orders ---- */
 
-static bool has_failed(struct store *s, const struct bad_orders *which,
-                       const struct order_past *past)
+/* Returns the number of the step with this status, or the number of all steps. */
+static size_t find_step(const struct order_past *past, int status)
 {
-    for (size_t n = 0; n < past->count; n++)
-        if (past->steps[n].status == which->step)
-            return store_row_of(s, past->first)->is_beginning;
-    return false;
+    size_t n = 0;
+
+    while (n < past->count && past->steps[n].status != status)
+        n++;
+    return n;
 }
 
-static bool has_stalled(const struct bad_orders *which, const struct order_past *past,
-                        bool *has_gone_on)
+static bool is_bad(struct store *s, const struct bad_orders *which, const struct order_past *past,
+                   size_t step)
 {
-    for (size_t n = 0; n < past->count; n++) {
-        int64_t at_ms = past->steps[n].at_ms;
-
-        if (past->steps[n].status != which->step)
-            continue;
-        *has_gone_on = n + 1 < past->count;
-        return at_ms >= which->from_ms && at_ms < which->to_ms && store_past_has_stalled(past, n);
-    }
-    return false;
+    if (step == past->count)
+        return false;
+    if (!which->are_stalled)
+        return store_row_of(s, past->first)->is_beginning;
+    if (past->steps[step].at_ms < which->from_ms || past->steps[step].at_ms >= which->to_ms)
+        return false;
+    return store_past_has_stalled(past, step);
 }
 
-static bool is_in_group(const struct bad_orders *which, const char *names)
+static bool is_in(const struct bad_order_cursor *c, const struct order_past *past, size_t step,
+                  int64_t group)
 {
     struct order_name value;
 
+    if (c->which->are_stalled && !store_past_knows(past, group, step))
+        return false;
+    return order_group_find(c->names, group, &value);
+}
+
+static bool is_wanted(const struct bad_order_cursor *c, const struct order_past *past, size_t step)
+{
+    const struct bad_orders *which = c->which;
+
     ARRAY_EACH (slow, &which->slow_groups)
-        if (order_group_find(names, *slow, &value))
+        if (is_in(c, past, step, *slow))
             return false;
-    if (which->group == WHOLE_SHOP)
-        return true;
-    return order_group_find(names, which->group, &value) != which->are_outside;
+    return which->group == WHOLE_SHOP || is_in(c, past, step, which->group) != which->are_outside;
 }
 
 /* How long before a status an order may have begun. */
@@ -245,17 +252,18 @@ bool store_bad_orders_next(struct bad_order_cursor *c)
         size_t len;
         const void *bytes = db_blob(&c->rows, &len);
         struct order_past past;
-        bool is_bad;
+        size_t step;
 
         c->names = db_text(&c->rows);
         c->customer = db_text(&c->rows);
-        c->has_recovered = status_ending(now) == ENDING_OPEN || status_ending(now) == ENDING_DONE;
         store_past_read(bytes, len, &past);
+        step = find_step(&past, which->step);
         if (which->are_stalled)
-            is_bad = has_stalled(which, &past, &c->has_recovered);
+            c->has_recovered = step + 1 < past.count;
         else
-            is_bad = has_failed(c->store, which, &past);
-        if (is_bad && is_in_group(which, c->names)) {
+            c->has_recovered =
+                status_ending(now) == ENDING_OPEN || status_ending(now) == ENDING_DONE;
+        if (is_bad(c->store, which, &past, step) && is_wanted(c, &past, step)) {
             c->found++;
             return true;
         }

@@ -30,11 +30,28 @@ static bool is_same_text(const char *a, const char *b)
     return a && b ? strcmp(a, b) == 0 : a == b;
 }
 
-static void end_series(const struct store *s, struct incident *series, const char *wording,
+#define OF_CAUSE_BETWEEN "refused_ms BETWEEN ? AND ? AND service IS ? AND ifnull(cause, '') = ?"
+
+/* A list selects by the latest refusal. It follows the records that were refused again, unless it
+ * would then have those of another outage, too. */
+static void keep_list_apart(struct store *s, struct incident *series)
+{
+    if (series->listed_to_ms == series->ended_ms)
+        return;
+    if (db_number(&s->db, "SELECT count(*) FROM refusal_rows WHERE " OF_CAUSE_BETWEEN,
+                  DB_INT(series->listed_from_ms), DB_INT(series->listed_to_ms),
+                  DB_TEXT(series->service), DB_TEXT(series->cause)) <= series->count)
+        return;
+    series->listed_from_ms = series->began_ms;
+    series->listed_to_ms = series->ended_ms;
+}
+
+static void end_series(struct store *s, struct incident *series, const char *wording,
                        struct incidents *out)
 {
     if (series->count < REFUSALS_MIN)
         return;
+    keep_list_apart(s, series);
     series->wording = arena_strdup(&out->arena, wording);
     series->state =
         s->asker->now_ms - series->ended_ms < PAUSE_MS ? INCIDENT_ONGOING : INCIDENT_OVER;
@@ -169,8 +186,8 @@ static void hit_by_refusals(struct hits *h)
     const struct incident *i = h->incident;
     struct db_rows rows = db_select(
         &h->store->db,
-        "SELECT state IN (?, ?), order_n, total, currency FROM refusal_rows WHERE refused_ms"
-        " BETWEEN ? AND ? AND service IS ? AND ifnull(cause, '') = ? ORDER BY order_n",
+        "SELECT state IN (?, ?), order_n, total, currency FROM refusal_rows WHERE " OF_CAUSE_BETWEEN
+        " ORDER BY order_n",
         DB_INT(REFUSAL_PROCESSED), DB_INT(REFUSAL_CORRECTED), DB_INT(i->listed_from_ms),
         DB_INT(i->listed_to_ms), DB_TEXT(i->service), DB_TEXT(i->cause));
 

@@ -84,7 +84,7 @@ static void tally_group(struct store *s, const struct order_past *past, int64_t 
             tally.b = past->first;
             store_slots_add(s, &s->loader->slots, tally, past->began_ms, by,
                             (at_ms - past->began_ms) / 1000);
-        } else {
+        } else if (store_past_knows(past, group, n)) {
             tally.kind = store_past_has_stalled(past, n) ? TALLY_STALLED : TALLY_QUICK;
             tally_slot(s, tally, at_ms, by);
         }

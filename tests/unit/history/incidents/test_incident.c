@@ -834,6 +834,19 @@ TEST(an_outage_keeps_its_time_and_its_list_when_its_records_are_refused_again)
     assert_has(address.data, "&from=2026-11-23T");
 }
 
+TEST(the_list_of_an_outage_never_has_the_records_of_a_later_one)
+{
+    orders = 0;
+    refuse(5, MINUTES(1));
+    shop.now_ms += HOURS(4);
+    refuse(6, MINUTES(1));
+    orders = 0;
+    refuse(1, HOURS(1));
+    report();
+    assert_int_equal(found.all.items[1].count, 5);
+    assert_int_equal(found.all.items[1].orders, 4);
+}
+
 /* ---- the chart ---- */
 
 TEST(an_order_whose_beginning_is_missing_is_no_new_order)

@@ -16,7 +16,7 @@
 #define DAYS(n)       ((n)*HOURS(24))
 #define MONDAY_MS     INT64_C(1795392000000) /* 2026-11-23T00:00:00Z */
 #define AT(day, hour) (MONDAY_MS + DAYS(day) + (int64_t)((hour)*HOURS(1)))
-#define FIELDS        "Provider=provider, Country=country, Version=version, Company=company"
+#define FIELDS        "Provider=provider, Country=country, Version=version, Company=company, Reason=reason"
 
 /* A usual order is paid within seconds. 4 % are declined. */
 struct sale {
@@ -25,6 +25,7 @@ struct sale {
     int country, version, customer;
     bool is_declined;
     int64_t paid_after_ms; /* -1: never */
+    bool expires;          /* if it is not paid, it is cancelled after an hour, with a reason */
 };
 
 struct event {
@@ -171,6 +172,8 @@ static void plan_events(void)
             *array_add(&events) = (struct event){s->at_ms + SECONDS(5), "declined", n};
         else if (s->paid_after_ms >= 0)
             *array_add(&events) = (struct event){s->at_ms + s->paid_after_ms, "paid", n};
+        else if (s->expires)
+            *array_add(&events) = (struct event){s->at_ms + HOURS(1), "cancelled", n};
     }
     array_sort(&events, by_time);
 }
@@ -184,10 +187,14 @@ static void write_event(const struct event *e)
     strbuf_addf(&json,
                 "{\"provider\":\"%s\",\"country\":\"C%d\",\"version\":%d,\"company\":\"%s\"}",
                 s->provider, s->country, s->version, s->company ? s->company : "");
+    if (!is_first)
+        strbuf_reset(&json);
+    if (strcmp(e->status, "cancelled") == 0)
+        strbuf_adds(&json, "{\"reason\":\"timeout\"}");
     shop.now_ms = e->at_ms;
     RECORD(is_first ? "orders" : "payments", format_text("SO-%zu", e->sale).text, e->status,
            .customer = format_text("C-%d", s->customer).text, .total = "10",
-           .json = is_first ? json.data : NULL);
+           .json = json.len > 0 ? json.data : NULL);
     strbuf_reset(&shop.journal);
 }
 
@@ -281,11 +288,16 @@ static void abandon_a_quarter(struct sale *s)
 {
     if (chance(0.25))
         s->paid_after_ms = -1;
+    s->expires = true;
 }
 
 TEST(a_quarter_of_the_checkouts_abandoned_is_no_incident)
 {
     assert_healthy(10, abandon_a_quarter);
+    SELL(17, .an_hour = 60);
+    ARRAY_EACH (s, &sales)
+        abandon_a_quarter(s);
+    assert_has(report_at(AT(16, 15)), "No incident was found"); /* the youngest lack the reason */
 }
 
 static void be_slow_at_night(struct sale *s)
@@ -398,6 +410,16 @@ TEST(an_incident_widens_once_keeps_its_id_and_waits_for_its_first_group)
     assert_int_equal(incident_id(found.all.items).began_ms, id.began_ms);
     assert_true(does_chat_hear_of_widening());
     only_at(AT(5, 11), INCIDENT_ONGOING);
+    only_at(AT(6, 12), INCIDENT_OVER);
+}
+
+TEST(a_second_provider_widens_the_incident_which_waits_for_both)
+{
+    SELL(7, .an_hour = 30);
+    decline("Walletto", AT(4, 8), AT(5, 12));
+    decline("Sunpay", AT(4, 13), AT(4, 16));
+    assert_true(only_at(AT(4, 15), INCIDENT_ONGOING)->has_widened);
+    assert_in_range(only_at(AT(5, 11), INCIDENT_ONGOING)->began_ms, AT(4, 6), AT(4, 10));
     only_at(AT(6, 12), INCIDENT_OVER);
 }
 
@@ -520,4 +542,15 @@ TEST(when_all_orders_hang_the_silence_stays_listed_but_only_the_first_is_an_alar
     problems_release(&problems);
     assert_int_equal(alarms, 1);
     assert_has(alarm_text(), "waited more than 15 min");
+}
+
+TEST(a_stall_that_is_over_or_of_one_group_mutes_no_silence)
+{
+    for (int hours = 2; hours <= 30; hours += 28) {
+        SELL(18, .an_hour = 60);
+        hang("Walletto", AT(17, 8), AT(17, 8 + hours));
+        hang(NULL, AT(17, 13), AT(18, 0));
+        report_at(AT(17, 21));
+        assert_string_not_equal(alarm_text(), "");
+    }
 }
