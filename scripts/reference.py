@@ -129,29 +129,86 @@ def settings_parts(settings: list[Setting]) -> Parts:
     return parts
 
 
-EXAMPLE_HEAD = """\
-# The settings of the tracker, the producer and the monitor, each with its default.
+# A line "  NAME  TEXT" becomes the setting with its default, commented out. The login is written with a dot, because a
+# second section kafka would be an error. There is no section trace: even an empty one turns the tracker into a trace.
+EXAMPLE = """\
+# The settings that most users need, each with its default. docs/settings.md and `tracker --help all` list all settings.
 #
-# Copy this file to config.yaml. To change a setting, remove the # in front of its name and edit the value. The comment
-# after each value shows the allowed values and the environment variable. A variable overrides this file, and the option
-# -s section.key=value overrides both.
-#
-# `bin/tracker --print-config` shows the values in use and where each one comes from.
-# A trace needs a settings file of its own, which `bin/tracker --discover` writes for you. See docs/trace.md.
+# Copy this file to config.yaml. To change a setting, remove the # in front of its name and edit the value. A variable
+# such as KAFKA_BROKER overrides the file. `tracker --print-config` shows the values in use and where each comes from.
+# A trace has a settings file of its own, which `tracker --discover` writes for you (docs/trace.md).
+
+# ---- The demonstration
+
+kafka:
+  broker  the bootstrap servers, as HOST:PORT,HOST:PORT
+  topic  the topic with the orders
+  consumer_group  with a new name, the tracker processes the whole topic again
+
+producer:
+  interval_ms  the pause between two orders; 0 is full speed
+
+retry:
+  max_attempts  including the first attempt
+  initial_delay_ms  the backoff before the second attempt
+  multiplier  the backoff grows by this factor
+  max_delay_ms  the longest backoff
+
+dlq:
+  enabled  whether refused orders go to the dead letter topic (DLQ)
+  topic  it must differ from kafka.topic
+
+simulate:
+  transient_rate  with 0.1, one simulated attempt in ten fails and is retried
+
+# ---- A login: an example with librdkafka's properties. Remove the first # of all five lines (docs/security.md).
+
+#kafka.properties:
+#  security.protocol: sasl_ssl
+#  sasl.mechanism: PLAIN
+#  sasl.username: tracker
+#  sasl.password: ${file:/run/secrets/kafka}
+
+# ---- Your handler (docs/handlers.md)
+# Warning: with `simulate`, the tracker commits the offsets without calling any code. A handler that you add later gets
+# those orders only with a new kafka.consumer_group.
+
+processor:
+  kind  `command` or `http` calls your handler
+  command  for `command`, such as python3 handler.py
+  url  for `http`, such as http://127.0.0.1:8080/orders
+  timeout_ms  the time limit for one attempt
+
+# ---- Your own format, which `tracker --detect` proposes (docs/orders.md)
+
+order:
+  format  `json`, `avro`, `protobuf` or `bytes` for your own orders
+  id_path  such as payload.orderId; if empty, the record's key is the id
+  status_path  such as eventType
+  time_path  such as updatedAt; if empty, the record's timestamp counts
+  registry_url  the schema registry, for Avro and Protobuf
+
+# ---- The page (the web UI of `monitor --listen 9464`) and the chat (docs/monitor.md)
+
+monitor:
+  page_key  the access key, of 16 characters or more, such as ${file:page.key}
+  fields  more values to search by, such as E-mail=customer.email
+  notify_url  the chat's incoming webhook, such as ${file:webhook.url}
+  page_url  the address of the page, for the links in the chat
 """
 
 
 def example_file(settings: list[Setting]) -> str:
-    text, last_section = EXAMPLE_HEAD, ""
-    for setting in settings:
-        section, key = setting.name.split(".", 1)
-        if section == "trace":  # even an empty section would turn the tracker into a trace
-            continue
-        text += "\n" if section == last_section else f"\n{section}:\n"
-        last_section = section
-        lines = [wrapped(setting.meaning, "  # ", "  # "), *(wrapped(c, "  # - ", "  #   ") for c in setting.choices),
-                 f"  #{key}: {setting.default}  # " + "; ".join(filter(None, [setting.allowed, setting.variable]))]
-        text += "\n".join(lines) + "\n"
+    defaults = {setting.name: setting.default for setting in settings}
+    text, section = "", ""
+    for line in EXAMPLE.splitlines():
+        if re.fullmatch(r"\w+:", line):
+            section = line.rstrip(":")
+        elif line.startswith("  "):
+            key, meaning = line.split(maxsplit=1)
+            setting = f"#{key}: {defaults[f'{section}.{key}']}"
+            line = f"  {setting:36}  # {meaning}"
+        text += line + "\n"
     return text
 
 

@@ -1,6 +1,6 @@
-# Settings of order-tracker@orders.service. order-tracker.yaml(5) and /usr/share/order-tracker/config.yaml.example
-# list all settings with their defaults. For another instance, copy this file to NAME.yaml and start
-# order-tracker@NAME.
+# Settings of order-tracker@orders.service. order-tracker.yaml(5) lists all settings with their defaults, and
+# /usr/share/order-tracker/config.yaml.example has the common ones. For another instance, copy this file to NAME.yaml
+# and start order-tracker@NAME.
 
 kafka:
   broker: localhost:9092

@@ -269,6 +269,14 @@ without_comments() {
   done
 }
 
+@test "the example file fits on two screens, and its login works beside its other settings" {
+  [ "$(wc -l <"$ROOT/config.yaml.example")" -le 70 ]
+  sed -E 's/^(  )?#([a-z]|  )/\1\2/' "$ROOT/config.yaml.example" >config.yaml
+  run -0 "$ROOT/bin/tracker" --print-config
+  grep '^  broker: localhost:9092  # config.yaml:' <<<"$output"
+  grep '^    security.protocol: sasl_ssl  # config.yaml:' <<<"$output"
+}
+
 @test "start.sh writes settings into the sections that a file has" {
   printf 'order:\n  format: json\n  id_path: no  # for example 7\nkafka:\n  topic: "shop"\n' >new.yaml
   merge() { awk -f "$ROOT/scripts/merge_settings.awk" new.yaml "$1"; }
@@ -309,8 +317,10 @@ END
   "$ROOT/bin/tracker" --print-config | grep '^  topic: shop  # config.yaml:'
 }
 
-@test "help all names the common options and every key of the example with its variable" {
-  local program section='' line key
+@test "help all names the common options and every setting with its variable" {
+  local program key
+  { "$ROOT/bin/tracker" --print-config --porcelain | cut -f 1 && echo kafka.properties; } >keys
+  [ "$(wc -l <keys)" -gt 100 ]
   for program in "${PROGRAMS[@]}"; do
     run_program "$program" --help all
     [ "$status" -eq 0 ]
@@ -318,18 +328,11 @@ END
     for key in "Usage: $program " '-c, ' '-s, ' '-X, ' --print-config '-h, ' '-V, ' 'Exit status'; do
       [[ $output == *"$key"* ]] || fail "$program --help all: no $key"
     done
-    while IFS= read -r line; do
-      case $line in
-      [a-z]*:) section=${line%:} ;;
-      '  #'[a-z]*:*)
-        key=${line#  #}
-        key=$section.${key%%:*}
-        grep -q "^  ${key//./\\.} = " <<<"$output" || fail "$program --help all: no $key"
-        [ "$key" = kafka.properties ] || [[ $output == *"$(tr a-z. A-Z_ <<<"$key")"* ]] ||
-          fail "$program --help all: no variable for $key"
-        ;;
-      esac
-    done <"$ROOT/config.yaml.example"
+    while read -r key; do
+      grep -q "^  ${key//./\\.} = " <<<"$output" || fail "$program --help all: no $key"
+      [ "$key" = kafka.properties ] || [[ $output == *"$(tr a-z. A-Z_ <<<"$key")"* ]] ||
+        fail "$program --help all: no variable for $key"
+    done <keys
   done
 }
 
