@@ -46,34 +46,45 @@ has_caught_up() { # start.sh waits only 15 s for that
 # bats test_tags=short
 @test "trace.md: the example shop, and then a Kafka of one's own" {
   cd "$checkout"
-  replaces 7302 '$(./bin/monitor -c trace.yaml --routes | awk "/ done /{ print \$3; exit }")'
-  replaces ORDER_ID 1007
-  replaces ORDER_TOPIC shop.payments
   replaces 9464 "$(random_free_port)"
-  replaces HOST:PORT '$(scripts/local_kafka.sh address "$OWN_KAFKA")' # last, since a port may contain 7302 or 9464
-  not_run 'kafka-acls *' "Kafka's tools are not installed; security.bats grants exactly these permissions"
-
   prints './start.sh --shop' '4 topics with orders, 3 services, 1 retry topic, 1 dead letter topic'
   prints './start.sh --shop' '[0-9]{4} +done +H-2000'
-  before '*shop.yaml order 1007' 'wait_for has_caught_up shop.log'
+  before '* order 1007' 'wait_for has_caught_up shop.log'
   prints '* order 1007' 'shipping.*has no postcode.*created +shop.orders/0 @[0-9]{4} .*refused.*shop.payments-dlq/0 @0'
-  prints '*.yaml services' 'members +waiting +orders +longest +retrying +refused.*mail.*payment.*shipping.*has no postcode'
-  prints '* --by-cause' 'open at shipping: .*has no postcode'
   endless '* --listen *'
+  follow docs/trace.md 'Five minutes with the example shop'
+  shop_has_left_nothing
+  start_own_kafka
+  address=$(scripts/local_kafka.sh address "$OWN_KAFKA")
 
-  before './start.sh --trace --kafka HOST:PORT' 'shop_has_left_nothing; start_own_kafka'
-  prints './start.sh --trace --kafka HOST:PORT' '4 topics with orders, 3 services.*see trace.yaml'
-  before '*trace.yaml services' 'wait_for has_caught_up trace.log'
+  replaces ORDER_ID 1007
+  replaces HOST:PORT "$address"
+  not_run 'kafka-acls *' "Kafka's tools are not installed; security.bats grants exactly these permissions"
+  prints '* --discover *' '4 topics with orders, 3 services.*orders +ending'
+  prints '* --preflight' 'ok +topic shop.orders: can be read.*ok +groups: '
   prints '* order ORDER_ID' 'shipping.*has no postcode'
-  prints './start.sh --trace --kafka HOST:PORT' 'orders +ending.*trace.yaml refused .*trace.yaml routes .*stop.sh'
+  prints '* services' 'members +waiting +orders +longest +retrying +refused.*mail.*payment.*shipping.*has no postcode'
+  prints '* --by-cause' 'open at shipping: .*has no postcode'
+  follow docs/trace.md 'Trace your own orders' 'Ask the trace'
+
+  replaces 7302 '$(./bin/monitor -c trace.yaml --routes | awk "/ done /{ print \$3; exit }")'
+  replaces ORDER_TOPIC shop.payments
+  replaces HOST:PORT "$address" # last, since a port may contain 7302
   prints '* routes' 'done .* created > .*delivered'
   prints '* --ending *' 'failed: .delivered.*changed (its|their) ending'
-  prints '* --preflight' 'ok +topic shop.orders: can be read.*ok +groups: '
-  prints ./start.sh 'the settings are those of trace.yaml'
-  before '*--discover >my-trace.yaml *' 'grep -A 1 "The search began here" trace.yaml | grep -q "^    shop.payments:"'
-  endless '*/tracker -c my-trace.yaml'
-  prints '*/tracker -c my-trace.yaml' 'caught up'
-  follow docs/trace.md
+  before '*/tracker -c trace.yaml' 'grep -A 1 "The search began here" trace.yaml | grep -q "^    shop.payments:"'
+  endless '*/tracker -c trace.yaml'
+  prints '*/tracker -c trace.yaml' 'caught up'
+  follow docs/trace.md 'Check how orders end' 'Correct the settings' 'Run a trace permanently'
+
+  # The row "in a checkout" of the last table.
+  mv trace.yaml trace.events* "$(mktemp -d -p .)"
+  run -0 ./start.sh --trace --kafka "$address"
+  [[ $output =~ 4\ topics\ with\ orders.*orders\ +ending.*see\ trace.yaml.*trace.yaml\ refused.*trace.yaml\ routes.*stop.sh ]]
+  ./stop.sh
+  run -0 ./start.sh
+  [[ $output == *'the settings are those of trace.yaml'* ]]
+  ./stop.sh
   KAFKA_DIR=$OWN_KAFKA stop_kafka
 }
 

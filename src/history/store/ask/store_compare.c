@@ -1,6 +1,9 @@
 /* Chooses the orders that common_values.h compares. The others are those that began right before
  * and after each chosen order. So neither a new version of the shop nor the countries that order at
- * night look like a cause, and the work does not grow with the history. */
+ * night look like a cause, and the work does not grow with the history.
+ *
+ * At most OTHERS_MAX others are taken, from the period in which the chosen orders began. If that
+ * period has fewer than OTHERS_MIN, it is widened by so many orders on each side. */
 
 #include "history/store/ask/store_asker.h"
 
