@@ -47,15 +47,10 @@ def marked_up(help_text: str) -> str:
     return code.replace("Warning:", "**[Warning](guarantee.md):**")
 
 
-def wrapped(text: str, first: str = "", others: str = "") -> str:
-    """Keeps code, links and emphasis on one line, so that a search finds them."""
-    glued = re.sub(r"`.*?`|\[.*?\]|\*[A-Z][a-z ]*:\*", lambda span: span[0].replace(" ", "\0"), text)
-    return textwrap.fill(glued, WIDTH, initial_indent=first, subsequent_indent=others, break_long_words=False,
-                         break_on_hyphens=False).replace("\0", " ")
-
-
-def bullets(items: list[str]) -> str:
-    return "\n".join(wrapped(item, "- ", "  ") for item in items)
+def wrapped(text: str) -> str:
+    """Keeps code and links on one line, so that a search finds them."""
+    glued = re.sub(r"`.*?`|\[.*?\]", lambda span: span[0].replace(" ", "\0"), text)
+    return textwrap.fill(glued, WIDTH, break_long_words=False, break_on_hyphens=False).replace("\0", " ")
 
 
 def paragraphs(*texts: str) -> str:
@@ -71,13 +66,18 @@ def one_line(text: str) -> str:
     return " ".join(text.split())
 
 
-def by_section(entries: list[tuple[str, str]]) -> Parts:
-    """Groups pairs of a name, such as retry.jitter, and its Markdown by the first word of the name."""
-    parts: Parts = {}
-    for name, text in entries:
-        section = name.split(".")[0]
-        parts[section] = paragraphs(parts.get(section, ""), f"### `{name}`", text)
-    return parts
+def anchor_of(name: str) -> str:
+    """The anchor that GitHub would give a heading with this name."""
+    return name.replace(".", "").lower()
+
+
+def by_section(head: list[str], entries: list[tuple[str, list[str]]]) -> Parts:
+    """Makes a table for each first word of the names. An entry is a name, such as retry.jitter, and its other cells."""
+    sections: dict[str, list[list[str]]] = {}
+    for name, cells in entries:
+        rows = sections.setdefault(name.split(".")[0], [])
+        rows.append([f'<a id="{anchor_of(name)}"></a>`{name}`', *cells])
+    return {section: table(head, rows) for section, rows in sections.items()}
 
 
 # ---- Settings
@@ -105,24 +105,27 @@ def read_settings(help_text: str) -> list[Setting]:
     return settings
 
 
-def describe_setting(setting: Setting) -> str:
+def describe_setting(setting: Setting) -> list[str]:
     def as_code(words: str) -> str:
         return re.sub(r"\b(?!to\b|or\b)\w+\*?|-1", r"`\g<0>`", words)
 
     # The introduction of the page has the rules for these two, so an entry names only what differs.
     is_allowed_plain = setting.choices or setting.allowed == "true, false"
     is_variable_plain = setting.variable == setting.name.upper().replace(".", "_")
-    facts = {"Default": "empty" if setting.default == '""' else f"`{setting.default}`",
-             "Allowed": "" if is_allowed_plain else as_code(setting.allowed),
-             "Variable": "" if is_variable_plain else as_code(setting.variable), "Used by": setting.users}
-    return paragraphs(wrapped(marked_up(setting.meaning)), bullets([marked_up(choice) for choice in setting.choices]),
-                      wrapped(" · ".join(f"*{fact}:* {value}" for fact, value in facts.items() if value)))
+    lines = [marked_up(text) for text in (setting.meaning, *setting.choices)]
+    if setting.allowed and not is_allowed_plain:
+        lines.append(f"*Allowed:* {as_code(setting.allowed)}")
+    if setting.variable and not is_variable_plain:
+        lines.append(f"*Variable:* {as_code(setting.variable)}")
+    default = "empty" if setting.default == '""' else f"`{setting.default}`"
+    return [default, "<br>".join(lines), setting.users]
 
 
 def settings_parts(settings: list[Setting]) -> Parts:
     """The keys of a traced topic that only repeat a setting of the section order share one sentence."""
     repeats = [s for s in settings if re.fullmatch(r"The same as order\.\w+, for this topic\.", s.meaning)]
-    parts = by_section([(s.name, describe_setting(s)) for s in settings if s not in repeats])
+    parts = by_section(["Setting", "Default", "Meaning", "Used by"],
+                       [(s.name, describe_setting(s)) for s in settings if s not in repeats])
     keys = ", ".join(f"`{s.name.split('.')[-1]}`" for s in repeats)
     parts["trace"] = paragraphs(wrapped(f"These keys of a topic have the same meanings and defaults as in the section "
                                         f"[order](#order): {keys}."), parts["trace"])
@@ -236,7 +239,7 @@ def names_of(options: Options) -> set[str]:
 
 def options_table(title: str, options: Options, settings: list[Setting]) -> str:
     """An option whose help is that of its setting only links to the setting."""
-    links = {f"{s.meaning} This option sets {s.name}.": f"Sets [`{s.name}`](settings.md#{s.name.replace('.', '')})."
+    links = {f"{s.meaning} This option sets {s.name}.": f"Sets [`{s.name}`](settings.md#{anchor_of(s.name)})."
              for s in settings}
     return table([marked_up(title), "Meaning"],
                  [[f"`{head}`", links.get(text) or marked_up(text)] for head, text in options.items()])
@@ -311,19 +314,21 @@ EVENT_ROW = re.compile(r"""(?:/\*\ (?P<comment>(?:(?!\*/).)*)\*/[\s\\]*)?
                        re.VERBOSE | re.DOTALL)
 
 
-def describe_event(row: re.Match[str]) -> str:
+def describe_event(row: re.Match[str]) -> list[str]:
     if not row["comment"]:
         sys.exit(f"include/record/log_event.h: {row['name']} needs a comment that explains it")
     message = "".join(re.findall(r'"([^"]*)"', row["message"]))
     comment = one_line(re.sub(r"\n +\* ", " ", row["comment"]))
-    meaning, *facts = re.split(r" (?=Remedy: |Metadata: )", comment)
-    items = bullets([re.sub(r"^\w+:", r"*\g<0>*", fact) for fact in facts])
-    return paragraphs(f"{row['level']} `{message}`", wrapped(meaning), items)
+    meaning, _, metadata = comment.partition(" Metadata: ")
+    return [f"{row['level']} `{message}`", meaning.replace(" Remedy: ", "<br>*Remedy:* "), metadata]
 
 
 def events_parts() -> Parts:
     header = (ROOT / "include/record/log_event.h").read_text(encoding="utf-8")
-    return by_section([(row["name"], describe_event(row)) for row in EVENT_ROW.finditer(header)])
+    levels = ["ERROR", "WARN", "INFO", "DEBUG"]
+    rows = sorted(EVENT_ROW.finditer(header), key=lambda row: levels.index(row["level"]))
+    return by_section(["Event", "Level and message", "Meaning", "Metadata"],
+                      [(row["name"], describe_event(row)) for row in rows])
 
 
 # ---- Metrics

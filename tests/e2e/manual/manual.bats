@@ -22,9 +22,10 @@ skeleton() {
   diff <(skeleton "$ROOT/README.md") <(skeleton "$ROOT/README.fr.md")
 }
 
-# sections FILE: prints the anchors of its headings, as GitHub makes them.
+# sections FILE: prints the anchors of its headings, as GitHub makes them, and those that it writes out.
 sections() {
   sed -n '/^ *```/,/^ *```$/d; s/^##* //p' "$1" | tr '[:upper:]' '[:lower:]' | sed 's/[^[:alnum:] _-]//g; s/ /-/g'
+  grep -oE '<a id="[^"]+' "$1" | cut -d '"' -f 2 || :
 }
 
 # check_links: reads lines "FILE[#SECTION] WHERE", sorted, and fails with all that lead nowhere.

@@ -28,17 +28,13 @@ setup() {
   scripts/reference.py --check
 }
 
-# entry PAGE NAME: prints the text below the heading of a setting or an event.
-entry() {
-  awk -v heading="### \`$2\`" '/^#/ { is_inside = $0 == heading } is_inside' "$ROOT/docs/$1"
-}
-
 @test "each setting has an entry, with a program that uses it" {
   local name
   "$ROOT/bin/tracker" --print-config --porcelain | cut -f 1 >names
   printf '%s\n' kafka.properties trace.topics.NAME.status trace.dead_letter_topics.NAME.service trace.groups >>names
   while read -r name; do
-    entry settings.md "$name" | tr '\n' ' ' | grep -q 'Default:.*Used by:' || fail "$name: no entry, or no user"
+    grep -qE "</a>.$name. \| [^|]+ \| .* \| (tracker|producer|monitor)[a-z, ]* \|$" "$ROOT/docs/settings.md" ||
+      fail "$name: no entry, or no user"
   done <names
 }
 
@@ -48,7 +44,7 @@ entry() {
 import pathlib, re, sys
 root = pathlib.Path(sys.argv[1])
 names = dict(re.findall(r'ROW\((EVENT_\w+), "(.*?)"', (root / "include/record/log_event.h").read_text()))
-entries = dict(re.findall(r"^### `(.*?)`(.*?)(?=^#)", (root / "docs/log-events.md").read_text(), re.M | re.S))
+entries = dict(re.findall(r"^\| <a id=.*?></a>`(.*?)`(.*)", (root / "docs/log-events.md").read_text(), re.M))
 assert entries.keys() == set(names.values()), entries.keys() ^ set(names.values())
 members = [(names[event], member)
            for source in [*root.glob("src/**/*.c"), *root.glob("cmd/*/*.c")]
