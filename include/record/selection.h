@@ -17,7 +17,8 @@
 
 /* A selection of orders or refusals: the values that were given for each filter. The command line,
  * the routes, the screen and the actions all use it, so what is listed is what is acted on. The
- * values of one filter mean "or", and different filters mean "and". Pure. */
+ * values of one filter mean "or", and different filters mean "and", as do different fields. Some
+ * filters keep only their last value: see last_in_url and last_option. Pure. */
 
 /* Each has a row in filter_table.c. Options are listed and printed in this order. */
 enum selection_key {

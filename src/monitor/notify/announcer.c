@@ -10,17 +10,18 @@
  *
  * Three things keep the chat quiet:
  *
- *   Flapping:  a problem that comes back must stay away for twice its pause, and for at least
- *              ANNOUNCER_CALM_MS, before its next end is announced.
- *   Together:  news waits a moment for other news that is about to be due.
- *   Busy:      a source with many messages gets one only after ANNOUNCER_BUSY_WAIT_MS, unless its
- *              news is worse than all its open problems. A fault may have a new cause in each
- *              order.
+ *   Flapping:  a problem that comes back within an hour after its announced end must stay away for
+ *              twice its pause before its next end is announced. That is at least 15 minutes
+ *              (ANNOUNCER_CALM_MS), and at most four hours (CALM_MAX_MS).
+ *   Together:  news waits up to 15 seconds (GATHER_MS) for other news that is about to be due.
+ *   Busy:      after eight messages within an hour, a source gets one only every ten minutes
+ *              (ANNOUNCER_BUSY_WAIT_MS), unless its news is worse than all its open problems. A
+ *              fault may have a new cause in each order.
  *
  * Scripts act on the verdict in a message. So each message has the verdict that has lasted, and
  * each change of it gets a message even if no problem has news. None of the three rules holds that
- * up. Only while the verdict itself keeps changing must an improvement last for ANNOUNCER_CALM_MS
- * to be worth a message of its own. */
+ * up. Only if the verdict itself changes more than four times within an hour must an improvement
+ * last for ANNOUNCER_CALM_MS to be worth a message of its own. */
 
 #include "monitor/notify/announcer.h"
 
