@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The output of the programs, and the examples in formats.md, match the schemas in docs/.
+# The output of the programs, and the examples in formats.md and internals.md, match the schemas in docs/.
 
 # bats and the helpers set the variables that shellcheck reports as unset; jq uses those in single quotes.
 # shellcheck disable=SC2016,SC2154
@@ -43,9 +43,9 @@ bad_lines() {
   matches "$1" | grep -c '^line '
 }
 
-# examples LANGUAGE: prints the blocks of formats.md that begin with ```LANGUAGE.
+# examples LANGUAGE: prints the blocks of the two pages that begin with ```LANGUAGE.
 examples() {
-  sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`/d;p}" "$ROOT/docs/formats.md"
+  sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`/d;p}" "$ROOT/docs/formats.md" "$ROOT/docs/internals.md"
 }
 
 @test "every line of a journal matches its schema" {
@@ -120,8 +120,8 @@ examples() {
 
 @test "the commit metadata has as many fields as its table and its example" {
   local rows
-  rows=$(sed -n '/^## Commit metadata$/,/^## /p' "$ROOT/docs/formats.md" | grep -c '^| [0-9]')
-  [ "$(grep '^order-tracker [0-9]' "$ROOT/docs/formats.md" | wc -w)" -eq "$rows" ]
+  rows=$(sed -n '/^### Commit metadata$/,/^## /p' "$ROOT/docs/internals.md" | grep -c '^| [0-9]')
+  [ "$(grep '^order-tracker [0-9]' "$ROOT/docs/internals.md" | wc -w)" -eq "$rows" ]
   kcat -b "$KAFKA_BROKER" -t __consumer_offsets -C -e -q -o beginning >commits
   grep -aoE "order-tracker [0-9][ -~]* $(jq -r .instance_id tracker.events.state)[ -~]*" commits | tail -n 1 >text
   [ "$(wc -w <text)" -eq "$rows" ] || fail "$(cat text)"
@@ -145,7 +145,7 @@ examples() {
       .ce_type == "order.created" and (.traceparent | test("^00-[0-9a-f]{32}-[0-9a-f]{16}-01$")))'
 }
 
-@test "the examples of formats.md match the schemas" {
+@test "the examples of formats.md and internals.md match the schemas" {
   examples 'json journal' | matches journal
   examples 'json log' | matches log
   examples 'json state' | matches state
