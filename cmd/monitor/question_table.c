@@ -15,6 +15,14 @@
     "; the routes come from this journal, so start the tracker first, or name its journal with " \
     "--events"
 
+/* To add a question:
+ * 1. Add a row with name, help, examples, the options and filters that it takes, and its route.
+ *    question.h explains the members.
+ * 2. Add its writers, one for text and one for JSON, to writers.c and writers.h. The route calls
+ *    the one for JSON. A writer only joins an answer of the store to a function in
+ *    src/monitor/report.
+ * 3. Describe the JSON in docs/http.md, and run `make reference`. tests/e2e/monitor/words.bats
+ *    runs the examples. */
 const struct question questions[] = {
     {
         .examples = {{"--act", "Work through the refused orders."},

@@ -1,3 +1,21 @@
+/* Checks, opens and closes the processor that the settings choose. To add a kind of processor:
+ *
+ * 1. Implement struct processor of port/processor.h in src/tracker/processor, where simulate.c
+ *    is the smallest example. `start` must never wait, not even for a disk, so use
+ *    base/async_call.h for that. Enforce processor.timeout_ms yourself. Answer ATTEMPT_OK only
+ *    when the work is durable, so sync a file and its folder first (base/disk.h).
+ * 2. Add a choice to enum processor_kind in settings/settings.h, and at the same position to the
+ *    row processor.kind in src/config/key_table.c. Do not use a word that has a meaning in YAML,
+ *    such as `null` or `on`. For a sixth choice, enlarge `choices` in config/key.h.
+ * 3. Add its settings, and two rows to check_needs in src/config/config.c. One row rejects your
+ *    kind without its setting. The other rejects your setting without processor.kind, because
+ *    the orders would then only be simulated.
+ * 4. Open and close it in this file, with the wake_fd to which it writes when an answer is
+ *    ready. Check its files and addresses in processors_check, so that --preflight reports
+ *    mistakes. journal_file_owns tells whether a file is one of the journal's.
+ * 5. Test it in tests/unit/tracker/processor, and add the kind to docs/protocol.md,
+ *    docs/formats.md and docs/journal.schema.json. */
+
 #include "processors.h"
 
 #include <locale.h>

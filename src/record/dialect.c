@@ -32,6 +32,9 @@ struct dialect {
     bool passes_origin_on; /* headers of these names that the original has replace its own */
 };
 
+/* To add a framework, add a row with the names of its headers. Discovery and the trace need no
+ * change. In tests/unit/record/test_dialect.c, add the headers of a record that the framework
+ * has really written. Then name the framework in docs/answers.md#dead-letter-formats. */
 static const struct dialect dialects[] = {
     {.name = "kip-1191", /* share groups, and our own tracker */
      .fields = {"__dlq.errors.topic", "__dlq.errors.partition", "__dlq.errors.offset",

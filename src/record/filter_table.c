@@ -302,6 +302,16 @@ static bool is_open(const struct selection *s, const struct selectable *r)
 
 /* ---- the table ---- */
 
+/* To add a filter:
+ * 1. Add a key to enum selection_key in record/selection.h.
+ * 2. Add a row here, and a function that says whether a refusal fits. The command line, the
+ *    routes, the page's address, the actions and the commands that the monitor prints then have
+ *    the filter.
+ * 3. If it applies to orders, add its SQL to `conditions` in src/history/store/ask/store_list.c.
+ *    The SQL must not grow with the number of values.
+ * 4. Add its rule to CONDITIONS in tests/stress/model/filters.py, and its name to docs/http.md.
+ *    `tests/stress/model/check.py filters` fails until both are there. Then run `make
+ *    reference`. */
 const struct filter filter_table[SELECT_KEYS] = {
     [SELECT_SERVICE] = {"service", "service", "NAME",
                         "Select the refusals of this consumer group. In a trace, an empty NAME "

@@ -397,6 +397,18 @@ void figures_release(struct figures *f)
 
 #define IN(of, member) .type = TYPE(((struct of *)0)->member), .at = offsetof(struct of, member)
 
+/* To add a metric that the monitor can compute from the journal:
+ * 1. Add a member to struct figures, and fill it in this file. A count for each time window is a
+ *    member of struct record_counts instead, with a line in record_counts_add and in window_sum
+ *    (time_counts.c).
+ * 2. Add a row to these tables, so that --json has the metric. Add a property to
+ *    docs/monitor.schema.json, also to its list `required`.
+ * 3. To show the metric to people, add it to src/monitor/report/report.c, to
+ *    src/monitor/screen/describe.c, or to a panel.
+ * 4. For Prometheus, add it to src/monitor/report/openmetrics.c, and give it a place in
+ *    deploy/grafana/order-tracker.json. Then run `make reference`.
+ *
+ * For a metric that only the tracker knows, begin in src/tracker/consume/metrics.c. */
 const struct figure figures_of_flow[] = {
     {"rate_10s", IN(figures, rate_10s), AS_RATE},
     {"rate_60s", IN(figures, rate_60s), AS_RATE},

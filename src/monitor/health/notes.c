@@ -503,6 +503,9 @@ static bool find_notify_fails(const struct figures *f, struct note *note)
 
 /* ---- all notes ---- */
 
+/* To add a note, add a constant to enum note_kind in notes.h, a function above, and a row here.
+ * If the note names a shell command, give it a row in `on_screen`, too. Describe it in
+ * docs/alarms.md, and test it in tests/unit/monitor/health/test_notes.c. */
 const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_NOTIFY_FAILS] = {.name = "notify_fails", .find = find_notify_fails},
     [NOTE_INCIDENT] = {.name = "incident", .find = incident_alarm_note, .is_doubt = true},

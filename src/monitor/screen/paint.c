@@ -42,7 +42,17 @@ struct layout {
     struct layout_row rows[LAYOUT_ROWS];
 };
 
-/* From the largest to the smallest: the first that fits is used. */
+/* From the largest to the smallest: the first that fits is used.
+ *
+ * To add a panel:
+ * 1. Write a function that paints frame and content into a rectangle from a struct view, and
+ *    declare it in panel.h. fields.h lays out labels with values, as in panel_flow, and table.h
+ *    lays out columns.
+ * 2. Give the panel a place in a layout. The first row of the largest layout has no room left.
+ * 3. A list with keys of its own also needs a member of enum panel in ui.h, a function in
+ *    panel_tables.h, and cases in ui.c, panel_list.c and describe.c.
+ * 4. Write the screens in tests/unit/monitor/screen/golden again with `UPDATE_GOLDEN=1 make
+ *    test-unit T=paint`, and read the difference. */
 /* clang-format off */
 static const struct layout layouts[] = {
     {180, 50, {ROW(14, TILE(orders, 1), TILE(flow, 1), TILE(health, 1)),

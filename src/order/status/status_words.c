@@ -236,6 +236,10 @@ static bool has_word(const char *label, const char *list)
     return false;
 }
 
+/* To make another word final, add its label, in lower case, to `delivered`, `cancelled` or
+ * `ended`. These lists count unless the user has set order.final_statuses. status_final_words
+ * appears in messages, so a change there also changes tests/e2e/monitor/stages.bats. The store
+ * keeps what these lists have decided, so raise SCHEMA_VERSION in store_schema.c. */
 enum status_meaning status_meaning(const char *label)
 {
     static const char delivered[] =

@@ -1,5 +1,14 @@
-/* The tracker's line of metrics, which the log gets once per interval and at the end. The lanes do
- * the counting (struct metrics in lane.h); docs/log.schema.json describes each member. */
+/* The tracker's line of metrics, which the log gets once per interval and at the end. The lanes
+ * do the counting (struct metrics in lane.h); docs/log.schema.json describes each member.
+ *
+ * To add a metric:
+ * 1. Write it in this file. A counter needs a member of struct metrics.
+ * 2. Add a member to record/log_line.h, and read it in src/record/log_line.c. Then follow the
+ *    steps above the tables of src/monitor/health/figures.c.
+ * 3. Add a property with a description to docs/log.schema.json, also to `dependentRequired`, and
+ *    run `make reference`.
+ * 4. Add its name to the lists in tests/unit/tracker/consume/test_metrics.c and
+ *    tests/e2e/consume/tracker.bats. */
 
 #include "tracker/consume/consume_internal.h"
 
