@@ -5,6 +5,9 @@
  *   the dead letter   is the one that the journal knows, and not another one at the same place
  *   the topic         is named by the dead letter, or the journal has the refused record there
  *
+ * A dead letter is recognized by the hash of its value, or else by the position, key and timestamp
+ * of its original. A place counts as empty only if the trace has read the records on both sides.
+ *
  * What the journal contradicts is held back. What it merely cannot know is sent, with a warning. */
 
 #include "actions/proof.h"

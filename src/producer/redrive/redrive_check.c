@@ -1,5 +1,6 @@
 /* Whether a refusal is still to be sent. People go on working during a redrive, and so do the
- * services. So the same question is asked for the plan, and again before each record leaves. */
+ * services. So the same question is asked for the plan, and again before each record leaves. New
+ * dismissals and closings are looked for each time, and new lines of the journal each second. */
 
 #include "producer/redrive/redrive_internal.h"
 

@@ -6,7 +6,12 @@
  *   3. the journal's copy of the original
  *   4. the dead letter as it is, unless it is plainly no record of the topic
  *
- * The first three must have the hash that the journal knows: a topic may have been recreated. */
+ * The first three must have the hash that the journal knows: a topic may have been recreated. A
+ * watcher's journal has no hash, so the time and the size of the original must fit instead.
+ *
+ * The original is never guessed. Step 4 applies if a dead letter without an offset fits several
+ * different records of its order. It also applies if no record of the order has the dead letter's
+ * status, unless that is a word such as FAILED or ERROR. */
 
 #include "producer/redrive/redrive_internal.h"
 

@@ -4,6 +4,8 @@
  *                     --take_failed--> a failure, if no answer came
  *
  * A slow start:       the time limit does not run before a new process reads, see `await_start`.
+ *                     If it reads at once and answers late, every second timeout doubles the time
+ *                     for its first answer. Both end at START_LIMITS times the limit.
  * No answer in time:  `maintain` kills the worker. Its oldest order has failed an attempt; for the
  *                     others the processor was unavailable.
  * The process ends:   `finish` reads its last output. For its orders the processor was unavailable,

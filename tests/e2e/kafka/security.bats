@@ -413,14 +413,25 @@ kerberos.keytab sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule re
 END
 }
 
-# follows_recipe TITLE ADDRESS PASSWORD [OPTION]...: orders are processed with the settings that docs/security.md
-# gives below TITLE.
+# recipe_of TITLE: prints the settings that docs/security.md gives below the heading TITLE, or else in the row TITLE of
+# its table of logins.
+recipe_of() {
+  local page=$ROOT/docs/security.md
+  if grep -qxF -e "## $1" -e "### $1" "$page"; then
+    awk -v title="$1" '$0 == "## " title || $0 == "### " title { inside = 1; next } began && /^```/ { exit }
+      began { print } inside && /^```yaml/ { began = 1 }' "$page"
+  else
+    sed 's/<a [^>]*><.a>//' "$page" | awk -F ' *[|] *' -v title="$1" '$2 == title {
+      gsub(/`/, "", $3); gsub(/<br>/, "\n    ", $3); print "kafka:\n  broker: HOST\n  properties:\n    " $3 }'
+  fi
+}
+
+# follows_recipe TITLE ADDRESS PASSWORD [OPTION]...: orders are processed with the settings of that recipe.
 follows_recipe() {
   printf '%s\n' "$3" >password
-  awk -v title="### $1" '$0 == title { inside = 1; next } began && /^```/ { exit }
-    began { print } inside && /^```yaml/ { began = 1 }' "$ROOT/docs/security.md" |
-    sed -e "s|^  broker: .*|  broker: $2|" -e "s|/etc/order-tracker/tls/ca.pem|$CERTIFICATES/ca.pem|" \
-      -e "s|/run/secrets/kafka|$PWD/password|" \
+  recipe_of "$1" |
+    sed -e "s|^  broker: .*|  broker: $2|" -e "s|/run/secrets/kafka|$PWD/password|" \
+      -e "s|user\.pem|$CERTIFICATES/client.crt|" -e "s|user\.key|$CERTIFICATES/client.key|" \
       -e "s|/usr/local/bin/msk-token .*|bash $PWD/signer|" >recipe.yaml
   grep -q '^kafka:' recipe.yaml || fail "no recipe: $1"
   rm -f "$journal"* "$log"
@@ -433,11 +444,9 @@ follows_recipe() {
 @test "each recipe of docs/security.md leads orders through Kafka" {
   { declare -f make_token base64_url && echo make_token admin 3600; } >signer
   unset KAFKA_BROKER
-  follows_recipe "TLS" "localhost:$PORT_TLS" ''
-  follows_recipe "TLS" "localhost:$PORT_MUTUAL" '' -X "ssl.certificate.location=$CERTIFICATES/client.crt" \
-    -X "ssl.key.location=$CERTIFICATES/client.key"
-  follows_recipe "SASL/PLAIN over TLS (Confluent Cloud)" "localhost:$PORT_TLS_LOGIN" admin-secret \
-    -s kafka.replication_factor=1 \
+  follows_recipe "TLS" "localhost:$PORT_TLS" '' -X "ssl.ca.location=$CERTIFICATES/ca.pem"
+  follows_recipe "Client certificate (mTLS)" "localhost:$PORT_MUTUAL" '' -X "ssl.ca.location=$CERTIFICATES/ca.pem"
+  follows_recipe "TLS and logins" "localhost:$PORT_TLS_LOGIN" admin-secret \
     -X "ssl.ca.location=$CERTIFICATES/ca.pem" -X sasl.username=admin
   follows_recipe "Azure Event Hubs" "localhost:$PORT_TLS_LOGIN" admin-secret \
     -X "ssl.ca.location=$CERTIFICATES/ca.pem" -X sasl.username=admin
@@ -464,5 +473,5 @@ follows_recipe() {
   "$ROOT/scripts/local_kafka.sh" wait "$dir" 180
   "$ROOT/tests/support/kafka_admin.py" "127.0.0.1:$plain" scram tracker s3cret
   unset KAFKA_BROKER
-  follows_recipe "SASL/SCRAM over TLS (Strimzi)" "localhost:$scram" s3cret
+  follows_recipe "SASL/SCRAM (Strimzi)" "localhost:$scram" s3cret -X "ssl.ca.location=$CERTIFICATES/ca.pem"
 }

@@ -166,8 +166,8 @@ send_to_both() {
   prints '*--check' '^(OK|WARN|CRIT) .* lag='
   replaces HOST:PORT "$KAFKA_BROKER"
   replaces order-tracker-group "$KAFKA_CONSUMER_GROUP"
-  before '* --refused' 'wait_for has_lines "watch-$KAFKA_CONSUMER_GROUP.events" 100'
-  prints '* --refused' "refused by $KAFKA_CONSUMER_GROUP .* orders refused"
+  before '* refused' 'wait_for has_lines "watch-$KAFKA_CONSUMER_GROUP.events" 100'
+  prints '* refused' "refused by $KAFKA_CONSUMER_GROUP .* orders refused"
   follow docs/operations.md 'Several trackers'
   outcomes() { jq -c 'select(.outcome) | [.kafka_partition, .kafka_offset, .outcome]' "$@" | sort; }
   diff <(outcomes all.jsonl) <(outcomes watch-*.events)
