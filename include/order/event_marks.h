@@ -7,8 +7,7 @@
 
 /* Two records with the same value may be one event that was published twice, or two events: an
  * order can go from `packed` to `on hold` and back. Only an id or a time of the event tells them
- * apart. This finds those by their usual names, which docs/answers.md lists, and keeps a hash of
- * each. Pure. */
+ * apart. This finds those by their usual names, and keeps a hash of each. Pure. */
 
 /* 0: the record has none. */
 struct event_marks {

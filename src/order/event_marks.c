@@ -1,3 +1,17 @@
+/* Which values of a record mark its event. The table `names` has the names, in any spelling. They
+ * count in the headers, also after X-, at the top of the value, and in an ENVELOPE or ORDER member.
+ *
+ *   an id          A plain `id` is one as a header, or next to `data` or `payload`.
+ *   a doubtful id  If the record has no other id: the header Idempotency-Key, or a plain `id` at
+ *                  the top of the value that is not the id of the order or of its part. It may
+ *                  belong to a request or a payment, so it counts only if the order's latest event
+ *                  is on the same topic and has another id.
+ *   a time         The setting time_path gives one, too. All times of a value count together, and
+ *                  those in the headers count only if the value has none.
+ *
+ * An id or a time does not count if the order's latest event has the same one, since it then
+ * belongs to the order. Two records with different ids are two events, whatever their times are. */
+
 #include "order/event_marks.h"
 
 #include <endian.h>

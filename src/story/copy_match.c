@@ -5,7 +5,7 @@
  * A copy that names its topic is compared only with the records there. Any other copy is compared
  * with the records of all topics, and the best evidence wins:
  *
- *   1. the same value
+ *   1. the same value, and the same key if the copy has one
  *   2. the same order, at the partition and offset that the copy names
  *   3. the same order and status
  *   4. the same order
@@ -17,7 +17,10 @@
  *               after 4, if the copy has no status of its own, and the order had not yet moved on
  *               to another topic
  *   guessed     if the journal has no record of the order at all: the source stands in
- *   unproved    otherwise. The record then counts as the original only if it is on the source. */
+ *   unproved    otherwise. The record then counts as the original only if it is on the source.
+ *
+ * A service that has refused a record is finished with it. So if the record was sent again, the
+ * next copy of that service belongs to the repeat, even if its clock is up to ten seconds slow. */
 
 #include "story/copy_match.h"
 

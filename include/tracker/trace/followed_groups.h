@@ -15,7 +15,9 @@
  * A group is retired, and no service any more, if
  *
  *   - Kafka no longer has it. But Kafka also removes the group of a dead service: after a week, or
- *     soon if it has no commits. If that may have happened, it stays a service for another week;
+ *     soon if it has no commits. If that may have happened, it stays a service for another week.
+ *     That is so if it never committed, had been idle for six days, or had been idle ever since the
+ *     trace found it more than an hour ago;
  *   - it has no members, and a running group reads its topics under a name that differs only in a
  *     generated part (group_name.h), unless both were there for longer than a deployment takes;
  *   - it is abandoned: its generated name names no service, the trace has never seen it run, and

@@ -5,7 +5,33 @@
  *   2. ending_search.c finds the steps that must be final, and the failures that are only attempts.
  *      If the result is flawed, it tries again with the topics that set no status.
  *   3. ending_lists.c turns the result into settings.
- *   4. The named rows are decided once more, by these settings alone. */
+ *   4. The named rows are decided once more, by these settings alone.
+ *
+ * The result keeps these rules. In the first five examples, each step has a topic of its own.
+ *
+ *   - A route ends at its last step, unless that would give another row a wrong ending. Then the
+ *     step before is tried. "paid > shipped > notified" is to be done, and "declined > notified"
+ *     has failed. So shipped goes under `done`. That needs --force, as most orders go on from it.
+ *   - A failure becomes a failed attempt if the named order has gone on after it, and others have
+ *     not. "declined > shipped" is to be open, and "declined" alone has failed. So declined moves
+ *     to `failed_attempts`.
+ *   - If the last steps come in any sequence, one of them becomes final. Three services answer
+ *     invoiced, booked and licensed side by side, and licensed goes under `done`.
+ *   - The other rows keep their endings if that is possible. If not, keeping a row open comes
+ *     first, because a wrongly finished order is never overdue. "reserved > released" is to be
+ *     open, and "sold out > released" has failed through released. That row stays failed, now
+ *     through sold out, which needs --force.
+ *   - Rows with the same last step change together if one of them has to. "paid > shipped" is to be
+ *     done. "wrapped > paid > shipped" and a free order with only "shipped" become done, too.
+ *   - An order that lacks its first steps ends like the orders that have them. If the journal
+ *     begins after created, "shipped" ends as "created > paid > shipped" does.
+ *   - When a wrong ending is taken back, the rows that went on from that step lose it, too. If paid
+ *     is under `failed` by mistake, "paid > shipped" opens with it.
+ *   - An order stays open while one of its parts is behind, and gets a row of its own.
+ *   - A topic in brackets sets the status again if nothing else tells two endings apart, as with
+ *     "created > [booked]" and "created > [full]".
+ *   - If a known word must no longer be final, as for a payment that is "completed", its topic gets
+ *     a `final` with the other known words. */
 
 #include "history/endings/correction.h"
 

@@ -7,7 +7,8 @@
 
 /* A status is lost if the oldest records all have one and LOST_MIN of the newest have none. That
  * also holds if only one of several producers has changed, and not for a topic that has always had
- * both kinds of records. The latest records show that the path has been corrected. */
+ * both kinds of records. The latest records show that the path has been corrected. Tombstones do
+ * not count. */
 #define OLDEST_RECORDS 20
 #define NEWEST_RECORDS 40
 #define LOST_MIN       10

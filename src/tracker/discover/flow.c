@@ -1,5 +1,18 @@
 /* What the histories of the orders say about the topics: in which order they come, and which of
- * them only report about orders. */
+ * them only report about orders. These settings follow from that:
+ *
+ *   sets_status  It is false if the topic repeats one status after the steps of other topics, if
+ *                its name or fields speak of mails, notifications or audits, or if it has no status
+ *                and is about items, addresses or notes.
+ *   follows      It names the last of the earlier topics on which nearly all orders were before
+ *                this one, or else the start. If a clock that is up to ten seconds off has swapped
+ *                two topics, only the names of the groups can tell, as when "shipping" reads the
+ *                payments and no earlier topic.
+ *   time_path    A field is named like the time of an event, and the records have no timestamps,
+ *                many events are more than a day older than their records, or the records are a
+ *                snapshot by Debezium. It is also set if nine of ten times are within a minute of
+ *                their timestamps and all earlier topics have a time_path, so that a later import
+ *                of old orders does not count as today's sales. */
 
 #include <ctype.h>
 #include <string.h>

@@ -1,5 +1,7 @@
 /* Finds the field that gives an order's kind: one with few values, of which some wait much longer
- * in a status than others. */
+ * in a status than others. The usual order with one value must wait at least a minute, and twice as
+ * long as 95 % of those with another value. The field is then turned on, unless it looks
+ * sensitive. */
 
 #include <stdlib.h>
 #include <string.h>

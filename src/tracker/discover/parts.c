@@ -3,7 +3,10 @@
  *
  *   the id of an event   it is new in each record
  *   the id of a part     it comes again when the part gets another status
- *   a number             the order has only one, and the name of the field says so */
+ *   a number             the order has only one, and the name of the field says so
+ *
+ * A topic without order ids is traced if it has the ids of parts, as the replies of a saga do. A
+ * correlation id is proposed only for such replies, and the id of a database transaction never. */
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,20 @@
-/* How each topic with orders is read: its format, and its paths as the settings have them. */
+/* How each topic with orders is read: its format, and its paths as the settings have them.
+ * order/detect makes most of these choices:
+ *
+ *   status_path     A field is named like a status. If there is none, or it never changes, the key
+ *                   is tried, words such as PASS and FAIL, the members of a oneof, and flags. A
+ *                   generic class, such as java.lang.String or HashMap, is no status. If only some
+ *                   records have such a class, the path begins with `class:`.
+ *   total_path      A field is named like a total. A price beside a quantity gets a comment, and is
+ *                   left out if each product has one price in all quantities.
+ *   monitor.fields  The reason for a failure, what a caller knows (name, e-mail address, phone,
+ *                   tracking number), an article number, and a country, provider, carrier, channel,
+ *                   version, or method of payment or shipping. A contact must be that of the
+ *                   customer or the recipient.
+ *
+ * A field is only offered as a comment if it has few values and an unknown name, if its name sounds
+ * private (birthCountry, visitReason), or if it is the contact of a branch, a driver or somebody
+ * else. If a name in any traced topic speaks of health, so are reasons, articles and providers. */
 
 #include <string.h>
 

@@ -1,5 +1,6 @@
 /* Counters collide: staging, another country and the purchase orders all have an order 1007. Two
- * rules keep such topics out. One looks at the names of the topics, and one at their records. */
+ * rules keep such topics out. One looks at the names of the topics, and one at their records.
+ * The topics of two outcomes, such as order-confirmed and order-rejected, are of one family. */
 
 #include <string.h>
 #include <strings.h>

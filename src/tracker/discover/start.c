@@ -1,4 +1,9 @@
-/* Where the search begins: the topic that looks most like orders, and the place of their id. */
+/* Where the search begins: the topic that looks most like orders, and the place of their id.
+ *
+ * If nothing is called an order, the start is a topic in which the same ids appear with changing
+ * statuses, even if a status comes twice, or if only a few of its records have an id. The id that
+ * people know, such as bookingId, comes first. That of a workflow, a message or a trace is the last
+ * choice. */
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,9 @@
 /* The incidents, and the orders that each one has hit. incident.c finds them in the traffic
  * alone, so that takes the same time for any number of orders. Only for an incident are the
- * orders of its period read. */
+ * orders of its period read.
+ *
+ * An order whose first event is no longer known is no new order. A status is taken for a beginning
+ * if at least half of its latest orders began with it: see store_beginnings.c. */
 
 #include "history/store/ask/store_asker.h"
 
