@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The commands of monitor.md and http.md, on the journal of a made-up shop. The monitor needs no Kafka.
+# The commands of monitor.md, alarms.md and http.md, on the journal of a made-up shop. The monitor needs no Kafka.
 
 # bats and the helpers set the variables, and `replaces` evaluates what is in single quotes.
 # shellcheck disable=SC2016,SC2154
@@ -53,7 +53,6 @@ END
   wait_for connects "127.0.0.1:$chat"
   echo "http://127.0.0.1:$chat/hook" >webhook.url
   export MONITOR_NOTIFY_AFTER_SECONDS=0 MONITOR_STALE_SECONDS=3600
-  fake mail '{ echo "$*"; cat; } >mailed'
   replaces 9464 "$port"
   prints ./bin/monitor 'health: +WARN' # without a terminal; terminal.bats has the screen
   endless '*--listen*'
@@ -61,9 +60,16 @@ END
   prints '*page_key*' 'serving /, /metrics and /health'
   prints '*--test-message*' 'The chat answers 200'
   prints '*page_url*' 'serving'
-  exits './bin/monitor check' 1
-  prints './bin/monitor check' '^WARN dlq .* See docs/alarms.md#dlq \| rate='
+  exits './bin/monitor --check' 1
+  prints './bin/monitor --check' '^WARN dlq .* See docs/alarms.md#dlq \| rate='
   follow docs/monitor.md 'The screen' 'The page' 'Check from a script' 'Notifications'
+}
+
+@test "alarms.md: the script for cron" {
+  export MONITOR_STALE_SECONDS=3600
+  fake mail '{ echo "$*"; cat; } >mailed'
+  touch check report # the names of these questions would now mean journals
+  follow docs/alarms.md 'Alarms by e-mail'
   grep -qx -- '-s Orders: OK you@example.com' mailed
   grep -q '^health: ' mailed
   rm mailed

@@ -136,7 +136,7 @@ use_whole_checkout() {
   before 'curl *' 'wait_for is_up'
   follow docs/operations.md 'Check before you start' 'Prometheus and Grafana' 'Files and disk space'
   replaces tracker.log trace.log
-  follow docs/alarms.md
+  follow docs/alarms.md 'Troubleshooting'
   prints '*--csv*' ',(10|[1-9])'
   follow docs/monitor.md 'Ask your own questions'
 }
@@ -189,7 +189,7 @@ send_to_both() {
   wait_for has_logged processor.unavailable
   prints '*--preflight' 'ok +Kafka'
   prints 'jq *' 'processor.unavailable.command ended with exit status 127'
-  follow docs/alarms.md
+  follow docs/alarms.md 'Troubleshooting'
 }
 
 @test "dead-letters.md: dropped orders come again from the journal, in their order" {
@@ -227,6 +227,6 @@ is_quoted() {
 
   # The names of the reasons are the only texts of this form in their table.
   while read -r reason; do
-    grep -q "^| \`$reason\` |" "$ROOT/docs/alarms.md" || fail "alarms.md lacks the reason $reason"
+    grep -qE "^\| ([^|]*, )?\`$reason\`[^|]* \|" "$ROOT/docs/alarms.md" || fail "alarms.md lacks the reason $reason"
   done < <(grep -oE '"[a-z]+(_[a-z]+)+"' "$ROOT/src/kafka/kafka_reason.c" | tr -d '"' | sort -u)
 }
