@@ -144,15 +144,18 @@ static void take_highest_score(struct watch *w)
         await(w, shop_of(w), proof);
 }
 
-/* A country has the failures of a provider, too. Its trouble is another one only if the provider
- * explains less than half of it. Two providers have no order in common. */
+/* A country has the failures of a provider, too, and so has the provider with which those orders
+ * try again. So half of a group's bad orders must lie outside the part. Between two fields, the
+ * tallies prove that only if the part has fewer. */
 static bool is_other_trouble(const struct watch *w, const struct track *t, const struct run *run)
 {
     const struct track *part = w->surge.part;
+    int64_t of_part = track_share(part, run->from, w->scores.slot + 1).bad;
+    int64_t of_shop = track_share(shop_of(w), run->from, w->scores.slot + 1).bad;
 
     if (order_group_field(t->group->key) == order_group_field(part->group->key))
-        return true;
-    return 2 * track_share(part, run->from, w->scores.slot + 1).bad < run->share.bad;
+        return 2 * (of_shop - of_part) > run->share.bad;
+    return 2 * of_part < run->share.bad;
 }
 
 static void widen_if_others_fail(struct watch *w)

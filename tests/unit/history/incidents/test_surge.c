@@ -24,6 +24,7 @@ struct sale {
     const char *provider, *company;
     int country, version, customer;
     bool is_declined;
+    bool tries_again;      /* after a decline, with Northpay */
     int64_t paid_after_ms; /* -1: never */
     bool expires;          /* if it is not paid, it is cancelled after an hour, with a reason */
 };
@@ -174,6 +175,8 @@ static void plan_events(void)
             *array_add(&events) = (struct event){s->at_ms + s->paid_after_ms, "paid", n};
         else if (s->expires)
             *array_add(&events) = (struct event){s->at_ms + HOURS(1), "cancelled", n};
+        if (s->is_declined && s->tries_again)
+            *array_add(&events) = (struct event){s->at_ms + SECONDS(30), "paid", n};
     }
     array_sort(&events, by_time);
 }
@@ -189,6 +192,8 @@ static void write_event(const struct event *e)
                 s->provider, s->country, s->version, s->company ? s->company : "");
     if (!is_first)
         strbuf_reset(&json);
+    if (s->is_declined && strcmp(e->status, "paid") == 0)
+        strbuf_adds(&json, "{\"provider\":\"Northpay\"}");
     if (strcmp(e->status, "cancelled") == 0)
         strbuf_adds(&json, "{\"reason\":\"timeout\"}");
     shop.now_ms = e->at_ms;
@@ -421,6 +426,16 @@ TEST(a_second_provider_widens_the_incident_which_waits_for_both)
     assert_true(only_at(AT(4, 15), INCIDENT_ONGOING)->has_widened);
     assert_in_range(only_at(AT(5, 11), INCIDENT_ONGOING)->began_ms, AT(4, 6), AT(4, 10));
     only_at(AT(6, 12), INCIDENT_OVER);
+}
+
+TEST(the_provider_with_which_failed_orders_try_again_widens_nothing)
+{
+    SELL(5, .an_hour = 30);
+    decline("Sunpay", AT(4, 10), AT(5, 0));
+    ARRAY_EACH (s, &sales)
+        s->tries_again = true;
+    assert_false(only_at(AT(4, 18), INCIDENT_ONGOING)->has_widened);
+    assert_string_equal(found.all.items->group.value, "Sunpay");
 }
 
 TEST(when_all_fail_from_the_start_no_group_is_named_and_nothing_widens)
