@@ -64,6 +64,8 @@ struct attempt_result {
     int64_t dlq_offset;    /* -1: it has none */
 };
 
+/* Never return an answer of the user's code as ATTEMPT_ANSWERED. Only the answers of next_result
+ * get their processor, duration and receipt into the journal line. */
 enum attempt_start {
     ATTEMPT_ANSWERED, /* the answer is in `r` */
     ATTEMPT_TAKEN,    /* next_result returns the answer later */
