@@ -55,6 +55,9 @@ void usual_share_refresh(struct usual_share *u);
 /* Takes orders out of a slot that is not learned yet. */
 void usual_share_take_out(struct usual_share *u, struct group_slot *slot, struct share part);
 
+/* Never 0 or 1, since no sample proves that. */
+double usual_share_of_weeks(const struct usual_share *u);
+
 double usual_share_orders_a_year(const struct usual_share *u);
 
 /* The orders of the same three hours on the last seven days. */

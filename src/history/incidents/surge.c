@@ -254,7 +254,7 @@ static bool has_turned_out_usual(const struct watch *w)
 /* The first slots say little about what is usual in the whole period. */
 static double usual_in_period(const struct track *t, int from, int to)
 {
-    double weeks = (double)t->past.weeks.bad / (double)MAX(t->past.weeks.orders, 1);
+    double weeks = usual_share_of_weeks(&t->past);
     double bad = 0;
     double orders = 0;
 

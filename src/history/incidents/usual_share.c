@@ -131,8 +131,7 @@ void usual_share_refresh(struct usual_share *u)
     u->usual_to = 0;
 }
 
-/* Never 0 or 1, since no sample proves that. */
-static double share_of_weeks(const struct usual_share *u)
+double usual_share_of_weeks(const struct usual_share *u)
 {
     return (double)(u->weeks.bad + 1) / (double)(u->weeks.orders + 2);
 }
@@ -178,7 +177,7 @@ static int days_of_surge(const struct usual_share *u, int slot)
 double usual_share_on_other_days(const struct usual_share *u, int slot, int way)
 {
     int skipped = days_of_surge(u, slot);
-    double weeks = share_of_weeks(u);
+    double weeks = usual_share_of_weeks(u);
     double shares[DAYS];
     int known = 0;
 
@@ -213,7 +212,7 @@ static double share_of_nearest(const struct usual_share *u, int slot, int way)
 
     for (int i = 0; i < WIDENING_HOURS && s.orders < FEW_ORDERS; i++, hour += way)
         add_to(&s, in_hour(u, hour).bad, in_hour(u, hour).orders);
-    return s.bad > 1 ? smoothed(s, share_of_weeks(u)) : 0;
+    return s.bad > 1 ? smoothed(s, usual_share_of_weeks(u)) : 0;
 }
 
 static bool had_surge(const struct usual_share *u, int slot, int weeks)
@@ -235,7 +234,7 @@ static double share_in_other_weeks(const struct usual_share *u, int slot)
 
         if (had[weeks - 1] && !is_habit)
             continue;
-        highest = fmax(highest, smoothed(around(u, then), share_of_weeks(u)));
+        highest = fmax(highest, smoothed(around(u, then), usual_share_of_weeks(u)));
         highest = fmax(highest, share_of_nearest(u, then, 1));
         highest = fmax(highest, share_of_nearest(u, then, -1));
     }
@@ -252,7 +251,7 @@ struct weights weights_of(double usual, double suspected)
 static struct usual find_usual(const struct usual_share *u, int slot)
 {
     bool is_about_stalls = u->basis->is_about_stalls;
-    double weeks = share_of_weeks(u);
+    double weeks = usual_share_of_weeks(u);
     double chance = sqrt(weeks * (1 - weeks) / (double)(u->weeks.orders + 2));
     struct usual usual = {.is_slow = is_about_stalls && weeks > 0.5};
 
