@@ -18,7 +18,7 @@ struct sent {
     bool is_refused;
 };
 
-#define SEND(...) send_record((struct sent){__VA_ARGS__})
+#define SEND(...) send_record((struct sent){.value = __VA_ARGS__})
 
 static void send_record(struct sent r)
 {

@@ -16,7 +16,6 @@
 #define DAYS(n)       ((n)*HOURS(24))
 #define MONDAY_MS     INT64_C(1795392000000) /* 2026-11-23T00:00:00Z */
 #define AT(day, hour) (MONDAY_MS + DAYS(day) + (int64_t)((hour)*HOURS(1)))
-#define FIELDS        "Provider=provider, Country=country, Version=version, Company=company, Reason=reason"
 
 /* A usual order is paid within seconds. 4 % are declined. */
 struct sale {
@@ -97,7 +96,8 @@ static void sell(struct plan p)
 
     end(NULL);
     shop_begin(NULL);
-    field_list_parse(&fields, FIELDS);
+    field_list_parse(&fields, "Provider=provider, Country=country, Version=version, "
+                              "Company=company, Reason=reason");
     shop_read("",
               &(struct store_options){.fields = &fields, .waits.calendar.holidays = p.holidays});
     shop.now_ms = MONDAY_MS;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/time_units.h"
 #include "record/journal_line.h"
 #include "support/fake_clock.h"
 #include "support/fake_cluster.h"
@@ -14,7 +15,6 @@
 #define TURN_MS 100
 #define SOON_MS 3000 /* one round of the survey, and the turns that follow it */
 #define LIST_MS (SURVEY_LIST_MS + SOON_MS)
-#define DAY_MS  (INT64_C(24) * 3600 * 1000)
 
 #define ORDER(id) "{\"id\":\"" id "\"}"
 
