@@ -61,7 +61,7 @@ class FailingProvider(test_page.PageTest):
 
         declined = self.sell(200, 140, failing="Sunpay")
         alarm = self.hear(1)
-        self.assertIn("Provider is Sunpay in 30 of 30", alarm["text"])
+        self.assertIn("30 of 30 new orders with Provider Sunpay", alarm["text"])
         self.assertRegex(alarm["text"], r"^🟡 `30 of .* were declined since .* UTC.*300\.00.* affected` \(WARN\)\n")
         self.assertNotRegex(json.dumps(alarm), "SO-|buyer|key=")
         self.tab.open(re.search(r"Open the list: (\S+)", alarm["text"])[1])
