@@ -87,6 +87,21 @@ def parts_of(folder: Path, rng: random.Random) -> Iterator[dict[str, list[str]]]
     yield rest
 
 
+def has_open(page: Page, path: Path) -> bool:
+    for link in Path(f"/proc/{page.process.pid}/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):  # It may close a file meanwhile.
+            if link.samefile(path):
+                return True
+    return False
+
+
+def wait_until_followed(page: Page, folder: Path) -> None:
+    """Real rotations are hours apart. Two between two looks of the monitor would hide the file in the middle."""
+    for _ in page.attempts("the rotation"):
+        if all(has_open(page, folder / name) for name in NAMES):
+            return
+
+
 def expect_agreement(when: str, plain: Files, rotated: Files, running: Page) -> None:
     right = plain.new_alarms()
     if (new := rotated.new_alarms()) != right:
@@ -109,9 +124,11 @@ def play(scene: Scene, folder: Path, rng: random.Random) -> None:
             if not running:
                 running = stack.enter_context(rotated.monitor.page())
                 running.wait_for_history()
+                wait_until_followed(running, rotated.folder)
             names = rng.choice([NAMES, NAMES, NAMES[:1], NAMES[1:]]) if number < 3 else ()
             for name in names:
                 rotated.rotate(name)
+            wait_until_followed(running, rotated.folder)
             expect_agreement(f"after part {number}, with {names or 'nothing'} rotated", plain, rotated, running)
 
 

@@ -244,7 +244,7 @@ void store_derive_nothing(struct store *s);
 
 /* `by` is 1 to add an order, and -1 to take it out. */
 void store_tally_past(struct store *s, const void *bytes, size_t len, int64_t kind, int by);
-void store_tally_groups(struct store *s, const void *past, size_t len,
+void store_tally_groups(struct store *s, const void *bytes, size_t len,
                         const struct group_keys *groups, int by);
 void store_tally_kind(struct store *s, int64_t status, int64_t kind, int by);
 void store_tally_order(struct store *s, int64_t status, double total, const char *currency, int by);

@@ -362,12 +362,12 @@ class Incidents(PageTest):
         self.shop("trace", 2, declines=(200, 0))
         self.listen(MONITOR_FIELDS="Provider=provider")
         self.open()
-        self.tab.wait(".incident", "Since", "ongoing", "new orders were cancelled, usually less than 1 %",
+        self.tab.wait(".incident", "Since", "ongoing", f"orders with Provider {TEXT}", "were cancelled, usually less than 1 %",
                       "20 orders, worth 200.00 EUR; 0 recovered", f"Provider is {TEXT}")
         self.assertRegex(self.tab.text(".sums"), r"Last 24 hours 28\d 20 \((6.9|7) %\) 0$")
         self.check_view("incident")
         address = self.tab.value("document.querySelector('.damage a').search")
-        self.tab.wait("#state .line", "new orders were cancelled", f"Provider is {TEXT}")
+        self.tab.wait("#state .line", f"new orders with Provider {TEXT}", "were cancelled")
         self.assertEqual(self.tab.value("document.querySelector('#state .line a').search"), address)
         for query in (address[1:], address.removeprefix("?orders&")):
             self.open(query)
