@@ -14,6 +14,10 @@
 bool inbox_add_redrive(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out);
 void inbox_add_dismiss(const struct inbox *s, const struct inbox_cause *c, struct strbuf *out);
 
+/* The same redrive without any text of an order: it names the position of each refusal. */
+bool inbox_add_redrive_by_places(const struct inbox *s, const struct inbox_cause *c,
+                                 struct strbuf *out);
+
 /* Appends both commands for any selection, and lines about the other groups that the redrive
  * reaches. It appends nothing if no selected refusal is open. */
 void inbox_offer(const struct inbox *s, const struct selection *selection,

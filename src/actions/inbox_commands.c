@@ -16,6 +16,7 @@ struct choice {
     struct selection selection;
     const struct refusal **items;
     size_t count, capacity;
+    bool is_by_places;
 };
 
 static bool can_type(const struct filter *f, const char *value)
@@ -80,7 +81,7 @@ static void add_options(const struct inbox *s, const struct choice *c, bool name
 
     selection.values[SELECT_OPEN].count = selection.values[SELECT_SHAPE].count = 0;
     selection.values[SELECT_EXACT_CAUSE].count = 0; /* a cause is safe to print */
-    if (!has_options(&selection)) {
+    if (c->is_by_places || !has_options(&selection)) {
         add_positions(c, out);
         return;
     }
@@ -148,6 +149,15 @@ bool inbox_add_redrive(const struct inbox *s, const struct inbox_cause *c, struc
 {
     const struct choice choice = choose_cause(s, c);
 
+    return add_redrive(s, &choice, out);
+}
+
+bool inbox_add_redrive_by_places(const struct inbox *s, const struct inbox_cause *c,
+                                 struct strbuf *out)
+{
+    struct choice choice = choose_cause(s, c);
+
+    choice.is_by_places = true;
     return add_redrive(s, &choice, out);
 }
 

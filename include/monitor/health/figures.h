@@ -89,6 +89,7 @@ struct health_finding {
     char what[FINDING_PART_SIZE], cause[FINDING_PART_SIZE], remedy[FINDING_PART_SIZE];
     size_t remedy_at; /* where `text` has the "; " before the remedy; 0: nowhere */
     struct chat_wording chat;
+    char chat_redrive[FINDING_PART_SIZE];
     char service[256];
     int64_t until_ms, count;
     bool waits, is_minimum;

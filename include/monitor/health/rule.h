@@ -20,6 +20,7 @@
 struct problem_words {
     struct strbuf what, cause, remedy;
     struct chat_wording chat;
+    struct strbuf chat_redrive; /* a command without any text of an order */
     /* The screen names no shell command. It has the keys that list the orders, if there are any,
      * and `screen_remedy` instead of a remedy with a command. Both may be NULL. */
     const char *keys, *screen_remedy;

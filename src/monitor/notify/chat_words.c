@@ -87,6 +87,8 @@ void chat_words_of_problem(const struct figures *f, const struct episode *e,
     add_sentence(f, "Reason: ", strbuf_text(&stake.reason), details);
     add_sentence(f, "Details: ", found->cause, details);
     add_sentence(f, "", found->chat.remedy ? found->chat.remedy : found->remedy, details);
+    if (*found->chat_redrive)
+        strbuf_addf(details, " Once that is corrected, %s sends them again.", found->chat_redrive);
 }
 
 void chat_words_add_name(const struct figures *f, const struct episode *e, struct strbuf *out)

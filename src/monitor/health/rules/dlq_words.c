@@ -10,19 +10,39 @@
 #include "text/plural.h"
 
 #define COMMAND_MAX 200 /* bytes; a longer one may not fit into the finding */
+#define PLACES_MAX  10  /* more refusals never fit into such a command */
 
 #define DETECT "if their format has changed, tracker --detect proposes settings"
 
 /* ---- the remedy ---- */
 
+static bool can_redrive(const struct figures *f, const struct inbox_cause *c)
+{
+    return !c->is_shape && !c->refusals[0]->is_foreign && f->flow->log.dlq_lost_ms < c->first_ms;
+}
+
 static bool offers_redrive(const struct figures *f, const struct inbox_cause *c, struct strbuf *out)
 {
-    if (c->is_shape || c->refusals[0]->is_foreign || f->flow->log.dlq_lost_ms >= c->first_ms)
-        return false;
-    if (!inbox_add_redrive(f->inbox, c, out))
+    if (!can_redrive(f, c) || !inbox_add_redrive(f->inbox, c, out))
         return false;
     /* --check would replace a | in the command. */
     return out->len <= COMMAND_MAX && !strchr(out->data, '|');
+}
+
+/* A chat replaces some characters, and so would break the quoting of an order's text. Its command
+ * therefore names the refusals by their positions. A message has no paths, so a command that needs
+ * one is left out. */
+static void offer_redrive_in_chat(const struct figures *f, const struct inbox_cause *c,
+                                  struct strbuf *out)
+{
+    LOCAL_STRBUF command = {0};
+
+    if (!c->refusals[0]->is_by_handler || !can_redrive(f, c) || c->open > PLACES_MAX)
+        return;
+    if (!inbox_add_redrive_by_places(f->inbox, c, &command) || command.len > COMMAND_MAX)
+        return;
+    if (!strstr(command.data, " /") && !strstr(command.data, "'/") && !strstr(command.data, "=/"))
+        strbuf_adds(out, command.data);
 }
 
 static bool seems_format_wrong(const struct figures *f, const struct refusal *example)
@@ -108,6 +128,7 @@ static void explain(const struct figures *f, const struct problem *p, struct pro
         w->service = c->service;
     advise(f, c, w);
     advise_on_screen(f, c, w);
+    offer_redrive_in_chat(f, c, &w->chat_redrive);
 }
 
 static void add_refused(const struct figures *f, const struct problem *p, struct strbuf *out)

@@ -125,6 +125,22 @@ TEST(a_command_keeps_the_text_of_a_handler_as_text)
     invocation_release(&invocation);
 }
 
+TEST(the_command_for_a_chat_has_no_text_of_an_order)
+{
+    struct flow_summary *d = flow_summary_new(1, 1);
+    struct figures f = {.flow = d, .settings = &usual_settings};
+    struct health_finding found;
+
+    EVENT("A", "paid", .error = "unknown variant `$(touch x)`");
+    f.inbox = &tracked_take()->inbox;
+    f.now_ms = tracked.now_ms;
+    found = alarm_of_newest_cause(&f);
+    assert_has(found.remedy, "--exact-cause");
+    assert_string_equal(found.chat_redrive,
+                        "producer --redrive --refusal 'orders-dlq/0 @0' --skip-outdated");
+    flow_summary_free(d);
+}
+
 TEST(a_command_names_the_service_if_there_are_several)
 {
     EVENT("A", "paid", .error = "no stock");
