@@ -139,6 +139,9 @@ TEST(a_statement_beyond_the_limits_of_sqlite_is_no_damage_but_a_missing_table_is
         strbuf_adds(&sql, "SELECT 1");
         for (int k = 0; k < 40000; k++)
             strbuf_adds(&sql, terms[i]);
+        /* A newer SQLite reads all parentheses before it minds their depth. */
+        for (int k = 0; k < 40000 && strchr(terms[i], '('); k++)
+            strbuf_addc(&sql, ')');
         db_open(&db, NULL);
         db_script(&db, sql.data);
         assert_int_equal(db.error, DB_FAILED);
