@@ -15,6 +15,9 @@
 #define COMMON_VALUES_MAX 3
 #define COMMON_ORDERS_MIN 3 /* a value that fewer orders have is never named */
 
+/* A field is a category if so many orders share a value, on average. */
+#define COMMON_SHARED_BY 5
+
 enum common_kind {
     COMMON_FIELD,
     COMMON_REASON,    /* a field that only failed orders have, so having it says nothing */

@@ -18,7 +18,6 @@
 #define LEAD_MIN   0.25
 #define RARE_FIELD 0.25 /* of the other orders have it, at most */
 #define SEVERAL    1
-#define SHARED_BY  5 /* a field is a category if so many orders share a value, on average */
 
 #define PERSONAL_WORDS                                                                      \
     "name, mail, phone, mobile, address, street, zip, postal, postcode, customer, client, " \
@@ -147,7 +146,7 @@ bool common_value_may_be_personal(const char *name, const char *value)
  * new id in each order, so the name of the field matters, too. */
 static bool is_impersonal(const struct common_count *n)
 {
-    bool is_category = n->any->orders[OTHERS] >= SHARED_BY * MAX(n->any->values, 1);
+    bool is_category = n->any->orders[OTHERS] >= COMMON_SHARED_BY * MAX(n->any->values, 1);
 
     if (n->kind == COMMON_PARTITION)
         return true;

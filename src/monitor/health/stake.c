@@ -5,12 +5,12 @@
 
 #include "base/hash_table.h"
 #include "history/incidents/incident_words.h"
+#include "history/summary/common_values.h"
 #include "record/order_names.h"
 #include "story/story_names.h"
 
 #define CURRENCIES_MAX 3
 #define REASON_ORDERS  500 /* of more, the newest are counted */
-#define SHARED_BY      5   /* as in common_values.c */
 
 void stake_release(struct stake *s)
 {
@@ -149,7 +149,7 @@ static bool is_category(const struct figures *f, const struct incident *i, int f
     struct reasons earlier = count_reasons(f, &before.selection, field);
     const struct reasons *judged = earlier.orders > 0 ? &earlier : own;
 
-    return (size_t)judged->orders >= SHARED_BY * judged->values;
+    return (size_t)judged->orders >= COMMON_SHARED_BY * judged->values;
 }
 
 void stake_find_reason(const struct figures *f, const struct incident *i, struct stake *out)
