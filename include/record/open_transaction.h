@@ -7,7 +7,7 @@
 
 /* Kafka shows a reader of committed records nothing after the beginning of a transaction that is
  * still open, not even the records of other producers. The readable end of that partition then
- * stands still although records come. Trackers and traces report this as the member
+ * does not move although records come. Trackers and traces report this as the member
  * `open_transaction` of tracker.metrics, where the monitor reads it. Pure. */
 
 struct cJSON;

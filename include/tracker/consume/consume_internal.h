@@ -51,5 +51,5 @@ void warnings_log(struct consume *c);
 /* Logs the metrics if their interval is over. */
 void metrics_log(struct consume *c);
 
-/* Finds the partitions whose readable end stands still although Kafka has more records. */
+/* Finds the partitions whose readable end does not move although Kafka has more records. */
 void metrics_watch_ends(struct consume *c);

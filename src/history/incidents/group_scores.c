@@ -1,5 +1,6 @@
-/* A score proves trouble when it passes a bar, which is the higher the more orders the shop has.
- * The scores come from the tallies of the store. Only then are the orders themselves asked. */
+/* A score proves trouble when it passes a bar. A shop with more orders has a higher bar.
+ * The scores come from the tallies of the store. The orders themselves are read only after a score
+ * has passed the bar. */
 
 #include "history/incidents/group_scores.h"
 
@@ -83,8 +84,8 @@ static void move_to(struct group_scores *w, int slot)
     }
 }
 
-/* Bank transfers always stall, and must not count for the shop. Two fields may both mark them, so
- * only the field that marks the most is used. */
+/* Bank transfers always stall, and must not count for the shop. Two fields may mark the same
+ * transfers, so only the field that marks the most stalled orders is used. */
 static void leave_out_slow_groups(struct group_scores *w)
 {
     struct share by_field[FIELD_LIST_MAX] = {0};
@@ -169,8 +170,8 @@ struct bad_orders group_scores_bad_orders(const struct group_scores *w, const st
 }
 
 /* The tallies cannot show that one person with a bad card has made the orders, or that the stalled
- * orders of a country are bank transfers. And a field may reach the good orders later than the
- * failed ones, so some of those that lack it are good orders of the group. */
+ * orders of a country are bank transfers. Also, a good order may get a field later than a failed
+ * order does. So some open orders without the field are good orders of the group. */
 static bool ask_orders(const struct group_scores *w, struct track *t, const struct run *run)
 {
     struct bad_orders which = group_scores_bad_orders(w, t, run->from, w->slot + 1);
@@ -187,7 +188,7 @@ static bool ask_orders(const struct group_scores *w, struct track *t, const stru
            bad >= (bad + good) * (usual_of(w, t)->share + SURGE_LEAD);
 }
 
-/* The question reads all orders of the run, so it is repeated only when that has grown. */
+/* ask_orders reads all orders of the run, so a run is checked again only when it has grown. */
 static bool is_confirmed(const struct group_scores *w, struct track *t, const struct run *run)
 {
     bool is_same_run = t->asked.share.bad > 0 && t->asked.from == run->from;

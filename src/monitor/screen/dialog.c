@@ -148,7 +148,7 @@ static void ask(struct dialog *d)
 {
     if (d->question.len == 0)
         return;
-    d->scroll = 0; /* the question stands beside the warning and what it is about */
+    d->scroll = 0; /* the question is next to the warning and what it is about */
     if (action_needs_note(d->kind) && d->note.len == 0)
         strbuf_adds(&d->error, "this needs a note");
     else

@@ -9,7 +9,7 @@
  *   left out              everything else
  *
  * A tenth of the records is enough if the field has a name such as orderId. An empty topic such as
- * order-cancelled is added beside order-confirmed.
+ * order-cancelled is added next to order-confirmed.
  *
  * Copies have the ids, too. So a topic that might have copies is tested for that first, and only
  * after all the unsuspicious topics, one of which may be its source. */

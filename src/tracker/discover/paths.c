@@ -5,7 +5,7 @@
  *                   is tried, words such as PASS and FAIL, the members of a oneof, and flags. A
  *                   generic class, such as java.lang.String or HashMap, is no status. If only some
  *                   records have such a class, the path begins with `class:`.
- *   total_path      A field is named like a total. A price beside a quantity gets a comment, and is
+ *   total_path      A field is named like a total. A price with a quantity gets a comment, and is
  *                   left out if each product has one price in all quantities.
  *   monitor.fields  The reason for a failure, what a caller knows (name, e-mail address, phone,
  *                   tracking number), an article number, and a country, provider, carrier, channel,
