@@ -17,6 +17,7 @@ import random
 import sys
 import tempfile
 import time
+from itertools import pairwise
 from pathlib import Path
 from typing import Iterator
 from unittest import mock
@@ -50,6 +51,8 @@ class Files:
         folder.mkdir()
         self.folder, self.stack = folder, stack
         self.monitor = Monitor(ROOT / "bin" / "monitor", folder, list(scene.options), folder / "store", NOW * 1000)
+        has_log = ("--log", "-") not in pairwise(scene.options)
+        self.followed = [folder / name for name in NAMES if has_log or name != "tracker.log"]
         for name in NAMES:
             self.create(name)
 
@@ -95,10 +98,10 @@ def has_open(page: Page, path: Path) -> bool:
     return False
 
 
-def wait_until_followed(page: Page, folder: Path) -> None:
+def wait_until_followed(page: Page, files: Files) -> None:
     """Real rotations are hours apart. Two between two looks of the monitor would hide the file in the middle."""
     for _ in page.attempts("the rotation"):
-        if all(has_open(page, folder / name) for name in NAMES):
+        if all(has_open(page, path) for path in files.followed):
             return
 
 
@@ -124,11 +127,11 @@ def play(scene: Scene, folder: Path, rng: random.Random) -> None:
             if not running:
                 running = stack.enter_context(rotated.monitor.page())
                 running.wait_for_history()
-                wait_until_followed(running, rotated.folder)
+                wait_until_followed(running, rotated)
             names = rng.choice([NAMES, NAMES, NAMES[:1], NAMES[1:]]) if number < 3 else ()
             for name in names:
                 rotated.rotate(name)
-            wait_until_followed(running, rotated.folder)
+            wait_until_followed(running, rotated)
             expect_agreement(f"after part {number}, with {names or 'nothing'} rotated", plain, rotated, running)
 
 
