@@ -20,6 +20,7 @@ from cluster import free_port, wait_for
 from refusing_shop import Shop
 
 setUpModule = test_page.setUpModule
+SLOT_SECONDS = 300
 
 
 def messages():
@@ -46,6 +47,8 @@ class FailingProvider(test_page.PageTest):
         return messages()[count - 1]
 
     def test_a_message_names_the_provider_and_links_to_its_orders_and_another_reports_the_end(self):
+        # An incident begins with a slot of the clock. In the middle of one, it would also count the good orders before it.
+        self.now -= self.now % SLOT_SECONDS
         self.shop = Shop(os.environ["KAFKA_BROKER"], Path.cwd(), services=())
         self.shop.settings |= {"monitor": {"fields": "Provider=provider, E-mail=email", "incidents": "warn"},
                                "tracker": {"metrics_interval_seconds": 1}}
