@@ -101,7 +101,7 @@ END
 
 @test "right after a rotation the journal is missing, and its rotated file is read; --since leaves older lines out" {
   lines 0 0 1 >tracker.events.1
-  lines 0 2 3 | sed "s/2026-11-28/$(date -u +%F)/; s/T00/T$(date -u +%H)/" >>tracker.events.1
+  lines 0 2 3 | sed "s/2026-11-28T00/$(date -u +%FT%H)/" >>tracker.events.1
   touch tracker.events.state
   merge tracker.events
   [ "$(offsets)" = "0@0 0@1 0@2 0@3 " ]

@@ -20,7 +20,7 @@ class Fields(test_page.PageTest):
                 self.event(120 - n, f"SO-{n}", "cancelled", error, provider=provider, reason="no answer")
             else:
                 self.event(120 - n, f"SO-{n}", "delivered", provider="Northpay" if n % 4 else provider)
-        self.listen(MONITOR_FIELDS=FIELDS, TZ=f"Etc/GMT{-test_page.AHEAD_HOURS:+}")
+        self.listen(MONITOR_FIELDS=FIELDS, TZ=test_page.AT_NOON)
         self.open()
 
     def test_the_caller_the_provider_and_the_customers_of_a_quarter_of_an_hour(self):

@@ -32,6 +32,7 @@ TEXT = HOSTILE[:-1]
 # The reader's clock shows about noon, so that the last hours are today. The monitor is in Kolkata.
 AHEAD_HOURS = 12 - datetime.now(timezone.utc).hour
 READER = timezone(timedelta(hours=AHEAD_HOURS))
+AT_NOON = f"Etc/GMT{-AHEAD_HOURS:+}"  # also for a monitor whose "today" must not end during the test
 # The page waits five seconds between its requests. This shortens the waits, and sets the reader's clock ten minutes back.
 PRELUDE = """const later = setTimeout; setTimeout = (f, ms) => later(f, ms && Math.min(ms, 400));
 const realNow = Date.now; Date.now = () => realNow() - 600000;"""
@@ -57,7 +58,7 @@ class PageTest(unittest.TestCase):
         self.now = time.time()
         self.tab = Tab(browser)
         self.addCleanup(self.tab.close)
-        self.tab.call("Emulation.setTimezoneOverride", timezoneId=f"Etc/GMT{-AHEAD_HOURS:+}")
+        self.tab.call("Emulation.setTimezoneOverride", timezoneId=AT_NOON)
         self.tab.call("Emulation.setLocaleOverride", locale="en-US")
         self.tab.call("Page.addScriptToEvaluateOnNewDocument", source=PRELUDE)
 
@@ -141,7 +142,7 @@ class Questions(PageTest):
         for n in range(5):
             for minutes_ago, status in ((50, "created"), (40, "paid"), (20, "delivered")):
                 self.event(minutes_ago, f"DONE-{n}", status)
-        self.listen(MONITOR_CONTACT="Ada, 4711")
+        self.listen(MONITOR_CONTACT="Ada, 4711", MONITOR_NOW=str(int(self.now * 1000)))
         self.open()
         self.search(" SO-3 ")
         self.tab.wait(".headline", f"Created since {clock(self.now - 90 * MINUTE)}. It has waited 1 h 30 min")
@@ -195,7 +196,7 @@ class Questions(PageTest):
         self.event(2 * 24 * 60, "OLD-1", "paid", "no VAT number")
         self.event(0.01, "NEW-1", "packed", "the printer is off")
         self.event(0.01, "NEW-2", "paid", "the printer is off")
-        self.listen()
+        self.listen(TZ=AT_NOON)
         self.open("refused&status=packed&overdue")
         self.tab.click(".causes summary")
         self.tab.wait(".causes tbody tr:only-child", "the printer is off 1 1")
@@ -214,7 +215,7 @@ class Questions(PageTest):
         for n in range(2):
             self.event(0.01, f"FIXED-{n}", "paid", "the printer is off")
             self.event(0, f"FIXED-{n}", "paid")
-        self.listen()
+        self.listen(TZ=AT_NOON)
         self.open()
         self.tab.wait(".causes tbody tr:first-child", "is too heavy 3 2 25 EUR")
         self.tab.wait(".causes tbody tr:nth-child(2)", "the printer is off 2 0")
@@ -519,7 +520,7 @@ class Refusals(PageTest):
 
     def test_a_number_sign_is_explained_only_if_it_stands_for_something(self):
         self.event(9, "SO-1", "paid", "the # key is broken")
-        self.listen()
+        self.listen(TZ=AT_NOON)
         self.open()
         self.assertNotIn("stands for", self.tab.wait(".causes", "key is broken"))
         for n in range(2):
