@@ -7,8 +7,8 @@ There is a journal file for each day, and all but the latest two are compressed.
 five topics, and a service reads each of the first four. The service mail also reads the first topic, and stops two hours
 before the end. Of each thousand orders, shipping refuses four: see FATES. With --values, the lines have the records'
 values, with the fields of FIELDS. Each order that is too heavy is paid with Sunpay, as is a fifth of the others.
-With --groups, each order has four fields with 10 values each, and one more with a value of its own. Then 4 % of the
-payments are declined, and 2 % take half an hour.
+With --groups, each order has four fields with 10 values each, and one more with a value of its own. Then nearly 4 % of
+the payments are declined, and about 2 % take half an hour. An order whose number ends in 0 is never declined.
 
 A shop of two weeks or more has two incidents. Five days before the end, nine of ten payments are declined for an hour.
 Three days before the end, nothing is shipped for four hours.
@@ -120,7 +120,7 @@ class Shop:
         if declines <= ordered < declines + 3600 and number % 10:
             return DECLINED
         percent = (number + ordered) * 2654435761 % 2 ** 32 * 100 >> 32
-        if self.has_groups and percent < 4:
+        if self.has_groups and percent < 4 and number % 10:
             return DECLINED
         shipped, resumed = ordered + USUAL[3][0], stop + 4 * 3600
         if stop <= shipped < resumed:
