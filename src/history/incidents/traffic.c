@@ -76,6 +76,28 @@ void traffic_leave_out(struct traffic *t, int64_t from_ms, int64_t to_ms)
     }
 }
 
+/* Only before traffic_finish. */
+static bool has_new_orders(const struct traffic *t, int slot)
+{
+    return t->new_orders.sums[slot + 1] > 0;
+}
+
+void traffic_leave_out_pause(struct traffic *t, int64_t until_ms)
+{
+    int until = traffic_slot(t, until_ms);
+    int before = until - 1;
+    int after = until;
+
+    while (before >= 0 && !has_new_orders(t, before))
+        before--;
+    while (after < t->slots && !has_new_orders(t, after))
+        after++;
+    if (before < 0 || after == t->slots)
+        return;
+    if (until - before > DAY_SLOTS)
+        traffic_leave_out(t, traffic_ms(t, before + 1), traffic_ms(t, until - 1));
+}
+
 static void sum_up(const struct traffic *t, struct series *s)
 {
     for (int slot = 0; slot < t->slots; slot++)

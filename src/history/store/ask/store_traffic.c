@@ -4,6 +4,7 @@
  *   a missing file, lost records      store_holes.c knows their times
  *   a topic that is no longer read    its steps end with their last order
  *   the start of a topic's retention  a step begins with its first order, a failure with its topic
+ *   the time after imported orders    up to the oldest record, nobody has seen the shop
  *   an order without its beginning    it is no new order */
 
 #include "history/store/ask/store_asker.h"
@@ -120,6 +121,39 @@ static void limit_to_topics(const struct loading *l)
     }
 }
 
+static bool has_beginnings(const struct loading *l, const struct topic *topic)
+{
+    ARRAY_EACH (each, &l->store->catalog.statuses.all) {
+        const struct status *status = *each;
+
+        if (status->topic != topic || !status->step)
+            continue;
+        if (role_of(l, status->step->number)->is_beginning)
+            return true;
+    }
+    return false;
+}
+
+/* Of the topics on which orders begin. Only a trace's records are indexed, so for a tracker it is
+ * the oldest line of its journals. */
+static int64_t oldest_record_ms(const struct loading *l)
+{
+    int64_t oldest_ms = INT64_MAX;
+
+    ARRAY_EACH (log, &l->store->catalog.topics.logs) {
+        LOCAL_RECORDS cursor = {.store = l->store, .log = (*log)->number, .to = INT64_MAX};
+        const struct stored_record *first = NULL;
+
+        if (has_beginnings(l, (*log)->topic))
+            first = offset_index_next(&cursor);
+        if (first)
+            oldest_ms = MIN(oldest_ms, first->record_ms);
+    }
+    if (oldest_ms < INT64_MAX)
+        return oldest_ms;
+    return db_number(&l->store->db, "SELECT min(first_ms) FROM files WHERE first_ms > 0", );
+}
+
 /* The only first step says the same as the new orders. */
 static void drop_first_step(const struct loading *l)
 {
@@ -169,6 +203,7 @@ void store_traffic_load(struct store *s, int64_t since_ms, struct traffic *out)
     while (db_next(&rows))
         add_day(&l, &rows);
     store_holes_leave_out(s, out);
+    traffic_leave_out_pause(out, oldest_record_ms(&l));
     traffic_finish(out);
     limit_to_topics(&l);
     drop_first_step(&l);

@@ -351,6 +351,38 @@ TEST(a_trace_that_was_stopped_and_has_caught_up_shows_no_incident)
     HEALTHY(AT(12, 12), .trace_stops = {AT(10, 9), AT(11, 18)});
 }
 
+/* The events from that time on come live. The earlier ones come last, with their own times. */
+static void run_with_import(struct plan p, int64_t live_from_ms)
+{
+    plan_events(p, 1);
+    ARRAY_EACH (e, &events)
+        if (e->at_ms >= live_from_ms)
+            write_event(e);
+    shop.now_ms = plan.until_ms;
+    ARRAY_EACH (e, &events)
+        if (e->at_ms < live_from_ms)
+            RECORD(e->topic, format_text("SO-%d", e->order).text, e->status,
+                   .own_ago_ms = shop.now_ms - e->at_ms);
+}
+
+TEST(the_time_between_imported_orders_and_the_oldest_record_is_no_silence)
+{
+    run_with_import((struct plan){AT(40, 12), .no_orders = {AT(14, 0), AT(30, 0)}}, AT(30, 0));
+    assert_string_equal(report(), "No incident was found.\n");
+}
+
+TEST(a_history_that_is_all_imported_has_its_silence_also_when_orders_come_again)
+{
+    run_with_import((struct plan){AT(16, 18), .no_orders = {AT(14, 10), AT(17, 0)}}, AT(17, 0));
+    only_incident(INCIDENT_SILENCE, INCIDENT_ONGOING);
+    run_with_import((struct plan){AT(14, 18), .no_orders = {AT(14, 10), AT(15, 0)}}, AT(15, 0));
+    for (int i = 0; i < 60; i++) {
+        shop.now_ms += MINUTES(2);
+        RECORD("orders", format_text("NEW-%d", i).text, "created");
+    }
+    assert_has(report(), "no new order came");
+}
+
 TEST(topics_with_different_retention_are_no_incident)
 {
     HEALTHY(AT(18, 12), .cancels_unpaid = true, .orders_kept_from_ms = AT(9, 12));
