@@ -165,6 +165,10 @@ static int list_orders(struct monitor *m, const struct request *r, bool as_json,
             &list);
     if (list.lacks_incident) {
         order_list_release(&list);
+        if (m->options->since)
+            return err_set(e, ERR_RUNTIME,
+                           "no incident has this id; try without --since, which leaves out the "
+                           "earlier weeks that show what is usual");
         return err_set(e, ERR_RUNTIME, UNKNOWN_INCIDENT);
     }
     fields_report_common(&list.common, "In common: ", &out->remarks);
@@ -317,6 +321,9 @@ int write_incidents(struct monitor *m, const struct request *r, struct reply *ou
     (void)e;
     store_find_incidents(m->store, r->since_ms, r->max_rows, &all);
     incidents_report_text(&all, m->figures.inbox, m->figures.now_ms, clock_utc_offset, out->body);
+    if (all.is_too_young_for_stalls)
+        strbuf_addf(&out->remarks, "A stall cannot be seen yet: that needs %d days of history.\n",
+                    STALL_HISTORY / DAY_SLOTS);
     close_text(m, out);
     return 0;
 }

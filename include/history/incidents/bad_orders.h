@@ -42,10 +42,10 @@ struct bad_orders {
     bool are_stalled;
     int step; /* the number of the status */
     int64_t from_ms, to_ms;
-    int64_t group;                 /* a key */
-    bool are_outside;              /* of that group */
-    struct group_keys slow_groups; /* their orders are left out */
-    int64_t at_most;               /* the tallies have so many, so a search can end with the last */
+    int64_t group;              /* a key */
+    bool are_outside;           /* of that group */
+    struct group_keys left_out; /* the orders of these groups do not count */
+    int64_t at_most;            /* the tallies have so many, so a search can end with the last */
 };
 
 /* What only the orders themselves show. */

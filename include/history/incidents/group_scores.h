@@ -6,6 +6,13 @@
 /* The scores of all groups for one status, as time moves through the slots, and what they prove.
  * surge.c makes incidents of that. */
 
+/* The last run about which the orders were asked, and their answer. */
+struct confirmation {
+    struct run run;
+    bool is_given;
+    struct inspection inspection;
+};
+
 /* A group, or the orders outside one. */
 struct track {
     struct group_slots *group;
@@ -15,10 +22,8 @@ struct track {
     struct score score;
     struct usual_share past;
 
-    /* The last run about which the orders were asked, and their answer. */
-    struct run asked;
-    bool is_confirmed;
-    struct inspection inspection;
+    struct confirmation of_all;       /* its orders */
+    struct confirmation without_part; /* those that are not also in the group of the surge */
 
     /* For surge.c. */
     bool is_awaited;
@@ -51,11 +56,15 @@ bool group_scores_take_slot(struct group_scores *w, int slot);
 /* The same for the orders outside a group. */
 void group_scores_add_outside(const struct group_scores *w, struct track *outside);
 
-/* Sets all scores to 0, after the basis has changed. */
-void group_scores_reset(struct group_scores *w);
+/* After a surge, which changes the basis: forgets the runs that began before that slot. */
+void group_scores_reset(struct group_scores *w, int slot);
 
 /* Returns the run that proves trouble now, with a score above `least`; or NULL. */
 const struct run *group_scores_proof(const struct group_scores *w, struct track *t, double least);
+
+/* True if the run's orders confirm the trouble also without those that are in `part`, too. */
+bool group_scores_confirm_without(const struct group_scores *w, struct track *t,
+                                  const struct run *run, const struct track *part);
 
 struct bad_orders group_scores_bad_orders(const struct group_scores *w, const struct track *t,
                                           int from, int to);

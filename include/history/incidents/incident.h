@@ -92,7 +92,8 @@ struct incidents {
     ARRAY(struct incident) all; /* the newest first */
     bool is_current;            /* the journals are known up to the present */
     char blind[200];            /* why a silence cannot be seen, as a sentence; or "" */
-    struct money usual_order;   /* the value of an average order, in the usual currency */
+    bool is_too_young_for_stalls;
+    struct money usual_order; /* the value of an average order, in the usual currency */
     struct arena arena;
 };
 

@@ -26,6 +26,9 @@ void score_add(struct score *s, struct group_slot slot, const struct usual *usua
 /* Sets those scores to 0 in whose runs less than this share is bad. */
 void score_demand(struct score *s, double share);
 
+/* Ends the runs that began before that slot. */
+void score_forget_before(struct score *s, int slot);
+
 /* The latest two slots of a group. */
 struct latest_slots {
     struct group_slot before, now;

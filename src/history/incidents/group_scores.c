@@ -33,10 +33,10 @@ void group_scores_end(struct group_scores *w)
     free(w->basis.over.items);
 }
 
-void group_scores_reset(struct group_scores *w)
+void group_scores_reset(struct group_scores *w, int slot)
 {
     EACH_TRACK (t, w) {
-        t->score = (struct score){0};
+        score_forget_before(&t->score, slot);
         usual_share_refresh(&t->past);
     }
 }
@@ -160,7 +160,7 @@ struct bad_orders group_scores_bad_orders(const struct group_scores *w, const st
         .are_outside = t->outside_of != NULL,
         .at_most = track_share(t->outside_of ? w->tracks : t, from, to).bad,
     };
-    struct group_keys *slow = &which.slow_groups;
+    struct group_keys *slow = &which.left_out;
 
     slow->items = arena_alloc(w->arena, w->track_count * sizeof(*slow->items));
     for (size_t i = 1; which.are_stalled && i < w->track_count; i++)
@@ -172,32 +172,43 @@ struct bad_orders group_scores_bad_orders(const struct group_scores *w, const st
 /* The tallies cannot show that one person with a bad card has made the orders, or that the stalled
  * orders of a country are bank transfers. Also, a good order may get a field later than a failed
  * order does. So some open orders without the field are good orders of the group. */
-static bool ask_orders(const struct group_scores *w, struct track *t, const struct run *run)
+static void ask_orders(const struct group_scores *w, struct track *t, const struct track *without,
+                       struct confirmation *c)
 {
-    struct bad_orders which = group_scores_bad_orders(w, t, run->from, w->slot + 1);
-    const struct inspection *found = &t->inspection;
+    struct bad_orders which = group_scores_bad_orders(w, t, c->run.from, w->slot + 1);
+    const struct inspection *found = &c->inspection;
     double part_of_shop =
         (double)t->past.weeks.orders / (double)MAX(w->tracks->past.weeks.orders, 1);
-    double good = (double)(run->share.orders - run->share.bad);
+    double good = (double)(c->run.share.orders - c->run.share.bad);
     double bad;
 
-    w->source->inspect(w->source->self, &which, &t->inspection);
+    if (without) /* there is room, since the whole shop is never left out */
+        which.left_out.items[which.left_out.count++] = without->group->key;
+    w->source->inspect(w->source->self, &which, &c->inspection);
     bad = (double)(found->bad - found->of_one_customer + 1);
     good += (double)found->undecided * fmin(part_of_shop, 1);
-    return found->customers >= SURGE_MIN &&
-           bad >= (bad + good) * (usual_of(w, t)->share + SURGE_LEAD);
+    c->is_given =
+        found->customers >= SURGE_MIN && bad >= (bad + good) * (usual_of(w, t)->share + SURGE_LEAD);
 }
 
 /* ask_orders reads all orders of the run, so a run is checked again only when it has grown. */
-static bool is_confirmed(const struct group_scores *w, struct track *t, const struct run *run)
+static bool is_confirmed(const struct group_scores *w, struct track *t, const struct run *run,
+                         const struct track *without)
 {
-    bool is_same_run = t->asked.share.bad > 0 && t->asked.from == run->from;
+    struct confirmation *c = without ? &t->without_part : &t->of_all;
+    bool is_same_run = c->run.share.bad > 0 && c->run.from == run->from;
 
-    if (is_same_run && (t->is_confirmed || 4 * run->share.bad < 5 * t->asked.share.bad))
-        return t->is_confirmed;
-    t->asked = *run;
-    t->is_confirmed = ask_orders(w, t, run);
-    return t->is_confirmed;
+    if (is_same_run && (c->is_given || 4 * run->share.bad < 5 * c->run.share.bad))
+        return c->is_given;
+    c->run = *run;
+    ask_orders(w, t, without, c);
+    return c->is_given;
+}
+
+bool group_scores_confirm_without(const struct group_scores *w, struct track *t,
+                                  const struct run *run, const struct track *part)
+{
+    return is_confirmed(w, t, run, part);
 }
 
 const struct run *group_scores_proof(const struct group_scores *w, struct track *t, double least)
@@ -217,5 +228,5 @@ const struct run *group_scores_proof(const struct group_scores *w, struct track 
     usual_of(w, w->tracks); /* the bar needs the shop's past up to now */
     bar = log(CHANCE_YEARS * usual_share_orders_a_year(&w->tracks->past));
     run = score_proof(&t->score, usual_of(w, t), bar, &latest);
-    return run && run->score > least && is_confirmed(w, t, run) ? run : NULL;
+    return run && run->score > least && is_confirmed(w, t, run, NULL) ? run : NULL;
 }

@@ -256,6 +256,7 @@ void incidents_find(const struct traffic *t, const struct order_source *source,
     }
     mark_echoes(t, out);
     silence_explain(t, out);
+    out->is_too_young_for_stalls = t->slots - t->new_orders.from <= STALL_HISTORY;
 }
 
 /* ---- ids ---- */

@@ -96,6 +96,19 @@ void incident_add_text(const struct incident *i, struct strbuf *out)
     incident_add_usual(i, out);
 }
 
+void incident_add_title(const struct incident *i, struct strbuf *out)
+{
+    if (!i->group.field) {
+        incident_add_text(i, out);
+        return;
+    }
+    strbuf_addf(out, "%s %s: %s%s, ", i->group.field, i->group.value,
+                i->kind == INCIDENT_STALL ? "waited in " : "", i->label);
+    strbuf_addf(out, "%s of %s orders, ", format_count(i->group.count).text,
+                format_count(i->group.of).text);
+    incident_add_usual(i, out);
+}
+
 /* ---- its list ---- */
 
 static void choose(struct incident_selection *s, enum selection_key key, const char *value)

@@ -49,6 +49,13 @@ void score_demand(struct score *s, double share)
             run->score = 0;
 }
 
+void score_forget_before(struct score *s, int slot)
+{
+    for (struct run *run = s->runs; run < s->runs + 2; run++)
+        if (run->from < slot)
+            *run = (struct run){0};
+}
+
 /* A run of one slot is taken together with the slot before, so that seconds make no surge. */
 static struct share over_ten_minutes(const struct run *run, const struct latest_slots *latest)
 {

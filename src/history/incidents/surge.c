@@ -145,19 +145,7 @@ static void take_highest_score(struct watch *w)
 }
 
 /* A country has the failures of a provider, too, and so has the provider with which those orders
- * try again. So half of a group's bad orders must lie outside the part. Between two fields, the
- * tallies prove that only if the part has fewer. */
-static bool is_other_trouble(const struct watch *w, const struct track *t, const struct run *run)
-{
-    const struct track *part = w->surge.part;
-    int64_t of_part = track_share(part, run->from, w->scores.slot + 1).bad;
-    int64_t of_shop = track_share(shop_of(w), run->from, w->scores.slot + 1).bad;
-
-    if (order_group_field(t->group->key) == order_group_field(part->group->key))
-        return 2 * (of_shop - of_part) > run->share.bad;
-    return 2 * of_part < run->share.bad;
-}
-
+ * try again. So a second group counts only by its orders outside the part. */
 static void widen_if_others_fail(struct watch *w)
 {
     struct surge *s = &w->surge;
@@ -173,7 +161,7 @@ static void widen_if_others_fail(struct watch *w)
         if (t == shop_of(w) || t == s->part)
             continue;
         run = group_scores_proof(&w->scores, t, 0);
-        if (run && is_other_trouble(w, t, run)) {
+        if (run && group_scores_confirm_without(&w->scores, t, run, s->part)) {
             await(w, t, run);
             widen(w, run);
             return;
@@ -272,15 +260,16 @@ static double usual_in_period(const struct track *t, int from, int to)
 static struct incident_group group_of(const struct watch *w, int ended)
 {
     const struct track *t = w->surge.part;
+    const struct inspection *named = &t->of_all.inspection;
     struct share share = track_share(t, w->surge.began, ended);
 
-    return (struct incident_group){
-        .field = arena_strdup(w->scores.arena, t->inspection.field),
-        .value = arena_strdup(w->scores.arena, t->inspection.value),
-        .count = share.bad,
-        .of = share.orders,
-        .usual = usual_in_period(t, w->surge.began, ended),
-        .is_impersonal = !common_value_may_be_personal(t->inspection.field, t->inspection.value)};
+    return (struct incident_group){.field = arena_strdup(w->scores.arena, named->field),
+                                   .value = arena_strdup(w->scores.arena, named->value),
+                                   .count = share.bad,
+                                   .of = share.orders,
+                                   .usual = usual_in_period(t, w->surge.began, ended),
+                                   .is_impersonal =
+                                       !common_value_may_be_personal(named->field, named->value)};
 }
 
 static void report(const struct watch *w, enum incident_state state, int ended,
@@ -317,6 +306,8 @@ static void end_surge(struct watch *w, enum incident_state state, int slot, stru
 {
     struct usual_basis *basis = &w->scores.basis;
 
+    /* The next outage may have begun while the orders were still proving the end of this one. */
+    w->resumed = state == INCIDENT_OVER ? troubled_to(w) : slot;
     if (state != INCIDENT_OVER) {
         report(w, state, slot, out);
     } else if (!has_turned_out_usual(w)) {
@@ -324,11 +315,10 @@ static void end_surge(struct watch *w, enum incident_state state, int slot, stru
         *array_add(&basis->over) = (struct stretch){w->surge.began, troubled_to(w)};
     }
     w->has_surge = false;
-    w->resumed = slot;
     basis->ongoing_from = INT_MAX;
     EACH_TRACK (t, &w->scores)
         t->is_awaited = false;
-    group_scores_reset(&w->scores);
+    group_scores_reset(&w->scores, w->resumed);
 }
 
 /* ---- all slots ---- */

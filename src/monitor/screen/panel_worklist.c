@@ -82,11 +82,15 @@ static void add_incident(struct table *t, const struct figures *f, const struct 
     bool is_ongoing = i->state == INCIDENT_ONGOING;
     LOCAL_STRBUF what = {0};
 
-    incident_add_text(i, &what);
+    incident_add_title(i, &what);
     table_add_row(t);
     table_add(t, STYLE_DIM, "%s", format_minute(i->began_ms, figures_offset(f, i->began_ms)).text);
-    table_add(t, is_ongoing ? STYLE_WARN : STYLE_TEXT, "%s",
-              is_ongoing ? "ongoing" : format_wait(i->ended_ms - i->began_ms).text);
+    if (is_ongoing)
+        table_add(t, STYLE_WARN, "ongoing");
+    else if (i->state == INCIDENT_UNREPORTED)
+        table_add(t, STYLE_DIM, "unknown");
+    else
+        table_add(t, STYLE_TEXT, "%s", format_wait(i->ended_ms - i->began_ms).text);
     table_add(t, STYLE_STRONG, "%s", incident_has_orders(i) ? format_count(i->orders).text : "");
     table_add(t, is_ongoing ? STYLE_WARN : STYLE_TEXT, "%s", what.data);
 }

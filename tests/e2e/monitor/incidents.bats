@@ -28,6 +28,23 @@ write_shop() { # tracker|trace
   metrics_line 0 >tracker.log
 }
 
+# Walletto declines its last nine orders. In the rotated journal, the field has too many values for groups.
+write_provider_shop() {
+  PYTHONPATH=$ROOT/tests/support python3 -B - <<'END'
+import os, time
+from shop import HOUR, Journal
+began, journal = time.time() - 40 * HOUR, Journal()
+for n in range(600):
+    if n == 100:
+        os.rename("tracker.events", "tracker.events.1")
+        journal.file = Journal().file
+    order = {"id": f"SO-{n}", "provider": f"Gonepay-{n}" if n < 40 else "Walletto" if n % 8 == 0 else "Northpay"}
+    journal.event(began + 240 * n, order | {"status": "created"})
+    journal.event(began + 240 * n + 5, order | {"status": "declined" if n > 520 and n % 8 == 0 else "delivered"})
+END
+  metrics_line 0 >tracker.log
+}
+
 found() {
   "$monitor" incidents --json | jq -r '"\(.kind) \(.status) \(.state)"' | paste -sd ,
 }
@@ -76,8 +93,22 @@ screen_shows() { # TEXT
   tmux -L "$terminal" send-keys i
   wait_for screen_shows 'BEGAN'
   tmux -L "$terminal" send-keys j Enter
-  wait_for screen_shows '18 orders, '
+  wait_for screen_shows 'SO-'
+  screen_shows '18 orders, '
   screen_shows 'In common: Provider is Sunpay in 18 of 18'
+}
+
+@test "at 80 columns, the row of an incident has its group and what happened, and an id says why --since hides it" {
+  write_provider_shop
+  rm tracker.events.1
+  tmux -L "$terminal" -f /dev/null new-session -d -x 80 -y 24 "$monitor"
+  wait_for screen_shows 'Provider Walletto'
+  tmux -L "$terminal" send-keys i
+  wait_for screen_shows 'Provider Walletto: declined'
+  run -1 "$monitor" orders --incident "$(id_of failures)" --since 6h
+  [[ $output == *'try without --since'* ]]
+  run -0 --separate-stderr "$monitor" incidents
+  [[ $stderr == *'A stall cannot be seen yet'* ]]
 }
 
 @test "a journal file that is missing is no silence of the shop" {
@@ -114,19 +145,7 @@ END
 }
 
 @test "a field gets groups when the journal with its many values is deleted, as in a new store, and no value stays" {
-  PYTHONPATH=$ROOT/tests/support python3 -B - <<'END'
-import os, time
-from shop import HOUR, Journal
-began, journal = time.time() - 40 * HOUR, Journal()
-for n in range(600):
-    if n == 100:
-        os.rename("tracker.events", "tracker.events.1")
-        journal.file = Journal().file
-    order = {"id": f"SO-{n}", "provider": f"Gonepay-{n}" if n < 40 else "Walletto" if n % 8 == 0 else "Northpay"}
-    journal.event(began + 240 * n, order | {"status": "created"})
-    journal.event(began + 240 * n + 5, order | {"status": "declined" if n > 520 and n % 8 == 0 else "delivered"})
-END
-  metrics_line 0 >tracker.log
+  write_provider_shop
   [ -z "$(found)" ]
   rm tracker.events.1
   "$monitor" incidents --json >kept

@@ -208,8 +208,8 @@ static bool is_wanted(const struct bad_order_cursor *c, const struct order_past 
 {
     const struct bad_orders *which = c->which;
 
-    ARRAY_EACH (slow, &which->slow_groups)
-        if (is_in(c, past, step, *slow))
+    ARRAY_EACH (key, &which->left_out)
+        if (is_in(c, past, step, *key))
             return false;
     return which->group == WHOLE_SHOP || is_in(c, past, step, which->group) != which->are_outside;
 }
@@ -258,11 +258,9 @@ bool store_bad_orders_next(struct bad_order_cursor *c)
         c->customer = db_text(&c->rows);
         store_past_read(bytes, len, &past);
         step = find_step(&past, which->step);
-        if (which->are_stalled)
-            c->has_recovered = step + 1 < past.count;
-        else
-            c->has_recovered =
-                status_ending(now) == ENDING_OPEN || status_ending(now) == ENDING_DONE;
+        c->has_recovered = status_ending(now) == ENDING_OPEN || status_ending(now) == ENDING_DONE;
+        if (which->are_stalled && step + 1 >= past.count)
+            c->has_recovered = false;
         if (is_bad(c->store, which, &past, step) && is_wanted(c, &past, step)) {
             c->found++;
             return true;

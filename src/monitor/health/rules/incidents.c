@@ -15,6 +15,7 @@
 enum kind {
     AS_USUAL,
     SILENCE_UNSEEN,
+    STALL_UNSEEN,
     LATEST_UNKNOWN,
     PARTIAL,
     INCIDENT,    /* `value` is the number of the others that it speaks for */
@@ -99,10 +100,17 @@ static struct problem judge_incident(const struct figures *f, const struct incid
     return p;
 }
 
+static enum kind kind_without_alarm(const struct incidents *all)
+{
+    if (*all->blind)
+        return SILENCE_UNSEEN;
+    return all->is_too_young_for_stalls ? STALL_UNSEEN : AS_USUAL;
+}
+
 /* The newest alarm speaks for all. Without one, the result has no incident. */
 static struct problem judge_newest(const struct figures *f)
 {
-    struct problem p = problem_none(*f->incidents->blind ? SILENCE_UNSEEN : AS_USUAL);
+    struct problem p = problem_none(kind_without_alarm(f->incidents));
 
     ARRAY_EACH (i, &f->incidents->all) {
         if (!is_alarm(f, i))
@@ -210,6 +218,9 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case SILENCE_UNSEEN:
         strbuf_adds(&w->what, "no unusual failures; a silence cannot be seen");
+        break;
+    case STALL_UNSEEN:
+        strbuf_adds(&w->what, "no silence or unusual failures; a stall cannot be seen yet");
         break;
     case LATEST_UNKNOWN:
         strbuf_adds(&w->what, "the latest orders are not known");

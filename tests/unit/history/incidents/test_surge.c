@@ -428,6 +428,47 @@ TEST(a_second_provider_widens_the_incident_which_waits_for_both)
     only_at(AT(6, 12), INCIDENT_OVER);
 }
 
+TEST(a_small_country_that_fails_with_all_providers_widens_the_incident_of_one)
+{
+    SELL(8, .an_hour = 60);
+    decline("Walletto", AT(5, 8), AT(7, 12));
+    ARRAY_EACH (s, &sales) {
+        s->country = chance(0.06) ? 3 : s->country;
+        s->is_declined |= s->country == 3 && s->at_ms >= AT(6, 12);
+    }
+    assert_false(only_at(AT(6, 12), INCIDENT_ONGOING)->has_widened);
+    assert_true(only_at(AT(6, 16), INCIDENT_ONGOING)->has_widened);
+    only_at(AT(7, 22), INCIDENT_ONGOING);
+}
+
+TEST(the_countries_of_a_failing_provider_widen_nothing)
+{
+    for (int seed = 0; seed < 5; seed++) {
+        SELL(8, .an_hour = 20, .seed = seed);
+        ARRAY_EACH (s, &sales)
+            s->is_declined = chance(seed * 0.05 + 0.02);
+        decline("Sunpay", AT(5, 8), AT(8, 0));
+        assert_false(only_at(AT(8, 0), INCIDENT_ONGOING)->has_widened);
+    }
+}
+
+TEST(an_outage_that_begins_before_the_last_one_has_proved_its_end_keeps_its_first_orders)
+{
+    int64_t proved_ms;
+    int declined;
+
+    SELL(6);
+    decline("Walletto", AT(4, 8), AT(5, 10));
+    for (proved_ms = AT(5, 10); strstr(report_at(proved_ms), "since "); proved_ms += MINUTES(5))
+        assert_true(proved_ms < AT(5, 20));
+    SELL(6);
+    decline("Walletto", AT(4, 8), AT(5, 10));
+    declined = decline("Sunpay", proved_ms - MINUTES(45), AT(6, 0));
+    report_at(AT(6, 0));
+    assert_int_equal(found.all.count, 2);
+    assert_int_equal(found.all.items->orders, declined);
+}
+
 TEST(the_provider_with_which_failed_orders_try_again_widens_nothing)
 {
     SELL(5, .an_hour = 30);
@@ -502,6 +543,37 @@ TEST(a_provider_whose_orders_hang_is_a_stall_that_lists_them)
     assert_int_equal(i->kind, INCIDENT_STALL);
     assert_int_equal(i->orders, hanging);
     assert_int_equal(i->recovered, 0);
+}
+
+TEST(an_order_that_fails_after_a_stall_has_not_recovered)
+{
+    SELL(19);
+    hang("Sunpay", AT(17, 9), AT(17, 20));
+    ARRAY_EACH (s, &sales)
+        s->expires = true;
+    report_at(AT(18, 20));
+    assert_has(shop.answer.data, "waited more than 15 min");
+    ARRAY_EACH (i, &found.all)
+        assert_int_equal(i->recovered, 0);
+}
+
+static const char *rule_text_at(int64_t now_ms)
+{
+    static struct figures_settings settings;
+
+    report_at(now_ms);
+    settings = *shop.figures.settings;
+    settings.incidents = INCIDENTS_WARN;
+    shop.figures.settings = &settings;
+    health_take(&shop.figures);
+    return shop.figures.health.findings[HEALTH_INCIDENTS].text;
+}
+
+TEST(the_rule_does_not_call_the_flow_usual_before_it_can_see_a_stall)
+{
+    SELL(17);
+    assert_has(rule_text_at(AT(10, 12)), "a stall cannot be seen yet");
+    assert_has(rule_text_at(AT(16, 12)), "orders flow as usual");
 }
 
 TEST(a_stall_needs_fifteen_days_and_has_no_alarm_if_a_stuck_service_explains_it)
