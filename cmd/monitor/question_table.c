@@ -110,7 +110,7 @@ const struct question questions[] = {
         .filters = FOR_REFUSALS,
         .check = check_causes,
         .scope = STORE_RECENT_REFUSALS,
-        .traits = NEEDS_JOURNALS | NEEDS_DISMISSALS | FAILS_WITH_HOLE,
+        .traits = NEEDS_JOURNALS | NEEDS_DISMISSALS | FAILS_WITH_HOLE | SHOWS_NO_VERDICT,
         .text = write_causes,
         .json = write_causes_json,
         .route = {"/refused", serve_lines, ROUTE_NEEDS_HISTORY, .by = "cause",
