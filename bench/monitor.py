@@ -134,7 +134,8 @@ class Watcher:
         time.sleep(KEY_PAUSE_SECONDS)
         self.latest = b""
         start = time.monotonic()
-        os.write(self.terminal, keys.encode() + b"\x0c")
+        redraw = "" if keys == "\x1b" else "\x0c"  # Right after Esc, it would be Alt+Ctrl+L.
+        os.write(self.terminal, (keys + redraw).encode())
         while answer.encode() not in self.latest:
             if time.monotonic() - start > OPEN_SECONDS:
                 raise TimeoutError(f"the screen does not show '{answer}' after {keys!r}")
