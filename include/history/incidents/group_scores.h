@@ -62,7 +62,7 @@ void group_scores_reset(struct group_scores *w, int slot);
 /* Returns the run that proves trouble now, with a score above `least`; or NULL. */
 const struct run *group_scores_proof(const struct group_scores *w, struct track *t, double least);
 
-/* True if the run's orders confirm the trouble also without those that are in `part`, too. */
+/* True if the run's orders still confirm the trouble when those in `part` are left out. */
 bool group_scores_confirm_without(const struct group_scores *w, struct track *t,
                                   const struct run *run, const struct track *part);
 
