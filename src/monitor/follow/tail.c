@@ -197,6 +197,8 @@ static void take_over(struct tail_source *copy, struct tail_source *s)
     copy->pos = s->pos;
     copy->mark_len = s->mark_len;
     memcpy(copy->mark, s->mark, s->mark_len);
+    copy->has_head = s->has_head;
+    memcpy(copy->head, s->head, TAIL_MARK);
     copy->is_skipping = s->is_skipping;
     copy->carry = s->carry;
     s->carry = (struct line_reader){0};
@@ -335,6 +337,7 @@ static void restart(struct tail *t, int i, int64_t now)
     }
     s->pos = 0;
     s->mark_len = 0;
+    s->has_head = false;
     s->is_skipping = false;
     line_reader_reset(&s->carry);
 }

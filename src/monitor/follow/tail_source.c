@@ -59,6 +59,13 @@ static void pass_on(const struct tail_source *s, struct tail_turn *turn, const c
         turn->sink->line(turn->sink->self, &line);
 }
 
+/* Only whole lines count, since a writer may remove an unfinished one. */
+static void remember_head(struct tail_source *s)
+{
+    if (!s->has_head && s->mark_len == TAIL_MARK)
+        s->has_head = pread(s->fd, s->head, TAIL_MARK, 0) == TAIL_MARK;
+}
+
 /* Updates the mark when `got` bytes, which end at `end`, leave the carry. */
 static void remember_mark(struct tail_source *s, const char *end, size_t got)
 {
@@ -70,6 +77,7 @@ static void remember_mark(struct tail_source *s, const char *end, size_t got)
     memmove(s->mark, s->mark + s->mark_len - keep, keep);
     memcpy(s->mark + keep, end - fresh, fresh);
     s->mark_len = keep + fresh;
+    remember_head(s);
 }
 
 /* Removes the lines that were taken from the carry, and the unfinished one if it is too long. */
@@ -118,6 +126,8 @@ int tail_source_has_mark_of(const struct tail_source *s, const struct tail_sourc
     size_t len = carry->len < TAIL_MARK ? carry->len : TAIL_MARK;
     int has = ends_with(s, line_start(original), original->mark, original->mark_len);
 
+    if (has > 0 && original->has_head)
+        has = ends_with(s, TAIL_MARK, original->head, TAIL_MARK);
     if (has <= 0 || len == 0)
         return has;
     return ends_with(s, original->pos, carry->data + carry->len - len, len);
@@ -172,6 +182,7 @@ void tail_source_seek(struct tail_source *s, int64_t offset)
 
     s->mark_len = pread(s->fd, s->mark, len, offset - (int64_t)len) == (ssize_t)len ? len : 0;
     s->pos = offset;
+    remember_head(s);
 }
 
 bool tail_source_pass(struct tail_source *s, const struct file_line *line)

@@ -17,7 +17,6 @@ import random
 import sys
 import tempfile
 import time
-from itertools import pairwise
 from pathlib import Path
 from typing import Iterator
 from unittest import mock
@@ -51,8 +50,6 @@ class Files:
         folder.mkdir()
         self.folder, self.stack = folder, stack
         self.monitor = Monitor(ROOT / "bin" / "monitor", folder, list(scene.options), folder / "store", NOW * 1000)
-        has_log = ("--log", "-") not in pairwise(scene.options)
-        self.followed = [folder / name for name in NAMES if has_log or name != "tracker.log"]
         for name in NAMES:
             self.create(name)
 
@@ -90,21 +87,6 @@ def parts_of(folder: Path, rng: random.Random) -> Iterator[dict[str, list[str]]]
     yield rest
 
 
-def has_open(page: Page, path: Path) -> bool:
-    for link in Path(f"/proc/{page.process.pid}/fd").iterdir():
-        with contextlib.suppress(FileNotFoundError):  # It may close a file meanwhile.
-            if link.samefile(path):
-                return True
-    return False
-
-
-def wait_until_followed(page: Page, files: Files) -> None:
-    """Real rotations are hours apart. Two between two looks of the monitor would hide the file in the middle."""
-    for _ in page.attempts("the rotation"):
-        if all(has_open(page, path) for path in files.followed):
-            return
-
-
 def expect_agreement(when: str, plain: Files, rotated: Files, running: Page) -> None:
     right = plain.new_alarms()
     if (new := rotated.new_alarms()) != right:
@@ -127,11 +109,9 @@ def play(scene: Scene, folder: Path, rng: random.Random) -> None:
             if not running:
                 running = stack.enter_context(rotated.monitor.page())
                 running.wait_for_history()
-                wait_until_followed(running, rotated)
             names = rng.choice([NAMES, NAMES, NAMES[:1], NAMES[1:]]) if number < 3 else ()
             for name in names:
                 rotated.rotate(name)
-            wait_until_followed(running, rotated)
             expect_agreement(f"after part {number}, with {names or 'nothing'} rotated", plain, rotated, running)
 
 

@@ -481,6 +481,36 @@ TEST(a_copy_that_is_updated_by_a_rename_is_read_on)
     assert_all_read(s);
 }
 
+/* As the metrics of a tracker, whose lines have one length and often one end. */
+static void put_similar_lines(struct stage *s, int count)
+{
+    char line[200];
+
+    for (int i = 0; i < count; i++)
+        put(s, line,
+            (size_t)snprintf(line, sizeof(line), "{\"timestamp\":%lld}%100s\n",
+                             (long long)s->written++, ""));
+}
+
+TEST(new_lines_that_end_like_the_old_ones_at_the_same_offset_are_read)
+{
+    struct stage *s = *state;
+
+    open_writer(s);
+    put_similar_lines(s, 1);
+    let_pass(s, 1000);
+    rename_to(s, ".1");
+    open_writer(s);
+    put_similar_lines(s, 2);
+    let_pass(s, 5000);
+    assert_all_read(s);
+
+    copy_and_truncate(s, ".copy");
+    put_similar_lines(s, 3);
+    let_pass(s, 5000);
+    assert_all_read(s);
+}
+
 TEST(a_removed_file_that_comes_again_is_read)
 {
     struct stage *s = *state;
