@@ -120,14 +120,22 @@ static int ends_with(const struct tail_source *s, int64_t end, const char *bytes
     return n == (ssize_t)len && memcmp(now, bytes, len) == 0;
 }
 
+/* The same as tail_source_has_mark_of, without the unfinished line. */
+static int has_whole_lines_of(const struct tail_source *s, const struct tail_source *original)
+{
+    int has = ends_with(s, line_start(original), original->mark, original->mark_len);
+
+    if (has <= 0 || !original->has_head)
+        return has;
+    return ends_with(s, TAIL_MARK, original->head, TAIL_MARK);
+}
+
 int tail_source_has_mark_of(const struct tail_source *s, const struct tail_source *original)
 {
     const struct strbuf *carry = &original->carry.text;
     size_t len = carry->len < TAIL_MARK ? carry->len : TAIL_MARK;
-    int has = ends_with(s, line_start(original), original->mark, original->mark_len);
+    int has = has_whole_lines_of(s, original);
 
-    if (has > 0 && original->has_head)
-        has = ends_with(s, TAIL_MARK, original->head, TAIL_MARK);
     if (has <= 0 || len == 0)
         return has;
     return ends_with(s, original->pos, carry->data + carry->len - len, len);
@@ -142,8 +150,7 @@ bool tail_source_was_truncated(struct tail_source *s)
     if (fstat(s->fd, &st) < 0 || st.st_size == s->pos ||
         (st.st_size > s->pos && tail_source_has_mark_of(s, s) != 0))
         return false;
-    if (s->carry.text.len == 0 || s->mark_len == 0 ||
-        ends_with(s, line_start(s), s->mark, s->mark_len) <= 0)
+    if (s->carry.text.len == 0 || s->mark_len == 0 || has_whole_lines_of(s, s) <= 0)
         return true;
     s->pos = line_start(s); /* only the unfinished line is gone: a writer removes a torn end so */
     line_reader_reset(&s->carry);

@@ -505,8 +505,18 @@ TEST(new_lines_that_end_like_the_old_ones_at_the_same_offset_are_read)
     let_pass(s, 5000);
     assert_all_read(s);
 
-    copy_and_truncate(s, ".copy");
+    copy_and_truncate(s, ".2");
     put_similar_lines(s, 3);
+    let_pass(s, 5000);
+    assert_all_read(s);
+
+    put(s, "{\"timestamp\":6}", 15); /* it is no torn end that the truncation removes */
+    let_pass(s, 1000);
+    put(s, "\n", 1);
+    s->written++;
+    copy_and_truncate(s, ".3");
+    put_similar_lines(s, 3);
+    put_lines(s, 2);
     let_pass(s, 5000);
     assert_all_read(s);
 }
