@@ -85,16 +85,11 @@ static bool has_new_orders(const struct traffic *t, int slot)
 void traffic_leave_out_pause(struct traffic *t, int64_t until_ms)
 {
     int until = traffic_slot(t, until_ms);
-    int before = until - 1;
-    int after = until;
+    int before = until - HOUR_SLOTS; /* an order may be a little older than its record */
 
     while (before >= 0 && !has_new_orders(t, before))
         before--;
-    while (after < t->slots && !has_new_orders(t, after))
-        after++;
-    if (before < 0 || after == t->slots)
-        return;
-    if (until - before > DAY_SLOTS)
+    if (before >= 0 && until - before > DAY_SLOTS)
         traffic_leave_out(t, traffic_ms(t, before + 1), traffic_ms(t, until - 1));
 }
 

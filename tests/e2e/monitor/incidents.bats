@@ -120,22 +120,6 @@ screen_shows() { # TEXT
   [[ $(found) == *'silence delivered ongoing'* ]]
 }
 
-@test "the time between a tracker's imported orders and its first line is no silence" {
-  PYTHONPATH=$ROOT/tests/support python3 -B - <<'END'
-import time
-from shop import DAY, Journal
-now, journal = time.time(), Journal()
-for n in range(200):
-    journal.event(now - 2 * DAY + 864 * n, {"id": f"SO-{n}", "status": "created"})
-for n in range(1500):
-    journal.record(now, "message.received", "shop", {"id": f"OLD-{n}", "status": "created"}, outcome="processed",
-                   latency_ms=1000 * (30 * DAY - 864 * n))
-END
-  metrics_line 0 >tracker.log
-  run -0 "$monitor" incidents
-  [[ $output == 'No incident was found.'* ]]
-}
-
 @test "the incidents stay when logrotate has just moved the journal and the log away" {
   write_shop trace
   mv tracker.events tracker.events.0

@@ -134,8 +134,7 @@ static bool has_beginnings(const struct loading *l, const struct topic *topic)
     return false;
 }
 
-/* Of the topics on which orders begin. Only a trace's records are indexed, so for a tracker it is
- * the oldest line of its journals. */
+/* Of the topics on which orders begin. Returns 0 if they have no record, as with a tracker. */
 static int64_t oldest_record_ms(const struct loading *l)
 {
     int64_t oldest_ms = INT64_MAX;
@@ -149,9 +148,7 @@ static int64_t oldest_record_ms(const struct loading *l)
         if (first)
             oldest_ms = MIN(oldest_ms, first->record_ms);
     }
-    if (oldest_ms < INT64_MAX)
-        return oldest_ms;
-    return db_number(&l->store->db, "SELECT min(first_ms) FROM files WHERE first_ms > 0", );
+    return oldest_ms == INT64_MAX ? 0 : oldest_ms;
 }
 
 /* The only first step says the same as the new orders. */

@@ -371,16 +371,25 @@ TEST(the_time_between_imported_orders_and_the_oldest_record_is_no_silence)
     assert_string_equal(report(), "No incident was found.\n");
 }
 
-TEST(a_history_that_is_all_imported_has_its_silence_also_when_orders_come_again)
+TEST(an_order_that_began_just_before_the_oldest_record_does_not_make_that_time_a_silence)
 {
-    run_with_import((struct plan){AT(16, 18), .no_orders = {AT(14, 10), AT(17, 0)}}, AT(17, 0));
-    only_incident(INCIDENT_SILENCE, INCIDENT_ONGOING);
-    run_with_import((struct plan){AT(14, 18), .no_orders = {AT(14, 10), AT(15, 0)}}, AT(15, 0));
-    for (int i = 0; i < 60; i++) {
-        shop.now_ms += MINUTES(2);
-        RECORD("orders", format_text("NEW-%d", i).text, "created");
+    run_with_import((struct plan){AT(40, 12), .no_orders = {AT(14, 0), AT(30, 0)}}, AT(30, 0));
+    RECORD("orders", "EARLY", "created", .own_ago_ms = shop.now_ms - AT(30, 7.8));
+    assert_string_equal(report(), "No incident was found.\n");
+}
+
+TEST(new_orders_take_back_no_silence_at_the_end_of_an_import)
+{
+    for (int days = 0; days <= 2; days += 2) {
+        run_with_import((struct plan){AT(14 + days, 18), .no_orders = {AT(14, 10), AT(17, 0)}},
+                        AT(17, 0));
+        assert_int_equal(strstr(report(), "no new order came") != NULL, days == 0);
+        for (int i = 0; i < 60; i++) {
+            shop.now_ms += MINUTES(2);
+            RECORD("orders", format_text("NEW-%d", i).text, "created");
+        }
+        assert_int_equal(strstr(report(), "no new order came") != NULL, days == 0);
     }
-    assert_has(report(), "no new order came");
 }
 
 TEST(topics_with_different_retention_are_no_incident)
