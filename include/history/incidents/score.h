@@ -39,6 +39,10 @@ struct latest_slots {
 const struct run *score_proof(const struct score *s, const struct usual *usual, double bar,
                               const struct latest_slots *latest);
 
+/* True if a run of just these orders would pass the bar. */
+bool score_would_pass(struct share share, const struct usual *usual, double bar,
+                      const struct latest_slots *latest);
+
 /* Follows a group from the run that has proved its trouble. */
 struct recovery {
     struct share since; /* all orders from that run on */

@@ -169,6 +169,19 @@ struct bad_orders group_scores_bad_orders(const struct group_scores *w, const st
     return which;
 }
 
+static struct latest_slots latest_of(const struct group_scores *w, const struct track *t)
+{
+    double rest = (double)(traffic_ms(w->traffic, w->slot + 1) - w->traffic->until_ms) / SLOT_MS;
+
+    return (struct latest_slots){slot_of(w, t, w->slot - 1), slot_of(w, t, w->slot), fmax(rest, 0)};
+}
+
+static double bar_of(const struct group_scores *w)
+{
+    usual_of(w, w->tracks); /* the bar needs the shop's past up to now */
+    return log(CHANCE_YEARS * usual_share_orders_a_year(&w->tracks->past));
+}
+
 /* The tallies cannot show that one person with a bad card has made the orders, or that the stalled
  * orders of a country are bank transfers. Also, a good order may get a field later than a failed
  * order does. So some open orders without the field are good orders of the group. */
@@ -189,6 +202,12 @@ static void ask_orders(const struct group_scores *w, struct track *t, const stru
     good += (double)found->undecided * fmin(part_of_shop, 1);
     c->is_given =
         found->customers >= SURGE_MIN && bad >= (bad + good) * (usual_of(w, t)->share + SURGE_LEAD);
+    if (without && c->is_given) { /* the score may have come from the orders that are left out */
+        struct share own = {found->bad, found->bad + llround(good)};
+        struct latest_slots latest = latest_of(w, t);
+
+        c->is_given = score_would_pass(own, usual_of(w, t), bar_of(w), &latest);
+    }
 }
 
 /* ask_orders reads all orders of the run, so a run is checked again only when it has grown. */
@@ -213,20 +232,14 @@ bool group_scores_confirm_without(const struct group_scores *w, struct track *t,
 
 const struct run *group_scores_proof(const struct group_scores *w, struct track *t, double least)
 {
-    const struct traffic *traffic = w->traffic;
-    double rest = (double)(traffic_ms(traffic, w->slot + 1) - traffic->until_ms) / SLOT_MS;
     struct latest_slots latest;
     const struct run *run;
-    double bar;
 
     if (score_highest(&t->score) <= MAX(least, BAR_MIN))
         return NULL;
-    latest =
-        (struct latest_slots){slot_of(w, t, w->slot - 1), slot_of(w, t, w->slot), fmax(rest, 0)};
+    latest = latest_of(w, t);
     if (latest.now.bad == 0 || !usual_of(w, t)->is_judged)
         return NULL;
-    usual_of(w, w->tracks); /* the bar needs the shop's past up to now */
-    bar = log(CHANCE_YEARS * usual_share_orders_a_year(&w->tracks->past));
-    run = score_proof(&t->score, usual_of(w, t), bar, &latest);
+    run = score_proof(&t->score, usual_of(w, t), bar_of(w), &latest);
     return run && run->score > least && is_confirmed(w, t, run, NULL) ? run : NULL;
 }

@@ -96,6 +96,17 @@ const struct run *score_proof(const struct score *s, const struct usual *usual, 
     return best;
 }
 
+bool score_would_pass(struct share share, const struct usual *usual, double bar,
+                      const struct latest_slots *latest)
+{
+    double good = (double)(share.orders - share.bad) + orders_to_come(latest);
+
+    for (const struct weights *w = usual->weights; w < usual->weights + 2; w++)
+        if ((double)share.bad * w->bad + good * w->good >= bar)
+            return true;
+    return false;
+}
+
 /* ---- the end ---- */
 
 struct recovery recovery_begin(struct share trouble, int slot)

@@ -306,7 +306,8 @@ static void end_surge(struct watch *w, enum incident_state state, int slot, stru
 {
     struct usual_basis *basis = &w->scores.basis;
 
-    /* The next outage may have begun while the orders were still proving the end of this one. */
+    /* Another group may have begun to fail while the orders were still proving this end. A group
+     * that has failed since before the end starts from 0. */
     w->resumed = state == INCIDENT_OVER ? troubled_to(w) : slot;
     if (state != INCIDENT_OVER) {
         report(w, state, slot, out);
@@ -345,8 +346,11 @@ static void take_slot(struct watch *w, int slot, struct incidents *out)
     end_if_a_week_old(w, slot, out);
     if (!group_scores_take_slot(&w->scores, slot))
         return;
-    if (w->has_surge)
+    if (w->has_surge) {
         follow_surge(w, out);
+        if (!w->has_surge) /* The rest of the slot could take back that end, and so a new surge. */
+            return;
+    }
     if (!w->has_surge || !w->surge.has_widened)
         take_highest_score(w);
 }

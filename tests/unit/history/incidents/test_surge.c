@@ -444,10 +444,12 @@ TEST(a_small_country_that_fails_with_all_providers_widens_the_incident_of_one)
 TEST(the_countries_of_a_failing_provider_widen_nothing)
 {
     for (int seed = 0; seed < 5; seed++) {
-        SELL(8, .an_hour = 20, .seed = seed);
-        ARRAY_EACH (s, &sales)
+        SELL(8, .an_hour = 40, .seed = seed);
+        ARRAY_EACH (s, &sales) {
+            s->country = (int)rng_range(&rng, 0, 19);
             s->is_declined = chance(seed * 0.05 + 0.02);
-        decline("Sunpay", AT(5, 8), AT(8, 0));
+        }
+        decline("Northpay", AT(5, 8), AT(8, 0));
         assert_false(only_at(AT(8, 0), INCIDENT_ONGOING)->has_widened);
     }
 }
