@@ -22,8 +22,8 @@ struct track {
     struct score score;
     struct usual_share past;
 
-    struct confirmation of_all;       /* its orders */
-    struct confirmation without_part; /* those that are not also in the group of the surge */
+    struct confirmation of_all;       /* by all orders of the track */
+    struct confirmation without_part; /* by its orders outside the group of the surge */
 
     /* For surge.c. */
     bool is_awaited;
@@ -56,7 +56,7 @@ bool group_scores_take_slot(struct group_scores *w, int slot);
 /* The same for the orders outside a group. */
 void group_scores_add_outside(const struct group_scores *w, struct track *outside);
 
-/* After a surge, which changes the basis: forgets the runs that began before that slot. */
+/* Forgets the runs that began before `slot`. Call it when a surge has changed the basis. */
 void group_scores_reset(struct group_scores *w, int slot);
 
 /* Returns the run that proves trouble now, with a score above `least`; or NULL. */

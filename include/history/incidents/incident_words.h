@@ -13,7 +13,7 @@ void incident_add_what(const struct incident *i, struct strbuf *out);
 void incident_add_usual(const struct incident *i, struct strbuf *out);
 void incident_add_text(const struct incident *i, struct strbuf *out);
 
-/* The same for a row that may be cut. That of a group begins "Provider Sunpay: declined". */
+/* The text for a row that may be cut. A group comes first, as in "Provider Sunpay: declined". */
 void incident_add_title(const struct incident *i, struct strbuf *out);
 
 /* The same as incident_add_what for a chat and for /health, which get no value of a customer. */

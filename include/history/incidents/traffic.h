@@ -97,7 +97,7 @@ struct series traffic_new_series(struct traffic *t);
 void traffic_add(const struct traffic *t, struct series *s, int64_t slot, int64_t count);
 void traffic_leave_out(struct traffic *t, int64_t from_ms, int64_t to_ms);
 
-/* Leaves out the pause of the new orders before that time, if it has lasted more than a day. */
+/* If no new order came for more than a day before `until_ms`, leaves out that pause. */
 void traffic_leave_out_pause(struct traffic *t, int64_t until_ms);
 
 /* Call it after the last count. A step is then known from its first order on. */

@@ -27,7 +27,7 @@ struct tail_source {
     bool was_held;            /* its writer's lock was seen */
     char mark[TAIL_MARK];     /* the last bytes before `carry`, to notice a truncation */
     size_t mark_len;
-    char head[TAIL_MARK]; /* its first bytes, with a time; lines of metrics can all end alike */
+    char head[TAIL_MARK]; /* the file's first bytes, since lines of metrics can all end alike */
     bool has_head;
     int64_t retire_ms; /* monotonic: when to close it; 0 while it has the path */
 };
@@ -55,9 +55,9 @@ void tail_source_end(const struct tail_source *s, struct tail_turn *turn);
  * unfinished line is gone, a writer has removed a torn end: reading continues at its start. */
 bool tail_source_was_truncated(struct tail_source *s);
 
-/* Checks whether `s` begins like `original`, and has at the same offsets what was last read from
- * it: `s` is the same file or a copy of it. Returns 1 if so, 0 if not, -1 when `s` cannot be
- * read. */
+/* Checks whether `s` is the same file as `original`, or a copy. The first bytes must be equal, and
+ * so must the bytes last read from `original`. Returns 1 if so, 0 if not, and -1 when `s` cannot
+ * be read. */
 int tail_source_has_mark_of(const struct tail_source *s, const struct tail_source *original);
 
 /* Before the first reading: begins with the line at this offset. */

@@ -348,7 +348,8 @@ static void take_slot(struct watch *w, int slot, struct incidents *out)
         return;
     if (w->has_surge) {
         follow_surge(w, out);
-        if (!w->has_surge) /* The rest of the slot could take back that end, and so a new surge. */
+        /* The rest of the slot could take back an end. A new surge would then vanish again. */
+        if (!w->has_surge)
             return;
     }
     if (!w->has_surge || !w->surge.has_widened)

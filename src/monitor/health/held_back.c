@@ -6,7 +6,7 @@
 #include "text/plural.h"
 
 /* Returns the log of the tracker that has been held back longest, or NULL. Without Kafka the end of
- * a partition does not move, too. */
+ * a partition does not move either. */
 static const struct tracker_log *find_held(const struct figures *f)
 {
     const struct tracker_log *oldest = NULL;

@@ -134,7 +134,8 @@ static bool has_beginnings(const struct loading *l, const struct topic *topic)
     return false;
 }
 
-/* Of the topics on which orders begin. Returns 0 if they have no record, as with a tracker. */
+/* Returns the time of the oldest record on the topics on which orders begin. Returns 0 if there is
+ * no such record. Only the records of a trace count. */
 static int64_t oldest_record_ms(const struct loading *l)
 {
     int64_t oldest_ms = INT64_MAX;
