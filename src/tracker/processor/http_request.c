@@ -85,7 +85,8 @@ static void add_plain(struct strbuf *out, const char *name, const char *value)
 }
 
 /* User-Agent is among the lines since CURLOPT_USERAGENT is slower. Laravel gives the reason of a
- * failed validation only if JSON is the first type in Accept, and otherwise redirects. */
+ * failed validation only if Accept prefers JSON, and otherwise redirects. Rails takes a client for
+ * a browser if a comma is next to the wildcard, so the wildcard comes first, with its weight. */
 void http_request_common_headers(const char *headers, struct strbuf *out)
 {
     LOCAL_LISTED_HEADER h = {0};
@@ -93,7 +94,7 @@ void http_request_common_headers(const char *headers, struct strbuf *out)
     if (!header_list_has(headers, "User-Agent"))
         add_plain(out, "User-Agent", "order-tracker/" SUITE_VERSION);
     if (!header_list_has(headers, "Accept"))
-        add_plain(out, "Accept", "application/json, */*;q=0.1");
+        add_plain(out, "Accept", "*/*;q=0.1, application/json");
     while (header_list_next(&headers, &h))
         add_plain(out, strbuf_text(&h.name), strbuf_text(&h.value));
 }

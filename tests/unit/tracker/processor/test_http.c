@@ -649,9 +649,9 @@ TEST(a_request_asks_for_json)
     open_http(f);
     ask(f, 1);
     assert_answer(f, 1, ATTEMPT_OK, RECORD_REASON_NONE);
-    assert_non_null(strstr(f->endpoint.request, "\nAccept: application/json, */*;q=0.1\r"));
+    assert_non_null(strstr(f->endpoint.request, "\nAccept: */*;q=0.1, application/json\r"));
     assert_non_null(strstr(f->endpoint.request, "\nUser-Agent: order-tracker/" SUITE_VERSION "\r"));
-    assert_null(strstr(f->endpoint.request, "Accept: */*"));
+    assert_null(strstr(f->endpoint.request, "Accept: */*\r"));
 }
 
 TEST(the_headers_of_the_settings_are_sent_and_replace_the_defaults)
