@@ -29,6 +29,7 @@ enum result_kind {
 enum result_hint {
     HINT_NONE,
     HINT_BUSY,             /* ATTEMPT_RETRY: it has too much to do, and wants fewer orders */
+    HINT_NO_SERVICE,       /* ATTEMPT_RETRY: a proxy says that the service behind it is gone */
     HINT_NO_ANSWER,        /* it got the order and may have done the work, but gave no answer */
     HINT_STILL_RUNNING,    /* ATTEMPT_RETRY: it is working on an earlier request for this order */
     HINT_HAS_ORDER,        /* ATTEMPT_RETRY: after HINT_NO_ANSWER, this may count as a success */

@@ -10,6 +10,9 @@
  * could not be reached at all (pace_clock). A "mark" is a moment, counted in successes: it is the
  * number that the next success will get, so 0 means never. */
 
+/* As max_in_a_row, it turns the breaker off: no dead letter needs evidence. */
+#define BREAKER_OFF 1000000000
+
 struct breaker_policy {
     int64_t max_in_a_row; /* dlq.max_in_a_row: the dead letters that need no evidence */
     int64_t pause_ms;     /* dlq.breaker_pause_ms: between two probes */
@@ -45,6 +48,7 @@ struct breaker_order {
     bool has_failed;
     bool was_shut_out;        /* the handler was unavailable, perhaps for this order alone */
     bool was_told_to_wait;    /* by the handler */
+    bool met_absence;         /* its last answer said that the endpoint is busy or gone */
     bool is_probe;            /* its present attempt is one */
     int parkings;             /* rounds after which it was parked */
     int64_t longest_wait_ms;  /* that the handler has asked of it */

@@ -33,6 +33,10 @@
  *   - an allowance is left. The allowance is 10 dead letters, and 30 successes in a row renew it.
  *     Doubtful refusals have another allowance of 10, which each success renews.
  *
+ *   429, 502 and 503 speak about the endpoint, as during a deployment. An order whose first round
+ *   ends with one of them uses no allowance. It is parked, unless others have succeeded meanwhile.
+ *   The rules above apply when it fails again after its release, or after five minutes.
+ *
  *   An order that has waited behind a dead letter with the same key inherits its evidence.
  *
  *   Otherwise the order is parked, and the tracker reads on to find an order that succeeds. With
@@ -58,7 +62,8 @@
 
 #include <sys/param.h>
 
-#define FREE_MS 60000
+#define FREE_MS       60000
+#define DEPLOYMENT_MS 300000
 
 /* Lines are written in the order of the offsets. So orders that succeed before the oldest one stay
  * in memory, and come again after a stop. After this many successes the oldest orders go first. */
@@ -201,6 +206,17 @@ static bool is_open_too_long(const struct breaker *b, int64_t up_ms)
     return b->is_open && up_ms - b->opened_up_ms >= b->policy->max_ms;
 }
 
+/* This parks an order only once, because the order itself may be what crashes the service. And the
+ * wait has a limit, because no other order may come that would show this. */
+static bool may_be_deployment(const struct breaker *b, const struct breaker_order *o, int64_t up_ms)
+{
+    bool is_first_round = o->parkings == (o->is_probe ? 1 : 0);
+
+    if (!o->met_absence || !is_first_round || b->policy->max_in_a_row == BREAKER_OFF)
+        return false;
+    return up_ms - o->failing_since_up_ms < DEPLOYMENT_MS;
+}
+
 enum breaker_decision breaker_decide(struct breaker *b, const struct breaker_order *o,
                                      const struct breaker_failure *f)
 {
@@ -214,6 +230,8 @@ enum breaker_decision breaker_decide(struct breaker *b, const struct breaker_ord
     }
     if (is_open_too_long(b, f->up_ms))
         return BREAKER_GIVE_UP;
+    if (may_be_deployment(b, o, f->up_ms))
+        return BREAKER_PARK;
     if (f->is_doubtful_refusal)
         return b->refusals++ < b->policy->max_in_a_row ? BREAKER_GIVE_UP : BREAKER_PARK;
     if (b->allowance == 0)

@@ -250,6 +250,13 @@ static void note_request(struct slot *slot, const struct lane_env *env,
     breaker_note_running(&slot->evidence, false, env->now_ms);
 }
 
+static bool may_be_overload(const struct attempt_result *r)
+{
+    if (r->kind != ATTEMPT_RETRY || r->retry_after_ms > 0)
+        return false;
+    return r->hint == HINT_NONE || r->hint == HINT_NO_SERVICE || r->hint == HINT_NO_ANSWER;
+}
+
 static void adjust_pace(const struct slot *slot, struct lane_env *env,
                         const struct attempt_result *r)
 {
@@ -259,8 +266,7 @@ static void adjust_pace(const struct slot *slot, struct lane_env *env,
         .started_ms = slot->started_ms,
         .is_late = r->reason == RECORD_TIMEOUT,
         .is_served = r->kind == ATTEMPT_OK || r->kind == ATTEMPT_REJECT,
-        .has_failed = env->policy->processor && r->kind == ATTEMPT_RETRY &&
-                      r->retry_after_ms == 0 && (r->hint == HINT_NONE || r->hint == HINT_NO_ANSWER),
+        .has_failed = env->policy->processor && may_be_overload(r),
         .is_pause_cut = asked_ms(env, r) < r->retry_after_ms,
     };
 
@@ -277,6 +283,7 @@ void fate_decide(struct lane *lane, struct slot *slot, struct lane_env *env,
     /* An order that gets an answer is not shut out, so the next outage is not its fault. */
     if (r->kind == ATTEMPT_RETRY && r->hint != HINT_NO_ANSWER)
         slot->evidence.was_shut_out = false;
+    slot->evidence.met_absence = r->hint == HINT_BUSY || r->hint == HINT_NO_SERVICE;
     if (kind < ATTEMPT_UNAVAILABLE) {
         adjust_pace(slot, env, r);
         env->metrics.retried += slot->line.attempts > 1;

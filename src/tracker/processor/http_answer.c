@@ -214,6 +214,8 @@ static enum result_hint hint_of_status(const struct http_answer *a, enum result_
         return HINT_NONE;
     if (a->status == 429 || a->status == 503)
         return HINT_BUSY;
+    if (a->status == 502)
+        return HINT_NO_SERVICE;
     if (a->status == 504) /* a proxy got no answer */
         return HINT_NO_ANSWER;
     return a->status == 409 && !is_explicit ? hint_of_conflict(a, context->assume) : HINT_NONE;

@@ -507,7 +507,7 @@ TEST(a_rate_limit_makes_no_dead_letters_and_few_requests_in_vain)
     assert_in_range(limit.refused, 1, 1200);
 }
 
-TEST(one_order_alone_for_which_the_endpoint_is_too_busy_is_to_blame)
+TEST(one_order_alone_for_which_the_endpoint_is_too_busy_is_to_blame_after_five_minutes)
 {
     struct world *w = *state;
 
@@ -516,7 +516,7 @@ TEST(one_order_alone_for_which_the_endpoint_is_too_busy_is_to_blame)
     add(w, 0, 1, FAILS);
     add(w, 0, 10, GOOD);
     begin(w, 1);
-    world_run_for(w, 10000);
+    world_run_for(w, 340000);
     assert_int_equal(w->dead_lettered, 1);
     assert_int_equal(w->processed, 10);
 }

@@ -265,7 +265,7 @@ TEST(two_orders_that_are_always_told_to_wait_become_dead_letters_and_a_drain_end
         add(w, 0, 2, BAD);
         add(w, 0, 60, GOOD);
         begin(w, 1, limit_rate, &q);
-        world_run_for(w, 180000);
+        world_run_for(w, i == 1 ? 400000 : 180000); /* a busy endpoint may be in a deployment */
         assert_int_equal(w->dead_lettered, 2);
         assert_int_equal(w->processed, 60);
         assert_int_equal(w->c.phase, i & 2 ? CONSUME_DONE : CONSUME_RUNNING);
@@ -529,4 +529,87 @@ TEST(the_longest_wait_begins_again_with_each_success)
     }
     world_run_for(w, HOUR_MS / 2);
     assert_int_equal(w->sink.count, 10);
+}
+
+/* ---- deployments ---- */
+
+/* An order comes every two seconds while a proxy answers for the service. */
+static void deploy(struct world *w, enum result_hint hint, int seconds)
+{
+    w->processor.otherwise = answer_after(1, ATTEMPT_RETRY, hint);
+    begin(w, 1, NULL, NULL);
+    for (int i = 0; i < seconds / 2; i++) {
+        add(w, 0, 1, GOOD);
+        world_run_for(w, 2000);
+    }
+    w->processor.otherwise = answer_after(1, ATTEMPT_OK, HINT_NONE);
+    world_run_for(w, 31000);
+}
+
+TEST(a_deployment_makes_no_dead_letter)
+{
+    static const enum result_hint hints[] = {HINT_NO_SERVICE, HINT_BUSY};
+    static const int seconds[] = {2, 10, 90, 280};
+
+    for (size_t i = 0; i < 8; i++) {
+        struct world *w = new_world(state);
+
+        deploy(w, hints[i % 2], seconds[i / 2]);
+        assert_int_equal(w->sink.count, 0);
+        assert_int_equal(w->processed, seconds[i / 2] / 2);
+    }
+}
+
+TEST(without_the_breaker_a_deployment_makes_dead_letters)
+{
+    struct world *w = *state;
+
+    w->policy.lane.breaker.max_in_a_row = BREAKER_OFF;
+    deploy(w, HINT_NO_SERVICE, 10);
+    assert_int_equal(w->dead_lettered, 5);
+}
+
+static struct fake_answer lose_service_for_bad(void *ctx, const struct attempt *a)
+{
+    (void)ctx;
+    if (is_bad(a))
+        return answer_after(1, ATTEMPT_RETRY, HINT_NO_SERVICE);
+    return answer_after(1, ATTEMPT_OK, HINT_NONE);
+}
+
+TEST(an_order_that_looks_like_a_deployment_is_parked_only_once)
+{
+    struct world *w = *state;
+
+    add(w, 0, 1, BAD);
+    begin(w, 1, lose_service_for_bad, NULL);
+    world_run_for(w, 40000);
+    assert_int_equal(w->sink.count, 0);
+    add(w, 0, 1, GOOD);
+    world_run_for(w, 1000);
+    assert_int_equal(w->dead_lettered, 1);
+    assert_int_equal(w->processed, 1);
+}
+
+TEST(without_other_orders_it_is_parked_for_five_minutes)
+{
+    struct world *w = *state;
+
+    add(w, 0, 1, BAD);
+    begin(w, 1, lose_service_for_bad, NULL);
+    world_run_for(w, 290000);
+    assert_int_equal(w->sink.count, 0);
+    world_run_for(w, 45000);
+    assert_int_equal(w->dead_lettered, 1);
+}
+
+TEST(a_drain_waits_for_no_deployment)
+{
+    struct world *w = *state;
+
+    w->policy.lane.is_drain = true;
+    add(w, 0, 1, BAD);
+    begin(w, 1, lose_service_for_bad, NULL);
+    world_run_to_end(w, 2000);
+    assert_int_equal(w->dead_lettered, 1);
 }

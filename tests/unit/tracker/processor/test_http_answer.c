@@ -204,6 +204,7 @@ TEST(the_hint_says_what_else_a_status_means)
         {409, problem, ASSUME_ANY_409, HINT_HAS_ORDER},
         {409, NULL, ASSUME_NEVER, HINT_STILL_RUNNING},
         {429, .hint = HINT_BUSY},
+        {502, .hint = HINT_NO_SERVICE},
         {503, .hint = HINT_BUSY},
         {504, .hint = HINT_NO_ANSWER},
         {500, .hint = HINT_NONE},
