@@ -19,6 +19,8 @@ struct pace {
     int64_t timeout_ms;    /* of an attempt; 0: always `max` */
     double limit;          /* now */
     int64_t shortest_ms;   /* that an answer took, 0: unknown */
+    int64_t answered_ms;   /* when the last answer came, 0: none has */
+    double gap_ms;         /* between two answers, while the endpoint has orders */
     int64_t lowered_ms;    /* attempts that began before it say nothing about the limit */
     int64_t slow_ms;       /* attempts that began before it do not raise the limit */
     int refused;           /* answers in a row that wanted no order now */

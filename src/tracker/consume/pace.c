@@ -62,10 +62,38 @@ static void raise_limit(struct pace *p, int64_t took_ms)
     p->limit = limit >= p->limit + 1 ? limit : p->limit + SMALL_STEP;
 }
 
+/* A short gap proves that the endpoint can answer so often, but a long one may be chance. */
+static void note_gap(struct pace *p, int64_t took_ms, int64_t now_ms)
+{
+    double gap_ms = (double)MIN(now_ms - p->answered_ms, took_ms);
+
+    if (p->answered_ms == 0 || gap_ms < p->gap_ms)
+        p->gap_ms = gap_ms;
+    else
+        p->gap_ms += (gap_ms - p->gap_ms) / 8;
+    p->answered_ms = now_ms;
+}
+
+static bool is_slow(const struct pace *p, int64_t ms)
+{
+    return ms > MAX(2 * p->shortest_ms, p->timeout_ms / 8);
+}
+
+/* One quick answer is not enough. Where threads share a lock, the newest request often gets it
+ * first, while the others wait. The gaps show how long all of them take. */
+static bool may_raise_limit(const struct pace *p, const struct pace_answer *a)
+{
+    if (a->started_ms < p->slow_ms || a->in_flight < (size_t)p->limit)
+        return false;
+    return p->limit < (double)p->max && !is_slow(p, (int64_t)(p->limit * p->gap_ms));
+}
+
 void pace_answered(struct pace *p, const struct pace_answer *a, int64_t now_ms)
 {
     int64_t took_ms = now_ms - a->started_ms;
 
+    if (p->timeout_ms > 0 && !a->is_late)
+        note_gap(p, took_ms, now_ms);
     p->is_silent = a->is_late;
     pause_if_busy(p, a, now_ms);
     if (a->is_served || (a->has_failed && !a->is_late))
@@ -85,10 +113,9 @@ void pace_answered(struct pace *p, const struct pace_answer *a, int64_t now_ms)
     /* If it took twice as long, half as many are sent. */
     if (took_ms > MAX(4 * p->shortest_ms, p->timeout_ms / 4))
         lower(p, 0.2 * (double)p->timeout_ms / (double)took_ms, now_ms);
-    if (took_ms > MAX(2 * p->shortest_ms, p->timeout_ms / 8))
+    if (is_slow(p, took_ms))
         p->slow_ms = now_ms;
-    else if (a->started_ms >= p->slow_ms && a->in_flight >= (size_t)p->limit &&
-             p->limit < (double)p->max)
+    else if (may_raise_limit(p, a))
         raise_limit(p, took_ms);
 }
 

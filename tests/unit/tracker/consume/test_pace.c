@@ -107,6 +107,25 @@ TEST(an_endpoint_with_queues_of_different_lengths_has_few_late_answers)
     assert_in_range(send_orders(&p, &e, 1000).late, 0, 60);
 }
 
+/* Any of the waiting threads may get the lock next, and holds it for 200 ms. */
+TEST(an_endpoint_whose_threads_share_a_lock_gets_few_orders_at_once)
+{
+    struct pace p = new_pace();
+    struct pace_answer waiting[MAX];
+    size_t n = 0;
+
+    for (int64_t ms = 0; ms < 60000; ms += 200) {
+        size_t next;
+
+        for (; n < pace_limit(&p); n++)
+            waiting[n] = (struct pace_answer){.in_flight = n + 1, .started_ms = ms};
+        assert_in_range(n, 1, 6);
+        next = rng_mix((uint64_t)ms) % n;
+        pace_answered(&p, &waiting[next], ms + 200);
+        waiting[next] = waiting[--n];
+    }
+}
+
 TEST(an_endpoint_that_works_on_many_orders_soon_gets_all_that_the_user_allows)
 {
     static const int64_t work_ms[] = {1, 100, 500, 2000};
