@@ -295,6 +295,7 @@ start_tracker() {
   fi
   ! is_plain_demonstration || note "one attempt in ten fails on purpose, and is retried"
   remember_settings
+  setting tracker.drain_timeout_ms >.kafka/drain_timeout_ms
   [ "$watch" ] || remember_variables
   # At these log levels the tracker does not log its start, so start.sh only checks that it does not exit.
   case $(setting app.log_level) in warn | error) seconds=2 ;; esac

@@ -71,6 +71,7 @@ enum attempt_start {
     ATTEMPT_ANSWERED, /* the answer is in `r` */
     ATTEMPT_TAKEN,    /* next_result returns the answer later */
     ATTEMPT_FULL,     /* no room now, nothing was started: try again in a later turn */
+    ATTEMPT_NOT_YET,  /* likewise, and no later record of the partition may pass this one */
 };
 
 /* The processes that run the user's code, each of which takes one order after the other. */
@@ -115,5 +116,6 @@ struct processor_options {
     const struct processor_settings *settings;
     const struct clock *clock;
     const struct log *log;
-    int wake_fd; /* not for a command: an eventfd, written to when there are answers */
+    int wake_fd;      /* not for a command: an eventfd, written to when there are answers */
+    int64_t queue_ms; /* for a command: a worker gets requests for so long; 0: no limit */
 };

@@ -7,6 +7,7 @@
 #   .kafka/given                the variables of the last start that processed orders
 #   .kafka/arguments            the arguments of the last start
 #   .kafka/config_file          the CONFIG_FILE of the last start; empty if it had none
+#   .kafka/drain_timeout_ms     that setting of the running tracker
 #   .kafka/demonstrated         the topics of other Kafkas that were accepted for made-up orders
 #   .kafka/run/                 output of the programs and of the steps
 #   .kafka/local/               rung java: Kafka's data, which is kept between starts
@@ -54,17 +55,27 @@ find_program() {
   return "$status"
 }
 
+# stop_seconds PROGRAM: prints how long it may take to stop. After its last order, a tracker syncs and commits.
+stop_seconds() {
+  local drain_ms='' seconds
+  [ "$1" != tracker ] || drain_ms=$(cat .kafka/drain_timeout_ms 2>/dev/null)
+  [[ $drain_ms =~ ^[0-9]+$ ]] || drain_ms=0
+  seconds=$(((10#$drain_ms + 999) / 1000 + 5))
+  echo $((seconds > 15 ? seconds : 15))
+}
+
 # stop_program PROGRAM: fails if it still runs.
 stop_program() {
-  local pid status=0 how=stopped
+  local pid seconds status=0 how=stopped
   find_program "$1" || status=$?
   if [ "$status" -eq 1 ]; then
     case $1 in tracker | producer) note "$1: not running" ;; esac
     return 0
   fi
   [ "$status" -eq 0 ] || return 1
-  end_process "$pid" 15 || status=$?
-  [ "$status" -ne 1 ] || how="did not stop within 15 s, killed"
+  seconds=$(stop_seconds "$1")
+  end_process "$pid" "$seconds" || status=$?
+  [ "$status" -ne 1 ] || how="did not stop within $seconds s, killed"
   [ "$status" -ne 2 ] || how="does not end, not even by SIGKILL; the kernel holds it"
   note "$1 (pid $pid): $how"
   [ "$status" -ne 2 ] && rm -f "$(pid_file "$1")"

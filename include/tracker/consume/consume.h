@@ -22,8 +22,7 @@ struct consume_policy {
     const char *broker;        /* for the commands in the log */
     size_t max_buffered_bytes; /* half of it for the source, which fetches ahead */
     int64_t metrics_interval_ms;
-    int64_t drain_timeout_ms; /* for a stop in order */
-    bool is_first_contact;    /* no record of the topic ever fitted the settings */
+    bool is_first_contact; /* no record of the topic ever fitted the settings */
 };
 
 struct consume_ports {

@@ -26,8 +26,10 @@
 struct lane_policy {
     enum lane_ordering ordering;
     size_t window;        /* max. records in the window; 0: one */
+    bool reads_on;        /* behind a slow first attempt, finished records do not count for that */
     size_t max_in_flight; /* max. attempts in progress, of all lanes together; 0: no limit */
     int64_t timeout_ms;   /* of an attempt, if they wait for each other in the processor, else 0 */
+    int64_t drain_timeout_ms; /* for a stop in order */
     struct retry_policy retry;
     struct breaker_policy breaker;
     struct order_format format; /* of the records */
@@ -67,6 +69,7 @@ struct lane {
     int32_t partition;
     uint32_t epoch;         /* part of each tag: tells late answers to an earlier lane from ours */
     bool is_revoked;        /* reads nothing more */
+    bool is_catching_up;    /* it is revoked, but completes the records that it has begun */
     bool came_later;        /* not with the first partitions: another tracker may have had it */
     bool is_start_deferred; /* first_contact.c commits where the lane has started */
     bool is_ending;         /* its log is gone. It begins again when all its records have a line */
@@ -138,6 +141,8 @@ struct lane_env {
     struct pace pace;
     char unavailable_why[360]; /* the processor: what it said last */
     int64_t stop_at_ms;        /* while stopping: when that ends */
+    int64_t slowest_ms;        /* the longest time for an answer, of about the last minute */
+    int64_t slowest_at_ms;     /* when that answer came */
     size_t share;              /* the part of the pace for each lane, see has_attempts_left */
     struct strbuf lines;       /* journal lines that are not handed over yet */
     /* As in struct consume_ports. */
@@ -197,14 +202,8 @@ void lane_write_lines(struct lane *lane, struct lane_env *env);
 /* Does everything that is due, and starts attempts as far as there is room. */
 void lane_run(struct lane *lane, struct lane_env *env);
 
-/* Runs the lane during a stop: no record waits for its backoff, each has one more attempt at once.
- * Abandons all records from the first one on that cannot be settled now: it failed again, or it
- * waits for others to be processed. The next start reads them again. */
-void lane_finish(struct lane *lane, struct lane_env *env);
-
-/* Abandons all records from the first one on that is neither settled nor in progress: no
- * later record can have its line before it. */
-void lane_cut_waiting(struct lane *lane, struct lane_env *env);
+/* Abandons all records from the i-th slot on: they are read again, if Kafka has them. */
+void lane_abandon_from(struct lane *lane, struct lane_env *env, size_t i);
 
 /* Abandons all records of the window. */
 void lane_abandon(struct lane *lane, struct lane_env *env);

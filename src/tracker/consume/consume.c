@@ -11,6 +11,7 @@
 #include "tracker/consume/fate.h"
 #include "tracker/consume/give_up.h"
 #include "tracker/consume/parking.h"
+#include "tracker/consume/wind_down.h"
 
 #define TURN_MAX_SLEEP_MS 200
 #define ASKING_SLEEP_MS   10                /* while a partition waits for the check of its log */
@@ -177,7 +178,7 @@ static void run_lanes(struct consume *c)
         struct lane *lane = c->lanes[(first + i) % c->lane_count];
 
         if (c->phase == CONSUME_DRAINING && !lane->is_revoked)
-            lane_finish(lane, &c->env);
+            wind_down_stop(lane, &c->env);
         lane_run(lane, &c->env);
     }
 }

@@ -35,7 +35,7 @@ void consume_stop(struct consume *c)
         return;
     c->env.now_ms = clock_mono_ms(c->ports.clock);
     c->phase = CONSUME_DRAINING;
-    c->phase_deadline_ms = c->env.stop_at_ms = c->env.now_ms + c->policy.drain_timeout_ms;
+    c->phase_deadline_ms = c->env.stop_at_ms = c->env.now_ms + c->policy.lane.drain_timeout_ms;
     if (c->env.pace.down_ms > 0)
         c->env.pace.paused_to_ms = 0; /* the processor gets one more attempt */
     for (size_t i = 0; i < c->lane_count && !c->policy.lane.is_drain; i++) {

@@ -7,6 +7,7 @@
 #include "record/log_event.h"
 #include "tracker/consume/give_up.h"
 #include "tracker/consume/retry.h"
+#include "tracker/consume/wind_down.h"
 
 #define RETRY_AFTER_MAX_TIMES 10  /* longest retry_after_ms, in multiples of max_delay_ms */
 #define UNFIT_MS              100 /* until a record is compared with the settings again */
@@ -341,6 +342,8 @@ void fate_answered(struct lane *lane, struct lane_env *env, const struct attempt
         histogram_add(&env->metrics.processor, env->now_ms - slot->started_ms);
         if (r->kind < ATTEMPT_UNAVAILABLE)
             keep_answer(slot, env, r);
+        if (r->kind == ATTEMPT_OK)
+            wind_down_note_answer(env, env->now_ms - slot->started_ms);
     }
     fate_decide(lane, slot, env, r);
 }

@@ -31,6 +31,17 @@ uint64_t lane_tag(const struct lane *lane, const struct slot *slot)
     return (uint64_t)lane->epoch << 32 | slot->serial;
 }
 
+/* True if the oldest order is only slow. Its answer or its timeout will come soon, so the finished
+ * records behind it will get their lines. During a stop, there may be no time for that. */
+static bool may_read_on(const struct slots *s, const struct lane_env *env)
+{
+    const struct slot *oldest = slots_at(s, 0);
+
+    if (!env->policy->reads_on || env->stop_at_ms > 0)
+        return false;
+    return oldest->state == SLOT_ATTEMPTING && !oldest->evidence.has_failed;
+}
+
 bool lane_has_room(const struct lane *lane, const struct lane_env *env)
 {
     const struct slots *s = &lane->slots;
@@ -46,6 +57,8 @@ bool lane_has_room(const struct lane *lane, const struct lane_env *env)
     /* All wait for an order that is processed. Without room for one more, none would be. */
     if (is_looking && open == 0 && s->held_bytes < 2 * env->window_bytes)
         return true;
+    if (!is_looking && may_read_on(s, env))
+        open -= s->counts[SLOT_SETTLED];
     return open < env->policy->window &&
            (env->window_bytes == 0 || s->held_bytes < env->window_bytes);
 }
@@ -59,7 +72,7 @@ bool lane_is_stuck(const struct lane *lane, const struct lane_env *env)
 
 bool lane_is_leaving(const struct lane *lane)
 {
-    return lane->is_revoked && !lane->is_ending;
+    return lane->is_revoked && !lane->is_ending && !lane->is_catching_up;
 }
 
 bool lane_is_idle(const struct lane *lane)
@@ -233,7 +246,7 @@ static bool read_order(struct lane *lane, struct slot *slot, struct lane_env *en
 
 /* ---- attempts ---- */
 
-static bool begin_attempt(struct lane *lane, struct slot *slot, struct lane_env *env)
+static enum attempt_start begin_attempt(struct lane *lane, struct slot *slot, struct lane_env *env)
 {
     struct attempt_result result;
     struct attempt attempt = {
@@ -245,21 +258,21 @@ static bool begin_attempt(struct lane *lane, struct slot *slot, struct lane_env 
     enum attempt_start started;
 
     if (slot->is_forgotten && !read_order(lane, slot, env))
-        return true;
+        return ATTEMPT_ANSWERED;
     attempt.id = slot->id;
     slot->started_ms = env->now_ms;
     started = env->processor->start(env->processor->self, &attempt, env->now_ms, &result);
-    if (started == ATTEMPT_FULL)
-        return false;
+    if (started >= ATTEMPT_FULL)
+        return started;
     slot->line.attempts++;
     breaker_note_attempt(&env->breaker, &slot->evidence);
     if (started == ATTEMPT_ANSWERED) {
         fate_decide(lane, slot, env, &result);
-        return true;
+    } else {
+        slot->in_flight = ++env->in_flight;
+        slots_set(&lane->slots, slot, SLOT_ATTEMPTING);
     }
-    slot->in_flight = ++env->in_flight;
-    slots_set(&lane->slots, slot, SLOT_ATTEMPTING);
-    return true;
+    return started;
 }
 
 /* A lane may exceed its share only while half a share stays free. Otherwise one partition with slow
@@ -310,7 +323,7 @@ static void begin_ready(struct lane *lane, struct lane_env *env)
     while (pace_prefers_untried(&env->pace, env->now_ms) && has_attempts_left(lane, env)) {
         struct slot *slot = least_suspicious(s);
 
-        if (!slot || !begin_attempt(lane, slot, env))
+        if (!slot || begin_attempt(lane, slot, env) >= ATTEMPT_FULL)
             return;
     }
     i = s->ready_from;
@@ -318,8 +331,8 @@ static void begin_ready(struct lane *lane, struct lane_env *env)
     for (; s->counts[SLOT_READY] > 0 && i < s->count && has_attempts_left(lane, env); i++) {
         struct slot *slot = slots_at(s, i);
 
-        if (slot->state == SLOT_READY)
-            begin_attempt(lane, slot, env);
+        if (slot->state == SLOT_READY && begin_attempt(lane, slot, env) == ATTEMPT_NOT_YET)
+            break;
         if (slot->state == SLOT_READY && i < still_ready)
             still_ready = i;
     }
@@ -393,8 +406,7 @@ void lane_run(struct lane *lane, struct lane_env *env)
 
 /* ---- abandoning records ---- */
 
-/* Abandons all records from the i-th slot on: they are read again, if Kafka has them. */
-static void abandon_from(struct lane *lane, struct lane_env *env, size_t i)
+void lane_abandon_from(struct lane *lane, struct lane_env *env, size_t i)
 {
     struct slots *s = &lane->slots;
     char which[24];
@@ -420,63 +432,15 @@ static void abandon_from(struct lane *lane, struct lane_env *env, size_t i)
     }
 }
 
-static bool is_in_progress(const struct slot *slot)
-{
-    return slot->state == SLOT_ATTEMPTING || slot->state == SLOT_SENDING ||
-           slot->state == SLOT_SETTLED;
-}
-
-void lane_cut_waiting(struct lane *lane, struct lane_env *env)
-{
-    size_t i = 0;
-
-    while (i < lane->slots.count && is_in_progress(slots_at(&lane->slots, i)))
-        i++;
-    abandon_from(lane, env, i);
-}
-
-/* True if the record cannot be settled before the stop. */
-static bool is_too_late(const struct lane_env *env, const struct slot *slot)
-{
-    if (slot->state == SLOT_READY)
-        return env->pace.down_ms > 0 && env->now_ms < env->pace.paused_to_ms;
-    return (slot->state == SLOT_WAITING && slot->had_last_chance) || slot->state == SLOT_PARKED;
-}
-
-void lane_finish(struct lane *lane, struct lane_env *env)
-{
-    struct slots *s = &lane->slots;
-    size_t first = 0;
-
-    for (size_t i = 0; s->counts[SLOT_WAITING] > 0 && i < s->count; i++) {
-        struct slot *slot = slots_at(s, i);
-
-        if (slot->state != SLOT_WAITING || slot->had_last_chance)
-            continue;
-        if (slot->must_wait && slot->deadline_ms < env->stop_at_ms)
-            continue;
-        slot->had_last_chance = true;
-        if (!slot->must_wait)
-            slot->deadline_ms = env->now_ms;
-    }
-    lane_run(lane, env);
-    while (first < s->count && !is_too_late(env, slots_at(s, first)))
-        first++;
-    if (first == s->count)
-        return;
-    abandon_from(lane, env, first);
-    lane->has_stopped = true;
-}
-
 void lane_end(struct lane *lane, struct lane_env *env)
 {
     lane->is_ending = true;
     if (env->policy->watches) /* the commits for which they wait would be those of another log */
-        abandon_from(lane, env, 0);
+        lane_abandon_from(lane, env, 0);
 }
 
 void lane_abandon(struct lane *lane, struct lane_env *env)
 {
     release_last(lane, env);
-    abandon_from(lane, env, 0);
+    lane_abandon_from(lane, env, 0);
 }

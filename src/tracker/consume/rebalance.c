@@ -10,6 +10,7 @@
 #include "base/shell_word.h"
 #include "record/commit_text.h"
 #include "record/log_event.h"
+#include "tracker/consume/wind_down.h"
 #include "tracker/consume/placement.h"
 
 #define REVOKE_MS       2000  /* max. time for the records in progress of revoked partitions */
@@ -312,10 +313,10 @@ void rebalance_revoke(struct consume *c, const struct source_event *ev)
     for (size_t i = 0; i < ev->count; i++) {
         struct lane *lane = lane_of(c, ev->revoked[i]);
 
-        if (lane)
-            lane->is_revoked = true;
         if (lane && ev->is_deleted)
             lane_end(lane, &c->env);
+        if (lane)
+            wind_down_revoke(lane, &c->env, ev->is_lost);
     }
     c->is_revoking = true;
     c->is_lost = ev->is_lost;
@@ -337,8 +338,9 @@ void rebalance_release(struct consume *c)
         if (!lane->is_revoked)
             continue;
         if (lane_is_leaving(lane))
-            lane_cut_waiting(lane, &c->env);
-        else if (!lane_is_idle(lane) && c->env.now_ms < c->revoke_deadline_ms + ENDING_MS)
+            wind_down_cut_waiting(lane, &c->env);
+        if (lane->is_ending && !lane_is_idle(lane) &&
+            c->env.now_ms < c->revoke_deadline_ms + ENDING_MS)
             return;
         is_waiting |= !lane_is_idle(lane) || !watermark_is_durable(&lane->watermark);
     }

@@ -9,9 +9,9 @@
 #include "base/utf8.h"
 #include "record/message.h"
 
-#define SPARE_MAX     256             /* slots */
-#define ARENA_USUAL   ((size_t)16384) /* bytes of a slot's arena for an order of usual size */
-#define RECEIPT_USUAL 256             /* bytes */
+#define SPARE_MAX     256            /* slots */
+#define ARENA_USUAL   ((size_t)2048) /* bytes of a block in the arena of a slot behind others */
+#define RECEIPT_USUAL 256            /* bytes */
 
 /* ---- the pool of unused slots ---- */
 
@@ -133,6 +133,8 @@ struct slot *slots_push(struct slots *s, struct slot_pool *pool, const struct me
     if (s->count == 0)
         s->first_serial = s->next_serial;
     assert(s->next_serial == (uint32_t)(s->first_serial + s->count));
+    /* Large blocks are faster, but thousands of records may wait behind a slow answer. */
+    slot->arena.block_bytes = s->count > 0 ? ARENA_USUAL : 0;
     slot->state = SLOT_READY;
     slot->serial = s->next_serial++;
     slot->message = *m;

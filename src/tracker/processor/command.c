@@ -36,6 +36,7 @@
 #include "tracker/processor/exchange.h"
 #include "tracker/processor/framing.h"
 #include "tracker/processor/pending.h"
+#include "tracker/processor/queue_time.h"
 #include "tracker/processor/worker.h"
 
 #define LOG_TEXT_BYTES 1024
@@ -54,6 +55,7 @@
 struct worker_queue {
     struct worker worker;
     struct pending_queue pending;
+    struct queue_time time;
     int64_t head_since_ms; /* when the oldest request became the oldest: its time limit starts */
     int64_t answered_ms;   /* the last answer; or when a request came while there was none */
     int late_reads;        /* reads since that time limit was over */
@@ -190,6 +192,14 @@ static size_t worker_of(const struct command *c, const struct message *m)
     return (size_t)((m->key ? message_key_hash(m->key, m->key_len) : rng_mix(place)) % c->workers);
 }
 
+/* A worker that stays silent may be collecting a batch, so it gets more before its time is over. */
+static bool has_enough_to_do(const struct command *c, const struct worker_queue *q, int64_t now_ms)
+{
+    if (c->o.queue_ms == 0 || now_ms - q->head_since_ms >= c->o.settings->timeout_ms / 2)
+        return false;
+    return !queue_time_has_room(&q->time, pending_count(&q->pending), c->o.queue_ms);
+}
+
 static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
                                 struct attempt_result *r)
 {
@@ -204,6 +214,8 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
     }
     if (!worker_has_room(&q->worker))
         return ATTEMPT_FULL;
+    if (has_enough_to_do(c, q, now_ms))
+        return ATTEMPT_NOT_YET;
     exchange_write(a, c->o.settings->timeout_ms, &q->worker.out);
     add_request(q, a, now_ms);
     return ATTEMPT_TAKEN;
@@ -279,7 +291,9 @@ static bool take_answer(struct command *c, size_t i, const struct exchange_answe
     *r = (struct attempt_result){.tag = p->tag, .handler_ms = now_ms - q->answered_ms};
     q->answered_ms = now_ms;
     c->has_answered = true;
-    if (!q->worker.has_answered)
+    if (q->worker.has_answered)
+        queue_time_note(&q->time, r->handler_ms);
+    else
         learn_start(c, q, now_ms);
     fill_result(c, answer, r);
     remove_request(q, p, now_ms);

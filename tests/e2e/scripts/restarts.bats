@@ -161,6 +161,16 @@ load ../../support/checkout
   nothing_is_left
 }
 
+@test "a tracker gets the time that its tracker.drain_timeout_ms needs" {
+  TRACKER_DRAIN_TIMEOUT_MS=10500 start --kafka embedded
+  succeeded
+  kill -STOP "$(pid_of tracker)"
+  stop
+  succeeded
+  says "did not stop within 16 s, killed"
+  nothing_is_left
+}
+
 @test "a program that does not stop is killed after its time" {
   start --kafka embedded
   succeeded

@@ -686,7 +686,7 @@ TEST(refused_orders_do_not_stop_a_partition_whose_memory_is_full)
     struct world *w = *state;
 
     w->processor.decide = forbid_from_the_second;
-    w->policy.max_buffered_bytes = 2000000;
+    w->policy.max_buffered_bytes = 400000; /* a window of about 28 records */
     for (int i = 0; i < 20; i++) {
         add(w, 0, i % 3 + 1, FAILS);
         add(w, 0, 49, GOOD);

@@ -64,7 +64,7 @@ TEST(a_stop_does_not_wait_forever_for_the_disk)
     w->journal.state = JOURNAL_BLOCKED;
     world_add_orders(w, 0, 3);
     consume_stop(&w->c);
-    world_run_to_end(w, w->policy.drain_timeout_ms + 3000);
+    world_run_to_end(w, w->policy.lane.drain_timeout_ms + 3000);
     assert_int_equal(world_committed(w, 0), 2);
     assert_int_equal(w->c.remaining, 8);
     assert_false(consume_is_drained(&w->c));
@@ -201,7 +201,7 @@ TEST(a_stop_ends_in_its_time_and_counts_what_remains)
     fake_source_assign(&w->source, 0, 1);
     world_settle(w);
     consume_stop(&w->c);
-    assert_int_equal(world_run_to_end(w, 20000), w->policy.drain_timeout_ms);
+    assert_in_range(world_run_to_end(w, 20000), 9000, w->policy.lane.drain_timeout_ms);
     assert_int_equal(w->c.remaining, 7);
     assert_int_equal(world_committed(w, 0), 0);
     assert_int_equal(world_committed(w, 1), 3);

@@ -14,6 +14,7 @@
 #include "support/valid_order.h"
 #include "tracker/consume/fate.h"
 #include "tracker/consume/give_up.h"
+#include "tracker/consume/wind_down.h"
 #include "tracker/consume/parking.h"
 
 #define WALL_MS  INT64_C(1795367071402)
@@ -137,7 +138,7 @@ static void run(struct fixture *f)
 
 static void finish(struct fixture *f)
 {
-    lane_finish(&f->lane, &f->env);
+    wind_down_stop(&f->lane, &f->env);
     lane_write_lines(&f->lane, &f->env);
 }
 
@@ -1272,7 +1273,7 @@ TEST(what_waits_is_dropped_with_all_after_it)
         take_keyed(f, "a");
     answer_at(f, 1, ATTEMPT_OK);
     answer_at(f, 2, ATTEMPT_RETRY);
-    lane_cut_waiting(&f->lane, &f->env);
+    wind_down_cut_waiting(&f->lane, &f->env);
     assert_int_equal(f->lane.slots.count, 2);
     assert_int_equal(f->lane.position, 2);
     assert_int_equal(f->processor.cancels, 1);

@@ -1076,3 +1076,41 @@ TEST(one_that_ignores_it_is_ended_with_all_that_it_started)
         poll(NULL, 0, 5);
     }
 }
+
+/* ---- the length of a queue ---- */
+
+/* Returns how many more requests the worker gets. */
+static int fill_queue(struct fixture *f, int64_t offset)
+{
+    struct attempt_result r;
+    int count = 0;
+
+    while (count < 64 && start_keyed(f, offset + count, "key", &r) == ATTEMPT_TAKEN)
+        count++;
+    return count;
+}
+
+TEST(a_worker_gets_no_more_requests_than_it_can_finish_during_a_stop)
+{
+    struct fixture *f = *state;
+
+    f->options.queue_ms = 3500000;
+    open_command(f, EACH OK DONE);
+    for (int offset = 0; offset < 2; offset++) {
+        ask(f, offset);
+        ahead_ms += 1000000;
+        assert_answer(f, offset, ATTEMPT_OK);
+    }
+    assert_int_equal(fill_queue(f, 2), 4);
+}
+
+TEST(a_new_worker_gets_a_few_requests_and_more_if_it_waits_for_a_batch)
+{
+    struct fixture *f = *state;
+
+    f->options.queue_ms = 5000;
+    open_command(f, "cat >/dev/null");
+    assert_int_equal(fill_queue(f, 0), 8);
+    ahead_ms += PATIENCE_MS / 2;
+    assert_int_equal(fill_queue(f, 8), 64);
+}

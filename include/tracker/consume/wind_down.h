@@ -1,0 +1,19 @@
+#pragma once
+
+#include "tracker/consume/lane.h"
+
+/* How a lane ends its work: during a stop, and when its partition is revoked. */
+
+/* Notes how long the handler has needed for an answer. A stop keeps such a time in reserve. */
+void wind_down_note_answer(struct lane_env *env, int64_t took_ms);
+
+/* Runs the lane during a stop. No record waits for its backoff: each has one more attempt at once.
+ * The records that cannot be settled in time are abandoned, and the next start reads them again. */
+void wind_down_stop(struct lane *lane, struct lane_env *env);
+
+/* Marks the lane as revoked. */
+void wind_down_revoke(struct lane *lane, struct lane_env *env, bool is_lost);
+
+/* Abandons all records from the first one on that is neither settled nor in progress: no later
+ * record can have its line before it. */
+void wind_down_cut_waiting(struct lane *lane, struct lane_env *env);

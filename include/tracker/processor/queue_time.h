@@ -1,0 +1,19 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* How long a worker will need for the requests in its queue. The tracker cannot take a request
+ * back, so a worker gets no more than it can finish during a stop. Pure. */
+
+/* Begins zeroed. */
+struct queue_time {
+    int answers;   /* that were measured, up to a few */
+    double gap_ms; /* the mean time from one answer to the next */
+};
+
+void queue_time_note(struct queue_time *t, int64_t gap_ms);
+
+/* True if the worker needs less than `limit_ms` for `count` requests. */
+bool queue_time_has_room(const struct queue_time *t, size_t count, int64_t limit_ms);
