@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "base/utf8.h"
+#include "monitor/health/retried.h"
 #include "monitor/report/search_report.h"
 #include "monitor/screen/paint.h"
 #include "monitor/screen/term.h"
@@ -32,10 +33,12 @@ static void add_progress(const struct completeness *completeness, struct strbuf 
 static void add_story(struct monitor *m, struct strbuf *lines)
 {
     struct rect size = term_size();
+    LOCAL_STRBUF retried = {0};
     struct search found;
 
     store_search(m->store, m->story_id, m->trackers.since_ms, &found);
-    if (found.similar.count == 1 && found.matches.count == 0) {
+    retried_add_found(&m->figures, &found, &retried);
+    if (retried.len == 0 && found.similar.count == 1 && found.matches.count == 0) {
         char id[ORDER_ID_SIZE];
 
         memcpy(id, found.similar.items[0].id, sizeof(id));
@@ -46,8 +49,8 @@ static void add_story(struct monitor *m, struct strbuf *lines)
         store_search(m->store, id, m->trackers.since_ms, &found);
     }
     m->ui.story_is_refused = found.orders.count == 1 && story_open_refusal(&found.orders.items[0]);
-    search_report_text(&found, paint_page_width(size.width, size.height), m->figures.now_ms,
-                       clock_utc_offset, lines);
+    search_report_text(&found, strbuf_text(&retried), paint_page_width(size.width, size.height),
+                       m->figures.now_ms, clock_utc_offset, lines);
     search_release(&found);
 }
 

@@ -7,6 +7,7 @@
 #include "history/summary/overdue.h"
 #include "monitor.h"
 #include "monitor/health/health.h"
+#include "monitor/health/retried.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/incidents_report.h"
 #include "monitor/report/miss_report.h"
@@ -21,10 +22,15 @@
 
 /* ---- one order ---- */
 
-static int report_miss(const struct monitor *m, const struct search *found, struct err *e)
+static int report_miss(const struct monitor *m, const struct search *found,
+                       const struct strbuf *retried, struct strbuf *remarks, struct err *e)
 {
     LOCAL_STRBUF paths = {0}, text = {0};
 
+    if (retried->len > 0) {
+        strbuf_adds(remarks, retried->data);
+        return err_set(e, ERR_RUNTIME, "the journal has no line of this order yet");
+    }
     store_add_paths(m->store, &paths);
     miss_report_error(found, strbuf_text(&paths), clock_utc_offset, &text);
     return err_set(e, ERR_RUNTIME, "%s", text.data);
@@ -34,14 +40,18 @@ static int search(struct monitor *m, const struct request *r, bool as_json, stru
                   struct err *e)
 {
     const char *meant = words_near_question(m->options);
+    LOCAL_STRBUF retried = {0};
     struct search found;
     int rc = 0;
 
     if (options_count(m->options, "order") > 1)
         strbuf_adds(&out->remarks, "monitor: only the last --order is shown\n");
     store_search(m->store, r->operand, m->trackers.since_ms, &found);
+    retried_add_found(&m->figures, &found, &retried);
+    if (!as_json && retried.len > 0)
+        strbuf_addf(out->body, "%s\n", retried.data);
     if (found.orders.count == 0 && (as_json || found.related.count == 0))
-        rc = report_miss(m, &found, e);
+        rc = report_miss(m, &found, &retried, &out->remarks, e);
     else if (as_json)
         search_report_lines(&found, out->body);
     else

@@ -429,12 +429,14 @@
     /* So many orders have failed that the handler seems to be down. The [circuit
      * breaker](handlers.md#the-circuit-breaker) now parks failing orders instead of writing
      * dead letters. Parked orders wait until any order succeeds. If one particular order keeps
-     * failing, `error` identifies that order.
-     * Remedy: Repair the handler. The parked orders are then processed automatically.
+     * failing, `error` identifies that order. With the `reason` `DESERIALIZE` or `VALIDATE`, the
+     * handler is not at fault: no record has fitted the settings yet.
+     * Remedy: Follow `remedy`. After a repair, the parked orders are processed automatically.
      * Metadata: `partition`, `offset`, `reason` (as in the journal), `waiting` (the number of
-     * parked orders in the partition), `pause_ms` (the time between two tries), `remedy`. */ \
+     * parked orders in the partition), `pause_ms` (the time between two tries),
+     * `may_be_deployment` (the endpoint has just begun to answer 429, 502 or 503), `remedy`. */ \
     ROW(EVENT_CIRCUIT_BREAKER_OPENED, "circuit_breaker.opened", LOG_ERROR, \
-        "the handler seems to be down, failed orders are parked") \
+        "orders keep failing, so they are parked") \
     /* The partition has no parked orders any more.
      * Metadata: `partition`. */ \
     ROW(EVENT_CIRCUIT_BREAKER_CLOSED, "circuit_breaker.closed", LOG_INFO, \

@@ -275,9 +275,9 @@ const char *shop_story(const char *id, bool as_json)
 
     search(&s, id);
     if (as_json)
-        search_report_object(&s, "", true, shop.now_ms, utc, &shop.answer);
+        search_report_object(&s, "", "", true, shop.now_ms, utc, &shop.answer);
     else
-        search_report_text(&s, 0, shop.now_ms, utc, &shop.answer);
+        search_report_text(&s, "", 0, shop.now_ms, utc, &shop.answer);
     search_release(&s);
     return strbuf_text(&shop.answer);
 }

@@ -138,7 +138,7 @@ const struct story *tracked_story(const char *id)
 
 const char *tracked_text(const char *id, int width)
 {
-    search_report_text(tracked_search(id), width, tracked.now_ms, tracked_utc, &tracked.answer);
+    search_report_text(tracked_search(id), "", width, tracked.now_ms, tracked_utc, &tracked.answer);
     return strbuf_text(&tracked.answer);
 }
 

@@ -6,6 +6,7 @@
 #include "history/files/period.h"
 #include "base/tally.h"
 #include "record/log_line.h"
+#include "record/retry_report.h"
 #include "record/watch_report.h"
 
 /* What the log of one tracker says about it: whether it runs, its latest metrics, and which of
@@ -17,7 +18,7 @@
 /* The lag in one metrics line of the log. */
 struct lag_reading {
     int64_t at_ms;
-    int64_t lag;     /* without what an open transaction hides */
+    int64_t lag; /* without what an open transaction hides, or what is finished behind a retry */
     int64_t offsets; /* sum over the partitions: it grows while the tracker advances */
 };
 
@@ -29,8 +30,12 @@ struct tracker_log {
     char failure[240];   /* which is this */
     struct period kafka; /* since when it is unavailable, and why; this ends with the outage */
     struct period processor;
-    struct period journal;    /* since when it cannot be written, and why */
-    struct period outage;     /* the last one that is over: `why` is "Kafka was unavailable" */
+    int64_t processor_said_ms; /* of the last line about that outage, other than metrics */
+    bool may_be_deployment;    /* each of these lines has said so */
+    bool is_unfit;             /* the last one was about records that do not fit the settings */
+    int64_t resumed_ms;        /* when an outage of any length, or a long retry, last ended; or 0 */
+    struct period journal;     /* since when it cannot be written, and why */
+    struct period outage;      /* the last one that is over: `why` is "Kafka was unavailable" */
     int64_t down_ms;          /* the end of the tracker's last run, while it starts again; else 0 */
     int64_t revoked_ms;       /* when it last lost partitions, or started without one */
     int64_t group_changed_ms; /* its last start with another consumer group than before; or 0 */
@@ -52,6 +57,7 @@ struct tracker_log {
     int64_t fatal_ms;                  /* of the last FATAL line; 0: none */
     struct tally errors;               /* ERROR lines per second */
     struct log_metrics metrics;
+    struct retry_report retry_report;                  /* of the same line */
     struct lag_reading readings[TRACKER_LOG_READINGS]; /* newest last */
     int reading_count;
     int64_t metrics_ms;    /* of the last metrics line; 0: none */

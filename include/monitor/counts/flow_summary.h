@@ -94,6 +94,7 @@ struct flow_summary {
         int64_t at_ms;
         int64_t latency_ms; /* -1: unknown */
         bool is_failed;
+        bool is_dead_letter;
     } last[FLOW_SUMMARY_LAST]; /* records, by `live` */
 
     struct flow_summary_history history;

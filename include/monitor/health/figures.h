@@ -76,6 +76,7 @@ struct health_finding {
     enum level at_once; /* up to this level the verdict rises without delay: struct verdict */
     int64_t since_ms;   /* wall clock; 0: unknown */
     bool is_halt;       /* since then, orders wait */
+    bool is_over;       /* it was an alarm, and now is a note */
     bool is_symptom;    /* it has a cause, which another rule may find */
     bool is_repeat;     /* another finding says it better: screen and page leave this one out */
     bool is_unjudged;   /* it is OK only because there was nothing to judge by */
@@ -203,10 +204,12 @@ struct figures {
 
     bool is_simulated; /* the last started tracker has no code; as in the flow summary if unknown */
     double success_last;  /* of the last FLOW_SUMMARY_LAST records, of a day at most */
-    int64_t latency_last; /* of those since the last start: p95, or -1 below 20 */
+    int64_t latency_last; /* of those since the last start or outage: p95, or -1 below 20 */
     int last_count;       /* how many these are */
-    double late_share;    /* of the orders that `latency.p99`, or else `latency_last`, is about */
-    bool is_backlog;      /* the newest order was made before the last start of the tracker */
+    int64_t first_failed_ms, last_failed_ms; /* of their failures; 0: there is none */
+    bool has_dropped;                        /* one of these has no dead letter */
+    double late_share; /* of the orders that `latency.p99`, or else `latency_last`, is about */
+    bool is_backlog;   /* the newest order was made before the last start of the tracker */
 
     struct figure_latency latency;
     struct order_report orders;                /* of the last 60 complete seconds */
@@ -238,7 +241,12 @@ struct figures {
     bool needs_workers; /* all are busy, and orders wait: processor.workers is too small */
     double arriving;    /* new records in Kafka per second; rate_10s has those that are done */
 
-    int64_t failing_ms; /* for how long all attempts have failed; -1: they have not */
+    /* The handler's present. `processor_down_ms` lasts for as long as any order is parked. */
+    const struct retry_report *retries; /* NULL unless the tracker's latest metrics have it */
+    bool is_handler_down;   /* orders are parked or wait, and the handler has not recovered */
+    bool may_be_deployment; /* that has only just begun, and the endpoint may be restarting */
+    bool is_only_retrying;  /* the handler works, but the journal waits for retried orders */
+    int64_t failing_ms;     /* for how long all attempts have failed; -1: they have not */
 
     int64_t silence_ms; /* since a steady flow broke off: see take_silence; -1: it did not */
     double rate_before_silence; /* events per second in the 10 s before; NAN without a silence */
@@ -275,6 +283,9 @@ const struct figures *figures_take_at_stop(struct figures *at_stop, const struct
 
 /* The figures of each tracker, with only one tracker `f`; NULL after the last one. */
 const struct figures *figures_tracker(const struct figures *f, int i);
+
+/* When the latest outage of any tracker has ended, or a retry that held up its journal; or 0. */
+int64_t figures_resumed_ms(const struct figures *f);
 
 /* Returns the report of the i-th tracker if that watches another group, or NULL. */
 const struct watch_report *figures_watch_report(const struct figures *f, int i);

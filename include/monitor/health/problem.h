@@ -25,7 +25,7 @@ struct problem {
     bool is_minimum;  /* there may be more of them */
 
     /* As in struct health_finding. */
-    bool is_halt, is_symptom, is_repeat, is_unjudged, is_absent, is_blind;
+    bool is_halt, is_over, is_symptom, is_repeat, is_unjudged, is_absent, is_blind;
 
     /* It has spread from a part of the shop to more of it. The chat gets one message about that. */
     bool has_widened;
@@ -52,6 +52,9 @@ struct problem problem_blind(int kind);
 
 /* With LEVEL_OK, it is only a remark. */
 struct problem problem_alarm(int kind, enum level level, int64_t since_ms);
+
+/* Nothing is left to do about it, so it is OK, and a note names it. */
+struct problem problem_over(int kind, int64_t since_ms, int64_t until_ms);
 
 /* An alarm because of which orders have waited for `age_ms`. */
 struct problem problem_halt(const struct figures *f, int kind, enum level level, int64_t age_ms);

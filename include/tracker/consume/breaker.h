@@ -50,6 +50,7 @@ struct breaker_order {
     bool was_told_to_wait;    /* by the handler */
     bool met_absence;         /* its last answer said that the endpoint is busy or gone */
     bool is_probe;            /* its present attempt is one */
+    bool was_released;        /* for a second round */
     int parkings;             /* rounds after which it was parked */
     int64_t longest_wait_ms;  /* that the handler has asked of it */
     int64_t running_since_ms; /* the handler has said "still running" since then; 0: it has not */
@@ -58,6 +59,7 @@ struct breaker_order {
     int64_t failing_since_up_ms; /* when its present round began to fail */
     uint64_t failed_mark;        /* its first failure since it was last parked */
     int64_t failed_ms;           /* the same moment by the clock */
+    uint64_t round_mark;         /* the first failure of its present round */
     uint64_t parked_mark;        /* when it was first parked */
     uint64_t successes_at_start; /* of other orders, when its last attempt began */
 };
@@ -91,6 +93,9 @@ void breaker_forget(struct breaker *b, const struct breaker_order *o);
 
 /* ---- an attempt has failed ---- */
 
+/* True if the order's present round has begun to fail since the last success. */
+bool breaker_fails_since_success(const struct breaker *b, const struct breaker_order *o);
+
 /* True if an answer that tells the order to wait costs no attempt. */
 bool breaker_waits_for_free(const struct breaker *b, const struct breaker_order *o, int64_t up_ms);
 
@@ -109,6 +114,10 @@ struct breaker_failure {
     bool is_stuck;            /* its partition can read no further, so it gets no better evidence */
     int64_t up_ms;
 };
+
+/* True if the order waits for an endpoint that is probably only restarting. */
+bool breaker_may_be_deployment(const struct breaker *b, const struct breaker_order *o,
+                               int64_t up_ms);
 
 /* Decides about the order. After BREAKER_PARK, call breaker_park. */
 enum breaker_decision breaker_decide(struct breaker *b, const struct breaker_order *o,

@@ -132,8 +132,9 @@ struct lane_env {
     int64_t now_ms;  /* monotonic */
     int64_t wall_ms; /* wall clock */
     struct breaker breaker;
-    bool is_first_contact; /* no record of the topic ever fitted the settings */
-    uint64_t last_busy;    /* tag of the last order that the processor has told to wait */
+    int64_t success_wall_ms; /* of the last order that was processed; 0: none was */
+    bool is_first_contact;   /* no record of the topic ever fitted the settings */
+    uint64_t last_busy;      /* tag of the last order that the processor has told to wait */
     struct slot_pool pool;
     struct dlq_end dlq_ends[DLQ_ENDS]; /* by partition, modulo their number */
     size_t window_bytes; /* max. bytes of a window, counted as in slot_pool; 0: no limit */

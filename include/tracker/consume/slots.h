@@ -47,6 +47,8 @@ struct slot {
     bool must_wait;            /* the processor has asked for this delay */
     bool had_last_chance;      /* a stop ended its backoff: it had one more attempt at once */
     bool is_forgotten;         /* its order has to be read again */
+    char *parked_id;           /* a copy of the id of its order, once it was parked; or NULL */
+    int failures;              /* of all its rounds */
     int free_attempts;         /* those that do not count */
     int64_t unanswered_ms;     /* when an attempt last had no answer, or 0 */
     const char *may_be_booked; /* why the processor may have done the work; static, or NULL */
@@ -61,7 +63,6 @@ struct slot {
     struct slot *next_spare;
     /* The rest is large, and is not zeroed when the slot is used again. */
     char error[512];
-    char parked_id[80]; /* while `is_forgotten`: the beginning of the id of its order, or "" */
     struct strbuf receipt;
     struct message message;
     struct order_facts order;
@@ -147,7 +148,7 @@ struct slot *slots_push(struct slots *s, struct slot_pool *pool, const struct me
 void slots_count_order(struct slots *s, struct slot_pool *pool, struct slot *slot, size_t max);
 
 /* Sets SLOT_PARKED. Many records may be parked, so this frees the memory of the decoded order, the
- * id and the headers, which have to be read again. */
+ * record's id and the headers, which have to be read again. Only `order.id` stays valid. */
 void slots_park(struct slots *s, struct slot_pool *pool, struct slot *slot, int64_t deadline_ms);
 
 /* Removes the oldest slot. Nothing may borrow from it any more. */

@@ -12,6 +12,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/json_doc.h"
 #include "base/utf8.h"
@@ -19,17 +20,18 @@
 
 static void add_reading(struct tracker_log *log, int64_t at_ms)
 {
-    if (log->metrics.lag < 0)
+    int64_t lag = log_metrics_readable_lag(&log->metrics);
+    int64_t finished = MIN(log->retry_report.finished, lag);
+
+    if (lag < 0)
         return;
     if (log->reading_count == TRACKER_LOG_READINGS)
         memmove(&log->readings[0], &log->readings[1],
                 (TRACKER_LOG_READINGS - 1) * sizeof(log->readings[0]));
     else
         log->reading_count++;
-    log->readings[log->reading_count - 1] =
-        (struct lag_reading){.at_ms = at_ms,
-                             .lag = log_metrics_readable_lag(&log->metrics),
-                             .offsets = log->metrics.offsets};
+    log->readings[log->reading_count - 1] = (struct lag_reading){
+        .at_ms = at_ms, .lag = lag - finished, .offsets = log->metrics.offsets + finished};
 }
 
 /* By how much the ends of the partitions grew. Unknown if the partitions are others. */
@@ -49,6 +51,15 @@ static double arriving(const struct log_metrics *before, const struct log_metric
                : NAN;
 }
 
+static void take_retry_report(struct tracker_log *log, const struct log_line *line)
+{
+    bool has_held_up = retry_report_holds_up(&log->retry_report, log->metrics_ms);
+
+    retry_report_read(&log->retry_report, line->metadata);
+    if (has_held_up && !retry_report_holds_up(&log->retry_report, line->timestamp_ms))
+        log->resumed_ms = line->timestamp_ms;
+}
+
 /* The line of a stop has the last metrics, unless the tracker never knew its lag. */
 static void take_metrics(struct tracker_log *log, const struct log_line *line)
 {
@@ -58,6 +69,7 @@ static void take_metrics(struct tracker_log *log, const struct log_line *line)
     if (line->event == EVENT_TRACKER_STOPPED && metrics.lag < 0)
         return;
     log->arriving = arriving(&log->metrics, &metrics, line->timestamp_ms - log->metrics_ms);
+    take_retry_report(log, line);
     log->metrics = metrics;
     log->metrics_ms = line->timestamp_ms;
     add_reading(log, line->timestamp_ms);
@@ -67,6 +79,7 @@ static void remember(struct tracker_log *log, const char *what, int64_t first_ms
 {
     struct period *o = &log->outage;
 
+    log->resumed_ms = last_ms;
     if (strcmp(o->why, what) == 0 && first_ms - o->last_ms < PERIOD_GAP_MS / 15)
         first_ms = o->first_ms;
     if (last_ms - first_ms < TRACKER_LOG_OUTAGE_MS)
@@ -120,40 +133,63 @@ static void take_kafka(struct tracker_log *log, const struct log_line *line)
         log->is_unassigned = is_denied;
 }
 
-/* A command ends when it crashes or times out. Orders that do not fit the settings are parked
- * before the handler gets them. Trackers up to 0.7.0 do not log the reason. */
-static bool is_other_failure(const struct log_line *line)
+/* Why orders are parked. Trackers up to 0.7.0 do not log that. */
+static enum record_reason parking_reason(const struct log_line *line)
 {
-    const char *reason;
+    const char *reason = json_doc_text(line->metadata, "reason");
 
-    if (line->event != EVENT_CIRCUIT_BREAKER_OPENED)
-        return line->event == EVENT_PROCESSOR_ENDED || line->event == EVENT_PROCESSOR_UNAVAILABLE ||
-               line->event == EVENT_REGISTRY_UNAVAILABLE;
-    reason = json_doc_text(line->metadata, "reason");
-    return reason && record_reason_find(reason, strlen(reason)) != RECORD_PROCESS;
+    if (line->event != EVENT_CIRCUIT_BREAKER_OPENED || !reason)
+        return RECORD_PROCESS;
+    return record_reason_find(reason, strlen(reason));
 }
 
-/* The log counts repeated lines and writes their number later, when the outage may be over: such a
- * line is ignored. A metrics line has the current state. */
+/* A command ends when it crashes or times out. */
+static bool is_other_failure(const struct log_line *line)
+{
+    return line->event == EVENT_PROCESSOR_ENDED || line->event == EVENT_PROCESSOR_UNAVAILABLE ||
+           line->event == EVENT_REGISTRY_UNAVAILABLE || parking_reason(line) != RECORD_PROCESS;
+}
+
+/* The log counts repeated lines and writes their number later, when the outage may be over. */
+static bool reports_outage(const struct log_line *line)
+{
+    if (line->event == EVENT_PROCESSOR_UNAVAILABLE || line->event == EVENT_CIRCUIT_BREAKER_OPENED)
+        return !log_line_is_count(line);
+    return line->event == EVENT_REGISTRY_UNAVAILABLE;
+}
+
+static void take_kind_of_outage(struct tracker_log *log, const struct log_line *line)
+{
+    bool says_deployment = cJSON_IsTrue(json_doc_get(line->metadata, "may_be_deployment"));
+    bool is_first = log->processor.first_ms == 0;
+
+    log->processor_said_ms = line->timestamp_ms;
+    log->may_be_deployment = says_deployment && (is_first || log->may_be_deployment);
+    log->is_unfit = parking_reason(line) < RECORD_PROCESS;
+}
+
+/* A metrics line has the current state. */
 static void take_processor(struct tracker_log *log, const struct log_line *line)
 {
     bool is_metrics = line->event == EVENT_TRACKER_METRICS;
     bool is_registry = line->event == EVENT_REGISTRY_UNAVAILABLE;
     bool is_end = line->event == EVENT_TRACKER_STARTED || line->event == EVENT_TRACKER_STOPPED;
-    bool is_out;
+    bool is_out = reports_outage(line);
 
     if (is_registry || is_end || line->event == EVENT_REGISTRY_AVAILABLE)
         log->is_registry_down = is_registry;
-    is_out = is_metrics ? log->metrics.processor.is_unavailable || log->is_registry_down
-                        : is_registry || ((line->event == EVENT_PROCESSOR_UNAVAILABLE ||
-                                           line->event == EVENT_CIRCUIT_BREAKER_OPENED) &&
-                                          !log_line_is_count(line));
-    take_outage(log, &log->processor, "The handler was unavailable", line,
-                line->event == EVENT_PROCESSOR_AVAILABLE ||
-                    line->event == EVENT_CIRCUIT_BREAKER_CLOSED ||
-                    line->event == EVENT_REGISTRY_AVAILABLE || (is_metrics && !is_out),
-                is_out);
-    if (is_out && !is_registry && !is_metrics) { /* it is not over before an order succeeds */
+    if (is_out)
+        take_kind_of_outage(log, line);
+    if (is_metrics)
+        is_out = log->metrics.processor.is_unavailable || log->is_registry_down;
+    take_outage(
+        log, &log->processor,
+        log->is_unfit ? "No record fitted the settings" : "The handler was unavailable", line,
+        line->event == EVENT_PROCESSOR_AVAILABLE || line->event == EVENT_CIRCUIT_BREAKER_CLOSED ||
+            line->event == EVENT_REGISTRY_AVAILABLE || (is_metrics && !is_out),
+        is_out);
+    /* The handler's outage is not over before an order succeeds. */
+    if (reports_outage(line) && !is_registry && !log->is_unfit) {
         period_add(&log->retries, line->timestamp_ms, 1);
         utf8_copy(log->retries.why, sizeof(log->retries.why), log->processor.why);
     }

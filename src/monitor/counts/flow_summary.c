@@ -233,6 +233,7 @@ static void count_message(struct flow_summary *d, const struct journal_line *lin
 {
     struct window_second *minute = window_slot(&d->minutes, line->timestamp_ms / 60, now_ms / 60);
     const bool has_latency = has_own_latency(line);
+    const bool is_dead_letter = line->has_outcome && line->outcome == RECORD_DEAD_LETTERED;
     const bool is_late = d->late_ms && has_latency && line->latency_ms > d->late_ms;
 
     if (!is_rotated(place))
@@ -248,7 +249,7 @@ static void count_message(struct flow_summary *d, const struct journal_line *lin
         error_groups_count(&d->errors, line, place);
     if (!line->is_failed)
         d->processed_ms = MAX(d->processed_ms, line->timestamp_ms);
-    if (line->has_outcome && line->outcome == RECORD_DEAD_LETTERED)
+    if (is_dead_letter)
         period_add(&d->refused, line->timestamp_ms, 1);
     if (line->is_taken && line->timestamp_ms > d->taken_ms)
         d->taken_ms = line->timestamp_ms;
@@ -262,6 +263,7 @@ static void count_message(struct flow_summary *d, const struct journal_line *lin
     if (place) {
         d->last[d->live % FLOW_SUMMARY_LAST].at_ms = line->timestamp_ms;
         d->last[d->live % FLOW_SUMMARY_LAST].latency_ms = has_latency ? line->latency_ms : -1;
+        d->last[d->live % FLOW_SUMMARY_LAST].is_dead_letter = is_dead_letter;
         d->last[d->live++ % FLOW_SUMMARY_LAST].is_failed = line->is_failed;
         if (d->late_ms && has_latency)
             d->in_time = is_late ? 0 : d->in_time + 1;

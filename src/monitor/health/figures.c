@@ -96,12 +96,31 @@ static double late_share(const struct figures *f, const struct histogram *h)
     return share(h->count - histogram_count_to(h, f->settings->latency_warn_ms), h->count);
 }
 
+static void take_failure(struct figures *f, int64_t at_ms, bool is_dead_letter)
+{
+    if (f->first_failed_ms == 0 || at_ms < f->first_failed_ms)
+        f->first_failed_ms = at_ms;
+    f->last_failed_ms = MAX(f->last_failed_ms, at_ms);
+    f->has_dropped |= !is_dead_letter;
+}
+
+int64_t figures_resumed_ms(const struct figures *f)
+{
+    const struct figures *tracker;
+    int64_t resumed_ms = 0;
+
+    for (int i = 0; (tracker = figures_tracker(f, i)); i++)
+        resumed_ms = MAX(resumed_ms, tracker->flow->log.resumed_ms);
+    return resumed_ms;
+}
+
 /* The last records, for a flow that is too slow to be judged by its last minute. The latency is
- * that of records which did not wait for the start of the tracker. */
+ * that of records which did not wait for the start of the tracker, or for the end of an outage. */
 static void take_last(struct figures *f, const struct flow_summary *d)
 {
     int kept = d->live < FLOW_SUMMARY_LAST ? (int)d->live : FLOW_SUMMARY_LAST;
     int64_t start_ms = last_started(d)->started_ms;
+    int64_t from_ms = MAX(start_ms, figures_resumed_ms(f));
     int newest = (int)((d->live + FLOW_SUMMARY_LAST - 1) % FLOW_SUMMARY_LAST);
     struct histogram latency = {0};
     int failed = 0;
@@ -113,7 +132,9 @@ static void take_last(struct figures *f, const struct flow_summary *d)
             continue;
         f->last_count++;
         failed += d->last[i].is_failed;
-        if (d->last[i].latency_ms >= 0 && d->last[i].at_ms - d->last[i].latency_ms >= start_ms)
+        if (d->last[i].is_failed)
+            take_failure(f, d->last[i].at_ms, d->last[i].is_dead_letter);
+        if (d->last[i].latency_ms >= 0 && d->last[i].at_ms - d->last[i].latency_ms >= from_ms)
             histogram_add(&latency, d->last[i].latency_ms);
     }
     f->success_last = share((uint64_t)(f->last_count - failed), (uint64_t)f->last_count);

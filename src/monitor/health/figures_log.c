@@ -4,7 +4,10 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/health/retried.h"
+
 #define EVENT_FRESH_MS 60000
+#define DEPLOYMENT_MS  30000
 #define MOVED_MS       2000
 #define STEADY_SECONDS 3    /* seconds with events, of 10 */
 #define MISSING_EVENTS 20   /* expected since the newest one, at the rate before it */
@@ -21,10 +24,23 @@ static bool is_overloaded(const struct lag_reading r[3], int64_t waiting)
            (r[2].at_ms - r[0].at_ms) * r[2].lag > BACKLOG_MS * (r[2].offsets - r[0].offsets);
 }
 
+/* A backlog that has grown until a moment ago is measured from its peak. */
+static const struct lag_reading *begin_of_trend(const struct tracker_log *log)
+{
+    const struct lag_reading *r = log->readings;
+    int last = log->reading_count - 1;
+    int peak = last;
+
+    while (log->retry_report.is_known && peak > 0 && r[peak - 1].lag > r[peak].lag)
+        peak--;
+    return peak < last ? &r[peak] : &r[0];
+}
+
 /* Compares the last readings of lag and offsets, as Burrow does, instead of setting a limit. */
 static void take_trend(struct figure_lag *lag, const struct tracker_log *log)
 {
     const struct lag_reading *r = log->readings;
+    const struct lag_reading *from;
     int last = log->reading_count - 1;
     bool shrank = false;
     double per_second;
@@ -33,10 +49,11 @@ static void take_trend(struct figure_lag *lag, const struct tracker_log *log)
         return;
     for (int i = 1; i <= last; i++)
         shrank |= r[i].lag < r[i - 1].lag;
-    lag->trend = r[last].lag < r[0].lag   ? TREND_DRAINING
-                 : r[last].lag > r[0].lag ? TREND_GROWING
-                                          : TREND_STEADY;
-    per_second = (double)(r[0].lag - r[last].lag) * 1000.0 / (double)(r[last].at_ms - r[0].at_ms);
+    from = begin_of_trend(log);
+    lag->trend = r[last].lag < from->lag   ? TREND_DRAINING
+                 : r[last].lag > from->lag ? TREND_GROWING
+                                           : TREND_STEADY;
+    per_second = (double)(from->lag - r[last].lag) * 1000.0 / (double)(r[last].at_ms - from->at_ms);
     if (lag->trend == TREND_DRAINING && isfinite(per_second) && per_second > 0)
         lag->clear_seconds = (double)r[last].lag / per_second;
     lag->is_outpaced = last >= 2 && is_overloaded(&r[last - 2], log->metrics.processor.waiting);
@@ -148,8 +165,10 @@ static void take_log(struct figures *f, const struct tracker_log *log)
         f->processor.waiting = f->lag.messages;
 }
 
-/* All attempts have failed since the last order that was processed. */
-static void take_failing(struct figures *f, const struct flow_summary *d)
+/* ---- the handler ---- */
+
+/* Without a report of the tracker, only the journal shows that an order has succeeded. */
+static void take_failing_by_journal(struct figures *f, const struct flow_summary *d)
 {
     const struct period *retries = &d->log.retries;
     int64_t since_ms = MAX(retries->first_ms, d->processed_ms);
@@ -157,6 +176,49 @@ static void take_failing(struct figures *f, const struct flow_summary *d)
         retries->last_ms > d->processed_ms && f->now_ms - retries->last_ms < PERIOD_GAP_MS;
 
     f->failing_ms = is_failing ? figures_age(f->now_ms, since_ms) : -1;
+}
+
+/* A retry keeps new orders waiting only when the window behind it is full. */
+static bool serves_other_orders(const struct figures *f, const struct retry_report *r)
+{
+    int64_t unread =
+        f->lag.messages - f->lag.hidden - r->finished - r->count - f->processor.waiting;
+
+    return unread <= 0 || f->flow->log.metrics_ms - r->success_ms < EVENT_FRESH_MS;
+}
+
+static void take_retry_report(struct figures *f, const struct flow_summary *d)
+{
+    const struct tracker_log *log = &d->log;
+    const struct retry_report *r = &log->retry_report;
+    bool is_failing = retry_report_is_failing(r, log->metrics_ms);
+    bool has_ended;
+
+    f->retries = r;
+    has_ended = d->processed_ms > log->metrics_ms || log->resumed_ms > log->metrics_ms ||
+                (r->count > 0 && r->count == r->listed && !retried_oldest(f));
+    f->failing_ms = is_failing && !has_ended ? figures_age(f->now_ms, r->failing_ms) : -1;
+    if (!is_failing && !log->is_registry_down && r->success_ms > log->processor_said_ms)
+        f->is_handler_down = false;
+    if (r->count > 0 && !is_failing && !f->is_handler_down)
+        f->is_only_retrying = serves_other_orders(f, r);
+}
+
+static void take_handler(struct figures *f, const struct flow_summary *d)
+{
+    const struct tracker_log *log = &d->log;
+    bool is_current = f->log_metrics && log->metrics_ms >= log->started_ms && !f->lag.is_outdated;
+
+    f->is_handler_down = f->processor_down_ms >= 0;
+    if (is_current && log->retry_report.is_known)
+        take_retry_report(f, d);
+    else
+        take_failing_by_journal(f, d);
+    f->may_be_deployment =
+        f->is_handler_down && log->may_be_deployment && f->processor_down_ms < DEPLOYMENT_MS;
+    /* The rule `processor` then says why no offset advances, and how bad that is. */
+    if (f->is_only_retrying || f->may_be_deployment)
+        f->lag.is_frozen = false;
 }
 
 /* ---- of several trackers ---- */
@@ -240,6 +302,9 @@ static void add_tracker(struct figures *f, const struct figures *t)
         memcpy(f->processor.head_order, t->processor.head_order, sizeof(f->processor.head_order));
     }
     f->processor_down_ms = MAX(f->processor_down_ms, t->processor_down_ms);
+    f->is_handler_down |= t->is_handler_down;
+    f->may_be_deployment |= t->may_be_deployment; /* each tracker is also judged by itself */
+    f->is_only_retrying |= t->is_only_retrying;
 }
 
 /* ---- does the tracker live? ---- */
@@ -306,6 +371,8 @@ static enum flow_state state_of(const struct figures *f, const struct flow_summa
         return FLOW_QUIET;
     if (!log_fresh)
         return FLOW_STALE;
+    if (f->is_only_retrying)
+        return FLOW_LIVE;
     if (f->lag.messages < 0)
         return f->is_part && d->log.metrics.has_no_partition ? FLOW_IDLE : FLOW_QUIET;
     return is_stuck(f) ? FLOW_STUCK : FLOW_IDLE;
@@ -336,7 +403,7 @@ static void take_silence(struct figures *f, const struct flow_summary *d)
 void figures_take_log(struct figures *f, const struct flow_summary *d)
 {
     take_log(f, &d->log); /* of several trackers, this one is empty */
-    take_failing(f, d);
+    take_handler(f, d);
     if (d->whole)
         leave_out_moved(&f->lag, d);
     for (int i = 0; i < f->tracker_count; i++)

@@ -168,6 +168,7 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
                                    .waits = p->waits,
                                    .is_minimum = p->is_minimum,
                                    .is_halt = p->is_halt,
+                                   .is_over = p->is_over,
                                    .is_symptom = p->is_symptom,
                                    .is_repeat = p->is_repeat,
                                    .is_unjudged = p->is_unjudged,

@@ -13,6 +13,7 @@
 #include "monitor/health/figures.h"
 #include "monitor/health/held_back.h"
 #include "monitor/health/incident_alarm.h"
+#include "monitor/health/retried.h"
 #include "monitor/health/rule.h"
 #include "text/plural.h"
 
@@ -501,6 +502,45 @@ static bool find_notify_fails(const struct figures *f, struct note *note)
            say(note, "Messages to monitor.notify_url are not delivered: %s", error);
 }
 
+/* ---- what is no alarm yet, or no longer ---- */
+
+static bool find_retrying(const struct figures *f, struct note *note)
+{
+    const struct figures *t;
+    LOCAL_STRBUF failure = {0};
+
+    if (f->health.findings[HEALTH_PROCESSOR].level >= LEVEL_WARN)
+        return false;
+    for (int i = 0; (t = figures_tracker(f, i)); i++) {
+        if (!retried_oldest(t) || !retry_report_holds_up(t->retries, t->flow->log.metrics_ms))
+            continue;
+        retried_add_failure(retried_oldest(t), &failure);
+        return say(note, "%s order%s being retried; %s", format_count(t->retries->count).text,
+                   ONE_OR_MANY(t->retries->count, " is", "s are"), failure.data);
+    }
+    return false;
+}
+
+static bool say_if_over(const struct health_finding *found, struct note *note)
+{
+    return found->is_over && say(note, "%s", found->text);
+}
+
+static bool find_past_refusals(const struct figures *f, struct note *note)
+{
+    return say_if_over(&f->health.findings[HEALTH_DLQ], note);
+}
+
+static bool find_past_delay(const struct figures *f, struct note *note)
+{
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++)
+        if (say_if_over(&t->health.findings[HEALTH_LATENCY], note))
+            return true;
+    return false;
+}
+
 /* ---- all notes ---- */
 
 /* To add a note, add a constant to enum note_kind in notes.h, a function above, and a row here.
@@ -588,6 +628,9 @@ const struct note_rule note_rules[NOTE_KINDS] = {
     [NOTE_ONLY_SIMULATED] = {.name = "only_simulated",
                              .find = find_only_simulated,
                              .is_doubt = true},
+    [NOTE_RETRYING] = {.name = "retrying", .find = find_retrying, .is_doubt = true},
+    [NOTE_PAST_REFUSALS] = {.name = "past_refusals", .find = find_past_refusals},
+    [NOTE_PAST_DELAY] = {.name = "past_delay", .find = find_past_delay},
     [NOTE_PROGRESS] = {.name = "progress", .find = find_progress, .is_doubt = true},
 };
 

@@ -26,6 +26,12 @@ struct problem problem_alarm(int kind, enum level level, int64_t since_ms)
         .kind = kind, .level = level, .counts = level >= LEVEL_WARN, .since_ms = since_ms};
 }
 
+struct problem problem_over(int kind, int64_t since_ms, int64_t until_ms)
+{
+    return (struct problem){
+        .kind = kind, .is_over = true, .since_ms = since_ms, .until_ms = until_ms};
+}
+
 struct problem problem_halt(const struct figures *f, int kind, enum level level, int64_t age_ms)
 {
     struct problem p = problem_alarm(kind, level, f->now_ms - age_ms);
@@ -35,6 +41,8 @@ struct problem problem_halt(const struct figures *f, int kind, enum level level,
     if (f->lag.messages > 0 && !f->services) {
         p.waits = true;
         p.count = f->lag.messages;
+        if (f->retries && f->retries->finished < p.count)
+            p.count -= f->retries->finished;
         p.is_minimum = figures_may_lack_waiting(f);
     }
     return p;

@@ -116,7 +116,7 @@ export async function askRoutes(rows) {
 
 /**
  * @param {string} id
- * @returns {Promise<Story|Customer|Similar>}
+ * @returns {Promise<(Story|Customer|Similar) & {retrying?: string}>}
  */
 export async function askOrder(id) {
   return /** @type {Story|Customer|Similar} */ (await ask(`order?id=${encodeURIComponent(id)}`));

@@ -159,17 +159,19 @@ function namesakeText(orderId, { id, field }) {
  */
 export async function searchView(shop, id, followsSimilar = true) {
   const answer = await askOrder(id);
+  const retries = (answer.retrying ?? '').split('\n').filter(Boolean).map(notice);
   if ('similar' in answer) {
+    if (retries.length) return [h('h1', null, `Order ${answer.id}`), ...retries];
     const hasSimilar = answer.similar.length > 0;
     if (answer.matches.length) return [...(hasSimilar ? similarParts(shop, answer) : []), ...matchParts(shop, answer, hasSimilar)];
     if (answer.similar.length !== 1 || !followsSimilar) return similarParts(shop, answer);
     return [notice(`No order ${answer.id} is known. This is the only similar id.`),
       ...await searchView(shop, answer.similar[0].id, false)];
   }
-  if (!('status' in answer)) return [...customerParts(shop, answer, 'h1'), ...matchParts(shop, answer, true)];
+  if (!('status' in answer)) return [...retries, ...customerParts(shop, answer, 'h1'), ...matchParts(shop, answer, true)];
   const stories = [answer, ...answer.same_id ?? []];
   const customer = answer.same_customer;
-  return [customer && notice(namesakeText(answer.id, customer)),
+  return [...retries, customer && notice(namesakeText(answer.id, customer)),
     answer.same_id && notice(`${plural(stories.length, 'order')} have the id ${answer.id}.`),
     ...stories.flatMap((story, i) => orderParts(shop, story, i)), ...(customer ? customerParts(shop, customer, 'h2') : [])];
 }

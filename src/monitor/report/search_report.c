@@ -16,12 +16,14 @@
 #include "order/status/status_words.h"
 #include "story/story_actions.h"
 
-void search_report_text(const struct search *s, int width, int64_t now_ms,
+void search_report_text(const struct search *s, const char *retried, int width, int64_t now_ms,
                         int (*offset_at)(int64_t ms), struct strbuf *out)
 {
+    if (*retried)
+        strbuf_addf(out, "%s\n", retried);
     if (s->orders.count + s->related.count > 0) {
         story_report_text(s, width, now_ms, offset_at, out);
-    } else {
+    } else if (!*retried) {
         miss_report_text(s, offset_at, out);
         strbuf_addc(out, '\n');
     }
@@ -304,8 +306,9 @@ static void put_related(struct writing x)
     json_end_array(x.w);
 }
 
-void search_report_object(const struct search *s, const char *doubts, bool shows_messages,
-                          int64_t now_ms, int (*offset_at)(int64_t ms), struct strbuf *out)
+void search_report_object(const struct search *s, const char *retried, const char *doubts,
+                          bool shows_messages, int64_t now_ms, int (*offset_at)(int64_t ms),
+                          struct strbuf *out)
 {
     struct json_writer w = json_writer_on(out);
     const struct writing x = {&w, s, {.answers = s->answers, .now_ms = now_ms}, shows_messages};
@@ -319,6 +322,8 @@ void search_report_object(const struct search *s, const char *doubts, bool shows
         miss_report_put(&w, s, doubts, offset_at);
     if (s->orders.count > 0 && *doubts)
         json_string(&w, "doubts", doubts);
+    if (*retried)
+        json_string(&w, "retrying", retried);
     if (s->orders.count > 1) {
         json_begin_array(&w, "same_id");
         for (size_t i = 1; i < s->orders.count; i++) {

@@ -30,6 +30,8 @@ static void add_rates(struct fields *t, const struct view *v)
     if (f->lag.messages >= 0)
         field_add(row, f->services ? "%s unread" : "%s waiting",
                   f->lag.messages ? format_count(f->lag.messages).text : "none");
+    if (f->lag.clear_seconds > 0 && (double)f->lag.messages > f->rate_10s) /* some always wait */
+        field_add(row, "gone in %s", format_duration((int64_t)(f->lag.clear_seconds * 1000)).text);
     if (isfinite(f->arriving))
         field_add(row, "%s/s arriving", format_rate(f->arriving).text);
     field_add(row, "%s/s in 15 min", format_rate(f->rate_15m).text);
@@ -70,7 +72,7 @@ static void add_handler(struct fields *t, const struct view *v)
     struct field *row = fields_add(t, 8, "handler");
 
     row->style = f->needs_workers ? STYLE_WARN : judged(v, HEALTH_PROCESSOR);
-    if (f->processor_down_ms >= 0)
+    if (f->is_handler_down && !f->flow->log.is_unfit)
         field_add(row, "unavailable for %s", format_duration(f->processor_down_ms).text);
     if (f->is_simulated)
         field_add(row, "simulated");
@@ -118,8 +120,6 @@ static void add_lag(struct fields *t, const struct view *v)
         return;
     row = fields_add(t, 4, "waiting");
     field_add(row, "%s", trend_texts[lag->trend]);
-    if (isfinite(lag->clear_seconds))
-        field_add(row, "gone in %s", format_duration((int64_t)(lag->clear_seconds * 1000)).text);
     if (lag->max_partition >= 0)
         field_add(row, "%s in partition %" PRId64, format_count(lag->max_messages).text,
                   lag->max_partition);

@@ -17,6 +17,7 @@
 #include "base/url.h"
 #include "monitor/health/health.h"
 #include "monitor/health/held_back.h"
+#include "monitor/health/retried.h"
 #include "monitor/report/incidents_report.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/openmetrics.h"
@@ -43,7 +44,7 @@ static void answer_search(struct site *site, const char *id, bool wants_json,
                           struct httpd_answer *answer)
 {
     const struct figures *f = site->take(site->self);
-    LOCAL_STRBUF doubts = {0}, held = {0};
+    LOCAL_STRBUF doubts = {0}, held = {0}, retried = {0};
     struct search found;
 
     holes_report(&store_status(site->store)->holes, NULL, &doubts);
@@ -51,14 +52,17 @@ static void answer_search(struct site *site, const char *id, bool wants_json,
     if (held.len > 0)
         strbuf_addf(&doubts, "%s\n", held.data);
     store_search(site->store, id, f->since_ms, &found);
+    retried_add_found(f, &found, &retried);
     answer->status = found.orders.count > 0 ? 200 : 404;
     answer->type = found.orders.count > 0 || wants_json ? "application/json" : NULL;
     if (answer->type) {
-        search_report_object(&found, strbuf_text(&doubts), site->shows_messages, f->now_ms,
-                             f->settings->offset_at, &answer->body);
+        search_report_object(&found, strbuf_text(&retried), strbuf_text(&doubts),
+                             site->shows_messages, f->now_ms, f->settings->offset_at,
+                             &answer->body);
     } else {
         strbuf_adds(&answer->body, strbuf_text(&doubts));
-        search_report_text(&found, 0, f->now_ms, f->settings->offset_at, &answer->body);
+        search_report_text(&found, strbuf_text(&retried), 0, f->now_ms, f->settings->offset_at,
+                           &answer->body);
     }
     search_release(&found);
 }

@@ -91,6 +91,8 @@ void breaker_note_failure(const struct breaker *b, struct breaker_order *o, int6
         o->failed_mark = b->successes + 1;
         o->failed_ms = now_ms;
     }
+    if (o->round_mark == 0)
+        o->round_mark = b->successes + 1;
     if (!o->has_failed) {
         o->first_failure_ms = now_ms;
         o->failing_since_up_ms = up_ms;
@@ -159,6 +161,11 @@ void breaker_forget(struct breaker *b, const struct breaker_order *o)
         b->is_open = false;
 }
 
+bool breaker_fails_since_success(const struct breaker *b, const struct breaker_order *o)
+{
+    return o->round_mark > b->successes;
+}
+
 /* ---- 1. what an answer costs ---- */
 
 bool breaker_waits_for_free(const struct breaker *b, const struct breaker_order *o, int64_t up_ms)
@@ -208,11 +215,10 @@ static bool is_open_too_long(const struct breaker *b, int64_t up_ms)
 
 /* This parks an order only once, because the order itself may be what crashes the service. And the
  * wait has a limit, because no other order may come that would show this. */
-static bool may_be_deployment(const struct breaker *b, const struct breaker_order *o, int64_t up_ms)
+bool breaker_may_be_deployment(const struct breaker *b, const struct breaker_order *o,
+                               int64_t up_ms)
 {
-    bool is_first_round = o->parkings == (o->is_probe ? 1 : 0);
-
-    if (!o->met_absence || !is_first_round || b->policy->max_in_a_row == BREAKER_OFF)
+    if (!o->met_absence || o->was_released || b->policy->max_in_a_row == BREAKER_OFF)
         return false;
     return up_ms - o->failing_since_up_ms < DEPLOYMENT_MS;
 }
@@ -230,7 +236,7 @@ enum breaker_decision breaker_decide(struct breaker *b, const struct breaker_ord
     }
     if (is_open_too_long(b, f->up_ms))
         return BREAKER_GIVE_UP;
-    if (may_be_deployment(b, o, f->up_ms))
+    if (breaker_may_be_deployment(b, o, f->up_ms))
         return BREAKER_PARK;
     if (f->is_doubtful_refusal)
         return b->refusals++ < b->policy->max_in_a_row ? BREAKER_GIVE_UP : BREAKER_PARK;
@@ -308,6 +314,8 @@ bool breaker_probes_before(const struct breaker_order *later, const struct break
 void breaker_release(struct breaker_order *o, int64_t up_ms)
 {
     o->is_probe = false;
+    o->was_released = true;
+    o->round_mark = 0;
     o->failing_since_up_ms = up_ms;
 }
 

@@ -23,6 +23,7 @@
 static void note_failure(struct slot *slot, const struct lane_env *env, enum record_reason reason,
                          const char *text)
 {
+    slot->failures++;
     slot->line.reason = reason;
     utf8_copy(slot->error, sizeof(slot->error), text);
     slot->letter.last_failure_ms = env->wall_ms;
@@ -197,8 +198,10 @@ static void succeed(struct lane *lane, struct slot *slot, struct lane_env *env,
         slot->line.assumed = arena_strndup(&slot->arena, r->text, strlen(r->text));
     slot->line.reason = RECORD_REASON_NONE;
     slot->error[0] = '\0';
-    if (slot->message.value) /* a tombstone fits each format, so it shows nothing */
+    if (slot->message.value) { /* a tombstone fits each format, so it shows nothing */
         breaker_note_success(&env->breaker, &slot->evidence, slot->started_ms, lane_up_ms(env));
+        env->success_wall_ms = env->wall_ms;
+    }
     slots_settle(&lane->slots, slot, RECORD_PROCESSED);
 }
 

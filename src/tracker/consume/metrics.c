@@ -13,10 +13,13 @@
 #include "tracker/consume/consume_internal.h"
 
 #include <math.h>
+#include <sys/param.h>
 
 #include "base/json_writer.h"
+#include "base/utf8.h"
 #include "record/log_event.h"
 #include "record/open_transaction.h"
+#include "record/retry_report.h"
 
 #define ENDS_MS 1000
 
@@ -118,6 +121,53 @@ static void write_handler(struct json_writer *w, const struct consume *c, int64_
     json_known(w, "processor_workers_busy", load.workers < 0 ? -1 : load.busy);
 }
 
+/* A record that does not fit the settings may be parked too, but the handler has not seen it. */
+static bool is_retried(const struct slot *slot)
+{
+    return slot->line.reason >= RECORD_PROCESS && slot->state <= SLOT_PARKED;
+}
+
+static void note_failing(struct retry_report *r, int64_t wall_ms)
+{
+    if (r->failing_ms == 0 || wall_ms < r->failing_ms)
+        r->failing_ms = wall_ms;
+}
+
+/* The entry has nothing of the order that the journal lacks with `tracker.events_payload: none`. */
+static void add_retried(struct retry_report *r, const struct slot *slot, const struct lane_env *env)
+{
+    struct retried_order *o = retry_report_add(r, slot->letter.first_failure_ms);
+
+    if (breaker_fails_since_success(&env->breaker, &slot->evidence))
+        note_failing(r, MAX(slot->letter.first_failure_ms, env->success_wall_ms));
+    if (!o)
+        return;
+    utf8_copy(o->id, sizeof(o->id), slot->order.id ? slot->order.id : "");
+    o->partition = slot->message.partition;
+    o->offset = slot->message.offset;
+    o->attempts = slot->failures;
+    o->is_parked = slot->state == SLOT_PARKED;
+    utf8_copy(o->error, sizeof(o->error), slot->error);
+}
+
+static void write_retries(struct json_writer *w, const struct consume *c)
+{
+    const struct lane_env *env = &c->env;
+    struct retry_report r = {.success_ms = env->success_wall_ms};
+
+    if (env->pace.down_ms > 0)
+        note_failing(&r, env->wall_ms - (env->now_ms - env->pace.down_ms));
+    for (size_t i = 0; i < c->lane_count; i++) {
+        const struct slots *s = &c->lanes[i]->slots;
+
+        r.finished += (int64_t)s->counts[SLOT_SETTLED];
+        for (size_t k = 0; k < s->count; k++)
+            if (is_retried(slots_at(s, k)))
+                add_retried(&r, slots_at(s, k), env);
+    }
+    retry_report_write(&r, w);
+}
+
 /* A lane that has no room does not ask for records, so what waits there proves nothing. */
 static void watch_end(struct lane *lane, const struct source *s, int64_t now_ms)
 {
@@ -183,11 +233,12 @@ void consume_write_metrics(const struct consume *c, struct strbuf *out)
     json_known(&w, "head_of_line_ms", sum.oldest ? c->env.now_ms - sum.oldest->taken_ms : -1);
     json_known(&w, "head_of_line_partition", sum.oldest ? sum.oldest->message.partition : -1);
     json_known(&w, "head_of_line_offset", sum.oldest ? sum.oldest->message.offset : -1);
-    json_text(&w, "head_of_line_order",
-              sum.oldest && !sum.oldest->is_forgotten ? sum.oldest->order.id : NULL);
+    json_text(&w, "head_of_line_order", sum.oldest ? sum.oldest->order.id : NULL);
     write_open_transaction(&w, c);
     if (c->ports.processor->watch)
         watch_report_write(c->ports.processor->watch->report(c->ports.processor->self), &w);
+    else
+        write_retries(&w, c);
     json_end_object(&w);
 }
 

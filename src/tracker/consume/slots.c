@@ -6,7 +6,6 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
-#include "base/utf8.h"
 #include "record/message.h"
 
 #define SPARE_MAX     256            /* slots */
@@ -45,6 +44,7 @@ static void free_slot(struct slot *slot)
 /* Keeps the slot for the next record, but not the memory of a large receipt. */
 static void put_slot(struct slot_pool *pool, struct slot *slot)
 {
+    free(slot->parked_id);
     if (pool->spare_count == SPARE_MAX) {
         free_slot(slot);
         return;
@@ -162,7 +162,9 @@ void slots_park(struct slots *s, struct slot_pool *pool, struct slot *slot, int6
     struct message *m = &slot->message;
 
     slots_sleep(s, slot, SLOT_PARKED, deadline_ms);
-    utf8_copy(slot->parked_id, sizeof(slot->parked_id), slot->order.id ? slot->order.id : "");
+    if (!slot->parked_id && slot->order.id)
+        slot->parked_id = mem_strdup(slot->order.id);
+    slot->order.id = slot->parked_id;
     arena_release(&slot->arena);
     slot->id = NULL;
     m->headers = NULL;

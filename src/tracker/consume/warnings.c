@@ -13,6 +13,7 @@
 
 #define DELAYED_MS   10000  /* a healthy broker acknowledges in milliseconds */
 #define LOOK_MS      1000   /* no line about records that wait if it is over sooner */
+#define RESTART_MS   30000  /* after so long, failures are no longer put down to a deployment */
 #define RETENTION_MS 300000 /* between two comparisons with the age of what waits */
 
 /* ---- the processor ---- */
@@ -56,28 +57,45 @@ static void cause_of(const struct slot *slot, char *out, size_t size)
 }
 
 /* Says what happens to the parked orders, and when. */
+static void add_remedy(const struct consume *c, const struct slot *slot, struct strbuf *out)
+{
+    const struct breaker_policy *p = &c->policy.lane.breaker;
+    bool is_absent =
+        breaker_may_be_deployment(&c->env.breaker, &slot->evidence, lane_up_ms(&c->env));
+    int64_t max_s = (p->max_ms + 999) / 1000;
+    bool is_hours = max_s % 3600 == 0;
+
+    if (slot->line.reason < RECORD_PROCESS) {
+        strbuf_adds(out, first_contact_remedy(c));
+        return;
+    }
+    strbuf_adds(out, is_absent ? "unless the endpoint is only restarting, repair it"
+                               : "repair the handler, or let it reject bad orders");
+    strbuf_addf(out,
+                "; the failing orders are parked, one of them is tried every %" PRId64
+                " s, and the others follow when it succeeds",
+                (p->pause_ms + 999) / 1000);
+    if (!slot->evidence.was_shut_out && !is_absent)
+        strbuf_addf(out, "; they become dead letters if no order succeeds for %" PRId64 " %s",
+                    is_hours ? max_s / 3600 : max_s, is_hours ? "h" : "s");
+}
+
 static void log_parked(const struct consume *c, const struct lane *lane, const struct slot *slot,
                        const char *error)
 {
-    const struct breaker_policy *p = &c->policy.lane.breaker;
-    int64_t max_s = (p->max_ms + 999) / 1000;
-    bool is_hours = max_s % 3600 == 0;
+    const struct breaker_order *o = &slot->evidence;
+    bool may_be_deployment = breaker_may_be_deployment(&c->env.breaker, o, lane_up_ms(&c->env)) &&
+                             c->env.now_ms - o->first_failure_ms < RESTART_MS;
     LOCAL_STRBUF remedy = {0};
 
-    strbuf_addf(&remedy,
-                "repair the handler, or let it reject bad orders; the failing orders are parked, "
-                "one of them is tried every %" PRId64 " s, and the others follow when it succeeds",
-                (p->pause_ms + 999) / 1000);
-    if (!slot->evidence.was_shut_out)
-        strbuf_addf(&remedy, "; they become dead letters if no order succeeds for %" PRId64 " %s",
-                    is_hours ? max_s / 3600 : max_s, is_hours ? "h" : "s");
+    add_remedy(c, slot, &remedy);
     log_with(c->ports.log, EVENT_CIRCUIT_BREAKER_OPENED, error,
              LOG_INT("partition", lane->partition), LOG_INT("offset", slot->message.offset),
              LOG_TEXT("reason", record_reason_name(slot->line.reason)),
-             LOG_INT("pause_ms", p->pause_ms),
+             LOG_INT("pause_ms", c->policy.lane.breaker.pause_ms),
              LOG_INT("waiting", (int64_t)lane->slots.counts[SLOT_PARKED]),
-             LOG_TEXT("remedy",
-                      slot->line.reason < RECORD_PROCESS ? first_contact_remedy(c) : remedy.data));
+             LOG_JSON("may_be_deployment", may_be_deployment ? "true" : "false"),
+             LOG_TEXT("remedy", remedy.data));
 }
 
 /* Logs once that the partition has parked orders, and once that all of them have ended.
@@ -110,10 +128,12 @@ static void name_suspect(struct consume *c)
         !worst.lane->is_parking_logged || c->named_suspect == lane_tag(worst.lane, worst.slot))
         return;
     c->named_suspect = lane_tag(worst.lane, worst.slot);
+    strbuf_adds(&error, "order ");
+    if (worst.slot->order.id)
+        strbuf_addf(&error, "%.80s ", worst.slot->order.id);
     strbuf_addf(&error,
-                "order %s%sat offset %" PRId64 " of partition %" PRId32
+                "at offset %" PRId64 " of partition %" PRId32
                 " keeps failing, also after others have succeeded: %s",
-                worst.slot->parked_id, *worst.slot->parked_id ? " " : "",
                 worst.slot->message.offset, worst.lane->partition, worst.slot->error);
     log_parked(c, worst.lane, worst.slot, error.data);
 }

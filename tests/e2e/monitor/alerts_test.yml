@@ -41,6 +41,23 @@ tests:
         eval_time: 60m
         exp_samples: []
 
+  - name: a repaired handler works through the parked orders
+    interval: 15s
+    input_series:
+      - series: order_tracker_processor_unavailable_seconds{job="order-tracker", instance="a"}
+        values: 15+15x40
+      - series: order_tracker_health{job="order-tracker", instance="a", rule="processor"}
+        values: 2x19 1x20
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="OrderTrackerProcessorUnavailable", alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - labels: '{}'
+            value: 1
+      - expr: count(ALERTS{alertname="OrderTrackerProcessorUnavailable"})
+        eval_time: 6m
+        exp_samples: []
+
   - name: the monitor does not answer
     interval: 15s
     input_series:

@@ -70,7 +70,7 @@ TEST(an_order_and_its_sums_keep_three_decimals_in_each_answer)
     struct order_list list;
 
     EVENT("A", "new", .total = "12.345", .currency = "KWD");
-    search_report_object(tracked_search("A"), "", true, tracked.now_ms, tracked_utc, &order);
+    search_report_object(tracked_search("A"), "", "", true, tracked.now_ms, tracked_utc, &order);
     assert_has(order.data, "\"total\":12.345,");
     a = tracked_take();
     report_orders(&a->orders, tracked.now_ms, true, &table);

@@ -1,4 +1,4 @@
-/* Are orders refused? A new refusal is an alarm for 15 minutes, and a flood of them is critical.
+/* Are orders refused? A new open refusal is an alarm for 15 minutes, and a flood is critical.
  * After that it is a note, unless it has been open for monitor.refused_warn_after.
  *
  * The verdict names the cause with the newest refusal. The page and the chat name each cause. */
@@ -93,7 +93,6 @@ static struct problem judge_old(const struct figures *f, struct problem otherwis
 
 /* ---- a tracker ---- */
 
-/* Even refusals that were dealt with are named for 15 minutes. */
 static struct problem judge_without_open_cause(const struct figures *f)
 {
     const struct period *lately = &f->flow->refused;
@@ -103,8 +102,8 @@ static struct problem judge_without_open_cause(const struct figures *f)
 
     if (!completeness_can_judge(&f->completeness) || orders == 0)
         return p;
-    p.kind = unprocessed ? DLQ_ALL_DEALT_WITH : DLQ_ALL_PROCESSED;
-    p.until_ms = lately->last_ms;
+    p = problem_over(unprocessed ? DLQ_ALL_DEALT_WITH : DLQ_ALL_PROCESSED, lately->first_ms,
+                     lately->last_ms);
     p.count = orders;
     return p;
 }

@@ -95,19 +95,17 @@ static void advise_on_screen(const struct figures *f, const struct inbox_cause *
 
 /* ---- the cause ---- */
 
-/* Appends how many refusals are open besides those of the named cause, which may be NULL. */
+/* Appends how many refusals are open besides those of the named cause. */
 static void add_other_open(const struct inbox *box, const struct inbox_cause *named,
                            struct strbuf *out)
 {
-    int64_t count = box->open - (named ? (int64_t)named->open : 0);
+    int64_t count = box->open - (int64_t)named->open;
     const char *verb = box->is_complete ? ONE_OR_MANY(count, "is", "are") : "may be";
 
     if (count == 0)
         return;
-    strbuf_addf(out, "; %s %s refusal%s %s open", format_count(count).text,
-                named ? "more" : "older", PLURAL_S(count), verb);
-    if (named)
-        strbuf_adds(out, ONE_OR_MANY(count, " with another cause", " with other causes"));
+    strbuf_addf(out, "; %s more refusal%s %s open with %s", format_count(count).text,
+                PLURAL_S(count), verb, ONE_OR_MANY(count, "another cause", "other causes"));
 }
 
 static void explain(const struct figures *f, const struct problem *p, struct problem_words *w)
@@ -186,8 +184,6 @@ void dlq_word(const struct figures *f, const struct problem *p, struct problem_w
                     ONE_OR_MANY(p->count, " was", "s were"));
         strbuf_addf(&w->cause, "all %s since",
                     p->kind == DLQ_ALL_PROCESSED ? "processed" : "dealt with");
-        add_other_open(f->inbox, NULL, &w->cause);
-        w->keys = f->inbox->open > 0 ? KEYS_OF_CAUSE : NULL;
         break;
     case DLQ_LATE_LETTERS:
         strbuf_addf(&w->what, "%s dead letter%s come after the commit", count.text,

@@ -6,6 +6,17 @@
 
 enum kind { NO_ERROR, OUTAGE_IS_OVER, NO_LOG, ONE_ERROR, ERRORS_IN_A_ROW, FATAL };
 
+static bool is_outage_over(const struct figures *f)
+{
+    const struct tracker_log *log = &f->flow->log;
+
+    if (!log->error_outage || log->stopped_ms)
+        return false;
+    if (log->error_outage == &log->processor)
+        return !f->is_handler_down;
+    return log->error_outage->first_ms == 0;
+}
+
 static struct problem judge(const struct figures *f)
 {
     const struct tracker_log *log = &f->flow->log;
@@ -16,8 +27,11 @@ static struct problem judge(const struct figures *f)
         return problem_alarm(FATAL, LEVEL_CRIT, 0);
     if (f->errors_60s == 0)
         return problem_none(NO_ERROR);
-    if (log->error_outage && !log->error_outage->first_ms && !log->stopped_ms)
+    if (is_outage_over(f))
         return problem_none(OUTAGE_IS_OVER);
+    if (f->may_be_deployment &&
+        log->error_outage == &log->processor) /* a line for each partition */
+        return problem_alarm(ONE_ERROR, LEVEL_WARN, 0);
     if (log->errors_in_a_row >= IN_A_ROW_CRIT)
         return problem_alarm(ERRORS_IN_A_ROW, LEVEL_CRIT, 0);
     return problem_alarm(ONE_ERROR, LEVEL_WARN, 0);

@@ -10,6 +10,7 @@
 enum kind {
     /* It runs. */
     EVENT_IS_RECENT,
+    WAITS_FOR_RETRY,
     CLOCKS_DISAGREE,
     LAG_IS_OLDER,
     IDLE,
@@ -71,7 +72,7 @@ static struct problem judge_live(const struct figures *f)
         return problem_unknown(CLOCKS_DISAGREE);
     if (f->ahead_ms > 0)
         return problem_none(CLOCKS_DISAGREE);
-    return problem_none(EVENT_IS_RECENT);
+    return problem_none(f->is_only_retrying ? WAITS_FOR_RETRY : EVENT_IS_RECENT);
 }
 
 static struct problem judge_idle(const struct figures *f)
@@ -186,6 +187,7 @@ static struct problem judge(const struct figures *f)
 static const struct {
     const char *what, *remedy;
 } fixed_words[] = {
+    [WAITS_FOR_RETRY] = {"the journal waits for orders that are retried", ""},
     [STANDS_BY] = {"stands by: another tracker of the group gets all orders", ""},
     [TRACE_HAS_NO_RECORD] = {"no record yet", ""},
     [NOTHING_READ] = {"nothing read yet", ""},

@@ -1,11 +1,13 @@
-/* How long after they were made are the orders handled? What has kept them waiting is still named
- * for 15 minutes. */
+/* How long after they were made are the orders handled? A delay is over when later orders were in
+ * time, or when the outage that caused it has ended. A note then names it for 15 minutes. */
 
 #include "monitor/health/rules/shared.h"
 
 #include <math.h>
 
 #define LATENCY_MS ((FIGURES_MINUTE + 1) * INT64_C(1000)) /* so old is the oldest latency in p99 */
+
+#define IN_TIME_MIN 3 /* orders in a row */
 
 enum kind {
     IN_TIME,
@@ -33,13 +35,42 @@ static bool is_backlog_of_start(const struct figures *f)
     return f->is_backlog || f->start_age_ms < LATENCY_MS;
 }
 
-/* After an outage, the late orders stay in the percentiles for a while. The delay is over when
- * nothing waits any longer, or so many orders in a row are in time that it is no chance. */
+/* All late orders were made before the end of an outage. */
+static bool is_due_to_outage(const struct figures *f)
+{
+    return f->flow->late.last_ms > 0 && f->flow->late.last_ms <= figures_resumed_ms(f);
+}
+
+/* Late orders stay in the percentiles for a while. In a busy flow, it takes so many orders in a row
+ * that it is no chance. */
+static bool are_later_orders_in_time(const struct figures *f)
+{
+    if (f->latency.p99 < 0)
+        return f->flow->in_time >= IN_TIME_MIN;
+    if (f->latency.p99 <= f->settings->latency_warn_ms)
+        return true;
+    return (double)f->flow->in_time * f->late_share >= IN_TIME_MIN;
+}
+
 static bool is_delay_over(const struct figures *f)
 {
-    if (f->lag.messages == 0 && f->lag.age_ms < f->event_age_ms)
-        return true;
-    return (double)f->flow->in_time * f->late_share >= 3;
+    return are_later_orders_in_time(f) || (is_due_to_outage(f) && f->lag.messages <= 0);
+}
+
+static bool is_idle(const struct figures *f)
+{
+    return f->lag.messages == 0 && f->lag.age_ms < f->event_age_ms;
+}
+
+/* The tracker is catching up, or the rule `processor` says how bad things are. */
+static bool has_known_cause(const struct figures *f)
+{
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++)
+        if (t->retries && retry_report_holds_up(t->retries, t->flow->log.metrics_ms))
+            return true;
+    return f->may_be_deployment || is_due_to_outage(f);
 }
 
 static struct problem judge_present(const struct figures *f)
@@ -60,8 +91,10 @@ static struct problem judge_present(const struct figures *f)
         return problem_none(COMMITTED_WITHIN);
     if (level == LEVEL_OK)
         return problem_none(IN_TIME);
-    if (is_delay_over(f))
+    if (is_delay_over(f) || is_idle(f))
         return problem_none(IN_TIME_AGAIN);
+    if (has_known_cause(f))
+        level = LEVEL_WARN;
     delay = delays_latest(&f->flow->delays, f->now_ms, 0);
     if (!delay.first_ms)
         return problem_halt(f, DELAYED, level, latency_ms);
@@ -76,10 +109,13 @@ static bool has_delayed(const struct figures *f, const struct period *p)
     return f->flow->late.last_ms >= p->first_ms;
 }
 
-static struct problem past_alarm(enum kind kind, int64_t first_ms, int64_t last_ms)
+static struct problem past_delay(const struct figures *f, enum kind kind, int64_t first_ms,
+                                 int64_t last_ms)
 {
     struct problem p = problem_alarm(kind, LEVEL_WARN, first_ms);
 
+    if (is_delay_over(f))
+        return problem_over(kind, first_ms, last_ms);
     p.until_ms = last_ms;
     p.is_symptom = true;
     return p;
@@ -95,7 +131,7 @@ static struct problem judge_past(const struct figures *f, struct problem present
     if (period_is_recent(outage, f->now_ms)) {
         if (!*outage->why || !has_delayed(f, outage))
             return present;
-        return past_alarm(WAS_OUTAGE, outage->first_ms, outage->last_ms);
+        return past_delay(f, WAS_OUTAGE, outage->first_ms, outage->last_ms);
     }
     if (late->count * 100 <= f->quarter.received) /* a few slow orders are no delay */
         return present;
@@ -103,8 +139,8 @@ static struct problem judge_past(const struct figures *f, struct problem present
         return present;
     when = delays_latest(&f->flow->delays, f->now_ms, TRACKER_LOG_OUTAGE_MS);
     if (when.last_ms < late->first_ms) /* the late orders are spread evenly */
-        return past_alarm(WERE_DELAYED, late->first_ms, late->last_ms);
-    return past_alarm(WERE_DELAYED, when.first_ms, when.last_ms);
+        return past_delay(f, WERE_DELAYED, late->first_ms, late->last_ms);
+    return past_delay(f, WERE_DELAYED, when.first_ms, when.last_ms);
 }
 
 static struct problem judge(const struct figures *f)
@@ -121,15 +157,7 @@ static struct problem judge(const struct figures *f)
 
 /* ---- in words ---- */
 
-#define CAUGHT_UP "the tracker has now caught up; the warning ends 15 minutes after that time"
-
-/* In a steady flow, some orders always wait. */
-static bool is_caught_up(const struct figures *f)
-{
-    if (f->lag.messages == 0)
-        return true;
-    return f->flow->in_time >= 3 && (double)f->lag.messages <= 2 + 2 * f->rate_10s;
-}
+#define CAUGHT_UP "the tracker has caught up"
 
 static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
 {
@@ -140,7 +168,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_addf(&w->what, "orders are handled within %s", latency.text);
         break;
     case IN_TIME_AGAIN:
-        strbuf_adds(&w->what, "the newest orders are in time");
+        strbuf_adds(&w->what, "no order is delayed now");
         break;
     case COMMITTED_WITHIN:
         strbuf_addf(&w->what, "orders are committed within %s", latency.text);
@@ -161,13 +189,13 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case WERE_DELAYED:
         strbuf_adds(&w->what, "Orders were delayed");
-        if (is_caught_up(f))
-            strbuf_adds(&w->cause, CAUGHT_UP);
+        strbuf_adds(&w->cause,
+                    p->is_over ? CAUGHT_UP : "the warning ends when new orders are in time");
         break;
     case WAS_OUTAGE:
         strbuf_adds(&w->what, f->flow->log.outage.why);
         strbuf_adds(&w->cause, "orders were delayed afterwards");
-        if (is_caught_up(f))
+        if (p->is_over)
             strbuf_adds(&w->cause, ", but " CAUGHT_UP);
         break;
     }

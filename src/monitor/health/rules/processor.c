@@ -8,6 +8,9 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/health/retried.h"
+#include "text/plural.h"
+
 /* A process that has failed for less time may simply wait for its database. */
 #define RESTART_AFTER_MS MINUTE_MS
 
@@ -17,6 +20,7 @@ enum kind {
     NOT_REPORTED,
     UNAVAILABLE,
     ALL_ATTEMPTS_FAIL,
+    ORDERS_ARE_RETRIED,
     TOO_SLOW,
     ONE_ORDER_WAITS,
     WATCHERS_JUDGED_APART,
@@ -51,16 +55,32 @@ static int64_t down_ms(const struct figures *f)
     return longest_ms;
 }
 
+/* The handler works. Orders are late if they were parked, or have been retried for a minute. */
+static struct problem judge_retries(const struct figures *f, const struct retried_order *oldest)
+{
+    int64_t age_ms = figures_age(f->now_ms, oldest->since_ms);
+
+    if (f->processor_down_ms < 0 && f->flow->log.metrics_ms - oldest->since_ms < MINUTE_MS)
+        return problem_none(WORKS);
+    return problem_halt(f, ORDERS_ARE_RETRIED, LEVEL_WARN, age_ms);
+}
+
 static struct problem judge_handler(const struct figures *f)
 {
+    const struct retried_order *oldest = retried_oldest(f);
+    struct problem retries = oldest ? judge_retries(f, oldest) : problem_none(WORKS);
+
     if (f->state == FLOW_GONE)
         return problem_unjudged(TRACKER_GONE);
-    if (f->processor_down_ms >= 0)
-        return problem_halt(f, UNAVAILABLE, LEVEL_CRIT, down_ms(f));
+    if (f->is_handler_down)
+        return problem_halt(f, UNAVAILABLE, f->may_be_deployment ? LEVEL_WARN : LEVEL_CRIT,
+                            down_ms(f));
     if (f->failing_ms > MINUTE_MS / 2 && f->lag.messages > 0)
         return problem_halt(f, ALL_ATTEMPTS_FAIL, LEVEL_CRIT, f->failing_ms);
     if (f->failing_ms >= 0)
         return problem_halt(f, ALL_ATTEMPTS_FAIL, LEVEL_WARN, f->failing_ms);
+    if (retries.level > LEVEL_OK)
+        return retries;
     if (f->processor.in_flight < 0)
         return problem_unknown(NOT_REPORTED);
     if (f->processor.head_ms < MINUTE_MS)
@@ -96,6 +116,16 @@ static void word_works(const struct figures *f, struct strbuf *what)
     if (f->needs_workers)
         strbuf_adds(what, "; ");
     rule_add_workers_remedy(f, what);
+}
+
+static void word_retries(const struct figures *f, struct problem_words *w)
+{
+    int64_t count = f->retries->count;
+
+    strbuf_addf(&w->what, "The handler accepts orders, but %s %s been retried",
+                format_count(count).text, ONE_OR_MANY(count, "has", "have"));
+    retried_add_failure(retried_oldest(f), &w->cause);
+    w->chat.end = "The retried orders have been handled";
 }
 
 static void word_one_order(const struct figures *f, struct problem_words *w)
@@ -172,6 +202,9 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_adds(&w->cause, log->retries.why);
         propose_restart(f, &w->remedy);
         break;
+    case ORDERS_ARE_RETRIED:
+        word_retries(f, w);
+        break;
     case TOO_SLOW:
         strbuf_adds(&w->what, "The handler has been too slow");
         strbuf_addf(&w->cause, "it takes %s per order",
@@ -195,7 +228,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
 }
 
 const struct health_rule rule_processor = {.name = "processor",
-                                           .subject = "orders wait for the handler",
+                                           .subject = "orders wait to be processed",
                                            .end = "Orders are processed again",
                                            .judge = judge,
                                            .word = word};

@@ -1,11 +1,19 @@
 /* Do enough orders succeed? The last minute counts, or in a slow flow the last orders. A burst of
- * failures counts at once. */
+ * failures counts at once. The alarm ends when nothing is left to do about the failures. */
 
 #include "monitor/health/rules/shared.h"
 
 /* For the first three, `value` is the share that has succeeded, and `limit` the percentage that it
  * is compared with. */
-enum kind { OF_BURST, OF_MINUTE, OF_LAST_ORDERS, TOO_FEW, ALL_RECOVERED, REFUSALS_UNKNOWN };
+enum kind {
+    OF_BURST,
+    OF_MINUTE,
+    OF_LAST_ORDERS,
+    TOO_FEW,
+    ALL_RECOVERED,
+    ALL_CLOSED,
+    REFUSALS_UNKNOWN
+};
 
 static struct problem rate(const struct figures *f, enum kind kind, enum level level, double share)
 {
@@ -50,6 +58,28 @@ static bool have_all_recovered(const struct figures *f)
     return rule_count_refused(f, &still) > 0 && still == 0;
 }
 
+static bool has_open_refusal_since(const struct figures *f, int64_t since_ms)
+{
+    ARRAY_EACH (r, &f->inbox->refusals) {
+        bool is_ours = !f->is_part || (*r)->journal == f->flow->number;
+
+        if (is_ours && refusal_is_open(*r) && (*r)->refused_ms >= since_ms)
+            return true;
+    }
+    return false;
+}
+
+/* A job may dismiss refusals as fast as they come, so a minute must have passed without one. */
+static bool are_last_failures_closed(const struct figures *f)
+{
+    if (!f->flow->answers || !completeness_can_judge(&f->completeness) ||
+        f->completeness.is_recent_only)
+        return false;
+    if (f->has_dropped || f->now_ms - f->last_failed_ms < MINUTE_MS)
+        return false;
+    return !has_open_refusal_since(f, f->first_failed_ms);
+}
+
 static struct problem choose(const struct figures *f, struct problem steady, struct problem burst)
 {
     if ((steady.level > LEVEL_OK || burst.level > LEVEL_OK) && have_all_recovered(f))
@@ -58,6 +88,8 @@ static struct problem choose(const struct figures *f, struct problem steady, str
         return burst;
     if (steady.kind == OF_LAST_ORDERS && f->last_count < RULE_SAMPLE_MIN)
         return problem_unknown(TOO_FEW);
+    if (steady.kind == OF_LAST_ORDERS && steady.level > LEVEL_OK && are_last_failures_closed(f))
+        return problem_none(ALL_CLOSED);
     return steady;
 }
 
@@ -102,6 +134,9 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case ALL_RECOVERED:
         strbuf_adds(&w->what, "all refused orders have been processed since");
+        break;
+    case ALL_CLOSED:
+        strbuf_adds(&w->what, "all refused orders have been dealt with");
         break;
     case REFUSALS_UNKNOWN:
         strbuf_adds(&w->what, "refusals may be unknown");

@@ -182,7 +182,7 @@ static const char *lines_of(struct store *s, const char *id, struct strbuf *out)
     if (found.orders.count > 0)
         search_report_lines(&found, out);
     else
-        search_report_text(&found, 0, NOW_MS, tracked_utc, out);
+        search_report_text(&found, "", 0, NOW_MS, tracked_utc, out);
     search_release(&found);
     return strbuf_text(out);
 }

@@ -152,7 +152,7 @@ static void feed_delay(struct flow_summary *d)
     }
 }
 
-#define CAUGHT_UP "the tracker has now caught up; the warning ends 15 minutes after that time"
+#define CAUGHT_UP "the tracker has caught up"
 
 TEST(what_kept_orders_waiting_is_named_after_it)
 {
@@ -186,7 +186,8 @@ TEST(what_kept_orders_waiting_is_named_after_it)
         snprintf(text, sizeof(text), "%s from 16:53 to 16:54: %s" CAUGHT_UP, cases[i].text,
                  strstr(cases[i].text, "delayed") ? "" : "orders were delayed afterwards, but ");
         assert_string_equal(f.health.findings[HEALTH_LATENCY].text, text);
-        assert_int_equal(f.health.findings[HEALTH_LATENCY].level, LEVEL_WARN);
+        assert_int_equal(f.health.findings[HEALTH_LATENCY].level, LEVEL_OK);
+        assert_string_equal(notes_find(&f.health.notes, NOTE_PAST_DELAY)->text, text);
         flow_summary_free(d);
     }
 }
@@ -844,11 +845,43 @@ TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
         "are open with other causes; monitor refused --by-cause lists them");
     feed(d, message(0, 6, NOW - 1000));
     f = take(d);
-    assert_int_equal(f.health.findings[HEALTH_DLQ].level, LEVEL_WARN);
-    assert_string_equal(f.health.findings[HEALTH_DLQ].text,
+    assert_int_equal(f.health.findings[HEALTH_DLQ].level, LEVEL_OK);
+    assert_string_equal(notes_find(&f.health.notes, NOTE_PAST_REFUSALS)->text,
                         "1 order was refused at 17:03: all processed since");
     assert_string_equal(f.health.findings[HEALTH_SUCCESS].text,
                         "all refused orders have been processed since");
+}
+
+/* An hour ago, 8 of 40 records have failed. A later event of their order may have closed them. */
+static enum level success_an_hour_later(struct flow_summary *d, enum record_outcome outcome,
+                                        bool are_closed)
+{
+    for (int i = 0; i < 40 + are_closed; i++) {
+        struct record_line r = message(0, i, NOW - 3600000 + i * 1000);
+
+        if (i >= 32 && i < 40) {
+            r.outcome = outcome;
+            r.reason = RECORD_PROCESS;
+            r.error = "no stock";
+        }
+        feed(d, r);
+    }
+    return take(d).health.findings[HEALTH_SUCCESS].level;
+}
+
+TEST(the_alarm_about_the_success_rate_does_not_return_for_closed_refusals)
+{
+    assert_int_equal(success_an_hour_later(*state, RECORD_DEAD_LETTERED, true), LEVEL_OK);
+}
+
+TEST(it_stays_for_open_refusals)
+{
+    assert_int_equal(success_an_hour_later(*state, RECORD_DEAD_LETTERED, false), LEVEL_WARN);
+}
+
+TEST(it_stays_for_dropped_orders)
+{
+    assert_int_equal(success_an_hour_later(*state, RECORD_DROPPED, true), LEVEL_WARN);
 }
 
 static void feed_refusal(struct flow_summary *d, int64_t at_ms, const char *error)
@@ -1161,7 +1194,7 @@ TEST(a_loss_that_is_logged_again_counts_once)
 TEST(a_restart_is_proposed_only_for_a_command_that_has_answered_retry_for_a_minute)
 {
     static const char retried[] = "attempt failed, retrying";
-    static const char parked[] = "the handler seems to be down, failed orders are parked";
+    static const char parked[] = "orders keep failing, so they are parked";
     static const char command[] = "{\"processor\":\"command\"}";
     static const struct {
         const char *start;

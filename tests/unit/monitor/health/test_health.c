@@ -98,6 +98,7 @@ TEST(a_time_before_the_clock_change_is_that_of_the_clocks_then)
     settings.offset_at = offset_at;
     f.settings = &settings;
     f.processor_down_ms = 60000;
+    f.is_handler_down = true;
     health_judge(&h, &f);
     assert_non_null(strstr(h.findings[HEALTH_PROCESSOR].text, "since 18:03"));
 }
@@ -260,6 +261,7 @@ TEST(processor)
         f.processor.head_partition = 3;
         f.processor.head_offset = 17;
         f.processor_down_ms = cells[i].processor_down_ms;
+        f.is_handler_down = f.processor_down_ms >= 0;
         strcpy(flow.log.processor.why, "why");
         judge_one(cells[i].name, HEALTH_PROCESSOR, &f, cells[i].level);
         health_judge(&h, &f);
@@ -296,6 +298,7 @@ TEST(an_alarm_that_repeats_its_cause_is_marked)
     f.event_age_ms = 70000;
     f.lag.messages = 5;
     f.processor_down_ms = 70000;
+    f.is_handler_down = true;
     health_judge(&h, &f);
     assert_true(h.findings[HEALTH_FRESHNESS].is_repeat);
     assert_false(h.findings[HEALTH_PROCESSOR].is_repeat);

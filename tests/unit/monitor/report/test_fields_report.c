@@ -21,7 +21,7 @@ static void assert_in_json(const char *typed, const char *expected)
 {
     LOCAL_STRBUF json = {0};
 
-    search_report_object(tracked_search(typed), "", false, tracked.now_ms, tracked_utc, &json);
+    search_report_object(tracked_search(typed), "", "", false, tracked.now_ms, tracked_utc, &json);
     if (!strstr(json.data, expected))
         fail_msg("%s gives %s", typed, json.data);
 }

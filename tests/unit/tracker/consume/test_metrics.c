@@ -150,6 +150,7 @@ TEST(the_summary_has_its_keys_in_order)
         "head_of_line_partition",
         "head_of_line_offset",
         "head_of_line_order",
+        "last_success",
     };
     struct fixture *f = *state;
     cJSON *json;

@@ -63,7 +63,7 @@ TEST(a_customer_has_a_row_for_each_order_with_the_status_that_lists_show)
                         "   PROCESS: no address   orders-dlq/0 @5\n"
                         "2026-11-22 10:00:02.000  B  order.delivered  processed  orders/0 @1\n"
                         "2026-11-22 10:00:03.000  C  order.delivered  processed  orders/0 @2\n");
-    search_report_object(tracked_search(customer), "", true, tracked.now_ms, tracked_utc,
+    search_report_object(tracked_search(customer), "", "", true, tracked.now_ms, tracked_utc,
                          &tracked.answer);
     assert_has(tracked.answer.data, "\"status\":\"paid\",");
     assert_has(tracked.answer.data, "\"waits_ms\":6000,");

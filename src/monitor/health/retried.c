@@ -1,0 +1,82 @@
+#include "monitor/health/retried.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/utf8.h"
+#include "text/plural.h"
+
+/* The record may have got its journal line since the metrics were written. */
+static bool has_ended(const struct figures *tracker, const struct retried_order *o)
+{
+    for (int i = 0; i < tracker->partition_count; i++) {
+        const struct figure_partition *p = &tracker->partitions[i];
+
+        if (p->number == o->partition && p->partition->newest_ms >= tracker->flow->log.metrics_ms)
+            return p->offset >= o->offset;
+    }
+    return false;
+}
+
+/* Returns the next order from `*i` on that is still retried, or NULL. */
+static const struct retried_order *next_order(const struct figures *tracker, int *i)
+{
+    while (tracker->retries && tracker->state < FLOW_STOPPED && *i < tracker->retries->listed) {
+        const struct retried_order *o = &tracker->retries->orders[(*i)++];
+
+        if (!has_ended(tracker, o))
+            return o;
+    }
+    return NULL;
+}
+
+const struct retried_order *retried_oldest(const struct figures *tracker)
+{
+    int i = 0;
+
+    return next_order(tracker, &i);
+}
+
+void retried_add_failure(const struct retried_order *o, struct strbuf *out)
+{
+    if (*o->id)
+        printable_adds(out, o->id);
+    else
+        strbuf_addf(out, "offset %" PRId64 " of partition %" PRId64, o->offset, o->partition);
+    strbuf_addf(out, " has failed %" PRId64 " time%s: ", o->attempts, PLURAL_S(o->attempts));
+    printable_adds(out, o->error);
+}
+
+static bool is_searched(const struct search *found, const char *id)
+{
+    ARRAY_EACH (story, &found->orders) {
+        if (story->id && order_is_same_id(id, story->id, false))
+            return true;
+    }
+    return *id && order_is_same_id(id, found->id, false);
+}
+
+static void add_line(const struct figures *tracker, const struct retried_order *o,
+                     struct strbuf *out)
+{
+    strbuf_adds(out, "order ");
+    printable_adds(out, o->id);
+    strbuf_addf(out, " is being retried%s, at offset %" PRId64 " of partition %" PRId64,
+                o->is_parked ? " (parked)" : "", o->offset, o->partition);
+    strbuf_addf(out, "; %" PRId64 " attempt%s failed in %s: ", o->attempts,
+                ONE_OR_MANY(o->attempts, " has", "s have"),
+                format_duration(figures_age(tracker->now_ms, o->since_ms)).text);
+    printable_adds(out, o->error);
+    strbuf_addc(out, '\n');
+}
+
+void retried_add_found(const struct figures *f, const struct search *found, struct strbuf *out)
+{
+    const struct figures *tracker;
+    const struct retried_order *o;
+
+    for (int t = 0; (tracker = figures_tracker(f, t)); t++)
+        for (int i = 0; (o = next_order(tracker, &i));)
+            if (is_searched(found, o->id))
+                add_line(tracker, o, out);
+}

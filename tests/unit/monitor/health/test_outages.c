@@ -1,0 +1,290 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "monitor/health/health.h"
+#include "monitor/health/retried.h"
+#include "support/feed_log.h"
+#include "support/flow_world.h"
+#include "support/test.h"
+#include "support/usual_settings.h"
+
+/* The real flow of a tracker writes a journal and a log, and the rules judge them each second. */
+
+static struct world *w;
+static struct flow_summary *summary;
+static struct figures figures;
+static struct fake_answer usual; /* for each order but BAD */
+static int placed;
+
+static void follow_journal(void *ctx, const struct record_line *r)
+{
+    LOCAL_STRBUF text = {0};
+    struct journal_line line;
+
+    (void)ctx;
+    journal_line_write(r, &text);
+    assert_int_equal(journal_line_parse(&line, text.data, text.len - 1), 0);
+    flow_summary_event(summary, &line, &(struct place){.len = text.len}, w->clock.wall);
+}
+
+static void follow_log(void *self, const struct log_entry *entry)
+{
+    LOCAL_STRBUF metadata = {0};
+    struct json_writer json = json_writer_on(&metadata);
+    bool is_metrics = entry->event == &log_events[EVENT_TRACKER_METRICS];
+
+    (void)self;
+    if (entry->event->level == LOG_DEBUG)
+        return;
+    json_begin_object(&json, NULL);
+    for (const struct log_field *f = entry->fields; f < entry->fields + entry->field_count; f++) {
+        if (f->name && f->kind == LOG_FIELD_TEXT)
+            json_text(&json, f->name, f->text);
+        if (f->name && f->kind == LOG_FIELD_JSON)
+            json_raw(&json, f->name, f->text, strlen(f->text));
+    }
+    json_end_object(&json);
+    feed_log_error(summary, w->clock.wall, log_level_names[entry->event->level],
+                   entry->event->message, entry->error ? entry->error : "",
+                   is_metrics ? entry->fields[0].text : metadata.data);
+}
+
+static struct fake_answer answer(enum result_kind kind, enum result_hint hint, int64_t after_ms)
+{
+    return (struct fake_answer){
+        .kind = kind, .hint = hint, .later = true, .after_ms = after_ms, .text = "no stock"};
+}
+
+static struct fake_answer decide(void *ctx, const struct attempt *a)
+{
+    (void)ctx;
+    return strcmp(a->order->id, "BAD") == 0 ? answer(ATTEMPT_RETRY, HINT_NONE, 1) : usual;
+}
+
+static int set_up(void **state)
+{
+    static const char *const paths[ORDER_PATH_COUNT] = {
+        [ORDER_PATH_ID] = "id", [ORDER_PATH_TIME] = "at"};
+
+    world_set_up(state);
+    w = *state;
+    w->policy.lane.format = order_format_make(ORDER_JSON, paths);
+    w->policy.lane.ordering = LANE_ORDER_NONE;
+    w->policy.lane.window = 256;
+    w->policy.lane.max_in_flight = 64;
+    w->policy.lane.retry.initial_delay_ms = 100;
+    w->policy.max_buffered_bytes = 64 << 20;
+    w->processor.decide = decide;
+    w->log_port.write = follow_log;
+    summary = flow_summary_new(10, 10);
+    summary->late_ms = usual_settings.latency_warn_ms;
+    usual = answer(ATTEMPT_OK, HINT_NONE, 1);
+    placed = 0;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    figures_release(&figures);
+    flow_summary_free(summary);
+    return world_tear_down(state);
+}
+
+EACH_TEST(set_up, tear_down)
+
+static void begin(int partitions)
+{
+    feed_log(summary, w->clock.wall, "INFO", "tracker started", "{\"processor\":\"http\"}");
+    world_begin(w);
+    w->c.env.observe = follow_journal;
+    fake_source_assign(&w->source, 0, partitions - 1);
+    world_settle(w);
+}
+
+static void place(const char *id)
+{
+    char value[80];
+
+    snprintf(value, sizeof(value), "{\"id\":\"%s\",\"at\":%lld}", id, (long long)w->clock.wall);
+    fake_source_add(&w->source, placed++ % (int)w->c.lane_count, value);
+}
+
+/* Returns the worst verdict of that time. */
+static enum level live(int seconds, int orders_per_second)
+{
+    enum level worst = LEVEL_OK;
+
+    for (int i = 0; i < seconds; i++) {
+        for (int k = 0; k < orders_per_second; k++)
+            place("GOOD");
+        world_run_for(w, 1000);
+        figures_take(&figures, summary, &usual_settings, w->clock.wall);
+        health_take(&figures);
+        worst = figures.health.level > worst ? figures.health.level : worst;
+    }
+    return worst;
+}
+
+static const struct health_finding *finding(int rule)
+{
+    return &figures.health.findings[rule];
+}
+
+static void assert_has(const char *text, const char *part)
+{
+    if (!strstr(text, part))
+        fail_msg("'%s' lacks '%s'", text, part);
+}
+
+/* ---- a deployment ---- */
+
+static void deploy_briefly(int orders_per_second)
+{
+    begin(4);
+    assert_int_equal(live(70, orders_per_second), LEVEL_OK);
+    usual = answer(ATTEMPT_RETRY, HINT_NO_SERVICE, 1);
+    assert_int_equal(live(20, orders_per_second), LEVEL_WARN);
+    usual = answer(ATTEMPT_OK, HINT_NONE, 1);
+    assert_in_range(live(1, 1), LEVEL_OK, LEVEL_WARN);
+    assert_in_range(live(11, 0), LEVEL_OK, LEVEL_WARN);
+    assert_int_equal(live(60, 0), LEVEL_OK);
+    assert_non_null(notes_find(&figures.health.notes, NOTE_PAST_DELAY));
+    assert_int_equal(live(900, 1), LEVEL_OK);
+    assert_null(notes_find(&figures.health.notes, NOTE_PAST_DELAY));
+}
+
+TEST(a_short_deployment_of_a_quiet_shop_is_a_warning_and_then_a_note)
+{
+    deploy_briefly(1);
+}
+
+TEST(so_is_that_of_a_busy_shop_with_metrics_each_second)
+{
+    w->policy.metrics_interval_ms = 1000;
+    deploy_briefly(20);
+}
+
+TEST(a_deployment_is_critical_after_half_a_minute)
+{
+    begin(1);
+    live(20, 1);
+    usual = answer(ATTEMPT_RETRY, HINT_NO_SERVICE, 1);
+    assert_int_equal(live(30, 1), LEVEL_WARN);
+    assert_int_equal(live(3, 1), LEVEL_CRIT);
+}
+
+/* ---- a long backoff ---- */
+
+static void begin_with_bad_order(void)
+{
+    w->policy.lane.retry.max_attempts = 20;
+    w->policy.lane.retry.initial_delay_ms = 1000;
+    w->policy.lane.retry.max_delay_ms = 30000;
+    begin(1);
+    live(20, 1);
+    place("BAD");
+}
+
+TEST(one_order_that_is_retried_is_no_outage)
+{
+    begin_with_bad_order();
+    assert_int_equal(live(50, 1), LEVEL_OK);
+    assert_string_equal(notes_find(&figures.health.notes, NOTE_RETRYING)->text,
+                        "1 order is being retried; BAD has failed 6 times: no stock");
+    assert_int_equal(live(100, 1), LEVEL_WARN);
+    assert_int_equal(live(200, 0), LEVEL_WARN);
+    assert_has(finding(HEALTH_PROCESSOR)->text, "1 order waits: BAD has failed");
+}
+
+TEST(a_retry_that_has_stopped_all_other_orders_is_critical)
+{
+    begin_with_bad_order();
+    assert_int_equal(live(100, 20), LEVEL_CRIT);
+}
+
+TEST(an_outage_is_seen_while_an_older_order_is_retried)
+{
+    begin_with_bad_order();
+    live(20, 1);
+    usual = answer(ATTEMPT_RETRY, HINT_NONE, 1);
+    assert_int_equal(live(32, 1), LEVEL_CRIT);
+    assert_has(finding(HEALTH_PROCESSOR)->text, "has processed no order");
+}
+
+TEST(a_search_shows_the_retry_until_the_order_has_its_line)
+{
+    LOCAL_STRBUF lines = {0};
+
+    begin_with_bad_order();
+    live(11, 1);
+    retried_add_found(&figures, &(struct search){.id = "GOOD"}, &lines);
+    retried_add_found(&figures, &(struct search){.id = "BAD"}, &lines);
+    assert_has(strbuf_text(&lines), "order BAD is being retried, at offset 20 of partition 0; 4 ");
+    assert_null(strstr(lines.data, "GOOD"));
+    w->processor.decide = NULL;
+    live(6, 1);
+    assert_null(retried_oldest(&figures));
+}
+
+/* ---- a repair ---- */
+
+TEST(a_handler_that_works_through_parked_orders_is_not_down)
+{
+    w->policy.lane.max_in_flight = 1;
+    begin(1);
+    live(100, 1);
+    usual = answer(ATTEMPT_RETRY, HINT_NONE, 1);
+    live(100, 4);
+    assert_int_equal(finding(HEALTH_PROCESSOR)->level, LEVEL_CRIT);
+    assert_int_equal(figures.retries->listed, RETRY_REPORT_ORDERS);
+    assert_int_equal(figures.retries->orders[0].offset, 110);
+    usual = answer(ATTEMPT_OK, HINT_NONE, 500);
+    live(11, 1);
+    assert_int_equal(live(89, 0), LEVEL_WARN);
+    assert_has(finding(HEALTH_PROCESSOR)->text, "The handler accepts orders");
+    assert_true(figures.processor_down_ms > 0); /* which the JSON has */
+    assert_in_range(figures.lag.clear_seconds, 90, 110);
+
+    usual = answer(ATTEMPT_RETRY, HINT_NONE, 1);
+    live(20, 0);
+    assert_int_equal(finding(HEALTH_PROCESSOR)->level, LEVEL_CRIT);
+}
+
+TEST(the_alarm_about_the_handler_ends_when_no_order_fails_any_more)
+{
+    begin(1);
+    live(20, 1);
+    place("BAD");
+    live(40, 0);
+    assert_int_equal(w->dead_lettered, 1);
+    assert_int_equal(finding(HEALTH_PROCESSOR)->level, LEVEL_OK);
+}
+
+TEST(a_handler_that_is_always_slow_stays_an_alarm_until_orders_are_in_time)
+{
+    usual = answer(ATTEMPT_OK, HINT_NONE, 2000);
+    begin(1);
+    live(40, 1);
+    for (int i = 0; i < 10; i++) {
+        live(1, 1);
+        live(30, 0);
+        assert_int_equal(finding(HEALTH_LATENCY)->level, LEVEL_WARN);
+    }
+    usual = answer(ATTEMPT_OK, HINT_NONE, 1);
+    live(3, 1);
+    assert_int_equal(live(60, 1), LEVEL_OK);
+}
+
+TEST(records_that_do_not_fit_the_settings_are_not_blamed_on_the_handler)
+{
+    w->policy.is_first_contact = true;
+    begin(1);
+    fake_source_add(&w->source, 0, "{\"number\":1}");
+    assert_int_equal(live(40, 0), LEVEL_CRIT);
+    assert_int_equal(figures.retries->count, 0);
+    for (int rule = 0; rule < HEALTH_RULES; rule++)
+        assert_null(strstr(finding(rule)->text, "handler"));
+    feed_log(summary, w->clock.wall, "INFO", "tracker started", "{}");
+    live(1, 0);
+    assert_null(strstr(finding(HEALTH_PROCESSOR)->text, "The handler"));
+}
