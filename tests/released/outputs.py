@@ -74,6 +74,10 @@ SCENES: dict[str, tuple[list[str], list[str]]] = {
     "0f41cf98/crashed": ([], REPORTS),
     "0f41cf98/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
     "0f41cf98/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
+    "2b0cef2c/stopped": ([], REPORTS + about_orders("o-3")),
+    "2b0cef2c/crashed": ([], REPORTS),
+    "2b0cef2c/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
+    "2b0cef2c/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
 }
 
 

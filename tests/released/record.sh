@@ -11,7 +11,9 @@
 #   trace     the same for a trace, with the settings that discovery wrote and the progress of a redrive
 #
 # Then add COMMIT to RELEASES in released.bats, and the lines of names.sh and answers.py to names/ and answers. Replace
-# outputs.jsonl by what outputs.py prints for CHECKOUT, and empty `corrections`.
+# outputs.jsonl by what outputs.py prints for CHECKOUT, and empty `corrections`. Before that, give the new folder
+# its SCENES in outputs.py. COMMIT is also the last release in compare/released_scenes.py, e2e/produce/selection.bats
+# and bench/month.py.
 set -euo pipefail
 
 here=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
@@ -231,3 +233,5 @@ record_stopped
 record_crashed
 record_handler
 record_inbox
+# The id of the boot would name the machine that has recorded the files.
+sed -i "s/$(</proc/sys/kernel/random/boot_id)/00000000-0000-4000-8000-000000000000/" "$folder"/*/*.state

@@ -8,7 +8,7 @@
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
 
-RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98)
+RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
@@ -33,17 +33,19 @@ fill_topic() { # TOPIC
   "$ROOT/build/kafka-fill" "$1"
 }
 
+cluster_id() {
+  sed -n 's/^cluster.id=//p' "$running_kafka/data/meta.properties"
+}
+
 # restore_flow COMMIT SCENE: the same, and Kafka has its topics and commits as they were. The state file names its
 # cluster, its journal and the machine's boot by numbers, which are others here.
 restore_flow() {
-  local cluster
   use_files "$1" "$2"
   make_topics 2 2
   fill_topic "$KAFKA_TOPIC" <topic.jsonl
   [ ! -f dead_letters.jsonl ] || fill_topic "$DLQ_TOPIC" <dead_letters.jsonl
   restore_commits
-  cluster=$(sed -n 's/^cluster.id=//p' "$running_kafka/data/meta.properties")
-  jq -c --arg cluster "$cluster" --arg path "$journal" --arg device "$(stat -c %d tracker.events)" \
+  jq -c --arg cluster "$(cluster_id)" --arg path "$journal" --arg device "$(stat -c %d tracker.events)" \
     --arg inode "$(stat -c %i tracker.events)" --arg boot "$(</proc/sys/kernel/random/boot_id)" '
     .cluster_id = $cluster | .device = $device | .inode = $inode |
     if .path then .path = $path else . end | if .boot_id then .boot_id = $boot else . end' tracker.events.state >state
@@ -127,8 +129,10 @@ continues_trace() { # RELEASE
     fill_topic "${file%.jsonl}" <"$file"
   done
   restore_commits
-  jq -c --arg device "$(stat -c %d trace.events)" --arg inode "$(stat -c %i trace.events)" \
-    '.device = $device | .inode = $inode' trace.events.state >state
+  # The state of a trace names its cluster since 0.8.0.
+  jq -c --arg device "$(stat -c %d trace.events)" --arg inode "$(stat -c %i trace.events)" --arg cluster "$(cluster_id)" '
+    .device = $device | .inode = $inode |
+    if (.cluster_id // "") != "" then .cluster_id = $cluster else . end' trace.events.state >state
   mv state trace.events.state
   "$ROOT/bin/monitor" --dismiss --order SO-5
   "$ROOT/bin/producer" --redrive --quiet --service "$1-shipping" --skip-outdated
@@ -186,7 +190,7 @@ keeps_ids() {
 
 # `requests` and `posts` are what a program and an endpoint got of their trackers for the records in topic.jsonl. If a
 # later version adds a member to the requests of a program, take it out here before the comparison. The header
-# `accept` still accepts every type, but now prefers JSON.
+# `accept` still accepts every type, but prefers JSON since 0.8.0.
 @test "programs and endpoints that were written for them get the same, byte for byte, but for new headers" {
   local release lost
   unset PROCESSOR_TIMEOUT_MS # the requests contain its default
@@ -205,8 +209,8 @@ keeps_ids() {
     wait_for test -f posted.port
     KAFKA_CONSUMER_GROUP=$release-http PROCESSOR_KIND=http \
       PROCESSOR_URL=http://127.0.0.1:$(<posted.port)/orders drain
-    lost=$(jq -r -f "$ROOT/tests/released/posted_parts.jq" posted |
-      sed 's|accept: application/json, \*/\*;q=0.1$|accept: */*|' | LC_ALL=C sort | LC_ALL=C comm -13 - posts)
+    sed 's|accept: \*/\*$|accept: application/json, */*;q=0.1|' posts >expected
+    lost=$(jq -r -f "$ROOT/tests/released/posted_parts.jq" posted | LC_ALL=C sort | LC_ALL=C comm -13 - expected)
     [ -z "$lost" ] || fail "$release: $lost"
     unset PROCESSOR_SHORT_ID
   done

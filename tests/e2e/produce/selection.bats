@@ -49,8 +49,8 @@ check_with_release() { # COMMIT TEST
   check Correcting
 }
 
-@test "the producer of 0.7.0 and this one take turns, and send each record once" {
-  check_with_release 0f41cf98 Progress.test_the_last_release_and_this_one_take_turns_and_send_each_record_once
+@test "the producer of 0.8.0 and this one take turns, and send each record once" {
+  check_with_release 2b0cef2c Progress.test_the_last_release_and_this_one_take_turns_and_send_each_record_once
 }
 
 @test "the producer of 0.6.0 and this one take turns, and send each record once" {
