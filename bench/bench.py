@@ -3,8 +3,10 @@
 
     bench.py [--rounds N] [--orders N] [--json FILE] [WHAT]...
 
-WHAT: tracker, producer, processing, latency, startup, recovery, memory, idle, trace, monitor, month, redrive,
-large_cluster; default: all. Starts a Kafka of its own and stops it at the end. Contenders take turns (A B C A B C).
+WHAT: tracker, producer, processing, endpoints, latency, startup, recovery, memory, idle, trace, monitor, month,
+redrive, large_cluster; default: all. processing includes endpoints, for which --orders is only an upper limit.
+
+Starts a Kafka of its own and stops it at the end. Contenders take turns (A B C A B C).
 Prints tables in Markdown and writes all rounds to FILE (default: build/bench.json). The variable MONTH has options for
 month.py, as in `make bench B=month MONTH="--orders-a-day 100000"`, and LARGE_CLUSTER has those for large_cluster.py.
 
@@ -24,7 +26,8 @@ settings of librdkafka; each record has a key and seven headers, about 280 bytes
 
 Environment: RDKAFKA_PERFORMANCE=path of librdkafka's program, else it is searched in $PATH or compiled from the example
 in Debian's librdkafka-dev; PEER_TRACKER=path of another tracker, which reads KAFKA_BROKER, KAFKA_TOPIC and
-KAFKA_CONSUMER_GROUP and writes logs/tracker.events or tracker.events; NO_INSTALL=1: missing programs are not installed.
+KAFKA_CONSUMER_GROUP and writes logs/tracker.events or tracker.events; RELEASED=path of a built checkout, whose tracker
+runs beside ours in the part endpoints; NO_INSTALL=1: missing programs are not installed.
 
 Exit status: 0 all was measured, 1 one of our programs could not be measured, 2 wrong usage.
 """
@@ -42,6 +45,7 @@ import tempfile
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 sys.dont_write_bytecode = True
+import endpoints  # noqa: E402
 import goals  # noqa: E402
 import machine  # noqa: E402
 import processing  # noqa: E402
@@ -51,8 +55,8 @@ from broker import ROOT, Broker, run  # noqa: E402
 from contenders import CONSUMERS, PRODUCERS, Missing, topic_of  # noqa: E402
 from measure import Failed, count_lines, measure, size_of  # noqa: E402
 from report import (  # noqa: E402
-    IDLE_COLUMNS, LATENCY_COLUMNS, MEMORY_COLUMNS, PROCESSING_COLUMNS, RECOVERY_COLUMNS, RUN_COLUMNS, STARTUP_COLUMNS,
-    tabulate,
+    ENDPOINT_COLUMNS, IDLE_COLUMNS, LATENCY_COLUMNS, MEMORY_COLUMNS, PROCESSING_COLUMNS, RECOVERY_COLUMNS, RUN_COLUMNS,
+    STARTUP_COLUMNS, tabulate,
 )
 
 RUN_SECONDS = 600
@@ -207,6 +211,7 @@ BENCHES = {
     "tracker": (bench_tracker, ("reading", RUN_COLUMNS, CONSUMERS[0].name), True),
     "producer": (bench_producer, ("sending", RUN_COLUMNS, PRODUCERS[0].name), True),
     "processing": (processing.processing, ("processing", PROCESSING_COLUMNS, None), True),
+    "endpoints": (endpoints.endpoints, ("endpoints, default settings", ENDPOINT_COLUMNS, None), True),
     "latency": (probes.latency, ("producer's timestamp to durable line", LATENCY_COLUMNS, None), True),
     "startup": (probes.startup, ("start-up", STARTUP_COLUMNS, None), True),
     "recovery": (probes.recovery, ("restart after kill -9", RECOVERY_COLUMNS, None), True),
@@ -247,6 +252,8 @@ def parse(argv):
         if what not in BENCHES:
             parser.error(f"no such bench: {what} (there are {', '.join(BENCHES)})")
     options.what = options.what or list(BENCHES)
+    if "processing" in options.what and "endpoints" not in options.what:
+        options.what.insert(options.what.index("processing") + 1, "endpoints")
     return options
 
 

@@ -14,8 +14,8 @@ import sys
 
 sys.dont_write_bytecode = True
 from report import (  # noqa: E402
-    IDLE_COLUMNS, LATENCY_COLUMNS, MEMORY_COLUMNS, PROCESSING_COLUMNS, RECOVERY_COLUMNS, RUN_COLUMNS, STARTUP_COLUMNS,
-    figures, median, table,
+    ENDPOINT_COLUMNS, IDLE_COLUMNS, LATENCY_COLUMNS, MEMORY_COLUMNS, PROCESSING_COLUMNS, RECOVERY_COLUMNS, RUN_COLUMNS,
+    STARTUP_COLUMNS, figures, median, table,
 )
 
 # One or two figures for each kind of measurement; the others depend on them.
@@ -23,6 +23,7 @@ COMPARED = {
     "tracker": [RUN_COLUMNS[0], RUN_COLUMNS[2], RUN_COLUMNS[3]],
     "producer": [RUN_COLUMNS[0], RUN_COLUMNS[2], RUN_COLUMNS[3]],
     "processing": [PROCESSING_COLUMNS[0], PROCESSING_COLUMNS[2]],
+    "endpoints": ENDPOINT_COLUMNS,
     "latency": LATENCY_COLUMNS[:2],
     "startup": STARTUP_COLUMNS[:1],
     "recovery": RECOVERY_COLUMNS[:1],

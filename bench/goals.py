@@ -1,5 +1,8 @@
 """The goals of the programs, and whether they were reached."""
 
+from collections.abc import Callable
+
+import endpoints
 from report import figures, median, rate, table, Column
 from tracing import FIGURES, TRACE, TRACKER
 
@@ -95,6 +98,15 @@ def processing_cpu(name):
     return lambda r: r.median("processing", name, lambda a_round, result: a_round["own_cpu_seconds"] * 1e6 / result["orders"])
 
 
+def against_go_consumer(endpoint: endpoints.Endpoint) -> Callable[[Results], float | None]:
+    ours, theirs = endpoint.row(endpoints.TRACKER), endpoint.row(endpoints.GO)
+    return lambda r: over(r.rate(endpoints.GROUP, ours), r.rate(endpoints.GROUP, theirs))
+
+
+def peak_with(endpoint: endpoints.Endpoint) -> Callable[[Results], float | None]:
+    return peak(endpoint.row(endpoints.TRACKER), endpoints.GROUP)
+
+
 # goal, function, 1: at least or -1: at most, limit, format
 GOALS = [
     ("tracker, times the Go reference", against_go, +1, 7, "{:.2f}"),
@@ -112,6 +124,10 @@ GOALS = [
     ("C handler with 64 in flight, orders a second", processing_rate(C), +1, 80000, "{:,.0f}"),
     ("http with 64 in flight, orders a second", processing_rate(HTTP), +1, 15000, "{:,.0f}"),
     ("http with 64 in flight, CPU µs per order", processing_cpu(HTTP), -1, 50, "{:.1f}"),
+    ("endpoint with 20 ms, of the Go consumer", against_go_consumer(endpoints.STEADY), +1, 0.9, "{:.2f}"),
+    ("endpoint with 20 ms, peak MB", peak_with(endpoints.STEADY), -1, 150, "{:.0f}"),
+    ("endpoint with 1 in 100 after 1 s, of the Go consumer", against_go_consumer(endpoints.TAIL), +1, 0.9, "{:.2f}"),
+    ("endpoint with 1 in 100 after 1 s, peak MB", peak_with(endpoints.TAIL), -1, 150, "{:.0f}"),
     ("p99 to durable line at 1,000 a second, ms", value("latency", "1,000 a second", "p99_ms"), -1,
      FSYNC_INTERVAL_MS + 20, "{:.0f}"),
     ("restart after kill -9, s to the first new line", value("recovery", "default settings", "seconds"), -1, 1, "{:.2f}"),

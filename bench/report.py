@@ -63,6 +63,11 @@ PROCESSING_COLUMNS = [
     Column("CPU µs/order", lambda r, result: r["own_cpu_seconds"] * 1e6 / result["orders"], digits(1), with_spread=True),
     Column("of its handler", handlers_cpu, digits(1)),
 ]
+ENDPOINT_COLUMNS = [
+    Column("orders/s", rate, count, with_spread=True),
+    Column("CPU µs/order", lambda r, result: r["cpu_seconds"] * 1e6 / result["orders"], digits(1)),
+    field("peak_bytes", "peak MB", scale=1e6),
+]
 LATENCY_COLUMNS = [
     field("p99_ms", "p99 ms", with_spread=True),
     field("p50_ms", "p50 ms"),

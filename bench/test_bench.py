@@ -16,6 +16,7 @@ sys.dont_write_bytecode = True
 import bench  # noqa: E402
 import compare  # noqa: E402
 import contenders  # noqa: E402
+import endpoints  # noqa: E402
 import goals  # noqa: E402
 import processing  # noqa: E402
 import probes  # noqa: E402
@@ -232,6 +233,34 @@ class Processing(Folder):
         rounds = [{"seconds": 1, "first_seconds": None, "cpu_seconds": 3, "own_cpu_seconds": 1}]
         line = tabulate(PROCESSING_COLUMNS, "processing", [{"name": "command", "orders": 1000000, "rounds": rounds}])[-1]
         self.assertEqual([cell.strip() for cell in line.split("|")[5:8]], ["1.0", "1.0..1.0", "2.0"])
+
+
+class Endpoints(Folder):
+    def new_bench(self) -> bench.Bench:
+        return bench.Bench(bench.parse([]), self.folder.name)
+
+    def test_the_tracker_has_its_default_limits(self) -> None:
+        words = endpoints.tracker(self.new_bench(), self.folder.name, endpoints.TAIL, "URL").argv
+        self.assertEqual([word for word in words if word.startswith("-sprocessor.")],
+                         ["-sprocessor.kind=http", "-sprocessor.url=URL"])
+
+    def test_without_go_or_after_a_failed_build_the_consumer_is_missing(self) -> None:
+        for go, reason in (None, "package golang-go"), ("/bin/false", "cannot be built"):
+            with patch("shutil.which", return_value=go), self.assertRaisesRegex(contenders.Missing, reason):
+                endpoints.go_program(self.new_bench(), "consumer")
+
+    def test_each_goal_compares_the_rows_of_one_endpoint(self) -> None:
+        runs = [(endpoints.STEADY.row(endpoints.TRACKER), 10, 151e6), (endpoints.STEADY.row(endpoints.GO), 9.5, 1e6),
+                (endpoints.TAIL.row(endpoints.TRACKER), 20, 149e6), (endpoints.TAIL.row(endpoints.GO), 17, 1e6)]
+        rows = [{"group": endpoints.GROUP, "name": name, "orders": 100, "rounds": [{"seconds": seconds, "peak_bytes": peak}]}
+                for name, seconds, peak in runs]
+        self.assertEqual([line.replace(" ", "").split("|")[3:5] for line in goals.table_of(rows)[2:]],
+                         [["0.95", "yes"], ["151", "no"], ["0.85", "no"], ["149", "yes"]])
+
+    def test_they_run_alone_or_once_with_processing(self) -> None:
+        self.assertEqual(bench.parse(["endpoints"]).what, ["endpoints"])
+        self.assertEqual(bench.parse(["processing", "idle"]).what, ["processing", "endpoints", "idle"])
+        self.assertEqual(bench.parse([]).what.count("endpoints"), 1)
 
 
 class Tables(Folder):

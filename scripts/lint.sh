@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # What the compiler does not say. Called by `make lint`; run by hand it takes names of checks:
 #
-#   scripts/lint.sh [CHECK]...      includes pure headers warnings length width format shell python types page mutants
+#   scripts/lint.sh [CHECK]...      includes pure headers warnings length width format shell python types go page mutants
 #                                   cppcheck tidy; none = all
 #
 # Prints one line for each finding, FILE:LINE: WHAT, and how many there are. Installs no package: a tool that is
-# not here is a finding too, with its Debian package.
+# not here is a finding too, with its Debian package. Only the check go is left out without its tool.
 # TIDY_STEPS limits how many steps clang's analyzer takes through each function; the default is 75000.
 # With LINT_SINCE=COMMIT, the slow checks shell, cppcheck and tidy leave out the files that are the same in that commit,
 # but tidy takes those that include a changed header.
@@ -276,6 +276,20 @@ check_types() {
     sed '/: note: /d; s/: error: /: /'
 }
 
+# Only a benchmark needs Go. The consumer's client of Kafka is a large download, so the consumer is vetted only where
+# the benchmark has already fetched it.
+check_go() (
+  command -v go >/dev/null || return 0
+  gofmt -l bench/go 2>&1 | sed 's/\.go$/&:1: not as gofmt has it/'
+  cd bench/go || return
+  export GOPROXY=off
+  packages=(./endpoint)
+  if go list github.com/confluentinc/confluent-kafka-go/v2/kafka >/dev/null 2>&1; then
+    packages+=(./consumer)
+  fi
+  go vet "${packages[@]}" 2>&1 | sed -E '/^#/d; s|^(vet: )?([^ :]*:[0-9]+):[0-9]+:|bench/go/\2:|'
+)
+
 # The script of the monitor's page, with the types of its JSDoc comments. Debian's eslint and tsc are too old, so
 # these two come from npm.
 check_page() {
@@ -334,7 +348,7 @@ check_tidy() {
     sed -n "s:^$PWD/::; s/^\([^ ]*:[0-9]*\):[0-9]*: \(warning\|error\): /\1: /p" | sort -u
 }
 
-ALL=(includes pure headers warnings length width format shell python types page mutants cppcheck tidy)
+ALL=(includes pure headers warnings length width format shell python types go page mutants cppcheck tidy)
 checks=("$@")
 [ $# -gt 0 ] || checks=("${ALL[@]}")
 for check in "${checks[@]}"; do

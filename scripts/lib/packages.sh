@@ -75,6 +75,7 @@ rivals  rsyslog-kafka         rsyslog imkafka
 rivals  nginx-light           file    /usr/sbin/nginx
 rivals  jq                    command jq
 rivals  wrk                   command wrk
+rivals  golang-go             command go
 '
 
 # The oldest versions that have all calls which the programs use: the name for pkg-config, the name for people, the

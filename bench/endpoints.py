@@ -1,0 +1,121 @@
+"""Compares the tracker at its default settings with a bare consumer in Go, for endpoints that answer at different speeds.
+
+The consumer and the endpoint are in go/. The key of an order is its id, so no order waits for another one.
+"""
+
+import contextlib
+import functools
+import os
+from collections.abc import Callable, Iterator
+from typing import TYPE_CHECKING, NamedTuple
+
+from broker import ROOT, clean_environment, run
+from contenders import Missing, tool, tracker_words
+from measure import Failed, Job, end, last_words, measure, start
+from probes import wait_until
+from processing import RUN_SECONDS, check_processed, free_port, is_open
+
+if TYPE_CHECKING:
+    from bench import Bench
+
+GROUP = "endpoints"
+TRACKER = "tracker"
+RELEASED = "released tracker"
+GO = "Go consumer"
+BUILD_SECONDS = 600  # the first build downloads the client of Kafka
+
+
+class Endpoint(NamedTuple):
+    name: str
+    path: str
+    orders: int  # enough for about 15 s at the pace of the endpoint, so that the start hardly counts
+
+    def row(self, contender: str) -> str:
+        return f"{contender}, {self.name}"
+
+    @property
+    def topic(self) -> str:
+        return f"bench-{self.path}"
+
+
+INSTANT = Endpoint("instant", "instant", 250_000)
+STEADY = Endpoint("20 ms", "steady", 45_000)
+TAIL = Endpoint("20 ms, 1 in 100 after 1 s", "tail", 30_000)
+ENDPOINTS = (INSTANT, STEADY, TAIL)
+
+Contender = Callable[["Bench", str, Endpoint, str], Job]
+
+
+def orders_for(bench: "Bench", endpoint: Endpoint) -> int:
+    return min(endpoint.orders, bench.orders)
+
+
+def go_program(bench: "Bench", name: str) -> str:
+    path = os.path.join(bench.folder, f"go-{name}")
+    if not os.path.exists(path):
+        go = tool("go", f"package golang-go{bench.not_installed}")
+        try:
+            run([go, "build", "-buildvcs=false", "-o", path, f"./{name}"], BUILD_SECONDS, cwd=os.path.join(ROOT, "bench", "go"))
+        except Failed as e:
+            raise Missing(f"bench/go/{name} cannot be built: {e}") from None
+    return path
+
+
+@contextlib.contextmanager
+def serving(bench: "Bench", endpoint: Endpoint) -> Iterator[str]:
+    """Yields the URL. Each run has a new server, so that the same requests get the late answers."""
+    program = go_program(bench, "endpoint")
+    folder = os.path.join(bench.folder, "endpoint")
+    os.makedirs(folder, exist_ok=True)
+    port = free_port()
+    process = start([program, f"127.0.0.1:{port}"], folder)
+    try:
+        wait_until(lambda: process.poll() is not None or is_open(port), "the endpoint")
+        if process.poll() is not None:
+            raise Failed(f"the endpoint has ended: {last_words(os.path.join(folder, 'out'))}")
+        yield f"http://127.0.0.1:{port}/{endpoint.path}"
+    finally:
+        end(process)
+
+
+def tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
+    words = tracker_words(bench, endpoint.topic, "processor.kind=http", f"processor.url={url}")
+    return Job(words + ["--drain"], os.path.join(folder, "tracker.events"), clean_environment())
+
+
+def released_tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
+    program = os.path.abspath(os.path.join(os.environ["RELEASED"], "bin", "tracker"))
+    if not os.path.exists(program):
+        raise Missing(f"RELEASED is not a built checkout: there is no {program}")
+    job = tracker(bench, folder, endpoint, url)
+    job.argv[0] = program
+    return job
+
+
+def go_consumer(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
+    return Job([go_program(bench, "consumer"), bench.broker.address, endpoint.topic, url, str(orders_for(bench, endpoint))])
+
+
+def run_row(bench: "Bench", contender: Contender, endpoint: Endpoint) -> dict:
+    folder = bench.new_folder()
+    with serving(bench, endpoint) as url:
+        job = contender(bench, folder, endpoint, url)
+        figures = measure(job, folder, RUN_SECONDS)
+    if job.output:
+        check_processed(job.output, orders_for(bench, endpoint))
+    return figures
+
+
+def endpoints(bench: "Bench") -> None:
+    contenders: dict[str, Contender] = {TRACKER: tracker, GO: go_consumer}
+    if os.environ.get("RELEASED"):
+        contenders[RELEASED] = released_tracker
+    rows = []
+    for endpoint in ENDPOINTS:
+        orders = orders_for(bench, endpoint)
+        bench.fill(endpoint.topic, 1, orders)
+        for name, contender in contenders.items():
+            bench.result(GROUP, endpoint.row(name))["orders"] = orders
+            rows.append((endpoint.row(name), functools.partial(run_row, bench, contender, endpoint)))
+    bench.once("warm-up", *rows[0])
+    bench.take_turns(GROUP, rows)

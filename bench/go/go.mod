@@ -1,0 +1,5 @@
+module bench
+
+go 1.19
+
+require github.com/confluentinc/confluent-kafka-go/v2 v2.3.0
