@@ -15,7 +15,9 @@
 /* Your work goes here. */
 static const char *handle(const char *request)
 {
-    return strstr(request, "\"order\":{") ? "ok" : "reject";
+    if (strstr(request, "\"order\":{"))
+        return "ok";
+    return strstr(request, "\"order\":null") ? "ok" : "reject"; /* null is a tombstone */
 }
 
 static void answer(const char *request)

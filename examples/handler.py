@@ -5,6 +5,8 @@ import sys
 
 for line in sys.stdin:
     request = json.loads(line)
-    order = request["order"]  # your work goes here
-    answer = {"id": request["id"], "result": "ok", "receipt": "handled " + order["order_id"]}
+    order = request["order"]
+    answer = {"id": request["id"], "result": "ok"}
+    if order is not None:  # a tombstone has only request["key"]
+        answer["receipt"] = "handled " + order["order_id"]  # your work goes before this
     print(json.dumps(answer), flush=True)

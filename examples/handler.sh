@@ -4,7 +4,7 @@
 while IFS= read -r request; do
   id=${request#'{"id":"'}
   id=${id%%'"'*}
-  # your work goes here, with $request on its standard input, for example
-  if printf '%s\n' "$request" | grep -q '"order":{'; then result=ok; else result=reject; fi
+  # your work goes here, with $request on its standard input, for example; the order of a tombstone is null
+  if printf '%s\n' "$request" | grep -q -e '"order":{' -e '"order":null'; then result=ok; else result=reject; fi
   printf '{"id":"%s","result":"%s","receipt":"handled %s"}\n' "$id" "$result" "$id"
 done

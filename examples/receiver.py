@@ -23,6 +23,8 @@ lock = threading.Lock()
 
 
 def work(order):  # your work goes here
+    if order is None:  # a tombstone has only the header order-key
+        return "nothing to book"
     database.execute("insert into revenue values (?, ?) on conflict do update set cents = cents + excluded.cents",
                      (order["currency"], round(order["total"] * 100)))
     return "booked " + order["order_id"]

@@ -17,7 +17,10 @@ class Orders(BaseHTTPRequestHandler):
 
     def do_POST(self):
         order = json.loads(self.rfile.read(int(self.headers["content-length"])))
-        self.answer(201, "handled " + order["order_id"])  # your work goes before this
+        if order is None:  # a tombstone has only the header order-key
+            self.answer(200, "nothing to do")
+        else:
+            self.answer(201, "handled " + order["order_id"])  # your work goes before this
 
     def answer(self, status, receipt):
         self.send_response(status)

@@ -111,6 +111,7 @@ int format_open(struct format *f, const struct config *cfg, int wake_fd, const s
     f->orders = order_format_make(cfg->order.format, cfg->order.paths);
     f->orders.is_in_cents = cfg->order.total_in_cents;
     f->orders.minor_units = cfg->order.minor_units;
+    f->orders.skip_statuses = *cfg->order.skip_statuses ? cfg->order.skip_statuses : NULL;
     field_list_parse(&f->fields, cfg->monitor.fields);
     f->orders.reads_headers |= f->fields.reads_outside_value;
     if (!needs_schemas(cfg, false))

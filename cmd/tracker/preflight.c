@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -25,6 +26,7 @@
 #include "kafka/kafka_source.h"
 #include "order/detect/order_detect.h"
 #include "order/detect/path_survey.h"
+#include "order/skip_list.h"
 #include "path_check.h"
 #include "trace_preflight.h"
 #include "watch_preflight.h"
@@ -105,8 +107,10 @@ struct look {
     struct format format;
     struct order_detect *detect; /* for --detect, else NULL */
     struct path_survey paths;
+    struct other_events sample;
     struct arena arena;
     int read;
+    int skipped; /* by order.skip_statuses */
     int records; /* without null values and noise */
     int fitting; /* of them, those that fit the settings */
 };
@@ -123,12 +127,37 @@ static void take_record(void *ctx, struct message *m)
     if (l->detect)
         order_detect_add(l->detect, m);
     fit = order_format_fit(f, m, f->read(f, m, &l->arena, &facts, NULL));
+    if (!l->detect && f->skip_statuses && skip_list_matches(f->skip_statuses, m, &facts)) {
+        fit = ORDER_TELLS_NOTHING;
+        l->skipped++;
+    } else {
+        other_events_add(&l->sample, m);
+    }
     if (!l->detect)
         path_survey_add(&l->paths, f, m, &facts, &l->arena);
     l->read++;
     l->records += fit != ORDER_TELLS_NOTHING;
     l->fitting += fit == ORDER_FITS;
     arena_reset(&l->arena);
+}
+
+static void check_other_events(struct preflight_report *r, struct look *l)
+{
+    struct event_types types = {0};
+    LOCAL_STRBUF names = {0};
+
+    if (l->format.orders.skip_statuses)
+        preflight_say(r, PREFLIGHT_OK, "orders.skipped", "order.skip_statuses",
+                      "%d of the newest %d records are skipped: %s", l->skipped, l->read,
+                      l->format.orders.skip_statuses);
+    other_events_find(&l->sample, &l->format.orders, &types);
+    event_types_write(&types, &names);
+    if (types.count > 0)
+        preflight_say(r, PREFLIGHT_NOTE, "orders.others", "order.skip_statuses",
+                      "records with these statuses have no order id, and will be refused; if they "
+                      "are no orders, add %s",
+                      names.data);
+    free(types.items);
 }
 
 /* Reports how many of the newest records fit the settings, if the topic can be read. */
@@ -151,9 +180,11 @@ static void check_orders(struct preflight_report *r, const struct config *cfg)
                           is_good ? "" : "; tracker --detect proposes settings that fit");
         if (l.read == 0)
             kafka_preflight_note_similar(cfg, r);
+        check_other_events(r, &l);
     }
     path_check_report(&l.paths, &l.format.orders, cfg->order.paths, "order", r);
     path_survey_release(&l.paths);
+    other_events_release(&l.sample);
     arena_release(&l.arena);
     format_close(&l.format);
 }
@@ -232,7 +263,7 @@ static bool is_written_to(const char *place)
     return fstat(STDOUT_FILENO, &output) == 0 && disk_is_file_at(path.data, &output);
 }
 
-static int print_proposal(const struct config *cfg, struct order_detect *d, struct err *e)
+static int print_proposal(const struct config *cfg, struct look *l, struct err *e)
 {
     const char *place = section_place(cfg);
     LOCAL_STRBUF yaml = {0}, places = {0};
@@ -244,7 +275,7 @@ static int print_proposal(const struct config *cfg, struct order_detect *d, stru
 
     if (fstat(STDOUT_FILENO, &output) == 0 && S_ISREG(output.st_mode) && output.st_size > 0)
         strbuf_addc(&yaml, '\n'); /* its last line may lack its own */
-    result = order_detect_report(d, cfg->kafka.topic, &schemas, &yaml, &places);
+    result = order_detect_report(l->detect, &l->sample, cfg->kafka.topic, &schemas, &yaml, &places);
     rc = standard_print(&yaml, e) < 0 ? -1 : result == ORDER_DETECT_NOTHING;
     if (rc == 0 && result == ORDER_DETECT_NO_ID)
         return err_set(e, ERR_RUNTIME, "topic %s: %s", cfg->kafka.topic, places.data);
@@ -276,8 +307,9 @@ int preflight_detect(const struct config *cfg, struct err *e)
         l.detect = order_detect_new();
         rc = kafka_sample_read(cfg, SAMPLE_MAX, take_record, &l, e);
         if (rc == 0)
-            rc = print_proposal(cfg, l.detect, e);
+            rc = print_proposal(cfg, &l, e);
         order_detect_free(l.detect);
+        other_events_release(&l.sample);
     }
     arena_release(&l.arena);
     format_close(&l.format);

@@ -41,6 +41,7 @@ struct order_format {
     bool is_in_cents;             /* the total; set by the caller */
     enum minor_units minor_units; /* set by the caller; a provider means cents, too */
     const char *message_type;     /* for a descriptor file, if not its default; set by the caller */
+    const char *skip_statuses;    /* for skip_list.h, or NULL; set by the caller */
 };
 
 /* Reads a value as a JSON object, for a format that has paths. If it reads headers, these are

@@ -26,6 +26,7 @@ struct journal_line {
     int64_t message_size; /* in bytes; -1 for a null value, or if unknown */
     bool has_null_value;  /* the record deletes its order */
     bool is_failed;       /* not processed */
+    bool is_skipped;      /* by order.skip_statuses: neither a success nor a failure */
     bool is_deserialized;
     bool is_replay;    /* the record was reprocessed after a rewind */
     bool is_recreated; /* JOURNAL_REPLAY: the topic was recreated, its offsets start again */

@@ -20,6 +20,7 @@ struct record_line {
     int32_t first_partition;    /* with it: the place of the first one */
     int64_t first_offset;
     enum record_outcome outcome;
+    bool is_skipped; /* it is no order; the outcome is then RECORD_PROCESSED */
     enum record_reason reason;
     int attempts;
     int attempts_total;        /* all requests to the processor; 0 leaves the member out */
@@ -79,6 +80,7 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_VALUE_HASH, "value_hash") \
     ROW(JOURNAL_KEY_EPOCH, "epoch") \
     ROW(JOURNAL_KEY_OUTCOME, "outcome") \
+    ROW(JOURNAL_KEY_IS_SKIPPED, "skipped") \
     ROW(JOURNAL_KEY_REASON, "reason") \
     ROW(JOURNAL_KEY_ATTEMPTS, "attempts") \
     ROW(JOURNAL_KEY_ATTEMPTS_TOTAL, "attempts_total") \

@@ -166,6 +166,10 @@ static inline const struct status *fact_step(const struct fact *f)
 void fact_read(struct fact *f, char key[ORDER_ID_SIZE], const struct journal_line *line,
                struct catalog *catalog, struct arena *arena);
 
+/* True if the line belongs into a story. A skipped record does so only if it deletes its order, or
+ * if it was sent again and so closes a refusal. */
+bool fact_is_in_line(const struct journal_line *line);
+
 /* Writes the key for an id. Returns true if that differs from the id. */
 bool fact_key_of(char key[ORDER_ID_SIZE], const char *id);
 

@@ -13,6 +13,7 @@
 #include "config/reference.h"
 #include "config/trace_section.h"
 #include "config/value.h"
+#include "order/skip_list.h"
 #include "record/field_filter.h"
 #include "settings/header_list.h"
 #include "settings/limit_list.h"
@@ -338,6 +339,15 @@ static bool has_limit_for_kind(const char *limits)
     return false;
 }
 
+static bool skips_by_unknown_status(const struct config *cfg)
+{
+    const char *list = cfg->order.skip_statuses;
+
+    if (!*list || strcmp(list, SKIP_LIST_TOMBSTONE) == 0)
+        return false;
+    return cfg->order.format != ORDER_BUILTIN && !*cfg->order.paths[ORDER_PATH_STATUS];
+}
+
 static int check_kind_field(const struct config *cfg, struct err *e)
 {
     const char *name = cfg->order.kind_field;
@@ -376,6 +386,8 @@ static int check_needs(const struct config *cfg, struct err *e)
          "order.format", "protobuf", "order.registry_url or order.descriptor_file"},
         {*cfg->order.message_type && !*cfg->order.descriptor_file, "order.message_type",
          cfg->order.message_type, "order.descriptor_file"},
+        {skips_by_unknown_status(cfg), "order.skip_statuses", cfg->order.skip_statuses,
+         "order.status_path"},
         {has_limit_for_kind(cfg->order.overdue_after) && !*cfg->order.kind_field,
          "order.overdue_after", cfg->order.overdue_after, "order.kind_field"},
         /* A dropped record is nowhere else. */

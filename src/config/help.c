@@ -17,7 +17,7 @@ static const struct {
 } users[] = {
     {"tracker", "app, kafka, order.format, order.id_path, order.time_path, order.status_path, "
                 "order.customer_path, order.total_path, order.currency_path, order.part_path, "
-                "order.number_path, order.total_in_cents, "
+                "order.number_path, order.skip_statuses, order.total_in_cents, "
                 "order.minor_units, order.registry_url, order.registry_ca_file, "
                 "order.descriptor_file, order.message_type, tracker, retry, dlq, processor, "
                 "simulate, trace, monitor.fields"},

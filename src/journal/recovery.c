@@ -45,7 +45,7 @@ static void apply_line(struct recovery *r, const char *text, size_t len, int64_t
     } else if (is_read && line.kind == JOURNAL_STATE) {
         return; /* it is about no partition */
     } else if (is_read) {
-        r->state->had_order |= line.kind == JOURNAL_MESSAGE && !line.is_failed;
+        r->state->had_order |= line.kind == JOURNAL_MESSAGE && !line.is_failed && !line.is_skipped;
         scan_text(&line.topic, topic, sizeof(topic));
         checkpoint_apply(checkpoint_find(r->state, topic, line.partition), &line);
     } else if (at >= r->doubt_from) {

@@ -212,6 +212,7 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     if (line->trace != TRACE_NONE)
         return read_trace(line, found);
     read_outcome(line, &found[JOURNAL_KEY_OUTCOME]);
+    line->is_skipped = !line->is_failed && found[JOURNAL_KEY_IS_SKIPPED].kind == JSON_TRUE;
     line->assumed = found[JOURNAL_KEY_ASSUMED];
     line->is_assumed =
         line->kind == JOURNAL_MESSAGE && !line->is_failed && line->assumed.kind == JSON_STRING;

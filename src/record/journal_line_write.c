@@ -149,6 +149,8 @@ void journal_line_write_event(struct json_writer *w, const struct message *m,
 static void write_result(struct json_writer *w, const struct record_line *r)
 {
     json_string(w, KEY(OUTCOME), record_outcome_name(r->outcome));
+    if (r->is_skipped)
+        json_bool(w, KEY(IS_SKIPPED), true);
     if (r->reason != RECORD_REASON_NONE)
         json_string(w, KEY(REASON), record_reason_name(r->reason));
     json_int(w, KEY(ATTEMPTS), r->attempts);

@@ -210,6 +210,13 @@ static void read_key(struct fact *f, char key[ORDER_ID_SIZE], const struct journ
         snprintf(key, ORDER_ID_SIZE, " place %d %" PRId64, f->log->number, f->offset);
 }
 
+bool fact_is_in_line(const struct journal_line *line)
+{
+    if (line->kind != JOURNAL_MESSAGE)
+        return false;
+    return !line->is_skipped || line->has_null_value || line->first_timestamp_ms > 0;
+}
+
 void fact_read(struct fact *f, char key[ORDER_ID_SIZE], const struct journal_line *line,
                struct catalog *catalog, struct arena *arena)
 {
@@ -222,6 +229,8 @@ void fact_read(struct fact *f, char key[ORDER_ID_SIZE], const struct journal_lin
                        .event = line->event_hash};
     read_times(f, line);
     read_order(f, line, catalog, arena);
+    if (line->is_skipped) /* it moves no order on */
+        f->status = NULL;
     if (line->has_null_value && f->kind != FACT_COPY)
         f->flags |= FACT_IS_TOMBSTONE;
     if (f->kind == FACT_RECORD && f->log->topic->facts.listed_ms &&

@@ -17,6 +17,7 @@ enum row_kind {
     ROW_FAILED,
     ROW_DUP,         /* its offset already has a line */
     ROW_GAP,         /* offsets without a line, before the next row */
+    ROW_SKIPPED,     /* it is no order */
     ROW_REPLAY,      /* reprocessed on purpose */
     ROW_RETRY,       /* a trace has read a record on a retry topic, */
     ROW_DEAD_LETTER, /* or on a dead letter topic */

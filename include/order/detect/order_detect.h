@@ -4,6 +4,7 @@
 #include "base/strbuf.h"
 #include "order/detect/field_proposal.h"
 #include "order/detect/order_choice.h"
+#include "order/detect/other_events.h"
 #include "order/order_format.h"
 
 /* Finds out from some records of a topic which order.format and paths fit them. */
@@ -25,8 +26,9 @@ enum order_detect_result {
 /* Appends the findings as lines of YAML: comments, and for ORDER_DETECT_PROPOSAL the section
  * `order` of a config.yaml. For ORDER_DETECT_NO_ID, `places` says what could be the id, as the last
  * line does. `topic` is for the text. The settings with which schemas were found become a part
- * of the settings if it is needed. */
-enum order_detect_result order_detect_report(struct order_detect *d, const char *topic,
+ * of the settings if it is needed. `sample` has the same records, or is NULL. */
+enum order_detect_result order_detect_report(struct order_detect *d, struct other_events *sample,
+                                             const char *topic,
                                              const struct schema_settings *schemas,
                                              struct strbuf *yaml, struct strbuf *places);
 

@@ -101,7 +101,8 @@ struct lane {
  * monotonic. */
 struct metrics {
     int64_t started_ms;
-    int64_t received; /* records that have a line */
+    int64_t skipped;  /* records that are no orders */
+    int64_t received; /* all others that have a line */
     int64_t outcomes[RECORD_OUTCOME_COUNT];
     int64_t retried; /* attempts after the first one */
 

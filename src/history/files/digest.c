@@ -20,6 +20,7 @@ enum {
     IS_ASSUMED = 1 << 10,
     IS_STATE = 1 << 11,
     IS_MALFORMED = 1 << 12,
+    IS_SKIPPED = 1 << 13,
 };
 
 #define NEW_TOPIC (-1)
@@ -47,7 +48,7 @@ static int flags_of(const struct journal_line *l)
            l->has_latency * HAS_LATENCY | (l->processor.kind != JSON_NONE) * HAS_PROCESSOR |
            has_rare_numbers * HAS_RARE_NUMBERS | l->is_failed * IS_FAILED |
            l->is_replay * IS_REPLAY | l->is_recreated * IS_RECREATED | l->is_watched * IS_WATCHED |
-           l->is_taken * IS_TAKEN | l->is_assumed * IS_ASSUMED |
+           l->is_taken * IS_TAKEN | l->is_assumed * IS_ASSUMED | l->is_skipped * IS_SKIPPED |
            (l->kind == JOURNAL_STATE) * IS_STATE;
 }
 
@@ -148,6 +149,7 @@ static void take_flags(struct journal_line *l, int64_t flags)
     l->is_watched = flags & IS_WATCHED;
     l->is_taken = flags & IS_TAKEN;
     l->is_assumed = flags & IS_ASSUMED;
+    l->is_skipped = flags & IS_SKIPPED;
 }
 
 static void unpack_line(struct reading *r, int64_t flags)

@@ -138,10 +138,11 @@ static void add_message_row(struct flow_summary *d, const struct journal_line *l
     struct row *row = recent_lines_add(d, false, line->timestamp_ms, place);
     char id[ORDER_ID_SIZE];
 
-    row->kind = line->is_failed   ? ROW_FAILED
-                : line->is_replay ? ROW_REPLAY
-                : change->is_dup  ? ROW_DUP
-                                  : ROW_OK;
+    row->kind = line->is_failed    ? ROW_FAILED
+                : line->is_skipped ? ROW_SKIPPED
+                : line->is_replay  ? ROW_REPLAY
+                : change->is_dup   ? ROW_DUP
+                                   : ROW_OK;
     scan_text(&line->topic, row->topic, sizeof(row->topic));
     row->partition = line->partition;
     row->offset = line->offset;
@@ -306,7 +307,7 @@ static void count_line(struct flow_summary *d, const struct journal_line *line,
     if (!d->has_current_event) /* the totals begin with it */
         d->first_ms = line->timestamp_ms;
     d->has_current_event |= !is_rotated(place);
-    if (line->kind != JOURNAL_MESSAGE)
+    if (line->kind != JOURNAL_MESSAGE || line->is_skipped)
         return;
     count_message(d, line, slot, place, now_ms);
     if (!order || line->is_failed || line->timestamp_ms < now_ms - ORDERS_MS ||

@@ -107,7 +107,7 @@ struct partition_change partition_count(struct partition *p, const struct journa
     int64_t next = o->has_any ? o->highest + 1 : from;
 
     note_time(p, line, journal);
-    if (is_message)
+    if (is_message && !line->is_skipped)
         tally_add(&p->seconds, line->timestamp_ms / 1000, 1, line->is_failed);
     if (line->kind == JOURNAL_REPLAY && line->is_recreated && line->timestamp_ms > p->recreated_ms)
         begin_topic(p, line);
@@ -136,7 +136,7 @@ struct partition_change partition_count(struct partition *p, const struct journa
 
 void partition_count_totals(struct partition *p, const struct journal_line *line)
 {
-    if (line->kind != JOURNAL_MESSAGE)
+    if (line->kind != JOURNAL_MESSAGE || line->is_skipped)
         return;
     p->received++;
     p->failed += line->is_failed;

@@ -85,7 +85,8 @@ function eventItem(story, event, before) {
   const gapMs = before ? Date.parse(event.time) - Date.parse(before.time) : 0;
   const isBad = refusal?.is_open || visits.some((v) => v.refusal?.is_open || v.is_stuck || v.state === 'missed');
   return h(`li${isBad ? '.crit' : ''}`, { 'data-key': `${event.topic} ${event.partition} ${event.offset} ${event.group} ${event.read}` },
-    h('p', null, h('strong', null, capital(event.label || (event.taken ? 'taken' : 'event'))), event.part && ' ', whole(event.part),
+    h('p', null, h('strong', null, capital(event.label || (event.taken ? 'taken' : 'event'))), event.skipped && soft(' (skipped)'),
+      event.part && ' ', whole(event.part),
       amount && ', ', whole(amount), soft(`${amount && ','} ${time(event.time)}`, gapMs >= 1000 && `, ${duration(gapMs)} later`),
       event.is_repeat && ' ', event.is_repeat && badge('plain', 'repeat'),
       event.is_duplicate && ' ', event.is_duplicate && badge('plain', 'duplicate'),

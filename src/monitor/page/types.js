@@ -238,6 +238,7 @@
  * @property {number} offset
  * @property {string} [group] of a tracker that watches
  * @property {boolean} [taken]
+ * @property {boolean} [skipped]
  * @property {string} [assumed]
  * @property {string} [message]
  * @property {?string} [why]

@@ -176,6 +176,8 @@ static void put_event(const struct writing *x, size_t at)
         json_string(w, "outcome",
                     line->has_outcome ? record_outcome_name(line->outcome)
                                       : story_report_outcome(line));
+    if (line->is_skipped)
+        json_bool(w, "skipped", true);
     if (line->is_taken)
         json_bool(w, "taken", true);
     if (line->watched_group.kind == JSON_STRING)

@@ -55,6 +55,8 @@ const char *story_report_outcome(const struct journal_line *line)
                                         [RECORD_DEAD_LETTERED] = "refused",
                                         [RECORD_DROPPED] = "refused"};
 
+    if (line->is_skipped)
+        return "skipped";
     if (line->has_outcome && line->outcome == RECORD_PROCESSED && line->processor.kind == JSON_NONE)
         return "simulated"; /* no code of the user's got the order */
     if (line->is_assumed)

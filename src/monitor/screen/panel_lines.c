@@ -23,6 +23,7 @@ static const struct {
     [ROW_FAILED] = {"", STYLE_ERROR},
     [ROW_DUP] = {"redelivered", STYLE_NOTE},
     [ROW_GAP] = {"", STYLE_NOTE},
+    [ROW_SKIPPED] = {"skipped", STYLE_DIM},
     [ROW_REPLAY] = {"reprocessed", STYLE_NOTE},
     [ROW_RETRY] = {"", STYLE_NOTE},
     [ROW_DEAD_LETTER] = {"", STYLE_ERROR},

@@ -79,7 +79,8 @@ static bool wants_event(const struct ui *ui, const struct row *row)
 {
     char head[ROW_TOPIC_SIZE + 128], text[ROW_TEXT_SIZE];
 
-    if (ui->only_failures && (row->kind == ROW_OK || row->kind == ROW_REPLAY))
+    if (ui->only_failures &&
+        (row->kind == ROW_OK || row->kind == ROW_SKIPPED || row->kind == ROW_REPLAY))
         return false;
     if (!*ui->filter)
         return true;

@@ -807,7 +807,37 @@ static void warn_of_shared_ids(const struct order_detect *d, struct strbuf *yaml
 }
 
 /* If the records have no id, the settings are a comment. */
+/* Reads the sample as a tracker will with the proposed paths. */
+static void add_skip_statuses(const struct order_detect *d, struct other_events *sample,
+                              struct strbuf *yaml)
+{
+    const struct order_field *id = order_choice_make(&d->seen, ORDER_PATH_ID).best;
+    const struct order_field *status = order_choice_make(&d->seen, ORDER_PATH_STATUS).best;
+    const struct order_field *later = order_choice_later_status(&d->seen, &status);
+    const char *paths[ORDER_PATH_COUNT] = {0};
+    LOCAL_STRBUF id_path = {0}, status_path = {0};
+    struct event_types types = {0};
+    struct order_format format;
+
+    if (!id || !status)
+        return;
+    order_path_add(&id_path, id->path);
+    add_statuses_before(d, status, later, &status_path);
+    add_status_path(status, &status_path);
+    paths[ORDER_PATH_ID] = id_path.data;
+    paths[ORDER_PATH_STATUS] = status_path.data;
+    format = order_format_make(format_of_objects(d), paths);
+    other_events_find(sample, &format, &types);
+    if (types.count > 0) {
+        strbuf_adds(yaml, "  skip_statuses: ");
+        event_types_write(&types, yaml);
+        strbuf_adds(yaml, "  # none of these had an order id; your handler will not get them\n");
+    }
+    free(types.items);
+}
+
 static enum order_detect_result report_objects(const struct order_detect *d,
+                                               struct other_events *sample,
                                                const struct schema_settings *schemas,
                                                struct strbuf *yaml, struct strbuf *places)
 {
@@ -830,6 +860,8 @@ static enum order_detect_result report_objects(const struct order_detect *d,
     strbuf_addf(&section, "order:\n  format: %s\n", name);
     for (int i = d->seen.id ? ORDER_PATH_ID : ORDER_PATH_ID + 1; i < ORDER_PATH_DETECTED; i++)
         add_setting(d, (enum order_path)i, &section);
+    if (d->seen.id && sample)
+        add_skip_statuses(d, sample, &section);
     add_schema_settings(schemas, kind, &section);
     for (char *rest = section.data, *line; (line = strsep(&rest, "\n")) && rest;)
         strbuf_addf(yaml, "%s%s\n", d->seen.id ? "" : "# ", line);
@@ -873,7 +905,8 @@ static void report_bytes(const struct order_detect *d, struct strbuf *yaml)
                       "order:\n  format: bytes\n");
 }
 
-enum order_detect_result order_detect_report(struct order_detect *d, const char *topic,
+enum order_detect_result order_detect_report(struct order_detect *d, struct other_events *sample,
+                                             const char *topic,
                                              const struct schema_settings *schemas,
                                              struct strbuf *yaml, struct strbuf *places)
 {
@@ -894,7 +927,7 @@ enum order_detect_result order_detect_report(struct order_detect *d, const char 
     }
     order_choice_set_id(&d->seen, order_choice_find_id(&d->seen));
     if (d->seen.objects * 2 >= values)
-        return report_objects(d, schemas, yaml, places);
+        return report_objects(d, sample, schemas, yaml, places);
     report_bytes(d, yaml);
     return ORDER_DETECT_PROPOSAL;
 }

@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdio.h>
 
+#include "order/skip_list.h"
 #include "record/log_event.h"
 #include "tracker/consume/fate.h"
 #include "tracker/consume/give_up.h"
@@ -136,11 +137,20 @@ uint64_t lane_take_hash(struct lane *lane, const struct lane_env *env)
     return hash;
 }
 
+static void count_line(struct metrics *m, const struct record_line *r)
+{
+    if (r->is_skipped) {
+        m->skipped++;
+        return;
+    }
+    m->received++;
+    m->outcomes[r->outcome]++;
+    histogram_add(&m->latency, r->latency_ms);
+}
+
 /* This order is invariant 2 of docs/internals.md. */
 void lane_write_lines(struct lane *lane, struct lane_env *env)
 {
-    struct metrics *metrics = &env->metrics;
-
     while (lane->slots.count > 0 && slots_at(&lane->slots, 0)->state == SLOT_SETTLED) {
         struct slot *slot = slots_at(&lane->slots, 0);
         const struct record_line *r = &slot->line;
@@ -153,9 +163,7 @@ void lane_write_lines(struct lane *lane, struct lane_env *env)
         if (r->processor && !env->policy->watches)
             lane->watermark.mark.processor = r->processor;
         lane->elsewhere = 0;
-        metrics->received++;
-        metrics->outcomes[r->outcome]++;
-        histogram_add(&metrics->latency, r->latency_ms);
+        count_line(&env->metrics, r);
         if (env->observe)
             env->observe(env->observe_ctx, r);
         release_last(lane, env);
@@ -218,8 +226,27 @@ static enum order_fit fit_of(struct slot *slot, const struct lane_env *env,
     return order_format_fit(format, m, reason);
 }
 
-/* Returns false if the record can never be processed. Then its fate is decided, but it waits while
- * the settings may be wrong for the whole topic. */
+static bool is_skipped(const struct slot *slot, const struct lane_env *env)
+{
+    const char *list = env->policy->format.skip_statuses;
+
+    return list && skip_list_matches(list, &slot->message, &slot->order);
+}
+
+/* The record says nothing about the handler or the settings. */
+static void skip(struct lane *lane, struct slot *slot)
+{
+    /* Readers rely on the line of a built-in order to have a valid one. */
+    if (slot->order.kind == ORDER_BUILTIN)
+        slot->order.kind = ORDER_JSON;
+    slot->order.is_decoded = true;
+    slot->line.is_skipped = true;
+    slot->line.attempts = 1;
+    slots_settle(&lane->slots, slot, RECORD_PROCESSED);
+}
+
+/* Returns false if the record is not for the processor. Then its fate is decided, but it waits
+ * while the settings may be wrong for the whole topic. */
 static bool read_order(struct lane *lane, struct slot *slot, struct lane_env *env)
 {
     struct err why;
@@ -228,6 +255,10 @@ static bool read_order(struct lane *lane, struct slot *slot, struct lane_env *en
 
     slots_count_order(&lane->slots, &env->pool, slot, env->window_bytes);
     slot->is_forgotten = false;
+    if (is_skipped(slot, env)) {
+        skip(lane, slot);
+        return false;
+    }
     if (env->is_first_contact)
         fit = fit_of(slot, env, reason);
     if (fit == ORDER_FITS || env->policy->watches)

@@ -261,3 +261,67 @@ END
   [ "$(jq -c '[.key, .order]' handled)" = '["k1",{"id":1,"total":"5.25"}]
 ["k2",null]' ]
 }
+
+# Three orders, and events of which only customer.updated has nothing to do with them.
+fill_with_other_events() {
+  {
+    for id in A-1 A-2 A-3; do
+      printf '%s|{"type":"order.%s","data":{"orderId":"%s"}}\n' "$id" created "$id" "$id" paid "$id" "$id" packed "$id"
+    done
+    echo 'C-1|{"type":"customer.updated","data":{"name":"A-10"}}'
+    echo 'C-2|{"type":"customer.updated","data":{}}'
+    echo 'X-1|{"type":"Preorder.opened","data":{}}'
+    echo 'A-1|{"type":"mail.sent","data":{}}'
+    echo 'X-2|{"type":"payment.made","data":{"text":"for A-2"}}'
+    echo 'A-3|'
+  } | fill "$KAFKA_TOPIC" -K '|' -Z
+}
+
+@test "--detect and --preflight name only the events that have nothing to do with orders" {
+  fill_with_other_events
+  "$ROOT/bin/tracker" --detect | tee proposal
+  grep -F '  skip_statuses: [customer.updated] ' proposal
+  grep -v skip_statuses proposal >config.yaml
+  run "$ROOT/bin/tracker" --preflight
+  [[ $output == *"add [customer.updated]"* ]] || fail "$output"
+  run "$ROOT/bin/tracker" --preflight -c proposal
+  [[ $output == *"2 of the newest 15 records are skipped: customer.updated"* ]] || fail "$output"
+}
+
+@test "a skipped record reaches no handler, is no order and no success, and a skipped tombstone deletes its order" {
+  keep_requests
+  fill_with_other_events
+  echo 'order: {format: json, id_path: data.orderId, status_path: type}' >config.yaml
+  ORDER_SKIP_STATUSES='customer.*, ?reorder.*, mail.sent, payment.made, order.packed, (tombstone)' drain
+  [ "$(line_count handled)" -eq 6 ]
+  [ "$(count_where '.skipped')" -eq 9 ]
+  /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/journal.schema.json" <"$journal"
+  [ "$(jq 'select(.event == "tracker.stopped").metadata.messages_processed' "$log")" -eq 6 ]
+  for _ in journal store; do
+    [ "$("$ROOT/bin/monitor" --json | jq -c '[.ok_total, .failed_total, .gaps_total]')" = '[6,0,0]' ]
+  done
+  run "$ROOT/bin/monitor" --sql "SELECT id || ' ' || status FROM orders ORDER BY id" --csv
+  [ "$(tr -d '\r"' <<<"$output" | tail -n +2 | paste -s -d ,)" = 'A-1 order.paid,A-2 order.paid' ] || fail "$output"
+}
+
+@test "a wildcard skips no tombstone, and a skipped record is not the first valid order" {
+  keep_requests
+  echo 'order: {format: json, id_path: id, status_path: type, skip_statuses: "*"}' >config.yaml
+  printf '%s\n' 'C-1|{"type":"customer.updated","id":1}' 'C-1|' | fill "$KAFKA_TOPIC" -K '|' -Z
+  drain
+  [ "$(jq -c .order handled)" = null ]
+  echo '{"number":1}' | fill "$KAFKA_TOPIC"
+  run drain
+  [ "$status" -eq 2 ] || fail "$output"
+}
+
+@test "a dead letter that is skipped after its redrive is closed" {
+  keep_requests
+  fill_with_other_events
+  echo 'order: {format: json, id_path: data.orderId, status_path: type}' >config.yaml
+  drain
+  "$ROOT/bin/producer" --redrive
+  ORDER_SKIP_STATUSES='*' drain
+  run "$ROOT/bin/monitor" refused --json
+  [ "$(jq -sc '[length, (map(.state) | unique)]' <<<"$output")" = '[5,["processed"]]' ] || fail "$output"
+}

@@ -47,6 +47,14 @@ processes_all() {
   PROCESSOR_WORKERS=3 processes_all ./handler
 }
 
+@test "the example commands accept a tombstone" {
+  ${CC:-cc} -o handler "$ROOT/examples/handler.c"
+  cp "$ROOT"/examples/handler.* .
+  for command in ./handler 'python3 handler.py' 'sh handler.sh' 'jq -c -f handler.jq'; do
+    [ "$(echo '{"id":"orders/0/1","key":"A-1","order":null}' | $command | jq -r .result)" = ok ] || fail "$command"
+  done
+}
+
 # refuses_to_simulate: with default settings, and without a journal line.
 refuses_to_simulate() {
   local status=0 before

@@ -96,7 +96,7 @@ static void store_line(struct store *s, struct store_file *f, const struct fact_
     block->had_others |= parsed->elsewhere > 0;
     if (parsed->kind == JOURNAL_STATE)
         file_summary_add_state(s, f, offset, line);
-    if (parsed->kind == JOURNAL_MESSAGE)
+    if (fact_is_in_line(parsed))
         store_facts_add(s, f, offset, parsed);
     arena_reset(&s->loader->story.arena);
 }
