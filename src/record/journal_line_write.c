@@ -1,8 +1,6 @@
 #include "record/journal_line_write.h"
 
 #include <assert.h>
-#include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/json_reader.h"
@@ -210,11 +208,15 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
  * members that serve for that. */
 static void write_end(struct json_writer *w, const struct record_line *r)
 {
-    char place[40];
+    char place[2 * JSON_DECIMAL_SIZE], digits[JSON_DECIMAL_SIZE];
+    char *end;
 
     if (r->order->kind == ORDER_BUILTIN)
         return;
-    snprintf(place, sizeof(place), "%" PRId32 "/%" PRId64, r->message.partition, r->message.offset);
+    /* snprintf would take a thirtieth of the time for an order. */
+    end = stpcpy(place, json_decimal(r->message.partition, 0, digits));
+    *end++ = '/';
+    stpcpy(end, json_decimal(r->message.offset, 0, digits));
     json_string(w, KEY(END), place);
 }
 

@@ -8,9 +8,10 @@
 #include "base/mem.h"
 #include "record/message.h"
 
-#define SPARE_MAX     256            /* slots */
-#define ARENA_USUAL   ((size_t)2048) /* bytes of a block in the arena of a slot behind others */
-#define RECEIPT_USUAL 256            /* bytes */
+#define SPARE_MAX     256             /* slots */
+#define ARENA_USUAL   ((size_t)2048)  /* bytes; thousands of slots may wait behind a slow answer */
+#define ARENA_KEPT    ((size_t)16384) /* bytes that an unused slot may keep */
+#define RECEIPT_USUAL 256             /* bytes */
 
 /* ---- the pool of unused slots ---- */
 
@@ -18,8 +19,11 @@ static struct slot *take_slot(struct slot_pool *pool)
 {
     struct slot *slot = pool->spare;
 
-    if (!slot)
-        return mem_alloc(sizeof(*slot));
+    if (!slot) {
+        slot = mem_alloc(sizeof(*slot));
+        slot->arena.block_bytes = ARENA_USUAL;
+        return slot;
+    }
     pool->spare = slot->next_spare;
     pool->spare_count--;
     memset(slot, 0, offsetof(struct slot, error));
@@ -41,6 +45,19 @@ static void free_slot(struct slot *slot)
     free(slot);
 }
 
+/* The next order is probably as large as the last one, and should fit into one block. */
+static void reuse_arena(struct arena *arena)
+{
+    size_t needed = MIN(arena_size(arena), ARENA_KEPT);
+
+    if (needed <= arena->block_bytes) {
+        arena_reset(arena);
+        return;
+    }
+    arena_release(arena);
+    arena->block_bytes = needed;
+}
+
 /* Keeps the slot for the next record, but not the memory of a large receipt. */
 static void put_slot(struct slot_pool *pool, struct slot *slot)
 {
@@ -51,7 +68,7 @@ static void put_slot(struct slot_pool *pool, struct slot *slot)
     }
     if (slot->receipt.cap > RECEIPT_USUAL)
         strbuf_release(&slot->receipt);
-    arena_reset(&slot->arena);
+    reuse_arena(&slot->arena);
     slot->next_spare = pool->spare;
     pool->spare = slot;
     pool->spare_count++;
@@ -133,8 +150,6 @@ struct slot *slots_push(struct slots *s, struct slot_pool *pool, const struct me
     if (s->count == 0)
         s->first_serial = s->next_serial;
     assert(s->next_serial == (uint32_t)(s->first_serial + s->count));
-    /* Large blocks are faster, but thousands of records may wait behind a slow answer. */
-    slot->arena.block_bytes = s->count > 0 ? ARENA_USUAL : 0;
     slot->state = SLOT_READY;
     slot->serial = s->next_serial++;
     slot->message = *m;
