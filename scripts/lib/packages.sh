@@ -49,6 +49,8 @@ all     docker.io             file    /usr/sbin/dockerd
 e2e     python3-confluent-kafka python confluent_kafka
 all     python3-yaml          python  yaml
 all     python3-seccomp       python  seccomp
+all     python3-fastapi       python  fastapi
+all     python3-uvicorn       python  uvicorn
 e2e     openssl               command openssl
 all     nginx-light           file    /usr/sbin/nginx
 all     protobuf-compiler     command protoc

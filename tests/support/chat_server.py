@@ -1,4 +1,4 @@
-"""An incoming webhook on 127.0.0.1: chat_server.py PORT
+"""An incoming webhook on 127.0.0.1: chat_server.py PORT [LIFETIME_SECONDS]
 
 Appends each request to the file `requests`, and each one that it accepts to `messages`. The file
 `answer` has the status to give, or "hang"; without that file it answers 200.
@@ -12,7 +12,7 @@ import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-LIFETIME_S = 600
+LIFETIME_S = int(sys.argv[2]) if len(sys.argv) > 2 else 600
 
 
 def answer():

@@ -1,0 +1,17 @@
+#!/usr/bin/env bats
+# A bad day in a shop with a real web application. day/scenes.py says what happens, and what a person must then see.
+
+load ../../support/common
+load ../../support/kafka
+
+setup_file() {
+  use_kafka
+}
+
+teardown_file() {
+  stop_kafka
+}
+
+@test "a bad day costs no order, and the monitor is right all day, in a quiet shop and in a busy one" {
+  TMPDIR=$BATS_TEST_TMPDIR python3 -B "$BATS_TEST_DIRNAME/day/run.py"
+}

@@ -1,0 +1,63 @@
+"""The shop's web application, which books orders idempotently: application.py PORT
+
+It prints a line when it is loaded, and listens once it has read a line. So the length of a deployment does not depend on
+how fast Python starts. It must work with pydantic 1 and 2.
+"""
+
+import asyncio
+import os
+import random
+import sqlite3
+import sys
+import time
+
+import uvicorn
+from fastapi import FastAPI, Header, HTTPException
+from fastapi.responses import JSONResponse
+from pydantic import BaseModel
+
+app = FastAPI()
+db = sqlite3.connect("shop.db", isolation_level=None)
+db.execute("pragma synchronous = off")
+
+
+class Order(BaseModel):
+    id: str
+    total: float
+    quantity: int
+    restock_seconds: float = 0  # the product is sold out for so long after the first request
+
+
+@app.exception_handler(sqlite3.OperationalError)
+@app.exception_handler(ZeroDivisionError)
+async def server_error(request, error):
+    return JSONResponse({"detail": str(error)}, 500)
+
+
+def check_stock(order):
+    if not order.restock_seconds:
+        return
+    (first_request,) = db.execute("select min(at) from requests where order_id = ?", [order.id]).fetchone()
+    if time.time() < first_request + order.restock_seconds:
+        raise HTTPException(500, "no stock yet")
+
+
+@app.post("/orders")
+async def book(order: Order, idempotency_key: str = Header()):
+    if os.path.exists("database.down"):
+        raise sqlite3.OperationalError("unable to open database file")
+    db.execute("insert into requests values (?, ?)", [order.id, time.time()])
+    check_stock(order)
+    (seconds,) = db.execute("select seconds from slowness").fetchone()
+    await asyncio.sleep(seconds * random.uniform(0.75, 1.25))
+    db.execute("insert or ignore into bookings values (?, ?, ?, ?)",
+               [idempotency_key, order.id, order.total / order.quantity, time.time()])
+    return {"booked": order.id}
+
+
+# nginx must be the one to close an idle connection, or a request could meet the close and get a 502.
+config = uvicorn.Config(app, host="127.0.0.1", port=int(sys.argv[1]), log_level="warning", timeout_keep_alive=600)
+config.load()
+print("loaded", flush=True)
+if sys.stdin.readline():
+    uvicorn.Server(config).run()

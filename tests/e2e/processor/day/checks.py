@@ -1,0 +1,173 @@
+"""What a person must see. The application's database decides what has really happened to an order."""
+
+import json
+import re
+import time
+from collections import Counter
+from datetime import datetime
+
+from harness import Report
+
+DATABASE_ERROR = "unable to open database file"
+POISON_ERRORS = ("quantity", "division by zero")
+HANDLER_IS_DOWN = "cannot be processed|processed no order|[Rr]epair the handler|handler is unavailable|seems to be down"
+OUTAGE_IS_OVER = "Orders are processed again|The retried orders have been handled"
+RECOVERY_SECONDS = 30  # an alarm about the handler may outlast an outage by so much
+
+
+def assert_none(found, what):
+    assert not found, f"{len(found)} {what}, such as {next(iter(found))}"
+
+
+def time_of(line):
+    return datetime.fromisoformat(line["timestamp"].replace("Z", "+00:00")).timestamp()
+
+
+# ---- orders
+
+
+def dead_letters_of_scene(shop):
+    return {line["order_id"]: line["error"] for line in shop.journal()
+            if line["outcome"] != "processed" and time_of(line) >= shop.scene_began}
+
+
+def no_dead_letter(shop):
+    assert_none(dead_letters_of_scene(shop).items(), "dead letters")
+
+
+def only_poison_or_database_made_dead_letters(shop):
+    assert_none([(order, error) for order, error in dead_letters_of_scene(shop).items()
+                 if order not in shop.poison and DATABASE_ERROR not in error], "needless dead letters")
+
+
+def no_request_repeated_after_stop(shop):
+    query = "select order_id from requests group by order_id having min(at) < ? and max(at) > ?"
+    assert_none(shop.select(query, shop.stopped_at, shop.stopped_at), "orders came again after a clean stop")
+
+
+def each_valid_order_is_booked_once(shop):
+    valid = list(shop.valid)
+    shop.wait_until_handled()
+    bookings = Counter(shop.booked())
+    assert_none([order for order in valid if bookings[order] == 0], "valid orders are not booked")
+    assert_none([order for order in valid if bookings[order] > 1], "orders are booked more than once")
+
+
+def order_is_being_retried(shop):
+    """The monitor learns it from the tracker's next line of metrics."""
+    def has_new_metrics():
+        log = shop.lines("tracker.log")
+        second_attempt = shop.select("select at from requests where order_id = ? order by at limit 1, 1", shop.sold_out)
+        return second_attempt and any(line.get("event") == "tracker.metrics" and time_of(line) > second_attempt[0] for line in log)
+
+    shop.wait_for("a line of metrics after the first failure", has_new_metrics)
+    answer = shop.run(f"./bin/monitor order {shop.sold_out}")
+    assert "being retried" in answer.stdout + answer.stderr, f"monitor order says: {answer.stdout}{answer.stderr}"
+
+
+def inbox_explains_poison_orders(shop):
+    inbox = shop.must("./bin/monitor refused --by-cause")
+    for word in (*shop.poison, *POISON_ERRORS):
+        assert word in inbox, f"the inbox lacks '{word}': {inbox}"
+
+
+def inbox_is_empty(shop):
+    shop.wait_for("no refusal is open", lambda: json.loads(shop.run("./bin/monitor --json").stdout)["refusals"]["open"] == 0)
+
+
+# ---- alarms
+
+
+def alarm(rule, level=None, text=""):
+    def is_wanted(found):
+        return found["rule"] == rule and level in (None, found["level"]) and text in found["text"]
+
+    def alarm_is_raised(shop):
+        shop.wait_for(f"the alarm {rule}", lambda: any(map(is_wanted, shop.reports[-1].alarms)))
+
+    return alarm_is_raised
+
+
+def chat_says(pattern):
+    def chat_has_message(shop):
+        shop.wait_for(f"the chat says '{pattern}'", lambda: any(
+            re.search(pattern, message["text"]) for message in shop.lines("messages")[shop.earlier_messages:]))
+
+    return chat_has_message
+
+
+def calls_handler_down(found):
+    return re.search(HANDLER_IS_DOWN, found["text"]) or (found["rule"], found["level"]) == ("processor", "crit")
+
+
+def working_handler_was_not_called_down(shop):
+    wrong, last_without_alarm = [], shop.scene_began
+    for report in shop.reports_since(shop.scene_began):
+        levels = {found["level"] for found in report.alarms if calls_handler_down(found)}
+        if not levels:
+            last_without_alarm = report.answered
+            continue
+        is_outage = any(began <= report.answered and report.at <= ended + RECOVERY_SECONDS for began, ended in shop.outages)
+        # One failed attempt is a WARN until the monitor learns of the next success.
+        is_brief_warning = levels == {"warn"} and report.at <= last_without_alarm + RECOVERY_SECONDS
+        if not is_outage and not is_brief_warning:
+            wrong.append(report)
+    assert_none(wrong, "reports call a working handler down")
+
+
+# ---- the verdict
+
+
+def never_crit(shop):
+    shop.report_after(time.time() + 2)  # the monitor must have read the late orders, too
+    assert_none([report for report in shop.reports_since(shop.scene_began) if report.verdict == "crit"], "reports are CRIT")
+
+
+def verdict_leaves_crit(shop):
+    shop.report_after(time.time())
+    shop.wait_for("the verdict is OK or WARN", lambda: shop.reports[-1].verdict in ("ok", "warn"))
+
+
+def never_crit_until_order_is_booked(shop):
+    (booked_at,) = shop.wait_for("the order is booked",
+                                 lambda: shop.select("select at from bookings where order_id = ?", shop.sold_out))
+    assert len(shop.booked(since=shop.sold_out_at)) > 5, "no other orders have succeeded meanwhile"
+    assert_none([report for report in shop.reports_since(shop.sold_out_at) if report.verdict == "crit" and report.answered < booked_at],
+                "reports are CRIT")
+
+
+def rules_excused_by_load(shop):
+    """An overloaded machine makes orders late, and an alarm about that is true. Only the orders of this scene count, so
+    that the delays of an earlier outage excuse nothing."""
+    for line in shop.journal():
+        placed = line["kafka_timestamp_ms"] / 1000
+        if placed >= shop.scene_began and time_of(line) - placed > 1:
+            return {"latency", "progress", "reader"}
+    return set()
+
+
+def is_ok(shop, report):
+    if not report.alarms:
+        return report.verdict == "ok"
+    return {a["rule"] for a in report.alarms} <= rules_excused_by_load(shop)
+
+
+def verdict_becomes_ok(shop):
+    now = time.time()
+    shop.wait_for("the verdict is OK", lambda: any(is_ok(shop, report) for report in shop.reports_since(now)[-1:]), 90)
+    shop.ok_at = time.time()
+
+
+def verdict_stays_ok(shop):
+    since = max(shop.ok_at, shop.scene_began)
+    shop.report_after(since + 25)  # two more lines of metrics
+    assert_none([report for report in shop.reports_since(since) if not is_ok(shop, report)], "reports are not OK")
+
+
+def no_alarm_returns_later(shop):
+    """The rules judge other periods as the orders grow older. The tracker seems silent then, so not all rules count."""
+    for minutes in (2, 14, 20, 480):
+        then = time.time() + 60 * minutes
+        report = Report.parse(then, shop.run(f"MONITOR_NOW={int(then * 1000)} ./bin/monitor --json").stdout)
+        rules = {"success", "dlq", "latency", "processor"} - rules_excused_by_load(shop)
+        assert_none([f"[{a['rule']}] {a['text']}" for a in report.alarms if a["rule"] in rules], f"alarms {minutes} minutes later")
