@@ -21,7 +21,6 @@
 #include <locale.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "base/clock.h"
 #include "base/mem.h"
@@ -97,13 +96,12 @@ int processors_check(const struct config *cfg, struct err *e)
     return http_check(&options, e);
 }
 
-/* A stop must have the time to finish the queue of a worker. But a worker that handles many orders
- * at once needs as long for its queue as for one order, which may take up to the time limit. */
+/* A stop must have the time to finish the queue of a worker. */
 static int64_t queue_ms(const struct config *cfg)
 {
     if (config_is_set(cfg, "processor.max_in_flight"))
         return 0;
-    return MAX(cfg->tracker.drain_timeout_ms / 2, cfg->processor.timeout_ms);
+    return cfg->tracker.drain_timeout_ms / 2;
 }
 
 int processors_open(struct processors *p, const struct config *cfg, int wake_fd,

@@ -61,6 +61,7 @@ struct tracker_log {
     struct lag_reading readings[TRACKER_LOG_READINGS]; /* newest last */
     int reading_count;
     int64_t metrics_ms;    /* of the last metrics line; 0: none */
+    int64_t caught_up_ms;  /* of the last one without lag; 0: none */
     double arriving;       /* new records per second between the last two; NAN: unknown */
     char group[250];       /* the tracker's consumer group; "": unknown */
     char topic[250];       /* the one that it reads; "": unknown */

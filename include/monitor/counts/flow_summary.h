@@ -27,6 +27,7 @@
 
 #define FLOW_SUMMARY_LATENCY_SECONDS 128
 #define FLOW_SUMMARY_LAST            100
+#define FLOW_SUMMARY_IN_TIME         3    /* so many orders in a row end a run of late ones */
 #define FLOW_SUMMARY_LARGE_GAP       1000 /* offsets */
 
 struct latency_second {
@@ -85,11 +86,12 @@ struct flow_summary {
     int64_t late_ms;                         /* made, which is the time of the spell; 0: never */
     struct delays delays;                    /* when more than a few orders were late */
     int64_t in_time;                         /* orders in a row that were not late, up to now */
-    bool is_simulated;          /* no code of the user's processed the latest processed order */
-    bool is_watched;            /* the tracker watches another consumer group */
-    int64_t taken_ms;           /* of the newest order that such a group has only committed */
-    bool knows_outcome;         /* the journal's lines have the keys outcome and attempts */
-    uint64_t with_whole_second; /* orders whose timestamp is a whole second */
+    int64_t late_run, late_run_ms; /* the latest run of late orders, and when its first was made */
+    bool is_simulated;             /* no code of the user's processed the latest processed order */
+    bool is_watched;               /* the tracker watches another consumer group */
+    int64_t taken_ms;              /* of the newest order that such a group has only committed */
+    bool knows_outcome;            /* the journal's lines have the keys outcome and attempts */
+    uint64_t with_whole_second;    /* orders whose timestamp is a whole second */
     struct {
         int64_t at_ms;
         int64_t latency_ms; /* -1: unknown */

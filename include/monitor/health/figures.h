@@ -208,8 +208,9 @@ struct figures {
     int last_count;       /* how many these are */
     int64_t first_failed_ms, last_failed_ms; /* of their failures; 0: there is none */
     bool has_dropped;                        /* one of these has no dead letter */
-    double late_share; /* of the orders that `latency.p99`, or else `latency_last`, is about */
-    bool is_backlog;   /* the newest order was made before the last start of the tracker */
+    double late_share;   /* of the orders that `latency.p99`, or else `latency_last`, is about */
+    bool are_late_apart; /* many late ones of the last records came before the latest run */
+    bool is_backlog;     /* the newest order was made before the last start of the tracker */
 
     struct figure_latency latency;
     struct order_report orders;                /* of the last 60 complete seconds */
@@ -283,6 +284,9 @@ const struct figures *figures_take_at_stop(struct figures *at_stop, const struct
 
 /* The figures of each tracker, with only one tracker `f`; NULL after the last one. */
 const struct figures *figures_tracker(const struct figures *f, int i);
+
+/* True if a refusal of that time or later is open; for a part, in its own journal. */
+bool figures_have_open_refusal(const struct figures *f, int64_t since_ms);
 
 /* When the latest outage of any tracker has ended, or a retry that held up its journal; or 0. */
 int64_t figures_resumed_ms(const struct figures *f);

@@ -58,6 +58,7 @@ struct slot {
     struct dead_letter_facts letter; /* likewise; `form` is the largest that was not refused yet */
     /* Kept by the window. */
     size_t counted_bytes; /* in held_bytes of window and pool */
+    bool was_held;
     bool has_follower; /* the slot with the serial `follower` is held until this one is settled */
     uint32_t follower;
     struct slot *next_spare;

@@ -9,11 +9,14 @@
 
 /* Begins zeroed. */
 struct queue_time {
-    int answers;   /* that were measured, up to a few */
-    double gap_ms; /* the mean time from one answer to the next */
+    int answers;      /* that were measured, up to a few */
+    double gap_ms;    /* the mean time from one answer to the next */
+    bool is_parallel; /* it has answered out of sequence, so its requests are in no queue */
 };
 
-void queue_time_note(struct queue_time *t, int64_t gap_ms);
+void queue_time_note(struct queue_time *t, int64_t gap_ms, bool is_in_sequence);
 
-/* True if the worker needs less than `limit_ms` for `count` requests. */
-bool queue_time_has_room(const struct queue_time *t, size_t count, int64_t limit_ms);
+/* True if a worker that has `count` requests may get another one. It should need less than
+ * `limit_ms` for them. `timeout_ms` is the time that a single order may take. */
+bool queue_time_has_room(const struct queue_time *t, size_t count, int64_t limit_ms,
+                         int64_t timeout_ms);

@@ -72,6 +72,8 @@ static void take_metrics(struct tracker_log *log, const struct log_line *line)
     take_retry_report(log, line);
     log->metrics = metrics;
     log->metrics_ms = line->timestamp_ms;
+    if (metrics.lag == 0)
+        log->caught_up_ms = line->timestamp_ms;
     add_reading(log, line->timestamp_ms);
 }
 

@@ -229,6 +229,20 @@ static bool is_backlog(const struct flow_summary *d, const struct journal_line *
     return line->kafka_timestamp_ms < started_ms;
 }
 
+static void count_run(struct flow_summary *d, int64_t made_ms, bool is_late)
+{
+    if (!is_late) {
+        d->in_time++;
+        return;
+    }
+    if (d->late_run == 0 || d->in_time >= FLOW_SUMMARY_IN_TIME) {
+        d->late_run = 0;
+        d->late_run_ms = made_ms;
+    }
+    d->late_run++;
+    d->in_time = 0;
+}
+
 static void count_message(struct flow_summary *d, const struct journal_line *line,
                           struct window_second *second, const struct place *place, int64_t now_ms)
 {
@@ -267,7 +281,7 @@ static void count_message(struct flow_summary *d, const struct journal_line *lin
         d->last[d->live % FLOW_SUMMARY_LAST].is_dead_letter = is_dead_letter;
         d->last[d->live++ % FLOW_SUMMARY_LAST].is_failed = line->is_failed;
         if (d->late_ms && has_latency)
-            d->in_time = is_late ? 0 : d->in_time + 1;
+            count_run(d, line->timestamp_ms - line->latency_ms, is_late);
         if (line->has_outcome && !line->is_failed)
             d->is_simulated = line->processor.kind == JSON_NONE;
         d->is_watched = line->is_watched;

@@ -104,6 +104,17 @@ static void take_failure(struct figures *f, int64_t at_ms, bool is_dead_letter)
     f->has_dropped |= !is_dead_letter;
 }
 
+bool figures_have_open_refusal(const struct figures *f, int64_t since_ms)
+{
+    ARRAY_EACH (r, &f->inbox->refusals) {
+        if ((*r)->refused_ms < since_ms)
+            break;
+        if (refusal_is_open(*r) && (!f->is_part || (*r)->journal == f->flow->number))
+            return true;
+    }
+    return false;
+}
+
 int64_t figures_resumed_ms(const struct figures *f)
 {
     const struct figures *tracker;
@@ -140,6 +151,7 @@ static void take_last(struct figures *f, const struct flow_summary *d)
     f->success_last = share((uint64_t)(f->last_count - failed), (uint64_t)f->last_count);
     f->latency_last = percentile(&latency, 0.95, LAST_LATENCY, INT64_MAX);
     f->late_share = late_share(f, &latency);
+    f->are_late_apart = f->late_share - share((uint64_t)d->late_run, latency.count) > 0.05;
 }
 
 static void take_totals(struct figures *f, const struct flow_summary *d)

@@ -187,6 +187,16 @@ static bool serves_other_orders(const struct figures *f, const struct retry_repo
     return unread <= 0 || f->flow->log.metrics_ms - r->success_ms < EVENT_FRESH_MS;
 }
 
+/* The first orders of an outage become dead letters at once, so no report has them. */
+static bool has_only_refused(const struct figures *f, const struct flow_summary *d)
+{
+    int64_t success_ms = MAX(d->log.retry_report.success_ms, d->processed_ms);
+
+    if (d->log.retries.last_ms <= success_ms || f->last_failed_ms <= success_ms)
+        return false;
+    return f->has_dropped || figures_have_open_refusal(f, success_ms + 1);
+}
+
 static void take_retry_report(struct figures *f, const struct flow_summary *d)
 {
     const struct tracker_log *log = &d->log;
@@ -198,6 +208,8 @@ static void take_retry_report(struct figures *f, const struct flow_summary *d)
     has_ended = d->processed_ms > log->metrics_ms || log->resumed_ms > log->metrics_ms ||
                 (r->count > 0 && r->count == r->listed && !retried_oldest(f));
     f->failing_ms = is_failing && !has_ended ? figures_age(f->now_ms, r->failing_ms) : -1;
+    if (f->failing_ms < 0 && has_only_refused(f, d))
+        take_failing_by_journal(f, d);
     if (!is_failing && !log->is_registry_down && r->success_ms > log->processor_said_ms)
         f->is_handler_down = false;
     if (r->count > 0 && !is_failing && !f->is_handler_down)

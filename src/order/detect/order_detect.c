@@ -806,7 +806,6 @@ static void warn_of_shared_ids(const struct order_detect *d, struct strbuf *yaml
                 count);
 }
 
-/* If the records have no id, the settings are a comment. */
 /* Reads the sample as a tracker will with the proposed paths. */
 static void add_skip_statuses(const struct order_detect *d, struct other_events *sample,
                               struct strbuf *yaml)
@@ -836,6 +835,7 @@ static void add_skip_statuses(const struct order_detect *d, struct other_events 
     free(types.items);
 }
 
+/* If the records have no id, the settings are a comment. */
 static enum order_detect_result report_objects(const struct order_detect *d,
                                                struct other_events *sample,
                                                const struct schema_settings *schemas,

@@ -65,6 +65,9 @@
 #define FREE_MS       60000
 #define DEPLOYMENT_MS 300000
 
+/* Most deployments are short, so their first two probes come sooner. */
+#define EARLY_PROBE_MS INT64_C(10000)
+
 /* Lines are written in the order of the offsets. So orders that succeed before the oldest one stay
  * in memory, and come again after a stop. After this many successes the oldest orders go first. */
 #define NEWEST_FIRST_MAX 1000
@@ -253,6 +256,8 @@ void breaker_park(struct breaker *b, struct breaker_order *o, int64_t now_ms)
     b->is_open = true;
     if (b->probe_ms <= now_ms)
         b->probe_ms = now_ms + b->policy->pause_ms;
+    if (o->met_absence && !o->was_released && now_ms - o->first_failure_ms < 2 * EARLY_PROBE_MS)
+        b->probe_ms = MIN(b->probe_ms, now_ms + EARLY_PROBE_MS);
     b->since_parking = b->calm = 0;
     b->has_cleared_suspect = false;
 

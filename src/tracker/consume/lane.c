@@ -40,7 +40,11 @@ static bool may_read_on(const struct slots *s, const struct lane_env *env)
 
     if (!env->policy->reads_on || env->stop_at_ms > 0)
         return false;
-    return oldest->state == SLOT_ATTEMPTING && !oldest->evidence.has_failed;
+    if (oldest->state != SLOT_ATTEMPTING || oldest->evidence.has_failed)
+        return false;
+    /* If it has mostly waited for its key, reading on would only make that queue longer. */
+    return !oldest->was_held ||
+           env->now_ms - oldest->started_ms > oldest->started_ms - oldest->taken_ms;
 }
 
 bool lane_has_room(const struct lane *lane, const struct lane_env *env)

@@ -237,6 +237,7 @@ bool slots_hold_by_key(struct slots *s)
             return false;
         earlier->has_follower = true;
         earlier->follower = newest->serial;
+        newest->was_held = true;
         slots_set(s, newest, SLOT_HELD);
         return true;
     }

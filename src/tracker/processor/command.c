@@ -197,7 +197,8 @@ static bool has_enough_to_do(const struct command *c, const struct worker_queue 
 {
     if (c->o.queue_ms == 0 || now_ms - q->head_since_ms >= c->o.settings->timeout_ms / 2)
         return false;
-    return !queue_time_has_room(&q->time, pending_count(&q->pending), c->o.queue_ms);
+    return !queue_time_has_room(&q->time, pending_count(&q->pending), c->o.queue_ms,
+                                c->o.settings->timeout_ms);
 }
 
 static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
@@ -292,7 +293,7 @@ static bool take_answer(struct command *c, size_t i, const struct exchange_answe
     q->answered_ms = now_ms;
     c->has_answered = true;
     if (q->worker.has_answered)
-        queue_time_note(&q->time, r->handler_ms);
+        queue_time_note(&q->time, r->handler_ms, p == pending_oldest(&q->pending));
     else
         learn_start(c, q, now_ms);
     fill_result(c, answer, r);

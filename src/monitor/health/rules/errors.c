@@ -9,8 +9,9 @@ enum kind { NO_ERROR, OUTAGE_IS_OVER, NO_LOG, ONE_ERROR, ERRORS_IN_A_ROW, FATAL 
 static bool is_outage_over(const struct figures *f)
 {
     const struct tracker_log *log = &f->flow->log;
+    bool has_lasted_until_stop = log->stopped_ms && log->resumed_ms >= log->stopped_ms;
 
-    if (!log->error_outage || log->stopped_ms)
+    if (!log->error_outage || has_lasted_until_stop)
         return false;
     if (log->error_outage == &log->processor)
         return !f->is_handler_down;

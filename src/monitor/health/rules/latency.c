@@ -7,8 +7,6 @@
 
 #define LATENCY_MS ((FIGURES_MINUTE + 1) * INT64_C(1000)) /* so old is the oldest latency in p99 */
 
-#define IN_TIME_MIN 3 /* orders in a row */
-
 enum kind {
     IN_TIME,
     IN_TIME_AGAIN,
@@ -41,25 +39,52 @@ static bool is_due_to_outage(const struct figures *f)
     return f->flow->late.last_ms > 0 && f->flow->late.last_ms <= figures_resumed_ms(f);
 }
 
-/* Late orders stay in the percentiles for a while. In a busy flow, it takes so many orders in a row
- * that it is no chance. */
+static bool are_too_many_late(const struct figures *f)
+{
+    return latency_of(f) > f->settings->latency_warn_ms;
+}
+
+/* Late orders stay in the percentiles for a while. Where they come again and again, it takes so
+ * many orders in a row that it is no chance. */
 static bool are_later_orders_in_time(const struct figures *f)
 {
-    if (f->latency.p99 < 0)
-        return f->flow->in_time >= IN_TIME_MIN;
-    if (f->latency.p99 <= f->settings->latency_warn_ms)
-        return true;
-    return (double)f->flow->in_time * f->late_share >= IN_TIME_MIN;
+    double expected_late = (double)f->flow->in_time * f->late_share;
+
+    if (f->latency.p99 >= 0)
+        return !are_too_many_late(f) || expected_late >= 3;
+    if (are_too_many_late(f) && f->are_late_apart)
+        return expected_late >= 5; /* a wrong end would last long enough to reach the chat */
+    return f->flow->in_time >= FLOW_SUMMARY_IN_TIME;
+}
+
+/* One slow order does not bring back a delay that was over. */
+static bool is_latest_run_brief(const struct figures *f)
+{
+    if (are_too_many_late(f) || is_due_to_outage(f))
+        return false;
+    return f->flow->late.last_ms - f->flow->late_run_ms < TRACKER_LOG_OUTAGE_MS;
 }
 
 static bool is_delay_over(const struct figures *f)
 {
-    return are_later_orders_in_time(f) || (is_due_to_outage(f) && f->lag.messages <= 0);
+    bool has_caught_up = f->lag.messages <= 0 || f->flow->log.caught_up_ms > f->flow->late.last_ms;
+
+    return are_later_orders_in_time(f) || (is_due_to_outage(f) && has_caught_up);
 }
 
 static bool is_idle(const struct figures *f)
 {
     return f->lag.messages == 0 && f->lag.age_ms < f->event_age_ms;
+}
+
+/* New orders wait behind the backlog of an outage, so they are late, too. */
+static bool is_catching_up(const struct figures *f)
+{
+    int64_t first_ms = delays_latest(&f->flow->delays, f->now_ms, 0).first_ms;
+
+    if (first_ms == 0 || first_ms > figures_resumed_ms(f))
+        return false;
+    return f->lag.trend == TREND_DRAINING || f->now_ms - figures_resumed_ms(f) < MINUTE_MS;
 }
 
 /* The tracker is catching up, or the rule `processor` says how bad things are. */
@@ -70,7 +95,7 @@ static bool has_known_cause(const struct figures *f)
     for (int i = 0; (t = figures_tracker(f, i)); i++)
         if (t->retries && retry_report_holds_up(t->retries, t->flow->log.metrics_ms))
             return true;
-    return f->may_be_deployment || is_due_to_outage(f);
+    return f->may_be_deployment || is_due_to_outage(f) || is_catching_up(f);
 }
 
 static struct problem judge_present(const struct figures *f)
@@ -114,7 +139,7 @@ static struct problem past_delay(const struct figures *f, enum kind kind, int64_
 {
     struct problem p = problem_alarm(kind, LEVEL_WARN, first_ms);
 
-    if (is_delay_over(f))
+    if (is_delay_over(f) || is_latest_run_brief(f))
         return problem_over(kind, first_ms, last_ms);
     p.until_ms = last_ms;
     p.is_symptom = true;

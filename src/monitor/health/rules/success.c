@@ -58,17 +58,6 @@ static bool have_all_recovered(const struct figures *f)
     return rule_count_refused(f, &still) > 0 && still == 0;
 }
 
-static bool has_open_refusal_since(const struct figures *f, int64_t since_ms)
-{
-    ARRAY_EACH (r, &f->inbox->refusals) {
-        bool is_ours = !f->is_part || (*r)->journal == f->flow->number;
-
-        if (is_ours && refusal_is_open(*r) && (*r)->refused_ms >= since_ms)
-            return true;
-    }
-    return false;
-}
-
 /* A job may dismiss refusals as fast as they come, so a minute must have passed without one. */
 static bool are_last_failures_closed(const struct figures *f)
 {
@@ -77,7 +66,7 @@ static bool are_last_failures_closed(const struct figures *f)
         return false;
     if (f->has_dropped || f->now_ms - f->last_failed_ms < MINUTE_MS)
         return false;
-    return !has_open_refusal_since(f, f->first_failed_ms);
+    return !figures_have_open_refusal(f, f->first_failed_ms);
 }
 
 static struct problem choose(const struct figures *f, struct problem steady, struct problem burst)

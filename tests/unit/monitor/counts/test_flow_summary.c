@@ -2196,3 +2196,13 @@ TEST(a_tracker_that_seldom_logs_is_not_stale)
     d->events_reader.writer = WRITER_THERE;
     assert_int_equal(take(d).state, FLOW_IDLE);
 }
+
+TEST(a_handler_whose_orders_all_become_dead_letters_is_not_called_healthy)
+{
+    struct flow_summary *d = *state;
+
+    feed_log_error(d, NOW - 9000, "WARN", "attempt failed, retrying", "gone away", "{}");
+    feed_refusal(d, NOW - 8000, "gone away");
+    feed_log(d, NOW - 1000, "INFO", "periodic metrics", "{\"lag\":0,\"last_success\":null}");
+    assert_int_equal(take(d).health.findings[HEALTH_PROCESSOR].level, LEVEL_WARN);
+}

@@ -173,6 +173,57 @@ TEST(a_deployment_is_critical_after_half_a_minute)
     assert_int_equal(live(3, 1), LEVEL_CRIT);
 }
 
+TEST(neither_a_later_lag_nor_a_stop_brings_the_alarms_of_a_deployment_back)
+{
+    begin(1);
+    live(20, 1);
+    usual = answer(ATTEMPT_RETRY, HINT_NO_SERVICE, 1);
+    live(15, 1);
+    usual = answer(ATTEMPT_OK, HINT_NONE, 1);
+    live(1, 1);
+    live(13, 0);
+    usual.after_ms = 5000;
+    assert_int_equal(live(3, 1), LEVEL_OK);
+    feed_log(summary, w->clock.wall, "INFO", "tracker stopped", "{}");
+    live(1, 0);
+    assert_int_equal(finding(HEALTH_ERRORS)->level, LEVEL_OK);
+}
+
+TEST(a_short_deployment_ends_in_time_without_a_further_order)
+{
+    begin(1);
+    live(20, 1);
+    usual = answer(ATTEMPT_RETRY, HINT_NO_SERVICE, 1);
+    live(12, 1);
+    usual = answer(ATTEMPT_OK, HINT_NONE, 800);
+    assert_int_equal(live(60, 0), LEVEL_WARN);
+}
+
+TEST(the_orders_behind_the_backlog_of_a_deployment_are_not_critical)
+{
+    w->policy.lane.max_in_flight = 1;
+    begin(1);
+    live(70, 10);
+    usual = answer(ATTEMPT_RETRY, HINT_NO_SERVICE, 1);
+    live(20, 10);
+    usual = answer(ATTEMPT_OK, HINT_NONE, 75);
+    assert_int_equal(live(150, 10), LEVEL_WARN);
+    assert_int_equal(live(10, 10), LEVEL_OK);
+}
+
+TEST(one_slow_order_does_not_bring_back_a_delay_that_is_over)
+{
+    begin(1);
+    usual = answer(ATTEMPT_RETRY, HINT_NO_SERVICE, 1);
+    live(20, 1);
+    usual = answer(ATTEMPT_OK, HINT_NONE, 1);
+    live(30, 1);
+    live(300, 0);
+    usual.after_ms = 1500;
+    live(1, 1);
+    assert_int_equal(live(60, 0), LEVEL_OK);
+}
+
 /* ---- a long backoff ---- */
 
 static void begin_with_bad_order(void)
@@ -273,6 +324,28 @@ TEST(a_handler_that_is_always_slow_stays_an_alarm_until_orders_are_in_time)
     usual = answer(ATTEMPT_OK, HINT_NONE, 1);
     live(3, 1);
     assert_int_equal(live(60, 1), LEVEL_OK);
+}
+
+TEST(the_alarm_about_a_handler_that_is_often_slow_does_not_come_and_go)
+{
+    begin(1);
+    for (int i = 0; i < 80; i++) {
+        usual.after_ms = i % 7 < 2 ? 3000 : 1;
+        live(1, 1);
+        live(29, 0);
+        if (i >= 20)
+            assert_int_equal(finding(HEALTH_LATENCY)->level, LEVEL_WARN);
+    }
+}
+
+TEST(orders_that_are_dropped_stay_an_alarm)
+{
+    w->policy.lane.dlq_topic = NULL;
+    begin(1);
+    live(1, 1);
+    place("BAD");
+    live(70, 0);
+    assert_int_equal(live(1, 0), LEVEL_WARN);
 }
 
 TEST(records_that_do_not_fit_the_settings_are_not_blamed_on_the_handler)

@@ -164,6 +164,20 @@ TEST(a_stop_keeps_time_for_the_longest_queue_of_a_command)
     stop_in_backlog(*state);
 }
 
+TEST(a_frequent_key_does_not_let_the_others_run_far_ahead)
+{
+    struct world *w = *state;
+
+    for (int i = 0; i < 4000; i++) {
+        int key = i % 10 == 0 ? 0 : i;
+
+        fake_source_add_bytes(&w->source, 0, (const char *)&key, sizeof(key), "{\"id\":1}", 8);
+    }
+    w->processor.otherwise = (struct fake_answer){.later = true, .after_ms = 100};
+    begin(w, 0, 1, NULL);
+    stop_in_backlog(w);
+}
+
 TEST(a_stop_still_clears_a_backlog_that_fits_into_its_time)
 {
     struct world *w = *state;
