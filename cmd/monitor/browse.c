@@ -82,10 +82,23 @@ static void take_selected(struct monitor *m, struct worklist *w)
         strbuf_addf(&w->remarks, "%s\n", e.text);
 }
 
+static void take_found(struct monitor *m, struct worklist *w)
+{
+    LOCAL_STRBUF retried = {0};
+    struct search found;
+
+    store_search(m->store, w->subject, m->trackers.since_ms, &found);
+    worklist_take_search(w, &found, clock_utc_offset);
+    retried_add_found(&m->figures, &found, &retried);
+    if (retried.len > 0 && found.orders.count == 0)
+        strbuf_reset(&w->remarks); /* they say that no such order is known */
+    strbuf_adds(&w->remarks, strbuf_text(&retried));
+    search_release(&found);
+}
+
 static void take_rows(struct monitor *m, struct worklist *w)
 {
     struct incidents incidents = {0};
-    struct search found;
 
     switch (w->kind) {
     case WORKLIST_ORDERS:
@@ -93,9 +106,7 @@ static void take_rows(struct monitor *m, struct worklist *w)
         take_selected(m, w);
         break;
     case WORKLIST_SEARCH:
-        store_search(m->store, w->subject, m->trackers.since_ms, &found);
-        worklist_take_search(w, &found, clock_utc_offset);
-        search_release(&found);
+        take_found(m, w);
         break;
     case WORKLIST_INCIDENTS:
         store_find_incidents(m->store, 0, INCIDENTS_SHOWN, &incidents);

@@ -110,9 +110,10 @@ struct look {
     struct other_events sample;
     struct arena arena;
     int read;
-    int skipped; /* by order.skip_statuses */
-    int records; /* without null values and noise */
-    int fitting; /* of them, those that fit the settings */
+    int skipped_orders; /* of the next ones, those that would be valid orders */
+    int skipped;        /* by order.skip_statuses */
+    int records;        /* without null values and noise */
+    int fitting;        /* of them, those that fit the settings */
 };
 
 static void take_record(void *ctx, struct message *m)
@@ -128,6 +129,7 @@ static void take_record(void *ctx, struct message *m)
         order_detect_add(l->detect, m);
     fit = order_format_fit(f, m, f->read(f, m, &l->arena, &facts, NULL));
     if (!l->detect && f->skip_statuses && skip_list_matches(f->skip_statuses, m, &facts)) {
+        l->skipped_orders += fit == ORDER_FITS;
         fit = ORDER_TELLS_NOTHING;
         l->skipped++;
     } else {
@@ -150,6 +152,10 @@ static void check_other_events(struct preflight_report *r, struct look *l)
         preflight_say(r, PREFLIGHT_OK, "orders.skipped", "order.skip_statuses",
                       "%d of the newest %d records are skipped: %s", l->skipped, l->read,
                       l->format.orders.skip_statuses);
+    if (l->skipped_orders > 0)
+        preflight_say(r, PREFLIGHT_NOTE, "orders.others", "order.skip_statuses",
+                      "%d of the skipped records have an order id, and no handler will get them",
+                      l->skipped_orders);
     other_events_find(&l->sample, &l->format.orders, &types);
     event_types_write(&types, &names);
     if (types.count > 0)

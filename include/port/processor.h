@@ -43,6 +43,7 @@ struct attempt {
     const struct order_facts *order; /* likewise */
     const struct record_id *id;      /* likewise; NULL in a simulation */
     int number;                      /* counts from 1 */
+    size_t held_before; /* earlier records of the partition that still wait for their keys */
 };
 
 struct attempt_result {

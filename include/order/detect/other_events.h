@@ -26,5 +26,5 @@ struct event_types {
 void other_events_find(struct other_events *o, const struct order_format *format,
                        struct event_types *out);
 
-/* Appends them as a list of YAML: [a, b]. */
+/* Appends them with commas, as the elements of a list in YAML. */
 void event_types_write(const struct event_types *types, struct strbuf *out);

@@ -25,6 +25,7 @@ struct breaker {
     uint64_t successes;
     int64_t success_up_ms;      /* when the last one was */
     int64_t success_started_ms; /* when its attempt began */
+    int64_t newest_started_ms;  /* the latest such time of all successes */
     /* What limits the dead letters. */
     int64_t allowance;      /* those that may still be written without evidence */
     int64_t refusals;       /* those for doubtful refusals since the last success */

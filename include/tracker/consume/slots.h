@@ -141,6 +141,9 @@ void slots_settle(struct slots *s, struct slot *slot, enum record_outcome outcom
 /* Returns the oldest slot in this state, or NULL. */
 struct slot *slots_first(const struct slots *s, enum slot_state state);
 
+/* Returns how many slots before this one are SLOT_HELD, of a limited number of the nearest. */
+size_t slots_held_before(const struct slots *s, const struct slot *slot);
+
 /* Adds a slot for a record, in SLOT_READY and without attempts. */
 struct slot *slots_push(struct slots *s, struct slot_pool *pool, const struct message *m);
 

@@ -30,8 +30,6 @@ static void add_rates(struct fields *t, const struct view *v)
     if (f->lag.messages >= 0)
         field_add(row, f->services ? "%s unread" : "%s waiting",
                   f->lag.messages ? format_count(f->lag.messages).text : "none");
-    if (f->lag.clear_seconds > 0 && (double)f->lag.messages > f->rate_10s) /* some always wait */
-        field_add(row, "gone in %s", format_duration((int64_t)(f->lag.clear_seconds * 1000)).text);
     if (isfinite(f->arriving))
         field_add(row, "%s/s arriving", format_rate(f->arriving).text);
     field_add(row, "%s/s in 15 min", format_rate(f->rate_15m).text);
@@ -114,11 +112,15 @@ static void add_outcomes(struct field *row, const struct figures *f, const struc
 static void add_lag(struct fields *t, const struct view *v)
 {
     const struct figure_lag *lag = &v->tiles->lag;
+    bool is_backlog = !((double)lag->messages < v->tiles->rate_10s); /* a few orders always wait */
+    bool has_end = is_backlog && isfinite(lag->clear_seconds);
     struct field *row;
 
     if (lag->messages <= 0)
         return;
-    row = fields_add(t, 4, "waiting");
+    row = fields_add(t, has_end ? 10 : 4, "waiting");
+    if (has_end)
+        field_add(row, "gone in %s", format_duration((int64_t)(lag->clear_seconds * 1000)).text);
     field_add(row, "%s", trend_texts[lag->trend]);
     if (lag->max_partition >= 0)
         field_add(row, "%s in partition %" PRId64, format_count(lag->max_messages).text,

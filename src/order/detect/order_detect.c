@@ -828,9 +828,9 @@ static void add_skip_statuses(const struct order_detect *d, struct other_events 
     format = order_format_make(format_of_objects(d), paths);
     other_events_find(sample, &format, &types);
     if (types.count > 0) {
-        strbuf_adds(yaml, "  skip_statuses: ");
+        strbuf_adds(yaml, "  skip_statuses: [");
         event_types_write(&types, yaml);
-        strbuf_adds(yaml, "  # none of these had an order id; your handler will not get them\n");
+        strbuf_adds(yaml, "]  # none of these had an order id; your handler will not get them\n");
     }
     free(types.items);
 }

@@ -153,10 +153,8 @@ void other_events_find(struct other_events *o, const struct order_format *format
 
 void event_types_write(const struct event_types *types, struct strbuf *out)
 {
-    strbuf_addc(out, '[');
     for (size_t i = 0; i < types->count; i++) {
         strbuf_adds(out, i > 0 ? ", " : "");
         yaml_string(out, types->items[i]);
     }
-    strbuf_addc(out, ']');
 }

@@ -108,6 +108,7 @@ void breaker_note_success(struct breaker *b, const struct breaker_order *o, int6
 {
     b->successes++;
     b->success_started_ms = started_ms;
+    b->newest_started_ms = MAX(b->newest_started_ms, started_ms);
     b->success_up_ms = up_ms;
     b->refusals = 0;
     if (started_ms >= b->unavailable_ms)
@@ -223,7 +224,7 @@ bool breaker_may_be_deployment(const struct breaker *b, const struct breaker_ord
 {
     if (!o->met_absence || o->was_released || b->policy->max_in_a_row == BREAKER_OFF)
         return false;
-    return up_ms - o->failing_since_up_ms < DEPLOYMENT_MS;
+    return up_ms - o->failing_since_up_ms < DEPLOYMENT_MS && !is_open_too_long(b, up_ms);
 }
 
 enum breaker_decision breaker_decide(struct breaker *b, const struct breaker_order *o,
@@ -233,14 +234,14 @@ enum breaker_decision breaker_decide(struct breaker *b, const struct breaker_ord
         b->allowance++; /* where most orders are bad, the last ones probably are, too */
         return BREAKER_GIVE_UP;
     }
+    if (breaker_may_be_deployment(b, o, f->up_ms))
+        return BREAKER_PARK;
     if (is_last_round(b, o, f->is_stuck)) {
         b->given_up++;
         return BREAKER_GIVE_UP;
     }
     if (is_open_too_long(b, f->up_ms))
         return BREAKER_GIVE_UP;
-    if (breaker_may_be_deployment(b, o, f->up_ms))
-        return BREAKER_PARK;
     if (f->is_doubtful_refusal)
         return b->refusals++ < b->policy->max_in_a_row ? BREAKER_GIVE_UP : BREAKER_PARK;
     if (b->allowance == 0)
@@ -287,6 +288,9 @@ uint64_t breaker_width(const struct breaker *b, const struct breaker_order *o, b
     uint64_t enough = (uint64_t)b->policy->max_in_a_row;
     bool has_news = b->successes > o->successes_at_start;
 
+    /* A service that shuts down still finishes the requests that it has. */
+    if (o->met_absence && !o->was_released && b->newest_started_ms <= o->first_failure_ms)
+        return 0;
     if (breaker_is_suspect(o) && !is_stuck)
         return b->has_cleared_suspect || b->calm >= enough ? 1 : 0;
     if (!has_news || !is_last_round(b, o, is_stuck))

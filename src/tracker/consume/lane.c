@@ -289,6 +289,7 @@ static enum attempt_start begin_attempt(struct lane *lane, struct slot *slot, st
         .message = &slot->message,
         .order = &slot->order,
         .number = slot->line.attempts + 1,
+        .held_before = slots_held_before(&lane->slots, slot),
     };
     enum attempt_start started;
 

@@ -11,6 +11,7 @@
 #define SPARE_MAX     256             /* slots */
 #define ARENA_USUAL   ((size_t)2048)  /* bytes; thousands of slots may wait behind a slow answer */
 #define ARENA_KEPT    ((size_t)16384) /* bytes that an unused slot may keep */
+#define NEAR_MAX      256             /* slots */
 #define RECEIPT_USUAL 256             /* bytes */
 
 /* ---- the pool of unused slots ---- */
@@ -121,6 +122,16 @@ struct slot *slots_first(const struct slots *s, enum slot_state state)
         if (slots_at(s, i)->state == state)
             return slots_at(s, i);
     return NULL;
+}
+
+size_t slots_held_before(const struct slots *s, const struct slot *slot)
+{
+    size_t end = slot->serial - s->first_serial;
+    size_t held = 0;
+
+    for (size_t i = end - MIN(end, NEAR_MAX); i < end && held < s->counts[SLOT_HELD]; i++)
+        held += slots_at(s, i)->state == SLOT_HELD;
+    return held;
 }
 
 static void grow(struct slots *s)

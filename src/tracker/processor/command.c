@@ -193,12 +193,16 @@ static size_t worker_of(const struct command *c, const struct message *m)
 }
 
 /* A worker that stays silent may be collecting a batch, so it gets more before its time is over. */
-static bool has_enough_to_do(const struct command *c, const struct worker_queue *q, int64_t now_ms)
+static bool has_enough_to_do(const struct command *c, const struct worker_queue *q,
+                             const struct attempt *a, int64_t now_ms)
 {
-    if (c->o.queue_ms == 0 || now_ms - q->head_since_ms >= c->o.settings->timeout_ms / 2)
+    size_t count = pending_count(&q->pending);
+
+    if (c->o.queue_ms == 0 || count == 0 ||
+        now_ms - q->head_since_ms >= c->o.settings->timeout_ms / 2)
         return false;
-    return !queue_time_has_room(&q->time, pending_count(&q->pending), c->o.queue_ms,
-                                c->o.settings->timeout_ms);
+    count += a->held_before / c->workers; /* a stop would have to finish these, too */
+    return !queue_time_has_room(&q->time, count, c->o.queue_ms, c->o.settings->timeout_ms);
 }
 
 static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
@@ -215,7 +219,7 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
     }
     if (!worker_has_room(&q->worker))
         return ATTEMPT_FULL;
-    if (has_enough_to_do(c, q, now_ms))
+    if (has_enough_to_do(c, q, a, now_ms))
         return ATTEMPT_NOT_YET;
     exchange_write(a, c->o.settings->timeout_ms, &q->worker.out);
     add_request(q, a, now_ms);

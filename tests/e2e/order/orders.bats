@@ -283,7 +283,9 @@ fill_with_other_events() {
   grep -F '  skip_statuses: [customer.updated] ' proposal
   grep -v skip_statuses proposal >config.yaml
   run "$ROOT/bin/tracker" --preflight
-  [[ $output == *"add [customer.updated]"* ]] || fail "$output"
+  [[ $output == *"add customer.updated"* ]] || fail "$output"
+  run "$ROOT/bin/tracker" --preflight -s 'order.skip_statuses=*.created'
+  [[ $output == *"3 of the skipped records have an order id"* ]] || fail "$output"
   run "$ROOT/bin/tracker" --preflight -c proposal
   [[ $output == *"2 of the newest 15 records are skipped: customer.updated"* ]] || fail "$output"
 }

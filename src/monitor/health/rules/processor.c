@@ -131,9 +131,10 @@ static void word_retries(const struct figures *f, struct problem_words *w)
 static void word_one_order(const struct figures *f, struct problem_words *w)
 {
     const struct processor_metrics *m = &f->processor;
+    bool is_in_queue = m->workers > 0 && f->retries && isfinite(m->handler_ms);
     bool has_met_outage = figures_resumed_ms(f) > f->now_ms - f->lag.age_ms - m->head_ms;
 
-    if (m->in_flight > 0 && !has_met_outage)
+    if (m->in_flight > 0 && !has_met_outage && !is_in_queue)
         strbuf_adds(&w->what, "The handler has not answered for an order");
     else /* it waits for something else */
         strbuf_adds(&w->what, "An order has not been handled");

@@ -560,6 +560,23 @@ TEST(a_deployment_makes_no_dead_letter)
     }
 }
 
+TEST(the_last_answers_of_a_service_that_shuts_down_do_not_end_the_deployment)
+{
+    struct world *w = *state;
+
+    w->policy.lane.timeout_ms = 0; /* all 64 requests at once */
+    w->processor.otherwise = answer_after(800, ATTEMPT_OK, HINT_NONE);
+    add(w, 0, 30, GOOD);
+    begin(w, 1, NULL, NULL);
+    world_run_for(w, 100);
+    w->processor.otherwise = answer_after(1, ATTEMPT_RETRY, HINT_NO_SERVICE);
+    add(w, 0, 1, GOOD);
+    world_run_for(w, 15000);
+    w->processor.otherwise = answer_after(1, ATTEMPT_OK, HINT_NONE);
+    world_run_for(w, 30000);
+    assert_int_equal(w->processed, 31);
+}
+
 TEST(without_the_breaker_a_deployment_makes_dead_letters)
 {
     struct world *w = *state;

@@ -41,7 +41,8 @@ struct fixture {
     struct command *command;
     struct processor port;
     int64_t timestamp_ms; /* of the records */
-    bool is_redriven;     /* each record was at offset 10 less the first time */
+    size_t held_before;
+    bool is_redriven; /* each record was at offset 10 less the first time */
 };
 
 static int64_t mono_ms(void *self)
@@ -107,8 +108,12 @@ static enum attempt_start start_keyed(struct fixture *f, int64_t offset, const c
     const struct order_facts order = {
         .is_json = true, .is_compact = true, .body = "{}", .body_len = 2};
     struct record_id id;
-    const struct attempt a = {
-        .tag = (uint64_t)offset + 1, .message = &m, .order = &order, .id = &id, .number = 1};
+    const struct attempt a = {.tag = (uint64_t)offset + 1,
+                              .message = &m,
+                              .order = &order,
+                              .id = &id,
+                              .number = 1,
+                              .held_before = f->held_before};
     enum attempt_start started;
     char first[64];
 
@@ -1101,7 +1106,10 @@ TEST(a_worker_gets_no_more_requests_than_it_can_finish_during_a_stop)
         ahead_ms += 1000000;
         assert_answer(f, offset, ATTEMPT_OK);
     }
-    assert_int_equal(fill_queue(f, 2), 4);
+    f->held_before = 100;
+    assert_int_equal(fill_queue(f, 2), 1);
+    f->held_before = 0;
+    assert_int_equal(fill_queue(f, 3), 3);
 }
 
 TEST(a_new_worker_gets_a_few_requests_and_more_if_it_waits_for_a_batch)
