@@ -66,7 +66,7 @@ examples() {
 @test "the keys of a journal line come in the order of the table" {
   local table
   table=$(sed -n '/^### Members of a line$/,/^#/s/^| `\([a-z_]*\)` |.*/\1/p' "$ROOT/docs/formats.md" | jq -Rn '[inputs]')
-  [ "$(jq length <<<"$table")" -eq 40 ]
+  [ "$(jq length <<<"$table")" -eq 44 ]
   cat ./*.events | jq -e -s --argjson table "$table" 'all(.[]; keys_unsorted as $k | $k == ($table | map(select(IN($k[])))))' >/dev/null
 }
 
