@@ -5,6 +5,7 @@
 
 #include "base/utf8.h"
 #include "monitor/health/retried.h"
+#include "monitor/report/refusal_report.h"
 #include "monitor/report/search_report.h"
 #include "monitor/screen/paint.h"
 #include "monitor/screen/term.h"
@@ -67,6 +68,19 @@ static void update_story(struct monitor *m)
     holes_report(&status->holes, NULL, &lines);
     ui_show_story(&m->ui, strbuf_text(&lines));
     m->story_due_ms = next_time(m, began_ms, 0);
+}
+
+void browse_add_refusal(struct monitor *m, struct strbuf *lines)
+{
+    const struct refusal *r = m->ui.work ? worklist_refusal_without_id(m->ui.work) : NULL;
+    struct search found;
+
+    if (!r)
+        return;
+    store_search(m->store, r->place, m->trackers.since_ms, &found);
+    ARRAY_EACH (story, &found.orders)
+        refusal_report_text(&found, story, lines);
+    search_release(&found);
 }
 
 /* ---- the lists ---- */

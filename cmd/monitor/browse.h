@@ -17,3 +17,6 @@ void browse_filters(struct monitor *m);
 
 /* Opens the orders that the text of the filter finds. If it finds none, rows that match stay. */
 void browse_search(struct monitor *m);
+
+/* If the chosen row is a refusal without an order id, appends its record and commands. */
+void browse_add_refusal(struct monitor *m, struct strbuf *lines);

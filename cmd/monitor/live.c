@@ -177,6 +177,7 @@ static void show_detail(struct monitor *m)
     LOCAL_STRBUF lines = {0};
     bool has_line = read_chosen(m, &lines, &line);
 
+    browse_add_refusal(m, &lines);
     if (line.len) {
         if (lines.len)
             strbuf_addc(&lines, '\n');

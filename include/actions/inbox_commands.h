@@ -18,6 +18,11 @@ void inbox_add_dismiss(const struct inbox *s, const struct inbox_cause *c, struc
 bool inbox_add_redrive_by_places(const struct inbox *s, const struct inbox_cause *c,
                                  struct strbuf *out);
 
+/* Appends the commands that send, correct and dismiss one refusal. The first two stay empty if it
+ * has no dead letter. */
+void inbox_offer_one(const struct inbox *s, const struct refusal *r, struct strbuf *redrive,
+                     struct strbuf *edit, struct strbuf *dismiss);
+
 /* Appends both commands for any selection, and lines about the other groups that the redrive
  * reaches. It appends nothing if no selected refusal is open. */
 void inbox_offer(const struct inbox *s, const struct selection *selection,

@@ -25,6 +25,9 @@ uint32_t utf8_without_accent(uint32_t code);
  * cut between two characters. Returns the length of the copy without its NUL. */
 size_t utf8_copy(char *out, size_t cap, const char *text);
 
+/* Returns the length in bytes of the first `characters` of a valid text, or of all that it has. */
+size_t utf8_prefix_len(const char *text, size_t characters);
+
 /* Removes the beginning of a character from the end of a text that was cut off. */
 void utf8_trim(char *text);
 

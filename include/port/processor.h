@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "order/order_format.h"
 #include "order/outcome.h"
+#include "record/explanation.h"
 #include "record/message.h"
 #include "record/record_id.h"
 #include "record/watch_report.h"
@@ -60,6 +61,8 @@ struct attempt_result {
     int status;                /* for the journal: HTTP status of the answer, 0 if it has none */
     const char *receipt;       /* the processor's id for the result, or NULL */
     size_t receipt_len;        /* the receipt is borrowed until the next call of the processor */
+    struct explanation explanation; /* of the error; borrowed like the receipt */
+    const char *logged;             /* what the log says instead of `text`, or NULL; likewise */
     /* Only with lane_policy.watches. */
     bool is_taken;         /* ATTEMPT_OK: the group has committed it, and says no more */
     int32_t dlq_partition; /* ATTEMPT_REJECT: where its dead letter is */

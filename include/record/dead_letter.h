@@ -22,7 +22,8 @@ enum dead_letter_form {
 
 struct dead_letter_facts {
     const char *group;
-    const char *error; /* written as printable text of 1 KiB at most */
+    const char *error;   /* written as printable text of 1 KiB at most */
+    const char *summary; /* see explanation.h; may be NULL */
     enum record_reason reason;
     int attempts;
     int64_t first_failure_ms; /* wall clock */

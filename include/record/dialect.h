@@ -6,6 +6,7 @@
 
 #include "base/arena.h"
 #include "order/order_format.h"
+#include "record/explanation.h"
 
 /* A copy is a record on a retry or dead letter topic. Each framework has a dialect of its own in
  * which a copy says where it came from and why it failed. All functions here are pure. */
@@ -26,6 +27,9 @@ struct copy_facts {
     const char *group;     /* the consumer group that gave up */
     const char *error;     /* see record/cause.h */
     const char *raw_error; /* the same, but not decoded */
+    const char *summary;   /* of one of our trackers: see explanation.h */
+    const char *stack;     /* its stack trace as it is, of any length, and borrowed from the copy */
+    size_t stack_len;
     const char *exception; /* the class of the exception's cause */
     int attempts;          /* that have failed; 0 if unknown */
     const char *wrapped;   /* the bytes of the original value, if the copy's value only wraps it */
@@ -35,6 +39,9 @@ struct copy_facts {
 
 /* Reads the headers of a copy and, if they are in no known dialect, its value. */
 void dialect_read(const struct message *copy, struct arena *arena, struct copy_facts *facts);
+
+/* Returns the summary, and as the detail the stack trace or a long error. */
+struct explanation dialect_explain(const struct copy_facts *facts, struct arena *arena);
 
 /* For a copy that names a topic which the caller does not follow. Returns true if the copy
  * certainly belongs to that topic. Otherwise removes topic and place from the facts, so that the

@@ -39,6 +39,7 @@ struct journal_line {
     bool has_latency;
     int64_t latency_ms; /* from the order's timestamp to the line; negative if clocks disagree */
     struct scan_value error;
+    struct scan_value error_summary, error_masked, error_detail; /* see explanation.h */
     struct scan_value reason;
     struct scan_value dead_letter;   /* the member `dlq` */
     struct scan_value assumed;       /* with is_assumed: why */
@@ -74,6 +75,12 @@ struct journal_line {
  * line is not a JSON object or lacks timestamp, event_type, or the place that its kind must have.
  * Pure. */
 int journal_line_parse(struct journal_line *line, const char *text, size_t len);
+
+/* What people read instead of the error. */
+static inline const struct scan_value *journal_line_summary(const struct journal_line *line)
+{
+    return line->error_summary.kind == JSON_STRING ? &line->error_summary : &line->error;
+}
 
 #define ORDER_ID_SIZE 256 /* longer ones are cut */
 

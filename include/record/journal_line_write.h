@@ -7,6 +7,7 @@
 #include "base/json_writer.h"
 #include "base/strbuf.h"
 #include "order/order_format.h"
+#include "record/explanation.h"
 #include "settings/field_list.h"
 
 /* The writer of journal lines (tracker.events): one line with the outcome of each record. */
@@ -15,7 +16,8 @@ struct record_line {
     int64_t timestamp_ms; /* of the line */
     struct message message;
     const struct order_facts *order;
-    const char *error;          /* NULL if none */
+    const char *error; /* NULL if none */
+    struct explanation explanation;
     int64_t first_timestamp_ms; /* of a redriven record: that of the first one; else 0 */
     int32_t first_partition;    /* with it: the place of the first one */
     int64_t first_offset;
@@ -50,7 +52,7 @@ struct record_line {
 void journal_line_write(const struct record_line *r, struct strbuf *out);
 
 /* Two parts of that line, which the lines of a trace have too: the members `order_*`, and the
- * payload as `with_raw` and `with_order` say. */
+ * explanation and the payload as `with_raw` and `with_order` say. */
 void journal_line_write_order(struct json_writer *w, const struct order_facts *o);
 void journal_line_write_payload(struct json_writer *w, const struct record_line *r);
 
@@ -104,6 +106,9 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_COPY, "copy") \
     ROW(JOURNAL_KEY_GROUP, "group") \
     ROW(JOURNAL_KEY_TOPICS, "topics") \
+    ROW(JOURNAL_KEY_SUMMARY, "error_summary") \
+    ROW(JOURNAL_KEY_MASKED, "error_masked") \
+    ROW(JOURNAL_KEY_DETAIL, "error_detail") \
     ROW(JOURNAL_KEY_RAW, "raw_message") \
     ROW(JOURNAL_KEY_RAW_ENCODING, "raw_encoding") \
     ROW(JOURNAL_KEY_ORDER_FIELDS, "order_fields") \

@@ -25,6 +25,7 @@ enum selection_key {
     SELECT_SERVICE,
     SELECT_CAUSE,
     SELECT_EXACT_CAUSE,
+    SELECT_SUMMARY,
     SELECT_SHAPE,
     SELECT_ORDER,
     SELECT_REASON,
@@ -71,6 +72,7 @@ struct selectable {
     const char *record, *dead_letter; /* see dismissal_place */
     const char *service;
     const char *cause, *wording, *error; /* see record/cause.h */
+    const char *summary_key, *summary;   /* without a summary, the cause and the wording */
     enum record_reason reason;
     int64_t refused_ms;
 

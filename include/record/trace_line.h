@@ -7,6 +7,7 @@
 #include "base/arena.h"
 #include "base/strbuf.h"
 #include "order/order_format.h"
+#include "record/explanation.h"
 #include "record/journal_line.h"
 #include "settings/field_list.h"
 #include "settings/trace_settings.h"
@@ -34,6 +35,7 @@ const char *topic_role_name(enum topic_role role);
 struct trace_record {
     int64_t timestamp_ms; /* of the line */
     struct message message;
+    struct explanation explanation; /* of a dead letter */
     int32_t epoch;
     const struct order_facts *order; /* never NULL; zeroed if nothing could be read */
     const char *step;                /* the status of an order that has none; may be NULL */

@@ -72,6 +72,7 @@ enum place_evidence {
 struct fact_detail {
     const char *error; /* or why the success is assumed */
     const char *error_class;
+    const char *summary, *masked; /* see record/explanation.h */
     struct record_place other; /* the original that a copy names; the dead letter of an outcome */
     const char *source, *service; /* of a copy, by the settings */
 };

@@ -59,11 +59,13 @@ struct refusal {
     enum record_reason reason;
     const char *topic; /* of the record; NULL: not known */
     enum topic_evidence topic_evidence;
-    const char *origin;         /* its place, if that is certain or named; or NULL */
-    const char *wording;        /* its cause with all numbers: see cause_word */
-    const char *cause;          /* see cause_make */
-    const char *shape;          /* if an inbox shows it together with similar causes; else NULL */
-    struct record_place record; /* may be unknown, as may the next */
+    const char *origin;           /* its place, if that is certain or named; or NULL */
+    const char *wording;          /* its cause with all numbers: see cause_word */
+    const char *cause;            /* see cause_make */
+    const char *summary, *masked; /* see record/explanation.h */
+    const char *summary_key;      /* cause_make of the summary; NULL like that */
+    const char *shape;            /* if an inbox shows it together with similar causes; else NULL */
+    struct record_place record;   /* may be unknown, as may the next */
     struct record_place dead_letter;
     int64_t line; /* the store's number for its line */
     int journal;
@@ -124,6 +126,23 @@ static inline const char *refusal_error(const struct refusal *r)
     return *r->error ? r->error : r->wording;
 }
 
+/* What people read instead of the error. */
+static inline const char *refusal_summary(const struct refusal *r)
+{
+    return r->summary ? r->summary : refusal_error(r);
+}
+
+/* The wording and the cause of that text. */
+static inline const char *refusal_summary_wording(const struct refusal *r)
+{
+    return r->summary ? r->summary : r->wording;
+}
+
+static inline const char *refusal_summary_key(const struct refusal *r)
+{
+    return r->summary_key ? r->summary_key : r->cause;
+}
+
 bool refusal_is_selected(const struct refusal *r, const struct selection *s);
 
 /* See selection_match. */
@@ -139,7 +158,7 @@ const char *refusal_position(const struct refusal *r, char out[DISMISSAL_PLACE_S
 /* What it has in common with the refusals that people see in the same entry. */
 static inline const char *refusal_entry(const struct refusal *r)
 {
-    return r->shape ? r->shape : r->cause;
+    return r->shape ? r->shape : refusal_summary_key(r);
 }
 
 /* ---- what people have done about it: refusal_actions.c ---- */

@@ -17,6 +17,7 @@ struct choice {
     const struct refusal **items;
     size_t count, capacity;
     bool is_by_places;
+    bool is_entry; /* of the inbox */
 };
 
 static bool can_type(const struct filter *f, const char *value)
@@ -56,16 +57,18 @@ static void add_positions(const struct choice *c, struct strbuf *out)
 }
 
 /* A shape is a guess, so a command names each cause that it stands for now. */
-static struct selection_values causes_of(const struct choice *c, struct hash_table *seen)
+static struct selection_values causes_of(const struct choice *c, enum selection_key by,
+                                         struct hash_table *seen)
 {
     const char **causes = arena_alloc(&seen->arena, c->count * sizeof(*causes));
 
     ARRAY_EACH (r, c) {
+        const char *key = by == SELECT_SUMMARY ? refusal_summary_key(*r) : (*r)->cause;
         size_t count = seen->count;
 
-        hash_table_get(seen, (*r)->cause, strlen((*r)->cause), 1);
+        hash_table_get(seen, key, strlen(key), 1);
         if (seen->count > count)
-            causes[count] = (*r)->cause;
+            causes[count] = key;
     }
     return (struct selection_values){causes, seen->count};
 }
@@ -76,6 +79,8 @@ static void add_options(const struct inbox *s, const struct choice *c, bool name
     struct selection selection = c->selection;
     struct trace_names services = {0};
     struct hash_table causes = {0};
+    bool is_apart = c->is_entry && s->has_summaries; /* from refusals with the same cause */
+    enum selection_key by = is_apart ? SELECT_SUMMARY : SELECT_EXACT_CAUSE;
     char since[RFC3339_SIZE];
     const char *after = since;
 
@@ -99,9 +104,9 @@ static void add_options(const struct inbox *s, const struct choice *c, bool name
     rfc3339_format(s->commands.since_ms, since);
     if (s->commands.since_ms > selection_time_ms(&selection, SELECT_AFTER))
         selection.values[SELECT_AFTER] = (struct selection_values){&after, 1};
-    selection.values[SELECT_EXACT_CAUSE] = selection_uses(&c->selection, SELECT_SHAPE)
-                                               ? causes_of(c, &causes)
-                                               : c->selection.values[SELECT_EXACT_CAUSE];
+    selection.values[SELECT_EXACT_CAUSE] = c->selection.values[SELECT_EXACT_CAUSE];
+    if (selection_uses(&c->selection, SELECT_SHAPE))
+        selection.values[by] = causes_of(c, by, &causes);
     selection_add_options(&selection, out);
     hash_table_release(&causes);
     trace_names_release(&services);
@@ -140,8 +145,8 @@ static struct choice choose_cause(const struct inbox *s, const struct inbox_caus
 {
     struct choice c = {.selection = s->selection, .items = cause->refusals, .count = cause->open};
 
-    c.selection.values[cause->is_shape ? SELECT_SHAPE : SELECT_EXACT_CAUSE] =
-        (struct selection_values){&cause->cause, 1};
+    c.is_entry = true;
+    c.selection.values[cause->filter] = (struct selection_values){&cause->cause, 1};
     return c;
 }
 
@@ -166,6 +171,18 @@ void inbox_add_dismiss(const struct inbox *s, const struct inbox_cause *c, struc
     const struct choice choice = choose_cause(s, c);
 
     add_dismiss(s, &choice, out);
+}
+
+/* ---- for one refusal ---- */
+
+void inbox_offer_one(const struct inbox *s, const struct refusal *r, struct strbuf *redrive,
+                     struct strbuf *edit, struct strbuf *dismiss)
+{
+    const struct choice choice = {.items = &r, .count = 1, .is_by_places = true};
+
+    if (add_redrive(s, &choice, redrive))
+        strbuf_addf(edit, "%s --edit", redrive->data);
+    add_dismiss(s, &choice, dismiss);
 }
 
 /* ---- for a selection ---- */

@@ -75,6 +75,18 @@ size_t utf8_copy(char *out, size_t cap, const char *text)
     return len;
 }
 
+size_t utf8_prefix_len(const char *text, size_t characters)
+{
+    size_t len = 0;
+
+    for (; text[len] && characters > 0; characters--) {
+        len++;
+        while ((text[len] & 0xc0) == 0x80)
+            len++;
+    }
+    return len;
+}
+
 void utf8_trim(char *text)
 {
     size_t len = strlen(text);

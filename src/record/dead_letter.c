@@ -5,12 +5,13 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "record/explanation.h"
 #include "record/record_id.h"
 
 #define ERROR_MAX_BYTES   1024
 #define ERROR_SHORT_BYTES 128
 #define NUMBER_MAX_BYTES  20 /* an int64_t in decimal */
-#define OWN_HEADERS_MAX   24
+#define OWN_HEADERS_MAX   25
 
 static const char VALUE_OMITTED[] = "dlq.value-omitted";
 static const char HEADERS_OMITTED[] = "dlq.headers-omitted";
@@ -27,6 +28,7 @@ static const char *const own_names[] = {
     "__dlq.errors.message",
     "dlq.id",
     "dlq.reason",
+    EXPLANATION_HEADER,
     "dlq.attempts",
     "dlq.first-failure-ms",
     "dlq.last-failure-ms",
@@ -84,6 +86,8 @@ static void add_facts(struct header_list *list, const struct message *m,
     add_text(list, "__dlq.errors.message", strbuf_text(&error));
     add_text(list, "dlq.id", strbuf_text(&id));
     add_text(list, "dlq.reason", record_reason_name(f->reason));
+    if (f->summary)
+        add_text(list, EXPLANATION_HEADER, f->summary);
     add_int(list, "dlq.attempts", f->attempts);
     add_int(list, "dlq.first-failure-ms", f->first_failure_ms);
     add_int(list, "dlq.last-failure-ms", f->last_failure_ms);

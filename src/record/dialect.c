@@ -227,6 +227,64 @@ static void read_knative_error(const struct message *event, struct arena *arena,
     facts->dialect = DIALECT_HAND_MADE;
 }
 
+/* A record that has failed in another program since may still have our header. */
+static void read_summary(const struct message *copy, const struct header *error,
+                         struct arena *arena, struct copy_facts *facts)
+{
+    if (error && strcmp(error->name, "__dlq.errors.message") == 0)
+        facts->summary = read_text(find_named(copy, EXPLANATION_HEADER, false), NULL, arena);
+}
+
+static bool names_stack(const char *name)
+{
+    static const char *const ends[] = {"stacktrace", "stack-trace", "stack_trace",
+                                       "stack",      "traceback",   "backtrace"};
+
+    for (size_t i = 0; i < sizeof(ends) / sizeof(*ends); i++)
+        if (strlen(name) >= strlen(ends[i]) &&
+            strcasecmp(strchr(name, '\0') - strlen(ends[i]), ends[i]) == 0)
+            return true;
+    return false;
+}
+
+static const struct header *find_stack(const struct header *all, size_t count, bool is_newest_first)
+{
+    for (size_t i = 0; i < count; i++) {
+        const struct header *h = &all[is_newest_first ? i : count - 1 - i];
+
+        if (h->value && h->value_len > 0 && names_stack(h->name))
+            return h;
+    }
+    return NULL;
+}
+
+/* Some services write the whole stack trace as their error, of which only the beginning is kept. */
+static void read_stack(const struct message *copy, const struct dialect *d, const struct wrapper *w,
+                       const struct header *error, struct copy_facts *facts)
+{
+    const struct header *stack =
+        find_stack(copy->headers, copy->header_count, d && d->is_newest_first);
+
+    if (!stack)
+        stack = find_stack(w->members, w->member_count, false);
+    if (!stack && error && error->value && error->value_len > DIALECT_TEXT_MAX_BYTES / 2)
+        stack = error;
+    if (!stack)
+        return;
+    facts->stack = stack->value;
+    facts->stack_len = stack->value_len;
+}
+
+struct explanation dialect_explain(const struct copy_facts *facts, struct arena *arena)
+{
+    LOCAL_STRBUF detail = {0};
+
+    if (facts->stack)
+        explanation_add_detail(&detail, facts->stack, facts->stack_len);
+    return (struct explanation){.summary = facts->summary,
+                                .detail = arena_strdup(arena, detail.data)};
+}
+
 void dialect_read(const struct message *copy, struct arena *arena, struct copy_facts *facts)
 {
     static const struct dialect hand_made = {.name = DIALECT_HAND_MADE};
@@ -252,6 +310,8 @@ void dialect_read(const struct message *copy, struct arena *arena, struct copy_f
     *facts =
         (struct copy_facts){.wrapped = w.value, .wrapped_len = w.value_len, .wrapped_key = w.key};
     read_fields(found, d ? d : &hand_made, arena, facts);
+    read_summary(copy, found[COPY_ERROR], arena, facts);
+    read_stack(copy, d, &w, found[COPY_ERROR], facts);
     if (d)
         return;
     read_knative_error(&(struct message){.headers = w.members, .header_count = w.member_count},

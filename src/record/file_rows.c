@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/utf8.h"
 #include "record/selection.h"
 
 struct vague_row {
@@ -40,14 +41,22 @@ static const char *id_of(const struct selectable *r)
     return id ? id : "";
 }
 
+/* The files of version 0.8.0 have only the first 199 bytes of an error. */
+#define ERROR_COMPARED 180
+
 static void add_name(const struct selectable *r, const char *id, const char *time,
                      struct strbuf *out)
 {
+    LOCAL_STRBUF error = {0};
+    char beginning[ERROR_COMPARED];
+
     add_cell(out, "", id);
     add_cell(out, ", ", r->status);
     add_cell(out, ", ", time);
     add_cell(out, ", ", r->shown_refuser);
-    add_cell(out, ", ", r->shown_error);
+    add_cell(&error, "", r->shown_error);
+    utf8_copy(beginning, sizeof(beginning), strbuf_text(&error));
+    add_cell(out, ", ", beginning);
 }
 
 void file_rows_name(const struct selectable *r, struct strbuf *out)

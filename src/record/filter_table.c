@@ -185,6 +185,12 @@ static bool has_cause(const struct selection *s, const char *value, const struct
     return is_same(r->cause, value);
 }
 
+static bool has_summary(const struct selection *s, const char *value, const struct selectable *r)
+{
+    (void)s;
+    return is_same(r->summary_key, value) || is_same(r->summary, value);
+}
+
 static bool has_shape(const struct selection *s, const char *value, const struct selectable *r)
 {
     char shape[CAUSE_SIZE];
@@ -322,9 +328,14 @@ const struct filter filter_table[SELECT_KEYS] = {
                       "word that contains a digit.",
                       FOR_REFUSALS | FOR_ACTIONS, .read = read_cause, .fits = contains_cause},
     [SELECT_EXACT_CAUSE] = {"exact-cause", "cause", "TEXT",
-                            "Select those whose whole cause is TEXT. The commands that `monitor "
-                            "refused --by-cause` prints have this option.",
-                            FOR_REFUSALS | FOR_ACTIONS, .fits = has_cause},
+                            "Select those whose whole cause is TEXT.", FOR_REFUSALS | FOR_ACTIONS,
+                            .fits = has_cause},
+    [SELECT_SUMMARY] =
+        {"summary", "summary", "TEXT",
+         "Select the entry of the inbox with this summary. As in the commands that "
+         "`monitor refused --by-cause` prints, `#` replaces all words that contain a "
+         "digit. A refusal without a summary has its cause instead.",
+         FOR_REFUSALS | FOR_ACTIONS, .fits = has_summary},
     [SELECT_SHAPE] = {"like", "like", "TEXT",
                       "Select the similar causes that are shown as TEXT. The grouping is a guess, "
                       "so the commands that change something do not take it.",

@@ -190,6 +190,9 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     if (!line->has_latency)
         line->latency_ms = 0;
     line->error = found[JOURNAL_KEY_ERROR];
+    line->error_summary = found[JOURNAL_KEY_SUMMARY];
+    line->error_masked = found[JOURNAL_KEY_MASKED];
+    line->error_detail = found[JOURNAL_KEY_DETAIL];
     line->reason = found[JOURNAL_KEY_REASON];
     line->dead_letter = found[JOURNAL_KEY_DLQ];
     line->key = found[JOURNAL_KEY_KEY];

@@ -178,11 +178,24 @@ static void write_result(struct json_writer *w, const struct record_line *r)
         json_int(w, KEY(ELSEWHERE), r->elsewhere);
 }
 
+static void write_explanation(struct json_writer *w, const struct record_line *r)
+{
+    const struct explanation *x = &r->explanation;
+
+    if (x->summary)
+        json_text(w, KEY(SUMMARY), x->summary);
+    if (x->masked)
+        json_text(w, KEY(MASKED), x->masked);
+    if (x->detail && r->with_raw) /* it may quote the value */
+        json_text(w, KEY(DETAIL), x->detail);
+}
+
 /* A value that is JSON from its first byte on is valid UTF-8. */
 void journal_line_write_payload(struct json_writer *w, const struct record_line *r)
 {
     const struct order_facts *o = r->order;
 
+    write_explanation(w, r);
     if (!r->message.value)
         return;
     if (r->fields && (r->with_fields || (r->with_raw && r->fields->reads_outside_value)))

@@ -122,6 +122,7 @@ static void end_record(struct json_writer *w, const struct trace_record *r)
     const struct record_line payload = {
         .message = r->message,
         .order = r->order,
+        .explanation = r->explanation,
         .with_raw = r->with_raw,
         .with_order = r->with_order,
         .with_fields = r->with_fields,

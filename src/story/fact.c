@@ -126,6 +126,8 @@ static void read_failure(struct fact *f, const struct journal_line *line, struct
     if (line->processor.kind != JSON_NONE && scan_is(&line->reason, "PROCESS"))
         f->flags |= FACT_IS_BY_HANDLER;
     d->error = copy_value(arena, &line->error);
+    d->summary = copy_value(arena, &line->error_summary);
+    d->masked = copy_value(arena, &line->error_masked);
     if (!d->error)
         d->error = copy_value(arena, &line->reason);
     if (scan_int(&partition, &letter.partition) == 0 && scan_int(&offset, &letter.offset) == 0)
@@ -179,6 +181,7 @@ static void read_copy(struct fact *f, const struct journal_line *line, struct ar
     *add_detail(f, arena) = (struct fact_detail){
         .error = says.error,
         .error_class = says.error_class,
+        .summary = copy_value(arena, &line->error_summary),
         .other = {says.topic, has_place ? says.partition : -1, has_place ? says.offset : -1},
         .source = says.source,
         .service = says.service};

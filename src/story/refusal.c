@@ -38,9 +38,6 @@
 #include "story/story_actions.h"
 #include "story/story_steps.h"
 
-#define OUTCOME_ERROR_SIZE 200
-#define COPY_ERROR_SIZE    300
-
 /* A refusal, and the facts from which it is made. */
 struct refusal_draft {
     struct refusal refusal; /* it comes first, so that a pointer to it points to the draft */
@@ -86,6 +83,8 @@ struct selectable refusal_selectable(const struct refusal *r, char letter[DISMIS
                                .service = r->service,
                                .cause = r->cause,
                                .wording = r->wording,
+                               .summary = refusal_summary_wording(r),
+                               .summary_key = refusal_summary_key(r),
                                .error = r->whole_error ? r->whole_error : r->error,
                                .reason = r->reason,
                                .status = r->status,
@@ -269,21 +268,35 @@ static struct record_place place_of(const struct fact *f)
     return f ? fact_place(f) : (struct record_place){NULL, -1, -1};
 }
 
+/* A dead letter has no masked text. The key stands in for it, since it has no word with a digit. */
+static void take_summary(struct story *s, struct refusal *r, const struct fact_detail *detail)
+{
+    char key[CAUSE_SIZE];
+
+    r->summary = detail->summary;
+    r->masked = detail->masked;
+    if (!r->summary)
+        return;
+    cause_make(key, NULL, r->summary);
+    r->summary_key = arena_strdup(&s->arena, key);
+    if (r->is_foreign)
+        r->masked = r->summary_key;
+}
+
 static void take_error(struct story *s, struct refusal *r, const struct fact *f)
 {
     const struct fact_detail *detail = f->detail;
     char text[CAUSE_WORDING_SIZE];
 
+    r->error = detail->error ? detail->error : "";
     if (f->kind == FACT_COPY) {
         size_t len;
         const char *message = cause_message(detail->error, &len);
 
-        json_copy_text(message, len, false, text, COPY_ERROR_SIZE);
-    } else {
-        utf8_copy(text, OUTCOME_ERROR_SIZE, detail->error ? detail->error : "");
+        r->error = arena_strndup(&s->arena, message, len);
     }
-    r->error = arena_strdup(&s->arena, text);
-    r->whole_error = detail->error && strcmp(detail->error, text) != 0 ? detail->error : NULL;
+    r->whole_error = detail->error && strcmp(detail->error, r->error) != 0 ? detail->error : NULL;
+    take_summary(s, r, detail);
     r->reason = (enum record_reason)((f->flags >> FACT_REASON_SHIFT) % RECORD_REASON_COUNT);
     cause_word(text, detail->error_class, detail->error);
     r->wording = arena_strdup(&s->arena, text);

@@ -76,6 +76,14 @@ bool search_shows_all(const struct search *s, const struct story *story);
 /* The fact that stands for an order in a list: its latest event, or else its latest copy. */
 size_t search_latest(const struct story *s);
 
+/* The latest SEARCH_EVENTS_MAX facts in the sequence of their times, as pointers into the story.
+ * The story itself has a record that was sent again next to its original. Free `items`. */
+struct search_timeline {
+    struct fact *const **items;
+    size_t count, capacity;
+};
+struct search_timeline search_timeline(const struct story *s);
+
 struct search_field {
     const char *name;
     const char *value;

@@ -17,12 +17,16 @@
  * are easy to read, and more likely to be different faults. */
 #define INBOX_SIMILAR_MIN 5
 
-/* The open refusals of one service that have the same cause, or in an entry similar ones. */
+/* The open refusals of one service that have the same cause, or in an entry similar ones. The
+ * summary of a refusal takes the place of its error, except in `error_causes`. */
 struct inbox_cause {
-    const char *text;    /* for people: a word with digits that all refusals share is kept */
-    const char *cause;   /* as cause_make writes it; it does not change while refusals come */
-    bool is_shape;       /* `cause` is the shape of several causes */
-    const char *service; /* NULL: not known */
+    const char *text;          /* for people: a word with digits that all refusals share is kept */
+    const char *cause;         /* as cause_make writes it; it does not change while refusals come */
+    const char *masked;        /* `text` for a chat, or for a route that needs no key */
+    bool is_private;           /* `cause` may quote an order */
+    enum selection_key filter; /* which selects these refusals by `cause` */
+    bool is_shape;             /* `cause` is the shape of several causes */
+    const char *service;       /* NULL: not known */
     const struct refusal **refusals; /* the latest first: the first one is the example */
     size_t open;                     /* their number, at least 1 */
     int64_t orders;                  /* an order may have several refused events */
@@ -59,6 +63,9 @@ struct inbox {
     size_t cause_count;
     const struct inbox_cause *entries; /* the same for people: similar causes are one entry */
     size_t entry_count;
+    const struct inbox_cause *error_causes; /* the same for scripts, by the errors alone */
+    size_t error_cause_count;
+    bool has_summaries; /* before inbox_select; --exact-cause may then select more than one entry */
 
     /* Set by the store, or NULL. The function says what the orders of some refusals have in
      * common. */
@@ -94,6 +101,9 @@ void inbox_find_common(const struct inbox *box, const struct inbox_cause *c,
 
 /* True if a # in the text of the cause stands for something, and is not just part of the error. */
 bool inbox_cause_varies(const struct inbox_cause *c);
+
+/* Returns CUT_MARK if the text of the cause is only its beginning, and otherwise "". */
+const char *inbox_cut_mark(const struct inbox_cause *c);
 
 /* Returns how many orders were refused since a time, in the journal with this number or with -1 in
  * all. `unprocessed` gets those of them with a refusal that is open or dismissed. */

@@ -86,6 +86,9 @@ struct health_finding {
     char text[720];                /* room for the reason of an outage and its remedy */
     char screen_text[800];         /* the same with keys instead of shell commands */
 
+    size_t screen_facts_len; /* so much of it says what has happened, and why */
+    const char *screen_hint; /* what the screen says after that if room is short; or NULL */
+
     /* The parts of `text`, as in struct problem_words; "" or 0 where it has none. */
     char what[FINDING_PART_SIZE], cause[FINDING_PART_SIZE], remedy[FINDING_PART_SIZE];
     size_t remedy_at; /* where `text` has the "; " before the remedy; 0: nowhere */

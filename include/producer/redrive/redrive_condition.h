@@ -24,12 +24,13 @@ struct redrive_sends {
 /* What is known about one dead letter. A text that it lacks is NULL. */
 struct redrive_traits {
     enum record_reason reason;
-    const char *topic;           /* the original topic */
-    int64_t replays;             /* how often the dead letter was redriven before */
-    bool is_other_group;         /* it is not of the group whose dead letters are redriven */
-    bool is_foreign;             /* our tracker has not written it */
-    const char *group;           /* as its headers say */
-    const char *wording, *error; /* see cause_contains */
+    const char *topic;                 /* the original topic */
+    int64_t replays;                   /* how often the dead letter was redriven before */
+    bool is_other_group;               /* it is not of the group whose dead letters are redriven */
+    bool is_foreign;                   /* our tracker has not written it */
+    const char *group;                 /* as its headers say */
+    const char *summary_key, *summary; /* as in struct selectable */
+    const char *wording, *error;       /* see cause_contains */
     const char *first_wording, *raw_error; /* likewise, for REDRIVE_IF_NOT_FIRST_LINE */
     const char *cause;                     /* see cause_make */
 
@@ -52,6 +53,7 @@ enum redrive_condition {
     REDRIVE_IF_NOT_CAUSE,
     REDRIVE_IF_NOT_FIRST_LINE, /* the same, as earlier versions have judged it; only read */
     REDRIVE_IF_OTHER_CAUSE,
+    REDRIVE_IF_OTHER_SUMMARY,
     REDRIVE_IF_DISMISSED, /* at a certain time */
     REDRIVE_IF_OUTDATED,  /* likewise */
     REDRIVE_IF_UNSENT,    /* by the files of actions; see redrive_conditions_seal */
@@ -68,7 +70,7 @@ enum redrive_truth {
 #define REDRIVE_CAUSE_MAX_BYTES 300
 
 /* Appends a condition that holds for this dead letter. `cause` is the text that
- * REDRIVE_IF_NOT_CAUSE or REDRIVE_IF_OTHER_CAUSE is about. */
+ * a condition on the cause or the summary is about. */
 void redrive_condition_write(enum redrive_condition kind, const struct redrive_traits *traits,
                              const char *cause, struct strbuf *out);
 

@@ -63,7 +63,7 @@ struct slot {
     uint32_t follower;
     struct slot *next_spare;
     /* The rest is large, and is not zeroed when the slot is used again. */
-    char error[512];
+    char error[512]; /* for the log; also for the journal, unless `line` has its own */
     struct strbuf receipt;
     struct message message;
     struct order_facts order;
@@ -150,6 +150,9 @@ struct slot *slots_push(struct slots *s, struct slot_pool *pool, const struct me
 /* Counts the memory of the decoded order, which may take 40 times as much as its text. At most
  * `max` bytes count, so that one record does not stop all partitions; 0: no limit. */
 void slots_count_order(struct slots *s, struct slot_pool *pool, struct slot *slot, size_t max);
+
+/* Counts memory that the slot has got since. */
+void slots_count_more(struct slots *s, struct slot_pool *pool, struct slot *slot, size_t bytes);
 
 /* Sets SLOT_PARKED. Many records may be parked, so this frees the memory of the decoded order, the
  * record's id and the headers, which have to be read again. Only `order.id` stays valid. */

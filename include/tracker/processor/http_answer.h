@@ -25,7 +25,9 @@ struct http_answer {
     int64_t ms;             /* from the request to the end of the answer */
     int64_t retry_after_ms; /* header retry-after; 0 if missing */
     struct strbuf head;     /* status line and headers, after those of interim responses */
-    struct strbuf body;     /* its beginning */
+    struct strbuf body;     /* its beginning, which the result depends on */
+    struct strbuf more;     /* what follows that, for the explanation */
+    bool is_cut;            /* the body is longer than both */
     char why[256];          /* the error, unless HTTP_ANSWERED */
 };
 
@@ -39,3 +41,6 @@ struct http_context {
 /* Fills all of `r` except the tag. r->receipt borrows from `a`. */
 void http_answer_judge(const struct http_answer *a, const struct http_context *context,
                        struct attempt_result *r);
+
+/* Appends what the error says before the body: "answered 422". */
+void http_answer_add_head(const struct http_answer *a, const char *headers, struct strbuf *out);

@@ -13,6 +13,7 @@
 #include "tracker/processor/http_answer.h"
 #include "tracker/processor/http_request.h"
 #include "tracker/processor/http_token.h"
+#include "tracker/processor/order_echo.h"
 
 /* Shared by http.c (the flow thread) and http_client.c (the thread of libcurl). */
 
@@ -38,6 +39,8 @@ struct http_call {
     atomic_bool is_cancelled; /* it is not sent any more, and an answer is dropped */
     struct strbuf headers;    /* of the request; as http_request.h writes them */
     struct strbuf body;       /* of the request */
+    struct strbuf id, status; /* of its order */
+    struct strbuf token;      /* that was sent with it */
     struct http_answer answer;
 
     /* Used by the libcurl thread only. */
@@ -104,6 +107,8 @@ struct http {
 
     /* Used by the flow thread only. */
     struct strbuf common_headers; /* the lines with which each request begins */
+    bool has_secret_url;
+    struct order_echo echo; /* of the last failure; it has the texts of that result */
     struct http_context context;
     bool has_asked;           /* a call was queued since the last flush */
     struct http_call *judged; /* has the receipt of the last result */

@@ -11,3 +11,12 @@
  * (settings/header_list.h), and for each later part of a value, such as the token after "Bearer".
  * What has fewer than six bytes stays: it is no key, and would match ordinary words and numbers. */
 void http_secrets_mask(struct strbuf *out, const char *text, size_t len, const char *headers);
+
+/* All secrets that a request has. Each may be "". */
+struct http_secrets {
+    const char *headers, *url, *token;
+};
+
+/* The same for these. Scripts select by an error, so only the other texts are masked in this way. */
+void http_secrets_mask_all(struct strbuf *out, const char *text, size_t len,
+                           const struct http_secrets *secrets);

@@ -19,6 +19,7 @@ struct watched_refusal {
     int32_t dlq_partition;
     int64_t dlq_offset;
     char error[360];
+    char summary[360]; /* "" if it has none */
 };
 
 struct letter_window {

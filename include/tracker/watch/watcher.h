@@ -37,6 +37,7 @@ struct watcher_partition {
 struct watcher {
     const struct log *log;
     const char *dlq_topic;
+    struct watched_refusal answered; /* the last answer borrows from it */
     struct watched_letters letters;
 
     struct watched_group group;

@@ -168,3 +168,22 @@ void search_fields(const struct search *s, const struct story *story, struct are
             add_latest_list(s->fields, story, places[i].field, arena, out);
     }
 }
+
+static int by_time(const void *left, const void *right)
+{
+    struct fact *const *a = *(struct fact *const *const *)left;
+    struct fact *const *b = *(struct fact *const *const *)right;
+
+    return (*a)->at_ms != (*b)->at_ms ? COMPARE((*a)->at_ms, (*b)->at_ms) : COMPARE(a, b);
+}
+
+struct search_timeline search_timeline(const struct story *s)
+{
+    struct search_timeline timeline = {0};
+    size_t first = s->facts.count > SEARCH_EVENTS_MAX ? s->facts.count - SEARCH_EVENTS_MAX : 0;
+
+    for (size_t i = first; i < s->facts.count; i++)
+        *array_add(&timeline) = &s->facts.items[i];
+    array_sort(&timeline, by_time);
+    return timeline;
+}

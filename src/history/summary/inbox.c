@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "record/cause_shape.h"
+#include "record/explanation.h"
 
 void inbox_reset(struct inbox *box)
 {
@@ -60,6 +61,21 @@ static int by_cause_and_id(const void *left, const void *right)
     return order ? order : by_id(left, right);
 }
 
+static int compare_errors(const struct refusal *a, const struct refusal *b)
+{
+    int order = compare_texts(a->service, b->service);
+
+    return order ? order : strcmp(a->cause, b->cause);
+}
+
+static int by_error_and_id(const void *left, const void *right)
+{
+    int order =
+        compare_errors(*(const struct refusal *const *)left, *(const struct refusal *const *)right);
+
+    return order ? order : by_id(left, right);
+}
+
 static int newest_cause_first(const void *a, const void *b)
 {
     return latest_first(((const struct inbox_cause *)a)->refusals,
@@ -87,27 +103,70 @@ static void count_orders(struct inbox_cause *c, struct arena *arena)
     }
 }
 
-static void describe_cause(struct inbox_cause *c, struct arena *arena)
+static const char *error_wording(const struct refusal *r)
+{
+    return r->wording;
+}
+
+static const char *masked_wording(const struct refusal *r)
+{
+    return r->masked ? r->masked : refusal_summary_wording(r);
+}
+
+/* Returns what the wordings of all its refusals have in common. */
+static const char *share(const struct inbox_cause *c,
+                         const char *(*wording_of)(const struct refusal *), struct arena *arena)
 {
     char text[CAUSE_WORDING_SIZE];
 
+    utf8_copy(text, sizeof(text), wording_of(c->refusals[0]));
+    for (size_t i = 0; i < c->open; i++)
+        if (i == 0 || strcmp(wording_of(c->refusals[i - 1]), wording_of(c->refusals[i])) != 0)
+            cause_share(text, wording_of(c->refusals[i]));
+    return arena_strdup(arena, text);
+}
+
+static void name_by_error(struct inbox_cause *c, struct inbox *s)
+{
+    c->filter = SELECT_EXACT_CAUSE;
+    c->cause = c->refusals[0]->cause;
+    c->text = share(c, error_wording, &s->arena);
+}
+
+static void name_for_people(struct inbox_cause *c, struct inbox *s)
+{
+    bool is_masked = false;
+
+    c->is_shape = c->refusals[0]->shape != NULL;
+    c->filter = s->has_summaries ? SELECT_SUMMARY : SELECT_EXACT_CAUSE;
+    if (c->is_shape)
+        c->filter = SELECT_SHAPE;
+    c->cause = refusal_entry(c->refusals[0]);
+    c->text = c->is_shape ? c->cause : share(c, refusal_summary_wording, &s->arena);
+    for (size_t i = 0; i < c->open; i++)
+        is_masked |= c->refusals[i]->masked != NULL;
+    c->masked = is_masked ? share(c, masked_wording, &s->arena) : c->text;
+    c->is_private = is_masked && !c->refusals[0]->summary;
+}
+
+static void sum_up_cause(struct inbox_cause *c, struct arena *arena)
+{
     count_orders(c, arena);
     sort(c->refusals, c->open, latest_first);
-    utf8_copy(text, sizeof(text), c->refusals[0]->wording);
     c->first_ms = c->latest_ms = c->refusals[0]->refused_ms;
-    for (size_t i = 0; i < c->open; i++) {
-        cause_share(text, c->refusals[i]->wording);
+    for (size_t i = 0; i < c->open; i++)
         c->first_ms = MIN(c->first_ms, c->refusals[i]->first_ms);
-    }
-    c->is_shape = c->refusals[0]->shape != NULL;
-    c->cause = refusal_entry(c->refusals[0]);
-    c->text = c->is_shape ? c->cause : arena_strdup(arena, text);
     c->service = c->refusals[0]->service;
 }
 
 bool inbox_cause_varies(const struct inbox_cause *c)
 {
     return strchr(c->text, '#') && strncmp(c->text, c->refusals[0]->wording, strlen(c->text)) != 0;
+}
+
+const char *inbox_cut_mark(const struct inbox_cause *c)
+{
+    return strlen(refusal_summary_wording(c->refusals[0])) >= CAUSE_SIZE ? CUT_MARK : "";
 }
 
 static void *get_at_service(struct hash_table *t, const struct refusal *r, const char *text,
@@ -120,7 +179,8 @@ static void *get_at_service(struct hash_table *t, const struct refusal *r, const
 }
 
 /* Sets the shapes, and returns true if any refusal has one. Closed refusals count, too, so that an
- * entry does not fall apart while somebody works through it. */
+ * entry does not fall apart while somebody works through it. A summary has no value of the order,
+ * so it needs no shape. */
 static bool find_similar(struct inbox *s)
 {
     struct family {
@@ -132,6 +192,8 @@ static bool find_similar(struct inbox *s)
     bool has_any = false;
 
     ARRAY_EACH (r, &s->refusals) {
+        if ((*r)->summary)
+            continue;
         of_cause = get_at_service(&by_cause, *r, (*r)->cause, sizeof(struct family *));
         if (*of_cause)
             continue;
@@ -144,6 +206,8 @@ static bool find_similar(struct inbox *s)
     for (size_t i = 0; has_any && i < s->refusals.count; i++) {
         struct refusal *r = s->refusals.items[i];
 
+        if (r->summary)
+            continue;
         of_cause = get_at_service(&by_cause, r, r->cause, sizeof(struct family *));
         r->shape = (*of_cause)->shape;
     }
@@ -152,8 +216,18 @@ static bool find_similar(struct inbox *s)
     return has_any;
 }
 
-/* Groups the open refusals by service and refusal_entry. */
-static void make_entries(struct inbox *s)
+struct grouping {
+    int (*compare)(const struct refusal *a, const struct refusal *b);
+    int (*compare_with_id)(const void *left, const void *right);
+    void (*name)(struct inbox_cause *c, struct inbox *s);
+};
+
+static const struct grouping for_people = {compare_causes, by_cause_and_id, name_for_people};
+static const struct grouping for_scripts = {compare_errors, by_error_and_id, name_by_error};
+
+/* Groups the open refusals, and returns `*group_count` groups. */
+static const struct inbox_cause *group(struct inbox *s, const struct grouping *g,
+                                       size_t *group_count)
 {
     struct arena *arena = &s->arena;
     const struct refusal **open =
@@ -161,38 +235,43 @@ static void make_entries(struct inbox *s)
     struct inbox_cause *causes;
     size_t count = 0;
 
-    s->entry_count = 0;
+    *group_count = 0;
     ARRAY_EACH (r, &s->refusals) {
         if (refusal_is_open(*r))
             open[count++] = *r;
     }
     s->open = (int64_t)count;
-    sort(open, count, by_cause_and_id);
+    sort(open, count, g->compare_with_id);
     for (size_t i = 0; i < count; i++)
-        s->entry_count += i == 0 || compare_causes(open[i - 1], open[i]) != 0;
-    causes = arena_alloc(arena, (s->entry_count + 1) * sizeof(*causes));
+        *group_count += i == 0 || g->compare(open[i - 1], open[i]) != 0;
+    causes = arena_alloc(arena, (*group_count + 1) * sizeof(*causes));
     for (size_t i = 0, from = 0, to = 0; from < count; i++, from = to) {
-        while (to < count && compare_causes(open[from], open[to]) == 0)
+        while (to < count && g->compare(open[from], open[to]) == 0)
             to++;
         causes[i] = (struct inbox_cause){.refusals = open + from, .open = to - from};
-        describe_cause(&causes[i], arena);
+        sum_up_cause(&causes[i], arena);
+        g->name(&causes[i], s);
         s->has_several_services |= compare_texts(causes[i].service, causes[0].service) != 0;
         s->oldest_ms = i == 0 ? causes[i].first_ms : MIN(s->oldest_ms, causes[i].first_ms);
     }
-    qsort(causes, s->entry_count, sizeof(*causes), newest_cause_first);
-    s->entries = causes;
+    qsort(causes, *group_count, sizeof(*causes), newest_cause_first);
+    return causes;
 }
 
 void inbox_sum_up(struct inbox *s)
 {
     array_sort(&s->refusals, latest_first);
-    ARRAY_EACH (r, &s->refusals)
+    ARRAY_EACH (r, &s->refusals) {
         (*r)->shape = NULL;
-    make_entries(s);
-    s->causes = s->entries;
-    s->cause_count = s->entry_count;
+        s->has_summaries |= (*r)->summary != NULL;
+    }
+    s->causes = group(s, &for_people, &s->cause_count);
+    s->entries = s->error_causes = s->causes;
+    s->entry_count = s->error_cause_count = s->cause_count;
+    if (s->has_summaries)
+        s->error_causes = group(s, &for_scripts, &s->error_cause_count);
     if (find_similar(s))
-        make_entries(s);
+        s->entries = group(s, &for_people, &s->entry_count);
 }
 
 static bool is_selected(const struct assumption *a, const struct selection *selection)
@@ -219,6 +298,7 @@ const struct inbox *inbox_select(const struct inbox *all, const struct selection
     *part = (struct inbox){.is_complete = all->is_complete,
                            .is_trace = all->is_trace,
                            .has_several_services = all->has_several_services,
+                           .has_summaries = all->has_summaries,
                            .fields = all->fields,
                            .find_common = all->find_common,
                            .store = all->store,

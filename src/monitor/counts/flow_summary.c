@@ -154,7 +154,7 @@ static void add_message_row(struct flow_summary *d, const struct journal_line *l
     row->has_order = !line->is_failed;
     if (row->has_order)
         row->order = *order;
-    else if (scan_text(&line->error, row->text, sizeof(row->text)) == 0)
+    else if (scan_text(journal_line_summary(line), row->text, sizeof(row->text)) == 0)
         scan_text(&line->reason, row->text, sizeof(row->text));
     if (line->trace == TRACE_COPY)
         describe_copy(row, line);

@@ -33,6 +33,7 @@ void finding_name_tracker(struct health_finding *found, const struct figures *tr
     utf8_copy(found->screen_text, sizeof(found->screen_text), for_screen.data);
     snprintf(found->text, sizeof(found->text), "%.100s: %.600s", tracker->name, text.text);
     utf8_trim(found->text);
+    found->screen_facts_len += strnlen(tracker->name, 100) + strlen(": ");
     if (found->remedy_at)
         found->remedy_at += strnlen(tracker->name, 100) + strlen(": ");
 }
@@ -64,10 +65,12 @@ static void add_period(const char *since, const char *until, struct strbuf *text
         strbuf_addf(text, " from %s to %s", since, until);
 }
 
+/* A trace counts the orders that wait for a service. A tracker knows only its lag. */
 static void add_waiting(const struct health_finding *found, struct strbuf *text)
 {
     strbuf_adds(text, found->is_minimum ? ", at least " : ", ");
-    strbuf_addf(text, "%s order%s", format_count(found->count).text,
+    strbuf_addf(text, "%s %s%s", format_count(found->count).text,
+                *found->service ? "order" : "record",
                 ONE_OR_MANY(found->count, " waits", "s wait"));
     if (*found->service)
         strbuf_adds(text, " for it");
@@ -147,6 +150,8 @@ static void word_for_screen(const struct figures *f, int rule, const struct prob
     if (is_expiring(f, p))
         add_clause(&out, EXPIRING);
     utf8_copy(found->screen_text, sizeof(found->screen_text), strbuf_text(&out));
+    found->screen_facts_len = len;
+    found->screen_hint = is_expiring(f, p) ? EXPIRING : w->keys;
 }
 
 /* ---- all words ---- */

@@ -515,7 +515,7 @@ static bool find_retrying(const struct figures *f, struct note *note)
         if (!retried_oldest(t) || !retry_report_holds_up(t->retries, t->flow->log.metrics_ms))
             continue;
         retried_add_failure(retried_oldest(t), &failure);
-        return say(note, "%s order%s being retried; %s", format_count(t->retries->count).text,
+        return say(note, "%s record%s being retried; %s", format_count(t->retries->count).text,
                    ONE_OR_MANY(t->retries->count, " is", "s are"), failure.data);
     }
     return false;

@@ -4,7 +4,7 @@
 //   ?period=week                        with the chart of a week, or of a month
 //   ?orders&status=paid&sort=-total     a list; /list takes the same arguments
 //   ?orders&incident=ID                 messages in chats link to it; `orders` may be left out
-//   ?refused&cause=…&service=…          or like=… for similar causes
+//   ?refused&summary=…&service=…        or like=… for similar causes
 //   ?services
 //   ?routes
 //   ?order=ID                           an order, a customer, or the value of a field
@@ -46,5 +46,5 @@ export function changed(changes) {
  * @returns {string} the address of the refusals with this cause, by default of the open ones
  */
 export function causeAddress({ key, is_shape: isShape, service }, which = { open: true }, list = new URLSearchParams()) {
-  return address({ refused: true, page: null, ...which, [isShape ? 'like' : 'cause']: key || true, service: service ?? true }, list);
+  return address({ refused: true, page: null, ...which, [isShape ? 'like' : 'summary']: key || true, service: service ?? true }, list);
 }

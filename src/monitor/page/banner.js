@@ -47,8 +47,9 @@ function period({ since, until }) {
 function concernOf(problem) {
   const { level, tracker, count, cause, remedy } = problem;
   const what = problem.text ?? problem.what;
+  const noun = problem.service ? 'order' : 'record'; // A tracker knows only its lag.
   const waiting = problem.waits && count
-    ? `, ${problem.is_minimum ? 'at least ' : ''}${plural(count, 'order waits', 'orders wait')}` : '';
+    ? `, ${problem.is_minimum ? 'at least ' : ''}${plural(count, `${noun} waits`, `${noun}s wait`)}` : '';
   return {
     level,
     what: tracker ? `${tracker}: ${what}` : what,

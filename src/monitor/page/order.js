@@ -9,6 +9,7 @@ import { h } from './dom.js';
 import { ENDING_KINDS } from './endings.js';
 import { changeLine, indented, itemLines } from './message.js';
 import { badge, card, fold, link, orderLink, soft, table, whole } from './parts.js';
+import { refusalCard } from './refusal.js';
 import { refusalBadges, refusalState } from './refused.js';
 import { ticketButton } from './ticket.js';
 import { capital, duration, money, now, roughly, statusLabel, time } from './words.js';
@@ -32,8 +33,8 @@ export function holdupBadges({ refusal, holdup, is_overdue: isOverdue }) {
  * @param {Refusal} refusal
  * @returns {string}
  */
-function refusedAt({ refused, service, refused_by: by, error }) {
-  return `Refused${by ?? service ? ` by ${by ?? service}` : ''} at ${time(refused)}: ${error || 'no reason is known'}`;
+function refusedAt({ refused, service, refused_by: by, summary }) {
+  return `Refused${by ?? service ? ` by ${by ?? service}` : ''} at ${time(refused)}: ${summary || 'no reason is known'}`;
 }
 
 /**
@@ -150,7 +151,7 @@ function lackingItem(shop, { status, usual_ms: usualMs }) {
  * @returns {Element}
  */
 function timeline(shop, story) {
-  const events = story.events.filter((e) => !e.is_superseded);
+  const events = story.events.filter((e) => !e.is_superseded).sort((a, b) => Date.parse(a.time) - Date.parse(b.time));
   const places = story.actions.map((action) => placeOf(action, events));
   const actionsAt = (/** @type {number} */ place) => story.actions.filter((_, i) => places[i] === place)
     .map((action) => actionItem(shop, action));
@@ -202,7 +203,7 @@ function facts({ number, customer, total, currency, fields }) {
 function refusalsCard(shop, { refusals }) {
   return refusals.length && card('refusals', 'Refusals', null, ...refusals.map((r) => h('p', null,
     h('strong', null, capital(statusLabel(shop, r.status))), r.part && ` ${r.part}`, ' ', ...refusalState(r), ' ',
-    r.is_open && link(causeAddress({ key: r.cause, service: r.service }), 'All with this cause, and what to do'))));
+    r.is_open && link(causeAddress({ key: r.summary_key, service: r.service }), 'All with this cause, and what to do'))));
 }
 
 /**
@@ -236,6 +237,7 @@ export function orderParts(shop, story, place) {
       h('div.buttons', null, ...orderButtons(shop, story), ticketButton(story.id, () => ticketText(shop, story)))),
     h('p.headline', null, headline(shop, story), story.is_unconfirmed && ' Check that your system has this order.',
       story.limit_text && h('br'), story.limit_text && soft(story.limit_text), contact && holdups.some(Boolean) && soft(` Who helps: ${contact}`)),
+    ...story.open_refusals.map(refusalCard),
     h('div.columns.story', { 'data-key': `${story.id} ${place}` }, timeline(shop, story),
       h('div.stack', null, partsCard(story), facts(story), refusalsCard(shop, story)))];
 }

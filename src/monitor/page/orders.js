@@ -32,7 +32,7 @@ function limitOf({ limit_ms: limitMs, limit_working_days: days }) {
  */
 function remark(row) {
   const { refusal, is_overdue: isOverdue, lacks_beginning: lacksBeginning } = row;
-  if (refusal) return [...refusalBadges(refusal), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.error)];
+  if (refusal) return [...refusalBadges(refusal), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.summary)];
   if (lacksBeginning) return [soft('its beginning is no longer known')];
   return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${limitOf(row)}`)] : [];
 }

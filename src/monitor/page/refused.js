@@ -110,7 +110,7 @@ export function refusalState(refusal) {
 export async function refusedView(shop) {
   const query = asked();
   const service = query.get('service');
-  const key = query.get('like') ?? query.get('cause');
+  const key = query.get('like') ?? query.get('summary') ?? query.get('cause');
   const cause = shop.overview.causes.find((c) => c.key === key && (c.service ?? '') === service);
   const isNarrowed = key !== null || query.has('service');
   const [list, causes] = await Promise.all([askList(location.search), isNarrowed ? null : askCauses(location.search)]);
@@ -126,8 +126,8 @@ export async function refusedView(shop) {
       toolbar: controls.toolbar,
       columns: [
         ...controls.columns,
-        { title: 'Order', sort: sortBy('id'), cell: (r) => (r.id ? orderCell(r) : whole(r.refusal?.record)) },
-        { title: 'Cause', kind: 'long.why', cell: (r) => r.refusal?.error },
+        { title: 'Order', sort: sortBy('id'), cell: (r) => (r.id ? orderCell(r) : r.refusal && orderLink(r.refusal.record)) },
+        { title: 'Cause', kind: 'long.why', cell: (r) => r.refusal?.summary },
         { title: 'State', cell: (r) => r.refusal && refusalState(r.refusal) },
         { title: 'Service', kind: 'named', cell: (r) => whole(r.refusal?.service) || r.refusal?.refused_by },
         {
@@ -142,9 +142,9 @@ export async function refusedView(shop) {
         ...fieldColumns(shop, list),
       ],
       chips: [
-        chip('All', !isNarrowed && !query.has('open'), changed({ open: null, cause: null, like: null, service: null })),
+        chip('All', !isNarrowed && !query.has('open'), changed({ open: null, cause: null, summary: null, like: null, service: null })),
         chip('Open', query.has('open'), changed({ open: !query.has('open') }))],
-      shownFilters: ['cause', 'like', 'service'],
+      shownFilters: ['cause', 'summary', 'like', 'service'],
       dateTitle: 'Refused',
       none: location.search === address({ refused: true }) ? whyNone(shop, 'No order has been refused.') : 'No refusals match.',
       keyOf: (r) => `${r.refusal?.record} ${r.refusal?.service}`,

@@ -33,7 +33,7 @@ function notice(text) {
  */
 function remark({ now }) {
   const badges = holdupBadges(now);
-  const why = badges.some(Boolean) && (now.headline ?? now.refusal?.error);
+  const why = badges.some(Boolean) && (now.headline ?? now.refusal?.summary);
   return [...badges, now.is_unconfirmed && badge('warn', 'unconfirmed'), why && soft(` ${why}`)];
 }
 

@@ -173,7 +173,14 @@
  */
 
 /**
+ * @typedef {{record: string, refused_by: ?string, summary: string, error: string, detail?: ?string, message?: ?string,
+ *   redrive: ?string, edit: ?string, dismiss: string}} OpenRefusal
+ */
+
+/**
  * @typedef {object} Refusal
+ * @property {string} summary
+ * @property {string} summary_key
  * @property {'refused'|'sent again'|'processed'|'corrected'|'dismissed'} exact_state
  * @property {boolean} is_open
  * @property {boolean} is_outdated
@@ -260,7 +267,7 @@
 
 /**
  * The three answers of /order.
- * @typedef {Stay & Details & History & {same_id?: Story[], same_customer?: Customer}} Story
+ * @typedef {Stay & Details & History & {open_refusals: OpenRefusal[], same_id?: Story[], same_customer?: Customer}} Story
  * @typedef {{id: string, field?: string, is_whole: boolean, matches: Match[], has_more_matches: boolean,
  *   events: (OrderEvent & Details & {id: string, now: Stay, noted?: Action})[]}} Customer
  * @typedef {{id: string, text: string, is_whole: boolean, similar: SimilarId[], matches: Match[],

@@ -41,6 +41,8 @@ void list_report_put_refusal(struct json_writer *w, const char *key, const struc
     json_text(w, "refused_by", r->refused_by);
     json_text(w, "cause", r->cause);
     json_text(w, "error", refusal_error(r));
+    json_text(w, "summary", refusal_summary(r));
+    json_text(w, "summary_key", refusal_summary_key(r));
     json_time(w, "refused", r->refused_ms);
     json_known_time(w, "processed", refusal_is_processed(r) ? r->processed_ms : 0);
     if (r->dismissal) {

@@ -125,7 +125,8 @@ static size_t join_tallies(struct cause_tally *all, size_t count)
         }
         sum = &all[kept - 1];
         sum->today += all[i].today;
-        sum->has_other_wordings |= strcmp(all[i].latest->wording, sum->latest->wording) != 0;
+        sum->has_other_wordings |= strcmp(refusal_summary_wording(all[i].latest),
+                                          refusal_summary_wording(sum->latest)) != 0;
         if (all[i].open)
             sum->open = all[i].open;
         if (all[i].latest->refused_ms > sum->latest->refused_ms)
@@ -145,9 +146,10 @@ static void put_cause(struct json_writer *w, const struct cause_tally *t)
         refused_list_put_cause(w, &shown);
         json_bool(w, "varies", inbox_cause_varies(&shown));
     } else {
-        json_text(w, "cause", t->today > 1 ? refusal_entry(t->latest) : t->latest->wording);
-        json_bool(w, "varies",
-                  t->today > 1 && strcmp(refusal_entry(t->latest), t->latest->wording) != 0);
+        const char *wording = refusal_summary_wording(t->latest);
+
+        json_text(w, "cause", t->today > 1 ? refusal_entry(t->latest) : wording);
+        json_bool(w, "varies", t->today > 1 && strcmp(refusal_entry(t->latest), wording) != 0);
         json_text(w, "key", refusal_entry(t->latest));
         json_text(w, "service", t->latest->service);
         json_int(w, "open", 0);

@@ -81,6 +81,7 @@ static void add_refusal_json(const struct refusal *r, const struct field_list *f
     if (is_traced)
         json_text(&w, "refused_by", r->refused_by);
     json_text(&w, "cause", r->cause);
+    json_text(&w, "summary", refusal_summary_wording(r));
     money_report_put_in(&w, "total", r->total, r->currency);
     json_text(&w, "currency", *r->currency ? r->currency : NULL);
     put_dismissal(&w, r->dismissal);
@@ -130,7 +131,7 @@ static void add_refusal_text(const struct refusal *r, int (*offset_at)(int64_t m
     if (r->refused_by || (r->is_foreign && r->service))
         strbuf_addf(&line, "by %s ", r->refused_by ? r->refused_by : r->service);
     strbuf_addf(&line, "%s: %s  ", minute(r->refused_ms, offset_at).text,
-                *r->error ? r->error : r->cause);
+                *r->error ? refusal_summary(r) : r->cause);
     add_end(r, offset_at, &line);
     add_line(out, &line);
 }
@@ -186,6 +187,7 @@ void refused_list_put_cause(struct json_writer *w, const struct inbox_cause *c)
 
     json_text(w, "cause", c->text);
     json_text(w, "key", c->cause);
+    json_text(w, "summary", refusal_summary_wording(example));
     json_text(w, "service", c->service);
     json_int(w, "open", (int64_t)c->open);
     json_begin_array(w, "value");
@@ -242,7 +244,7 @@ static void add_cause_text(const struct inbox *s, const struct service_summary *
     LOCAL_STRBUF command = {0};
 
     strbuf_addf(&line, "%zu open%s%s: %s%s", c->open, service ? " at " : "", service ? service : "",
-                c->text, c->is_shape ? " (similar causes)" : "");
+                c->text, c->is_shape ? " (similar causes)" : inbox_cut_mark(c));
     add_line(out, &line);
     if (c->value.count > 0) {
         strbuf_adds(&line, "    value       ");
@@ -254,7 +256,7 @@ static void add_cause_text(const struct inbox *s, const struct service_summary *
     inbox_find_common(s, c, &common);
     fields_report_common(&common, "    in common   ", out);
     strbuf_addf(&line, "    example     %s%s%s: %s", example->id ? example->id : example->place,
-                *example->status ? " " : "", example->status, example->wording);
+                *example->status ? " " : "", example->status, refusal_summary_wording(example));
     add_line(out, &line);
     if (inbox_add_redrive(s, c, &command))
         strbuf_addf(out, "    send again  %s\n", command.data);
@@ -270,11 +272,11 @@ void refused_list_causes(const struct inbox *s, const struct service_summary *se
 {
     bool needs_legend = false;
 
-    for (size_t i = 0; as_json && i < s->cause_count; i++) {
+    for (size_t i = 0; as_json && i < s->error_cause_count; i++) {
         LOCAL_STRBUF text = {0};
         struct json_writer w = json_writer_on(&text);
 
-        put_cause(&w, s, &s->causes[i], true);
+        put_cause(&w, s, &s->error_causes[i], true);
         report_add_line(out, &text);
     }
     if (as_json)
@@ -309,10 +311,10 @@ void refused_list_put_summary(struct json_writer *w, const char *key, const stru
     json_known_time(w, "oldest", s->oldest_ms);
     json_bool(w, "is_complete", s->is_complete);
     json_bool(w, "is_known", is_known);
-    json_int(w, "cause_count", (int64_t)s->cause_count);
+    json_int(w, "cause_count", (int64_t)s->error_cause_count);
     json_begin_array(w, "causes");
-    for (size_t i = 0; i < MIN(s->cause_count, CAUSES_IN_JSON); i++)
-        put_cause(w, s, &s->causes[i], false);
+    for (size_t i = 0; i < MIN(s->error_cause_count, CAUSES_IN_JSON); i++)
+        put_cause(w, s, &s->error_causes[i], false);
     json_end_array(w);
     json_end_object(w);
 }

@@ -11,6 +11,7 @@
 #include "monitor/report/list_report.h"
 #include "monitor/report/miss_report.h"
 #include "monitor/report/money_report.h"
+#include "monitor/report/refusal_report.h"
 #include "monitor/report/story_report.h"
 #include "monitor/report/trace_story.h"
 #include "order/status/status_words.h"
@@ -30,26 +31,14 @@ void search_report_text(const struct search *s, const char *retried, int width, 
     miss_report_matches(s, offset_at, out);
 }
 
-/* The story has a record that was sent again next to its original. Here it has its own time. */
-static int by_time(const void *left, const void *right)
-{
-    struct fact *const *a = *(struct fact *const *const *)left;
-    struct fact *const *b = *(struct fact *const *const *)right;
-
-    return (*a)->at_ms != (*b)->at_ms ? COMPARE((*a)->at_ms, (*b)->at_ms) : COMPARE(a, b);
-}
-
 void search_report_lines(const struct search *s, struct strbuf *out)
 {
     ARRAY_EACH (story, &s->orders) {
-        ARRAY(struct fact *const *) lines = {0};
+        struct search_timeline lines = search_timeline(story);
 
-        ARRAY_EACH (f, &story->facts) {
-            if ((*f)->text)
-                *array_add(&lines) = f;
-        }
-        array_sort(&lines, by_time);
         ARRAY_EACH (f, &lines) {
+            if (!(**f)->text)
+                continue;
             strbuf_add(out, (**f)->text->text, (**f)->text->len);
             strbuf_addc(out, '\n');
         }
@@ -263,6 +252,7 @@ static void put_order(struct writing x, const struct story *s)
     put_total(&x);
     put_parts(&x);
     put_refusals(&x);
+    refusal_report_put(x.w, x.search, s, x.shows_messages);
     action_report_put_all(x.w, s);
     put_lacking(&x);
     json_bool(x.w, "is_whole", search_shows_all(x.search, s));

@@ -10,8 +10,10 @@
 #include "base/utf8.h"
 #include "history/summary/overdue.h"
 #include "monitor/report/action_report.h"
+#include "monitor/report/refusal_report.h"
 #include "monitor/report/trace_story.h"
 #include "order/status/status_words.h"
+#include "record/explanation.h"
 #include "story/story_actions.h"
 #include "story/story_names.h"
 #include "text/format.h"
@@ -41,12 +43,13 @@ static void add_printable(struct strbuf *out, const char *text)
 
 static void add_value(struct strbuf *out, const struct scan_value *v)
 {
-    char text[CELL_MAX];
+    char text[2 * CELL_MAX];
     size_t len = scan_text(v, text, sizeof(text));
 
     for (char *p = text; (p = strpbrk(p, "\t\n\r"));)
         *p = ' ';
-    printable_add(out, text, len, sizeof(text));
+    if (printable_add(out, text, len, CELL_MAX) < len)
+        strbuf_adds(out, CUT_MARK);
 }
 
 const char *story_report_outcome(const struct journal_line *line)
@@ -108,7 +111,7 @@ static void add_failure(struct table *t, const struct fact *f)
     add_value(begin_remark(t), &line->reason);
     if (line->reason.kind == JSON_STRING && line->error.kind == JSON_STRING)
         strbuf_adds(&t->rows, ": ");
-    add_value(&t->rows, &line->error);
+    add_value(&t->rows, journal_line_summary(line));
     if (f->detail->other.topic)
         add_place(begin_remark(t), f->detail->other);
     if (line->has_outcome && line->outcome == RECORD_DROPPED)
@@ -357,6 +360,7 @@ void story_report_text(const struct search *s, int width, int64_t now_ms,
             add_table(t, story, width, out);
         add_limit(&t, story, out);
         action_report_text(story, offset_at, out);
+        refusal_report_text(s, story, out);
     }
     if (s->related.count > 0) {
         strbuf_addf(&title, "%s %s", s->field ? s->field : "customer", s->id);

@@ -16,6 +16,7 @@
 #include "monitor/report/story_report.h"
 #include "order/status/status_words.h"
 #include "record/cause.h"
+#include "record/explanation.h"
 #include "story/story_actions.h"
 #include "story/story_names.h"
 #include "text/format.h"
@@ -24,7 +25,7 @@
 
 #define CELL_MAX   400 /* bytes of a text from the journal */
 #define COLUMN_MAX 60
-#define ERROR_SIZE 300
+#define ERROR_SIZE 1100 /* all that the journal has */
 
 /* ---- words ---- */
 
@@ -222,7 +223,7 @@ static void add_refusal(const struct trace_story *t, const struct refusal *r, st
     if (r->state == REFUSAL_SENT_AGAIN)
         strbuf_addf(out, ", sent again %s ago and not taken yet", age_of(t, r->resent_ms).text);
     if (*r->error)
-        strbuf_addf(out, ": %s", r->error);
+        strbuf_addf(out, ": %s", refusal_summary(r));
 }
 
 static void add_holdup(const struct trace_story *t, const struct holdup *h, struct strbuf *out)
@@ -297,7 +298,8 @@ static void add_cell(struct table *table, const char *text, char end)
     struct strbuf *out = &table->rows;
     size_t from = out->len;
 
-    printable_add(out, text, strlen(text), CELL_MAX);
+    if (printable_add(out, text, strlen(text), CELL_MAX) < strlen(text))
+        strbuf_adds(out, CUT_MARK);
     for (size_t i = from; i < out->len; i++)
         out->data[i] = out->data[i] == '\t' || out->data[i] == '\n' ? ' ' : out->data[i];
     strbuf_addc(out, end);
@@ -403,7 +405,7 @@ static void add_record(struct table *table, const struct trace_story *t, size_t 
         strbuf_reset(&text);
         add_place(shown, &text);
         if (*error_of(shown, error))
-            strbuf_addf(&text, ": %s", error);
+            strbuf_addf(&text, ": %s", shown->detail->summary ? shown->detail->summary : error);
         add_remark(table, text.data);
     }
     free(views.items);
@@ -422,10 +424,12 @@ static void add_outcome(struct table *table, const struct story *s, const struct
 static int add_table(struct table table, const struct trace_story *t, struct strbuf *out)
 {
     const struct story *s = t->story;
+    struct search_timeline timeline = search_timeline(s);
     int width;
 
-    for (size_t i = s->facts.count - MIN(s->facts.count, SEARCH_EVENTS_MAX); i < s->facts.count;
-         i++) {
+    ARRAY_EACH (each, &timeline) {
+        size_t i = (size_t)(*each - s->facts.items);
+
         if (s->facts.items[i]->kind == FACT_RECORD)
             add_record(&table, t, i);
         else if (s->facts.items[i]->kind == FACT_OUTCOME)
@@ -434,6 +438,7 @@ static int add_table(struct table table, const struct trace_story *t, struct str
             add_stray(&table, t, s->facts.items[i]);
         add_reason(&table, s, s->facts.items[i]);
     }
+    free(timeline.items);
     width = text_align_rows(&table.rows, COLUMN_MAX, out);
     strbuf_release(&table.rows);
     return width;

@@ -12,15 +12,18 @@
 #include "base/utf8.h"
 #include "history/summary/overdue.h"
 #include "monitor/health/rule.h"
+#include "record/explanation.h"
 
 #define NOTICES_MAX (HEALTH_RULES + NOTE_KINDS + 5)
 #define TEXT_X      3 /* after the symbol */
+#define ALARM_ROWS  2
 #define MORE        " … a shows all"
 
 struct notice {
     const char *symbol;
     enum style style;
     char text[800];
+    const struct health_finding *alarm; /* NULL for a note */
 };
 
 struct notices {
@@ -36,6 +39,7 @@ __attribute__((format(printf, 4, 5))) static void add(struct notices *all, const
 
     n->symbol = symbol;
     n->style = style;
+    n->alarm = NULL;
     va_start(ap, fmt);
     vsnprintf(n->text, sizeof(n->text), fmt, ap);
     va_end(ap);
@@ -75,8 +79,10 @@ static void add_verdict(struct notices *all, const struct view *v)
         int rule = f->health.ranking[i];
         struct panel_mark mark = panel_mark_finding(v, rule);
 
-        if (is_reason(v, rule) && !f->health.findings[rule].is_repeat)
-            add(all, mark.symbol, mark.style, "%s", f->health.findings[rule].screen_text);
+        if (!is_reason(v, rule) || f->health.findings[rule].is_repeat)
+            continue;
+        add(all, mark.symbol, mark.style, "%s", f->health.findings[rule].screen_text);
+        all->items[all->count - 1].alarm = &f->health.findings[rule];
     }
     if (all->count > before && f->settings->contact && f->health.level > LEVEL_UNKNOWN)
         add(all, "i", STYLE_NOTE, "Who helps: %s", f->settings->contact);
@@ -168,6 +174,30 @@ static bool cut_at(struct screen *s, struct notice *n, int rows, const char *sto
     return false;
 }
 
+/* Keeps what has happened, as much of the reason as fits, and the key. */
+static void shorten_alarm(struct screen *s, struct notice *n)
+{
+    const char *text = n->alarm->screen_text;
+    const char *hint = n->alarm->screen_hint ? n->alarm->screen_hint : "a shows all";
+    size_t len = strnlen(text, MIN(n->alarm->screen_facts_len, sizeof(n->text) - 100));
+    struct text_buffer first_key = format_text("%c shows more", *hint);
+    const char *more = strstr(text, "; "); /* advice, or other causes */
+
+    if (more && (size_t)(more - text) < len)
+        len = (size_t)(more - text);
+    if (rows_of(s, n->text) > ALARM_ROWS)
+        snprintf(n->text, sizeof(n->text), "%.*s; %s", (int)len, text, hint);
+    if (hint[1] == ',') /* "x, then Enter on a cause, lists them" */
+        hint = first_key.text;
+    for (size_t kept = len; kept > 0 && rows_of(s, n->text) > ALARM_ROWS; kept--) {
+        bool is_in_character = (text[kept] & 0xc0) == 0x80;
+
+        if (!is_in_character)
+            snprintf(n->text, sizeof(n->text), "%.*s%s; %.80s", (int)kept, text,
+                     kept < len ? CUT_MARK : "", hint);
+    }
+}
+
 int panel_notices(struct screen *s, const struct view *v, int max, bool only_answer)
 {
     struct notices all;
@@ -177,6 +207,9 @@ int panel_notices(struct screen *s, const struct view *v, int max, bool only_ans
     collect(&all, v, only_answer);
     if (max <= 0 || all.count == 0)
         return 0;
+    for (int i = 0; i < all.count; i++)
+        if (all.items[i].alarm && max > ALARM_ROWS) /* otherwise it is cut below */
+            shorten_alarm(s, &all.items[i]);
     for (; shown < all.count; shown++) {
         int needed = rows_of(s, all.items[shown].text);
         int for_hint = shown + 1 < all.count;

@@ -74,7 +74,7 @@ static void add_refusal(struct table *t, const struct view *v, const struct list
     add_total(t, row);
     table_add(t, STYLE_TEXT, "%s", refusal_refuser(r));
     table_add(t, STYLE_DIM, "%s", r->place);
-    table_add(t, STYLE_TEXT, "%s", refusal_error(r));
+    table_add(t, STYLE_TEXT, "%s", refusal_summary(r));
 }
 
 static void add_incident(struct table *t, const struct figures *f, const struct incident *i)

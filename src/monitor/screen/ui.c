@@ -643,10 +643,17 @@ static int compare_causes(const void *a, const void *b)
     return c->open != d->open ? (c->open < d->open ? 1 : -1) : (c > d) - (c < d);
 }
 
+static bool entry_has(const struct inbox_cause *entry, const char *text)
+{
+    const struct refusal *example = entry->refusals[0];
+
+    return strcasestr(entry->text, text) || (example->summary && strcasestr(example->error, text));
+}
+
 static void add_causes(struct ui_table *t, const struct inbox *inbox, const char *filter)
 {
     for (size_t i = 0; i < inbox->entry_count; i++)
-        if (strcasestr(inbox->entries[i].text, filter))
+        if (entry_has(&inbox->entries[i], filter))
             add_items(t, &inbox->entries[i], 1, 0);
     if (t->count > 1)
         qsort(t->rows, (size_t)t->count, sizeof(*t->rows), compare_causes);

@@ -93,7 +93,7 @@ struct worklist *worklist_of_cause(const struct inbox_cause *cause)
                           .values[SELECT_SERVICE] =
                               SELECTION_OF(cause->service ? cause->service : "")};
 
-    s.values[cause->is_shape ? SELECT_SHAPE : SELECT_EXACT_CAUSE] = SELECTION_OF(cause->cause);
+    s.values[cause->filter] = SELECTION_OF(cause->cause);
     return worklist_new(WORKLIST_REFUSALS, cause->text, &s);
 }
 
@@ -252,6 +252,8 @@ static bool has_text(const struct list_row *row, const char *text)
     char label[STATUS_SIZE];
 
     if (strcasestr(row->id, text) || strcasestr(refusal_error(r), text))
+        return true;
+    if (r->summary && strcasestr(r->summary, text))
         return true;
     if (strcasestr(refusal_refuser(r), text) || strcasestr(worklist_state(r).text, text))
         return true;

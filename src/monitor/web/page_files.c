@@ -21,6 +21,7 @@
     ROW(orders)      \
     ROW(page)        \
     ROW(parts)       \
+    ROW(refusal)     \
     ROW(refused)     \
     ROW(search)      \
     ROW(services)    \

@@ -10,12 +10,19 @@
 #define VALUE_SIZE 1100 /* a header's text has at most 1 KiB */
 
 static const char *const names[REDRIVE_CONDITIONS] = {
-    [REDRIVE_IF_REASON] = "reason",           [REDRIVE_IF_TOPIC] = "topic",
-    [REDRIVE_IF_REPLAYS] = "replays",         [REDRIVE_IF_OTHER_GROUP] = "other-groups",
-    [REDRIVE_IF_FOREIGN] = "foreign",         [REDRIVE_IF_GROUP] = "group",
-    [REDRIVE_IF_NOT_CAUSE] = "not-text",      [REDRIVE_IF_NOT_FIRST_LINE] = "not-cause",
-    [REDRIVE_IF_DISMISSED] = "dismissed",     [REDRIVE_IF_OUTDATED] = "outdated",
-    [REDRIVE_IF_OTHER_CAUSE] = "other-cause", [REDRIVE_IF_UNSENT] = "unsent",
+    [REDRIVE_IF_REASON] = "reason",
+    [REDRIVE_IF_TOPIC] = "topic",
+    [REDRIVE_IF_REPLAYS] = "replays",
+    [REDRIVE_IF_OTHER_GROUP] = "other-groups",
+    [REDRIVE_IF_FOREIGN] = "foreign",
+    [REDRIVE_IF_GROUP] = "group",
+    [REDRIVE_IF_NOT_CAUSE] = "not-text",
+    [REDRIVE_IF_NOT_FIRST_LINE] = "not-cause",
+    [REDRIVE_IF_DISMISSED] = "dismissed",
+    [REDRIVE_IF_OUTDATED] = "outdated",
+    [REDRIVE_IF_OTHER_CAUSE] = "other-cause",
+    [REDRIVE_IF_UNSENT] = "unsent",
+    [REDRIVE_IF_OTHER_SUMMARY] = "other-summary",
 };
 
 static const char *or_empty(const char *text)
@@ -72,6 +79,7 @@ void redrive_condition_write(enum redrive_condition kind, const struct redrive_t
     case REDRIVE_IF_NOT_CAUSE:
     case REDRIVE_IF_NOT_FIRST_LINE:
     case REDRIVE_IF_OTHER_CAUSE:
+    case REDRIVE_IF_OTHER_SUMMARY:
         add_value(cause, out);
         break;
     case REDRIVE_IF_DISMISSED:
@@ -211,6 +219,9 @@ static enum redrive_truth judge(enum redrive_condition kind, const char *value,
         return truth(!cause_contains(or_empty(t->first_wording), t->raw_error, value));
     case REDRIVE_IF_OTHER_CAUSE:
         return truth(strcmp(or_empty(t->cause), value) != 0);
+    case REDRIVE_IF_OTHER_SUMMARY:
+        return truth(strcmp(or_empty(t->summary_key), value) != 0 &&
+                     strcmp(or_empty(t->summary), value) != 0);
     case REDRIVE_IF_DISMISSED:
         if (!t->dismissals || t->dismissals->newest_ms < number)
             return REDRIVE_UNSURE;

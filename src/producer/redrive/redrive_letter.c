@@ -343,10 +343,13 @@ static void read_traits(const struct redrive_letter_policy *policy, const struct
     char *wording = arena_alloc(arena, CAUSE_WORDING_SIZE);
     char *first_wording = arena_alloc(arena, CAUSE_WORDING_SIZE);
     char *cause = arena_alloc(arena, CAUSE_SIZE);
+    char *summary_key = facts->summary ? arena_alloc(arena, CAUSE_SIZE) : cause;
 
     cause_word(wording, facts->exception, facts->error);
     cause_word_first_line(first_wording, facts->exception, facts->raw_error);
     cause_make(cause, facts->exception, facts->error);
+    if (facts->summary)
+        cause_make(summary_key, NULL, facts->summary);
     *t = (struct redrive_traits){
         .is_other_group = group && !header_is(group, policy->group),
         /* A record that we have sent again keeps our id when it fails in another program. */
@@ -357,6 +360,8 @@ static void read_traits(const struct redrive_letter_policy *policy, const struct
         .first_wording = first_wording,
         .raw_error = facts->raw_error,
         .cause = cause,
+        .summary_key = summary_key,
+        .summary = facts->summary ? facts->summary : wording,
         .place = place_in(arena, policy->dlq_topic, m->partition, m->offset),
         .timestamp_ms = m->timestamp_ms,
         .dismissals = policy->journal.dismissals};
@@ -476,6 +481,8 @@ struct selectable redrive_letter_selectable(const struct redrive_letter_policy *
         s = (struct selectable){.record = t->original_place,
                                 .cause = t->cause,
                                 .wording = t->wording,
+                                .summary_key = t->summary_key,
+                                .summary = t->summary,
                                 .error = t->error,
                                 .refused_ms = t->timestamp_ms};
     s.dead_letter = t->place;
@@ -513,7 +520,7 @@ struct refusal redrive_letter_refusal(const struct redrive_letter_policy *policy
                                    .status = "",
                                    .total = NAN,
                                    .cause = t->cause};
-    refusal.wording = t->wording;
+    refusal.wording = t->summary; /* it is only shown */
     refusal.reason = t->reason;
     refusal.journal = r->history.journal;
     refusal.service = r->service;

@@ -52,14 +52,14 @@ static void leave_all(const struct settling *s, enum redrive_rule_kind kind)
     redrive_partition_leave_all(s->partition, s->offset, kind, &s->letter.traits);
 }
 
-static void leave_other_cause(const struct settling *s, enum selection_key key)
+static void leave_other_cause(const struct settling *s, enum selection_key key,
+                              enum redrive_condition kind)
 {
     LOCAL_STRBUF conditions = {0};
 
     ARRAY_EACH (text, &s->policy->selection.values[key]) {
         strbuf_adds(&conditions, conditions.len > 0 ? "&" : "");
-        redrive_condition_write(key == SELECT_CAUSE ? REDRIVE_IF_NOT_CAUSE : REDRIVE_IF_OTHER_CAUSE,
-                                &s->letter.traits, *text, &conditions);
+        redrive_condition_write(kind, &s->letter.traits, *text, &conditions);
     }
     leave_if(s, &conditions);
 }
@@ -71,9 +71,11 @@ static void leave_unselected(const struct settling *s)
     const struct selectable *listed = &s->listed;
 
     if (!selection_key_has(selection, SELECT_CAUSE, listed)) {
-        leave_other_cause(s, SELECT_CAUSE);
+        leave_other_cause(s, SELECT_CAUSE, REDRIVE_IF_NOT_CAUSE);
     } else if (!selection_key_has(selection, SELECT_EXACT_CAUSE, listed)) {
-        leave_other_cause(s, SELECT_EXACT_CAUSE);
+        leave_other_cause(s, SELECT_EXACT_CAUSE, REDRIVE_IF_OTHER_CAUSE);
+    } else if (!selection_key_has(selection, SELECT_SUMMARY, listed)) {
+        leave_other_cause(s, SELECT_SUMMARY, REDRIVE_IF_OTHER_SUMMARY);
     } else if (!selection_key_has(selection, SELECT_ORDER, listed)) {
         s->tally->nameless +=
             !listed->other_id && !s->letter.history.refusal && s->letter.fate == REDRIVE_SEND;

@@ -20,6 +20,23 @@
 
 /* ---- the order has no attempt left ---- */
 
+static const char *logged_text(const struct attempt_result *r)
+{
+    return r->logged ? r->logged : r->text;
+}
+
+/* Only the last answer of an order is recorded, so no waiting order needs memory for these. */
+static void keep_texts(struct lane *lane, struct slot *slot, struct lane_env *env,
+                       const struct attempt_result *r)
+{
+    size_t before = arena_size(&slot->arena);
+
+    if (r->logged)
+        slot->line.error = arena_strdup(&slot->arena, r->text);
+    slot->line.explanation = explanation_copy(&r->explanation, &slot->arena);
+    slots_count_more(&lane->slots, &env->pool, slot, arena_size(&slot->arena) - before);
+}
+
 static void note_failure(struct slot *slot, const struct lane_env *env, enum record_reason reason,
                          const char *text)
 {
@@ -81,6 +98,7 @@ static void end_attempts(struct lane *lane, struct slot *slot, struct lane_env *
     }
     if (next)
         breaker_pass_on(&slot->evidence, &next->evidence);
+    keep_texts(lane, slot, env, r);
     give_up(lane, slot, env);
 }
 
@@ -138,7 +156,7 @@ static void retry_later(struct lane *lane, struct slot *slot, struct lane_env *e
     int64_t elapsed;
     int64_t delay;
 
-    note_failure(slot, env, r->reason, r->text);
+    note_failure(slot, env, r->reason, logged_text(r));
     refund_attempt(lane, slot, env, r);
     elapsed = lane_up_ms(env) - slot->evidence.failing_since_up_ms;
     p.max_attempts += slot->free_attempts;
@@ -173,9 +191,9 @@ static void wait_for_processor(struct lane *lane, struct slot *slot, struct lane
 {
     int64_t pause_ms = pace_unavailable(&env->pace, slot->started_ms, env->now_ms, r->is_alone);
 
-    utf8_copy(env->unavailable_why, sizeof(env->unavailable_why), r->text);
+    utf8_copy(env->unavailable_why, sizeof(env->unavailable_why), logged_text(r));
     if (r->is_alone)
-        note_failure(slot, env, r->reason, r->text);
+        note_failure(slot, env, r->reason, logged_text(r));
     if (r->is_alone && slot->evidence.was_shut_out) {
         park(lane, slot, env);
         return;
@@ -191,8 +209,8 @@ static void succeed(struct lane *lane, struct slot *slot, struct lane_env *env,
                     const struct attempt_result *r)
 {
     if (*r->text)
-        log_with(env->log, EVENT_RECORD_ASSUMED, r->text, LOG_INT("partition", lane->partition),
-                 LOG_INT("offset", slot->message.offset));
+        log_with(env->log, EVENT_RECORD_ASSUMED, logged_text(r),
+                 LOG_INT("partition", lane->partition), LOG_INT("offset", slot->message.offset));
     slot->line.assumed = r->kind == ATTEMPT_OK ? NULL : ASSUMED;
     if (r->hint == HINT_SAYS_FAILED)
         slot->line.assumed = arena_strndup(&slot->arena, r->text, strlen(r->text));
@@ -208,8 +226,9 @@ static void succeed(struct lane *lane, struct slot *slot, struct lane_env *env,
 static void reject(struct lane *lane, struct slot *slot, struct lane_env *env,
                    const struct attempt_result *r)
 {
-    note_failure(slot, env, r->reason, r->text);
+    note_failure(slot, env, r->reason, logged_text(r));
     if (env->policy->watches) { /* the group has made the dead letter */
+        keep_texts(lane, slot, env, r);
         slot->line.dlq_partition = r->dlq_partition;
         slot->line.dlq_offset = r->dlq_offset;
         slots_settle(&lane->slots, slot, r->dlq_offset < 0 ? RECORD_DROPPED : RECORD_DEAD_LETTERED);
@@ -217,6 +236,7 @@ static void reject(struct lane *lane, struct slot *slot, struct lane_env *env,
         end_attempts(lane, slot, env, r);
     } else {
         breaker_forget(&env->breaker, &slot->evidence);
+        keep_texts(lane, slot, env, r);
         give_up(lane, slot, env);
     }
 }

@@ -69,7 +69,8 @@ void give_up_send(struct lane *lane, struct slot *slot, struct lane_env *env)
     slot->line.first_partition = id.first_partition;
     slot->line.first_offset = id.first_offset;
     slot->letter.group = env->policy->group;
-    slot->letter.error = slot->error;
+    slot->letter.error = slot->line.error ? slot->line.error : slot->error;
+    slot->letter.summary = slot->line.explanation.summary;
     slot->letter.reason = slot->line.reason;
     slot->letter.attempts = slot->line.attempts;
     dead_letter_build(&original, &slot->letter, env->policy->dlq_topic, &arena, &out);
@@ -120,13 +121,29 @@ void give_up_reported(struct lane *lane, struct lane_env *env, const struct sink
     slots_settle(&lane->slots, slot, RECORD_DEAD_LETTERED);
 }
 
-/* Whoever repairs the cause and sends the order again has to know that it may be done already. */
+/* Returns NULL if one of the texts is NULL. */
+static const char *join(struct slot *slot, const char *first, const char *second)
+{
+    LOCAL_STRBUF both = {0};
+
+    if (!first || !second)
+        return NULL;
+    strbuf_addf(&both, "%s%s", first, second);
+    return arena_strdup(&slot->arena, both.data);
+}
+
+/* Whoever repairs the cause and sends the order again has to know that it may be done already.
+ * Lists and alarms cut a summary off, so there the warning comes first. */
 static void add_warning(struct slot *slot)
 {
-    size_t len = strlen(slot->error);
+    struct explanation *x = &slot->line.explanation;
 
-    if (slot->may_be_booked)
-        utf8_copy(slot->error + len, sizeof(slot->error) - len, slot->may_be_booked);
+    if (!slot->may_be_booked)
+        return;
+    utf8_copy(slot->error, sizeof(slot->error), join(slot, slot->error, slot->may_be_booked));
+    slot->line.error = join(slot, slot->line.error, slot->may_be_booked);
+    x->summary = join(slot, "(may be booked) ", x->summary);
+    x->masked = join(slot, "(may be booked) ", x->masked);
 }
 
 static void drop(struct lane *lane, struct slot *slot, const struct lane_env *env)

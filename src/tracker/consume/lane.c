@@ -110,7 +110,8 @@ static void complete_line(const struct lane *lane, struct slot *slot, const stru
     r->timestamp_ms = env->wall_ms;
     r->message = *m;
     r->order = &slot->order;
-    r->error = slot->error[0] ? slot->error : NULL;
+    if (!r->error && slot->error[0])
+        r->error = slot->error;
     r->replay = m->offset < lane->watermark.mark.rewind_end;
     /* Markers, aborted and compacted records. */
     r->skipped = lane->expected < 0 ? 0 : m->offset - lane->expected;

@@ -183,6 +183,12 @@ void slots_count_order(struct slots *s, struct slot_pool *pool, struct slot *slo
     count_bytes(s, pool, slot, slot->counted_bytes + (max == 0 || bytes < max ? bytes : max));
 }
 
+void slots_count_more(struct slots *s, struct slot_pool *pool, struct slot *slot, size_t bytes)
+{
+    if (slot->counted_bytes > 0)
+        count_bytes(s, pool, slot, slot->counted_bytes + bytes);
+}
+
 void slots_park(struct slots *s, struct slot_pool *pool, struct slot *slot, int64_t deadline_ms)
 {
     struct message *m = &slot->message;

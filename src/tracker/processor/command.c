@@ -37,6 +37,7 @@
 #include "tracker/processor/framing.h"
 #include "tracker/processor/pending.h"
 #include "tracker/processor/queue_time.h"
+#include "tracker/processor/stderr_budget.h"
 #include "tracker/processor/worker.h"
 
 #define LOG_TEXT_BYTES 1024
@@ -44,7 +45,7 @@
 #define TERM_MS        2000 /* from SIGTERM to SIGKILL */
 #define LATE_READS     8    /* enough to empty a full pipe */
 #define TURN_READS     32   /* most reads in one call of next_result */
-#define TURN_LINES     100  /* most lines that it logs */
+#define TURN_LINES     100  /* most ignored answers that it logs */
 #define START_KILLS    2    /* see `kills` */
 #define START_MOST     (4 * START_KILLS)
 #define START_LIMITS   16 /* so many time limits may pass before a new process reads */
@@ -75,6 +76,7 @@ struct command {
     size_t workers;
     size_t next;           /* the queue whose answers are read next */
     struct strbuf receipt; /* of the last result */
+    struct stderr_budget budget;
     int64_t answers_ignored;
     char ignored[120]; /* the beginning of the last one */
     int logged;        /* lines in this turn */
@@ -96,15 +98,12 @@ static bool prints_wrong_answers(const struct command *c)
 
 /* ---- the log ---- */
 
-/* `line` is NULL if it was too long. A command may write a million lines in one turn: the first
- * ones have to do. */
+/* `line` is NULL if it was too long. */
 static void log_line(struct command *c, enum log_event_id event, size_t worker, const char *line,
                      size_t len)
 {
     LOCAL_STRBUF text = {0};
 
-    if (++c->logged > TURN_LINES)
-        return;
     if (!line)
         strbuf_adds(&text, "(a line longer than processor.max_answer_bytes)");
     else if (printable_add(&text, line, len, LOG_TEXT_BYTES) < len)
@@ -120,7 +119,8 @@ static void ignore_answer(struct command *c, size_t worker, const char *line, si
     if (line)
         snprintf(c->ignored, sizeof(c->ignored), "%.*s", (int)len, line);
     utf8_trim(c->ignored);
-    log_line(c, EVENT_PROCESSOR_ANSWER_IGNORED, worker, line, len);
+    if (++c->logged <= TURN_LINES) /* a command may write a million lines in one turn */
+        log_line(c, EVENT_PROCESSOR_ANSWER_IGNORED, worker, line, len);
 }
 
 static void take_error_lines(struct command *c, size_t i, int64_t now_ms)
@@ -130,7 +130,8 @@ static void take_error_lines(struct command *c, size_t i, int64_t now_ms)
     int rc;
 
     while ((rc = worker_next_line(&c->queues[i].worker.errors, &line, &len)) != 0) {
-        log_line(c, EVENT_PROCESSOR_STDERR, i, rc > 0 ? line : NULL, len);
+        if (stderr_budget_take(&c->budget, rc > 0 ? MIN(len, LOG_TEXT_BYTES) : 0, c->o.log))
+            log_line(c, EVENT_PROCESSOR_STDERR, i, rc > 0 ? line : NULL, len);
         if (rc > 0)
             crash_cause_note(&c->queues[i].cause, line, len, false, now_ms);
     }
@@ -481,6 +482,7 @@ static bool serve(struct command *c, int64_t now_ms)
 {
     bool more = wait_for_pipes(c, 0);
 
+    stderr_budget_renew(&c->budget, now_ms, c->o.log);
     for (size_t i = 0; i < c->workers; i++) {
         bool has_read = false;
 
@@ -617,6 +619,7 @@ void command_close(struct command *c, int64_t deadline_ms)
         worker_release(&c->queues[i].worker);
         pending_release(&c->queues[i].pending);
     }
+    stderr_budget_report(&c->budget, c->o.log);
     free(c->queues);
     strbuf_release(&c->receipt);
     close(c->epoll_fd);

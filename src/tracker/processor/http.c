@@ -10,6 +10,7 @@
 #include "base/url.h"
 #include "base/wake.h"
 #include "tracker/processor/http_answer.h"
+#include "tracker/processor/http_explain.h"
 #include "tracker/processor/http_internal.h"
 #include "tracker/processor/http_request.h"
 
@@ -39,6 +40,12 @@ static void put_spare(struct http *h, struct http_call *c)
     h->spare = c;
 }
 
+static void keep_text(struct strbuf *copy, const char *text)
+{
+    strbuf_reset(copy);
+    strbuf_adds(copy, text ? text : "");
+}
+
 static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
                                 struct attempt_result *r)
 {
@@ -54,6 +61,8 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
     http_request_headers(a, &c->headers);
     strbuf_reset(&c->body);
     strbuf_add(&c->body, a->order->body, a->order->body_len);
+    keep_text(&c->id, a->order->id);
+    keep_text(&c->status, a->order->status);
     http_put(&h->asked, c);
     h->has_asked = true;
     return ATTEMPT_TAKEN;
@@ -66,6 +75,18 @@ static void flush(void *self)
     if (h->has_asked)
         wake_up(h->asked_fd);
     h->has_asked = false;
+}
+
+static void explain(struct http *h, const struct http_call *c, struct attempt_result *r)
+{
+    const struct http_secrets secrets = {.headers = h->context.headers,
+                                         .url = h->has_secret_url ? h->o.settings->url : "",
+                                         .token = strbuf_text(&c->token)};
+
+    h->echo.id = strbuf_text(&c->id);
+    h->echo.status = strbuf_text(&c->status);
+    order_echo_read(&h->echo, strbuf_text(&c->body), c->body.len);
+    http_explain(&c->answer, &secrets, &h->echo, r);
 }
 
 static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
@@ -83,6 +104,8 @@ static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
         return 0;
     r->tag = c->tag;
     http_answer_judge(&c->answer, &h->context, r);
+    if (c->answer.end == HTTP_ANSWERED && *r->text)
+        explain(h, c, r);
     h->context.has_accepted |= r->kind == ATTEMPT_OK;
     return 1;
 }
@@ -127,6 +150,14 @@ static int open_endpoint(struct http_endpoint *ep, const struct processor_option
     if (code == CURLUE_OK)
         return 0;
     return err_set(e, ERR_USAGE, "processor.url: not a URL: %s", curl_url_strerror(code));
+}
+
+static bool has_secret(const char *url)
+{
+    LOCAL_STRBUF shown = {0};
+
+    url_mask(&shown, url);
+    return strcmp(strbuf_text(&shown), url) != 0;
 }
 
 static void release_endpoint(struct http_endpoint *ep)
@@ -177,8 +208,13 @@ static void release(struct http *h)
         strbuf_release(&c->body);
         strbuf_release(&c->answer.head);
         strbuf_release(&c->answer.body);
+        strbuf_release(&c->answer.more);
+        strbuf_release(&c->id);
+        strbuf_release(&c->status);
+        strbuf_release(&c->token);
         free(c);
     }
+    order_echo_release(&h->echo);
     release_endpoint(&h->endpoint);
     strbuf_release(&h->common_headers);
     pthread_mutex_destroy(&h->asked.lock);
@@ -200,6 +236,7 @@ struct http *http_open(const struct processor_options *options, struct processor
         .cancel = cancel,
     };
     h->o = *options;
+    h->has_secret_url = has_secret(options->settings->url);
     h->context.assume = options->settings->assume_success;
     h->context.headers = options->settings->headers;
     http_request_common_headers(options->settings->headers, &h->common_headers);

@@ -10,6 +10,7 @@
 #include "base/scan.h"
 #include "base/url.h"
 #include "base/utf8.h"
+#include "tracker/processor/answer_text.h"
 #include "tracker/processor/http_secrets.h"
 
 #define BODY_SHOWN    256 /* in the error text */
@@ -90,12 +91,10 @@ static bool is_html(const struct http_answer *a)
     return *beginning(&a->body) == '<' && (type.value_len == 0 || header_has(&type, "json"));
 }
 
-/* A whole page for people, which older shops answer when they have booked an order. */
+/* Older shops answer with a page when they have booked an order. */
 static bool is_page(const struct strbuf *body)
 {
-    const char *text = beginning(body);
-
-    return strncasecmp(text, "<!doctype html", 14) == 0 || strncasecmp(text, "<html", 5) == 0;
+    return answer_text_is_page(strbuf_text(body));
 }
 
 static bool has_html(const struct http_answer *a, const char *text)
@@ -223,29 +222,6 @@ static enum result_hint hint_of_status(const struct http_answer *a, enum result_
 
 /* ---- the error text ---- */
 
-/* Appends the text as one line: with a space for each run of white space, perhaps also of tags. The
- * content of the tags style and script is left out, too. */
-static void add_as_line(const struct strbuf *text, bool without_tags, struct strbuf *line)
-{
-    bool is_tag = false, is_code = false, is_gap = false;
-
-    for (size_t i = 0; i < text->len; i++) {
-        char c = text->data[i];
-
-        if (without_tags && c == '<' && (!is_code || text->data[i + 1] == '/')) {
-            is_tag = true;
-            is_code = strncasecmp(text->data + i, "<style", strlen("<style")) == 0 ||
-                      strncasecmp(text->data + i, "<script", strlen("<script")) == 0;
-        }
-        if (!is_tag && !isspace((unsigned char)c)) {
-            strbuf_adds(line, is_gap && line->len > 0 ? " " : "");
-            strbuf_addc(line, c);
-        }
-        is_gap = is_tag || isspace((unsigned char)c);
-        is_tag &= is_code || c != '>';
-    }
-}
-
 /* A redirect repeats the key that the query of processor.url has. */
 static void add_masked(struct strbuf *out, const char *text, size_t len, size_t max)
 {
@@ -261,9 +237,9 @@ static void add_body(const struct strbuf *body, struct strbuf *out)
     LOCAL_STRBUF line = {0};
 
     if (is_page(body))
-        add_as_line(body, true, &line);
+        answer_text_add_line(&line, strbuf_text(body), body->len, true);
     if (line.len == 0)
-        add_as_line(body, false, &line);
+        answer_text_add_line(&line, strbuf_text(body), body->len, false);
     if (line.len > 0) {
         strbuf_adds(out, ": ");
         add_masked(out, line.data, line.len, BODY_SHOWN);
@@ -271,25 +247,32 @@ static void add_body(const struct strbuf *body, struct strbuf *out)
 }
 
 /* The secrets go first: they could not be recognized in a text that is cut or joined. */
-static void describe(const struct http_answer *a, const struct header *verdict, const char *headers,
-                     char *out, size_t size)
+void http_answer_add_head(const struct http_answer *a, const char *headers, struct strbuf *out)
 {
+    const struct header verdict = find_answered(a, "order-result");
     const struct header address = find_answered(a, "location");
-    LOCAL_STRBUF result = {0}, location = {0}, body = {0}, text = {0};
+    LOCAL_STRBUF result = {0}, location = {0};
 
-    http_secrets_mask(&result, verdict->value, verdict->value_len, headers);
+    http_secrets_mask(&result, verdict.value, verdict.value_len, headers);
     http_secrets_mask(&location, address.value, address.value_len, headers);
-    http_secrets_mask(&body, strbuf_text(&a->body), a->body.len, headers);
-    strbuf_addf(&text, "answered %d", a->status);
+    strbuf_addf(out, "answered %d", a->status);
     if (result.len > 0) {
-        strbuf_adds(&text, " (header order-result: ");
-        printable_add(&text, result.data, result.len, VALUE_MAX);
-        strbuf_addc(&text, ')');
+        strbuf_adds(out, " (header order-result: ");
+        printable_add(out, result.data, result.len, VALUE_MAX);
+        strbuf_addc(out, ')');
     }
     if (a->status / 100 == 3 && location.len > 0) {
-        strbuf_adds(&text, ", the address is ");
-        add_masked(&text, location.data, location.len, LOCATION_MAX);
+        strbuf_adds(out, ", the address is ");
+        add_masked(out, location.data, location.len, LOCATION_MAX);
     }
+}
+
+static void describe(const struct http_answer *a, const char *headers, char *out, size_t size)
+{
+    LOCAL_STRBUF body = {0}, text = {0};
+
+    http_answer_add_head(a, headers, &text);
+    http_secrets_mask(&body, strbuf_text(&a->body), a->body.len, headers);
     add_body(&body, &text);
     utf8_copy(out, size, text.data);
 }
@@ -318,7 +301,7 @@ static void judge_answer(const struct http_answer *a, const struct http_context 
         r->hint = HINT_SAYS_FAILED;
     else if (r->kind == ATTEMPT_OK && !is_page(&a->body))
         return;
-    describe(a, &result, context->headers, r->text, sizeof(r->text));
+    describe(a, context->headers, r->text, sizeof(r->text));
     if (r->kind == ATTEMPT_RETRY)
         r->retry_after_ms = a->retry_after_ms;
 }

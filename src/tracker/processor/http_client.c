@@ -21,6 +21,7 @@
  * text that says so. A login may be far below what the error text shows of the body. */
 #define HEAD_MAX  ((size_t)1 << 20)
 #define BODY_KEPT ((size_t)16 << 10)
+#define MORE_KEPT ((size_t)48 << 10)
 
 #define ALERT_FATAL 2    /* RFC 8446, section 6 */
 #define LIFE_S      60   /* of a connection: later ones reach replicas that were added */
@@ -50,12 +51,15 @@ static size_t on_body(char *bytes, size_t size, size_t count, void *ctx)
 {
     struct http_call *c = ctx;
     size_t allowed = (size_t)c->endpoint->o->settings->max_answer_bytes - c->received;
-    size_t room = MIN(BODY_KEPT - c->answer.body.len, allowed);
     size_t len = size * count;
+    size_t first = MIN(MIN(len, allowed), BODY_KEPT - c->answer.body.len);
+    size_t more = MIN(MIN(len, allowed) - first, MORE_KEPT - c->answer.more.len);
 
     c->is_cut = len > allowed;
     c->received += len;
-    strbuf_add(&c->answer.body, bytes, MIN(len, room));
+    strbuf_add(&c->answer.body, bytes, first);
+    strbuf_add(&c->answer.more, bytes + first, more);
+    c->answer.is_cut |= first + more < len;
     return c->is_cut ? 0 : len;
 }
 
@@ -175,6 +179,8 @@ static void begin(struct http_call *c, bool needs_new_connection)
     set_connecting(c, true);
     strbuf_reset(&c->answer.head);
     strbuf_reset(&c->answer.body);
+    strbuf_reset(&c->answer.more);
+    c->answer.is_cut = false;
     c->answer.retry_after_ms = 0;
     c->begun_ms = now_ms;
     c->endpoint->free -= c->endpoint->free > 0;
@@ -188,6 +194,8 @@ static void begin(struct http_call *c, bool needs_new_connection)
 static void prepare(struct http_call *c, struct http_endpoint *ep)
 {
     if (ep->token.text.len > 0) {
+        strbuf_reset(&c->token);
+        strbuf_adds(&c->token, ep->token.text.data);
         strbuf_addf(&c->headers, "authorization: Bearer %s", ep->token.text.data);
         strbuf_addc(&c->headers, '\0');
     }

@@ -193,6 +193,8 @@ static bool write_copy(struct recorder *rec, const struct traced_topics *all,
     if (!is_foreign)
         choose_payload(rec, t->role == TOPIC_DEAD_LETTER, &line);
     disown_key(named && named->role == TOPIC_ORDERS ? named : t->source, &c.order);
+    if (t->role == TOPIC_DEAD_LETTER)
+        line.explanation = dialect_explain(&c.facts, &rec->arena);
     line.order = &c.order;
     trace_line_write_copy(&line, &about, out);
     return true;

@@ -115,6 +115,7 @@ static struct watched_refusal refusal_of(const struct message *letter,
     const char *error = facts->error ? facts->error : facts->exception;
 
     utf8_copy(r.error, sizeof(r.error), error ? cause_skip_details(error) : "");
+    utf8_copy(r.summary, sizeof(r.summary), facts->summary ? facts->summary : "");
     return r;
 }
 

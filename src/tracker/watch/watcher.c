@@ -337,6 +337,8 @@ static void fill_answer(struct watcher *w, const struct message *m, bool is_lost
         r->dlq_partition = refusal.dlq_partition;
         r->dlq_offset = refusal.dlq_offset;
         utf8_copy(r->text, sizeof(r->text), refusal.error);
+        w->answered = refusal;
+        r->explanation.summary = *refusal.summary ? w->answered.summary : NULL;
     } else if (is_lost) {
         r->reason = RECORD_TIMEOUT;
         r->dlq_offset = -1;

@@ -55,6 +55,18 @@ processes_all() {
   done
 }
 
+@test "a command that logs each order keeps all its tracebacks" {
+  cat >chatty.py <<'END'
+import json, sys
+for number, line in enumerate(sys.stdin):
+    print("booking", number, "\nKeyError: postcode" * (number % 50 == 0), file=sys.stderr, flush=True)
+    print(json.dumps({"id": json.loads(line)["id"], "result": "ok"}), flush=True)
+END
+  processes_all 'python3 chatty.py'
+  [ "$(grep -c '"booking ' "$log")" -eq 500 ]
+  [ "$(grep -c KeyError "$log")" -eq 10 ]
+}
+
 # refuses_to_simulate: with default settings, and without a journal line.
 refuses_to_simulate() {
   local status=0 before

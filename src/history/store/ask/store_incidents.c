@@ -66,7 +66,8 @@ static void end_series(struct store *s, struct incident *series, const char *wor
 static void find_refusals(struct store *s, struct incidents *out)
 {
     struct db_rows rows = db_select(&s->db,
-                                    "SELECT service, ifnull(cause, ''), ifnull(wording, ''),"
+                                    "SELECT service, ifnull(cause, ''),"
+                                    " coalesce(masked, summary, wording, ''),"
                                     " first_ms, refused_ms FROM refusal_rows ORDER BY 1, 2, 4", );
     struct incident series = {.kind = INCIDENT_REFUSALS};
     char shared[CAUSE_WORDING_SIZE] = "";

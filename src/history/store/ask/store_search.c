@@ -53,6 +53,16 @@ static int64_t find_by_other_id(struct store *s, const char *id, int kind)
     return order;
 }
 
+/* A refused record without an order id is known by its position: "orders/0 @17". */
+static int64_t find_by_position(struct store *s, const char *position)
+{
+    if (!strstr(position, " @"))
+        return 0;
+    return db_number(&s->db,
+                     "SELECT order_n FROM refusal_rows WHERE place = ? ORDER BY refused_ms DESC",
+                     DB_TEXT(position));
+}
+
 static void find_orders(struct store *s, struct search *out)
 {
     char key[ORDER_ID_SIZE];
@@ -66,8 +76,9 @@ static void find_orders(struct store *s, struct search *out)
                      DB_TEXT(key));
     while (db_next(&rows))
         add_story(s, out, &out->orders, db_int(&rows));
-    if (out->orders.count == 0 && ((order = find_by_other_id(s, key, NAME_NUMBER)) ||
-                                   (order = find_by_other_id(s, key, NAME_PART))))
+    if (out->orders.count == 0 &&
+        ((order = find_by_other_id(s, key, NAME_NUMBER)) ||
+         (order = find_by_other_id(s, key, NAME_PART)) || (order = find_by_position(s, out->id))))
         out->is_other_id = add_story(s, out, &out->orders, order) != NULL;
 }
 

@@ -45,6 +45,8 @@ static void pack_detail(struct strbuf *out, const struct fact_detail *d)
 {
     pack_text(out, d->error);
     pack_text(out, d->error_class);
+    pack_text(out, d->summary);
+    pack_text(out, d->masked);
     pack_text(out, d->other.topic);
     PACK_NUMBERS(out, d->other.partition, d->other.offset);
     pack_text(out, d->source);
@@ -57,6 +59,8 @@ static const struct fact_detail *unpack_detail(struct unpacker *u, struct arena 
 
     d->error = unpack_text(u, NULL);
     d->error_class = unpack_text(u, NULL);
+    d->summary = unpack_text(u, NULL);
+    d->masked = unpack_text(u, NULL);
     d->other.topic = unpack_text(u, NULL);
     d->other.partition = unpack_number(u);
     d->other.offset = unpack_number(u);

@@ -45,6 +45,7 @@ void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
     db_run(
         &s->db,
         "INSERT INTO refusal_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?,"
+        " ?, ?, ?,"
         " ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
         DB_INT(order), DB_INT(r->state), DB_TEXT(r->id), DB_TEXT(r->part), DB_TEXT(r->status),
         DB_TEXT(r->place), DB_TEXT(r->service), DB_TEXT(r->refused_by), DB_REAL(r->total),
@@ -55,7 +56,8 @@ void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
         DB_INT(r->first_ms), DB_INT(r->refused_ms), DB_INT(r->resent_ms), DB_INT(r->processed_ms),
         DB_INT(r->assumed_ms), DB_INT(r->outdated_ms), DB_TEXT(r->whole_error), DB_INT(r->reason),
         DB_TEXT(r->topic), DB_TEXT(r->origin), DB_TEXT(r->names), DB_INT(dismissal.at_ms),
-        DB_TEXT(dismissal.by), DB_TEXT(dismissal.note));
+        DB_TEXT(dismissal.by), DB_TEXT(dismissal.note), DB_TEXT(r->summary),
+        DB_TEXT(r->summary_key), DB_TEXT(r->masked));
 }
 
 static const char *keep_or_empty(struct db_rows *rows, struct arena *arena)
@@ -120,6 +122,9 @@ struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct
     r->origin = db_keep(rows, arena);
     r->names = db_keep(rows, arena);
     r->order_number = db_int(rows);
+    r->summary = db_keep(rows, arena);
+    r->summary_key = db_keep(rows, arena);
+    r->masked = db_keep(rows, arena);
     if (r->state == REFUSAL_DISMISSED)
         r->dismissal = load_dismissal(rows, arena);
     return r;

@@ -23,7 +23,9 @@ static bool can_redrive(const struct figures *f, const struct inbox_cause *c)
 
 static bool offers_redrive(const struct figures *f, const struct inbox_cause *c, struct strbuf *out)
 {
-    if (!can_redrive(f, c) || !inbox_add_redrive(f->inbox, c, out))
+    if (!can_redrive(f, c) || (c->is_private && c->open > PLACES_MAX))
+        return false;
+    if (!(c->is_private ? inbox_add_redrive_by_places : inbox_add_redrive)(f->inbox, c, out))
         return false;
     /* --check would replace a | in the command. */
     return out->len <= COMMAND_MAX && !strchr(out->data, '|');
@@ -117,7 +119,7 @@ static void explain(const struct figures *f, const struct problem *p, struct pro
         strbuf_adds(&w->cause, "your software says: ");
     else if (example->is_unread)
         strbuf_adds(&w->cause, "not an order: ");
-    strbuf_adds(&w->cause, c->text);
+    strbuf_adds(&w->cause, c->masked);
     if (inbox_cause_varies(c))
         strbuf_adds(&w->cause, " (" CAUSE_LEGEND ")");
     if (p->counts) /* it speaks for all causes */
@@ -213,10 +215,11 @@ void dlq_name_part(const struct problem *p, struct problem_names *out)
     const char *service = c->service ? c->service : "";
 
     strbuf_addf(&out->key, "dlq/%s/%s", service, c->cause);
-    strbuf_addf(&out->name, "%s refuses orders: %s", c->service ? service : "a service", c->text);
+    strbuf_addf(&out->name, "%s refuses orders: %s", c->service ? service : "a service", c->masked);
     strbuf_addf(&out->end, "Orders are no longer refused%s%s with this error: %s",
-                *service ? " by " : "", service, c->text);
+                *service ? " by " : "", service, c->masked);
     strbuf_adds(&out->list, LIST_OF_REFUSED "&open");
-    problem_names_add_filter(out, c->is_shape ? "like" : "cause", c->cause);
+    if (!c->is_private)
+        problem_names_add_filter(out, filter_table[c->filter].argument, c->cause);
     problem_names_add_filter(out, "service", service);
 }

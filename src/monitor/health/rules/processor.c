@@ -122,8 +122,8 @@ static void word_retries(const struct figures *f, struct problem_words *w)
 {
     int64_t count = f->retries->count;
 
-    strbuf_addf(&w->what, "The handler accepts orders, but %s %s been retried",
-                format_count(count).text, ONE_OR_MANY(count, "has", "have"));
+    strbuf_addf(&w->what, "The handler accepts orders, but %s record%s been retried",
+                format_count(count).text, ONE_OR_MANY(count, " has", "s have"));
     retried_add_failure(retried_oldest(f), &w->cause);
     w->chat.end = "The retried orders have been handled";
 }

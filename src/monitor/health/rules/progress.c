@@ -194,11 +194,11 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_addf(&w->cause, "%s (%s of them)", log->skips.why, format_count(p->count).text);
         break;
     case LAG_FROZEN:
-        strbuf_addf(&w->what, "%s%s orders wait, and none is handled",
+        strbuf_addf(&w->what, "%s%s records wait, and none is handled",
                     figures_may_lack_waiting(f) ? "at least " : "", lag.text);
         break;
     case LAG_GROWS:
-        strbuf_addf(&w->what, "More orders come than are handled: %s wait", lag.text);
+        strbuf_addf(&w->what, "More records come than are handled: %s wait", lag.text);
         rule_add_workers_remedy(f, &w->remedy);
         break;
     case HELD_BACK:

@@ -136,8 +136,10 @@ static void add_why_stuck(const struct service *v, struct strbuf *out)
 {
     const struct group_internal *inside = &v->group.internal;
     int64_t usual_ms = group_pace_usual_ms(&v->group.pace);
+    bool is_deserted = group_pace_is_deserted(&v->group.pace);
+    bool names_place = !is_deserted && v->keeps_up_elsewhere && v->stuck_partitions == 1;
 
-    if (group_pace_is_deserted(&v->group.pace))
+    if (is_deserted)
         strbuf_adds(out, "it has no members");
     else if (v->is_stuck_inside)
         strbuf_addf(out,
@@ -145,7 +147,7 @@ static void add_why_stuck(const struct service *v, struct strbuf *out)
                     " @%" PRId64,
                     format_count(inside->waiting).text, inside->topic, inside->partition,
                     inside->commit);
-    else if (v->keeps_up_elsewhere && v->stuck_partitions == 1)
+    else if (names_place)
         strbuf_addf(out, "it does not get past %s/%" PRId32 " @%" PRId64, v->stuck->topic,
                     v->stuck->partition, MAX(v->stuck->commit.offset, 0));
     else if (v->keeps_up_elsewhere)
@@ -154,6 +156,9 @@ static void add_why_stuck(const struct service *v, struct strbuf *out)
         strbuf_addf(out, "it usually commits within %s", format_wait(usual_ms + 999).text);
     else
         strbuf_adds(out, "the trace has not seen it commit");
+    if (v->stuck && !v->is_stuck_inside && !names_place && v->stuck->waiting > 0)
+        strbuf_addf(out, ", and it stands at %s/%" PRId32 " @%" PRId64, v->stuck->topic,
+                    v->stuck->partition, v->stuck->oldest[0].offset);
 }
 
 static void add_others(const struct figures *f, const struct service *worst, struct strbuf *out)

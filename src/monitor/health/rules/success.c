@@ -111,11 +111,11 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     switch ((enum kind)p->kind) {
     case OF_BURST:
     case OF_MINUTE:
-        strbuf_addf(&w->what, "%s%s of the orders %s in %d s (minimum %g %%)", only, share.text,
+        strbuf_addf(&w->what, "%s%s of the records %s in %d s (minimum %g %%)", only, share.text,
                     went_well, p->kind == OF_BURST ? 10 : 60, p->limit);
         break;
     case OF_LAST_ORDERS:
-        strbuf_addf(&w->what, "%s%s of the last %d orders %s (minimum %g %%)", only, share.text,
+        strbuf_addf(&w->what, "%s%s of the last %d records %s (minimum %g %%)", only, share.text,
                     f->last_count, went_well, p->limit);
         break;
     case TOO_FEW:

@@ -518,6 +518,22 @@ class Refusals(PageTest):
             self.assertEqual([self.tab.text(f"{card} .badge") for card in (".timeline", ".refusals")], [state, state])
             self.assertEqual(self.tab.value("document.querySelectorAll('.timeline li.crit').length"), "refused" in state)
 
+    def test_a_summary_leads_to_the_record_the_detail_and_the_commands(self):
+        self.event(9, "SO-1", "paid", "answered 422: Alder")
+        self.journal.event(self.now, {"id": "SO-2", "status": "paid"}, "answered 422: Birch",
+                           error_summary="postcode: <img src=x>", error_detail="<img> of Cedar")
+        for shows_values in (False, True):
+            self.listen(TZ=AT_NOON, MONITOR_SHOW_MESSAGE=str(shows_values).lower())
+            self.open()
+            self.tab.click(".causes a", "postcode: <img src=x>")
+            self.tab.wait(".title", "1 ")
+            self.tab.click(".list a", "SO-2")
+            self.tab.wait(".refusal")
+            self.check_view("refusal")
+            card = self.tab.wait(".refusal", "postcode: <img src=x>", "answered 422: Birch", "--edit", "--dismiss")
+            self.assertEqual(["Cedar" in card, "monitor.show_message" in card], [shows_values, not shows_values])
+            self.stop()
+
     def test_a_number_sign_is_explained_only_if_it_stands_for_something(self):
         self.event(9, "SO-1", "paid", "the # key is broken")
         self.listen(TZ=AT_NOON)

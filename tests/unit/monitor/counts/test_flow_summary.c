@@ -263,9 +263,9 @@ TEST(a_count_of_waiting_orders_that_is_out_of_date_is_a_minimum)
     feed_log(d, NOW - 45000, "ERROR", "journal cannot be written, processing is paused", "{}");
     feed_log(d, NOW - 40000, "INFO", "periodic metrics", "{\"lag\":7}");
     feed_log(d, NOW - 30000, "INFO", "periodic metrics", "{\"lag\":7}");
-    assert_non_null(strstr(take(d).health.findings[HEALTH_DISK].text, ", at least 7 orders wait"));
+    assert_non_null(strstr(take(d).health.findings[HEALTH_DISK].text, ", at least 7 records wait"));
     feed_log(d, NOW - 1000, "INFO", "periodic metrics", "{\"lag\":47}");
-    assert_non_null(strstr(take(d).health.findings[HEALTH_DISK].text, ", 47 orders wait"));
+    assert_non_null(strstr(take(d).health.findings[HEALTH_DISK].text, ", 47 records wait"));
 }
 
 TEST(orders_from_before_the_first_start_were_not_delayed)
@@ -366,9 +366,10 @@ TEST(a_journal_that_cannot_be_written_is_why_orders_wait)
                    "write a: No space left on device", "{\"remedy\":\"make room\"}");
     feed_log(*state, NOW - 1000, "INFO", "periodic metrics",
              "{\"lag\":5331,\"partitions\":[{\"partition\":0,\"offset\":1,\"lag\":5331}]}");
-    assert_string_equal(take(*state).health.findings[HEALTH_DISK].text,
-                        "No order can be handled since 17:02, 5 331 orders wait: write a: No space "
-                        "left on device; make room");
+    assert_string_equal(
+        take(*state).health.findings[HEALTH_DISK].text,
+        "No order can be handled since 17:02, 5 331 records wait: write a: No space "
+        "left on device; make room");
 }
 
 TEST(nothing_read_means_nothing_known)
@@ -1709,7 +1710,7 @@ TEST(the_verdict_on_a_watched_group_names_its_members_and_the_order_that_waits)
         f = take(d);
         assert_int_equal(f.health.findings[HEALTH_FRESHNESS].level, cases[i].level);
         assert_non_null(strstr(f.health.findings[HEALTH_FRESHNESS].text,
-                               "5 orders wait; in the group: shop on 10.0.0.5"));
+                               "5 records wait; in the group: shop on 10.0.0.5"));
         assert_non_null(strstr(f.health.findings[HEALTH_PROCESSOR].text,
                                "; it is A-7 at offset 2 of partition 0; in the group: shop"));
     }
@@ -2027,7 +2028,7 @@ TEST(of_several_trackers_those_that_are_gone_are_named)
     assert_int_equal(p.f.lag.messages, 7); /* without the lag of a's partitions */
     assert_string_equal(p.f.health.findings[HEALTH_FRESHNESS].text,
                         "a: The tracker was killed or has crashed and has not run since 17:04, 5 "
-                        "orders wait; start it again");
+                        "records wait; start it again");
     assert_int_equal(p.f.health.at_once, LEVEL_CRIT);
     p.b->events_reader.writer = WRITER_GONE;
     p.b->events_reader.writer_gone_ms = 2000;

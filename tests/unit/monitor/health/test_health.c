@@ -19,7 +19,7 @@ static const struct inbox *one_refusal(void)
                                            .place = "orders/0 @1"};
     static const struct refusal *refusals[] = {&refusal};
     static const struct inbox_cause cause = {
-        .text = "no stock", .refusals = refusals, .open = 1, .orders = 1};
+        .text = "no stock", .masked = "no stock", .refusals = refusals, .open = 1, .orders = 1};
     static const struct inbox inbox = {
         .open = 1, .is_complete = true, .causes = &cause, .cause_count = 1, .problem = ""};
 
@@ -194,7 +194,7 @@ TEST(a_reason_names_the_limit_that_is_broken)
     f.latency.p99 = 10001;
     health_judge(&h, &f);
     assert_string_equal(h.findings[HEALTH_SUCCESS].text,
-                        "Only 94.00 % of the orders have succeeded in 60 s (minimum 95 %)");
+                        "Only 94.00 % of the records have succeeded in 60 s (minimum 95 %)");
     assert_string_equal(
         h.findings[HEALTH_LATENCY].text,
         "Orders are delayed since 17:04: they are handled 10 s after they were made");
@@ -202,7 +202,7 @@ TEST(a_reason_names_the_limit_that_is_broken)
     f.latency.p99 = 1001;
     health_judge(&h, &f);
     assert_string_equal(h.findings[HEALTH_SUCCESS].text,
-                        "Only 79.00 % of the orders have succeeded in 60 s (minimum 80 %)");
+                        "Only 79.00 % of the records have succeeded in 60 s (minimum 80 %)");
 }
 
 TEST(progress)
@@ -282,7 +282,7 @@ TEST(orders_that_wait_in_the_queue_do_not_mean_that_the_handler_hangs)
     f.lag.messages = 602;
     health_judge(&h, &f);
     assert_string_equal(h.findings[HEALTH_PROCESSOR].text,
-                        "The handler has been too slow since 17:03, 602 orders wait: it takes "
+                        "The handler has been too slow since 17:03, 602 records wait: it takes "
                         "1.5 s per order; it needs about 30 workers and has 1: set "
                         "processor.workers, restart");
 }
@@ -303,14 +303,14 @@ TEST(an_alarm_that_repeats_its_cause_is_marked)
     assert_true(h.findings[HEALTH_FRESHNESS].is_repeat);
     assert_false(h.findings[HEALTH_PROCESSOR].is_repeat);
     assert_string_equal(h.findings[HEALTH_PROCESSOR].text,
-                        "Orders cannot be processed since 17:03, 5 orders wait: the handler is "
+                        "Orders cannot be processed since 17:03, 5 records wait: the handler is "
                         "unavailable");
     assert_int_equal(h.level, LEVEL_CRIT);
     assert_int_equal(h.ranking[0], HEALTH_PROCESSOR);
     flow.log.newest_ms = flow.log.expiring_ms = f.now_ms;
     health_judge(&h, &f);
     assert_string_equal(h.findings[HEALTH_PROCESSOR].text,
-                        "Orders cannot be processed since 17:03, 5 orders wait: the handler is "
+                        "Orders cannot be processed since 17:03, 5 records wait: the handler is "
                         "unavailable; Kafka will soon delete the first: raise retention.ms");
     assert_string_equal(h.findings[HEALTH_PROCESSOR].what, "Orders cannot be processed");
     assert_string_equal(h.findings[HEALTH_PROCESSOR].cause, "the handler is unavailable");
@@ -582,7 +582,7 @@ TEST(a_refused_order_does_not_hide_why_the_others_wait)
     f.event_age_ms = 70000;
     health_judge(&h, &f);
     assert_string_equal(h.findings[h.reason].text,
-                        "No order has been handled since 17:03, 6 orders wait: dead letter not "
+                        "No order has been handled since 17:03, 6 records wait: dead letter not "
                         "delivered: Unknown topic");
 }
 
@@ -595,11 +595,11 @@ TEST(a_reason_names_the_seconds_it_speaks_of)
     health_judge(&h, &f);
     assert_true(h.findings[HEALTH_SUCCESS].is_repeat);
     assert_string_equal(h.findings[HEALTH_SUCCESS].text,
-                        "Only 75.00 % of the orders have succeeded in 10 s (minimum 80 %)");
+                        "Only 75.00 % of the records have succeeded in 10 s (minimum 80 %)");
     f = burst(100000, 20000, 400);
     health_judge(&h, &f);
     assert_string_equal(h.findings[HEALTH_SUCCESS].text,
-                        "99.66 % of the orders have succeeded in 60 s (minimum 95 %)");
+                        "99.66 % of the records have succeeded in 60 s (minimum 95 %)");
 }
 
 TEST(latency)

@@ -241,10 +241,10 @@ TEST(one_order_that_is_retried_is_no_outage)
     begin_with_bad_order();
     assert_int_equal(live(50, 1), LEVEL_OK);
     assert_string_equal(notes_find(&figures.health.notes, NOTE_RETRYING)->text,
-                        "1 order is being retried; BAD has failed 6 times: no stock");
+                        "1 record is being retried; BAD has failed 6 times: no stock");
     assert_int_equal(live(100, 1), LEVEL_WARN);
     assert_int_equal(live(200, 0), LEVEL_WARN);
-    assert_has(finding(HEALTH_PROCESSOR)->text, "1 order waits: BAD has failed");
+    assert_has(finding(HEALTH_PROCESSOR)->text, "1 record waits: BAD has failed");
 }
 
 TEST(a_retry_that_has_stopped_all_other_orders_is_critical)

@@ -882,7 +882,7 @@ TEST(lines_that_could_not_be_read_are_reported)
     stage_release(&s);
 }
 
-TEST(an_alarm_is_whole_or_ends_with_a_clause_and_says_where_the_rest_is)
+TEST(an_alarm_takes_two_rows_and_says_where_the_rest_is)
 {
     struct stage s;
 
@@ -894,12 +894,9 @@ TEST(an_alarm_is_whole_or_ends_with_a_clause_and_says_where_the_rest_is)
              "knows who renews it, so that each of our requests is turned down at its door",
              "{}");
     assert_says(&s, 80, 24, "[X CRIT]");
-    for (int rule = 0; rule < HEALTH_RULES; rule++) {
-        struct health_finding found = s.figures.health.findings[rule];
-
-        if (found.level >= LEVEL_WARN && !found.is_repeat)
-            assert_says(&s, 80, 24, found.screen_text);
-    }
+    assert_says(&s, 80, 24, "an error: the warehouse cannot be reached");
+    assert_says(&s, 80, 24, "…; a shows all");
+    assert_says(&s, 160, 45, s.figures.health.findings[HEALTH_ERRORS].screen_text);
     assert_says(&s, 50, 18, " a shows all ");
     assert_says(&s, 50, 8, " … a shows all ");
     ui_press(&s.ui, s.flow, 'a', 8);

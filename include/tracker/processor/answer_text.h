@@ -1,0 +1,27 @@
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/strbuf.h"
+
+/* Makes plain text of what an endpoint has answered. Pure. */
+
+/* Skips a byte order mark and white space. */
+const char *answer_text_begin(const char *text);
+
+/* True for a whole page for people. */
+bool answer_text_is_page(const char *text);
+
+/* Appends the text as one line: with a space for each run of white space, perhaps also of tags. The
+ * content of the tags style and script is then left out, too. The text ends with a NUL. */
+void answer_text_add_line(struct strbuf *line, const char *text, size_t len, bool without_tags);
+
+enum answer_escape {
+    ESCAPES_OF_HTML = 1, /* &amp; and &#252; */
+    ESCAPES_OF_JSON = 2, /* \" and \u00fc */
+    ESCAPES_OF_URL = 4,  /* %20 */
+    ESCAPES_OF_ALL = 7,
+};
+
+/* Replaces the escapes of these kinds by their characters. */
+void answer_text_unescape(struct strbuf *text, unsigned kinds);

@@ -1,0 +1,44 @@
+// All about one open refusal of an order.
+
+/** @import {Child} from './dom.js' */
+/** @import {OpenRefusal} from './types.js' */
+
+import { h } from './dom.js';
+import { indented } from './message.js';
+import { command, fold } from './parts.js';
+
+/**
+ * @param {OpenRefusal} refusal
+ * @returns {Child[]}
+ */
+function values({ message, detail }) {
+  if (message === undefined) return [h('p.blind', null, 'The record and the detail are shown only if monitor.show_message is set.')];
+  return [
+    message === null ? h('p.blind', null, 'The journal has no value of this record.') : fold('The record', h('pre', null, indented(message))),
+    detail && fold('The detail', h('pre', null, detail))];
+}
+
+/**
+ * @param {OpenRefusal} refusal
+ * @returns {Child}
+ */
+function commands({ redrive, edit, dismiss }) {
+  return fold('For operators: send again, correct or dismiss',
+    redrive && h('p', null, 'When the cause is fixed, send the record again:'), redrive && command(redrive),
+    edit && h('p', null, 'If the record is wrong, correct and send it:'), edit && command(edit),
+    h('p', null, 'If nobody will fix it, dismiss the refusal:'), command(dismiss));
+}
+
+/**
+ * @param {OpenRefusal} refusal
+ * @returns {Child}
+ */
+export function refusalCard(refusal) {
+  const { record, refused_by: by, summary, error } = refusal;
+  return h('section.card.commands.refusal', { 'data-key': `refusal ${record} ${by}` },
+    h('div.head', null, h('h2', null, `Open refusal${by ? ` by ${by}` : ''}`), h('p', null, record)),
+    h('p', null, h('strong', null, summary)),
+    error !== summary && fold('The whole error', h('pre', null, error)),
+    ...values(refusal),
+    commands(refusal));
+}

@@ -1,0 +1,179 @@
+#include "monitor/report/refusal_report.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "actions/inbox_commands.h"
+#include "base/mem.h"
+#include "base/utf8.h"
+#include "record/explanation.h"
+
+#define REFUSALS_MAX 20    /* of one order */
+#define RECORD_MAX   16384 /* bytes in the text; --json has all */
+#define INDENT       "                "
+
+/* Each text is empty if there is none. */
+struct evidence {
+    struct strbuf detail, record, send, edit, dismiss;
+    bool is_tombstone;
+};
+
+static void evidence_release(struct evidence *e)
+{
+    strbuf_release(&e->detail);
+    strbuf_release(&e->record);
+    strbuf_release(&e->send);
+    strbuf_release(&e->edit);
+    strbuf_release(&e->dismiss);
+}
+
+static void add_string(struct strbuf *out, const struct scan_value *v)
+{
+    char *text = mem_alloc(v->len + 2);
+
+    strbuf_add(out, text, v->kind == JSON_STRING ? scan_text(v, text, v->len + 2) : 0);
+    free(text);
+}
+
+/* For a trace, that is the line of the dead letter. */
+static const struct journal_line *line_of(const struct story *story, const struct refusal *r)
+{
+    ARRAY_EACH (f, &story->facts) {
+        if ((*f)->line == r->line && (*f)->text)
+            return &(*f)->text->parsed;
+    }
+    return NULL;
+}
+
+static struct evidence gather(const struct search *s, const struct story *story,
+                              const struct refusal *r)
+{
+    const struct journal_line *line = line_of(story, r);
+    struct evidence e = {0};
+
+    inbox_offer_one(&s->answers->inbox, r, &e.send, &e.edit, &e.dismiss);
+    if (!line)
+        return e;
+    e.is_tombstone = line->has_null_value;
+    add_string(&e.detail, &line->error_detail);
+    if (line->order.kind != JSON_NONE)
+        strbuf_add(&e.record, line->order.text, line->order.len);
+    else
+        add_string(&e.record, &line->raw);
+    return e;
+}
+
+static const char *whole_error(const struct refusal *r)
+{
+    return r->whole_error ? r->whole_error : refusal_error(r);
+}
+
+/* ---- as text ---- */
+
+/* Further lines begin with a bar, so that no text of a stranger looks like one of our commands. */
+static void add_row(struct strbuf *out, const char *name, const char *text)
+{
+    if (!*text)
+        return;
+    strbuf_addf(out, "    %-12s", name);
+    for (const char *at = text; *at;) {
+        size_t len = strcspn(at, "\r\n");
+        size_t tabs = strspn(at, "\t");
+
+        strbuf_addf(out, "%s%s", at > text ? INDENT "| " : "", tabs ? "  " : "");
+        printable_add(out, at + tabs, len - tabs, SIZE_MAX);
+        strbuf_addc(out, '\n');
+        at += len + strspn(at + len, "\r\n");
+    }
+}
+
+static void add_record(struct evidence *e, struct strbuf *out)
+{
+    if (e->record.len > RECORD_MAX) {
+        strbuf_cut(&e->record, RECORD_MAX);
+        strbuf_adds(&e->record, CUT_MARK);
+    }
+    if (e->record.len > 0)
+        add_row(out, "record", e->record.data);
+    else
+        add_row(out, "record",
+                e->is_tombstone ? "a tombstone" : "not in the journal; see tracker.events_payload");
+}
+
+static void add_refusal(const struct search *s, const struct story *story, const struct refusal *r,
+                        struct strbuf *out)
+{
+    struct evidence e = gather(s, story, r);
+
+    strbuf_adds(out, "\nopen refusal of ");
+    printable_adds(out, r->place);
+    strbuf_adds(out, ": ");
+    printable_adds(out, refusal_summary(r));
+    strbuf_addc(out, '\n');
+    add_record(&e, out);
+    if (strcmp(whole_error(r), refusal_summary(r)) != 0)
+        add_row(out, "error", whole_error(r));
+    add_row(out, "detail", strbuf_text(&e.detail));
+    add_row(out, "send again", strbuf_text(&e.send));
+    add_row(out, "correct", strbuf_text(&e.edit));
+    add_row(out, "dismiss", strbuf_text(&e.dismiss));
+    if (refusal_is_outdated(r))
+        add_row(out, "outdated",
+                "the order has moved on, so --skip-outdated leaves this event out");
+    evidence_release(&e);
+}
+
+void refusal_report_text(const struct search *s, const struct story *story, struct strbuf *out)
+{
+    int count = 0;
+
+    ARRAY_EACH (r, &story->refusals) {
+        if (refusal_is_open(*r) && count++ < REFUSALS_MAX)
+            add_refusal(s, story, *r, out);
+    }
+    if (count > REFUSALS_MAX)
+        strbuf_addf(out, "\n%d more are open; monitor refused lists them\n", count - REFUSALS_MAX);
+}
+
+/* ---- for the page ---- */
+
+static void put_text(struct json_writer *w, const char *key, const struct strbuf *text)
+{
+    json_text(w, key, text->len > 0 ? text->data : NULL);
+}
+
+static void put_refusal(struct json_writer *w, const struct evidence *e, const struct refusal *r,
+                        bool shows_messages)
+{
+    json_begin_object(w, NULL);
+    json_text(w, "record", r->place);
+    json_text(w, "refused_by", r->refused_by);
+    json_text(w, "summary", refusal_summary(r));
+    json_text(w, "error", whole_error(r));
+    if (shows_messages) {
+        put_text(w, "detail", &e->detail);
+        put_text(w, "message", &e->record);
+    }
+    put_text(w, "redrive", &e->send);
+    put_text(w, "edit", &e->edit);
+    put_text(w, "dismiss", &e->dismiss);
+    json_end_object(w);
+}
+
+void refusal_report_put(struct json_writer *w, const struct search *s, const struct story *story,
+                        bool shows_messages)
+{
+    int count = 0;
+
+    json_begin_array(w, "open_refusals");
+    ARRAY_EACH (r, &story->refusals) {
+        struct evidence e;
+
+        if (!refusal_is_open(*r) || count++ >= REFUSALS_MAX)
+            continue;
+        e = gather(s, story, *r);
+        put_refusal(w, &e, *r, shows_messages);
+        evidence_release(&e);
+    }
+    json_end_array(w);
+}

@@ -1,0 +1,165 @@
+#include "tracker/processor/answer_text.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/utf8.h"
+
+const char *answer_text_begin(const char *text)
+{
+    text += utf8_mark_len(text, strnlen(text, 3));
+    return text + strspn(text, " \t\r\n");
+}
+
+bool answer_text_is_page(const char *text)
+{
+    text += strspn(text, "\xef\xbb\xbf \t\r\n"); /* each file of a PHP script may add a mark */
+    return strncasecmp(text, "<!doctype html", 14) == 0 || strncasecmp(text, "<html", 5) == 0;
+}
+
+static bool is_space(char c)
+{
+    return c == ' ' || (c >= '\t' && c <= '\r');
+}
+
+static void add_words(struct strbuf *line, const char *text, size_t len, bool is_after_gap)
+{
+    for (size_t at = 0; at < len; at++) {
+        size_t from = at;
+
+        while (at < len && !is_space(text[at]))
+            at++;
+        if (at == from)
+            continue;
+        if (line->len > 0 && (from > 0 || is_after_gap))
+            strbuf_addc(line, ' ');
+        strbuf_add(line, text + from, at - from);
+    }
+}
+
+/* Returns what follows a tag. The code in a style or a script counts as a part of its tag. */
+static const char *skip_tag(const char *tag, const char *end)
+{
+    if (strncasecmp(tag, "<style", 6) == 0 || strncasecmp(tag, "<script", 7) == 0)
+        tag = memmem(tag, (size_t)(end - tag), "</", 2);
+    if (tag)
+        tag = memchr(tag, '>', (size_t)(end - tag));
+    return tag ? tag + 1 : end;
+}
+
+void answer_text_add_line(struct strbuf *line, const char *text, size_t len, bool without_tags)
+{
+    const char *at = text, *end = text + len, *tag;
+
+    while (without_tags && (tag = memchr(at, '<', (size_t)(end - at)))) {
+        add_words(line, at, (size_t)(tag - at), at > text);
+        at = skip_tag(tag, end);
+    }
+    add_words(line, at, (size_t)(end - at), at > text);
+}
+
+/* ---- escapes. Each reader returns the length of the escape at `text`, or 0. ---- */
+
+static bool read_hex(const char *text, size_t digits, uint32_t *code)
+{
+    char copy[5] = "";
+
+    for (size_t i = 0; i < digits; i++) {
+        if (!isxdigit((unsigned char)text[i]))
+            return false;
+        copy[i] = text[i];
+    }
+    *code = (uint32_t)strtoul(copy, NULL, 16);
+    return true;
+}
+
+static size_t read_json_escape(const char *text, uint32_t *code)
+{
+    uint32_t low;
+
+    if (text[1] && strchr("\"'\\/nrt", text[1])) {
+        *code = isalpha((unsigned char)text[1]) ? ' ' : (uint32_t)text[1];
+        return 2;
+    }
+    if (text[1] != 'u' || !read_hex(text + 2, 4, code))
+        return 0;
+    if ((*code & 0xfc00) != 0xd800 || strncmp(text + 6, "\\u", 2) != 0 ||
+        !read_hex(text + 8, 4, &low))
+        return 6;
+    *code = 0x10000 + ((*code & 0x3ff) << 10) + (low & 0x3ff);
+    return 12;
+}
+
+/* Returns the place of a name among words that each end with a semicolon, or -1. */
+static int find_name(const char *names, const char *name, size_t len)
+{
+    for (int i = 0; *names; i++, names = strchr(names, ';') + 1)
+        if (strncmp(names, name, len) == 0 && names[len] == ';')
+            return i;
+    return -1;
+}
+
+static size_t read_entity(const char *text, uint32_t *code)
+{
+    static const char signs[] = "amp;lt;gt;quot;apos;nbsp;";
+    static const char letters[] = /* U+00C0 to U+00FF */
+        "Agrave;Aacute;Acirc;Atilde;Auml;Aring;AElig;Ccedil;Egrave;Eacute;Ecirc;Euml;Igrave;Iacute;"
+        "Icirc;Iuml;ETH;Ntilde;Ograve;Oacute;Ocirc;Otilde;Ouml;times;Oslash;Ugrave;Uacute;Ucirc;"
+        "Uuml;Yacute;THORN;szlig;agrave;aacute;acirc;atilde;auml;aring;aelig;ccedil;egrave;eacute;"
+        "ecirc;euml;igrave;iacute;icirc;iuml;eth;ntilde;ograve;oacute;ocirc;otilde;ouml;divide;"
+        "oslash;ugrave;uacute;ucirc;uuml;yacute;thorn;yuml;";
+    const char *name = text + 1;
+    const char *end = memchr(name, ';', strnlen(name, 10));
+    size_t len = end ? (size_t)(end - name) : 0;
+    int at;
+
+    if (len == 0)
+        return 0;
+    if (name[0] == '#' && tolower((unsigned char)name[1]) == 'x')
+        *code = (uint32_t)strtoul(name + 2, NULL, 16);
+    else if (name[0] == '#')
+        *code = (uint32_t)strtoul(name + 1, NULL, 10);
+    else if ((at = find_name(signs, name, len)) >= 0)
+        *code = (uint32_t) "&<>\"' "[at];
+    else if ((at = find_name(letters, name, len)) >= 0)
+        *code = 0xc0 + (uint32_t)at;
+    else
+        return 0;
+    return len + 2;
+}
+
+static bool is_character(uint32_t code)
+{
+    return code > 0 && code <= 0x10ffff && (code & ~0x7ffU) != 0xd800;
+}
+
+/* No character is longer than its escape, so the text is changed in place. */
+void answer_text_unescape(struct strbuf *text, unsigned kinds)
+{
+    size_t to = 0;
+
+    for (size_t from = 0; from < text->len;) {
+        const char *at = text->data + from;
+        uint32_t code = 0;
+        size_t len = 0;
+
+        if (*at == '&' && (kinds & ESCAPES_OF_HTML))
+            len = read_entity(at, &code);
+        if (*at == '\\' && (kinds & ESCAPES_OF_JSON))
+            len = read_json_escape(at, &code);
+        if (*at == '%' && (kinds & ESCAPES_OF_URL) && read_hex(at + 1, 2, &code))
+            len = 3;
+        if (len == 0 || !is_character(code)) {
+            text->data[to++] = text->data[from++];
+            continue;
+        }
+        if (*at == '%') /* a byte of a character */
+            text->data[to++] = (char)code;
+        else
+            to += utf8_encode(code, text->data + to);
+        from += len;
+    }
+    strbuf_cut(text, to);
+}
