@@ -292,7 +292,7 @@ static int reach(struct kafka_observer *observer, int timeout_ms, struct err *wh
     while (kafka_observer_reach(observer, REACH_TURN_MS, why) < 0) {
         if (stop_count() > 0)
             return err_set(why, ERR_RUNTIME, "stopped before it answered");
-        if (kafka_observer_is_down(observer) || clock_now_ms() >= deadline)
+        if (kafka_observer_has_failed(observer) || clock_now_ms() >= deadline)
             return -1;
     }
     return 0;

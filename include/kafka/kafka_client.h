@@ -57,8 +57,11 @@ void kafka_client_idle(struct kafka_client *c, bool is_idle);
 /* An answer is late: logs that Kafka is unavailable if the exact reason is known. */
 void kafka_client_delayed(struct kafka_client *c);
 
-/* True if the broker has accepted the connection and not answered yet. It may only be busy. */
-bool kafka_client_may_be_slow(const struct kafka_client *c);
+/* True if Kafka is down. False for a broker that accepts the connection: it may only be busy. */
+bool kafka_client_is_unavailable(const struct kafka_client *c);
+
+/* True if that has lasted until each address has had its turn, so a check need not wait longer. */
+bool kafka_client_has_failed(const struct kafka_client *c);
 
 /* Serves the callbacks until an event comes to `queue`. Returns it, or NULL at `deadline` on the
  * monotonic clock, or when a stop is requested (base/stop.h). */

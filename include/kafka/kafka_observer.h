@@ -27,6 +27,9 @@ int kafka_observer_reach(struct kafka_observer *o, int64_t timeout_ms, struct er
 /* True if the brokers are known to be unavailable, as opposed to slow. */
 bool kafka_observer_is_down(const struct kafka_observer *o);
 
+/* True if that has lasted until each address has had its turn. */
+bool kafka_observer_has_failed(const struct kafka_observer *o);
+
 /* Returns the id that the cluster has last given, or "" if it has none. Does not wait, so call it
  * after kafka_observer_reach. */
 const char *kafka_observer_cluster_id(struct kafka_observer *o);

@@ -32,6 +32,8 @@ struct kafka_reason {
 /* The name of the reason if a broker accepts the connection and stays silent. */
 #define KAFKA_REASON_SILENT "no_answer"
 
+#define KAFKA_REASON_REFUSED "connection_refused"
+
 /* Fills `r` from a text of librdkafka's log or error callback, or from "BROKER: no progress in
  * state STATE". An unknown text about a broker becomes a vague reason. Returns false, with `r`
  * unchanged, if the text gives no reason, or only a vague one while `r` is exact. */

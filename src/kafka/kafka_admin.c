@@ -197,12 +197,14 @@ static enum kafka_admin_result create_missing(struct kafka_admin *a, struct kafk
 
 struct kafka_admin *kafka_admin_open(const struct config *cfg, const struct log *log, struct err *e)
 {
-    static const struct kafka_property none = {0};
+    /* Otherwise librdkafka tries one broker a second, by chance, and may miss the one that runs. */
+    static const struct kafka_property eager[] = {
+        {.name = "enable.sparse.connections", .value = "false"}, {0}};
     struct kafka_admin *a = mem_alloc(sizeof(*a));
 
     a->client = (struct kafka_client){.cfg = cfg, .log = log, .wake_fd = -1, .awaits_answer = true};
     a->timeout_ms = (int)cfg->kafka.connect_timeout_ms;
-    if (kafka_client_open(&a->client, RD_KAFKA_PRODUCER, kafka_conf_new(cfg, &none, e), e) == 0)
+    if (kafka_client_open(&a->client, RD_KAFKA_PRODUCER, kafka_conf_new(cfg, eager, e), e) == 0)
         return a;
     free(a);
     return NULL;
@@ -237,8 +239,7 @@ int kafka_admin_reach(struct kafka_admin *a, int64_t timeout_ms, bool fails_earl
         if (result == KAFKA_ADMIN_GOOD && is_known)
             return 0;
         is_known |= result == KAFKA_ADMIN_GOOD;
-        if (fails_early && result == KAFKA_ADMIN_UNAVAILABLE &&
-            !kafka_client_may_be_slow(&a->client))
+        if (fails_early && kafka_client_has_failed(&a->client))
             break;
     } while (clock_now_ms() < deadline && stop_count() == 0);
     if (result == KAFKA_ADMIN_GOOD)

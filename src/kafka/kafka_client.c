@@ -16,6 +16,7 @@
 #define EXACT_MS    1000  /* how long to wait for an exact reason before logging a vague one */
 #define CHANGED_MS  15000 /* until a guess replaces an exact reason that did not come again */
 #define DELAYED_MS  1000  /* until an answer counts as late */
+#define ADDRESS_MS  1000  /* librdkafka may pause so long before it tries the next address */
 #define SERVE_MS    50
 #define LOST_CHECKS 5 /* until a leader that cannot be reached is logged */
 
@@ -27,6 +28,29 @@ static bool has_exact_reason(const struct kafka_client *c)
 static bool lacks_token(const struct kafka_reason *r)
 {
     return r->name && strcmp(r->name, KAFKA_REASON_TOKEN) == 0;
+}
+
+/* A list may have dead brokers, and a name such as localhost several addresses. */
+static bool may_have_more_addresses(const struct kafka_client *c)
+{
+    return c->facts.bootstrap[strspn(c->facts.bootstrap, "0123456789.:")] != '\0';
+}
+
+static bool has_tried_all(const struct kafka_client *c)
+{
+    int64_t turns = may_have_more_addresses(c) ? 3 : 1;
+
+    for (const char *at = c->facts.bootstrap; *at; at++)
+        turns += *at == ',';
+    return clock_now_ms() - c->down_ms >= turns * ADDRESS_MS;
+}
+
+/* At the first contact, a closed port is no outage while another address may answer. */
+static bool is_searching(const struct kafka_client *c)
+{
+    if (c->was_up || !c->reason.name || strcmp(c->reason.name, KAFKA_REASON_REFUSED) != 0)
+        return false;
+    return may_have_more_addresses(c) && !has_tried_all(c);
 }
 
 /* When a broker stops, its connections close first. Only the next connection attempt shows that its
@@ -49,7 +73,7 @@ static void log_down(struct kafka_client *c)
 {
     bool is_news = !c->logged || (has_exact_reason(c) && strcmp(c->reason.name, c->logged) != 0);
 
-    if (!c->is_down || c->is_idle || !is_news || is_early(c))
+    if (!c->is_down || c->is_idle || !is_news || is_early(c) || is_searching(c))
         return;
     c->logged = c->reason.name ? c->reason.name : "";
     if (c->reason.name)
@@ -96,9 +120,16 @@ void kafka_client_delayed(struct kafka_client *c)
         note_down(c);
 }
 
-bool kafka_client_may_be_slow(const struct kafka_client *c)
+bool kafka_client_is_unavailable(const struct kafka_client *c)
 {
-    return c->reason.name && strcmp(c->reason.name, KAFKA_REASON_SILENT) == 0;
+    if (c->reason.name && strcmp(c->reason.name, KAFKA_REASON_SILENT) == 0)
+        return false;
+    return c->is_down;
+}
+
+bool kafka_client_has_failed(const struct kafka_client *c)
+{
+    return kafka_client_is_unavailable(c) && has_tried_all(c);
 }
 
 static void note_reason(struct kafka_client *c, const char *text)

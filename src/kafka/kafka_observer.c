@@ -83,7 +83,12 @@ int kafka_observer_reach(struct kafka_observer *o, int64_t timeout_ms, struct er
 
 bool kafka_observer_is_down(const struct kafka_observer *o)
 {
-    return o->reader.client.is_down && !kafka_client_may_be_slow(&o->reader.client);
+    return kafka_client_is_unavailable(&o->reader.client);
+}
+
+bool kafka_observer_has_failed(const struct kafka_observer *o)
+{
+    return kafka_client_has_failed(&o->reader.client);
 }
 
 const char *kafka_observer_cluster_id(struct kafka_observer *o)

@@ -72,7 +72,7 @@ struct row {
 static const struct row rows[] = {
     {"Failed to resolve", IS_ADDRESS, "address_unresolved", "the name cannot be resolved",
      "check the name in kafka.broker, and this machine's DNS"},
-    {"Connection refused", IS_ADDRESS, "connection_refused", "the connection is refused",
+    {"Connection refused", IS_ADDRESS, KAFKA_REASON_REFUSED, "the connection is refused",
      CHECK_ADDRESS},
     {"No route to host", IS_ADDRESS, "unreachable", "no network route", CHECK_NETWORK},
     {"Network is unreachable", IS_ADDRESS, "unreachable", "no network route", CHECK_NETWORK},
