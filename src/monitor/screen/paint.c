@@ -5,7 +5,7 @@
 /* ---- layouts ---- */
 
 #define ROW_PANELS  3
-#define LAYOUT_ROWS 4
+#define LAYOUT_ROWS 5
 #define LIST_EDGES  3 /* rows of a list for its frame and titles */
 #define LIST_MIN    6 /* rows that tiles and notices leave to the list, with its frame */
 
@@ -35,6 +35,7 @@ struct layout_row {
     {                                \
         rows, {TILE(chart, 1)}, true \
     }
+#define LOG_ROW ROW(6, LIST(LOGS, 1))
 
 struct layout {
     int min_width;
@@ -60,12 +61,18 @@ static const struct layout layouts[] = {
                ROW(0, LIST(EVENTS, 3), LIST(LOGS, 2)),
                ROW(9, LIST(REFUSED, 1), LIST(PARTITIONS, 1))}},
     {110, 40, {ROW(9, TILE(orders, 1), TILE(flow, 1)),
+               CHART_ROW(5),
+               ROW(0, LIST(EVENTS, 1)),
+               ROW(7, LIST(REFUSED, 1), LIST(PARTITIONS, 1)),
+               LOG_ROW}},
+    {76, 36,  {ROW(9, TILE(orders, 1), TILE(flow, 1)),
                CHART_ROW(7),
                ROW(0, LIST(EVENTS, 1)),
-               ROW(8, LIST(REFUSED, 1), LIST(PARTITIONS, 1))}},
+               LOG_ROW}},
     {76, 32,  {ROW(9, TILE(orders, 1), TILE(flow, 1)), CHART_ROW(7), ROW(0, LIST(EVENTS, 1))}},
     {76, 24,  {ROW(7, TILE(orders, 1), TILE(flow, 1)), CHART_ROW(5), ROW(0, LIST(EVENTS, 1))}},
     {76, 20,  {ROW(7, TILE(orders, 1), TILE(flow, 1)), ROW(0, LIST(EVENTS, 1))}},
+    {40, 36,  {ROW(7, TILE(orders, 1)), ROW(7, TILE(flow, 1)), ROW(0, LIST(EVENTS, 1)), LOG_ROW}},
     {40, 26,  {ROW(7, TILE(orders, 1)), ROW(7, TILE(flow, 1)), ROW(0, LIST(EVENTS, 1))}},
     {40, 16,  {ROW(7, TILE(flow, 1)), ROW(0, LIST(EVENTS, 1))}},
     {30, 7,   {ROW(2, TILE(flow, 1)), ROW(0, LIST(EVENTS, 1))}},
@@ -79,9 +86,14 @@ static const struct layout trace_layouts[] = {
                ROW(13, LIST(SERVICES, 1)),
                ROW(0, LIST(EVENTS, 3), LIST(LOGS, 2))}},
     {76, 40,  {ROW(9, TILE(orders, 1), TILE(flow, 1)),
-               CHART_ROW(7),
+               CHART_ROW(5),
                ROW(11, LIST(SERVICES, 1)),
-               ROW(0, LIST(EVENTS, 1))}},
+               ROW(0, LIST(EVENTS, 1)),
+               LOG_ROW}},
+    {76, 36,  {ROW(9, TILE(orders, 1), TILE(flow, 1)),
+               ROW(9, LIST(SERVICES, 1)),
+               ROW(0, LIST(EVENTS, 1)),
+               LOG_ROW}},
     {76, 32,  {ROW(9, TILE(orders, 1), TILE(flow, 1)),
                ROW(10, LIST(SERVICES, 1)),
                ROW(0, LIST(EVENTS, 1))}},

@@ -23,12 +23,9 @@
 
 #define ENDS_MS 1000
 
-/* A rate is null if nothing is counted. The success rate is rounded down: at 100.00 none failed. */
 static void write_counters(struct json_writer *w, const struct metrics *m, int64_t now_ms)
 {
     int64_t processed = m->outcomes[RECORD_PROCESSED];
-    double success = 10000.0 * (double)processed / (double)m->received;
-    double interval_ms = (double)(now_ms - m->interval_started_ms);
 
     json_int(w, "uptime_seconds", (now_ms - m->started_ms) / 1000);
     json_int(w, "messages_received", m->received);
@@ -37,8 +34,16 @@ static void write_counters(struct json_writer *w, const struct metrics *m, int64
     json_int(w, "messages_retried", m->retried);
     json_int(w, "messages_dead_lettered", m->outcomes[RECORD_DEAD_LETTERED]);
     json_int(w, "messages_dropped", m->outcomes[RECORD_DROPPED]);
-    json_number(w, "success_rate_percent", floor(success) / 100, 2);
+}
+
+/* A rate is null if nothing is counted. The success rate is rounded down: at 100.00 none failed. */
+static void write_rates(struct json_writer *w, const struct metrics *m, int64_t now_ms)
+{
+    double success = 10000.0 * (double)m->outcomes[RECORD_PROCESSED] / (double)m->received;
+    double interval_ms = (double)(now_ms - m->interval_started_ms);
+
     json_number(w, "messages_per_second", 1000.0 * (double)m->latency.count / interval_ms, 2);
+    json_number(w, "success_rate_percent", floor(success) / 100, 2);
 }
 
 static bool is_blocked(const struct consume *c, const struct lane *lane)
@@ -218,7 +223,6 @@ void consume_write_metrics(const struct consume *c, struct strbuf *out)
 
     json_begin_object(&w, NULL);
     write_counters(&w, &c->env.metrics, c->env.now_ms);
-    json_known(&w, "lag", sum.lag);
     json_raw(&w, "partitions", partitions.data, partitions.len);
     json_int(&w, "topic_partitions", c->policy.topic_partitions);
     write_times(&w, "latency_ms", &c->env.metrics.latency);
@@ -239,6 +243,9 @@ void consume_write_metrics(const struct consume *c, struct strbuf *out)
         watch_report_write(c->ports.processor->watch->report(c->ports.processor->self), &w);
     else
         write_retries(&w, c);
+    /* With `tail -f tracker.log | jq`, only the end of the line stays on the screen. */
+    write_rates(&w, &c->env.metrics, c->env.now_ms);
+    json_known(&w, "lag", sum.lag);
     json_end_object(&w);
 }
 

@@ -102,7 +102,7 @@ static bool is_time_short(const struct lane *lane, const struct lane_env *env)
 {
     int64_t margin_ms = MIN(MARGIN_MS, env->policy->drain_timeout_ms / 10);
 
-    /* A simulation and a watcher repeat no work, and the records of a lost log cannot come again. */
+    /* A simulation and a watcher repeat no work, and the records of a lost log cannot return. */
     if (!env->policy->processor || env->policy->watches || lane->is_ending)
         return false;
     return env->now_ms + reserve_ms(&lane->slots, env) + margin_ms >= env->stop_at_ms;

@@ -340,10 +340,6 @@ void trace_write_metrics(const struct trace *t, struct strbuf *out)
     json_begin_object(&w, NULL);
     json_int(&w, "uptime_seconds", (now_ms - t->started_ms) / 1000);
     json_int(&w, "records_journaled", t->records);
-    json_number(
-        &w, "messages_per_second",
-        1000.0 * (double)(t->records - t->metrics_records) / (double)(now_ms - t->metrics_ms), 2);
-    json_known(&w, "lag", trace_lag(t));
     json_bool(&w, "caught_up", t->is_caught_up);
     json_known(&w, "groups_age_ms", t->groups_ms ? now_ms - t->groups_ms : -1);
     json_int(&w, "fsync_ms_max", j->take_fsync_ms_max(j->self));
@@ -358,6 +354,10 @@ void trace_write_metrics(const struct trace *t, struct strbuf *out)
     }
     json_end_array(&w);
     write_open_transaction(t, &w);
+    json_number(
+        &w, "messages_per_second",
+        1000.0 * (double)(t->records - t->metrics_records) / (double)(now_ms - t->metrics_ms), 2);
+    json_known(&w, "lag", trace_lag(t));
     json_end_object(&w);
 }
 

@@ -920,10 +920,10 @@ TEST(the_chart_has_a_scale_and_times_and_counts_a_slow_flow_by_the_minute)
 
         feed(&s, &r);
     }
-    assert_shows(&s, 120, 40, " Events per minute ");
-    assert_shows(&s, 120, 40, " 8 ┤");
-    assert_shows(&s, 120, 40, " -14 min ");
-    assert_shows(&s, 120, 40, "⠒⠒⠒⠒⠒⠒⠒⠒ │\n│    4 ┤"); /* six a minute: one even line */
+    assert_shows(&s, 120, 39, " Events per minute ");
+    assert_shows(&s, 120, 39, " 8 ┤");
+    assert_shows(&s, 120, 39, " -14 min ");
+    assert_shows(&s, 120, 39, "⠒⠒⠒⠒⠒⠒⠒⠒ │\n│    4 ┤"); /* six a minute: one even line */
     stage_release(&s);
 }
 
@@ -942,7 +942,7 @@ TEST(the_chart_of_a_few_events_a_second_is_no_saw)
 
         feed(&s, &r);
     }
-    assert_shows(&s, 120, 40, "⠒⠒⠒⠒⠒⠒⠒⠒ │\n│    1 ┤");
+    assert_shows(&s, 120, 39, "⠒⠒⠒⠒⠒⠒⠒⠒ │\n│    1 ┤");
     stage_release(&s);
 }
 
@@ -952,7 +952,7 @@ static int count_teeth(struct stage *s)
     LOCAL_STRBUF text = {0};
     int teeth = 0;
 
-    paint_text(s, 120, 40, false, &text);
+    paint_text(s, 120, 39, false, &text);
     assert_non_null(strstr(text.data, " Events per "));
     for (const unsigned char *at = (unsigned char *)text.data; *at; at++) {
         if (at[0] == 0xe2 && (at[1] & 0xfc) == 0xa0) {
@@ -1030,9 +1030,9 @@ TEST(a_page_is_no_longer_than_what_is_seen_of_the_list)
     (void)state;
     ui_init(&ui);
     assert_int_equal(paint_page(80, 24, &ui), 3); /* the list has 3 rows with long notices */
-    assert_int_equal(paint_page(120, 40, &ui), 7);
+    assert_int_equal(paint_page(120, 40, &ui), 4);
     ui.panel = PANEL_REFUSED;
-    assert_int_equal(paint_page(120, 40, &ui), 5);
+    assert_int_equal(paint_page(120, 40, &ui), 4);
     ui.is_zoomed = true;
     assert_int_equal(paint_page(120, 40, &ui), 35);
     assert_int_equal(paint_page(40, 8, &ui), 3);

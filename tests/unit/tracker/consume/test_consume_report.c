@@ -28,7 +28,7 @@ TEST(the_metrics_are_logged_at_their_interval)
     assert_in_range(fake_log_count(&w->log, EVENT_TRACKER_METRICS), 2, 3);
     entry = fake_log_last(&w->log, EVENT_TRACKER_METRICS);
     assert_non_null(strstr(entry->fields, "\"messages_received\":4,\"messages_processed\":4,"));
-    assert_non_null(strstr(entry->fields, "\"lag\":9,"));
+    assert_non_null(strstr(entry->fields, "\"lag\":9}"));
     assert_non_null(strstr(entry->fields, "\"lanes_waiting\":1,\"lanes_blocked\":0,"
                                           "\"dlq_pending\":1"));
     fake_sink_report(&w->sink, 0, SINK_OK);

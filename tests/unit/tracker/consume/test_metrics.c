@@ -128,9 +128,6 @@ TEST(the_summary_has_its_keys_in_order)
         "messages_retried",
         "messages_dead_lettered",
         "messages_dropped",
-        "success_rate_percent",
-        "messages_per_second",
-        "lag",
         "partitions",
         "topic_partitions",
         "latency_ms",
@@ -151,6 +148,9 @@ TEST(the_summary_has_its_keys_in_order)
         "head_of_line_offset",
         "head_of_line_order",
         "last_success",
+        "messages_per_second",
+        "success_rate_percent",
+        "lag",
     };
     struct fixture *f = *state;
     cJSON *json;

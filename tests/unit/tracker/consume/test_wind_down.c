@@ -6,7 +6,7 @@
 #include "support/flow_world.h"
 #include "support/test.h"
 
-/* A backlog and a healthy handler: how far the lane reads, and what it leaves when it has to end. */
+/* A backlog and a healthy handler: how far the lane reads, and what it leaves at its end. */
 
 static int set_up(void **state)
 {
