@@ -177,11 +177,13 @@ static enum store_scope scope_of(const struct options *o)
 /* A list that lacks the older orders would look like good news, so only the table does without. */
 static bool is_quick_look(const struct options *o)
 {
+    bool is_list = is_narrowed(o) || o->csv;
+
     if (!o->no_history || !question_takes(o->question, "no-history"))
         return false;
-    if (is_narrowed(o))
+    if (is_list)
         fputs("monitor: --no-history has no effect on a list\n", stderr);
-    return !is_narrowed(o);
+    return !is_list;
 }
 
 /* Scripts learn from the exit status that a file was left out of a search. */
@@ -230,6 +232,19 @@ static int ask(struct monitor *m, struct err *e)
     return fails_with_hole(m) ? store_status(m->store)->completeness.has_hole : stop_exit_status();
 }
 
+static bool has_order(struct monitor *m)
+{
+    struct search found;
+    bool has;
+
+    if (!monitor_read_all(m, 0))
+        return false;
+    store_search(m->store, options_value(m->options, "order"), 0, &found);
+    has = found.orders.count > 0;
+    search_release(&found);
+    return has;
+}
+
 int ask_run(struct monitor *m, struct err *e)
 {
     int status;
@@ -239,6 +254,8 @@ int ask_run(struct monitor *m, struct err *e)
     if (monitor_has_trait(m, NEEDS_KEPT_STORE) && !store_check(m->store))
         fputs("monitor: the store is damaged, and is built again\n", stderr);
     m->scope = scope_of(m->options);
+    if (m->options->is_attempt && !has_order(m))
+        return ASK_NO_ORDER;
     status = ask(m, e);
     if (stop_count() == 0)
         report_gaps(m, e);

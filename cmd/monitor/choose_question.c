@@ -170,6 +170,33 @@ static bool may_search(const struct options *o, const struct question *search)
     return true;
 }
 
+/* An action fails without its journal, so a missing file can only be an id such as 2026/17. */
+static bool is_id_for_action(const char *word, const struct config *cfg)
+{
+    if (!words_is_journal(word, cfg))
+        return true;
+    return strchr(word, '/') && !strpbrk(word, ".*?[") && !has_files(word);
+}
+
+/* A word elsewhere may be the rest of a note without quotes, and must not select anything. */
+static void take_ids_of_action(struct options *o, const struct config *cfg)
+{
+    bool follows_action = false;
+
+    if (options_has(o, "order"))
+        return;
+    ARRAY_EACH (w, &o->words) {
+        const struct question *q = chosen_by(w);
+
+        if (w->option) {
+            follows_action = q && q->act && !q->operand;
+        } else if (follows_action && is_id_for_action(w->value, cfg)) {
+            w->option = "order";
+            arg_list_add(&o->selecting.values[SELECT_ORDER], w->value);
+        }
+    }
+}
+
 static int take_words(struct options *o, const struct config *cfg, struct err *e)
 {
     const struct question *search = question_named("order");
@@ -213,6 +240,7 @@ static const struct question *choose_screen(struct options *o)
 
 int words_choose(struct options *o, const struct config *cfg, struct err *e)
 {
+    take_ids_of_action(o, cfg);
     if (take_words(o, cfg, e) < 0)
         return -1;
     if (o->searched_word && options_has(o, "act") && refuse_filtered_search(o, e) < 0)
@@ -228,6 +256,31 @@ int words_choose(struct options *o, const struct config *cfg, struct err *e)
     else
         o->question = choose_by_options(o);
     return o->question ? 0 : refuse_rivals(o, e);
+}
+
+bool words_as_search(const struct options *o, const struct config *cfg, struct options *search)
+{
+    const struct question *q = question_named("order");
+    const struct arg_word *id = find_plain(o, cfg);
+
+    if (!id || !o->json || has_question(o))
+        return false;
+    ARRAY_EACH (w, &o->words) {
+        if (w->option && !question_takes(q, w->option))
+            return false;
+    }
+    *search = *o;
+    search->question = q;
+    search->is_attempt = true;
+    search->sources = NULL;
+    search->words = (struct arg_words){0};
+    *array_add(&search->words) = (struct arg_word){q->option, id->value};
+    search->events = (struct arg_list){0};
+    ARRAY_EACH (journal, &o->events) {
+        if (*journal != id->value)
+            arg_list_add(&search->events, *journal);
+    }
+    return true;
 }
 
 const char *words_doubtful_journal(const struct options *o)

@@ -18,9 +18,11 @@
 #include "base/standard.h"
 #include "base/stop.h"
 #include "base/terminal.h"
+#include "choose_question.h"
 #include "monitor.h"
 #include "monitor/health/health.h"
 #include "options.h"
+#include "sources.h"
 #include "trace_hint.h"
 
 /* ---- what the terminal can show ---- */
@@ -182,6 +184,33 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     return status;
 }
 
+static int try_as_order(const struct config *cfg, const struct options *o, struct err *e)
+{
+    struct options search;
+    int status = ASK_NO_ORDER;
+
+    if (!words_as_search(o, cfg, &search))
+        return status;
+    if (sources_choose(&search, cfg, &(struct err){0}) == 0)
+        status = run_monitor(cfg, &search, e);
+    free(search.words.items);
+    free(search.events.items);
+    free(search.sources);
+    return status;
+}
+
+static int run(const struct config *cfg, const struct options *o, struct err *e)
+{
+    int status = try_as_order(cfg, o, e);
+
+    if (status != ASK_NO_ORDER)
+        return status;
+    words_warn_of_journals(o, cfg);
+    status = run_monitor(cfg, o, e);
+    trace_hint_print(cfg, o);
+    return status;
+}
+
 /* The caller of --check knows four states only, and reads standard output: an error of the monitor
  * itself is UNKNOWN. That error may come before --check in the command line, so `argv` is
  * searched. */
@@ -214,10 +243,8 @@ int main(int argc, char **argv)
         files.rlim_cur = files.rlim_max;
         setrlimit(RLIMIT_NOFILE, &files);
     }
-    if (options_read(&o, argc, argv, &cfg, &e) == ARGS_RUN) {
-        status = run_monitor(&cfg, &o, &e);
-        trace_hint_print(&cfg, &o);
-    }
+    if (options_read(&o, argc, argv, &cfg, &e) == ARGS_RUN)
+        status = run(&cfg, &o, &e);
     if (e.kind != ERR_NONE)
         status = report_error(&o, argv, &e);
     config_release(&cfg);

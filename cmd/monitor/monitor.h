@@ -91,6 +91,9 @@ int serve_run(struct monitor *m, struct err *e);
 int monitor_merge(struct monitor *m, struct err *e);
 int monitor_test_message(struct monitor *m, struct err *e);
 
+/* What ask_run returns, in silence, if `is_attempt` is set and no journal has the order. */
+#define ASK_NO_ORDER (-2)
+
 /* Calls the writer for the form that the options ask for, and prints its remarks. Returns 0, or -1
  * with `e`. */
 int ask_write(struct monitor *m, struct strbuf *out, struct err *e);

@@ -40,7 +40,9 @@ static void add_details(struct arg_table *t, struct options *o)
         arg_group("Shape the answer"),
         arg_flag(0, "json", &o->json,
                  "Print JSON. By itself, this option prints one report as a JSON object."),
-        arg_flag(0, "csv", &o->csv, "Print CSV for a spreadsheet. This applies to `sql`."),
+        arg_flag(0, "csv", &o->csv,
+                 "Print CSV for a spreadsheet. This applies to `sql`, `orders`, `overdue` and "
+                 "`refused`. The three lists have the columns of the page's download."),
         arg_text(0, "since", "DURATION", &o->since,
                  "Ignore lines that are older, such as `15m` or `2h`. Other examples are `90s` and "
                  "`1d12h`. The time counts back from the start of the monitor, and also applies to "
@@ -204,6 +206,12 @@ static bool is_harmless(const struct options *o, const char *option)
 
 static int refuse_foreign_options(const struct options *o, struct err *e)
 {
+    const char *listen = options_value(o, "listen");
+
+    if (listen && (o->act || strcmp(listen, "--act") == 0))
+        return err_set(e, ERR_USAGE,
+                       "--act is for the screen; to act on the page, set "
+                       "monitor.operator_key, and run --listen PORT without --act");
     ARRAY_EACH (w, &o->words) {
         if (!w->option || question_takes(o->question, w->option) || is_harmless(o, w->option))
             continue;
@@ -298,7 +306,6 @@ static int check_options(struct options *o, const struct config *cfg, struct err
     if (sources_choose(o, cfg, e) < 0)
         return -1;
     warn_of_foreign_options(o);
-    words_warn_of_journals(o, cfg);
     return 0;
 }
 

@@ -13,6 +13,7 @@ struct options {
     struct arg_words words;    /* all that was typed: see words.h */
     const struct question *question;
     const char *searched_word; /* as in `monitor 1007`; or NULL */
+    bool is_attempt;           /* see words_as_search */
 
     bool json;
     bool csv;

@@ -68,6 +68,7 @@ const struct question questions[] = {
         .without_journal = NAME_JOURNAL,
         .text = write_orders,
         .json = write_orders_json,
+        .csv = write_orders_csv,
         .route = {"/list", routes_list, ROUTE_NEEDS_HISTORY, .filters = FOR_ORDERS | FOR_REFUSALS},
     },
     {
@@ -82,6 +83,7 @@ const struct question questions[] = {
         .without_journal = NAME_JOURNAL,
         .text = write_overdue,
         .json = write_overdue_json,
+        .csv = write_overdue_csv,
         .route = {"/overdue", serve_lines, ROUTE_NEEDS_HISTORY, .filters = FOR_ORDERS,
                   .takes_first = true},
     },
@@ -99,6 +101,7 @@ const struct question questions[] = {
         .traits = NEEDS_JOURNALS | FAILS_WITH_HOLE_OF_TRACKER | PRINTS_ORDERS | SHOWS_NO_VERDICT,
         .text = write_refusals,
         .json = write_refusals_json,
+        .csv = write_refusals_csv,
         .route = {"/refused", serve_lines, ROUTE_NEEDS_HISTORY, .filters = FOR_REFUSALS},
     },
     {
@@ -236,7 +239,8 @@ const struct question questions[] = {
     /* ---- actions: these have no name, so no word that people search for changes anything ---- */
     {
         .option = "dismiss",
-        .help = "Close the selected refusals without sending them.",
+        .help = "Close the selected refusals without sending them. `--dismiss ID` is short for "
+                "`--dismiss --order ID`, and so for --reopen, --close and --unclose.",
         .examples = {{"--dismiss --order 1007 --note 'test order'", "Dismiss those of one order."}},
         .options = READING ", note",
         .filters = FOR_ACTIONS,

@@ -10,6 +10,7 @@
 #include "monitor/health/retried.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/incidents_report.h"
+#include "monitor/report/list_report.h"
 #include "monitor/report/miss_report.h"
 #include "monitor/report/openmetrics.h"
 #include "monitor/report/orders_text.h"
@@ -162,6 +163,15 @@ static void add_doubts(const struct order_summary *orders, int64_t now_ms, struc
         strbuf_adds(remarks, "monitor: " GUESSED_ENDINGS "\n");
 }
 
+static int report_no_incident(const struct monitor *m, struct err *e)
+{
+    if (!m->options->since)
+        return err_set(e, ERR_RUNTIME, UNKNOWN_INCIDENT);
+    return err_set(e, ERR_RUNTIME,
+                   "no incident has this id; try without --since, which leaves out the "
+                   "earlier weeks that show what is usual");
+}
+
 /* Scripts take each line of a list for an order, so what the orders have in common is a remark.
  * Only an empty list gets a closing line, since it would look like good news. */
 static int list_orders(struct monitor *m, const struct request *r, bool as_json, struct reply *out,
@@ -175,11 +185,7 @@ static int list_orders(struct monitor *m, const struct request *r, bool as_json,
             &list);
     if (list.lacks_incident) {
         order_list_release(&list);
-        if (m->options->since)
-            return err_set(e, ERR_RUNTIME,
-                           "no incident has this id; try without --since, which leaves out the "
-                           "earlier weeks that show what is usual");
-        return err_set(e, ERR_RUNTIME, UNKNOWN_INCIDENT);
+        return report_no_incident(m, e);
     }
     fields_report_common(&list.common, "In common: ", &out->remarks);
     if (selection_uses(&r->selection, SELECT_OVERDUE) && !as_json)
@@ -295,6 +301,50 @@ int write_causes(struct monitor *m, const struct request *r, struct reply *out, 
 int write_causes_json(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
     return list_causes(m, r, true, out, e);
+}
+
+/* ---- lists for spreadsheets ---- */
+
+static int list_csv(struct monitor *m, const struct request *r, bool of_refusals, struct reply *out,
+                    struct err *e)
+{
+    const struct answers *a = store_answers(m->store);
+    struct list_spec spec = {.of_refusals = of_refusals,
+                             .selection = r->selection,
+                             .sort = SORT_SINCE,
+                             .max_rows = r->max_rows};
+    struct csv csv = csv_begin(out->body, false);
+    struct order_list list;
+    int rc;
+
+    spec.selection.fields = &m->fields;
+    a->list(a->self, &spec, &list);
+    list_report_csv(&list, &spec, clock_utc_offset(m->figures.now_ms), &csv);
+    if (list.lacks_incident)
+        rc = report_no_incident(m, e);
+    else
+        rc = check_names(m, r, !of_refusals && list.rows.count == 0, out, e);
+    order_list_release(&list);
+    return rc;
+}
+
+int write_orders_csv(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    return list_csv(m, r, false, out, e);
+}
+
+int write_overdue_csv(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    struct request overdue = *r;
+
+    overdue.selection.values[SELECT_OVERDUE] = SELECTION_OF("");
+    add_doubts(&store_answers(m->store)->orders, m->figures.now_ms, &out->remarks);
+    return list_csv(m, &overdue, false, out, e);
+}
+
+int write_refusals_csv(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    return list_csv(m, r, true, out, e);
 }
 
 /* ---- services ---- */

@@ -16,3 +16,6 @@ writer_fn write_sql, write_sql_json, write_sql_csv;
 writer_fn write_report, write_report_json;
 writer_fn write_verdict;
 writer_fn write_metrics;
+
+/* The lists as the page downloads them. */
+writer_fn write_orders_csv, write_overdue_csv, write_refusals_csv;

@@ -157,10 +157,11 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
          "Pause N milliseconds between two orders. With 0, the producer sends at full speed. This "
          "option sets producer.interval_ms.",
          .setting = "producer.interval_ms"},
-        arg_text(0, "input", "FILE|-", &o->input,
-                 "Send the orders in FILE instead of generated ones. With `-`, read them from "
-                 "standard input. The input may be JSON Lines, a JSON array, or a sequence of JSON "
-                 "objects."),
+        {"input", 0, ARG_TEXT, "FILE|-",
+         "Send the orders in FILE instead of generated ones. With `-`, read them from "
+         "standard input. The input may be JSON Lines, a JSON array, or a sequence of JSON "
+         "objects.",
+         .if_repeated = "run the producer once for each file", .text = &o->input},
         arg_int(0, "seed", "N", 0, INT64_MAX, &o->seed,
                 "Seed the generator of orders. The same N generates the same orders."),
         {"invalid-rate", 0, ARG_SETTING, "R",

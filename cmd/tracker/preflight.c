@@ -215,6 +215,8 @@ static int check_kafka(struct preflight_report *r, const struct config *cfg, con
     rc = kafka_preflight_run(cfg, log, r, e);
     if (rc == 0 && cfg->watched)
         rc = watch_preflight_run(cfg, log, r, e);
+    if (group_check_name(cfg, &why) < 0)
+        preflight_say(r, PREFLIGHT_WRONG, "processor", "group", "%s", why.text);
     if (group_check(cfg, "", log, &why) < 0)
         preflight_say(r, PREFLIGHT_WRONG, "processor", "processor", "%s", why.text);
     check_orders(r, cfg);

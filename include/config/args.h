@@ -59,8 +59,9 @@ struct arg {
     const char *help;
     const char *setting;
     int64_t min, max;
-    enum arg_scope scope; /* of a group */
-    bool is_wary;         /* a next word that is an option is no value, as in --note --dry-run */
+    enum arg_scope scope;    /* of a group */
+    bool is_wary;            /* a next word that is an option is no value, as in --note --dry-run */
+    const char *if_repeated; /* of a text: the advice in a warning that a value is lost; or NULL */
     /* Where the value goes. A program that collects `words` may leave these NULL. */
     bool *flag;
     const char **text;

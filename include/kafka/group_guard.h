@@ -24,8 +24,14 @@ int group_allows(const struct config *cfg, const char *processor, struct err *e)
  * EVENT_NONE. Pure. */
 enum log_event_id group_judge(enum processor_kind kind, const struct group_past *past);
 
-/* Adds what Kafka tells within some seconds about the group of the settings to `past`. */
-void group_ask_past(const struct config *cfg, struct group_past *past);
+/* Adds what Kafka tells within some seconds about the group of the settings to `past`. Returns
+ * false without an answer. */
+bool group_ask_past(const struct config *cfg, struct group_past *past);
+
+/* Nothing replaces ${...} in the name of a group, and a new group gets all old orders again. So
+ * such a name needs commits. Returns 1 if the name is good, 0 if Kafka has not answered within some
+ * seconds, or -1 with `e`. */
+int group_check_name(const struct config *cfg, struct err *e);
 
 /* Asks Kafka about the group of the settings, unless `recorded`, the processor in the state file,
  * says enough. Waits for some seconds at most, or until a stop is requested. Logs the warning, and

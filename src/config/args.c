@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/array.h"
+#include "base/disk.h"
 #include "base/mem.h"
 #include "base/standard.h"
 #include "base/strbuf.h"
@@ -211,6 +212,16 @@ static void collect_word(const struct command_line *cl, const struct given *o)
         *array_add(cl->program->words) = (struct arg_word){o->arg->name, value};
 }
 
+static void take_text(const struct command_line *cl, const struct given *o)
+{
+    const char *earlier = *o->arg->text;
+
+    if (earlier && o->arg->if_repeated)
+        fprintf(stderr, "%s: %s %s has no effect, because only the last one counts; %s\n",
+                cl->program->name, o->name, value_quote(earlier).text, o->arg->if_repeated);
+    *o->arg->text = o->value;
+}
+
 static int take_option(struct command_line *cl, const struct given *o, struct err *e)
 {
     const struct arg *arg = o->arg;
@@ -229,7 +240,7 @@ static int take_option(struct command_line *cl, const struct given *o, struct er
         if (arg->list)
             arg_list_add(arg->list, o->value);
         else if (arg->text)
-            *arg->text = o->value;
+            take_text(cl, o);
         return 0;
     case ARG_INT:
         return value_read_int(o->value, arg->min, arg->max, arg->integer, e);
@@ -446,6 +457,20 @@ static void warn_of_variables(const char *program)
     }
 }
 
+/* Without its settings, a tracker only simulates, which looks like success. Notepad adds .txt. */
+static void warn_of_unread_files(const char *program, const struct config *cfg)
+{
+    static const char *const names[] = {"config.yml", DEFAULT_FILE ".txt"};
+    struct stat st;
+
+    if (cfg->named_file || cfg->is_file_of_variable)
+        return;
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+        if (stat(names[i], &st) == 0 && !disk_is_file_at(DEFAULT_FILE, &st))
+            fprintf(stderr, "%s: %s is not read; %s " DEFAULT_FILE ", or add -c %s\n", program,
+                    names[i], cfg->file ? "move its settings into" : "rename it to", names[i]);
+}
+
 static void warn_of_long_lists(const char *program, const struct trace_settings *trace)
 {
     for (const struct trace_topic *t = trace->topics; t < trace->topics + trace->topic_count; t++)
@@ -484,6 +509,7 @@ static int prepare(struct command_line *cl, const char *library_version, struct 
         set_all(cl, cfg, e) < 0 || config_check(cfg, e) < 0)
         return -1;
     warn_of_variables(cl->program->name);
+    warn_of_unread_files(cl->program->name, cfg);
     warn_of_long_lists(cl->program->name, &cfg->trace);
     if (cl->wants_print && cl->wants_porcelain)
         config_print_porcelain(cfg, answer);

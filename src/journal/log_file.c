@@ -349,7 +349,7 @@ static bool omit(struct log_file *l, const struct log_entry *entry)
 {
     if (log_event_is_refusal(entry->event))
         return add_to_flood(l, entry);
-    /* Two tracebacks have the same lines, and each must be whole. stderr_budget.h is their limit. */
+    /* Two tracebacks have the same lines, and each must be whole. stderr_budget.h limits them. */
     if (entry->event == &log_events[EVENT_PROCESSOR_STDERR])
         return false;
     return entry->level >= LOG_WARN && is_repeated(l, entry);

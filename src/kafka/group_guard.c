@@ -53,25 +53,45 @@ static void take_answer(struct group_past *past, const struct offset_answer *ans
     }
 }
 
-void group_ask_past(const struct config *cfg, struct group_past *past)
+bool group_ask_past(const struct config *cfg, struct group_past *past)
 {
     rd_kafka_t *rk = kafka_guest_new(cfg, cfg->kafka.consumer_group, NULL);
     struct offset_query *query = rk ? offset_query_new(rk, NULL, cfg->kafka.topic, NULL, -1) : NULL;
     int64_t deadline = clock_now_ms() + READ_MS;
 
-    while (rk && clock_now_ms() < deadline && stop_count() == 0) {
+    bool is_known = false;
+
+    while (rk && !is_known && clock_now_ms() < deadline && stop_count() == 0) {
         const struct offset_answer *answer = offset_query_turn(query, NULL);
 
         if (answer && answer->count > answer->unknown_count) {
             take_answer(past, answer);
-            break;
+            is_known = true;
+        } else if (answer && answer->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) {
+            is_known = true; /* a topic that does not exist has no commits */
+        } else {
+            poll(NULL, 0, POLL_MS);
         }
-        if (answer && answer->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
-            break; /* a topic that does not exist has no commits */
-        poll(NULL, 0, POLL_MS);
     }
     if (offset_query_free(query) && rk)
         rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    return is_known;
+}
+
+int group_check_name(const struct config *cfg, struct err *e)
+{
+    struct group_past past = {0};
+
+    if (cfg->watched || !strstr(cfg->kafka.consumer_group, "${"))
+        return 1;
+    if (!group_ask_past(cfg, &past))
+        return 0;
+    if (past.has_begun)
+        return 1;
+    return err_set(e, ERR_USAGE,
+                   "kafka.consumer_group: %s is not replaced here, and a new group would process "
+                   "all orders again; write the name itself, or set KAFKA_CONSUMER_GROUP",
+                   cfg->kafka.consumer_group);
 }
 
 /* The monitor repeats the remedy, unless the format is that of the demonstration. */

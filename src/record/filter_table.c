@@ -123,6 +123,24 @@ static bool read_local_time(const char *text, int64_t *ms)
     return false;
 }
 
+/* A day begins at local midnight, and may have 23 or 25 hours. */
+static bool read_day(const char *text, int64_t now_ms, int64_t *ms)
+{
+    bool is_yesterday = strcasecmp(text, "yesterday") == 0;
+    time_t now = (time_t)(now_ms / 1000);
+    struct tm tm;
+
+    if (!is_yesterday && strcasecmp(text, "today") != 0)
+        return false;
+    localtime_r(&now, &tm);
+    tm = (struct tm){.tm_year = tm.tm_year,
+                     .tm_mon = tm.tm_mon,
+                     .tm_mday = tm.tm_mday - is_yesterday,
+                     .tm_isdst = -1};
+    *ms = (int64_t)mktime(&tm) * 1000;
+    return true;
+}
+
 static int read_time(const struct selection_reader *reader, const char *text, struct strbuf *value,
                      struct err *e)
 {
@@ -131,10 +149,11 @@ static int read_time(const struct selection_reader *reader, const char *text, st
 
     if (duration_read(text, strlen(text), &ms) == 0)
         ms = reader->now_ms - ms;
-    else if (rfc3339_parse(text, strlen(text), &ms) < 0 && !read_local_time(text, &ms))
+    else if (rfc3339_parse(text, strlen(text), &ms) < 0 && !read_local_time(text, &ms) &&
+             !read_day(text, reader->now_ms, &ms))
         return err_set(e, ERR_USAGE,
                        "expected an age such as 2h (at most " DURATION_LONGEST
-                       "), or a time such as '2026-12-26 14:00' or "
+                       "), today, yesterday, or a time such as '2026-12-26 14:00' or "
                        "2026-12-26T13:00:00Z");
     rfc3339_format(MAX(ms, 1), utc); /* 0 would mean no limit */
     strbuf_adds(value, utc);
@@ -385,7 +404,8 @@ const struct filter filter_table[SELECT_KEYS] = {
         {"after", "from", "WHEN",
          "Select those from WHEN on. A refusal has the time of its latest failure, and an order "
          "the time at which it entered its status. WHEN is an age such as `2h`, a local time such "
-         "as `2026-12-26 14:00`, or a time with a zone such as `2026-12-26T13:00:00Z`.",
+         "as `2026-12-26 14:00`, or a time with a zone such as `2026-12-26T13:00:00Z`. "
+         "`today` and `yesterday` mean the beginning of that day.",
          FOR_ALL, .last_in_url = true, .read = read_time, .fits_all = is_after},
     [SELECT_BEFORE] = {"before", "to", "WHEN", "Select those from before WHEN.", FOR_ALL,
                        .last_in_url = true, .read = read_time, .fits_all = is_before},

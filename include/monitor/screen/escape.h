@@ -6,6 +6,10 @@
  * Alt+x as Escape and x, and PuTTY calls itself xterm but has other sequences. No byte of such a
  * key may count as a key of its own. Pure. */
 
+/* In application mode, the keypad sends its characters as Escape, O and one of these letters. */
+#define ESCAPE_KEYPAD_FIRST 'j'
+#define ESCAPE_KEYPAD_LAST  'y'
+
 #define ESCAPE_NO_BYTE (-1)
 
 struct escape_input {

@@ -17,6 +17,6 @@ struct http_secrets {
     const char *headers, *url, *token;
 };
 
-/* The same for these. Scripts select by an error, so only the other texts are masked in this way. */
+/* The same for these. Scripts select by an error, so only the other texts get this mask. */
 void http_secrets_mask_all(struct strbuf *out, const char *text, size_t len,
                            const struct http_secrets *secrets);

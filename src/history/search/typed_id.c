@@ -3,6 +3,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/fold.h"
 #include "base/mem.h"
@@ -131,4 +132,36 @@ enum id_meaning typed_id_means(const struct typed_id *t, const char *id)
             return ID_BEGUN;
     }
     return ID_NOT_MEANT;
+}
+
+/* Returns what follows the mark, or NULL without one. */
+static const char *split_at_mark(const char *typed, size_t *head_len)
+{
+    static const char *const marks[] = {"…", "...", "."};
+    bool may_be_ascii = *typed == '.' || strlen(typed) == strlen("8f3a.c1");
+
+    for (size_t i = 0; i < (may_be_ascii ? 3 : 2); i++) {
+        const char *at = strstr(typed, marks[i]);
+
+        if (!at || strcmp(typed, marks[i]) == 0)
+            continue;
+        *head_len = (size_t)(at - typed);
+        return at + strlen(marks[i]);
+    }
+    return NULL;
+}
+
+bool typed_id_is_shortened(const char *typed)
+{
+    return split_at_mark(typed, &(size_t){0}) != NULL;
+}
+
+bool typed_id_shortens(const char *typed, const char *id)
+{
+    size_t head_len = 0, len = strlen(id);
+    const char *tail = split_at_mark(typed, &head_len);
+
+    if (!tail || head_len + strlen(tail) >= len)
+        return false;
+    return strncasecmp(id, typed, head_len) == 0 && strcasecmp(id + len - strlen(tail), tail) == 0;
 }

@@ -33,6 +33,8 @@ static const struct {
 
 static int key_of(const char *bytes)
 {
+    if (bytes[0] == 'O' && bytes[1] >= ESCAPE_KEYPAD_FIRST && bytes[1] <= ESCAPE_KEYPAD_LAST)
+        return "*+,-./0123456789"[bytes[1] - ESCAPE_KEYPAD_FIRST];
     for (size_t i = 0; i < sizeof(sequences) / sizeof(*sequences); i++)
         if (strcmp(sequences[i].bytes, bytes) == 0)
             return sequences[i].key;

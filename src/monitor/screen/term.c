@@ -186,6 +186,13 @@ static int start_curses(struct err *e)
     return 0;
 }
 
+/* Some descriptions of terminals call the keypad's digits function keys. escape.h reads them. */
+static void forget_keypad(void)
+{
+    for (int letter = ESCAPE_KEYPAD_FIRST; letter <= ESCAPE_KEYPAD_LAST; letter++)
+        define_key((char[]){'\033', 'O', (char)letter, '\0'}, 0);
+}
+
 int term_open(bool color, struct err *e)
 {
     if (start_curses(e) < 0)
@@ -195,6 +202,7 @@ int term_open(bool color, struct err *e)
     nonl();
     intrflush(stdscr, FALSE);
     keypad(stdscr, TRUE);
+    forget_keypad();
     nodelay(stdscr, TRUE);
     set_escdelay(25);
     curs_set(0);

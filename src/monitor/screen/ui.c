@@ -10,6 +10,7 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
+#include "history/search/typed_id.h"
 
 /* Keys change struct ui. Paint only reads it, with ui_rows and ui_table for the lists. */
 
@@ -82,7 +83,7 @@ static bool wants_event(const struct ui *ui, const struct row *row)
     if (ui->only_failures &&
         (row->kind == ROW_OK || row->kind == ROW_SKIPPED || row->kind == ROW_REPLAY))
         return false;
-    if (!*ui->filter)
+    if (!*ui->filter || typed_id_shortens(ui->filter, row->order_id))
         return true;
     snprintf(head, sizeof(head), "p%d @%" PRId64 " p%d@%" PRId64 " %s/%d @%" PRId64 " ",
              row->partition, row->offset, row->partition, row->offset, row->topic, row->partition,

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "history/incidents/incident_words.h"
+#include "history/search/typed_id.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/incidents_report.h"
 #include "monitor/report/miss_report.h"
@@ -251,7 +252,9 @@ static bool has_text(const struct list_row *row, const char *text)
     const struct refusal *r = row->refusal;
     char label[STATUS_SIZE];
 
-    if (strcasestr(row->id, text) || strcasestr(refusal_error(r), text))
+    if (strcasestr(row->id, text) || typed_id_shortens(text, row->id))
+        return true;
+    if (strcasestr(refusal_error(r), text))
         return true;
     if (r->summary && strcasestr(r->summary, text))
         return true;

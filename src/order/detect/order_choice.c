@@ -16,11 +16,13 @@
  *   status  It should change between the events of one order.
  *   time    It must change between them. */
 
-#define CERTAIN      95 /* of names such as total and customerId, but not amount and userId */
-#define ENOUGH_PAIRS 5  /* of records, to compare their values */
-#define STATE_SCORE  85 /* of the names status and state, but not type */
-#define SIMILAR      12 /* another path whose score is at most this much lower is named too */
-#define TYPE_SCORE   56 /* more than the names type and event have, and less than paymentStatus */
+#define CERTAIN        95 /* of names such as total and customerId, but not amount and userId */
+#define ENOUGH_PAIRS   5  /* of records, to compare their values */
+#define STATE_SCORE    85 /* of the names status and state, but not type */
+#define SIMILAR        12 /* another path whose score is at most this much lower is named too */
+#define ORDER_ID_SCORE 88 /* of a name that says whose id it is */
+#define ANY_ID_SCORE   75 /* of a name such as "id" */
+#define TYPE_SCORE     56 /* more than the names type and event have, and less than paymentStatus */
 
 struct order_field *order_choice_find(const struct order_fields *all, const char *path)
 {
@@ -120,7 +122,7 @@ static bool has_sibling_named(const struct order_fields *all, const struct order
 static bool is_id_of_unnamed_order(const struct order_fields *all, const struct order_field *f)
 {
     return *f->path == '/' && !order_path_is_header(f->path) &&
-           order_names_score(ORDER_PATH_ID, strrchr(f->path, '/')) >= 75 &&
+           order_names_score(ORDER_PATH_ID, strrchr(f->path, '/')) >= ANY_ID_SCORE &&
            !order_names_is_in_part(f->path) && has_sibling_named(all, f, ORDER_PATH_STATUS) &&
            has_sibling_named(all, f, ORDER_PATH_TOTAL);
 }
@@ -135,6 +137,20 @@ static bool is_key(const struct order_fields *all, const struct order_field *f)
 static bool can_be_id(const struct order_fields *all, const struct order_field *f)
 {
     return order_choice_count_again(all, f, NULL) * 20 <= 19 * f->count;
+}
+
+/* A list may wrap the order, as "events" does. But in a list of items, "sale" is a discount. An API
+ * may call its list of orders "items", too, so a name such as order_id with a status counts. */
+static bool is_of_item(const struct order_fields *all, const struct order_field *f)
+{
+    double score;
+
+    if (!order_names_is_in_list(f->path))
+        return false;
+    score = order_names_score(ORDER_PATH_ID, strrchr(f->path, '/'));
+    if (order_names_is_in_part(f->path))
+        return score < ORDER_ID_SCORE || !has_sibling_named(all, f, ORDER_PATH_STATUS);
+    return score < ANY_ID_SCORE && !is_key(all, f) && !has_sibling_named(all, f, ORDER_PATH_STATUS);
 }
 
 /* Returns how well the name fits. What is in the same object as the id needs no other names. */
@@ -203,7 +219,7 @@ static double score_of(const struct order_fields *all, const struct order_field 
         return 0;
     if (count * 2 < all->objects && !is_in_first_events(all, f, path))
         return 0;
-    if (path == ORDER_PATH_ID && !can_be_id(all, f))
+    if (path == ORDER_PATH_ID && (!can_be_id(all, f) || is_of_item(all, f)))
         return 0;
     again = path == ORDER_PATH_TIME ? all->events : 0;
     if (again > 0 ? order_choice_count_again(all, all->id, f) * 2 < again

@@ -56,7 +56,8 @@ static const struct rank groups[] = {
 };
 
 static const struct rank ids[] = {
-    {100, "orderid orderid.value ordernumber orderno ordernr orderuuid orderguid amazonorderid "
+    {100, "orderid orderid.value ordernumber orderno ordernr orderuuid orderguid orderuid "
+          "amazonorderid "
           "salesorderid purchaseorderid orderidentifier salesordernumber purchaseordernumber "
           "orderref orderreference ordercode orderids.0"},
     {90, "incrementid aggregateid eventaggregateid salesorder ponumber belegnummer belegnr "

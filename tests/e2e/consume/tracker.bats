@@ -517,3 +517,24 @@ END
   [ "$(last_event)" = "tracker.stopped" ]
   resume_kafka
 }
+
+@test "a placeholder in the name of the group is refused, unless that group has commits" {
+  produce -n 3
+  drain
+  cp "$journal.state" before
+  export KAFKA_CONSUMER_GROUP="$KAFKA_TOPIC-\${env:GROUP}"
+  run -2 "$ROOT/bin/tracker" --drain
+  [[ $output == *"is not replaced"* ]]
+  cmp before "$journal.state"
+  kcat -b "$KAFKA_BROKER" -G "$KAFKA_CONSUMER_GROUP" -X auto.offset.reset=earliest -e -q "$KAFKA_TOPIC"
+  drain
+}
+
+@test "a Kafka behind dead brokers is found" {
+  local dead
+  produce -n 1
+  dead=$(for _ in 1 2 3 4 5 6 7 8; do printf '127.0.0.1:%s,' "$(random_free_port)"; done)
+  for _ in 1 2; do
+    "$ROOT/bin/tracker" --detect -b "$dead$KAFKA_BROKER"
+  done
+}

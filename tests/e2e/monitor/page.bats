@@ -191,7 +191,7 @@ END
   grep -q '^Content-Disposition: attachment; filename=refused.csv' headers
   grep -q $'^\xef\xbb\xbf"Order";"Status";"Refused (UTC-03:30)";' list.csv
   grep -q $'^"SO-2";"paid";[-0-9 :]*;"C7";"12,50";"EUR";"refused";;"no VAT number"\r$' list.csv
-  for argument in min=x max=inf from=yesterday sort=x page=0 page=99999999999999999999 rows=51 utc_offset=1.5; do
+  for argument in min=x max=inf from=tomorrow sort=x page=0 page=99999999999999999999 rows=51 utc_offset=1.5; do
     [[ $(get "/list?$argument" -b "order-monitor-$port=$KEY" -w '%{http_code}') == "${argument%=*}"[!a-z_]*400 ]]
   done
 }

@@ -86,9 +86,9 @@ journals_of() { # ARGUMENT...
   run -3 monitor --check check
   [[ $output == *"check not found"* ]]
   [ "$(journals_of report --once)" = report ]
-  run -0 --separate-stderr monitor 1007 --json
+  run -0 --separate-stderr monitor 1008 --json
   jq -e .health <<<"$output"
-  [[ $stderr == *'"1007" is taken for a journal; `monitor order ID`'* ]]
+  [[ $stderr == *'"1008" is taken for a journal; `monitor order ID`'* ]]
   mkdir orders
   same orders --orders
 }
@@ -144,7 +144,8 @@ END
     run -2 monitor $options
     [ "$output" = "monitor: $message" ] || fail "$options: $output"
   done <<'END'
---csv needs monitor sql|refused --csv
+--csv needs monitor orders, monitor overdue, monitor refused or monitor sql|services --csv
+--act is for the screen; to act on the page, set monitor.operator_key, and run --listen PORT without --act|--listen --act
 --watch needs monitor report or monitor metrics|--orders --watch 1
 --cause needs monitor refused, --dismiss or --reopen|services --cause stock
 --by-cause needs monitor refused|--by-cause
@@ -281,4 +282,49 @@ END
 teardown() {
   end_background
   [ ! -S tmux ] || tmux -S tmux kill-server || :
+}
+
+@test "an id with --json is the order, unless a file has that name" {
+  same "1007 --json" "order 1007 --json"
+  mv tracker.events other.events
+  same "--json 1007 other.events" "order 1007 --json other.events"
+  touch 1007
+  monitor 1007 other.events --json | jq -e .health
+}
+
+@test "the words right after an action are its orders" {
+  run -2 monitor --dismiss --note about 1009
+  monitor --dismiss 1009 | grep '^1 refusal dismissed'
+  monitor --reopen 1009 | grep '^1 refusal reopened'
+  [ "$(monitor --close 1007 2026/17 --note refunded | grep -c ' closed')" -eq 2 ]
+}
+
+@test "the lists come as CSV, from the beginning of a local day" {
+  monitor orders --csv >orders.csv
+  [[ $(head -n 1 orders.csv) == *'"Order","Status","Since (UTC+00:00)"'* ]]
+  [ "$(grep -c 'Zoe Muller\|zoe@shop' orders.csv)" -eq 2 ]
+  ORDER_OVERDUE_AFTER=paid=1m monitor overdue --csv | grep 'Zoe Muller.*"overdue"'
+  [ "$(monitor overdue --csv | wc -l)" -eq 1 ]
+  export TZ=UTC-12:30 # the events were yesterday at 23:30
+  [ "$(monitor refused --csv --after today | wc -l)" -eq 1 ]
+  monitor refused --csv --after yesterday >refused.csv
+  monitor --dismiss --refusals refused.csv | grep '^1 refusal dismissed'
+}
+
+@test "an id as the screen has shortened it leads to its order" {
+  event 3 8f3a0b12-77c1 muller >>tracker.events
+  for typed in 8f3a…c1 8F3A...c1 8f3a.c1 …12-77c1; do
+    run -1 monitor order "$typed"
+    [[ $output == *8f3a0b12-77c1* ]]
+  done
+}
+
+@test "a file that is not read is named, and the program still runs" {
+  touch config.yml
+  for program in monitor tracker producer; do
+    run -0 --separate-stderr "$program" --print-config
+    [ "$stderr" = "$program: config.yml is not read; rename it to config.yaml, or add -c config.yml" ]
+  done
+  run -0 --separate-stderr producer -c config.yml --input a --input b --print-config
+  [[ $stderr == 'producer: --input "a" has no effect, '*' once for each file' ]]
 }

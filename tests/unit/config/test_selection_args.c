@@ -64,8 +64,12 @@ static const char *read_file(const char *bytes, size_t len)
 
 TEST(ages_and_local_times_are_printed_as_times_in_utc)
 {
-    static const char *const same[] = {"11h", "2026-11-22", "2026-11-22 00:00",
-                                       "2026-11-22T00:00:00", "2026-11-22T01:00:00+02:00"};
+    static const char *const same[] = {"11h",
+                                       "today",
+                                       "2026-11-22",
+                                       "2026-11-22 00:00",
+                                       "2026-11-22T00:00:00",
+                                       "2026-11-22T01:00:00+02:00"};
 
     for (size_t i = 0; i < sizeof(same) / sizeof(*same); i++)
         assert_string_equal(READ(.values[SELECT_AFTER] = GIVEN(same[i])),
@@ -84,7 +88,7 @@ TEST(of_several_limits_the_widest_counts)
 
 TEST(a_time_that_makes_no_sense_is_refused)
 {
-    static const char *const bad[] = {"yesterday", "2026-02-30", "26-11-22", "2026-11-22 14",
+    static const char *const bad[] = {"tomorrow", "2026-02-30", "26-11-22", "2026-11-22 14",
                                       "14:00"};
 
     for (size_t i = 0; i < sizeof(bad) / sizeof(*bad); i++)

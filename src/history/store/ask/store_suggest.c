@@ -37,6 +37,19 @@ static void find_similar(struct store *s, struct search *out)
     typed_id_release(&typed);
 }
 
+/* The screen shows recent orders, so the newest come first. */
+static void find_shortened(struct store *s, const char *typed, struct similar_ids *out)
+{
+    struct db_rows rows = db_select(&s->db, "SELECT id FROM order_rows ORDER BY n DESC", );
+
+    while (out->count < SIMILAR_IDS_MAX && db_next(&rows)) {
+        const char *id = db_text(&rows);
+
+        if (id && typed_id_shortens(typed, id))
+            utf8_copy(out->items[out->count++].id, ORDER_ID_SIZE, id);
+    }
+}
+
 static void find_example(struct store *s, struct similar_ids *out)
 {
     struct db_rows rows = db_select(
@@ -186,6 +199,10 @@ static void find_matches(struct store *s, struct search *out)
 
 void store_suggest(struct store *s, struct search *out)
 {
+    if (out->related.count == 0 && typed_id_is_shortened(out->id))
+        find_shortened(s, out->id, &out->similar);
+    if (out->similar.count > 0)
+        return;
     if (out->related.count == 0)
         find_similar(s, out);
     find_matches(s, out);

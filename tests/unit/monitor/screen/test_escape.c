@@ -44,7 +44,7 @@ TEST(no_byte_of_an_unknown_key_is_a_key_and_the_next_key_is_not_lost)
 {
     static const char *const typed[] = {
         "\033qj",    "\033\177j", "\033\rj",  "\033éj",  "\033\033[Dj", "\033\033OAj", "\033[1;9Dj",
-        "\033[11~j", "\033[[Aj",  "\033[2$j", "\033Oqj", "\033O5Sj",    "\033[113;3uj"};
+        "\033[11~j", "\033[[Aj",  "\033[2$j", "\033OPj", "\033O5Sj",    "\033[113;3uj"};
 
     for (size_t i = 0; i < sizeof(typed) / sizeof(*typed); i++)
         assert_keys(typed[i], KEYS('j'));
@@ -56,6 +56,7 @@ TEST(the_keys_of_putty_and_rxvt_have_their_meaning)
     assert_keys("\033[1~\033[4~", KEYS(UI_KEY_HOME, UI_KEY_END));
     assert_keys("\033[7~\033[8~", KEYS(UI_KEY_HOME, UI_KEY_END));
     assert_keys("\033[A\033OM", KEYS(UI_KEY_UP, UI_KEY_ENTER));
+    assert_keys("\033Op\033Om\033Oy", KEYS('0', '-', '9'));
 }
 
 TEST(escape_alone_is_escape_however_often_it_is_pressed)
