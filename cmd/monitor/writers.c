@@ -247,6 +247,12 @@ static const struct inbox *select_refusals(struct monitor *m, const struct reque
 
     if (r->is_from_route || !selection_first_option(&r->selection))
         return box;
+    if (box->refusals.count == 0 && store_answers(m->store)->inbox.has_summaries &&
+        (selection_uses(&r->selection, SELECT_CAUSE) ||
+         selection_uses(&r->selection, SELECT_SUMMARY)))
+        strbuf_adds(&out->remarks,
+                    "monitor: --cause searches the error, and --summary needs a whole summary; "
+                    "monitor refused --by-cause prints the filter of each entry\n");
     ARRAY_EACH (refusal, &box->refusals)
         refusal_match(*refusal, &r->selection, &matches);
     selection_write_unmatched(&matches, &r->selection, "monitor: ", "has no refusal that matches",

@@ -31,6 +31,7 @@ static int check_lengths(const struct selection *s, enum selection_key key, size
 static int check_options(const struct config *cfg, const struct options *o, struct err *e)
 {
     if (check_lengths(&o->selection, SELECT_CAUSE, REDRIVE_CAUSE_MAX_BYTES, e) < 0 ||
+        check_lengths(&o->selection, SELECT_SUMMARY, CAUSE_WORDING_SIZE - 1, e) < 0 ||
         check_lengths(&o->selection, SELECT_EXACT_CAUSE, CAUSE_SIZE - 1, e) < 0)
         return -1;
     ARRAY_EACH (name, &o->selection.values[SELECT_SERVICE]) {

@@ -45,3 +45,6 @@ const char *cause_skip_details(const char *error);
 /* Returns the part of an error that people want to read, and its length: the first line, without
  * what a framework has put in front. `error` may be NULL. */
 const char *cause_message(const char *error, size_t *len);
+
+/* As cause_make, for a summary. The name of a field stays, even in "address2: is required". */
+void cause_of_summary(char out[CAUSE_SIZE], const char *summary);

@@ -154,6 +154,20 @@ void cause_make(char out[CAUSE_SIZE], const char *exception, const char *error)
     make(out, CAUSE_SIZE, exception, error, true);
 }
 
+void cause_of_summary(char out[CAUSE_SIZE], const char *summary)
+{
+    LOCAL_STRBUF field = {0};
+    size_t len = 0;
+
+    while (isalpha((unsigned char)summary[len]) || summary[len] == '_')
+        len++;
+    /* With fewer letters or more digits, it is more likely an id. */
+    if (len >= 4 && isdigit((unsigned char)summary[len]) &&
+        strncmp(summary + len + 1, ": ", 2) == 0)
+        strbuf_add(&field, summary, len + 1);
+    cause_make(out, field.data, summary);
+}
+
 void cause_word(char out[CAUSE_WORDING_SIZE], const char *exception, const char *error)
 {
     make(out, CAUSE_WORDING_SIZE, exception, error, false);

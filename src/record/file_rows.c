@@ -41,7 +41,8 @@ static const char *id_of(const struct selectable *r)
     return id ? id : "";
 }
 
-/* The files of version 0.8.0 have only the first 199 bytes of an error. */
+/* The files of version 0.8.0 have only the first 199 bytes of an error, or fewer if a character
+ * or an escape did not fit. */
 #define ERROR_COMPARED 180
 
 static void add_name(const struct selectable *r, const char *id, const char *time,

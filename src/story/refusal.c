@@ -277,7 +277,7 @@ static void take_summary(struct story *s, struct refusal *r, const struct fact_d
     r->masked = detail->masked;
     if (!r->summary)
         return;
-    cause_make(key, NULL, r->summary);
+    cause_of_summary(key, r->summary);
     r->summary_key = arena_strdup(&s->arena, key);
     if (r->is_foreign)
         r->masked = r->summary_key;

@@ -161,6 +161,10 @@ static void sum_up_cause(struct inbox_cause *c, struct arena *arena)
 
 bool inbox_cause_varies(const struct inbox_cause *c)
 {
+    const char *error = c->refusals[0]->error;
+
+    if (error && strstr(error, c->text)) /* the sign is the endpoint's own */
+        return false;
     return strchr(c->text, '#') && strncmp(c->text, c->refusals[0]->wording, strlen(c->text)) != 0;
 }
 

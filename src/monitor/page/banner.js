@@ -6,7 +6,7 @@
 import { byId, h, show } from './dom.js';
 import { fold, link, soft } from './parts.js';
 import { steady } from './steady.js';
-import { clock, plural, time } from './words.js';
+import { clock, plural, time, withStop } from './words.js';
 
 /**
  * @typedef {object} Concern
@@ -78,8 +78,8 @@ export function countOverdue({ orders }) {
  * @returns {Child[]}
  */
 function sentence({ what, rest, cause, list }, withCause) {
-  return [h('strong', null, what), `${rest ?? ''}${withCause && cause ? `: ${cause}` : ''}`, list && '. ',
-    list && link(list, 'Show them')];
+  const more = `${rest ?? ''}${withCause && cause ? `: ${cause}` : ''}`;
+  return [h('strong', null, what), list ? `${withStop(more)} ` : more, list && link(list, 'Show them')];
 }
 
 /**

@@ -6,7 +6,7 @@
 import { h } from './dom.js';
 import { commonLines } from './fields.js';
 import { badge, fold, link, soft } from './parts.js';
-import { age, capital, clock, duration, number, plural, roughSum, sum, time } from './words.js';
+import { age, capital, clock, duration, number, plural, roughSum, sum, time, withStop } from './words.js';
 
 const UNFOLDED = 4;
 const CURRENCIES = 2;
@@ -47,7 +47,7 @@ function damage({ kind, list, orders, recovered, value, estimated_loss: loss }, 
 function description(incident, isLinked) {
   const { service, text } = incident;
   return [h('p.period', null, ...period(incident)),
-    h('p', null, `${service ? text : capital(text)}.`), // The name of a service keeps its spelling.
+    h('p', null, withStop(service ? text : capital(text))), // The name of a service keeps its spelling.
     h('p.damage', null, ...damage(incident, isLinked))];
 }
 

@@ -12,7 +12,7 @@ import { badge, card, fold, link, orderLink, soft, table, whole } from './parts.
 import { refusalCard } from './refusal.js';
 import { refusalBadges, refusalState } from './refused.js';
 import { ticketButton } from './ticket.js';
-import { capital, duration, money, now, roughly, statusLabel, time } from './words.js';
+import { capital, duration, money, now, roughly, statusLabel, time, withStop } from './words.js';
 
 /** @type {Record<string, 'ok'|'warn'|'crit'|'plain'>} */
 const VISIT_KINDS = { missed: 'crit', retrying: 'warn', taken: 'ok' };
@@ -47,7 +47,7 @@ function headline(shop, story) {
   if (story.headline) return story.headline;
   if (story.closed) return `Closed by ${story.closed.by ?? 'hand'} at ${time(story.closed.time)}.`;
   const stay = story.status && story.since && capital(`${statusLabel(shop, story.status)} since ${time(story.since)}`);
-  if (story.refusal) return `${refusedAt(story.refusal)}.${stay ? ` ${stay}.` : ''}`;
+  if (story.refusal) return `${withStop(refusedAt(story.refusal))}${stay ? ` ${stay}.` : ''}`;
   if (!stay) return 'It was deleted, or no event of it was accepted.';
   if (story.waits_ms === null) return `${stay}.`;
   const isUsual = story.is_history_short ? 'is more than' : 'is';

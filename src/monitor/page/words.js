@@ -175,3 +175,12 @@ export function soFar({ report }, count) {
 export function capital(text) {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
+
+/**
+ * An endpoint's complaint may have its own full stop.
+ * @param {string} text
+ * @returns {string}
+ */
+export function withStop(text) {
+  return /[.!?]$/.test(text) ? text : `${text}.`;
+}

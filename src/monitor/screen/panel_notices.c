@@ -181,12 +181,13 @@ static void shorten_alarm(struct screen *s, struct notice *n)
     const char *hint = n->alarm->screen_hint ? n->alarm->screen_hint : "a shows all";
     size_t len = strnlen(text, MIN(n->alarm->screen_facts_len, sizeof(n->text) - 100));
     struct text_buffer first_key = format_text("%c shows more", *hint);
-    const char *more = strstr(text, "; "); /* advice, or other causes */
+    const char *last_clause = memrchr(text, ';', len); /* mostly advice, or other causes */
 
-    if (more && (size_t)(more - text) < len)
-        len = (size_t)(more - text);
     if (rows_of(s, n->text) > ALARM_ROWS)
         snprintf(n->text, sizeof(n->text), "%.*s; %s", (int)len, text, hint);
+    if (rows_of(s, n->text) > ALARM_ROWS && last_clause && last_clause - text >= s->width)
+        snprintf(n->text, sizeof(n->text), "%.*s" CUT_MARK "; %s", (int)(last_clause - text), text,
+                 hint);
     if (hint[1] == ',') /* "x, then Enter on a cause, lists them" */
         hint = first_key.text;
     for (size_t kept = len; kept > 0 && rows_of(s, n->text) > ALARM_ROWS; kept--) {

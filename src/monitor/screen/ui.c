@@ -720,6 +720,20 @@ static void keep_example(struct ui *ui, const struct inbox_cause *c)
     utf8_copy(ui->example, sizeof(ui->example), id ? id : "");
 }
 
+/* The alarm names the latest cause, so its key leads there. */
+static int row_of_latest_cause(const struct ui_table *t)
+{
+    int best = 0;
+
+    for (int i = 1; i < t->count; i++) {
+        const struct inbox_cause *c = t->rows[i], *latest = t->rows[best];
+
+        if (c->latest_ms > latest->latest_ms)
+            best = i;
+    }
+    return best;
+}
+
 void ui_keep_row(struct ui *ui, const struct figures *f)
 {
     int *cursor = &ui->lists[ui->panel].cursor;
@@ -736,6 +750,8 @@ void ui_keep_row(struct ui *ui, const struct figures *f)
         if (was >= 0 && was == ui->chosen_at && strcmp(name, ui->chosen) == 0)
             *cursor = i;
     }
+    if (ui->panel == PANEL_REFUSED && was < 0 && !*ui->chosen && row_of_latest_cause(&t) > 0)
+        *cursor = row_of_latest_cause(&t);
     if (has_table(ui) && *cursor >= t.count)
         *cursor = t.count - 1;
     name_row(ui, ui_table_chosen(ui, &t), ui->chosen);

@@ -123,7 +123,7 @@ static bool begins_other_type(size_t at, const struct reading *all, size_t count
     if (strcasestr(status, "order") || order_names_has_order_word(status))
         return false;
     for (size_t i = 0; i < count; i++)
-        if (has_status(&all[i], status) && (i < at || is_about_order(&all[i], all, count)))
+        if (has_status(all + i, status) && (i < at || is_about_order(all + i, all, count)))
             return false;
     return true;
 }

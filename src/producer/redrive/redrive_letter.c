@@ -349,7 +349,7 @@ static void read_traits(const struct redrive_letter_policy *policy, const struct
     cause_word_first_line(first_wording, facts->exception, facts->raw_error);
     cause_make(cause, facts->exception, facts->error);
     if (facts->summary)
-        cause_make(summary_key, NULL, facts->summary);
+        cause_of_summary(summary_key, facts->summary);
     *t = (struct redrive_traits){
         .is_other_group = group && !header_is(group, policy->group),
         /* A record that we have sent again keeps our id when it fails in another program. */

@@ -42,11 +42,15 @@ static void add_words(struct strbuf *line, const char *text, size_t len, bool is
 /* Returns what follows a tag. The code in a style or a script counts as a part of its tag. */
 static const char *skip_tag(const char *tag, const char *end)
 {
-    if (strncasecmp(tag, "<style", 6) == 0 || strncasecmp(tag, "<script", 7) == 0)
-        tag = memmem(tag, (size_t)(end - tag), "</", 2);
-    if (tag)
-        tag = memchr(tag, '>', (size_t)(end - tag));
-    return tag ? tag + 1 : end;
+    bool is_code = false;
+
+    for (const char *at = tag; at < end; at++) {
+        if (*at == '<' && (!is_code || at[1] == '/'))
+            is_code = strncasecmp(at, "<style", 6) == 0 || strncasecmp(at, "<script", 7) == 0;
+        if (*at == '>' && !is_code)
+            return at + 1;
+    }
+    return end;
 }
 
 void answer_text_add_line(struct strbuf *line, const char *text, size_t len, bool without_tags)

@@ -43,7 +43,8 @@ struct candidate {
     const struct json_node *object; /* that holds it, perhaps in a list; NULL at the top */
     bool has_only_lists;            /* or objects: true of that object */
     struct word name;               /* the last one on the way to it */
-    size_t rank;                    /* of its member's name in `telling` */
+    struct word object_name; /* the last one on the way to that object, unless it is telling */
+    size_t rank;             /* of its member's name in `telling` */
     int depth;
 };
 
@@ -94,7 +95,8 @@ static void take_last_name(const char *text, size_t len, struct word *last)
 
         if (!is_letter(text[at]))
             continue;
-        while (at < len && (is_letter(text[at]) || isdigit((unsigned char)text[at])))
+        while (at < len &&
+               (is_letter(text[at]) || isdigit((unsigned char)text[at]) || text[at] == '-'))
             at++;
         *last = (struct word){text + from, at - from};
     }
@@ -164,6 +166,7 @@ static void search(const struct json_node *n, struct candidate here, const struc
     }
     if (n->kind == JSON_OBJECT) {
         here.object = n;
+        here.object_name = here.rank == UNTELLING ? here.name : (struct word){0};
         here.has_only_lists = has_only_lists(n);
         here.depth++;
     }
@@ -181,12 +184,15 @@ static void search(const struct json_node *n, struct candidate here, const struc
 /* ---- its label ---- */
 
 /* At the top, "/orders" is the address of the request, and no field. */
-static void take_place(const struct json_node *n, bool is_at_top, struct word *label)
+static void take_place(const struct json_node *n, bool is_at_top, const struct order_echo *order,
+                       struct word *label)
 {
     for (const struct json_node *child = n->child; child; child = child->next)
-        take_place(child, is_at_top, label);
+        take_place(child, is_at_top, order, label);
     if (n->kind != JSON_STRING || n->child || n->text_len == 0)
         return;
+    if (is_sentence(n) && order_echo_is(order, n->text, n->text_len))
+        return; /* the order has a member "source" */
     if (!is_at_top || n->text[0] != '/')
         take_last_name(n->text, n->text_len, label);
 }
@@ -214,7 +220,7 @@ static bool is_in_list_of_field(const struct candidate *c)
     return strcmp(telling[c->rank], "title") == 0 || strcmp(telling[c->rank], "description") == 0;
 }
 
-static struct word label_of(const struct candidate *c)
+static struct word label_of(const struct candidate *c, const struct order_echo *order)
 {
     struct word label = {0};
 
@@ -222,15 +228,18 @@ static struct word label_of(const struct candidate *c)
         return c->name;
     for (const struct json_node *n = c->object->child; n; n = n->next)
         if (ends_with_any(n, places))
-            take_place(n, c->depth == 1, &label);
+            take_place(n, c->depth == 1, order, &label);
+    if (label.len == 0 && c->has_only_lists) /* {"postcode": {"errors": ["Required"]}} */
+        return c->object_name;
     return label.len > 0 ? label : find_code(c->object);
 }
 
 /* ---- the kinds of bodies ---- */
 
-static void add_labelled(const struct candidate *c, struct arena *arena, struct strbuf *out)
+static void add_labelled(const struct candidate *c, const struct order_echo *order,
+                         struct arena *arena, struct strbuf *out)
 {
-    struct word word = label_of(c);
+    struct word word = label_of(c, order);
     const char *label = arena_strndup(arena, word.text, word.len);
     const char *text = arena_strndup(arena, c->string->text, c->string->text_len);
 
@@ -254,7 +263,7 @@ static void read_json_or_text(const char *text, const struct order_echo *order, 
         strbuf_adds(out, text);
     }
     if (best.string)
-        add_labelled(&best, &arena, out);
+        add_labelled(&best, order, &arena, out);
     arena_release(&arena);
 }
 
@@ -277,7 +286,7 @@ void complaint_find(const struct strbuf *body, const struct order_echo *order, s
     const char *text = answer_text_begin(strbuf_text(body));
     LOCAL_STRBUF found = {0};
 
-    if (*text == '<' && strchr(text, '>'))
+    if (answer_text_is_page(text) || (*text == '<' && strstr(text, "</")))
         read_page(text, &found);
     else
         read_json_or_text(text, order, &found);

@@ -56,23 +56,32 @@ static void hide_both(const struct explaining *x, enum echo_mask mask, struct st
 }
 
 /* An answer may quote a value with escapes, or even twice so, as JSON in a string of JSON. The text
- * is only decoded if that uncovers something, because a backslash may also be just that. */
+ * is only decoded if it has something to hide, because a backslash may also be just that. */
 static void hide(const struct explaining *x, enum echo_mask mask, struct strbuf *text)
 {
-    LOCAL_STRBUF decoded = {0}, before = {0};
+    LOCAL_STRBUF decoded = {0}, safe = {0}, line = {0};
 
-    hide_both(x, mask, text);
-    strbuf_adds(&decoded, strbuf_text(text));
-    for (int round = 0; round < 2 && strpbrk(strbuf_text(&decoded), "\\&%"); round++) {
-        answer_text_unescape(&decoded, ESCAPES_OF_ALL);
-        strbuf_reset(&before);
-        answer_text_add_line(&before, decoded.data, decoded.len, false);
-        hide_both(x, mask, &decoded);
-        if (strcmp(strbuf_text(&before), strbuf_text(&decoded)) == 0)
-            continue;
-        strbuf_reset(text);
-        strbuf_adds(text, strbuf_text(&decoded));
+    if (!strpbrk(strbuf_text(text), "\\&%")) {
+        hide_both(x, mask, text);
+        return;
     }
+    strbuf_adds(&decoded, text->data);
+    for (int round = 0; round < 2; round++) {
+        strbuf_reset(&safe);
+        hide_secrets(x, &decoded, &safe);
+        answer_text_unescape(&safe, ESCAPES_OF_ALL);
+        strbuf_reset(&decoded);
+        strbuf_adds(&decoded, safe.data);
+    }
+    answer_text_add_line(&line, decoded.data, decoded.len, false);
+    hide_both(x, mask, &decoded);
+    if (strcmp(strbuf_text(&line), strbuf_text(&decoded)) == 0 &&
+        !strstr(strbuf_text(&line), SECRET_MASK)) {
+        hide_both(x, mask, text);
+        return;
+    }
+    strbuf_reset(text);
+    strbuf_adds(text, decoded.data);
 }
 
 /* ---- the summary ---- */
@@ -132,10 +141,11 @@ static void explain_complaint(const struct explaining *x, const char *complaint,
 
     strbuf_addf(&logged, "%s: %s", head, masked);
     r->logged = arena_strdup(&x->order->arena, logged.data);
-    if (*summary && strcmp(summary, shown_body) != 0)
-        r->explanation.summary = summary;
     if (*masked && strcmp(masked, summary) != 0)
-        r->explanation.masked = r->explanation.summary ? masked : r->logged;
+        r->explanation.masked = masked;
+    /* A trace masks only what has a summary. */
+    if (*summary && (r->explanation.masked || strcmp(summary, shown_body) != 0))
+        r->explanation.summary = summary;
 }
 
 static bool has_to_hide(const struct explaining *x, enum echo_mask mask, const char *line)

@@ -9,9 +9,23 @@
 #include "tracker/processor/answer_text.h"
 
 #define ORDER_MAX_DEPTH 200
-#define MASKED_MIN      3 /* characters; a shorter string is too often a word of the answer */
+#define MASKED_MIN      3  /* characters; a shorter string is too often a word of the answer */
+#define LOOSE_MIN       10 /* bytes; a shorter string in another case may be the name of a field */
 
 /* ---- the strings of an order ---- */
+
+/* An answer is also searched without its escapes, and a string may only seem to have some. */
+static void add_spellings(struct order_echo *e, struct strbuf *line)
+{
+    *array_add(&e->strings) = arena_strdup(&e->arena, line->data);
+    for (int round = 0; round < 2 && strpbrk(line->data, "\\&%"); round++) {
+        size_t len = line->len;
+
+        answer_text_unescape(line, ESCAPES_OF_ALL);
+        if (line->len < len)
+            *array_add(&e->strings) = arena_strdup(&e->arena, line->data);
+    }
+}
 
 static void add_strings(struct order_echo *e, const struct json_node *n, struct strbuf *line)
 {
@@ -22,7 +36,7 @@ static void add_strings(struct order_echo *e, const struct json_node *n, struct 
     strbuf_reset(line);
     answer_text_add_line(line, n->text, n->text_len, false);
     if (line->len > 0 && strcmp(line->data, e->status) != 0)
-        *array_add(&e->strings) = arena_strdup(&e->arena, line->data);
+        add_spellings(e, line);
 }
 
 void order_echo_read(struct order_echo *e, const char *order, size_t len)
@@ -65,7 +79,7 @@ static bool is_masked(const struct order_echo *e, enum echo_mask mask, const cha
         return false;
     if (mask == MASK_FOR_ANYONE)
         return strcmp(string, e->id) != 0;
-    return !strpbrk(string, "0123456789") || strpbrk(string, " @");
+    return !strpbrk(string, "0123456789") || strpbrk(string, " @()[]{}<>\"'`=;");
 }
 
 /* Only ASCII counts, because other scripts may have no spaces between their words. */
@@ -82,6 +96,45 @@ static void mark_each(const char *line, const char *string, struct strbuf *marks
     for (const char *at = line; (at = strstr(at, string)); at++)
         if (!is_within_word(line, at) && !is_within_word(line, at + len))
             memset(marks->data + (at - line), 1, len);
+}
+
+static uint32_t next_lower(const char **text)
+{
+    uint32_t code = (unsigned char)**text;
+    size_t len = code < 0x80 ? 1 : utf8_decode(*text, strnlen(*text, 4), &code);
+
+    *text += len ? len : 1;
+    return code < 0x80 ? (uint32_t)tolower((int)code) : utf8_lower(code);
+}
+
+/* Returns the end of the string if the text begins with it, apart from case and blanks; or NULL. */
+static const char *skip_loosely(const char *text, const char *string)
+{
+    while (*string) {
+        if (*string == ' ')
+            string++;
+        else if (*text == ' ')
+            text++;
+        else if (!*text || next_lower(&text) != next_lower(&string))
+            return NULL;
+    }
+    return text;
+}
+
+/* An endpoint may tidy a value before it complains: an IBAN without blanks, a name in capitals. */
+static void mark_each_loosely(const char *line, const char *string, struct strbuf *marks)
+{
+    unsigned char first = (unsigned char)*string;
+    /* The first byte of a Greek or Cyrillic letter may differ by one between its cases. */
+    int other = first < 0x80 ? first ^ 0x20 : first ^ 1;
+    const char firsts[] = {(char)first, (char)other, '\0'};
+
+    for (const char *at = line; (at = strpbrk(at, firsts)); at++) {
+        const char *end = is_within_word(line, at) ? NULL : skip_loosely(at, string);
+
+        if (end && !is_within_word(line, end))
+            memset(marks->data + (at - line), 1, (size_t)(end - at));
+    }
 }
 
 static void mark_beginning_at_end(const char *line, const char *string, struct strbuf *marks)
@@ -108,7 +161,10 @@ void order_echo_mask(const struct order_echo *e, enum echo_mask mask, const char
     ARRAY_EACH (string, &e->strings) {
         if (!is_masked(e, mask, *string))
             continue;
-        mark_each(line, *string, &marks);
+        if (strlen(*string) >= LOOSE_MIN)
+            mark_each_loosely(line, *string, &marks);
+        else
+            mark_each(line, *string, &marks);
         if (is_cut)
             mark_beginning_at_end(line, *string, &marks);
     }

@@ -121,3 +121,8 @@ printed() { # NAME: prints the command with this name from standard input
   monitor order A-1 | tee story
   [ "$(grep "^[0-9].*$KAFKA_TOPIC/" story | grep -o 'paid\|packed' | paste -s -d ' ')" = 'paid packed paid' ]
 }
+
+@test "a series of refusals with one cause and two summaries is named after the first" {
+  refuse Alder:0 Alder:{1,2,1,2,1,2}
+  monitor incidents | tr -s ' \n' ' ' | grep -F 'postcode: Field required (and other errors)'
+}

@@ -113,3 +113,14 @@ TEST(the_text_for_people_keeps_what_all_failures_share_and_is_found_in_each)
     assert_false(cause_contains("unknown product lamp", NULL, "unknown product #"));
     assert_true(cause_contains("no stock", "no stock\n\tat Stock", "at Stock"));
 }
+
+TEST(a_summary_keeps_the_digit_in_the_name_of_a_field)
+{
+    char key[CAUSE_SIZE];
+
+    (void)state;
+    cause_of_summary(key, "address2: longer than 40");
+    assert_string_equal(key, "address2: longer than #");
+    cause_of_summary(key, "SO1007: no stock");
+    assert_string_equal(key, "#: no stock");
+}

@@ -49,13 +49,22 @@ static void keep_list_apart(struct store *s, struct incident *series)
     series->listed_to_ms = series->ended_ms;
 }
 
-static void end_series(struct store *s, struct incident *series, const char *wording,
+/* A series has one cause, but may have several summaries. It is named after the first. */
+struct series_words {
+    char shared[CAUSE_WORDING_SIZE], summary_key[CAUSE_SIZE];
+    bool has_others;
+};
+
+static void end_series(struct store *s, struct incident *series, const struct series_words *words,
                        struct incidents *out)
 {
+    LOCAL_STRBUF wording = {0};
+
     if (series->count < REFUSALS_MIN)
         return;
     keep_list_apart(s, series);
-    series->wording = arena_strdup(&out->arena, wording);
+    strbuf_addf(&wording, "%s%s", words->shared, words->has_others ? " (and other errors)" : "");
+    series->wording = arena_strdup(&out->arena, wording.data);
     series->state =
         s->asker->now_ms - series->ended_ms < PAUSE_MS ? INCIDENT_ONGOING : INCIDENT_OVER;
     *array_add(&out->all) = *series;
@@ -65,40 +74,47 @@ static void end_series(struct store *s, struct incident *series, const char *wor
  * outage. */
 static void find_refusals(struct store *s, struct incidents *out)
 {
-    struct db_rows rows = db_select(&s->db,
-                                    "SELECT service, ifnull(cause, ''),"
-                                    " coalesce(masked, summary, wording, ''),"
-                                    " first_ms, refused_ms FROM refusal_rows ORDER BY 1, 2, 4", );
+    struct db_rows rows =
+        db_select(&s->db,
+                  "SELECT service, ifnull(cause, ''),"
+                  " coalesce(masked, summary, wording, ''), ifnull(summary_key, ''),"
+                  " first_ms, refused_ms FROM refusal_rows ORDER BY 1, 2, 5", );
     struct incident series = {.kind = INCIDENT_REFUSALS};
-    char shared[CAUSE_WORDING_SIZE] = "";
+    struct series_words words = {0};
 
     while (db_next(&rows)) {
         const char *service = db_text(&rows);
         const char *cause = db_text(&rows);
         const char *wording = db_text(&rows);
+        const char *summary_key = db_text(&rows);
         int64_t at_ms = db_int(&rows);
         int64_t latest_ms = db_int(&rows);
         bool is_same = is_same_text(service, series.service) && is_same_text(cause, series.cause);
 
         if (!is_same || at_ms - series.ended_ms >= PAUSE_MS) {
-            end_series(s, &series, shared, out);
+            end_series(s, &series, &words, out);
             series.count = 0;
             series.began_ms = at_ms;
             series.listed_from_ms = latest_ms;
             series.listed_to_ms = latest_ms;
-            snprintf(shared, sizeof(shared), "%s", wording);
+            snprintf(words.shared, sizeof(words.shared), "%s", wording);
+            snprintf(words.summary_key, sizeof(words.summary_key), "%s", summary_key);
+            words.has_others = false;
         }
         if (!is_same) {
             series.service = arena_strdup(&out->arena, service);
             series.cause = arena_strdup(&out->arena, cause);
         }
-        cause_share(shared, wording);
+        if (strcmp(words.summary_key, summary_key) == 0)
+            cause_share(words.shared, wording);
+        else
+            words.has_others = true;
         series.ended_ms = at_ms;
         series.listed_from_ms = MIN(series.listed_from_ms, latest_ms);
         series.listed_to_ms = MAX(series.listed_to_ms, latest_ms);
         series.count++;
     }
-    end_series(s, &series, shared, out);
+    end_series(s, &series, &words, out);
 }
 
 /* ---- finding ---- */

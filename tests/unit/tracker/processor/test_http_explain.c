@@ -9,6 +9,7 @@
 
 #define ORDER                                                                                      \
     "{\"id\":\"A-17\",\"status\":\"paid\",\"city\":\"Mühlheim\",\"street\":\"Quay & Dock 3\","    \
+    "\"wish\":\"Grün or red\","                                                                   \
     "\"iban\":\"DE00123456\",\"country\":\"DE\",\"size\":\"red\",\"more\":\"{\\\"mail\\\":\\\"x1@" \
     "shop.example\\\"}\"}"
 
@@ -69,6 +70,11 @@ TEST(the_summary_names_the_field_and_the_complaint)
          "zip: Is required"},
         {"\xef\xbb\xbf{'error':'Gr\\u00f6\\u00dfe\\r\\n fehlt'}", "Größe fehlt"},
         {"'no stock'", "no stock"},
+        {"{'errors':[],'properties':{'zip':{'errors':['Is required']}}}", "zip: Is required"},
+        {"{'first-name':['is blank']}", "first-name: is blank"},
+        {"{'source':'Quay & Dock 3','error':'no stock'}", "no stock"},
+        {"<postcode> is missing", "none"},
+        {"DE00123456 is blocked", "DE00123456 is blocked"},
         {"<!doctype html><title>400</title><style>p{}</style><h1>No</h1><p>1 &lt; 2", "No 1 < 2"},
         {"no zone for Mühlheim in DE: A-17 is paid, credit required",
          "no zone for # in DE: A-17 is paid, credit required"},
@@ -98,6 +104,8 @@ TEST(the_log_has_no_string_of_the_order_but_its_id_and_status)
     static const char *const cases[][2] = {
         {"{'error':'A-17 paid by DE00123456'}", "answered 422: A-17 paid by #"},
         {"DE00123456 is blocked", "answered 422: # is blocked"},
+        {"de00 1234 56 at QUAY & DOCK 3", "answered 422: # at #"},
+        {"{'got':'Gr\\u00fcn or red'}", "answered 422: {\"got\":\"#\"}"},
         {"x1@shop.example is blocked", "answered 422: # is blocked"},
         {"{'got':'M\\u00fchlheim','n':1}", "answered 422: {\"got\":\"#\",\"n\":1}"},
         {"{'got':'Quay & Do", "answered 422: {\"got\":\"#"},
