@@ -3,9 +3,10 @@
 #   docker exec kafka kafka-topics --bootstrap-server localhost:9092 --create --if-not-exists \
 #     --topic orders --partitions 3 --replication-factor 1
 #
-# With tracker, producer and monitor, in the image that deploy/Dockerfile builds. Metrics: http://127.0.0.1:9464/metrics
+# The demonstration of ./start.sh, in the image that deploy/Dockerfile builds:
 #   docker compose --profile suite up -d
-#   docker compose exec tracker monitor
+#   docker compose logs exporter            # has the address of the page, with this run's key
+#   docker compose exec tracker monitor     # the screen
 #   docker compose --profile suite down
 services:
   kafka:
@@ -28,10 +29,10 @@ services:
       KAFKA_PROCESS_ROLES: broker,controller
       KAFKA_NODE_ID: "1"
       KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka:29093
-      # A client gets the address of the listener to which it connected: localhost on the host, kafka in
-      # other containers.
+      # A client gets the address of the listener to which it connected: 127.0.0.1 on the host, kafka in
+      # other containers. The name localhost may also mean ::1, where the port is not published.
       KAFKA_LISTENERS: HOST://0.0.0.0:9092,INTERNAL://0.0.0.0:29092,CONTROLLER://0.0.0.0:29093
-      KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9092,INTERNAL://kafka:29092
+      KAFKA_ADVERTISED_LISTENERS: HOST://127.0.0.1:9092,INTERNAL://kafka:29092
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: HOST:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT
       KAFKA_INTER_BROKER_LISTENER_NAME: INTERNAL
       KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
@@ -60,11 +61,19 @@ services:
       pull_policy: never
       profiles: [suite]
       read_only: true
+      tmpfs: ["/var/tmp:mode=1777"]
       cap_drop: [ALL]
       security_opt: ["no-new-privileges:true"]
       environment:
         KAFKA_BROKER: kafka:29092
         TRACKER_LOG_FILE: /var/lib/order-tracker/tracker.log
+        # The rest is only for made-up orders, as in start.sh and examples/demonstration.yaml.
+        PRODUCER_LIFE_CYCLE: "true"
+        SIMULATE_TRANSIENT_RATE: "0.1"
+        RETRY_MAX_ATTEMPTS: "10"
+        RETRY_MAX_DELAY_MS: "200"
+        MONITOR_FIELDS: "E-mail=customer_info.email, Name=customer_info.name, Items=items"
+        MONITOR_SHOW_MESSAGE: "true"
     command: [producer, --init]
     depends_on:
       kafka:
@@ -94,6 +103,10 @@ services:
   exporter:
     <<: *suite
     command: [monitor, --listen, "0.0.0.0:9464"]
+    # On a terminal, the monitor makes a key for this run, and prints the page's address with this host name.
+    tty: true
+    hostname: localhost
+    depends_on: *topics
     ports:
       - "127.0.0.1:9464:9464"
     volumes:

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Builds the programs and starts them in the background. By default, it starts a demonstration: a Kafka with
 # its topics, the tracker, and a producer of sample orders. It installs missing Debian packages with apt-get,
-# which needs root or sudo. ./stop.sh stops everything that start.sh has started. Unless you have a settings
-# file or variables for the tracker, one attempt in ten fails on purpose, so that you see retries.
+# which needs root or sudo. ./stop.sh stops everything that start.sh has started. Unless you have settings
+# of your own for the tracker, one attempt in ten fails on purpose, so that you see retries.
 #
 #   ./start.sh [--kafka auto|docker|java|embedded|HOST:PORT] [--no-producer] [--force] [--no-install]
 #   ./start.sh --trace [--kafka HOST:PORT] [KAFKA_TOPIC=NAME]
@@ -273,8 +273,16 @@ build_programs() {
 # is_plain_demonstration: the orders are made up, and the user has chosen at most the Kafka of the tracker.
 is_plain_demonstration() {
   [ -z "$no_producer" ] || return 1
-  [ -z "${CONFIG_FILE-}" ] && [ ! -e config.yaml ] || return 1
-  [ -z "$(names_from_variables | only_of_tracker)" ]
+  [ -z "${CONFIG_FILE-}" ] || return 1
+  [ -z "$({ names_from file && names_from env; } | only_of_tracker)" ]
+}
+
+note_failures() {
+  if is_plain_demonstration; then
+    note "one attempt in ten fails on purpose, and is retried"
+  elif [ -z "$no_producer" ] && [ "$(setting processor.kind)" = simulate ] && is_default simulate.transient_rate; then
+    note "with settings of your own, the demonstration adds no failures; for retries, set simulate.transient_rate to 0.1"
+  fi
 }
 
 start_tracker() {
@@ -293,7 +301,7 @@ start_tracker() {
     ! settings_have_changed || not_applied=yes
     return 0
   fi
-  ! is_plain_demonstration || note "one attempt in ten fails on purpose, and is retried"
+  note_failures
   remember_settings
   setting tracker.drain_timeout_ms >.kafka/drain_timeout_ms
   [ "$watch" ] || remember_variables
@@ -343,7 +351,7 @@ tell_how_to_watch() {
     printf -v files ' --events %q --log %q' "$events" "$(setting tracker.log_file)"
   [ -z "${CONFIG_FILE-}" ] || printf -v files ' -c %q%s' "${CONFIG_FILE#"$ROOT/"}" "$files"
   # Only made-up orders are shown in full, and the user's own settings are not replaced.
-  [ "$no_producer" ] || [ "$rung" = given ] || [ "${CONFIG_FILE-}" ] || [ -e config.yaml ] || page=' -c examples/demonstration.yaml'
+  [ "$no_producer" ] || [ "$rung" = given ] || [ "${CONFIG_FILE-}$(names_from file)" ] || page=' -c examples/demonstration.yaml'
   echo
   echo "The $([ "$no_producer" ] && echo tracker || echo order flow) runs on the Kafka at $address."
   printf '  watch   cd %q\n' "$ROOT"

@@ -6,7 +6,7 @@
 #
 #   configured   kafka.broker is set, and that Kafka answers          rung "given"
 #   running      a Kafka answers on the usual port                    rung "given"
-#   docker       an engine answers, and the image is available        rung "docker"
+#   docker       an engine answers, and can create the container      rung "docker"
 #   java         Java 17 is here                                      rung "java"
 #   embedded     always                                               rung "embedded"
 #
@@ -64,6 +64,18 @@ use_local() {
   rung=given address=$(scripts/local_kafka.sh address .kafka/local) why="it runs already, with its data in .kafka/local"
 }
 
+# pull_image: shows the progress, as bars on a terminal. Without --foreground, Ctrl+C would not reach the download.
+pull_image() {
+  local pull=(timeout --foreground 600 "${COMPOSE[@]}" pull kafka)
+  if [ -t 1 ]; then
+    last='see above'
+    "${pull[@]}" 8>&-
+  elif ! "${pull[@]}" 2>&1 8>&- | tee .kafka/run/docker.log; then
+    last=$(tail -n 1 .kafka/run/docker.log)
+    return 1
+  fi
+}
+
 try_docker() {
   local image
   find_compose || no "$compose_missing" || return
@@ -72,10 +84,13 @@ try_docker() {
   image=$(sed -n '/^ *image: */{s///p;q}' docker-compose.yaml) # Kafka's is the first
   if ! docker image inspect "$image" >/dev/null 2>&1; then
     note "docker: getting the image $image"
-    logged docker.log timeout 600 "${COMPOSE[@]}" pull kafka ||
-      no "the image $image cannot be downloaded: $last" || return
+    pull_image || no "the image $image cannot be downloaded: $last" || return
   fi
-  rung=docker address=localhost:9092 why="a Docker engine answers and has the image"
+  if ! logged docker.log "${COMPOSE[@]}" up --no-start kafka; then
+    ! grep -q 'Conflict' .kafka/run/docker.log || last="another project has a container called kafka"
+    no "the container cannot be created: $last" || return
+  fi
+  rung=docker address=127.0.0.1:9092 why="a Docker engine answers and has the image"
 }
 
 try_java() {
@@ -195,7 +210,8 @@ launch_kafka() {
 # settings and talk to a Kafka, so this does nothing where a setting or a Kafka that runs could change the choice.
 launch_kafka_early() {
   local KAFKA_BROKER=${KAFKA_BROKER-} # launch_kafka sets it, and the settings are still to be read
-  [ -z "$watch$KAFKA_BROKER${CONFIG_FILE-}" ] && [ "$trace" != trace ] && [ ! -e config.yaml ] || return 0
+  [ -z "$watch$KAFKA_BROKER${CONFIG_FILE-}" ] && [ "$trace" != trace ] || return 0
+  [ ! -e config.yaml ] || cmp -s config.yaml config.yaml.example || return 0
   ! flow_runs && ! connects "localhost:$port" && ! scripts/local_kafka.sh status .kafka/local 2>/dev/null || return 0
   case $kafka in
   auto) climb docker java || ladder=embedded ;;

@@ -41,9 +41,13 @@ is_default() { # NAME...: nobody has set any of them
   done
 }
 
-names_from_variables() {
+names_from() { # SOURCE: env or file
   local name
   for name in "${setting_names[@]}"; do
+    [ "${setting_source[$name]}" != "$1" ] || printf '%s\n' "$name"
+  done
+}
+"; do
     [ "${setting_source[$name]}" != env ] || printf '%s\n' "$name"
   done
 }
@@ -81,7 +85,7 @@ given_key() {
 # remember_variables: keeps what this start has only from variables, for note_missing at the next one.
 remember_variables() {
   local name
-  names_from_variables | while read -r name; do
+  names_from env | while read -r name; do
     [ "$name" = kafka.broker ] && [ "$rung" != given ] && continue
     echo "$(given_key "$name") ${setting_place[$name]}"
   done >.kafka/given
@@ -112,7 +116,7 @@ note_overriding() {
   local name source place value unset_all=()
   while read -r name; do
     unset_all+=("--unset=${setting_place[$name]}")
-  done < <(names_from_variables)
+  done < <(names_from env)
   [ "${#unset_all[@]}" -gt 0 ] || return 0
   env "${unset_all[@]}" bin/producer --print-config --porcelain 2>/dev/null |
     while IFS=$'\t' read -r name source place _ value; do
@@ -134,7 +138,7 @@ must_stay_variable() {
 variables_as_yaml() {
   local name value
   [ "$rung" != given ] || printf 'kafka:\n  broker: "%s"\n' "$address"
-  names_from_variables | while read -r name; do
+  names_from env | while read -r name; do
     [[ $name == kafka.broker || $name == order.* ]] || must_stay_variable "$name" && continue
     value=${setting_value[$name]}
     [[ $value =~ ^[a-zA-Z0-9][a-zA-Z0-9._/-]*$ && ${value,,} != null ]] || value=\"${value//\"/\\\"}\"
@@ -144,7 +148,7 @@ variables_as_yaml() {
 
 variables_that_stay() { # prints their names on one line
   local name
-  names_from_variables | while read -r name; do
+  names_from env | while read -r name; do
     ! must_stay_variable "$name" || echo "${setting_place[$name]}"
   done | sort -u | paste -s -d ' '
 }

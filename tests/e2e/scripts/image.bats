@@ -98,7 +98,7 @@ start_engine() {
   grep -q '^    deploy/image/tree.sh bin /image; \\$' "$DOCKERFILE"
   # .dockerignore excludes nothing that the Dockerfile copies.
   for path in $(copied); do
-    sed -n 's/^!//p' "$DOCKERFILE.dockerignore" | while read -r taken; do
+    sed -n 's/^!//p' "$ROOT/.dockerignore" | while read -r taken; do
       [[ ${path%/}/ != "$taken"/* ]] || echo taken
     done | grep -q taken || fail "$path is ignored"
   done
@@ -153,6 +153,19 @@ assert [n for n, s in suite.items() if "build" in s] == ["topics"], suite
 for name, s in suite.items():
     assert s["read_only"] and s["cap_drop"] == ["ALL"], name
     assert all(p.startswith("127.0.0.1:") for p in s.get("ports", [])), name
+END
+}
+
+@test "the profile suite has the settings of the demonstration, and a page without a fixed key" {
+  /usr/bin/python3 - "$ROOT" <<'END'
+import pathlib, re, sys, yaml
+root = pathlib.Path(sys.argv[1])
+exporter = yaml.safe_load((root / "docker-compose.yaml").read_text())["services"]["exporter"]
+of_start = dict(re.findall(r"\b((?:SIMULATE|RETRY|PRODUCER)_\w+)=(\S+)", (root / "start.sh").read_text()))
+of_page = yaml.safe_load((root / "examples/demonstration.yaml").read_text())["monitor"]
+assert len(of_start) == 4 and of_start.items() <= exporter["environment"].items(), of_start
+assert exporter["environment"]["MONITOR_FIELDS"] == of_page["fields"]
+assert exporter["tty"] and "MONITOR_PAGE_KEY" not in exporter["environment"]
 END
 }
 

@@ -302,11 +302,36 @@ need_usual_port() {
   says "embedded, at "
 }
 
+@test "another project's container called kafka is left alone" {
+  need_usual_port
+  no_java
+  fake docker 'case "$*" in *" up "*) echo "Conflict. The name is in use" >&2; exit 1 ;; *down* | rm*) touch "'"$fakes"'/went" ;; esac'
+  cp "$ROOT/config.yaml.example" "$checkout/config.yaml" # an unchanged copy changes nothing
+  start
+  succeeded
+  says "another project has a container called kafka"
+  says "one attempt in ten fails on purpose"
+  stop
+  [ ! -e "$fakes/went" ]
+}
+
+@test "the download of the image shows its progress, in the process group that gets Ctrl+C" {
+  need_usual_port
+  fake docker 'group=$(cut -d " " -f 5 /proc/$$/stat)
+    case "$*" in
+      image*) echo "$group" >"'"$fakes"'/group"; exit 1 ;;
+      *pull*) echo "half done in group $group"; echo "no more"; exit 1 ;;
+    esac'
+  start --kafka docker
+  failed_with 1
+  says "half done in group $(<"$fakes/group")"
+}
+
 # fake_engine: a fake docker whose container is the embedded broker.
 fake_engine() {
   broker="$checkout/build/embedded-broker"
   compose='case "$*" in
-    version) ;;
+    version | "up --no-start kafka") ;;
     "up -d kafka") setsid "'$broker'" 9092 orders orders-dlq <&- >&- 2>&- & echo $! >"'$fakes/container'" ;;
     down) kill "$(cat "'$fakes/container'")"; echo down >"'$fakes/went'"
       while [ -e "/proc/$(cat "'$fakes/container'")/exe" ]; do sleep 0.1; done ;;
@@ -321,7 +346,7 @@ fake_engine() {
   fake docker '[ "$1" != compose ] || { shift; '"$compose"'; exit; }; '"$docker"
   start
   succeeded
-  says "docker, at localhost:9092"
+  says "docker, at 127.0.0.1:9092"
   flow_runs
   stop
   succeeded
@@ -350,7 +375,7 @@ fake_engine() {
     '      - "127.0.0.1:9092:9092"' '      - kafka-data:/var/lib/kafka/data' '    healthcheck:' '  kafka-data:'; do
     grep -qxF -- "$line" "$file" || fail "no line '$line'"
   done
-  grep -qF 'HOST://localhost:9092,INTERNAL://kafka:29092' "$file"
+  grep -qF 'HOST://127.0.0.1:9092,INTERNAL://kafka:29092' "$file"
   grep -qF 'KAFKA_PROCESS_ROLES: broker,controller' "$file"
 }
 
