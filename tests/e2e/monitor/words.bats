@@ -303,7 +303,7 @@ teardown() {
   monitor orders --csv >orders.csv
   [[ $(head -n 1 orders.csv) == *'"Order","Status","Since (UTC+00:00)"'* ]]
   [ "$(grep -c 'Zoe Muller\|zoe@shop' orders.csv)" -eq 2 ]
-  ORDER_OVERDUE_AFTER=paid=1m monitor overdue --csv | grep 'Zoe Muller.*"overdue"'
+  ORDER_OVERDUE_AFTER=1m monitor overdue --csv | grep 'Zoe Muller.*"overdue"'
   [ "$(monitor overdue --csv | wc -l)" -eq 1 ]
   export TZ=UTC-12:30 # the events were yesterday at 23:30
   [ "$(monitor refused --csv --after today | wc -l)" -eq 1 ]

@@ -761,3 +761,26 @@ TEST(a_time_that_is_whole_hours_away_from_its_record_gets_a_warning)
         assert_true(!cases[i].warns || strstr(yaml.data, "occurredAt is 5 hours earlier"));
     }
 }
+
+static bool proposes(const char *before_number, const char *after_number, const char *wanted)
+{
+    struct order_detect *d = order_detect_new();
+    LOCAL_STRBUF yaml = {0};
+
+    for (int i = 0; i < 20; i++) {
+        LOCAL_STRBUF value = {0};
+
+        strbuf_addf(&value, "%s%d%s", before_number, 100 + i, after_number);
+        order_detect_add(d, &(struct message){.value = value.data, .value_len = value.len});
+    }
+    report(d, &yaml);
+    return strstr(yaml.data, wanted) != NULL;
+}
+
+TEST(an_id_may_be_in_a_list_that_wraps_the_order_but_not_in_its_items)
+{
+    assert_true(proposes("{\"order_uid\":", "}", "\n  id_path: order_uid"));
+    assert_true(proposes("{\"events\":[{\"orderId\":", "}]}", "\n  id_path: events"));
+    assert_false(proposes("{\"items\":[{\"sale\":", "}]}", "\n  id_path: items"));
+    assert_false(proposes("{\"cart\":[{\"sale\":", "}]}", "\n  id_path: cart"));
+}
