@@ -42,7 +42,8 @@ static void add_details(struct arg_table *t, struct options *o)
                  "Print JSON. By itself, this option prints one report as a JSON object."),
         arg_flag(0, "csv", &o->csv,
                  "Print CSV for a spreadsheet. This applies to `sql`, `orders`, `overdue` and "
-                 "`refused`. The three lists have the columns of the page's download."),
+                 "`refused`. The three lists have the columns of the page's download. They also "
+                 "have finished orders and closed refusals, unless you add --open."),
         arg_text(0, "since", "DURATION", &o->since,
                  "Ignore lines that are older, such as `15m` or `2h`. Other examples are `90s` and "
                  "`1d12h`. The time counts back from the start of the monitor, and also applies to "
@@ -218,6 +219,8 @@ static int refuse_foreign_options(const struct options *o, struct err *e)
         if (is_option(w, "act"))
             return err_set(e, ERR_USAGE,
                            "--act opens the screen, so it takes an ID or filters, but no question");
+        if (is_option(w, "csv") && options_has(o, "by-cause"))
+            return err_set(e, ERR_USAGE, "--csv lists each refusal, so leave out --by-cause");
         return options_refuse(w->option, e);
     }
     return 0;

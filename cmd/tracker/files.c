@@ -131,7 +131,8 @@ void files_check(struct files *f)
     if (stop_take_hangup()) {
         bool is_good = log_file_reopen(f->log_file) == 0;
 
-        journal_reopen(f->journal, is_good ? EVENT_FILES_REOPENED : EVENT_JOURNAL_REOPENED);
+        if (f->journal)
+            journal_reopen(f->journal, is_good ? EVENT_FILES_REOPENED : EVENT_JOURNAL_REOPENED);
         renew_secrets(f);
     }
     log_file_tick(f->log_file);

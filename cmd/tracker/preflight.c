@@ -202,6 +202,17 @@ int preflight_check_properties(const struct config *cfg, struct err *e)
     return cfg->dlq.enabled ? kafka_sink_check(cfg, e) : 0;
 }
 
+static void check_group_name(struct preflight_report *r, const struct config *cfg)
+{
+    struct err why;
+    int rc = group_check_name(cfg, &why);
+
+    if (rc <= 0)
+        preflight_say(r, PREFLIGHT_WRONG, "processor", "group", "%s",
+                      rc < 0 ? why.text
+                             : "a name with ${ needs commits, and Kafka has not answered");
+}
+
 static int check_kafka(struct preflight_report *r, const struct config *cfg, const struct log *log,
                        struct err *e)
 {
@@ -215,8 +226,8 @@ static int check_kafka(struct preflight_report *r, const struct config *cfg, con
     rc = kafka_preflight_run(cfg, log, r, e);
     if (rc == 0 && cfg->watched)
         rc = watch_preflight_run(cfg, log, r, e);
-    if (group_check_name(cfg, &why) < 0)
-        preflight_say(r, PREFLIGHT_WRONG, "processor", "group", "%s", why.text);
+    if (group_has_placeholder(cfg))
+        check_group_name(r, cfg);
     if (group_check(cfg, "", log, &why) < 0)
         preflight_say(r, PREFLIGHT_WRONG, "processor", "processor", "%s", why.text);
     check_orders(r, cfg);

@@ -415,7 +415,8 @@
      * restart), `remedy` (if the command has printed lines, but never a valid answer). */ \
     ROW(EVENT_PROCESSOR_ENDED, "processor.ended", LOG_WARN, "the command ended, restarting it") \
     /* The command wrote a line to its standard error. `error` has the line.
-     * Metadata: `worker` (counted from 0). */ \
+     * Metadata: `worker` (counted from 0), or `similar_lines_omitted` (how many lines were beyond
+     * the limit of the last minute). */ \
     ROW(EVENT_PROCESSOR_STDERR, "processor.stderr", LOG_WARN, "command wrote to standard error") \
     /* The command wrote a line to its standard output that is not a [valid
      * answer](protocol.md). An answer needs a `result`, and the `id` of an unanswered request

@@ -47,10 +47,6 @@ names_from() { # SOURCE: env or file
     [ "${setting_source[$name]}" != "$1" ] || printf '%s\n' "$name"
   done
 }
-"; do
-    [ "${setting_source[$name]}" != env ] || printf '%s\n' "$name"
-  done
-}
 
 # ---- the settings of the tracker that runs
 

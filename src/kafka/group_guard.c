@@ -78,20 +78,24 @@ bool group_ask_past(const struct config *cfg, struct group_past *past)
     return is_known;
 }
 
+bool group_has_placeholder(const struct config *cfg)
+{
+    return !cfg->watched && strstr(cfg->kafka.consumer_group, "${");
+}
+
 int group_check_name(const struct config *cfg, struct err *e)
 {
     struct group_past past = {0};
 
-    if (cfg->watched || !strstr(cfg->kafka.consumer_group, "${"))
-        return 1;
     if (!group_ask_past(cfg, &past))
         return 0;
     if (past.has_begun)
         return 1;
-    return err_set(e, ERR_USAGE,
-                   "kafka.consumer_group: %s is not replaced here, and a new group would process "
-                   "all orders again; write the name itself, or set KAFKA_CONSUMER_GROUP",
-                   cfg->kafka.consumer_group);
+    return err_set(
+        e, ERR_USAGE,
+        "kafka.consumer_group: %s is not replaced here, and a group without commits would process "
+        "all orders again; write the name itself, or set KAFKA_CONSUMER_GROUP",
+        cfg->kafka.consumer_group);
 }
 
 /* The monitor repeats the remedy, unless the format is that of the demonstration. */

@@ -55,6 +55,9 @@ static rd_kafka_t *guest_new(const struct config *cfg, const char *group, const 
         {.name = "auto.offset.reset", .value = "earliest", .is_own = true},
         {.name = "allow.auto.create.topics", .value = "false", .is_own = true},
         {.name = "fetch.wait.max.ms", .value = "100"},
+        /* A guest waits only briefly, so it cannot try the dead brokers of a list one by one. */
+        {.name = "enable.sparse.connections",
+         .value = strchr(cfg->kafka.broker, ',') ? "false" : "true"},
         {.name = "queued.max.messages.kbytes", .value = kbytes_ahead ? kbytes_ahead : "65536"},
         {.name = "isolation.level",
          .value = isolation ? isolation : "read_committed",

@@ -36,6 +36,8 @@ static bool may_have_more_addresses(const struct kafka_client *c)
     return c->facts.bootstrap[strspn(c->facts.bootstrap, "0123456789.:")] != '\0';
 }
 
+/* librdkafka does not say which addresses it has tried. So a name gets time for two and for a slow
+ * answer, and each further broker of a list adds one turn. */
 static bool has_tried_all(const struct kafka_client *c)
 {
     int64_t turns = may_have_more_addresses(c) ? 3 : 1;

@@ -137,18 +137,17 @@ enum id_meaning typed_id_means(const struct typed_id *t, const char *id)
 /* Returns what follows the mark, or NULL without one. */
 static const char *split_at_mark(const char *typed, size_t *head_len)
 {
-    static const char *const marks[] = {"…", "...", "."};
-    bool may_be_ascii = *typed == '.' || strlen(typed) == strlen("8f3a.c1");
+    const char *mark = strstr(typed, "…") ? "…" : "...";
+    const char *at;
 
-    for (size_t i = 0; i < (may_be_ascii ? 3 : 2); i++) {
-        const char *at = strstr(typed, marks[i]);
-
-        if (!at || strcmp(typed, marks[i]) == 0)
-            continue;
-        *head_len = (size_t)(at - typed);
-        return at + strlen(marks[i]);
-    }
-    return NULL;
+    /* Most dots are no marks. An ASCII screen has one in front, or as short_id writes it. */
+    if (!strstr(typed, mark) && (*typed == '.' || strlen(typed) == strlen("8f3a.c1")))
+        mark = ".";
+    at = strstr(typed, mark);
+    if (!at || strcmp(typed, mark) == 0)
+        return NULL;
+    *head_len = (size_t)(at - typed);
+    return at + strlen(mark);
 }
 
 bool typed_id_is_shortened(const char *typed)

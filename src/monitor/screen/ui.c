@@ -720,7 +720,7 @@ static void keep_example(struct ui *ui, const struct inbox_cause *c)
     utf8_copy(ui->example, sizeof(ui->example), id ? id : "");
 }
 
-/* The alarm names the latest cause, so its key leads there. */
+/* The alarm names the latest cause, which is the first one of the inbox. So its key leads there. */
 static int row_of_latest_cause(const struct ui_table *t)
 {
     int best = 0;
@@ -728,7 +728,7 @@ static int row_of_latest_cause(const struct ui_table *t)
     for (int i = 1; i < t->count; i++) {
         const struct inbox_cause *c = t->rows[i], *latest = t->rows[best];
 
-        if (c->latest_ms > latest->latest_ms)
+        if (c < latest)
             best = i;
     }
     return best;

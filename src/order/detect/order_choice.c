@@ -16,13 +16,12 @@
  *   status  It should change between the events of one order.
  *   time    It must change between them. */
 
-#define CERTAIN        95 /* of names such as total and customerId, but not amount and userId */
-#define ENOUGH_PAIRS   5  /* of records, to compare their values */
-#define STATE_SCORE    85 /* of the names status and state, but not type */
-#define SIMILAR        12 /* another path whose score is at most this much lower is named too */
-#define ORDER_ID_SCORE 88 /* of a name that says whose id it is */
-#define ANY_ID_SCORE   75 /* of a name such as "id" */
-#define TYPE_SCORE     56 /* more than the names type and event have, and less than paymentStatus */
+#define CERTAIN      95 /* of names such as total and customerId, but not amount and userId */
+#define ENOUGH_PAIRS 5  /* of records, to compare their values */
+#define STATE_SCORE  85 /* of the names status and state, but not type */
+#define SIMILAR      12 /* another path whose score is at most this much lower is named too */
+#define ANY_ID_SCORE 75 /* of a name such as "id" */
+#define TYPE_SCORE   56 /* more than the names type and event have, and less than paymentStatus */
 
 struct order_field *order_choice_find(const struct order_fields *all, const char *path)
 {
@@ -139,18 +138,28 @@ static bool can_be_id(const struct order_fields *all, const struct order_field *
     return order_choice_count_again(all, f, NULL) * 20 <= 19 * f->count;
 }
 
-/* A list may wrap the order, as "events" does. But in a list of items, "sale" is a discount. An API
- * may call its list of orders "items", too, so a name such as order_id with a status counts. */
+static bool has_outside_of_lists(const struct order_fields *all, enum order_path path)
+{
+    for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++)
+        if (!order_names_is_in_list(f->path) && order_names_score(path, f->path) > 0)
+            return true;
+    return false;
+}
+
+/* A list may wrap the order, whatever its name is. It has only the items if the order's total or
+ * customer is outside of it. And a weak name does not count there: "sale" may be a discount. */
 static bool is_of_item(const struct order_fields *all, const struct order_field *f)
 {
-    double score;
+    const char *name = strrchr(f->path, '/');
 
     if (!order_names_is_in_list(f->path))
         return false;
-    score = order_names_score(ORDER_PATH_ID, strrchr(f->path, '/'));
-    if (order_names_is_in_part(f->path))
-        return score < ORDER_ID_SCORE || !has_sibling_named(all, f, ORDER_PATH_STATUS);
-    return score < ANY_ID_SCORE && !is_key(all, f) && !has_sibling_named(all, f, ORDER_PATH_STATUS);
+    if (order_names_score(ORDER_PATH_ID, name) < ANY_ID_SCORE && strcmp(name, "/order") != 0)
+        return !is_key(all, f) || order_names_is_in_part(f->path);
+    if (!order_names_is_in_part(f->path) || has_sibling_named(all, f, ORDER_PATH_STATUS))
+        return false;
+    return has_outside_of_lists(all, ORDER_PATH_TOTAL) ||
+           has_outside_of_lists(all, ORDER_PATH_CUSTOMER);
 }
 
 /* Returns how well the name fits. What is in the same object as the id needs no other names. */

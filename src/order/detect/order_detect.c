@@ -750,6 +750,8 @@ static void add_places(const struct order_detect *d, const char *format, struct 
         if (*f->path != '/' || other > 0 || f->usable[ORDER_PATH_TIME] || f->has_fraction ||
             order_choice_count_again(&d->seen, f, NULL) * 20 > 17 * f->count)
             continue;
+        if (order_names_is_in_list(f->path) && order_names_is_in_part(f->path))
+            continue;
         strbuf_adds(out, places++ ? ", " : ", perhaps ");
         add_path(f, out);
         strbuf_addf(out, " (%s)", f->example);

@@ -130,6 +130,7 @@ examples() {
 @test "a dead letter has the headers of the table, in its order" {
   local names
   names=$(sed -n 's/^| `\([_a-z.-]*\)` | .*/\1/p' "$ROOT/docs/formats.md" | sed -n '/^__dlq.errors.topic$/,/^dlq.first-id$/p')
+  names=$(grep -vx dlq.summary <<<"$names") # only an endpoint's answer has one
   [ "$(wc -l <<<"$names")" -eq 16 ]
   # -J prints one JSON object per record, so each header name may occur only once.
   kcat -b "$KAFKA_BROKER" -t formats-dlq -C -e -q -o beginning -c 20 -J |

@@ -43,7 +43,7 @@ has_status() { # STATUS
   prints './bin/monitor refused *' 'items is missing'
   prints '* --dismiss *' 'dismissed 1|1 .*dismissed'
   prints 'tail tracker.events *' '"outcome":'
-  prints 'tail tracker.log *' '"event": '
+  prints 'tail tracker.log | jq  *' '"event": '
   follow README.md
   blocks python "$ROOT/README.md" | grep -v '^```' >handler.py
   [ "$(echo '{"id":"a","order":{}}' | python3 handler.py)" = '{"id": "a", "result": "ok"}' ]

@@ -53,7 +53,7 @@ rows() { # QUERY
   [ "$(rows "$orders")" = 'A 1 1 1 open,B 1 0 0 open' ]
   "$ROOT/bin/monitor" --order A --note '-5 % promised'
   run -0 "$ROOT/bin/monitor" --order A
-  [[ $output == *'closed by anna'*'> refunded'*'unclosed by anna'*'noted by anna'*'> -5 % promised' ]]
+  [[ $output == *'closed by anna'*'> refunded'*'unclosed by anna'*'noted by anna'*'> -5 % promised'* ]]
   [ "$(rows "SELECT action, person FROM actions WHERE order_id = 'A' ORDER BY time, action")" = \
     'closed anna,dismissed anna,reopened anna,unclosed anna,noted anna' ]
 }

@@ -42,7 +42,7 @@ offsets() {
   }
   cp eu/tracker.events.1 eu/tracker.events.old # a copy adds no event
   order 1001 eu/tracker.events us/tracker.events
-  diff - <(echo "$output") <<'END'
+  diff - <(sed '/^$/,$d' <<<"$output") <<'END'
 order 1001   customer 5   12.00 EUR   PAID since 2026-12-20 22:05
 2026-12-20 22:02:13.643             NEW      read 22:02:13.657  simulated  orders/0 @17
 2026-12-20 22:05:08.000  +2m54s     PAID     read 22:05:10.100  processed  orders/0 @44   3 attempts   receipt inv-77

@@ -26,6 +26,7 @@ each_order_once() {
   says "./bin/monitor"
   says "./stop.sh"
   says_not --dismiss # the variables of be_patient are settings of the user, so nothing fails on purpose
+  says "for retries, set simulate.transient_rate"
   flow_runs
   stop
   succeeded

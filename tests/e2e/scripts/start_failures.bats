@@ -307,6 +307,7 @@ need_usual_port() {
   no_java
   fake docker 'case "$*" in *" up "*) echo "Conflict. The name is in use" >&2; exit 1 ;; *down* | rm*) touch "'"$fakes"'/went" ;; esac'
   cp "$ROOT/config.yaml.example" "$checkout/config.yaml" # an unchanged copy changes nothing
+  unset PROCESSOR_TIMEOUT_MS PROCESSOR_CONNECT_TIMEOUT_MS
   start
   succeeded
   says "another project has a container called kafka"

@@ -110,6 +110,7 @@ CONDITIONS: dict[str, tuple[Callable[[Row], object], Callable[[Row, str], bool |
     "service": (lambda row: row.refusal.service or "", lambda row, value: (row.refusal.service or "") == value),
     "cause": (lambda row: row.refusal.error[-7:], lambda row, value: value in row.refusal.error),
     "exact-cause": (lambda row: row.refusal.cause, lambda row, value: row.refusal.cause == value),
+    "summary": (lambda row: row.refusal.cause, lambda row, value: row.refusal.cause == value),
     "like": (lambda row: "timeout", lambda row, value: row.refusal.cause == value),
     "order": (lambda row: row.id, lambda row, value: row.id == value),
     "reason": (lambda row: row.reason, lambda row, value: row.reason == value),

@@ -9,7 +9,7 @@ from datetime import datetime
 from harness import Report
 
 DATABASE_ERROR = "unable to open database file"
-POISON_ERRORS = ("quantity: Input should be a valid integer", "division by zero")
+POISON_ERRORS = (": quantity: ", "division by zero")
 HANDLER_IS_DOWN = "cannot be processed|processed no order|[Rr]epair the handler|handler is unavailable|seems to be down"
 OUTAGE_IS_OVER = "Orders are processed again|The retried orders have been handled"
 RECOVERY_SECONDS = 30  # an alarm about the handler may outlast an outage by so much

@@ -782,5 +782,7 @@ TEST(an_id_may_be_in_a_list_that_wraps_the_order_but_not_in_its_items)
     assert_true(proposes("{\"order_uid\":", "}", "\n  id_path: order_uid"));
     assert_true(proposes("{\"events\":[{\"orderId\":", "}]}", "\n  id_path: events"));
     assert_false(proposes("{\"items\":[{\"sale\":", "}]}", "\n  id_path: items"));
+    assert_true(proposes("{\"entries\":[{\"order\":{\"id\":", "}}]}", "\n  id_path: entries"));
+    assert_false(proposes("{\"goods\":[{\"status\":2,\"sale\":", "}]}", "\n  id_path: goods"));
     assert_false(proposes("{\"cart\":[{\"sale\":", "}]}", "\n  id_path: cart"));
 }
