@@ -66,7 +66,9 @@ static const struct clock *choose_clock(void)
 static void name_options(struct invocation *i, const struct config *cfg, const struct options *o)
 {
     /* The shell into which a command is pasted may have other variables. */
-    bool is_of_variable = strncmp(config_origin(cfg, "monitor.events_file"), "env ", 4) == 0;
+    const char *key =
+        config_is_set(cfg, "monitor.events_file") ? "monitor.events_file" : "tracker.events_file";
+    bool is_of_variable = strncmp(config_origin(cfg, key), "env ", 4) == 0;
 
     invocation_set_name(i, program_invocation_name);
     invocation_add_settings(i, cfg, &o->settings);

@@ -10,7 +10,6 @@
 #include "base/utf8.h"
 #include "browse.h"
 #include "journal/action_file.h"
-#include "monitor/health/health.h"
 #include "story/story_actions.h"
 #include "text/plural.h"
 
@@ -38,7 +37,7 @@ struct operator_desk *operate_open(struct monitor *m, struct err *e)
     d->child.clock = m->clock;
     d->child.store = m->store;
     if (options_check_acting(o, e) == 0 &&
-        redrive_child_open(&d->child, m->cfg, &o->settings, o->sources[0].events, e) == 0 &&
+        redrive_child_open(&d->child, m->cfg, &o->settings, &o->sources[0], e) == 0 &&
         action_write_prepare(o->sources[0].events, e) == 0)
         return d;
     err_wrap(e, "--act");
@@ -126,7 +125,6 @@ static int preview(struct operator_desk *d, enum action_kind kind, struct err *e
 {
     struct monitor *m = d->m;
     LOCAL_PLAN_PREVIEW shown = {0};
-    LOCAL_STRBUF warnings = {0};
     int rc;
 
     if (plan_catch_up(m->store, m->clock, e) < 0)
@@ -136,7 +134,8 @@ static int preview(struct operator_desk *d, enum action_kind kind, struct err *e
     d->plan.kind = kind;
     d->plan.skips_outdated = !m->ui.dialog.with_outdated;
     d->plan.reader = PREVIEW_FOR_SCREEN;
-    d->plan.broker = d->child.broker;
+    d->plan.without = m->ui.dialog.without;
+    d->plan.sender = &d->child;
     if (kind == ACTION_SENT || kind == ACTION_DISMISSED)
         rc = plan_list(&d->plan, m->store, &(struct selection){0}, &d->chosen, m->figures.now_ms,
                        &shown, e);
@@ -144,8 +143,7 @@ static int preview(struct operator_desk *d, enum action_kind kind, struct err *e
         rc = plan_order(&d->plan, m->store, d->order, &shown, e);
     if (rc < 0)
         return -1;
-    health_warn_if_stale(&m->figures, &warnings);
-    dialog_show(&m->ui.dialog, kind, &shown, strbuf_text(&warnings));
+    dialog_show(&m->ui.dialog, kind, &shown);
     return 0;
 }
 

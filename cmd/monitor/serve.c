@@ -126,7 +126,7 @@ static int begin_acting(const struct monitor *m, struct site *site, struct httpd
 
     if (options_check_acting(o, e) < 0)
         return err_wrap(e, "monitor.operator_key");
-    site->acting = acting_open(site, m->cfg, &o->settings, o->sources[0].events, m->clock, e);
+    site->acting = acting_open(site, m->cfg, &o->settings, &o->sources[0], m->clock, e);
     if (!site->acting)
         return -1;
     httpd_take_posts(h, ACTING_POSTS);

@@ -72,7 +72,7 @@ static int check_trace(struct config *cfg, const struct options *o, struct err *
         return err_set(e, ERR_USAGE,
                        "these are the settings of a trace, so nothing was written; %s",
                        o->input ? "name the topic with -s kafka.topic=TOPIC, or correct a refused "
-                                  "record with --redrive --order ID --edit"
+                                  "record with --redrive --ask --order ID --edit"
                                 : "add --redrive to send dead letters again, or set kafka.topic to "
                                   "send made-up orders");
     if (o->input)

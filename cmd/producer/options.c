@@ -35,6 +35,7 @@ static int check_options(const struct options *o, const struct config *cfg, stru
         {"--init", o->init, INIT, NULL},
         {"--timeout-ms", o->timeout_ms >= 0, INIT | REDRIVE, "--init or --redrive"},
         {"--dry-run", o->dry_run, REDRIVE, "--redrive"},
+        {"--ask", o->ask, REDRIVE, "--redrive"},
         {"--edit", o->edit, REDRIVE, "--redrive"},
         {"--from-journal", o->from_journal, REDRIVE, "--redrive"},
         {"--as-is", o->as_is, REDRIVE, "--redrive"},
@@ -73,13 +74,24 @@ static int check_options(const struct options *o, const struct config *cfg, stru
                         ACTION_NOTE_MAX, e);
 }
 
+static int check_input(const struct options *o, struct err *e)
+{
+    ARRAY_EACH (file, &o->selecting.files) {
+        if (o->ask && (strcmp(*file, "-") == 0 || strcmp(*file, "/dev/stdin") == 0))
+            return err_set(
+                e, ERR_USAGE,
+                "--ask reads its answers from standard input, so --refusals needs a file");
+    }
+    return 0;
+}
+
 static const struct arg_mode redrive = {
     .option = "redrive",
     .summary = "Sends dead letters to their topics again. Run it on the tracker's machine and with "
                "its settings. `monitor refused --by-cause` prints the command for each cause.",
     .examples = {{"--redrive --dry-run", "Show which dead letters would be sent."},
-                 {"--redrive --order A-7", "Send one refused order again."},
-                 {"--redrive --after 2h", "Send those of the last two hours."}},
+                 {"--redrive --ask --order A-7", "Send one refused order again."},
+                 {"--redrive --ask --after 2h", "Send those of the last two hours."}},
 };
 
 static const struct arg_program producer = {
@@ -91,7 +103,7 @@ static const struct arg_program producer = {
                  {"-n 100", "Send 100 generated orders."},
                  {"--input orders.jsonl", "Send the orders in a file."},
                  {"--redrive --dry-run", "Show which dead letters would be sent."},
-                 {"--redrive --order A-7", "Send one refused order again."}},
+                 {"--redrive --ask --order A-7", "Send one refused order again."}},
     .mode = &redrive,
 };
 
@@ -176,6 +188,9 @@ static enum args_result parse_args(int argc, char **argv, struct options *o, str
 
         arg_group_of(ARG_WITH_MODE, "Send dead letters again, with --redrive"),
         arg_flag(0, "dry-run", &o->dry_run, "Show what would be sent, but change nothing."),
+        arg_flag(0, "ask", &o->ask,
+                 "Ask before anybody may get a step twice. The answers come from standard input. "
+                 "Without an answer, those records are held back, and the exit status is 1."),
         arg_wary("note", "TEXT", &o->note,
                  "Record TEXT as your reason. The history of each order shows it. If the sends "
                  "cannot be recorded, nothing is sent."),
@@ -218,6 +233,8 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
     result = parse_args(argc, argv, o, cfg, e);
     if (result != ARGS_RUN)
         return result;
+    if (check_input(o, e) < 0)
+        return ARGS_FAILED;
     if (selection_args_read(&o->selecting, cfg, clock_wall_ms(clock_system()), &o->selection, e) <
             0 ||
         check_options(o, cfg, e) < 0)

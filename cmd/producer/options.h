@@ -19,7 +19,7 @@ struct options {
     bool redrive;
 
     /* With --redrive. */
-    bool dry_run;
+    bool dry_run, ask;
     bool all_groups;
     struct selection_args selecting; /* the caller releases it */
     struct selection selection;      /* from `selecting` */
@@ -34,6 +34,11 @@ struct options {
     int64_t rate;           /* dead letters per second; 0: no limit */
     int64_t max_replays;    /* 0: the default */
 };
+
+static inline bool options_will_ask(const struct options *o)
+{
+    return o->ask && !o->dry_run;
+}
 
 /* Reads the command line and the settings. Returns as args_load does; the caller releases `cfg`. */
 enum args_result options_read(int argc, char **argv, struct options *o, struct config *cfg,

@@ -1,4 +1,4 @@
-/* --redrive: turns the options into a policy, and runs the job; with --edit, twice. */
+/* --redrive: turns the options into a policy, and runs the job. For --edit and for --ask, a dry job comes first. */
 
 #include <stdio.h>
 #include <string.h>
@@ -9,6 +9,7 @@
 #include "config/value.h"
 #include "edit.h"
 #include "journal/action_file.h"
+#include "questions.h"
 #include "record/cause.h"
 #include "redrive_result.h"
 
@@ -121,6 +122,34 @@ static int prepare_edit(struct redrive_job search, struct redrive_policy *policy
     return 0;
 }
 
+/* The dry job is released first, so that no other redrive waits for the answers. The real job
+ * reports any problem with a topic. */
+static int ask(struct redrive_job search, struct redrive_policy *policy,
+               struct questions *questions, struct err *e)
+{
+    struct redrive_policy dry = *policy;
+    int rc;
+
+    dry.is_dry = true;
+    rc = redrive_job_run(&search, dry, e);
+    if (rc == 0)
+        questions_take(questions, &search.redrive);
+    redrive_job_release(&search);
+    questions_ask(questions);
+    policy->consent = &questions->consent;
+    return stop_count() > 0 ? err_set(e, ERR_RUNTIME, "stopped; nothing was sent") : rc;
+}
+
+static int prepare(const struct redrive_job *job, struct redrive_policy *policy, struct edit *edit,
+                   struct questions *questions, struct err *e)
+{
+    if (check_options(job->cfg, job->options, e) < 0)
+        return -1;
+    if (job->options->edit && prepare_edit(*job, policy, edit, e) < 0)
+        return -1;
+    return options_will_ask(job->options) ? ask(*job, policy, questions, e) : 0;
+}
+
 int redrive_run(const struct config *cfg, const struct options *o, const struct log *log,
                 struct err *e)
 {
@@ -129,16 +158,18 @@ int redrive_run(const struct config *cfg, const struct options *o, const struct 
     const struct redrive *r = &job.redrive;
     LOCAL_STRBUF user = {0};
     struct edit edit = {0};
+    struct questions questions = {0};
     int status = -1;
 
     if (!policy.who.by)
         policy.who.by = action_file_user(&user);
-    if (check_options(cfg, o, e) == 0 && (!o->edit || prepare_edit(job, &policy, &edit, e) == 0))
+    if (prepare(&job, &policy, &edit, &questions, e) == 0)
         status = redrive_result_print(&job, redrive_job_run(&job, policy, e), e);
     if (status == 0 && o->edit && redrive_total(r, REDRIVE_SEND) == 0)
         status = 1;
     edit_end(&edit, redrive_counts(r).acknowledged > 0 || (o->dry_run && status == 0));
     redrive_job_release(&job);
+    questions_release(&questions);
     close(job.wake_fd);
     return status;
 }

@@ -161,6 +161,18 @@ static void warn_if_unrecorded(struct redrive_job *job)
     job->has_warned = true;
 }
 
+/* A preview has the doubts, and so have the questions. */
+static void warn_of_doubts(const struct redrive_job *job)
+{
+    const struct redrive *r = &job->redrive;
+    LOCAL_STRBUF text = {0};
+
+    if (r->policy.is_dry || job->options->ask || job->options->quiet)
+        return;
+    doubts_write(&r->doubts, &r->facts, "", &text);
+    fputs(strbuf_text(&text), stderr);
+}
+
 static void show_progress(const struct redrive *r)
 {
     const struct redrive_counts c = redrive_counts(r);
@@ -191,6 +203,7 @@ static int turn_until_done(struct redrive_job *job, bool shows_progress, struct 
     int rc = 0;
 
     for (;;) {
+        bool was_planning = r->stage == REDRIVE_PLANNING;
         int sleep_ms;
         int64_t now_ms, limit_ms;
 
@@ -201,6 +214,8 @@ static int turn_until_done(struct redrive_job *job, bool shows_progress, struct 
             redrive_stop(r);
             rc = -1;
         }
+        if (was_planning && r->stage == REDRIVE_SENDING)
+            warn_of_doubts(job);
         now_ms = clock_now_ms();
         warn_if_unrecorded(job);
         if (shows_progress && now_ms - shown_ms >= PROGRESS_MS) {
@@ -224,7 +239,8 @@ int redrive_job_run(struct redrive_job *job, struct redrive_policy policy, struc
                                   .originals = &job->originals,
                                   .sink = &job->sink,
                                   .log = job->log,
-                                  .clock = clock_system()};
+                                  .clock = clock_system(),
+                                  .self = job};
     int rc;
 
     if (open_journal(job, &policy, e) < 0 || (!policy.is_dry && open_sink(job, e) < 0))
@@ -239,6 +255,8 @@ int redrive_job_run(struct redrive_job *job, struct redrive_policy policy, struc
         job->cluster = kafka_cluster_facts_port(job->asker);
         ports.cluster = &job->cluster;
     }
+    if (job->options->dry_run || job->options->ask || !job->options->quiet)
+        ports.read_facts = redrive_job_read_facts;
     job->letters = (struct dead_letter_topics){job, open_letters, close_letters};
     job->reader =
         (struct kafka_originals){job->cfg, job->group.data, (int)job->options->timeout_ms};

@@ -37,3 +37,6 @@ struct redrive_job {
  * releases the job in both cases. */
 int redrive_job_run(struct redrive_job *job, struct redrive_policy policy, struct err *e);
 void redrive_job_release(struct redrive_job *job);
+
+/* The port `read_facts` of a job's redrive: redrive_facts.c. */
+int redrive_job_read_facts(void *self, struct doubt_facts *out, struct err *e);

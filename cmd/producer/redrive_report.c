@@ -173,8 +173,7 @@ void redrive_report_left_out(const struct redrive *r, const struct redrive_sourc
             "producer: %" PRId64
             " dead letter%s of other consumer groups than %s; --all-groups sends them too\n",
             t->other_groups.count, are(t->other_groups.count), s->policy.group);
-    if (!is_quiet)
-        add_over_limit(s, out);
+    add_over_limit(s, out);
     if (t->timeless > 0)
         strbuf_addf(out,
                     "producer: %" PRId64 " dead letter%s held back: neither Kafka nor the journal "
@@ -253,6 +252,9 @@ void redrive_report_end(const struct redrive *r, struct strbuf *out)
 {
     if (!r->policy.is_dry) /* the preview has them */
         preview_write_held_back(&r->outlook.preview, "producer: ", out);
+    if (r->superseded > 0)
+        strbuf_addf(out, "producer: %" PRId64 " refusal%s left out in favour of a newer record\n",
+                    r->superseded, are(r->superseded));
     if (r->held_events > 0)
         strbuf_addf(out,
                     "producer: %" PRId64 " later event%s left to the next run, too, so that each "

@@ -10,7 +10,6 @@
 
 #include "base/standard.h"
 #include "base/stop.h"
-#include "kafka/kafka_observer.h"
 #include "kafka/kafka_preflight.h"
 #include "redrive_report.h"
 
@@ -25,37 +24,6 @@ struct result {
 };
 
 /* ---- the preview ---- */
-
-static void add_group(struct preview *p, const struct config *cfg, const struct cluster_group *g)
-{
-    if (trace_settings_ignores(&cfg->trace, g->name))
-        return;
-    for (size_t i = 0; i < g->commit_count; i++)
-        if (g->commits[i].offset >= 0)
-            preview_add_reader(p, g->commits[i].topic, g->name);
-}
-
-/* Asks Kafka which groups read the topics. Returns 0, or -1 with `e`. */
-static int add_readers(const struct redrive_job *job, struct preview *p, struct err *e)
-{
-    int timeout_ms = (int)job->options->timeout_ms;
-    struct kafka_observer *observer = kafka_observer_open(job->cfg, job->log, e);
-    struct cluster cluster = observer ? kafka_observer_port(observer) : (struct cluster){0};
-    struct arena arena = {0};
-    struct cluster_group *groups;
-    size_t count;
-
-    if (observer && kafka_observer_reach(observer, timeout_ms, e) == 0 &&
-        cluster.list_groups(cluster.self, &arena, &groups, &count, timeout_ms, e) >= 0) {
-        cluster.read_commits(cluster.self, &arena, groups, count, timeout_ms);
-        for (size_t i = 0; i < count; i++)
-            add_group(p, job->cfg, &groups[i]);
-        p->knows_readers = true;
-    }
-    kafka_observer_close(observer);
-    arena_release(&arena);
-    return p->knows_readers ? 0 : -1;
-}
 
 static void warn_of_compaction(const struct redrive_job *job, struct strbuf *out)
 {
@@ -74,20 +42,14 @@ void redrive_result_add_preview(struct redrive_job *job, struct strbuf *out)
     struct redrive *r = &job->redrive;
     struct preview *p = &r->outlook.preview;
     bool is_dry = r->policy.is_dry;
-    bool has_reached_others = redrive_counts(r).acknowledged > 0 && r->policy.letter.takes_foreign;
-    struct err e = {0};
-    int rc = 0;
 
-    if (stop_count() == 0 && p->records > 0 && (is_dry || has_reached_others))
-        rc = add_readers(job, p, &e);
+    if (is_dry && p->records > 0 && !options_will_ask(job->options))
+        doubts_write(&r->doubts, &r->facts, "", out);
+    p->knows_readers = r->facts.knows_readers;
     p->broker = r->policy.broker;
     (is_dry ? preview_write : preview_write_done)(p, clock_wall_ms(clock_system()), out);
     if (!r->policy.from_journal && r->in_flight == 0)
         warn_of_compaction(job, out);
-    if (is_dry && p->records > 0)
-        history_warn_if_stale(job->history, out);
-    if (rc < 0)
-        strbuf_addf(out, "cannot tell which other groups get the records: %s\n", e.text);
 }
 
 /* ---- one dead letter topic ---- */

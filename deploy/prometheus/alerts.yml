@@ -90,7 +90,7 @@ groups:
           severity: page
         annotations:
           summary: "{{ $value | humanizePercentage }} of the orders on {{ $labels.instance }} fail"
-          description: "They are in the dead letter topic. `monitor` lists the reasons; `producer --redrive` sends them again after a fix."
+          description: "They are in the dead letter topic. `monitor` lists the reasons; `producer --redrive --ask` sends them again after a fix."
           runbook: "/usr/share/doc/order-monitor/alarms.md#dlq"
 
       - alert: OrderTrackerLagGrows

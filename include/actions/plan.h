@@ -15,17 +15,18 @@
 
 #define PLAN_REFUSALS_MAX 10000
 
-/* A zeroed struct is no plan. The caller sets `kind`, and for a send the next three. */
+/* A zeroed struct is no plan. The caller sets `kind`, and for a send the next four. */
 struct plan {
     enum action_kind kind;
     bool skips_outdated;
+    unsigned without; /* it leaves out the records with one of these doubts */
     enum preview_reader reader;
-    const char *broker;         /* borrowed */
-    int64_t rate;               /* of a send; the confirmation gives it */
+    const struct redrive_child *sender; /* borrowed; may be NULL */
+    int64_t rate;                       /* of a send; the confirmation gives it */
     struct hash_table excepted; /* the keys of the refusals that the operator has left out */
     bool takes_long_note;       /* as --dismiss and --reopen promise */
 
-    struct hash_table refusals; /* a set of the results of refusal_key */
+    struct hash_table refusals; /* by refusal_key: the set of doubts that was shown */
     char order[ORDER_ID_SIZE];  /* if the action is about a whole order */
     size_t event_count;
 
@@ -40,10 +41,11 @@ struct plan_preview {
     int64_t records;  /* of a send: fewer if several services have refused one record */
     int64_t gone;     /* ticked refusals that are no longer open */
     int64_t outdated;
+    int64_t doubts[DOUBTS];      /* records, whether they are left out or not */
     int64_t of_closed_orders;    /* which cannot be reopened one by one */
     struct trace_names examples; /* the first orders */
     int64_t more_examples;
-    struct strbuf text;      /* of a send: see preview_write */
+    struct strbuf text;      /* of a send: its doubts, and then as preview_write has it */
     struct strbuf remarks;   /* for the screen, `text` has only the topics, and this has the rest */
     struct strbuf unmatched; /* a line for each value of the selection that selects nothing */
 };

@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "actions/doubts.h"
 #include "actions/proof.h"
 #include "history/summary/inbox.h"
 #include "history/summary/service_summary.h"
@@ -27,14 +28,11 @@ struct preview_topic {
     const char *name; /* "": not known */
     int64_t records, orders;
     struct money_sum value;
-    struct trace_names others; /* the groups that would get a record which they have not refused */
-    struct hash_table refused; /* by service: how many of the records it has refused */
 };
 
 /* What people should know about some of the refusals. */
 enum preview_remark {
     REMARK_OUTDATED, /* whether it is sent or not */
-    REMARK_CORRECTION_WAITS,
     REMARK_GUESSED_TOPIC,
     REMARK_UNCOMPARED,
     REMARK_DIFFERS,
@@ -58,7 +56,7 @@ struct preview {
     int64_t records;               /* to send: each once, however many services have refused it */
     int64_t counts[PREVIEW_FATES]; /* of refusals */
     ARRAY(struct preview_topic) topics;
-    bool knows_readers; /* preview_add_reader has got all groups */
+    bool knows_readers; /* see struct doubt_facts */
 
     enum preview_reader reader;
     const char *broker; /* borrowed; that would get the records */
@@ -75,13 +73,7 @@ struct preview {
 /* What a redrive does with a refusal, as far as the journal can tell. */
 enum preview_fate preview_fate_of(const struct refusal *r, bool skips_outdated);
 
-/* Fills `p` from the journal alone. `services` may be NULL. */
-void preview_make(struct preview *p, const struct refusal *const *refusals, size_t count,
-                  bool skips_outdated, const struct service_summary *services);
-
-/* The steps of preview_make: first add all refusals, then the groups that read each topic. */
 void preview_add(struct preview *p, const struct refusal *r, enum preview_fate fate);
-void preview_add_reader(struct preview *p, const char *topic, const char *group);
 
 /* Appends lines for people, which are safe to print. */
 void preview_write(const struct preview *p, int64_t now_ms, struct strbuf *out);
@@ -97,9 +89,9 @@ void preview_write_sent_first(const struct preview *p, int64_t now_ms, struct st
 void preview_write_done(const struct preview *p, int64_t now_ms, struct strbuf *out);
 void preview_write_held_back(const struct preview *p, const char *prefix, struct strbuf *out);
 
-/* For a printed command: appends only the lines about the other groups, each after `indent`. */
-void preview_write_readers(const struct refusal *const *refusals, size_t count,
-                           const struct service_summary *services, const char *indent,
-                           struct strbuf *out);
+/* For a printed command: appends only the lines about its doubts, each after `indent`. */
+void preview_write_doubts(const struct refusal *const *refusals, size_t count,
+                          const struct service_summary *services, const char *indent,
+                          struct strbuf *out);
 
 void preview_release(struct preview *p);

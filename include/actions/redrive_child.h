@@ -5,6 +5,7 @@
 
 #include "actions/command.h"
 #include "actions/send_results.h"
+#include "history/files/journal_search.h"
 
 /* The redrive that the page or the screen has started. The monitor does not connect to Kafka, so it
  * runs `producer --redrive` as a child, one at a time. The child alone records the sends, and the
@@ -20,6 +21,8 @@ struct redrive_child {
     struct invocation invocation;
     char *broker; /* as the producer has it in its settings */
     const char *journal;
+    struct found_journals journals; /* that one with its log, for staleness_read */
+    int64_t stale_ms;
 
     /* Of the latest redrive. */
     const struct action *request; /* who has asked for it, and when; NULL: there was none */
@@ -38,7 +41,8 @@ struct redrive_child {
  * monitor.producer_settings, or else the monitor's own, whose options are `own_settings`. Returns
  * 0, or -1 with `e`. Close it in any case; that stops a running redrive and waits for it. */
 int redrive_child_open(struct redrive_child *s, const struct config *cfg,
-                       const struct arg_list *own_settings, const char *journal, struct err *e);
+                       const struct arg_list *own_settings, const struct tracker_source *source,
+                       struct err *e);
 void redrive_child_close(struct redrive_child *s);
 
 struct redrive_task {

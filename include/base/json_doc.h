@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cjson/cJSON.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -18,3 +19,6 @@ const char *json_doc_text(const struct cJSON *object, const char *name);
 /* The value of an integer. Returns `otherwise` if `item` is NULL, not a number or has a fraction,
  * and from 2^53 on, where doubles are no longer exact. */
 int64_t json_doc_integer(const struct cJSON *item, int64_t otherwise);
+
+/* True if the two are equal, apart from members that only the objects of `whole` have. */
+bool json_doc_contains(const struct cJSON *whole, const struct cJSON *part);

@@ -55,6 +55,9 @@ struct copy_match {
     unsigned fit;              /* of the original */
     const struct topic *topic; /* NULL: not known */
     enum topic_evidence evidence;
+    /* Only the id fits: the record has a status, and the copy has none. Unless the copy speaks of a
+     * failure, it may be a record of another topic that its service reads. */
+    bool is_by_id;
 };
 
 /* Looks among the facts [first, end) of a story. */

@@ -122,6 +122,7 @@ struct fact {
     const struct topic *source; /* of a copy: the topic of its original; NULL: not known */
     enum topic_evidence source_evidence;
     bool names_original;      /* of a copy: it names the place at which its original was found */
+    bool is_matched_by_id;    /* of a copy: see struct copy_match */
     const char *owner;        /* of a copy: the service that made it; NULL: not known */
     enum service_state state; /* of a copy: resent, refused, retrying, missed or taken */
     struct refusal *refusal;  /* to which a dead letter or a failed outcome belongs */
@@ -187,6 +188,9 @@ bool fact_is_of_other_buyer(const struct fact *f, uint64_t key, const char *cust
 /* Returns the topic with orders that a copy names, or else the one that the settings or the name of
  * its topic suggest, or NULL. */
 const struct topic *fact_source(const struct fact *copy, const struct topics *topics);
+
+/* Returns the service that the settings give a copy's topic, also if they did so only later; or NULL. */
+const char *fact_service(const struct fact *copy, const struct topics *topics);
 
 /* True if a copy names the partition and the offset of its original in that topic. */
 bool fact_names_place(const struct fact *copy, const struct topics *topics);

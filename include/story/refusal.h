@@ -37,7 +37,20 @@ enum objection {
     OBJECTION_EMPTY_PLACE,
     OBJECTION_OTHER_RECORD,
     OBJECTION_REPLACES_LATER,
+    OBJECTION_CUT_BY_MAX,
+    /* With --ask: see producer/redrive/consent.h. */
+    OBJECTION_DOUBT,
+    OBJECTION_NEW_DOUBT,
+    OBJECTION_NOT_NEWEST,
+    OBJECTION_EARLIER_EVENT,
     OBJECTIONS,
+};
+
+/* A twin is another record of the same order, topic, part and status. */
+enum refusal_twin {
+    TWIN_IS_OLDER = 1 << 0,      /* and refused, too */
+    TWIN_IS_NEWER = 1 << 1,      /* likewise */
+    TWIN_IS_ON_ITS_WAY = 1 << 2, /* it was sent again, or waits for the service */
 };
 
 struct refusal {
@@ -73,14 +86,15 @@ struct refusal {
     bool is_by_handler; /* the user's code has refused it */
     bool is_unread;     /* the record is no order in the configured format */
     enum letter_likeness likeness;
-    bool lacks_original;         /* it is known that a redrive cannot send the original instead */
-    bool is_letter_replaced;     /* a redrive has found the original, which differs from it */
-    bool has_waiting_correction; /* which the service will get before a repeat */
-    bool was_sent_astray;        /* a redrive without --to has sent it to another topic */
-    bool is_order_closed;        /* see story_closing */
-    int repeats;                 /* how often the record was sent again; set in a story */
-    enum objection objection;    /* set by a redrive or a plan, in a copy of the refusal */
-    const char *order;           /* order_full of the line; NULL: not read, or none */
+    bool lacks_original;        /* it is known that a redrive cannot send the original instead */
+    bool is_letter_replaced;    /* a redrive has found the original, which differs from it */
+    unsigned twins;             /* a set of enum refusal_twin; 0 unless it is open */
+    const char *other_refusers; /* of its record, each followed by a newline; or NULL */
+    bool was_sent_astray;       /* a redrive without --to has sent it to another topic */
+    bool is_order_closed;       /* see story_closing */
+    int repeats;                /* how often the record was sent again; set in a story */
+    enum objection objection;   /* set by a redrive or a plan, in a copy of the refusal */
+    const char *order;          /* order_full of the line; NULL: not read, or none */
 
     /* A time of 0 means never. */
     int64_t first_ms;               /* the first failure */
@@ -112,6 +126,9 @@ static inline bool refusal_is_outdated(const struct refusal *r)
 
 /* True if it was sent again, has failed again, and nothing has happened since. */
 bool refusal_is_refused_again(const struct refusal *r);
+
+/* True if this service has an open refusal of the record: this one, or another. */
+bool refusal_is_shared_by(const struct refusal *r, const char *service);
 
 /* Who has refused it and why, as lists show that. Both may be "". */
 static inline const char *refusal_refuser(const struct refusal *r)

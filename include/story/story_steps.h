@@ -48,3 +48,6 @@ bool story_has_taken(const struct story *s, const struct fact *letter, size_t re
 
 /* True if the commits of the service of a dead letter are known. Those of a share group are not. */
 bool story_follows_owner(const struct story *s, const struct fact *letter);
+
+/* refusal_twins.c: sets `twins` and `other_refusers`, once all refusals have their state. */
+void story_find_twins(struct story *s);

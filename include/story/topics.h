@@ -109,6 +109,9 @@ struct partition_log *topics_add_record(struct topics *t, const struct journal_l
 /* The monitor's settings count if they name the topic. Otherwise the journal has the rules. */
 const struct topic_rules *topic_rules_of(const struct topic *topic);
 
+/* The same for the `service` of a retry or dead letter topic. Returns NULL if it has none. */
+const char *topics_service_of(const struct topics *t, const struct topic *topic);
+
 /* Takes `sets_status` and the lists of statuses as the monitor's settings of the topic. */
 void topic_take_endings(struct topic *topic, const struct trace_topic *set);
 

@@ -189,7 +189,7 @@ void inbox_offer_one(const struct inbox *s, const struct refusal *r, struct strb
 
 void inbox_offer(const struct inbox *s, const struct selection *selection,
                  const struct service_summary *services, struct strbuf *redrive,
-                 struct strbuf *dismiss, struct strbuf *readers)
+                 struct strbuf *dismiss, struct strbuf *doubts)
 {
     struct choice c = {.selection = *selection};
 
@@ -201,6 +201,6 @@ void inbox_offer(const struct inbox *s, const struct selection *selection,
         return;
     add_redrive(s, &c, redrive);
     add_dismiss(s, &c, dismiss);
-    preview_write_readers(c.items, c.count, services, "", readers);
+    preview_write_doubts(c.items, c.count, services, "", doubts);
     free(c.items);
 }

@@ -7,7 +7,9 @@
 
 #include "actions/action_write.h"
 #include "base/utf8.h"
+#include "history/files/staleness.h"
 #include "history/store/ask/store_failures.h"
+#include "text/plural.h"
 
 #define EXAMPLES_MAX 10
 #define CATCH_UP_MS  5000
@@ -65,28 +67,35 @@ static int check_store(const struct store *store, struct err *e)
 struct chosen {
     const struct refusal **items;
     size_t count, capacity;
-    struct order_list list; /* owns them, unless the caller of the plan does */
+    struct order_list list;   /* owns them, unless the caller of the plan does */
+    struct doubt_facts facts; /* of a send */
 };
 
 static void chosen_release(struct chosen *c)
 {
     order_list_release(&c->list);
+    doubt_facts_release(&c->facts);
     free(c->items);
 }
 #define LOCAL_CHOSEN __attribute__((cleanup(chosen_release))) struct chosen
 
-static bool has_key(const struct hash_table *keys, const struct refusal *r)
+static const unsigned char *find_key(const struct hash_table *keys, const struct refusal *r)
 {
     char key[REFUSAL_KEY_SIZE];
 
-    return hash_table_find(keys, refusal_key(r, key), sizeof(key) - 1) != NULL;
+    return hash_table_find(keys, refusal_key(r, key), sizeof(key) - 1);
 }
 
-static void add_key(struct hash_table *keys, const struct refusal *r)
+static bool has_key(const struct hash_table *keys, const struct refusal *r)
+{
+    return find_key(keys, r) != NULL;
+}
+
+static unsigned char *add_key(struct hash_table *keys, const struct refusal *r)
 {
     char key[REFUSAL_KEY_SIZE];
 
-    hash_table_get(keys, refusal_key(r, key), sizeof(key) - 1, 1);
+    return hash_table_get(keys, refusal_key(r, key), sizeof(key) - 1, 1);
 }
 
 bool plan_applies(enum action_kind kind, const struct refusal *r)
@@ -112,13 +121,25 @@ static int choose(struct store *store, enum action_kind kind, struct list_spec s
     return check_store(store, e);
 }
 
+static enum topic_evidence prove_topic(const struct refusal *r, struct store_failures *failures)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+    const struct fact *failure;
+
+    if (r->topic_evidence != TOPIC_IS_UNPROVED)
+        return r->topic_evidence;
+    failure = store_failures_find_known(failures, refusal_position(r, place), false, r->refused_ms,
+                                        r->id);
+    return store_failures_find_equal(failures, failure) ? TOPIC_IS_PROVED : TOPIC_IS_UNPROVED;
+}
+
 /* Returns a copy with what the journal alone has against sending it. The redrive also asks
  * Kafka. */
 static const struct refusal *prove(const struct refusal *r, struct store_failures *failures,
                                    struct arena *arena)
 {
     struct refusal *copy = arena_alloc(arena, sizeof(*copy));
-    const struct evidence evidence = {.topic = r->topic_evidence,
+    const struct evidence evidence = {.topic = prove_topic(r, failures),
                                       .place = store_failures_place_of(failures, r)};
 
     *copy = *r;
@@ -128,12 +149,83 @@ static const struct refusal *prove(const struct refusal *r, struct store_failure
     return copy;
 }
 
+/* ---- doubts ---- */
+
+/* At the confirmation, a record also stays out for a doubt that the preview has not shown. */
+static bool is_unwanted(const struct chosen *c, const struct plan *p, const struct refusal *r)
+{
+    const unsigned char *shown = find_key(&p->refusals, r);
+    unsigned doubts = doubts_find(&c->facts, r);
+
+    if (preview_fate_of(r, p->skips_outdated) != PREVIEW_SEND)
+        return false;
+    return (doubts & p->without) || (shown && (doubts & ~(*shown | DOUBT_BIT(DOUBT_STALE))));
+}
+
+/* The later events of an order stay out with it. Returns how many refusals it has dropped. */
+static size_t drop_unwanted(struct chosen *c, const struct plan *p)
+{
+    struct hash_table since = {0}; /* by order: its earliest unwanted refusal */
+    size_t count = c->count;
+
+    ARRAY_EACH (r, c) {
+        int64_t *ms;
+
+        if (!(*r)->id || !is_unwanted(c, p, *r))
+            continue;
+        ms = hash_table_get(&since, (*r)->id, strlen((*r)->id), sizeof(*ms));
+        *ms = *ms ? MIN(*ms, (*r)->first_ms) : (*r)->first_ms;
+    }
+    c->count = 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct refusal *r = c->items[i];
+        const int64_t *ms = r->id ? hash_table_find(&since, r->id, strlen(r->id)) : NULL;
+
+        if (!is_unwanted(c, p, r) && !(ms && r->first_ms >= *ms))
+            c->items[c->count++] = r;
+    }
+    hash_table_release(&since);
+    return count - c->count;
+}
+
+static void count_doubts(const struct chosen *c, const struct plan *p, struct doubts *out)
+{
+    ARRAY_EACH (r, c) {
+        if (preview_fate_of(*r, p->skips_outdated) == PREVIEW_SEND)
+            doubts_add(out, &c->facts, *r);
+    }
+}
+
+static void weigh_doubts(struct chosen *c, const struct plan *p, struct store *store,
+                         int64_t now_ms, struct plan_preview *out)
+{
+    const struct answers *a = store_answers(store);
+    LOCAL_DOUBTS all = {0}, remaining = {0};
+    size_t dropped;
+
+    doubt_facts_add_services(&c->facts, &a->services);
+    if (p->sender)
+        c->facts.is_stale =
+            staleness_warn(staleness_read(&p->sender->journals, p->sender->stale_ms, now_ms),
+                           &a->completeness, a->is_traced, now_ms, &c->facts.warnings);
+    count_doubts(c, p, &all);
+    memcpy(out->doubts, all.records, sizeof(out->doubts));
+    dropped = drop_unwanted(c, p);
+    count_doubts(c, p, &remaining);
+    doubts_write(&remaining, &c->facts, "", &out->text);
+    if (dropped > 0)
+        strbuf_addf(&out->text, "%zu refusal%s would stay open, as you have chosen\n", dropped,
+                    PLURAL_S(dropped));
+}
+
+/* ---- what would be sent ---- */
+
 /* Leaves only the refusals that a redrive would send, and returns how many records they are. */
 static int64_t keep_sendable(struct chosen *c, const struct plan *p, struct store *store,
                              int64_t now_ms, struct plan_preview *out)
 {
     struct store_failures failures = {.store = store};
-    struct preview preview;
+    struct preview preview = {.reader = p->reader, .broker = p->sender ? p->sender->broker : NULL};
     size_t kept = 0;
     int64_t records;
 
@@ -141,9 +233,10 @@ static int64_t keep_sendable(struct chosen *c, const struct plan *p, struct stor
         *r = prove(*r, &failures, &c->list.arena);
     store_failures_release(&failures);
 
-    preview_make(&preview, c->items, c->count, p->skips_outdated, &store_answers(store)->services);
-    preview.reader = p->reader;
-    preview.broker = p->broker;
+    weigh_doubts(c, p, store, now_ms, out);
+    preview.knows_readers = c->facts.knows_readers;
+    ARRAY_EACH (r, c)
+        preview_add(&preview, *r, preview_fate_of(*r, p->skips_outdated));
     if (p->reader == PREVIEW_FOR_SCREEN) {
         preview_write_topics(&preview, &out->text);
         preview_write_sent_first(&preview, now_ms, &out->remarks);
@@ -202,7 +295,7 @@ void plan_refusals(struct plan *p, struct store *store, const struct refusal *co
     out->refusals = (int64_t)c.count;
     name_examples(&c, out);
     ARRAY_EACH (r, &c)
-        add_key(&p->refusals, *r);
+        *add_key(&p->refusals, *r) = (unsigned char)doubts_find(&c.facts, *r);
 }
 
 static void name_unmatched(const struct order_list *open, const struct selection *selection,
@@ -288,9 +381,9 @@ static int act_on_refusals(const struct plan *p, struct store *store, struct red
     if (p->kind == ACTION_SENT)
         task.records = keep_sendable(&c, p, store, what->at_ms, &unused);
     if (c.count == 0)
-        return err_set(
-            e, ERR_IN_USE,
-            "nothing was done: these refusals have been sent or closed since the preview");
+        return err_set(e, ERR_IN_USE,
+                       "nothing was done: these refusals have been sent or closed since the "
+                       "preview, or have a new doubt");
     out->refusals = (int64_t)c.count;
     if (p->refusals.count > c.count)
         out->gone = (int64_t)(p->refusals.count - c.count);

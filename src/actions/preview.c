@@ -58,8 +58,6 @@ static void add_record(struct preview *p, const struct refusal *r)
         t = array_add(&p->topics);
         t->name = arena_strdup(&p->arena, name);
     }
-    if (r->service && see(p, 's', r->service, r->origin))
-        ++*(int64_t *)hash_table_get(&t->refused, r->service, strlen(r->service), sizeof(int64_t));
     if (!see(p, 'r', "", r->origin))
         return;
     p->records++;
@@ -98,8 +96,6 @@ void preview_add(struct preview *p, const struct refusal *r, enum preview_fate f
         add_record(p, r);
     if (fate == PREVIEW_OUTDATED || (fate == PREVIEW_SEND && r->outdated_ms))
         add_to_list(&p->lists[REMARK_OUTDATED], r);
-    if (fate == PREVIEW_SEND && r->has_waiting_correction)
-        add_to_list(&p->lists[REMARK_CORRECTION_WAITS], r);
     if (fate == PREVIEW_SEND && r->topic_evidence == TOPIC_IS_GUESSED)
         add_to_list(&p->lists[REMARK_GUESSED_TOPIC], r);
     if (fate == PREVIEW_HELD_BACK)
@@ -114,16 +110,6 @@ void preview_add(struct preview *p, const struct refusal *r, enum preview_fate f
         p->resent_ms = MAX(p->resent_ms, r->resent_ms);
         add_once(&p->awaited, r->service);
     }
-}
-
-/* With the dead letters of two services, each of them also gets those of the other. */
-void preview_add_reader(struct preview *p, const char *topic, const char *group)
-{
-    struct preview_topic *t = find_topic(p, topic);
-    const int64_t *refused = t ? hash_table_find(&t->refused, group, strlen(group)) : NULL;
-
-    if (t && (!refused || *refused < t->records))
-        add_once(&t->others, group);
 }
 
 enum preview_fate preview_fate_of(const struct refusal *r, bool skips_outdated)
@@ -141,26 +127,8 @@ enum preview_fate preview_fate_of(const struct refusal *r, bool skips_outdated)
     return r->likeness == LETTER_NO_RECORD && r->lacks_original ? PREVIEW_NO_RECORD : PREVIEW_SEND;
 }
 
-void preview_make(struct preview *p, const struct refusal *const *refusals, size_t count,
-                  bool skips_outdated, const struct service_summary *services)
-{
-    *p = (struct preview){.knows_readers = services && services->all.count > 0};
-    for (size_t i = 0; i < count; i++)
-        preview_add(p, refusals[i], preview_fate_of(refusals[i], skips_outdated));
-    if (!services)
-        return;
-    ARRAY_EACH (service, &services->all) {
-        ARRAY_EACH (topic, &service->topics)
-            preview_add_reader(p, *topic, service->name);
-    }
-}
-
 void preview_release(struct preview *p)
 {
-    ARRAY_EACH (t, &p->topics) {
-        trace_names_release(&t->others);
-        hash_table_release(&t->refused);
-    }
     free(p->topics.items);
     for (int i = 0; i < PREVIEW_REMARKS; i++)
         strbuf_release(&p->lists[i].names);
@@ -197,18 +165,6 @@ static void write_records(const struct preview_topic *t, struct strbuf *out)
     }
     strbuf_addf(out, "%s would go to ", t->value.count > 0 ? ")" : "");
     printable_adds(out, *t->name ? t->name : "a topic that the journal does not name");
-    strbuf_addc(out, '\n');
-}
-
-static void write_readers(const struct preview_topic *t, const char *indent, const char *verb,
-                          struct strbuf *out)
-{
-    if (t->others.count == 0)
-        return;
-    strbuf_addf(out, "%sthese groups read ", indent);
-    printable_adds(out, t->name);
-    strbuf_addf(out, ", and %s records that they have not refused", verb);
-    write_names(": ", &t->others, out);
     strbuf_addc(out, '\n');
 }
 
@@ -265,9 +221,6 @@ static void write_lists(const struct preview *p, const char *would_be, struct st
     static const struct {
         const char *noun, *verb, *why;
     } texts[PREVIEW_REMARKS] = {
-        [REMARK_CORRECTION_WAITS] = {"record", "sent after a correction",
-                                     "a later record with the same status already waits for the "
-                                     "service, which gets the old one last"},
         [REMARK_GUESSED_TOPIC] = {"dead letter", "sent to a topic that is a guess",
                                   "the dead letter names no topic, and no journal has a record of "
                                   "its order, so the settings or a name stand in"},
@@ -287,7 +240,7 @@ static void write_lists(const struct preview *p, const char *would_be, struct st
             {"dead letter", "left out",
              "the format, order or status differs from the refused record, which "
              "is gone or cannot be distinguished from other records of the order; producer "
-             "--redrive --as-is sends such dead letters"},
+             "--redrive --ask --as-is sends such dead letters"},
     };
 
     for (int i = 0; i < PREVIEW_REMARKS; i++) {
@@ -312,7 +265,8 @@ static void write_fates(const struct preview *p, const char *would_be, int64_t n
         {PREVIEW_CLOSED, "closed dead letter",
          ": the service has since taken the record, or a correction of it"},
         {PREVIEW_NO_LETTER, "refusal",
-         ": Kafka has no dead letter; producer --redrive --from-journal sends the journal's copy"},
+         ": Kafka has no dead letter; producer --redrive --ask --from-journal sends the journal's "
+         "copy"},
     };
 
     for (size_t i = 0; i < sizeof(remarks) / sizeof(*remarks); i++)
@@ -353,16 +307,18 @@ void preview_write_held_back(const struct preview *p, const char *prefix, struct
     write_held_back(p, prefix, "", out);
 }
 
-void preview_write_readers(const struct refusal *const *refusals, size_t count,
-                           const struct service_summary *services, const char *indent,
-                           struct strbuf *out)
+void preview_write_doubts(const struct refusal *const *refusals, size_t count,
+                          const struct service_summary *services, const char *indent,
+                          struct strbuf *out)
 {
-    struct preview p;
+    LOCAL_DOUBT_FACTS facts = {0};
+    LOCAL_DOUBTS doubts = {0};
 
-    preview_make(&p, refusals, count, true, services);
-    ARRAY_EACH (t, &p.topics)
-        write_readers(t, indent, "would also get", out);
-    preview_release(&p);
+    doubt_facts_add_services(&facts, services);
+    for (size_t i = 0; i < count; i++)
+        if (preview_fate_of(refusals[i], true) == PREVIEW_SEND)
+            doubts_add(&doubts, &facts, refusals[i]);
+    doubts_write(&doubts, &facts, indent, out);
 }
 
 void preview_write_topics(const struct preview *p, struct strbuf *out)
@@ -374,7 +330,6 @@ void preview_write_topics(const struct preview *p, struct strbuf *out)
     }
     ARRAY_EACH (t, &p->topics) {
         write_records(t, out);
-        write_readers(t, "    ", "would also get", out);
         if (!p->knows_readers)
             strbuf_adds(out, "    any other group that reads this topic would get them, too\n");
     }
@@ -402,7 +357,5 @@ void preview_write_sent_first(const struct preview *p, int64_t now_ms, struct st
 
 void preview_write_done(const struct preview *p, int64_t now_ms, struct strbuf *out)
 {
-    ARRAY_EACH (t, &p->topics)
-        write_readers(t, "", "also get", out);
     write_remarks(p, "", now_ms, out);
 }

@@ -41,8 +41,10 @@ enum objection proof_objection(const struct evidence *e)
     return OBJECTION_NONE;
 }
 
-#define AS_IS_OR_DISMISS \
-    "producer --redrive --as-is sends such records anyway, and monitor --dismiss closes them"
+#define AS_IS_OR_DISMISS                                                                        \
+    "producer --redrive --ask --as-is sends such records anyway, and monitor --dismiss closes " \
+    "them"
+#define ANSWER_OR_DISMISS "run the command again to decide, or close them with monitor --dismiss"
 
 static const struct {
     const char *reason, *way_out;
@@ -53,12 +55,12 @@ static const struct {
     [OBJECTION_OTHER_LETTER] = {"the journal knows another dead letter at that place, so the topic "
                                 "was recreated, or this is another Kafka",
                                 "check kafka.broker, and let the tracker catch up; producer "
-                                "--redrive --as-is sends such dead letters anyway"},
+                                "--redrive --ask --as-is sends such dead letters anyway"},
     [OBJECTION_UNPROVED_TOPIC] = {"the dead letter names no topic, and the order's records in the "
                                   "journal do not show from which topic it comes",
                                   "let the trace catch up, or set `service` of the dead letter "
                                   "topic; "
-                                  "producer --redrive --to TOPIC names the topic"},
+                                  "producer --redrive --ask --to TOPIC names the topic"},
     [OBJECTION_EMPTY_PLACE] =
         {"the trace has found no record where the dead letter says it was, so "
          "its transaction was rolled back, or compaction has removed it",
@@ -69,6 +71,16 @@ static const struct {
     [OBJECTION_REPLACES_LATER] = {"the topic is compacted, so the record would replace a later one "
                                   "with the same key",
                                   AS_IS_OR_DISMISS},
+    [OBJECTION_CUT_BY_MAX] = {"the topic is compacted, and --max leaves out a later record with "
+                              "the same key, which this one would replace",
+                              "raise --max, or choose whole orders with --order"},
+    [OBJECTION_DOUBT] = {"you have not agreed to send such records", ANSWER_OR_DISMISS},
+    [OBJECTION_NEW_DOUBT] = {"there is a doubt that no question has covered", ANSWER_OR_DISMISS},
+    [OBJECTION_NOT_NEWEST] =
+        {"another record of the same step is on its way, or is newer and not in this run",
+         ANSWER_OR_DISMISS},
+    [OBJECTION_EARLIER_EVENT] = {"an earlier event of the order is held back",
+                                 "deal with that event first"},
 };
 
 const char *objection_reason(enum objection o)

@@ -141,9 +141,12 @@ static int read_broker(struct redrive_child *s, struct err *e)
 }
 
 int redrive_child_open(struct redrive_child *s, const struct config *cfg,
-                       const struct arg_list *own_settings, const char *journal, struct err *e)
+                       const struct arg_list *own_settings, const struct tracker_source *source,
+                       struct err *e)
 {
-    s->journal = journal;
+    s->journal = source->events;
+    s->stale_ms = cfg->monitor.stale_seconds * 1000;
+    journal_search(&s->journals, source, 1);
     if (*cfg->monitor.producer_settings)
         invocation_add(&s->invocation, "-c", cfg->monitor.producer_settings);
     else if (cfg->is_read_once)
@@ -164,6 +167,7 @@ void redrive_child_close(struct redrive_child *s)
     reap(s, 0);
     free(s->program);
     free(s->broker);
+    found_journals_release(&s->journals);
     invocation_release(&s->invocation);
     send_results_release(&s->results);
     strbuf_release(&s->output);
@@ -191,6 +195,7 @@ static int start_redrive(struct redrive_child *s, const struct redrive_task *tas
     const char *const options[] = {
         "--redrive",
         "--refusals=/dev/stdin",
+        "--max-replays=1000000", /* that limit ends the loop of a job, but a person has confirmed */
         option(s, "--events", s->journal),
         option(s, "--set=dlq.topic", watched),
         option(s, "--note", task->request->note),

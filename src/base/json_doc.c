@@ -35,3 +35,20 @@ int64_t json_doc_integer(const struct cJSON *item, int64_t otherwise)
 
     return fabs(n) < 0x1p53 && trunc(n) == n ? (int64_t)n : otherwise;
 }
+
+bool json_doc_contains(const struct cJSON *whole, const struct cJSON *part)
+{
+    if (cJSON_IsObject(whole) && cJSON_IsObject(part)) {
+        for (const struct cJSON *member = part->child; member; member = member->next)
+            if (!json_doc_contains(json_doc_get(whole, member->string), member))
+                return false;
+        return true;
+    }
+    if (!cJSON_IsArray(whole) || !cJSON_IsArray(part))
+        return cJSON_Compare(whole, part, true);
+    for (whole = whole->child, part = part->child; whole && part;
+         whole = whole->next, part = part->next)
+        if (!json_doc_contains(whole, part))
+            return false;
+    return !whole && !part;
+}

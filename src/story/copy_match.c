@@ -78,7 +78,7 @@ struct copy_clues copy_clues_of(const struct fact *copy, const struct catalog *c
         clues.offset = origin->offset;
     }
     if (!clues.service)
-        clues.service = groups_find(&catalog->groups, copy->detail->service);
+        clues.service = groups_find(&catalog->groups, fact_service(copy, &catalog->topics));
     return clues;
 }
 
@@ -262,6 +262,29 @@ static bool is_of_unread_record(const struct story *s, const struct copy_clues *
     return order_topics > 1 && best->record->status->key != c->status;
 }
 
+static bool reads_only_source(const struct story *s, const struct copy_clues *c)
+{
+    if (!c->service || !c->source || !group_reads(c->service, c->source))
+        return false;
+    ARRAY_EACH (topic, &s->catalog->topics.all) {
+        if ((*topic)->facts.has_orders && *topic != c->source && group_reads(c->service, *topic))
+            return false;
+    }
+    return true;
+}
+
+static bool is_by_id(const struct story *s, const struct copy_clues *c,
+                     const struct candidate *best)
+{
+    bool has_status = c->fact ? fact_has_own_status(c->fact) : c->status != 0;
+
+    if ((best->fit & FITS_PLACE) || has_same_value(c, best->record))
+        return false;
+    if (!c->has_id || has_status || !fact_has_own_status(best->record))
+        return false;
+    return !reads_only_source(s, c);
+}
+
 static bool has_any_record(const struct story *s, const struct copy_clues *c)
 {
     ARRAY_EACH (each, &s->facts) {
@@ -296,7 +319,8 @@ struct copy_match copy_match_find(const struct story *s, size_t first, size_t en
     }
     if (!best.record)
         return match_without_record(s, c);
-    match = (struct copy_match){best.record, best.fit, best.record->log->topic, TOPIC_IS_PROVED};
+    match = (struct copy_match){best.record, best.fit, best.record->log->topic, TOPIC_IS_PROVED,
+                                is_by_id(s, c, &best)};
     if (c->named)
         return match;
     if (!is_of_unread_record(s, c, &best) && !has_rival(s, first, end, c, &best))

@@ -286,6 +286,12 @@ const struct topic *fact_source(const struct fact *copy, const struct topics *to
                                                      : topics_find(topics, named->facts.source);
 }
 
+const char *fact_service(const struct fact *copy, const struct topics *topics)
+{
+    return copy->detail->service ? copy->detail->service
+                                 : topics_service_of(topics, copy->log->topic);
+}
+
 bool fact_names_place(const struct fact *copy, const struct topics *topics)
 {
     const struct record_place *named = &copy->detail->other;

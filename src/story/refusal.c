@@ -446,20 +446,6 @@ static void take_repeat(const struct story *s, struct refusal_draft *d, size_t a
     r->state = REFUSAL_PROCESSED;
 }
 
-/* For a traced record that the refusing service has not taken. */
-static bool still_waits(const struct story *s, const struct refusal_draft *d, size_t at)
-{
-    if (s->facts.items[at]->kind != FACT_RECORD || d->latest->kind != FACT_COPY)
-        return false;
-    STORY_EACH_NEAR (i, s, at) {
-        const struct fact *copy = s->facts.items[i];
-
-        if (copy->original == s->facts.items[at] && may_be_same(copy->owner, d->refusal.service))
-            return false;
-    }
-    return story_follows_owner(s, d->latest);
-}
-
 /* Takes an event that came after the refused one. */
 static void take_later(const struct story *s, struct refusal_draft *d, size_t at)
 {
@@ -476,10 +462,8 @@ static void take_later(const struct story *s, struct refusal_draft *d, size_t at
     if (story_is_final(s) && fact_step(f) && f->status->is_final &&
         !fact_is(f, FACT_IS_REFUSAL | FACT_IS_ASSUMED))
         keep_earliest(&r->outdated_ms, f->line_ms);
-    if (!is_taken(s, d, at)) {
-        r->has_waiting_correction |= corrects(f, refused, d) && still_waits(s, d, at);
+    if (!is_taken(s, d, at))
         return;
-    }
     if (fact_is(f, FACT_IS_ASSUMED)) {
         if (corrects(f, refused, d))
             r->assumed_ms = MAX(r->assumed_ms, f->line_ms);
@@ -595,4 +579,5 @@ void story_find_refusals(struct story *s)
         describe(s, (struct refusal_draft *)*r);
         follow(s, (struct refusal_draft *)*r);
     }
+    story_find_twins(s);
 }

@@ -139,7 +139,7 @@ static const char *owner_of(const struct story *s, size_t at)
     const char *owner = copy->group ? service_behind(s->catalog, copy) : NULL;
 
     if (!owner)
-        owner = copy->detail->service;
+        owner = fact_service(copy, &s->catalog->topics);
     if (!owner)
         owner = retry_reader(s, at);
     return owner ? owner : only_suspect(&s->catalog->groups, copy);
@@ -178,6 +178,7 @@ static void find_original(const struct story *s, size_t at)
     copy->original = match.original;
     copy->source = match.topic;
     copy->source_evidence = match.evidence;
+    copy->is_matched_by_id = match.is_by_id;
     copy->names_original = match.fit & FITS_PLACE;
 }
 

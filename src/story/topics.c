@@ -164,6 +164,16 @@ void partition_log_move(struct partition_log *log, int64_t from, int64_t to)
     log->moved_to = MAX(MAX(from, to), is_first ? INT64_MIN : log->moved_to);
 }
 
+const char *topics_service_of(const struct topics *t, const struct topic *topic)
+{
+    const struct trace_topic *set =
+        t->settings ? trace_settings_find(t->settings, topic->facts.name) : NULL;
+
+    if (set && set->service && *set->service)
+        return set->service;
+    return *topic->facts.service ? topic->facts.service : NULL;
+}
+
 /* ---- what the lines say ---- */
 
 static void take_new_topics(struct topic_facts *f, const struct trace_line_topic *listed)

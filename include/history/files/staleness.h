@@ -15,10 +15,10 @@ struct staleness {
 };
 
 /* Reads the ends of the journals and their logs once. A tracker that has written nothing for
- * `stale_ms` counts as silent. A running monitor does not need this: it has its verdict. */
+ * `stale_ms` counts as silent. */
 struct staleness staleness_read(const struct found_journals *journals, int64_t stale_ms,
                                 int64_t now_ms);
 
-/* Appends a line if the journals are stale, and one if the history has a hole. */
-void staleness_warn(struct staleness s, const struct completeness *history, bool is_trace,
+/* Appends a line if the journals are stale, and one if the history has a hole. Returns true if they are stale. */
+bool staleness_warn(struct staleness s, const struct completeness *history, bool is_trace,
                     int64_t now_ms, struct strbuf *out);

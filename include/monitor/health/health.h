@@ -22,10 +22,6 @@ static inline bool health_knows_refusals(const struct health *h)
     return !h->findings[HEALTH_DLQ].is_unjudged;
 }
 
-/* For the preview of a redrive: appends a line if the tracker is stopped or behind, and one if the
- * history has a hole. The journal then cannot know whether a record is outdated or corrected. */
-void health_warn_if_stale(const struct figures *f, struct strbuf *out);
-
 /* Returns the address of the rule's entry in the manual: "docs/alarms.md#dlq". */
 struct alarm_part health_guide(const struct figures *f, int rule);
 

@@ -18,7 +18,7 @@ enum dialog_step { DIALOG_CLOSED, DIALOG_NOTE, DIALOG_QUESTION, DIALOG_ARMED };
 
 enum dialog_result {
     DIALOG_NOTHING,
-    DIALOG_PREVIEW, /* `with_outdated` has changed: call dialog_show with a new preview */
+    DIALOG_PREVIEW, /* `with_outdated` or `without` has changed: call dialog_show with a new preview */
     DIALOG_CONFIRM,
 };
 
@@ -31,13 +31,13 @@ struct dialog {
     struct strbuf note;
     struct strbuf error;
     bool has_outdated, with_outdated;
+    unsigned doubts, without; /* sets: whose records can be left out, and whose are */
     int scroll;
 };
 
-/* Shows the preview of a plan. It keeps the note. A send begins with the lines of `warnings` and
+/* Shows the preview of a plan. It keeps the note. A send begins with its doubts and
  * the orders that are sent, since a small window shows no more. */
-void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_preview *preview,
-                 const char *warnings);
+void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_preview *preview);
 void dialog_close(struct dialog *d);
 
 const char *dialog_title(const struct dialog *d);

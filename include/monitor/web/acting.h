@@ -1,6 +1,7 @@
 #pragma once
 
 #include "config/args.h"
+#include "history/files/journal_search.h"
 #include "monitor/web/routes.h"
 
 /* Acting from the page, with monitor.operator_key. Each action takes two requests:
@@ -16,7 +17,7 @@
 /* Checks the settings, the producer, and that the two files of actions can be written. All
  * arguments are borrowed. Returns NULL with `e` on failure. */
 struct acting *acting_open(struct site *site, const struct config *cfg,
-                           const struct arg_list *own_settings, const char *journal,
+                           const struct arg_list *own_settings, const struct tracker_source *source,
                            const struct clock *clock, struct err *e);
 
 /* These four accept NULL, for a page that is read-only. */

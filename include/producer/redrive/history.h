@@ -1,8 +1,10 @@
 #pragma once
 
+#include "actions/doubts.h"
 #include "config/args.h"
 #include "config/config.h"
 #include "producer/redrive/redrive_journal.h"
+#include "record/checkpoint.h"
 
 /* The journals of a redrive, and the files beside them. It asks the monitor's store, so both
  * programs say the same. Open it, lock it unless the run is dry, and then read it. */
@@ -37,8 +39,11 @@ bool history_is_whole(const struct history *h);
 /* Says why the journal may know nothing of a dead letter. */
 const char *history_problem(const struct history *h);
 
-/* Appends a line for the preview if the tracker is stopped or behind. */
-void history_warn_if_stale(const struct history *h, struct strbuf *out);
+/* Adds the services, and whether the tracker is stopped or behind. A missing journal is stale. */
+void history_add_facts(const struct history *h, struct doubt_facts *out);
+
+/* Sets `next` of each partition in a zeroed checkpoint, as far as any of the journals has come. */
+void history_read_checkpoints(const struct history *h, struct checkpoint *out);
 
 /* Adds to `out` the dead letter and retry topics that a running trace has taken up, and that the
  * settings lack. */

@@ -10,6 +10,7 @@
 #include "port/dead_letters.h"
 #include "port/originals.h"
 #include "port/sink.h"
+#include "producer/redrive/consent.h"
 #include "producer/redrive/redrive_outlook.h"
 #include "producer/redrive/redrive_plan.h"
 #include "record/checkpoint.h"
@@ -21,10 +22,11 @@ struct redrive_policy {
     const char *broker;                  /* kafka.broker, for people */
     bool takes_all_groups;               /* also send dead letters of other consumer groups */
     struct selection selection;
-    uint64_t identity;           /* selects all dead letters of one record, too; 0: none */
-    bool from_journal;           /* send the refusals whose dead letters are gone */
-    const struct strbuf *edited; /* send this value instead; NULL: the original one */
-    const char *to_service;      /* whose retry topic `letter.to` is; may be NULL */
+    uint64_t identity;             /* selects all dead letters of one record, too; 0: none */
+    bool from_journal;             /* send the refusals whose dead letters are gone */
+    const struct strbuf *edited;   /* send this value instead; NULL: the original one */
+    const char *to_service;        /* whose retry topic `letter.to` is; may be NULL */
+    const struct consent *consent; /* the answers of --ask; NULL: a doubt holds nothing back */
     bool skips_outdated;
     bool sends_diverted; /* see REDRIVE_DIVERTED */
     struct action who;   /* the name and the note for the file of actions */
@@ -42,6 +44,9 @@ struct redrive_ports {
     const struct sink *sink;             /* may be NULL for a dry run */
     const struct log *log;
     const struct clock *clock;
+    /* Is called once the plan has entries, and returns 0, or -1 with `e`. NULL if nobody would learn of a doubt. */
+    int (*read_facts)(void *self, struct doubt_facts *out, struct err *e);
+    void *self;
 };
 
 /* A dead letter topic. The journal's copies count as one more source, which has no partitions. */
@@ -80,8 +85,11 @@ struct redrive {
     ARRAY(struct redrive_source *) sources;
     struct redrive_source *copies; /* the last of them with `from_journal`; else NULL */
     struct redrive_outlook outlook;
-    int64_t with_letter; /* refusals that `from_journal` leaves out: their dead letter exists */
-    int64_t held_events; /* left to the next run, because an earlier event of their order is */
+    struct doubt_facts facts;
+    struct doubts doubts; /* about what it sends; complete one turn before the first record */
+    int64_t superseded;   /* refusals: see struct redrive_entry */
+    int64_t with_letter;  /* refusals that `from_journal` leaves out: their dead letter exists */
+    int64_t held_events;  /* left to the next run, because an earlier event of their order is */
     struct err other_cluster; /* why the whole run has been refused */
     struct err unread;        /* why originals could not be read */
     struct err unrecorded;    /* why the sends are no longer recorded */

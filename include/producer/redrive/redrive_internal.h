@@ -54,6 +54,11 @@ void redrive_copies_take_letter(struct redrive *r, const struct redrive_source *
 /* Adds the refusals without a dead letter to the plan. Returns 0, or -1 with `e`. */
 int redrive_copies_plan(struct redrive *r, struct err *e);
 
+/* ---- doubt: redrive_doubts.c, before and after the fetch ---- */
+
+void redrive_doubts_apply(struct redrive *r);
+void redrive_doubts_count(struct redrive *r);
+
 /* ---- fetch: redrive_fetch.c ---- */
 
 /* Gives the entries the best bytes that there are, leaves out those that have none or would do

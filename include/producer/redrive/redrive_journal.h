@@ -63,7 +63,8 @@ struct redrive_history {
 
     /* Only a trace knows the rest. */
     const char *original_place;
-    bool is_matched_by_id; /* alone: the record has a status, and the dead letter has none */
+    bool is_matched_by_id; /* see struct copy_match */
+    bool is_equal_as_json; /* which makes `original` certain: see store_failures_find_equal */
     uint64_t letter_hash;  /* of the dead letter's value, or of the value that it wraps */
     bool has_other_key;    /* than the dead letter; */
     const char *key;       /* that key, if it is known */

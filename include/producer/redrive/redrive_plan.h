@@ -11,6 +11,7 @@
 
 enum entry_state {
     ENTRY_WAITS,
+    ENTRY_DOUBTED, /* --ask holds it back, and it is not counted yet */
     ENTRY_IN_FLIGHT,
     ENTRY_SETTLED, /* sent, refused by Kafka, or left out */
     ENTRY_HELD,    /* left to the next run, together with the later events of its order */
@@ -57,6 +58,7 @@ struct redrive_entry {
     size_t turn;                 /* for sorting */
     struct redrive_entry *after; /* the event of the same order that must have arrived before */
     enum entry_state state;
+    bool is_superseded; /* the person has chosen a newer twin, which this run sends */
 };
 
 struct redrive_plan {

@@ -12,6 +12,7 @@
 #include "history/files/file_end.h"
 #include "history/files/tracker_log.h"
 #include "journal/journal_file.h"
+#include "journal/rotation.h"
 #include "journal/state_file.h"
 #include "record/journal_line.h"
 #include "text/format.h"
@@ -31,7 +32,8 @@ struct signs {
     /* For each partition of the log's metrics: the time of its latest record, if that has waited
      * for more than a minute. Otherwise 0. */
     int64_t backlog_ms[LOG_METRICS_PARTITIONS];
-    bool is_locked, was_killed;
+    int64_t saved_ms; /* of the state file, which no rotation takes away; 0: there is none */
+    bool is_locked, has_ended;
 };
 
 static void take_log_line(struct signs *s, const char *text, size_t len)
@@ -79,17 +81,74 @@ static void read_end(int fd, int64_t now_ms, struct signs *s,
         take(s, at, (size_t)(end - at));
 }
 
+struct newest_file {
+    const char *current;
+    struct strbuf path;
+    bool is_packed;
+};
+
+static void take_rotated(void *ctx, const char *file, const char *packing)
+{
+    struct newest_file *newest = ctx;
+
+    if (newest->path.len > 0 && !rotation_is_older(newest->current, newest->path.data, file))
+        return;
+    strbuf_reset(&newest->path);
+    strbuf_adds(&newest->path, file);
+    newest->is_packed = *packing != '\0';
+}
+
+static int open_file(const char *path)
+{
+    return open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+}
+
+/* Returns the newest rotated file, or -1 if there is none that can be read from its end. */
+static int open_rotated(const char *path)
+{
+    struct newest_file newest = {.current = path};
+    int fd = -1;
+
+    if (rotation_search(path, take_rotated, &newest) == 0 && newest.path.len > 0 &&
+        !newest.is_packed)
+        fd = open_file(newest.path.data);
+    strbuf_release(&newest.path);
+    return fd;
+}
+
+static void read_log(const char *path, int64_t now_ms, struct signs *s)
+{
+    LOCAL_FD rotated = open_rotated(path);
+    LOCAL_FD current = open_file(path);
+
+    read_end(rotated, now_ms, s, take_log_line);
+    read_end(current, now_ms, s, take_log_line);
+}
+
+static void read_journal(const char *path, int fd, int64_t now_ms, struct signs *s)
+{
+    int lock = fd >= 0 ? journal_lock_is_held(fd) : -1;
+
+    read_end(fd, now_ms, s, take_journal_line);
+    s->is_locked |= lock == 1;
+    s->has_ended |= lock == 0 && state_file_is_in_use(path, fd); /* it was killed */
+}
+
 static void read_signs(const struct found_journal *j, int64_t now_ms, struct signs *s)
 {
-    bool has_log = strcmp(j->log, "-") != 0;
-    LOCAL_FD log = has_log ? open(j->log, O_RDONLY | O_NONBLOCK | O_CLOEXEC) : -1;
-    LOCAL_FD journal = open(j->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-    int lock = journal >= 0 ? journal_lock_is_held(journal) : -1;
+    LOCAL_FD rotated = open_rotated(j->path);
+    LOCAL_FD current = open_file(j->path);
+    struct checkpoint state = {0};
 
-    read_end(log, now_ms, s, take_log_line);
-    read_end(journal, now_ms, s, take_journal_line);
-    s->is_locked = lock == 1;
-    s->was_killed = lock == 0 && state_file_is_in_use(j->path, journal);
+    if (strcmp(j->log, "-") != 0)
+        read_log(j->log, now_ms, s);
+    read_journal(j->path, rotated, now_ms, s);
+    read_journal(j->path, current, now_ms, s);
+    if (state_file_read(j->path, &state, NULL) > 0) {
+        s->saved_ms = state.saved_ms;
+        s->has_ended |= !s->log.newest_ms && (state.is_clean || !s->event_ms);
+    }
+    checkpoint_release(&state);
 }
 
 /* ---- has it ended? ---- */
@@ -110,8 +169,8 @@ static struct staleness find_end(const struct signs *s, int64_t stale_ms, int64_
 
     if (s->log.stopped_ms && s->event_ms <= s->log.stopped_ms + SAME_TIME_MS)
         return (struct staleness){s->log.stopped_ms, STALE_IS_STOPPED};
-    if (s->was_killed)
-        return (struct staleness){last_sign_ms, STALE_IS_STOPPED};
+    if (s->has_ended && !s->is_locked)
+        return (struct staleness){MAX(last_sign_ms, s->saved_ms), STALE_IS_STOPPED};
     if (now_ms - last_sign_ms < stale_ms)
         return (struct staleness){0};
     if (s->is_locked && (!s->log.newest_ms || is_log_in_time(&s->log, now_ms)))
@@ -195,7 +254,7 @@ struct staleness staleness_read(const struct found_journals *journals, int64_t s
     return (struct staleness){waiting_ms == NEVER ? 0 : waiting_ms, STALE_IS_BEHIND};
 }
 
-void staleness_warn(struct staleness s, const struct completeness *history, bool is_trace,
+bool staleness_warn(struct staleness s, const struct completeness *history, bool is_trace,
                     int64_t now_ms, struct strbuf *out)
 {
     static const char *const causes[] = {[STALE_IS_BEHIND] = "is behind",
@@ -208,10 +267,11 @@ void staleness_warn(struct staleness s, const struct completeness *history, bool
                     "corrected: %s\n",
                     history->why);
     if (!s.since_ms)
-        return;
+        return false;
     strbuf_addf(out,
                 "warning: the %s %s, so events of the last %s may be unknown: an order may have "
                 "moved on or been corrected\n",
                 is_trace ? "trace" : "tracker", causes[s.cause],
                 format_duration(MAX(now_ms - s.since_ms, 0)).text);
+    return true;
 }

@@ -3,7 +3,6 @@
 #include <sys/param.h>
 
 #include "base/time_units.h"
-#include "history/files/staleness.h"
 #include "monitor/health/held_back.h"
 
 const char *const level_names[] = {"OK", "UNKNOWN", "WARN", "CRIT"};
@@ -168,17 +167,6 @@ bool health_is_cause(const struct health *h, int rule)
 
     return h->level != LEVEL_OK &&
            (rule == h->reason || (found->level >= LEVEL_WARN && !found->is_repeat));
-}
-
-void health_warn_if_stale(const struct figures *f, struct strbuf *out)
-{
-    struct staleness staleness = {f->health.stale_since_ms, STALE_IS_BEHIND};
-
-    if (f->state >= FLOW_STOPPED)
-        staleness.cause = STALE_IS_STOPPED;
-    if (f->state == FLOW_STALE)
-        staleness.cause = STALE_IS_SILENT;
-    staleness_warn(staleness, &f->completeness, f->services != NULL, f->now_ms, out);
 }
 
 struct alarm_part health_guide(const struct figures *f, int rule)

@@ -62,6 +62,24 @@ function field(title, control) {
 }
 
 /**
+ * A stale journal has no box, since that doubt is about all records.
+ * @param {Talk} t
+ * @param {Preview} preview
+ * @returns {Child[]}
+ */
+function doubtChoices(t, { doubts = {} }) {
+  const without = t.wish.without ?? [];
+  const toggle = (/** @type {string} */ name) => {
+    t.wish.without = without.includes(name) ? without.filter((other) => other !== name) : [...without, name];
+    loadPreview(t);
+  };
+  return Object.entries({ twin: 'may repeat a step', readers: 'would reach other services again' })
+    .map(([name, what]) => doubts[name] && h('label.choice', { 'data-key': name },
+      h('input', { type: 'checkbox', name, checked: without.includes(name), disabled: t.isBusy, onchange: () => toggle(name) }),
+      `Leave out ${plural(doubts[name], 'record')} that ${what}`));
+}
+
+/**
  * @param {Talk} t
  * @param {Preview} preview
  * @returns {Child[]}
@@ -74,13 +92,15 @@ function previewParts(t, preview) {
     loadPreview(t);
   };
   return [
-    h('div.effect', null, ...lines(wording(t.wish, preview).effect).map((line) => h('p', null, line))),
+    h('div.effect', null, ...lines(wording(t.wish, preview).effect)
+      .map((line) => h('p', null, line.startsWith('warning: ') ? h('strong', null, line) : line))),
     ...lines(preview.unmatched ?? '').map((line) => h('p.notice', { 'data-key': line }, line)),
     examples.length && h('p.soft.examples', { 'data-key': 'examples' }, examples.join(', '), more && ` and ${number(more)} more`),
     gone && h('p.notice', { 'data-key': 'gone' }, `${plural(gone, 'selected refusal has', 'selected refusals have')} changed meanwhile, and will be left out.`),
     action === 'send' && outdated && h('label.choice', null,
       h('input', { type: 'checkbox', checked: t.wish.with_outdated, disabled: t.isBusy, onchange: toggleOutdated }),
-      'Also send outdated records, although their orders have moved on')];
+      'Also send outdated records, although their orders have moved on'),
+    ...doubtChoices(t, preview)];
 }
 
 /**

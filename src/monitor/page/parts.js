@@ -117,6 +117,15 @@ export function command(text) {
 }
 
 /**
+ * The JSON has a redrive as a script needs it. A person is asked before anybody gets a step twice.
+ * @param {string} text
+ * @returns {Element}
+ */
+export function redriveCommand(text) {
+  return command(`${text} --ask`);
+}
+
+/**
  * @template T
  * @typedef {object} Column
  * @property {string} title

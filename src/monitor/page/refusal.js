@@ -5,7 +5,7 @@
 
 import { h } from './dom.js';
 import { indented } from './message.js';
-import { command, fold } from './parts.js';
+import { command, fold, redriveCommand } from './parts.js';
 
 /**
  * @param {OpenRefusal} refusal
@@ -24,8 +24,8 @@ function values({ message, detail }) {
  */
 function commands({ redrive, edit, dismiss }) {
   return fold('For operators: send again, correct or dismiss',
-    redrive && h('p', null, 'When the cause is fixed, send the record again:'), redrive && command(redrive),
-    edit && h('p', null, 'If the record is wrong, correct and send it:'), edit && command(edit),
+    redrive && h('p', null, 'When the cause is fixed, send the record again:'), redrive && redriveCommand(redrive),
+    edit && h('p', null, 'If the record is wrong, correct and send it:'), edit && redriveCommand(edit),
     h('p', null, 'If nobody will fix it, dismiss the refusal:'), command(dismiss));
 }
 

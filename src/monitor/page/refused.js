@@ -9,7 +9,7 @@ import { h } from './dom.js';
 import { commonLines, fieldColumns } from './fields.js';
 import { csvLink, listCard, sortBy } from './list.js';
 import { askCauses, askList } from './monitor.js';
-import { badge, card, chip, command, countLink, empty, fold, link, orderCell, orderLink, soft, table, whole } from './parts.js';
+import { badge, card, chip, command, countLink, empty, fold, link, orderCell, orderLink, soft, table, whole, redriveCommand } from './parts.js';
 import { money, now, number, plural, roughly, roughSum, soFar, statusLabel, time } from './words.js';
 
 const ON_OVERVIEW = 5;
@@ -77,8 +77,8 @@ export function causesCard(shop) {
 function commands({ redrive, redrive_warning: warning, dismiss }) {
   return h('div.card.commands', { 'data-key': 'commands' }, fold('For operators: send again or dismiss',
     redrive && h('p', null, 'When the cause is fixed, send these orders again:'),
-    redrive && command(redrive),
-    warning && h('p', null, `Take care: ${warning}`),
+    redrive && redriveCommand(redrive),
+    ...(warning ?? '').split('\n').map((line) => line && h('p', null, line)),
     h('p', null, 'If nobody will fix it, dismiss the refusals:'),
     command(dismiss ?? '')));
 }

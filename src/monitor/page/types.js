@@ -298,6 +298,7 @@
  * @property {string[]|'all'} [refusals]
  * @property {string[]} [except]
  * @property {boolean} [with_outdated]
+ * @property {string[]} [without] the doubts whose records are left out
  * @property {string} [order]
  */
 
@@ -308,6 +309,7 @@
  * @property {number} refusals
  * @property {number} [gone]
  * @property {number} [outdated]
+ * @property {Record<string, number>} [doubts] how many records have each
  * @property {?string} [unmatched] lines about ids that match nothing
  * @property {string[]} [examples] the first orders
  * @property {number} [more_examples] how many orders follow them

@@ -79,14 +79,14 @@ static void put_commands(struct json_writer *w, struct selection selection, cons
 {
     LOCAL_STRBUF redrive = {0};
     LOCAL_STRBUF dismiss = {0};
-    LOCAL_STRBUF readers = {0};
+    LOCAL_STRBUF doubts = {0};
 
     selection.values[SELECT_OPEN].count = 0;
     if (selection_first_option(&selection))
-        inbox_offer(&a->inbox, &selection, &a->services, &redrive, &dismiss, &readers);
+        inbox_offer(&a->inbox, &selection, &a->services, &redrive, &dismiss, &doubts);
     json_text(w, "redrive", redrive.data);
     json_text(w, "dismiss", dismiss.data);
-    json_text(w, "redrive_warning", readers.data);
+    json_text(w, "redrive_warning", doubts.data);
 }
 
 void list_report_json(const struct order_list *list, const struct list_spec *q, const char *ignored,

@@ -114,6 +114,10 @@ static void add_refusal(const struct search *s, const struct story *story, const
     if (strcmp(whole_error(r), refusal_summary(r)) != 0)
         add_row(out, "error", whole_error(r));
     add_row(out, "detail", strbuf_text(&e.detail));
+    if (e.send.len > 0) {
+        strbuf_adds(&e.send, FOR_PEOPLE);
+        strbuf_adds(&e.edit, FOR_PEOPLE);
+    }
     add_row(out, "send again", strbuf_text(&e.send));
     add_row(out, "correct", strbuf_text(&e.edit));
     add_row(out, "dismiss", strbuf_text(&e.dismiss));

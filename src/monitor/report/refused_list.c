@@ -233,6 +233,19 @@ static void put_cause(struct json_writer *w, const struct inbox *s, const struct
     json_end_object(w);
 }
 
+static void add_outdated(const struct inbox_cause *c, struct strbuf *out)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < c->open; i++)
+        count += preview_fate_of(c->refusals[i], true) == PREVIEW_OUTDATED;
+    if (count > 0)
+        strbuf_addf(out,
+                    "    outdated    %zu, which this command leaves out; without --skip-outdated, "
+                    "it sends %s too\n",
+                    count, ONE_OR_MANY(count, "that one", "them"));
+}
+
 static void add_cause_text(const struct inbox *s, const struct service_summary *services,
                            const struct inbox_cause *c, int (*offset_at)(int64_t ms),
                            struct strbuf *out)
@@ -258,9 +271,11 @@ static void add_cause_text(const struct inbox *s, const struct service_summary *
     strbuf_addf(&line, "    example     %s%s%s: %s", example->id ? example->id : example->place,
                 *example->status ? " " : "", example->status, refusal_summary_wording(example));
     add_line(out, &line);
-    if (inbox_add_redrive(s, c, &command))
-        strbuf_addf(out, "    send again  %s\n", command.data);
-    preview_write_readers(c->refusals, c->open, services, "                ", out);
+    if (inbox_add_redrive(s, c, &command)) {
+        strbuf_addf(out, "    send again  %s" FOR_PEOPLE "\n", command.data);
+        preview_write_doubts(c->refusals, c->open, services, "                ", out);
+        add_outdated(c, out);
+    }
     strbuf_adds(out, "    dismiss     ");
     inbox_add_dismiss(s, c, out);
     strbuf_adds(out, "\n\n");

@@ -57,9 +57,9 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
     add_time(v, out, "latest", c->latest_ms);
     add_line(out, "latest error: ", c->refusals[0]->error);
     if (inbox_add_redrive(f->inbox, c, &command))
-        strbuf_addf(out, "\nto send them again:\n    %s", command.data);
+        strbuf_addf(out, "\nto send them again:\n    %s" FOR_PEOPLE, command.data);
     strbuf_addc(out, '\n');
-    preview_write_readers(c->refusals, c->open, f->services, "", out);
+    preview_write_doubts(c->refusals, c->open, f->services, "", out);
     strbuf_adds(out, "to dismiss them:\n    ");
     inbox_add_dismiss(f->inbox, c, out);
     strbuf_adds(out, "\n\n");

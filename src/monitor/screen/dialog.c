@@ -65,8 +65,7 @@ static void describe_order(struct dialog *d, const char *order, int64_t refusals
     strbuf_addf(&d->question, "%s?", dialog_title(d));
 }
 
-void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_preview *preview,
-                 const char *warnings)
+void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_preview *preview)
 {
     d->step = DIALOG_NOTE;
     d->kind = kind;
@@ -74,8 +73,10 @@ void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_prev
     strbuf_reset(&d->text);
     strbuf_reset(&d->question);
     d->scroll = 0;
-    if (kind == ACTION_SENT)
-        strbuf_adds(&d->text, warnings);
+    d->doubts = 0;
+    for (enum doubt_kind doubt = 0; doubt < DOUBT_STALE;
+         doubt++) /* that one is about all records */
+        d->doubts |= preview->doubts[doubt] > 0 ? DOUBT_BIT(doubt) : 0;
     if (kind == ACTION_SENT || kind == ACTION_DISMISSED)
         describe_refusals(d, preview);
     else
@@ -160,6 +161,10 @@ static enum dialog_result press_in_note(struct dialog *d, int key)
     strbuf_reset(&d->error);
     if (key == UI_KEY_TAB && d->has_outdated) {
         d->with_outdated = !d->with_outdated;
+        return DIALOG_PREVIEW;
+    }
+    if (key == UI_KEY_BACK_TAB && d->doubts) {
+        d->without = (d->without - 1) & d->doubts; /* all of them, then each, then none */
         return DIALOG_PREVIEW;
     }
     if (key == UI_KEY_ENTER)

@@ -26,28 +26,29 @@ enum {
     IN_DIALOG = 1 << 9,
     CAN_GO_ON = 1 << 10,
     OUTDATED = 1 << 11,
-    AWAITS_YES = 1 << 12,
+    DOUBTFUL = 1 << 12,
+    AWAITS_YES = 1 << 13,
 
     /* What the user can do with the rows. */
-    SORTS = 1 << 13,
-    DETAILS = 1 << 14,   /* Enter leads to orders, so another key has the details */
-    MARKS = 1 << 15,     /* refusals can be marked */
-    ACTS = 1 << 16,      /* refusals are shown, and the screen can act */
-    READ_ONLY = 1 << 17, /* or it cannot */
-    ONE_ORDER = 1 << 18, /* an order is shown, and the screen can act */
+    SORTS = 1 << 14,
+    DETAILS = 1 << 15,   /* Enter leads to orders, so another key has the details */
+    MARKS = 1 << 16,     /* refusals can be marked */
+    ACTS = 1 << 17,      /* refusals are shown, and the screen can act */
+    READ_ONLY = 1 << 18, /* or it cannot */
+    ONE_ORDER = 1 << 19, /* an order is shown, and the screen can act */
 
     /* The rest holds only on the lists. */
-    RUNNING = 1 << 19,
-    PAUSED = 1 << 20,
-    HELD = 1 << 21,         /* the active list is neither paused nor follows the newest row */
-    READING = 1 << 22,      /* the monitor reads history */
-    SEVERAL = 1 << 23,      /* there are several trackers */
-    HAS_STATUSES = 1 << 24, /* orders have a life cycle */
-    TRACE = 1 << 25,        /* the journal is that of a trace */
-    INCIDENT = 1 << 26,     /* one goes on */
-    NO_INCIDENT = 1 << 27,
-    REFUSALS = 1 << 28, /* some are open, and another list is active */
-    NO_REFUSALS = 1 << 29,
+    RUNNING = 1 << 20,
+    PAUSED = 1 << 21,
+    HELD = 1 << 22,         /* the active list is neither paused nor follows the newest row */
+    READING = 1 << 23,      /* the monitor reads history */
+    SEVERAL = 1 << 24,      /* there are several trackers */
+    HAS_STATUSES = 1 << 25, /* orders have a life cycle */
+    TRACE = 1 << 26,        /* the journal is that of a trace */
+    INCIDENT = 1 << 27,     /* one goes on */
+    NO_INCIDENT = 1 << 28,
+    REFUSALS = 1 << 29, /* some are open, and another list is active */
+    NO_REFUSALS = 1 << 30,
 };
 
 /* The bar shows as many keys as fit, the most important first. */
@@ -64,6 +65,7 @@ static const struct {
     {"y", "Yes", AWAITS_YES, NULL},
     {"Enter", "Go on", CAN_GO_ON, NULL},
     {"Esc", "Cancel", IN_DIALOG, NULL},
+    {"Shift+Tab", "Without the doubtful", DOUBTFUL, NULL},
     {"Tab", "With or without the outdated records", OUTDATED, NULL},
     {"q", "Quit", ON_ROWS | ON_WAITING | ON_PAGE, "quit, as does Ctrl+C"},
     {"Esc", "Back", ON_PAGE, NULL},
@@ -122,6 +124,8 @@ static unsigned in_dialog(const struct dialog *d)
         now |= CAN_GO_ON;
     if (d->step == DIALOG_NOTE && d->has_outdated)
         now |= OUTDATED;
+    if (d->step == DIALOG_NOTE && d->doubts)
+        now |= DOUBTFUL;
     return now;
 }
 

@@ -10,7 +10,6 @@
 #include "base/json_doc.h"
 #include "base/mem.h"
 #include "base/rfc3339.h"
-#include "monitor/health/health.h"
 #include "monitor/web/list_request.h"
 #include "monitor/web/operators.h"
 
@@ -26,7 +25,7 @@ struct acting {
 };
 
 struct acting *acting_open(struct site *site, const struct config *cfg,
-                           const struct arg_list *own_settings, const char *journal,
+                           const struct arg_list *own_settings, const struct tracker_source *source,
                            const struct clock *clock, struct err *e)
 {
     struct acting *a = mem_alloc(sizeof(*a));
@@ -35,8 +34,8 @@ struct acting *acting_open(struct site *site, const struct config *cfg,
     a->clock = a->child.clock = clock;
     a->child.store = site->store;
     if (operators_init(&a->operators, cfg, &site->login, e) == 0) {
-        if (redrive_child_open(&a->child, cfg, own_settings, journal, e) == 0 &&
-            action_write_prepare(journal, e) == 0)
+        if (redrive_child_open(&a->child, cfg, own_settings, source, e) == 0 &&
+            action_write_prepare(source->events, e) == 0)
             return a;
         err_wrap(e, "monitor.operator_key is set, but the page cannot act");
     }
@@ -95,6 +94,24 @@ static bool read_keys(const struct cJSON *list, struct hash_table *keys)
     return true;
 }
 
+static int read_doubts(const struct cJSON *list, unsigned *doubts, struct err *e)
+{
+    struct hash_table names = {0};
+    bool is_valid = !list || cJSON_IsNull(list) || read_keys(list, &names);
+    size_t unknown = names.count;
+
+    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++) {
+        if (!hash_table_find(&names, doubt_name(doubt), strlen(doubt_name(doubt))))
+            continue;
+        *doubts |= DOUBT_BIT(doubt);
+        unknown--;
+    }
+    hash_table_release(&names);
+    if (!is_valid || unknown > 0)
+        return err_set(e, ERR_USAGE, "without must be an array with readers, twin or stale");
+    return 0;
+}
+
 /* A filter in the body would be left out, and "all" would be more than was meant. */
 static int refuse_misplaced(const struct cJSON *body, struct err *e)
 {
@@ -119,6 +136,10 @@ static void put_preview(struct json_writer *w, const struct plan *p,
     if (p->kind == ACTION_SENT) {
         json_int(w, "records", preview->records);
         json_text(w, "text", strbuf_text(&preview->text));
+        json_begin_object(w, "doubts");
+        for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
+            json_int(w, doubt_name(doubt), preview->doubts[doubt]);
+        json_end_object(w);
     }
     json_int(w, "refusals", preview->refusals);
     json_begin_array(w, "examples");
@@ -148,7 +169,9 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
     if (!is_all) /* the ticks are from a list, which also takes an order's number */
         store_find_ids(a->site->store, &request.spec.selection, &request.reader.arena);
     p->reader = PREVIEW_FOR_PAGE;
-    p->broker = a->child.broker;
+    p->sender = &a->child;
+    if (read_doubts(json_doc_get(body, "without"), &p->without, e) < 0)
+        return -1;
     p->skips_outdated = !cJSON_IsTrue(json_doc_get(body, "with_outdated"));
     if (is_all || read_keys(json_doc_get(body, "refusals"), &ticked))
         rc = plan_list(p, a->site->store, &request.spec.selection, is_all ? NULL : &ticked,
@@ -156,7 +179,6 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
     else
         rc = err_set(e, ERR_USAGE, "refusals must be an array of keys, or \"all\"");
     hash_table_release(&ticked);
-    health_warn_if_stale(now, &preview.text);
     put_preview(w, p, &preview);
     return rc;
 }

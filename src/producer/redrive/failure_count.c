@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/array.h"
 #include "base/json_reader.h"
@@ -41,9 +42,24 @@ static int read_bytes(const char *bytes, size_t len)
     return (unsigned char)bytes[len - 1] <= COUNT_MAX ? bytes[len - 1] : -1;
 }
 
+/* A list of the names that do count would miss some, and a job would send those for ever. */
+static bool is_name_of_no_count(const char *name, size_t name_len)
+{
+    static const char *const endings[] = {"partition", "offset", "version",
+                                          "code",      "id",     "priority"};
+
+    for (size_t i = 0; i < sizeof(endings) / sizeof(*endings); i++) {
+        size_t len = strlen(endings[i]);
+
+        if (name_len >= len && strncasecmp(name + name_len - len, endings[i], len) == 0)
+            return true;
+    }
+    return false;
+}
+
 static void add_number(struct numbers *all, const char *name, size_t name_len, int number)
 {
-    if (number >= 0)
+    if (number >= 0 && !is_name_of_no_count(name, name_len))
         *array_add(all) = stable_hash((uint64_t)number, name, name_len);
 }
 

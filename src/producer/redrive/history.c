@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -73,8 +74,10 @@ struct history *history_open(const struct config *cfg, const struct arg_list *ev
 {
     struct history *h = mem_alloc(sizeof(*h));
     int count = events->count > 0 ? events->count : 1;
+    bool is_own = events->count == 0 ||
+                  (count == 1 && strcmp(events->items[0], cfg->tracker.events_file) == 0);
     /* Without a name, the logs are next to the journals. */
-    const char *log = events->count == 0 ? cfg->monitor.log_file : NULL;
+    const char *log = is_own ? cfg->monitor.log_file : NULL;
     struct tracker_source *sources = mem_alloc_array((size_t)count, sizeof(*sources));
 
     h->cfg = cfg;
@@ -251,15 +254,32 @@ const char *history_problem(const struct history *h)
     return strbuf_text(&h->problem);
 }
 
-void history_warn_if_stale(const struct history *h, struct strbuf *out)
+void history_add_facts(const struct history *h, struct doubt_facts *out)
 {
     const struct answers *a = store_answers(h->store);
     int64_t now_ms = clock_wall_ms(clock_system());
 
-    if (h->missing.kind != ERR_NONE)
-        return;
-    staleness_warn(staleness_read(&h->found, h->cfg->monitor.stale_seconds * 1000, now_ms),
-                   &a->completeness, a->is_traced, now_ms, out);
+    doubt_facts_add_services(out, &a->services);
+    out->is_stale =
+        h->missing.kind != ERR_NONE ||
+        staleness_warn(staleness_read(&h->found, h->cfg->monitor.stale_seconds * 1000, now_ms),
+                       &a->completeness, a->is_traced, now_ms, &out->warnings);
+}
+
+void history_read_checkpoints(const struct history *h, struct checkpoint *out)
+{
+    ARRAY_EACH (path, &h->journals) {
+        struct checkpoint state = {0};
+        bool is_read = h->missing.kind == ERR_NONE && state_file_read(*path, &state, NULL) > 0;
+
+        for (size_t i = 0; is_read && i < state.entry_count; i++) {
+            const struct checkpoint_entry *own = &state.entries[i];
+            struct checkpoint_entry *all = checkpoint_find(out, own->topic, own->partition);
+
+            all->next = MAX(all->next, own->next);
+        }
+        checkpoint_release(&state);
+    }
 }
 
 void history_add_topics(const struct history *h, struct trace_settings *out)

@@ -26,24 +26,14 @@ static struct redrive_original original_of(const struct fact *record)
         .place = fact_place(record), .hash = record->value, .key_hash = record->key};
 }
 
-static bool is_matched_by_id(const struct fact *letter)
+static void take_copy(struct history *h, const struct fact *letter, const struct fact *original,
+                      struct redrive_history *known)
 {
-    if (letter->names_original || letter->value == letter->original->value)
-        return false;
-    if (fact_is(letter, FACT_IS_UNREAD) || fact_has_own_status(letter))
-        return false;
-    return fact_has_own_status(letter->original);
-}
-
-static void take_copy(struct history *h, const struct fact *letter, struct redrive_history *known)
-{
-    const struct fact *original = letter->original;
-
     known->letter_hash = letter->value;
     if (!original)
         return;
     known->original = original_of(original);
-    known->is_matched_by_id = is_matched_by_id(letter);
+    known->is_matched_by_id = letter->is_matched_by_id && !known->is_equal_as_json;
     known->original_place = record_place_text(h->original, known->original.place);
     known->has_other_key = original->key && original->key != letter->key;
     known->key = key_of(original, known->listed.id);
@@ -87,7 +77,9 @@ static struct redrive_sequence sequence_of(const struct fact *f, const char *id)
 static struct redrive_history describe(struct history *h, const struct fact *failure)
 {
     const struct refusal *r = failure->refusal;
-    const struct fact *record = failure->original ? failure->original : failure;
+    const struct fact *equal = store_failures_find_equal(&h->failures, failure);
+    const struct fact *original = equal ? equal : failure->original;
+    const struct fact *record = original ? original : failure;
     /* Only the latest dead letter of a record counts for its refusal. */
     bool is_replaced = r->line != failure->line && r->dead_letter.topic;
     bool has_come_again = r->resent_ms && !r->is_send_unseen;
@@ -100,14 +92,15 @@ static struct redrive_history describe(struct history *h, const struct fact *fai
                                     .is_closed = refusal_is_processed(r),
                                     .is_refused = r->state == REFUSAL_REFUSED,
                                     .sequence = sequence_of(record->first, r->id),
+                                    .is_equal_as_json = equal != NULL,
                                     .topic = r->topic};
 
     known.is_resent = !known.is_closed && (has_come_again || is_replaced);
-    known.evidence.topic = r->topic_evidence;
+    known.evidence.topic = equal ? TOPIC_IS_PROVED : r->topic_evidence;
     if ((size_t)known.journal < h->clusters.count)
         known.evidence.journal_cluster = h->clusters.items[known.journal];
     if (failure->kind == FACT_COPY)
-        take_copy(h, failure, &known);
+        take_copy(h, failure, original, &known);
     else if (fact_is(failure, FACT_IS_WATCHED))
         known.original =
             (struct redrive_original){fact_place(failure), failure->value, .is_watched = true};
@@ -270,8 +263,7 @@ static void match(void *self, const struct redrive_clues *clues, struct redrive_
     if (!found.original)
         return;
     known->sequence = sequence_of(found.original->first, NULL);
-    known->is_matched_by_id = found.fit == FITS_ORDER && clues->of_letter.has_id &&
-                              !clues->of_letter.status && fact_has_own_status(found.original);
+    known->is_matched_by_id = found.is_by_id;
 }
 
 /* ---- the records of a compacted topic ---- */

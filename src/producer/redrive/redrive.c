@@ -3,6 +3,8 @@
  *   plan     Which refusals are selected and open, and in which sequence? It reads the dead letter
  *            topics (redrive_source.c, redrive_settle.c), or with --from-journal lists the
  *            refusals whose dead letters are gone (redrive_copies.c). redrive_plan.c sorts them.
+ *   doubt    Might somebody get a step twice? With --ask, a dry run finds that out, and the real
+ *            one follows the person's answers (actions/doubts.c, redrive_doubts.c).
  *   fetch    Which bytes? Our own dead letters are exact. For those of other programs it takes the
  *            original from Kafka, else the dead letter, else the journal's copy (redrive_fetch.c).
  *   check    Does anybody still want it, and may it be sent? It asks the journal and the dismissals
@@ -161,10 +163,15 @@ static int prepare(struct redrive *r, int *sleep_ms, struct err *e)
     if (r->policy.from_journal && redrive_copies_plan(r, e) < 0)
         return -1;
     redrive_plan_sort(&r->plan);
+    if (r->plan.count > 0 && r->ports.read_facts &&
+        r->ports.read_facts(r->ports.self, &r->facts, e) < 0)
+        return -1;
+    redrive_doubts_apply(r);
     has_waited = redrive_fetch(r, e);
     if (has_waited < 0)
         return -1;
-    has_waited |= r->ports.cluster != NULL;
+    redrive_doubts_count(r);
+    has_waited |= r->ports.cluster || r->ports.read_facts;
     r->stage = REDRIVE_SENDING;
     r->due_us = clock_mono_ms(r->ports.clock) * 1000;
     *sleep_ms = 0; /* a signal may have come meanwhile, and the caller must look for it first */
@@ -212,6 +219,8 @@ void redrive_release(struct redrive *r)
         redrive_source_free(*s);
     free(r->sources.items);
     redrive_outlook_release(&r->outlook);
+    doubt_facts_release(&r->facts);
+    doubts_release(&r->doubts);
     redrive_plan_release(&r->plan);
     order_list_release(&r->refusals);
     order_list_release(&r->astray);

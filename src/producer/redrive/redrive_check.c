@@ -197,6 +197,17 @@ static enum topic_evidence evidence_for(const struct redrive_entry *entry,
     return TOPIC_IS_UNPROVED;
 }
 
+/* With the answer "all", this run itself puts twins on their way. */
+static bool has_new_twin(const struct redrive *r, const struct redrive_entry *entry,
+                         const struct refusal *now)
+{
+    const struct consent *consent = r->policy.consent;
+
+    if (!consent || !now || (entry->refusal.twins && consent->answers[DOUBT_TWIN] == ANSWER_SEND))
+        return false;
+    return (now->twins & ~entry->refusal.twins) != 0;
+}
+
 int redrive_check_again(struct redrive *r, struct redrive_entry *entry, struct redrive_verdict *out,
                         struct err *e)
 {
@@ -220,6 +231,8 @@ int redrive_check_again(struct redrive *r, struct redrive_entry *entry, struct r
         letter.history = journal->find(journal->self, &letter.traits, &entry->marks);
     letter.topic_evidence = evidence_for(entry, &letter.history);
     *out = redrive_check(r, &letter, entry->refusal.id, entry->is_reset);
+    if (out->fate == REDRIVE_SEND && has_new_twin(r, entry, letter.history.refusal))
+        *out = (struct redrive_verdict){REDRIVE_HELD_BACK, .objection = OBJECTION_NEW_DOUBT};
     entry->refusal.objection = out->objection;
     entry->refusal.outdated_ms = letter.history.outdated_ms;
     if (out->fate == REDRIVE_SEND)

@@ -135,6 +135,8 @@ static void judge(const struct redrive *r, const struct compacted_topic *t, size
     evidence.replaces_later = replaces_later(t, &t->entries[at]);
     if (refusal->objection == OBJECTION_NONE)
         refusal->objection = proof_objection(&evidence);
+    if (refusal->objection && r->end < r->plan.count) /* it has passed with the whole plan */
+        refusal->objection = OBJECTION_CUT_BY_MAX;
 }
 
 /* An entry must not replace a record that is not sent at all, or is sent before it. */

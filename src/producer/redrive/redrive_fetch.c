@@ -101,7 +101,7 @@ static bool fetch_originals(struct redrive *r, size_t first, size_t end)
     ARRAY(struct redrive_entry *) wanted = {0};
 
     for (size_t i = first; i < end; i++)
-        if (r->plan.items[i]->original.place.topic)
+        if (r->plan.items[i]->original.place.topic && r->plan.items[i]->state == ENTRY_WAITS)
             *array_add(&wanted) = r->plan.items[i];
     array_sort(&wanted, by_place);
     for (size_t from = 0, to = 0; from < wanted.count; from = to) {
@@ -213,7 +213,7 @@ static int fetch_up_to(struct redrive *r, size_t max, struct err *e)
             fetched += MIN(MAX(max, BATCH_MIN), r->plan.count - fetched);
             has_waited |= fetch_originals(r, r->end, fetched);
         }
-        if (choose_bytes(r, entry, e) < 0)
+        if (entry->state == ENTRY_WAITS && choose_bytes(r, entry, e) < 0)
             return -1;
         records += count_record(entry);
     }

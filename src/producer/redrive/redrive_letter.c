@@ -202,7 +202,7 @@ void redrive_letter_compare(const struct redrive_letter_policy *policy, struct a
         r->knows_original = policy->to != NULL;
         return;
     }
-    r->knows_original = h->refusal && !h->refusal->lacks_original;
+    r->knows_original = h->is_equal_as_json || (h->refusal && !h->refusal->lacks_original);
     if (is_original(h, r->original.value, r->original.value_len))
         r->likeness = LETTER_EXACT;
     else if (r->likeness == LETTER_DIFFERS && is_of_other_order(policy, r, arena))
@@ -523,6 +523,13 @@ struct refusal redrive_letter_refusal(const struct redrive_letter_policy *policy
     refusal.wording = t->summary; /* it is only shown */
     refusal.reason = t->reason;
     refusal.journal = r->history.journal;
+    if (refusal.service && r->service && strcmp(refusal.service, r->service) != 0) {
+        LOCAL_STRBUF names = {0}; /* our tracker has changed its group since */
+
+        strbuf_addf(&names, "%s\n%s", refusal.service,
+                    refusal.other_refusers ? refusal.other_refusers : "");
+        refusal.other_refusers = arena_strdup(arena, names.data);
+    }
     refusal.service = r->service;
     refusal.topic = policy->to ? policy->to : r->topic;
     refusal.origin = is_guessed(r) ? NULL : origin_of(r);

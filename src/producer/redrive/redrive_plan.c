@@ -37,7 +37,9 @@ static struct refusal keep_refusal(struct redrive_plan *p, const struct refusal 
         .likeness = r->likeness,
         .topic_evidence = r->topic_evidence,
         .repeats = r->repeats,
-        .has_waiting_correction = r->has_waiting_correction,
+        .part = redrive_plan_keep(p, r->part),
+        .twins = r->twins,
+        .other_refusers = redrive_plan_keep(p, r->other_refusers),
         .refused_ms = r->refused_ms,
         .outdated_ms = r->outdated_ms,
     };

@@ -328,3 +328,10 @@ teardown() {
   run -0 --separate-stderr producer -c config.yml --input a --input b --print-config
   [[ $stderr == 'producer: --input "a" has no effect, '*' once for each file' ]]
 }
+
+@test "a printed command names the journal that a variable has set, and only one for people asks" {
+  mv tracker.events outlet.events
+  export TRACKER_EVENTS_FILE=outlet.events
+  monitor refused --by-cause | grep -e 'producer --events outlet.events --redrive .* --ask$'
+  monitor refused --by-cause --json | jq -e '.redrive | endswith("--skip-outdated")'
+}

@@ -30,3 +30,7 @@ check() { # CLASS
 @test "after accidents around our tracker, that holds, too" {
   check Tracked
 }
+
+@test "a redrive with --ask holds back what a person has not agreed to" {
+  TMPDIR=$BATS_TEST_TMPDIR python3 -B "$BATS_TEST_DIRNAME/asking.py"
+}

@@ -2,7 +2,8 @@
 """A redrive sends only what it can prove. accidents.bats runs this file with two real clusters, at $KAFKA_BROKER and $OTHER_BROKER.
 
 Each trial is a shop with an outage, to which one or two of the ACCIDENTS happen. Its operator only pastes the commands that the
-monitor prints. No topic may get a record that was not refused there, and each refusal is processed once or is open with a reason.
+monitor prints, and answers each question with Enter. No topic may get a record that was not refused there, no service a step that
+it has taken, and each refusal is processed once or is open with a reason.
 
 By default, each accident happens alone, and some pairs are drawn. SEED=7 draws other pairs and shops, PAIRS=all tries every pair,
 and ONLY=rollback,rotation tries just these accidents together.
@@ -12,6 +13,7 @@ import itertools
 import json
 import os
 import random
+import re
 import subprocess
 import sys
 import time
@@ -85,11 +87,11 @@ class Business:
         return [json.loads(line) for line in done.stdout.splitlines()]
 
     def paste_commands(self, broker):
-        for cause in self.listed("--by-cause"):
-            if cause["redrive"]:
-                done = subprocess.run(cause["redrive"], shell=True, cwd=self.shop.folder, text=True, capture_output=True,
-                                      env=self.shop.environment | {"KAFKA_BROKER": broker}, timeout=WAIT_SECONDS, check=False)
-                self.said += f"$ {cause['redrive']}\n{done.stdout}{done.stderr}"
+        inbox = self.shop.run("monitor", "-c", self.shop.settings_file, "--refused", "--by-cause").stdout
+        for command in re.findall(r"send again  (.*)", inbox):
+            done = subprocess.run(command, shell=True, cwd=self.shop.folder, text=True, capture_output=True, input="\n" * 3,
+                                  env=self.shop.environment | {"KAFKA_BROKER": broker}, timeout=WAIT_SECONDS, check=False)
+            self.said += f"$ {command}\n{done.stdout}{done.stderr}"
 
     def take_arrivals(self):
         """Returns what the redrives have sent, and checks that it was refused on that topic."""
@@ -195,6 +197,9 @@ class Accident:
         pass
 
     def after_outage(self, b):
+        pass
+
+    def behind_the_journal(self, b):
         pass
 
     def between_redrives(self, b):
@@ -338,6 +343,40 @@ class Rotation(Accident):
     after_outage = between_redrives = rotate
 
 
+class Republishing(Accident):
+    """The shop publishes a pending order again, and that record is refused, too."""
+
+    def in_outage(self, b):
+        first = b.order(0)
+        for event in first, b.publish(first.topic, first.order, "created", True):
+            event.is_forbidden, event.excuse = True, "may repeat a step"
+
+
+class SecondService(Accident):
+    """Mail reads the payments, too, and has taken them all."""
+
+    kinds = (TracedBusiness,)
+
+    def after_outage(self, b):
+        topic = b.topics[1]
+        kafka_admin.commit(b.shop.broker, b.shop.name + "-mail", topic.name, 0, topic.ends[0])
+        for event in b.refused():
+            if event.topic is topic:
+                event.is_forbidden, event.excuse = True, event.excuse or "other services"
+
+
+class StaleJournal(Accident):
+    """While the tracker is stopped, the shop publishes a refused order again, and that record succeeds."""
+
+    def in_outage(self, b):
+        self.event = b.order(0)
+
+    def behind_the_journal(self, b):
+        b.publish(self.event.topic, self.event.order, "created")
+        b.shop.send()
+        self.event.is_refused = False
+
+
 ACCIDENTS = {
     "rollback": Rollback,
     "compaction": Compaction,
@@ -350,6 +389,9 @@ ACCIDENTS = {
     "changed-group": ChangedGroup,
     "inherited-headers": InheritedHeaders,
     "rotation": Rotation,
+    "republishing": Republishing,
+    "second-service": SecondService,
+    "stale-journal": StaleJournal,
 }
 
 
@@ -375,6 +417,7 @@ class Trials:
         b.work()
         happen("after_outage")
         b.work()
+        happen("behind_the_journal")
         b.paste_commands(b.first_broker)
         b.work_after_outage()
         happen("between_redrives")
@@ -411,7 +454,7 @@ class Traced(Trials, ShopTest):
         self.shop, self.letters = self.b.shop, self.b.letters[self.b.shop.name]
         return self.b
 
-    def add_letter(self, event, **value):
+    def add_letter(self, event, /, **value):
         self.letters.add(event.record | {"ts": self.b.at_ms + 100, "headers": ["error", "outage"], "payload": json.dumps(value)})
 
     def test_a_record_of_an_untraced_topic_does_not_send_another_event_of_its_order(self):
@@ -421,6 +464,34 @@ class Traced(Trials, ShopTest):
         b.work()
         self.assertIn("held back", self.redrive(status=1).stderr)
         self.assertEqual(b.take_arrivals(), [])
+
+    def test_a_service_that_is_named_later_and_reads_only_the_source_proves_a_reduced_copy(self):
+        b = self.begin()
+        paid = b.order(None)
+        b.events[0].is_refused = True
+        self.add_letter(paid, id=paid.order, items=2)
+        b.work()
+        self.redrive(status=1)
+        b.shop.settings["trace"]["dead_letter_topics"][self.letters.name]["service"] = b.services[b.shop.name]
+        b.shop.save_settings()
+        self.redrive()
+        self.assertEqual([name_of(record) for record in b.take_arrivals()], [b.events[0].name])
+
+    def test_a_copy_with_added_members_is_of_the_only_record_that_it_equals(self):
+        b = self.begin()
+        for paths in b.shop.settings["trace"]["topics"].values():
+            del paths["status_path"]
+        paid = b.order(None)
+        created = b.events[0]
+        created.is_refused = True
+        b.publish(created.topic, created.order, "changed")
+        b.publish(paid.topic, paid.order, "paid again")
+        self.add_letter(created, host="a", **dict(sorted(json.loads(created.record["payload"]).items())))
+        b.work()
+        self.redrive()
+        b.work_after_outage()
+        self.assertEqual(b.sent, {created.name: 1})
+        self.assertEqual(b.listed("--open"), [])
 
     def test_to_names_the_topic_of_a_notice_and_gets_its_original(self):
         b = self.begin()
@@ -447,7 +518,7 @@ class Traced(Trials, ShopTest):
         Compaction().at_start(b)
         events = [b.publish(b.topics[0], "SO-1", status, True) for status in ("created", "changed")]
         b.work()
-        self.redrive("--max", "1", status=1)
+        self.assertIn("raise --max", self.redrive("--max", "1", status=1).stderr)
         self.redrive()
         self.assertEqual([name_of(record) for record in b.take_arrivals()], [event.name for event in events])
 

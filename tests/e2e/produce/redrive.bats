@@ -211,8 +211,8 @@ codecs() {
   redrive 0 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 0" -c trace.yaml --service ''
   redrive 0 "$DLQ_TOPIC:
 1 sent again
-these groups read $KAFKA_TOPIC, and also get records that they have not refused: $KAFKA_CONSUMER_GROUP-mail
 sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c trace.yaml
+  [[ $stderr == *"that they have not refused: $KAFKA_CONSUMER_GROUP-mail"* ]]
   [[ $stderr == *"1 dead letter has no headers of the original; "* ]]
   echo '{"id":"B"}' | kcat_record "$DLQ_TOPIC" -k B -H "__dlq.errors.topic=$KAFKA_TOPIC"
   run -0 "$producer" --redrive -c trace.yaml --service ''

@@ -99,7 +99,8 @@ class Property(ShopTest):
         if way == "options":
             self.redrive(*options, "--skip-outdated")
         elif way == "commands of the inbox":
-            self.shop.run("sh", "-ec", "\n".join(re.findall(r"send again  (.*)", self.monitor("--refused", "--by-cause", *options))))
+            self.shop.run("sh", "-ec", "\n".join(re.findall(r"send again  (.*)", self.monitor("--refused", "--by-cause", *options)))
+                          .replace(" --ask", ""))  # asking.py has the questions
         elif way == "button of the page":
             post(page, "confirm", token=token, name="anna")
             next(None for _ in page.attempts("the redrive") if '"state":"running"' not in page.get("/acting")[1])

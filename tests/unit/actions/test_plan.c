@@ -61,7 +61,7 @@ static const char *preview_sending(bool skips_outdated, enum preview_reader read
     LOCAL_PLAN p = {.kind = ACTION_SENT,
                     .skips_outdated = skips_outdated,
                     .reader = reader,
-                    .broker = "kafka-1:9092"};
+                    .sender = &(struct redrive_child){.broker = (char[]){"kafka-1:9092"}}};
     LOCAL_PLAN_PREVIEW preview = {0};
     struct err e = {0};
 

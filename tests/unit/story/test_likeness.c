@@ -20,9 +20,9 @@ static const struct refusal *refuse(struct shop_record letter)
 
 static const char *preview_of(const struct refusal *r)
 {
-    struct preview p;
+    struct preview p = {0};
 
-    preview_make(&p, &r, 1, false, NULL);
+    preview_add(&p, r, preview_fate_of(r, false));
     strbuf_reset(&shop.answer);
     preview_write(&p, shop.now_ms, &shop.answer);
     preview_release(&p);
@@ -153,9 +153,9 @@ TEST(the_preview_warns_of_a_correction_that_waits_but_not_of_one_that_was_refuse
     refuse(RECORD("orders", "A", "paid", "Old Lane"));
     shop.now_ms += MINUTES(1);
     correction = RECORD("orders", "A", "paid", "New Road");
-    assert_has(preview_of(shop_take()->inbox->refusals.items[0]), "sent after a correction");
+    assert_int_equal(shop_take()->inbox->refusals.items[0]->twins, TWIN_IS_ON_ITS_WAY);
     refuse(correction);
     box = shop_take()->inbox;
     ARRAY_EACH (r, &box->refusals)
-        assert_false((*r)->has_waiting_correction);
+        assert_false((*r)->twins & TWIN_IS_ON_ITS_WAY);
 }

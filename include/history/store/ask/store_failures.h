@@ -13,6 +13,7 @@
 /* The caller sets `store` in a zeroed struct. */
 struct store_failures {
     struct store *store;
+    const struct story *story; /* of the failure that was found last */
     struct story short_story;
     ARRAY(struct long_story) long_stories;
     int64_t data_version; /* of the catalog into which they point */
@@ -39,6 +40,12 @@ const struct fact *store_failures_find(struct store_failures *f, const struct fa
  * that of its order, or NULL. */
 const struct fact *store_failures_find_known(struct store_failures *f, const char *place,
                                              bool is_record, int64_t refused_ms, const char *id);
+
+/* For the failure that was found last, if its topic is unproved. A service may write the record
+ * again in its own way, and add an error. Returns the record on the source that the dead letter
+ * equals as JSON apart from added members, if no other record of the order does; or NULL. A story
+ * cannot tell that, since it has no values. */
+const struct fact *store_failures_find_equal(struct store_failures *f, const struct fact *failure);
 
 /* Reads a fact's line into the arena, or returns NULL if it is gone. */
 const struct fact_line *store_failures_read(struct store_failures *f, int64_t line,

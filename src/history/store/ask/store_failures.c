@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_doc.h"
 #include "history/store/ask/store_asker.h"
 #include "story/story_actions.h"
 
@@ -60,6 +61,8 @@ static const struct fact *find_in_story(struct store_failures *f, int64_t id, in
 {
     for (int shop = 0, shops = 1; shop < shops; shop++) {
         const struct story *story = story_of(f, id + shop, &shops);
+
+        f->story = story;
 
         ARRAY_EACH (fact, &story->facts) {
             if ((*fact)->line == line && (*fact)->refusal)
@@ -127,6 +130,56 @@ const struct fact_line *store_failures_read(struct store_failures *f, int64_t li
         return NULL;
     text = store_read_line(f->store, line, arena);
     return db_end(&f->store->db) ? text : NULL;
+}
+
+/* Returns NULL if the journal does not have the value as JSON. */
+static struct cJSON *read_value(struct store *s, const struct fact *f)
+{
+    struct arena arena = {0};
+    const struct fact_line *line = store_read_line(s, f->line, &arena);
+    struct cJSON *value = NULL;
+
+    if (line && line->parsed.order.kind == JSON_OBJECT)
+        value = json_doc_read(line->parsed.order.text, line->parsed.order.len);
+    arena_release(&arena);
+    return value;
+}
+
+static const struct fact *find_only_equal(struct store_failures *f, const struct cJSON *letter)
+{
+    const struct fact *found = NULL;
+
+    ARRAY_EACH (each, &f->story->facts) {
+        const struct fact *record = *each;
+        struct cJSON *value;
+        bool is_equal;
+
+        if (record->kind != FACT_RECORD ||
+            (found && record->value == found->value && record->log == found->log))
+            continue;
+        value = read_value(f->store, record);
+        is_equal = value && json_doc_contains(letter, value);
+        cJSON_Delete(value);
+        if (is_equal && found)
+            return NULL;
+        found = is_equal ? record : found;
+    }
+    return found;
+}
+
+const struct fact *store_failures_find_equal(struct store_failures *f, const struct fact *failure)
+{
+    const struct fact *found = NULL;
+    struct cJSON *letter;
+
+    if (!failure || failure->source_evidence != TOPIC_IS_UNPROVED ||
+        f->story->facts.count > STORY_NEAR)
+        return NULL;
+    letter = read_value(f->store, failure);
+    if (letter)
+        found = find_only_equal(f, letter);
+    cJSON_Delete(letter);
+    return found && found->log->topic == failure->source ? found : NULL;
 }
 
 bool store_failures_is_replaced(struct store_failures *f, const struct refusal *r)

@@ -6,7 +6,7 @@
 #include "history/store/tables/store_tables.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 28
+#define SCHEMA_VERSION 29
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -100,7 +100,7 @@ static const char derived[] =
     " first_ms INT, refused_ms INT, resent_ms INT, processed_ms INT, assumed_ms INT,"
     " outdated_ms INT, whole_error TEXT, reason INT, topic TEXT, origin TEXT, names TEXT,"
     " dismissed_ms INT, dismissed_by TEXT, dismissal_note TEXT,"
-    " summary TEXT, summary_key TEXT, masked TEXT);"
+    " summary TEXT, summary_key TEXT, masked TEXT, other_refusers TEXT);"
     "CREATE INDEX refusals_by_order ON refusal_rows (order_n);"
     "CREATE INDEX refusals_by_time ON refusal_rows (refused_ms);"
     "CREATE TABLE unconfirmed (order_n INT, line INT, PRIMARY KEY (order_n, line)) WITHOUT ROWID;"

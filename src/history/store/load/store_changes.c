@@ -104,6 +104,7 @@ static uint64_t hash_of_services(const struct store *s)
 
         sum += add_text(add_text(t->has_orders + 2U * t->has_copies + 4U * t->is_dropped, t->name),
                         t->source);
+        sum += add_text(add_text(1, t->name), topics_service_of(&c->topics, *each));
         sum += *t->redrive_group ? add_text(add_text(0, t->name), t->redrive_group) : 0;
     }
     ARRAY_EACH (g, &c->groups.all) {

@@ -9,18 +9,17 @@ enum {
     IS_BY_HANDLER = 2,
     IS_UNREAD = 4,
     LACKS_ORIGINAL = 8,
-    HAS_WAITING_CORRECTION = 16,
     WAS_SENT_ASTRAY = REFUSAL_ROW_WAS_SENT_ASTRAY,
     IS_ORDER_CLOSED = 64,
     LIKENESS = 128,       /* times the enum, which is below 4 */
-    TOPIC_EVIDENCE = 512, /* times the enum */
+    TOPIC_EVIDENCE = 512, /* likewise */
+    TWINS = 2048,         /* times the set */
 };
 
 static int flags_of(const struct refusal *r)
 {
     return r->is_foreign * IS_FOREIGN + r->is_by_handler * IS_BY_HANDLER +
-           r->is_unread * IS_UNREAD + r->lacks_original * LACKS_ORIGINAL +
-           r->has_waiting_correction * HAS_WAITING_CORRECTION +
+           r->is_unread * IS_UNREAD + r->lacks_original * LACKS_ORIGINAL + (int)r->twins * TWINS +
            r->was_sent_astray * WAS_SENT_ASTRAY + r->is_order_closed * IS_ORDER_CLOSED +
            (int)r->likeness * LIKENESS + (int)r->topic_evidence * TOPIC_EVIDENCE;
 }
@@ -31,11 +30,12 @@ static void take_flags(struct refusal *r, uint64_t flags)
     r->is_by_handler = flags & IS_BY_HANDLER;
     r->is_unread = flags & IS_UNREAD;
     r->lacks_original = flags & LACKS_ORIGINAL;
-    r->has_waiting_correction = flags & HAS_WAITING_CORRECTION;
+    r->twins = (unsigned)(flags / TWINS);
     r->was_sent_astray = flags & WAS_SENT_ASTRAY;
     r->is_order_closed = flags & IS_ORDER_CLOSED;
     r->likeness = (enum letter_likeness)(flags / LIKENESS % (LETTER_NO_RECORD + 1));
-    r->topic_evidence = (enum topic_evidence)(flags / TOPIC_EVIDENCE % (TOPIC_IS_UNPROVED + 1));
+    r->topic_evidence =
+        (enum topic_evidence)(flags % TWINS / TOPIC_EVIDENCE % (TOPIC_IS_UNPROVED + 1));
 }
 
 void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
@@ -45,7 +45,7 @@ void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
     db_run(
         &s->db,
         "INSERT INTO refusal_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?,"
-        " ?, ?, ?,"
+        " ?, ?, ?, ?,"
         " ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
         DB_INT(order), DB_INT(r->state), DB_TEXT(r->id), DB_TEXT(r->part), DB_TEXT(r->status),
         DB_TEXT(r->place), DB_TEXT(r->service), DB_TEXT(r->refused_by), DB_REAL(r->total),
@@ -57,7 +57,7 @@ void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
         DB_INT(r->assumed_ms), DB_INT(r->outdated_ms), DB_TEXT(r->whole_error), DB_INT(r->reason),
         DB_TEXT(r->topic), DB_TEXT(r->origin), DB_TEXT(r->names), DB_INT(dismissal.at_ms),
         DB_TEXT(dismissal.by), DB_TEXT(dismissal.note), DB_TEXT(r->summary),
-        DB_TEXT(r->summary_key), DB_TEXT(r->masked));
+        DB_TEXT(r->summary_key), DB_TEXT(r->masked), DB_TEXT(r->other_refusers));
 }
 
 static const char *keep_or_empty(struct db_rows *rows, struct arena *arena)
@@ -125,6 +125,7 @@ struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct
     r->summary = db_keep(rows, arena);
     r->summary_key = db_keep(rows, arena);
     r->masked = db_keep(rows, arena);
+    r->other_refusers = db_keep(rows, arena);
     if (r->state == REFUSAL_DISMISSED)
         r->dismissal = load_dismissal(rows, arena);
     return r;

@@ -44,7 +44,7 @@ static void offer_redrive_in_chat(const struct figures *f, const struct inbox_ca
     if (!inbox_add_redrive_by_places(f->inbox, c, &command) || command.len > COMMAND_MAX)
         return;
     if (!strstr(command.data, " /") && !strstr(command.data, "'/") && !strstr(command.data, "=/"))
-        strbuf_adds(out, command.data);
+        strbuf_addf(out, "%s" FOR_PEOPLE, command.data);
 }
 
 static bool seems_format_wrong(const struct figures *f, const struct refusal *example)
@@ -65,11 +65,12 @@ static void advise(const struct figures *f, const struct inbox_cause *c, struct 
         strbuf_adds(out, "once that is corrected");
         if (strcmp(f->flow->log.kind, "command") == 0)
             strbuf_adds(out, " (restart the tracker for new code)");
-        strbuf_addf(out, ", %s sends them again", command.data);
+        strbuf_addf(out, ", %s" FOR_PEOPLE " sends them again", command.data);
     } else if (is_format_wrong && can_resend) {
         /* A changed format has many causes, so the command names none. */
         strbuf_adds(out, DETECT ", and ");
-        command_print(f->inbox->commands.invocation, "producer", "--redrive --skip-outdated", out);
+        command_print(f->inbox->commands.invocation, "producer",
+                      "--redrive --skip-outdated" FOR_PEOPLE, out);
         strbuf_adds(out, " sends them again");
     } else if (is_format_wrong) {
         strbuf_adds(out, DETECT);

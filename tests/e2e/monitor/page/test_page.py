@@ -153,8 +153,9 @@ class Questions(PageTest):
         self.tab.wait(".headline", "no VAT number. Created since", "Who helps: Ada, 4711")
         self.assertNotIn("usually follows", self.tab.text(".timeline"))
         self.tab.click(".refusals a")
+        self.tab.wait(".title", "1 refusal")
         self.tab.click(".commands summary")
-        self.tab.wait(".commands", "producer --redrive", "--exact-cause 'no VAT number'")
+        self.tab.wait(".commands", "producer --redrive", "--exact-cause 'no VAT number' --skip-outdated --ask")
         self.tab.value("history.back()")
         self.tab.wait("h1", "Order SO-2")
 

@@ -66,14 +66,15 @@ TEST(each_cause_has_its_own_count_and_value_and_the_newest_comes_first)
         "2 open at billing: #: unknown product LAMP-9\n"
         "    refused     first 2026-11-22 10:00, latest 2026-11-22 10:00\n"
         "    example     SO-4 paid: SO-4: unknown product LAMP-9\n"
-        "    send again  producer --redrive --exact-cause '#: unknown product #' --skip-outdated\n"
+        "    send again  producer --redrive --exact-cause '#: unknown product #' --skip-outdated "
+        "--ask\n"
         "    dismiss     monitor --dismiss --exact-cause '#: unknown product #'\n\n"
         "3 open at billing: address of # has no postal code\n"
         "    value       12.50 EUR\n"
         "    refused     first 2026-11-22 10:00, latest 2026-11-22 10:00\n"
         "    example     SO-2 paid: address of SO-2 has no postal code\n"
         "    send again  producer --redrive --exact-cause 'address of # has no postal code' "
-        "--skip-outdated\n"
+        "--skip-outdated --ask\n"
         "    dismiss     monitor --dismiss --exact-cause 'address of # has no postal code'\n\n"
         "In a cause, # stands for a value that varies.\n"
         "5 refusals are open, with 2 causes\n");
@@ -137,7 +138,7 @@ TEST(the_command_for_a_chat_has_no_text_of_an_order)
     found = alarm_of_newest_cause(&f);
     assert_has(found.remedy, "--exact-cause");
     assert_string_equal(found.chat_redrive,
-                        "producer --redrive --refusal 'orders-dlq/0 @0' --skip-outdated");
+                        "producer --redrive --refusal 'orders-dlq/0 @0' --skip-outdated --ask");
     flow_summary_free(d);
 }
 

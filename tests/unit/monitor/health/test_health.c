@@ -371,7 +371,6 @@ TEST(what_is_known_of_orders_is_old_while_they_wait)
         struct partition p = {.newest_ms = f.now_ms - 70000,
                               .record_ms = f.now_ms - 70000 - cases[i].waited_ms};
         struct figure_partition shown = {.partition = &p, .lag = cases[i].lag};
-        LOCAL_STRBUF warning = {0};
         struct health h;
 
         f.state = cases[i].state;
@@ -385,10 +384,6 @@ TEST(what_is_known_of_orders_is_old_while_they_wait)
         health_judge(&h, &f);
         if (h.stale_since_ms != (cases[i].old_ms ? f.now_ms - cases[i].old_ms : 0))
             fail_msg("case %zu: old by %lld ms", i, (long long)(f.now_ms - h.stale_since_ms));
-        f.health = h;
-        health_warn_if_stale(&f, &warning);
-        assert_int_equal(strstr(strbuf_text(&warning), "the tracker is behind") != NULL,
-                         cases[i].old_ms && f.state < FLOW_STOPPED);
     }
 }
 

@@ -28,7 +28,7 @@ static void show(enum action_kind kind, struct plan_preview preview)
     strbuf_adds(&preview.text, "3 records would go to a\n");
     trace_names_add(&preview.examples, "A", 1);
     trace_names_add(&preview.examples, "B\n", 2);
-    dialog_show(&ui.dialog, kind, &preview, "");
+    dialog_show(&ui.dialog, kind, &preview);
     plan_preview_release(&preview);
 }
 
@@ -62,15 +62,27 @@ TEST(the_question_stands_beside_the_warning_and_the_orders_that_are_sent)
 {
     LOCAL_PLAN_PREVIEW preview = THREE;
 
-    strbuf_adds(&preview.text, "3 records would go to a\n");
+    strbuf_adds(&preview.text, "warning: stopped\n3 records would go to a\n");
     strbuf_adds(&preview.remarks, "15 would be left out\n");
     trace_names_add(&preview.examples, "A", 1);
-    dialog_show(&ui.dialog, ACTION_SENT, &preview, "warning: stopped\n");
+    dialog_show(&ui.dialog, ACTION_SENT, &preview);
     assert_string_equal(ui.dialog.text.data, "warning: stopped\n3 records would go to a\n\n"
                                              "Orders: A\n\n15 would be left out\n");
     press(UI_KEY_DOWN);
     press(UI_KEY_ENTER);
     assert_int_equal(ui.dialog.scroll, 0);
+}
+
+TEST(shift_and_tab_leave_out_all_doubtful_records_then_each_kind_and_then_none)
+{
+    const unsigned twin = DOUBT_BIT(DOUBT_TWIN), readers = DOUBT_BIT(DOUBT_READERS);
+    const unsigned expected[] = {twin | readers, twin, readers, 0};
+
+    dialog_show(&ui.dialog, ACTION_SENT, &(struct plan_preview){.doubts = {1, 1, 1}});
+    for (size_t i = 0; i < sizeof(expected) / sizeof(*expected); i++) {
+        assert_int_equal(dialog_press(&ui.dialog, UI_KEY_BACK_TAB), DIALOG_PREVIEW);
+        assert_int_equal(ui.dialog.without, expected[i]);
+    }
 }
 
 TEST(any_other_key_takes_the_question_back)

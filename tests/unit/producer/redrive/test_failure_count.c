@@ -31,5 +31,7 @@ TEST(a_small_number_that_the_original_lacks_may_count_failures)
 TEST(the_numbers_of_the_order_and_large_ones_count_nothing)
 {
     assert_false(is_lost(ORDER, (struct header){"status", "503", 3}));
+    assert_false(
+        is_lost("{\"partition\":0,\"schemaVersion\":2}", (struct header){"x-offset", "7", 1}));
     assert_false(is_lost("{\"error\":\"no\",\"payload\":" ORDER "}", (struct header){0}));
 }

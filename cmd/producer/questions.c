@@ -1,0 +1,92 @@
+#include "questions.h"
+
+#include <ctype.h>
+#include <poll.h>
+#include <stdio.h>
+#include <strings.h>
+#include <unistd.h>
+
+#include "base/stop.h"
+
+#define WAIT_MS    200
+#define LINE_BYTES 200 /* a longer line is no answer */
+
+static const struct {
+    const char *question;
+    const char *words[ANSWER_NEWEST + 1];
+} offers[DOUBTS] = {
+    [DOUBT_STALE] = {"Send anyway, or hold back? [send/HOLD] ", {"hold", "send"}},
+    [DOUBT_TWIN] = {"Send all, only the newest of each step, or hold back? [all/newest/HOLD] ",
+                    {"hold", "all", "newest"}},
+    [DOUBT_READERS] = {"Send to these groups too, or hold back? [send/HOLD] ", {"hold", "send"}},
+};
+
+void questions_take(struct questions *q, const struct redrive *dry)
+{
+    for (size_t i = 0; i < dry->end; i++)
+        if (dry->plan.items[i]->fate == REDRIVE_SEND)
+            consent_cover(&q->consent, &dry->facts, &dry->plan.items[i]->refusal);
+    if (dry->doubts.records[DOUBT_STALE] > 0)
+        strbuf_adds(&q->texts[DOUBT_STALE],
+                    dry->facts.warnings.len > 0
+                        ? dry->facts.warnings.data
+                        : "warning: there is no journal here; --events names it\n");
+    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
+        doubts_write_one(&dry->doubts, doubt, "", &q->texts[doubt]);
+}
+
+/* It takes one byte at a time, because the rest of the input may be for the next command. Returns
+ * false if the line has no end. */
+static bool read_line(struct strbuf *line)
+{
+    struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
+    char c;
+
+    while (stop_count() == 0) {
+        if (poll(&input, 1, WAIT_MS) <= 0)
+            continue;
+        if (read(STDIN_FILENO, &c, 1) != 1)
+            return false;
+        if (c == '\n')
+            return true;
+        if (line->len < LINE_BYTES && (line->len > 0 || !isspace((unsigned char)c)))
+            strbuf_addc(line, c);
+    }
+    return false;
+}
+
+static enum answer ask(enum doubt_kind doubt)
+{
+    const char *const *words = offers[doubt].words;
+    LOCAL_STRBUF line = {0};
+
+    fputs(offers[doubt].question, stderr);
+    fflush(stderr);
+    if (!read_line(&line) || !isatty(STDIN_FILENO))
+        fputc('\n', stderr);
+    while (line.len > 0 && isspace((unsigned char)line.data[line.len - 1]))
+        strbuf_cut(&line, line.len - 1);
+    for (enum answer answer = 0; answer <= ANSWER_NEWEST; answer++)
+        if (words[answer] && strcasecmp(words[answer], strbuf_text(&line)) == 0)
+            return answer;
+    if (line.len > 0)
+        fputs("That is none of the words in brackets, so these records are held back.\n", stderr);
+    return ANSWER_HOLD;
+}
+
+void questions_ask(struct questions *q)
+{
+    for (enum doubt_kind doubt = 0; doubt < DOUBTS && stop_count() == 0; doubt++) {
+        if (q->texts[doubt].len == 0)
+            continue;
+        fputs(q->texts[doubt].data, stderr);
+        q->consent.answers[doubt] = ask(doubt);
+    }
+}
+
+void questions_release(struct questions *q)
+{
+    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
+        strbuf_release(&q->texts[doubt]);
+    consent_release(&q->consent);
+}

@@ -1,0 +1,17 @@
+#pragma once
+
+#include "producer/redrive/redrive.h"
+
+/* --ask: one question for each doubt. A zeroed struct has none. */
+struct questions {
+    struct strbuf texts[DOUBTS];
+    struct consent consent;
+};
+
+/* Takes the doubts of a dry run, which may be released afterwards. */
+void questions_take(struct questions *q, const struct redrive *dry);
+
+/* Asks on standard error, and reads the answers from standard input. A signal ends it. */
+void questions_ask(struct questions *q);
+
+void questions_release(struct questions *q);

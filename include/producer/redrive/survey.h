@@ -1,0 +1,25 @@
+#pragma once
+
+#include "actions/doubts.h"
+#include "base/clock.h"
+#include "port/cluster.h"
+#include "record/checkpoint.h"
+
+/* What only Kafka can say about the doubts of a redrive. */
+
+struct survey {
+    struct cluster cluster;
+    int timeout_ms;
+    const struct clock *clock;
+    const struct trace_settings *trace; /* which groups are no services */
+    bool counts_empty_groups;
+};
+
+/* Adds the groups that read these topics. Returns 0, or -1 with `e` if some may be missing. */
+int survey_readers(const struct survey *s, const struct trace_names *topics,
+                   struct doubt_facts *out, struct err *e);
+
+/* True if one of the topics has a record beyond `journaled`, or Kafka does not say. A record that a
+ * redrive has noted in `actions` is no news. */
+bool survey_has_news(const struct survey *s, const struct trace_names *topics,
+                     struct checkpoint *journaled, const struct actions *actions);

@@ -1,0 +1,211 @@
+#include "actions/doubts.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/shell_word.h"
+#include "base/utf8.h"
+#include "text/plural.h"
+
+const char *doubt_name(enum doubt_kind doubt)
+{
+    static const char *const names[DOUBTS] = {
+        [DOUBT_STALE] = "stale", [DOUBT_TWIN] = "twin", [DOUBT_READERS] = "readers"};
+
+    return names[doubt];
+}
+
+static bool is_same(const char *name, const char *other)
+{
+    return name && other && strcmp(name, other) == 0;
+}
+
+/* ---- the facts ---- */
+
+void doubt_facts_add_reader(struct doubt_facts *f, const char *topic, const char *group)
+{
+    ARRAY_EACH (known, &f->readers) {
+        if (is_same(known->topic, topic) && is_same(known->group, group))
+            return;
+    }
+    *array_add(&f->readers) =
+        (struct topic_reader){arena_strdup(&f->arena, topic), arena_strdup(&f->arena, group)};
+}
+
+void doubt_facts_add_services(struct doubt_facts *f, const struct service_summary *services)
+{
+    if (!services)
+        return;
+    f->knows_readers |= services->all.count > 0;
+    ARRAY_EACH (service, &services->all) {
+        ARRAY_EACH (topic, &service->topics)
+            doubt_facts_add_reader(f, *topic, service->name);
+    }
+    ARRAY_EACH (t, &services->topics) {
+        if (t->role == TOPIC_RETRY && !t->is_dropped)
+            *array_add(&f->retry_topics) = (struct retry_topic){arena_strdup(&f->arena, t->name),
+                                                                arena_strdup(&f->arena, t->service),
+                                                                arena_strdup(&f->arena, t->source)};
+    }
+}
+
+void doubt_facts_release(struct doubt_facts *f)
+{
+    free(f->readers.items);
+    free(f->retry_topics.items);
+    strbuf_release(&f->warnings);
+    arena_release(&f->arena);
+    *f = (struct doubt_facts){0};
+}
+
+/* ---- one refusal ---- */
+
+static bool is_bystander(const struct topic_reader *reader, const struct refusal *r)
+{
+    return is_same(reader->topic, r->topic) && !refusal_is_shared_by(r, reader->group);
+}
+
+size_t doubts_count_readers(const struct doubt_facts *f, const struct refusal *r)
+{
+    size_t count = 0;
+
+    ARRAY_EACH (reader, &f->readers)
+        count += is_bystander(reader, r);
+    return count;
+}
+
+unsigned doubts_find(const struct doubt_facts *f, const struct refusal *r)
+{
+    unsigned found = 0;
+
+    if (f->is_stale)
+        found |= DOUBT_BIT(DOUBT_STALE);
+    if (r->twins)
+        found |= DOUBT_BIT(DOUBT_TWIN);
+    if (doubts_count_readers(f, r) > 0)
+        found |= DOUBT_BIT(DOUBT_READERS);
+    return found;
+}
+
+/* ---- counting ---- */
+
+static void add_once(struct trace_names *names, const char *name)
+{
+    if (!trace_names_has(names, name))
+        trace_names_add(names, name, strlen(name));
+}
+
+static void add_way_around(struct doubts *d, const struct doubt_facts *f, const struct refusal *r)
+{
+    LOCAL_STRBUF options = {0};
+
+    ARRAY_EACH (t, &f->retry_topics) {
+        if (!is_same(t->service, r->service) || (*t->source && !is_same(t->source, r->topic)))
+            continue;
+        strbuf_adds(&options, "--service ");
+        shell_word_add(&options, t->service);
+        strbuf_adds(&options, " --to ");
+        shell_word_add(&options, t->name);
+        add_once(&d->ways_around, options.data);
+        return;
+    }
+}
+
+static void add_readers(struct doubts *d, const struct doubt_facts *f, const struct refusal *r)
+{
+    ARRAY_EACH (reader, &f->readers) {
+        if (is_bystander(reader, r))
+            add_once(&d->readers, reader->group);
+    }
+    add_once(&d->topics, r->topic);
+    add_way_around(d, f, r);
+}
+
+static void add_example(struct strbuf *out, const struct refusal *r)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+    LOCAL_STRBUF line = {0};
+
+    strbuf_addf(&line, "%s  %.100s%s%s", refusal_position(r, place), r->id ? r->id : "-",
+                *r->status ? "  " : "", r->status);
+    printable_adds(out, line.data);
+}
+
+void doubts_add(struct doubts *d, const struct doubt_facts *f, const struct refusal *r)
+{
+    unsigned found = doubts_find(f, r);
+
+    if (found & DOUBT_BIT(DOUBT_READERS))
+        add_readers(d, f, r);
+    if (found && r->origin && r->other_refusers) { /* such a record is sent once */
+        unsigned *counted =
+            hash_table_get(&d->counted, r->origin, strlen(r->origin), sizeof(*counted));
+
+        found &= ~*counted;
+        *counted |= found;
+    }
+    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
+        if ((found & DOUBT_BIT(doubt)) && d->records[doubt]++ == 0)
+            add_example(&d->examples[doubt], r);
+}
+
+void doubts_release(struct doubts *d)
+{
+    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
+        strbuf_release(&d->examples[doubt]);
+    trace_names_release(&d->readers);
+    trace_names_release(&d->topics);
+    trace_names_release(&d->ways_around);
+    hash_table_release(&d->counted);
+    *d = (struct doubts){0};
+}
+
+/* ---- in words ---- */
+
+static void write_names(const struct trace_names *names, struct strbuf *out)
+{
+    ARRAY_EACH (name, names) {
+        strbuf_adds(out, name == names->items ? "" : ", ");
+        printable_adds(out, *name);
+    }
+}
+
+static void write_readers(const struct doubts *d, const char *indent, struct strbuf *out)
+{
+    strbuf_addf(out, "%s    these groups read ", indent);
+    write_names(&d->topics, out);
+    strbuf_adds(out, ", and would also get records that they have not refused: ");
+    write_names(&d->readers, out);
+    strbuf_addc(out, '\n');
+    ARRAY_EACH (options, &d->ways_around)
+        strbuf_addf(out, "%s    a redrive with %s reaches only that service\n", indent, *options);
+}
+
+void doubts_write_one(const struct doubts *d, enum doubt_kind doubt, const char *indent,
+                      struct strbuf *out)
+{
+    static const char *const texts[DOUBTS] = {
+        [DOUBT_STALE] = "may no longer be needed; let the tracker catch up to find out",
+        [DOUBT_TWIN] = "may repeat a step: another record of the same order and status is refused "
+                       "too, or is on its way",
+        [DOUBT_READERS] = "would reach other services again",
+    };
+    int64_t count = d->records[doubt];
+
+    if (count == 0)
+        return;
+    strbuf_addf(out, "%swarning: %" PRId64 " record%s %s\n", indent, count, PLURAL_S(count),
+                texts[doubt]);
+    strbuf_addf(out, "%s    %s%s\n", indent, count > 1 ? "such as " : "", d->examples[doubt].data);
+    if (doubt == DOUBT_READERS)
+        write_readers(d, indent, out);
+}
+
+void doubts_write(const struct doubts *d, const struct doubt_facts *f, const char *indent,
+                  struct strbuf *out)
+{
+    strbuf_adds(out, strbuf_text(&f->warnings));
+    doubts_write_one(d, DOUBT_TWIN, indent, out);
+    doubts_write_one(d, DOUBT_READERS, indent, out);
+}

@@ -1,0 +1,57 @@
+#include "producer/redrive/consent.h"
+
+#include <string.h>
+
+struct asked {
+    unsigned doubts, twins;
+    size_t readers;
+};
+
+static struct asked describe(const struct doubt_facts *facts, const struct refusal *r)
+{
+    return (struct asked){doubts_find(facts, r), r->twins, doubts_count_readers(facts, r)};
+}
+
+void consent_cover(struct consent *c, const struct doubt_facts *facts, const struct refusal *r)
+{
+    char text[DISMISSAL_PLACE_SIZE];
+    const char *place = refusal_position(r, text);
+    struct asked now = describe(facts, r);
+
+    if (now.doubts)
+        *(struct asked *)hash_table_get(&c->asked, place, strlen(place), sizeof(now)) = now;
+}
+
+static bool was_asked(const struct consent *c, const struct refusal *r, struct asked now)
+{
+    char text[DISMISSAL_PLACE_SIZE];
+    const char *place = refusal_position(r, text);
+    const struct asked *then = hash_table_find(&c->asked, place, strlen(place));
+
+    if (!then || now.readers > then->readers)
+        return false;
+    return !(now.doubts & ~then->doubts) && !(now.twins & ~then->twins);
+}
+
+enum objection consent_objection(const struct consent *c, const struct doubt_facts *facts,
+                                 const struct refusal *r)
+{
+    struct asked now = describe(facts, r);
+
+    if (!now.doubts)
+        return OBJECTION_NONE;
+    if (!was_asked(c, r, now))
+        return OBJECTION_NEW_DOUBT;
+    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
+        if ((now.doubts & DOUBT_BIT(doubt)) && c->answers[doubt] == ANSWER_HOLD)
+            return OBJECTION_DOUBT;
+    if (c->answers[DOUBT_TWIN] == ANSWER_NEWEST &&
+        (r->twins & (TWIN_IS_NEWER | TWIN_IS_ON_ITS_WAY)))
+        return OBJECTION_NOT_NEWEST;
+    return OBJECTION_NONE;
+}
+
+void consent_release(struct consent *c)
+{
+    hash_table_release(&c->asked);
+}

@@ -1,0 +1,119 @@
+#!/usr/bin/env python3
+"""A redrive asks before anybody gets a step twice. accidents.bats runs this file with a real Kafka at $KAFKA_BROKER."""
+
+import contextlib
+import json
+import signal
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
+import kafka_admin  # noqa: E402
+from refusing_shop import WAIT_SECONDS, hours_ago, post  # noqa: E402
+from shop_test import ShopTest  # noqa: E402
+
+
+class Asking(ShopTest):
+    def refused(self, order, status, n):
+        index = self.shop.event(order, status, hours_ago(2) + n, n=n)
+        self.shop.refuse(index, self.services[0], "outage", hours_ago(1) + n)
+
+    def with_twins(self, *services):
+        self.open_shop(*services or ["billing"])
+        for n, (order, status) in enumerate([("A", "new"), ("A", "new"), ("A", "paid"), ("B", "new")]):
+            self.refused(order, status, n)
+        self.shop.trace()
+
+    def numbers(self):
+        return sorted(json.loads(record["payload"])["n"] for record in self.shop.arrived())
+
+    @contextlib.contextmanager
+    def at_question(self):
+        with subprocess.Popen(["producer", "-c", self.shop.settings_file, "--redrive", "--ask"], cwd=self.shop.folder, text=True,
+                              env=self.shop.environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT) as redrive:
+            self.assertIn("warning", redrive.stdout.readline())
+            yield redrive
+
+    def test_only_an_offered_word_sends_twins_and_later_events_wait_for_them(self):
+        self.with_twins()
+        self.assertIn("2 records may repeat a step", self.preview("--ask"))
+        self.redrive("--ask", "--refusals", "-", status=2)
+        self.assertIn("an earlier event", self.redrive("--ask", "--max", "1", text="yes\n", status=1).stderr)
+        self.assertEqual(self.numbers(), [3])
+        self.redrive("--ask", text=" ALL\r\n")
+        self.assertEqual(self.numbers(), [0, 1, 2])
+
+    def test_the_success_of_the_newest_closes_its_twins(self):
+        self.with_twins()
+        self.redrive("--ask", text="newest\n")
+        self.redrive("--ask", text="newest\n", status=1)  # its twin is on its way now
+        self.assertEqual(self.numbers(), [1, 2, 3])
+        self.shop.trace()
+        self.assertEqual(self.listed("--open"), [])
+
+    def test_a_question_holds_no_lock_and_covers_only_what_it_has_counted(self):
+        self.with_twins()
+        with self.at_question() as redrive:
+            redrive.send_signal(signal.SIGINT)
+            self.assertEqual(redrive.wait(WAIT_SECONDS), 1)
+        self.assertEqual(self.numbers(), [])
+        with self.at_question() as redrive:
+            self.redrive("--order", "nobody")
+            self.refused("B", "new", 4)
+            self.shop.trace()
+            self.assertIn("no question has covered", redrive.communicate("all\n", WAIT_SECONDS)[0])
+        self.assertEqual(self.numbers(), [0, 1, 2])
+
+    def test_a_service_that_has_refused_the_record_too_is_no_doubt(self):
+        self.open_shop()
+        self.refuse("A")
+        self.shop.trace()
+        self.assertNotIn("warning", self.redrive("--ask", "--service", self.services[0]).stderr)
+        self.assert_orders_arrived(["A"])
+
+    def test_the_page_has_the_doubts_of_the_redrive_and_can_leave_their_records_out(self):
+        self.with_twins("billing", "mail")
+        with self.shop.monitor.page() as page:
+            page.get("/list")
+            preview = post(page, "preview", action="send", refusals="all")
+            self.assertEqual(preview["doubts"], {"readers": 4, "twin": 2, "stale": 4})
+            self.assertTrue(preview["text"].startswith("warning: "))
+            self.assertEqual(post(page, "preview", action="send", refusals="all", without=["twin"])["records"], 1)
+        said = self.redrive("--ask", text="send\n", status=1).stderr
+        self.assertRegex(said, "(?s)4 records would reach other services.*-mail.*2 records may repeat")
+        self.assertEqual(self.numbers(), [3])
+
+    def test_a_stopped_tracker_is_a_doubt_only_if_kafka_has_more_also_after_a_rotation(self):
+        self.open_tracked_shop()
+        for order in "AB":
+            self.shop.event(order, "paid", hours_ago(1))
+        self.shop.process()
+        kafka_admin.commit(self.shop.broker, self.shop.name + "-without-members", self.shop.name, 0, 0)
+        self.shop.run("sh", "-c", "for f in tracker.events tracker.log; do gzip <$f >$f.1.gz; rm $f; touch $f; done")
+        self.redrive("--ask", "--order", "A")
+        self.assert_orders_arrived(["A"])
+        self.shop.event("B", "cancelled", hours_ago(0))
+        self.shop.send()
+        self.assertIn("the tracker is stopped", self.redrive("--ask", status=1).stderr)
+        self.assertIn("the tracker is stopped", self.redrive().stderr)
+        self.assert_orders_arrived(["B"])
+
+    def test_a_send_from_the_page_is_not_stopped_by_the_limit_of_a_job(self):
+        self.open_tracked_shop()
+        self.shop.event("A", "paid", hours_ago(1))
+        for _ in range(4):
+            self.shop.process()
+            said = self.redrive("--quiet").stderr
+        self.assertIn("--max-replays 4", said)
+        with self.shop.monitor.page() as page:
+            page.get("/list")
+            post(page, "confirm", token=post(page, "preview", action="send", refusals="all")["token"], name="operator")
+            next(None for _ in page.attempts("the redrive") if '"state":"running"' not in page.get("/acting")[1])
+        self.assert_orders_arrived(["A"] * 4)
+
+
+if __name__ == "__main__":
+    unittest.main(buffer=True)
