@@ -49,7 +49,7 @@ static void follow_for(struct monitor *m, int64_t seconds)
 static bool needs_history(const struct monitor *m)
 {
     return m->flow->is_trace || *m->cfg->order.overdue_after || m->settings.refused_warn_ms ||
-           m->settings.incidents == INCIDENTS_WARN;
+           incidents_are_alarms(m->settings.incidents);
 }
 
 /* Returns false if a signal came. */

@@ -175,6 +175,16 @@ groups:
           description: "`monitor incidents` says since when, and what the orders have in common. If the shop is closed today, set order.holidays."
           runbook: "/usr/share/doc/order-monitor/alarms.md#incidents"
 
+      - alert: OrderIncidentSevere
+        expr: order_tracker_severe_incidents > 0
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "Most orders do not get through on {{ $labels.instance }}: {{ $labels.kind }}"
+          description: "`monitor incidents` says since when, and what the orders have in common."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#incidents"
+
   # The metrics of these alerts exist only for a trace.
   - name: order-trace
     rules:

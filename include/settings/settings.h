@@ -26,8 +26,14 @@ struct retry_policy {
 enum incident_alarm {
     INCIDENTS_NOTE,
     INCIDENTS_WARN,
+    INCIDENTS_CRIT,
     INCIDENTS_IGNORE,
 };
+
+static inline bool incidents_are_alarms(enum incident_alarm setting)
+{
+    return setting == INCIDENTS_WARN || setting == INCIDENTS_CRIT;
+}
 
 enum chat_format {
     CHAT_AUTO,

@@ -6,13 +6,13 @@
 /* A surge is a time with unusually many bad orders. An order is bad in one of two ways:
  *
  *   it has failed    it has reached a failed status, and counts in the slot in which it began
- *   it has stalled   it had no further step within STALL_MS after a status, and counts in the slot
- *                    in which it reached that status
+ *   it has stalled   it had no further step within STALL_MS after a status, or SLOW_STALL_MS after
+ *                    a slow one, and counts in the slot in which it reached that status
  *
  * This is what the rule in surge.c asks the store about them. */
 
 #define STALL_MS      INT64_C(900000)
-#define STALL_SLOTS   ((int)(STALL_MS / SLOT_MS))
+#define SLOW_STALL_MS INT64_C(7200000)
 #define STALL_HISTORY (15 * DAY_SLOTS) /* so that each weekday was seen twice */
 #define SURGE_MIN     5                /* bad orders, and customers */
 
@@ -39,8 +39,8 @@ struct slots_by_group {
 
 /* Some of the bad orders of one status. */
 struct bad_orders {
-    bool are_stalled;
-    int step; /* the number of the status */
+    int64_t stall_ms; /* they have waited for longer; 0: they have failed */
+    int step;         /* the number of the status */
     int64_t from_ms, to_ms;
     int64_t group;              /* a key */
     bool are_outside;           /* of that group */
@@ -61,8 +61,11 @@ struct inspection {
 struct order_source {
     void *self;
 
+    /* Returns after how long an order in this status has stalled, or 0 if most orders take longer than SLOW_STALL_MS. */
+    int64_t (*stall_ms_of)(void *self, int row, struct stretch known);
+
     /* Adds the slots in [known.from, known.to) of the status in this row of the summary. */
-    void (*load)(void *self, bool are_stalled, int row, struct stretch known,
+    void (*load)(void *self, int64_t stall_ms, int row, struct stretch known,
                  struct slots_by_group *out);
     void (*inspect)(void *self, const struct bad_orders *which, struct inspection *out);
 };

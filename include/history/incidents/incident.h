@@ -46,6 +46,7 @@ struct incident {
     int64_t ended_ms;   /* of an ongoing one: up to which time it is known */
     int64_t noticed_ms; /* since about when a running monitor has reported it */
     bool is_echo;       /* another incident is its cause, or has said the same before */
+    bool is_severe;     /* see severity.c */
 
     int row;                     /* of its status in the summary, or INCIDENT_NEW_ORDERS */
     int step;                    /* the number of that status */
@@ -133,6 +134,10 @@ void silence_find(const struct traffic *t, const struct series *orders, const st
 /* Says in `blind` why silence_find cannot see a silence of the new orders now, if that is so. */
 void silence_explain(const struct traffic *t, struct incidents *out);
 
-/* Finds failures if the status is a failed one, and otherwise stalls. */
+/* For an incident that has its status. */
+bool severity_is_high(const struct traffic *t, const struct incident *i);
+
+/* Finds stalls of that length, or with 0 failures. */
 void surge_find(const struct traffic *t, const struct order_source *source,
-                const struct traffic_status *status, struct stretch known, struct incidents *out);
+                const struct traffic_status *status, int64_t stall_ms, struct stretch known,
+                struct incidents *out);

@@ -8,7 +8,7 @@
 /* What all groups of one status have in common. */
 struct usual_basis {
     const struct traffic *traffic;
-    bool is_about_stalls;
+    int64_t stall_ms;      /* as in struct bad_orders */
     struct stretches over; /* the surges that have recovered, which are no part of what is usual */
     int ongoing_from;      /* nothing from this slot on is learned yet; INT_MAX without a surge */
 };

@@ -58,6 +58,8 @@ struct order_step {
 };
 
 struct order_summary {
+    int64_t history_from_ms;    /* of the oldest line; 0: there is none */
+    bool is_history_cut;        /* Kafka or logrotate has deleted older records */
     int64_t orders, open, done; /* `done` are all that are finished, also those that have failed */
     int64_t endings[ENDING_COUNT];
     bool has_guessed_endings;

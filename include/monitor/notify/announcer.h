@@ -80,6 +80,8 @@ struct announcer {
     enum level found;           /* the latest verdict */
     enum level lasting;         /* the latest one that has lasted for `hold_ms` */
     int64_t crossed_ms[LEVELS]; /* when `found` last rose to this level, or fell below it */
+    int64_t history_from_ms;    /* as the summary of the orders has had it last */
+    int64_t deleted_ms;         /* when its oldest file last went; 0: never */
     bool lacks_history;         /* so a hidden problem still counts for the verdict */
     enum level verdict; /* `lasting` together with the open problems: a message would have it */
     int64_t

@@ -120,18 +120,19 @@ static void add_to_score(const struct group_scores *w, struct track *t, struct g
 static bool is_judged(const struct group_scores *w)
 {
     const struct traffic *t = w->traffic;
+    int stall_slots = (int)(w->basis.stall_ms / SLOT_MS);
 
-    if (!w->basis.is_about_stalls)
+    if (!w->basis.stall_ms)
         return series_between(&t->uncovered, w->slot, w->slot + 1) == 0;
     if (w->slot < w->tracks->group->slots[0].slot + STALL_HISTORY)
         return false;
-    return series_between(&t->left_out, w->slot, MIN(w->slot + STALL_SLOTS + 1, t->slots)) == 0;
+    return series_between(&t->left_out, w->slot, MIN(w->slot + stall_slots + 1, t->slots)) == 0;
 }
 
 bool group_scores_take_slot(struct group_scores *w, int slot)
 {
     move_to(w, slot);
-    if (w->basis.is_about_stalls && series_between(&w->traffic->left_out, slot, slot + 1) == 0)
+    if (w->basis.stall_ms && series_between(&w->traffic->left_out, slot, slot + 1) == 0)
         leave_out_slow_groups(w);
     if (!is_judged(w))
         return false;
@@ -152,7 +153,7 @@ struct bad_orders group_scores_bad_orders(const struct group_scores *w, const st
                                           int from, int to)
 {
     struct bad_orders which = {
-        .are_stalled = w->basis.is_about_stalls,
+        .stall_ms = w->basis.stall_ms,
         .step = w->step,
         .from_ms = traffic_ms(w->traffic, from),
         .to_ms = traffic_ms(w->traffic, to),
@@ -163,7 +164,7 @@ struct bad_orders group_scores_bad_orders(const struct group_scores *w, const st
     struct group_keys *slow = &which.left_out;
 
     slow->items = arena_alloc(w->arena, w->track_count * sizeof(*slow->items));
-    for (size_t i = 1; which.are_stalled && i < w->track_count; i++)
+    for (size_t i = 1; which.stall_ms && i < w->track_count; i++)
         if (usual_of(w, &w->tracks[i])->is_slow)
             slow->items[slow->count++] = w->tracks[i].group->key;
     return which;

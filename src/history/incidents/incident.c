@@ -36,6 +36,12 @@ bool incident_step_follows(const struct order_summary *summary, int before, int 
            10 * summary->steps[before][step].count >= MAX(summary->statuses[step].entered, 1);
 }
 
+/* A rare status, such as a hold, has a short history. That must not count for the step before. */
+static bool often_leads_to(const struct order_summary *summary, int before, int step)
+{
+    return 10 * summary->steps[before][step].count >= MAX(summary->statuses[before].entered, 1);
+}
+
 static bool is_judged(const struct traffic *t, const struct traffic_status *step)
 {
     int from = MAX(step->orders.from, t->new_orders.from);
@@ -82,7 +88,7 @@ static void find_failures(const struct traffic *t, const struct order_source *so
     struct stretch known = {MAX(t->new_orders.from, failure->orders.from), t->slots};
     size_t first = out->all.count;
 
-    surge_find(t, source, failure, known, out);
+    surge_find(t, source, failure, 0, known, out);
     name_status(t, failure->row, out, first);
 }
 
@@ -92,12 +98,11 @@ static struct stretch known_for_stalls(const struct traffic *t, int row)
     struct stretch known = {0, t->slots};
 
     ARRAY_EACH (next, &t->steps) {
-        if (!incident_step_follows(t->summary, row, next->row))
+        if (!often_leads_to(t->summary, row, next->row))
             continue;
         known.from = MAX(known.from, next->orders.from);
         known.to = MIN(known.to, next->orders.to);
     }
-    known.to -= STALL_SLOTS + 1;
     return known;
 }
 
@@ -106,9 +111,16 @@ static void find_stalls(const struct traffic *t, const struct order_source *sour
 {
     size_t first = out->all.count;
 
-    if (t->summary->statuses[step->row].is_final)
+    struct stretch known = known_for_stalls(t, step->row);
+    int64_t stall_ms;
+
+    if (t->summary->statuses[step->row].is_final || known.to - known.from <= STALL_HISTORY)
         return;
-    surge_find(t, source, step, known_for_stalls(t, step->row), out);
+    stall_ms = source->stall_ms_of(source->self, step->row, known);
+    if (stall_ms == 0)
+        return;
+    known.to -= (int)(stall_ms / SLOT_MS) + 1;
+    surge_find(t, source, step, stall_ms, known, out);
     name_status(t, step->row, out, first);
 }
 
@@ -142,8 +154,18 @@ static void add_worst_parts(const struct traffic *t, const struct incident *surg
     }
 }
 
-/* A holiday lasts until the next order. With a change of the clock, it may lack an hour. */
-static void add_holidays(const struct traffic *t, struct causes *out)
+/* True if it had less than a tenth of the usual new orders. */
+static bool was_shop_closed(const struct traffic *t, int from, int to)
+{
+    const struct series *orders = &t->new_orders;
+
+    return 10 * series_between(orders, from, to) * (orders->to - orders->from) <=
+           series_between(orders, orders->from, orders->to) * (to - from);
+}
+
+/* A holiday lasts until the next order. With a change of the clock, it may lack an hour. If orders
+ * came all the same, they are ready for the next step as soon as it is over. */
+static void add_holidays(const struct traffic *t, int lead, struct causes *out)
 {
     for (int from = 0; from < t->slots; from++) {
         int to = from;
@@ -153,18 +175,19 @@ static void add_holidays(const struct traffic *t, struct causes *out)
         if (to - from >= DAY_SLOTS - HOUR_SLOTS) {
             while (to < t->slots && series_between(&t->new_orders, to, to + 1) == 0)
                 to++;
-            *array_add(out) = (struct cause){from, to, 0};
+            *array_add(out) =
+                (struct cause){from, was_shop_closed(t, from, to) ? to + lead : to, 0};
         }
         from = to;
     }
 }
 
-/* When orders could not set out for the step in this row. The caller frees the items. */
-static struct causes find_causes(const struct traffic *t, const struct incidents *found, int row)
+/* When orders could not reach the step in this row, to which they need `lead` slots. The caller frees the items. */
+static struct causes find_causes(const struct traffic *t, const struct incidents *found, int row,
+                                 int lead)
 {
     struct causes causes = {0};
 
-    add_holidays(t, &causes);
     ARRAY_EACH (i, &found->all) {
         if (i->kind == INCIDENT_SILENCE && comes_before(t->summary, i->row, row))
             *array_add(&causes) =
@@ -174,6 +197,9 @@ static struct causes find_causes(const struct traffic *t, const struct incidents
             if (failure->row == i->row)
                 add_worst_parts(t, i, &failure->orders, &causes);
     }
+    ARRAY_EACH (cause, &causes)
+        cause->to += lead;
+    add_holidays(t, lead, &causes);
     return causes;
 }
 
@@ -195,10 +221,8 @@ static void find_silent_step(const struct traffic *t, const struct traffic_statu
 {
     int64_t lead_ms = lead_of(t, step->row);
     size_t first = out->all.count;
-    struct causes causes = find_causes(t, out, step->row);
+    struct causes causes = find_causes(t, out, step->row, (int)(lead_ms / SLOT_MS));
 
-    ARRAY_EACH (cause, &causes)
-        cause->to += (int)(lead_ms / SLOT_MS);
     silence_find(t, &step->orders, &causes, out);
     name_status(t, step->row, out, first);
     for (size_t n = first; n < out->all.count; n++) {
@@ -222,7 +246,7 @@ static void mark_echo(const struct traffic *t, struct incident *stall, struct in
         silence->is_echo |= stall->state == INCIDENT_ONGOING;
     else if (silence->state == INCIDENT_ONGOING)
         stall->is_echo = true;
-    else /* a stall shows its end 20 minutes later */
+    else /* a stall shows its end only later */
         stall->is_echo |= stall->troubled_to_ms <= silence->ended_ms;
 }
 
@@ -255,6 +279,8 @@ void incidents_find(const struct traffic *t, const struct order_source *source,
         }
     }
     mark_echoes(t, out);
+    ARRAY_EACH (i, &out->all)
+        i->is_severe = severity_is_high(t, i);
     silence_explain(t, out);
     out->is_too_young_for_stalls = t->slots - t->new_orders.from <= STALL_HISTORY;
 }

@@ -49,7 +49,8 @@ static void add_surge(const struct incident *i, bool may_name_group, struct strb
     if (i->kind == INCIDENT_FAILURES)
         add_status(i, false, out);
     else
-        strbuf_addf(out, " waited more than %d min in %s", (int)(STALL_MS / MINUTE_MS), i->label);
+        strbuf_addf(out, " waited more than %s in %s", format_wait(i->bad_orders.stall_ms).text,
+                    i->label);
 }
 
 void incident_add_what_for_all(const struct incident *i, struct strbuf *out)

@@ -9,7 +9,7 @@
  *   It ends      when its own group has recovered, so not merely because a provider has few orders
  *                in the afternoon. A surge that has widened waits for the shop and for its groups.
  *
- * After a week, or when its group gets no orders any more, it is no longer reported.
+ * After a week, or when its group gets no orders any more that can be judged, it is no longer reported.
  *
  * The result follows from the orders alone, and later orders do not take a surge back. */
 
@@ -73,7 +73,7 @@ static void begin_surge(struct watch *w, struct track *t, const struct run *run)
     *s = (struct surge){.began = beginning_of(w, t, run), .noticed = w->scores.slot};
     w->has_surge = true;
     w->scores.basis.ongoing_from = s->began;
-    if (!w->scores.basis.is_about_stalls)
+    if (!w->scores.basis.stall_ms)
         s->delay_ms = 1000 * series_between(&status->delays, run->from, s->noticed + 1) /
                       MAX(series_between(&status->orders, run->from, s->noticed + 1), 1);
 }
@@ -191,6 +191,8 @@ static void follow_recovery(const struct watch *w, struct track *t)
 
         if (usual->is_judged)
             recovery_add(&t->recovery, *t->now, usual->cautious);
+        else if (w->scores.basis.stall_ms) /* nothing else could end it within a week */
+            t->recovery.missed += t->now->orders;
         return;
     }
     usual_part = (double)usual_share_orders_at(&t->past, w->scores.slot) /
@@ -281,7 +283,7 @@ static void report(const struct watch *w, enum incident_state state, int ended,
     struct incident *i = array_add(&out->all);
 
     *i = (struct incident){
-        .kind = w->scores.basis.is_about_stalls ? INCIDENT_STALL : INCIDENT_FAILURES,
+        .kind = w->scores.basis.stall_ms ? INCIDENT_STALL : INCIDENT_FAILURES,
         .state = state,
         .began_ms = traffic_ms(traffic, s->began),
         .noticed_ms = traffic_ms(traffic, s->noticed) + s->delay_ms,
@@ -297,7 +299,7 @@ static void report(const struct watch *w, enum incident_state state, int ended,
     if (state == INCIDENT_ONGOING)
         i->ended_ms = traffic->until_ms;
     if (i->kind == INCIDENT_STALL)
-        i->noticed_ms += STALL_MS + SLOT_MS;
+        i->noticed_ms += w->scores.basis.stall_ms + SLOT_MS;
     if (owner_of(w) != shop_of(w))
         i->group = group_of(w, ended);
 }
@@ -370,18 +372,16 @@ static void walk(struct watch *w, struct slots_by_group *groups, int end, struct
 }
 
 void surge_find(const struct traffic *t, const struct order_source *source,
-                const struct traffic_status *status, struct stretch known, struct incidents *out)
+                const struct traffic_status *status, int64_t stall_ms, struct stretch known,
+                struct incidents *out)
 {
     const struct status_summary *row = &t->summary->statuses[status->row];
-    bool are_stalled = row->ending != ENDING_FAILED;
-    const struct usual_basis basis = {t, are_stalled, .ongoing_from = INT_MAX};
+    const struct usual_basis basis = {t, stall_ms, .ongoing_from = INT_MAX};
     struct watch w = {.scores = {t, source, row->number, basis, .arena = &out->arena},
                       .status = status};
     struct slots_by_group groups = {0};
 
-    if (are_stalled && known.to - known.from <= STALL_HISTORY)
-        return;
-    source->load(source->self, are_stalled, status->row, known, &groups);
+    source->load(source->self, stall_ms, status->row, known, &groups);
     if (groups.count > 0)
         walk(&w, &groups, known.to, out);
     ARRAY_EACH (group, &groups)

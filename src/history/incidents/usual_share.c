@@ -24,7 +24,7 @@
 #define DAYS           7
 #define SHARE_MIN      0.01
 #define FAILED_MAX     0.8 /* with more, the group is one of failures, such as a Reason */
-#define STALLED_MAX    0.2
+#define STALLED_MAX    0.5
 #define SEVERE_SHARE   0.85 /* of the orders that are usually good */
 #define SUSPECTED_MAX  0.995
 #define FEW_ORDERS     5
@@ -250,10 +250,10 @@ struct weights weights_of(double usual, double suspected)
 
 static struct usual find_usual(const struct usual_share *u, int slot)
 {
-    bool is_about_stalls = u->basis->is_about_stalls;
+    bool is_about_stalls = u->basis->stall_ms > 0;
     double weeks = usual_share_of_weeks(u);
     double chance = sqrt(weeks * (1 - weeks) / (double)(u->weeks.orders + 2));
-    struct usual usual = {.is_slow = is_about_stalls && weeks > 0.5};
+    struct usual usual = {.is_slow = is_about_stalls && weeks > STALLED_MAX};
 
     usual.share = fmax(weeks, usual_share_on_other_days(u, slot, 1));
     if (is_about_stalls)

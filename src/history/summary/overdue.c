@@ -155,6 +155,32 @@ bool overdue_name_wrong_setting(const struct order_summary *r, char *out, size_t
     return true;
 }
 
+/* The lines of such an order are deleted before it becomes overdue. */
+static void add_long_limits(const struct order_summary *r, const char *prefix, struct strbuf *out)
+{
+    const struct wait_group *longest = NULL;
+    int64_t history_ms = 0;
+
+    for (int i = 0; i < r->shown_count; i++) {
+        const struct status_summary *row = &r->statuses[r->shown[i]];
+
+        history_ms = MAX(history_ms, row->history_ms);
+        ARRAY_EACH (p, &row->peers)
+            if (!row->is_final && p->basis == LIMIT_SET &&
+                (!longest || p->limit_ms > longest->limit_ms))
+                longest = p;
+    }
+    if (!r->is_history_cut || !longest ||
+        longest->limit_ms < history_ms - MIN(DAY_MS, history_ms / 10))
+        return;
+    strbuf_addf(out, "%sthe limit \"", prefix);
+    printable_add(out, longest->setting.text, longest->setting.len, SIZE_MAX);
+    strbuf_addf(out,
+                "\" outlasts the history of %s, so such orders may be gone before they are "
+                "overdue; lower it, or keep more journal files\n",
+                format_bound(history_ms).text);
+}
+
 void overdue_add_unjudged(const struct order_summary *r, int64_t now_ms, const char *prefix,
                           struct strbuf *out)
 {
@@ -173,6 +199,7 @@ void overdue_add_unjudged(const struct order_summary *r, int64_t now_ms, const c
         }
     }
     overdue_add_without_beginning(r, prefix, out);
+    add_long_limits(r, prefix, out);
 }
 
 void overdue_name_longest(const struct order_summary *r, int64_t now_ms, char *out, size_t size)

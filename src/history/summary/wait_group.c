@@ -84,7 +84,7 @@ static enum limit_basis basis_of_estimate(const struct usual_wait *usual)
         return LIMIT_FEW_ORDERS;
     if (usual->sample.p95_ms < LOADED_MS)
         return LIMIT_LOADED_ORDERS;
-    if (wait_history_is_short(usual->sample))
+    if (wait_estimate_ms(usual->sample) == 0)
         return LIMIT_SHORT_HISTORY;
     return usual->is_last ? LIMIT_NEVER_LEFT : LIMIT_ESTIMATED;
 }
@@ -118,6 +118,8 @@ void wait_group_add_reason(const struct wait_group *p, struct strbuf *out)
     case LIMIT_ESTIMATED:
         strbuf_addf(out, "it is an estimate, since 95%% of %s orders%s left this status within %s",
                     format_count(s->orders).text, like, format_bound(MAX(s->p95_ms, 1000)).text);
+        if (p->limit_ms < WAIT_ESTIMATE_FACTOR * s->p95_ms)
+            strbuf_addf(out, ", and the history has %s", format_bound(s->history_ms).text);
         break;
     case LIMIT_NOT_SET:
         strbuf_adds(out, "order.overdue_after has no limit for it");

@@ -34,6 +34,7 @@
 
 #define CALM_MAX_MS (4 * HOUR_MS)
 #define GATHER_MS   15000
+#define DELETION_MS MINUTE_MS /* within which the store has dropped the lines of a deleted file */
 #define GROWTH      10
 #define NEVER       INT64_MAX
 
@@ -114,14 +115,34 @@ static void see_listed(struct announcer *h, const struct worded_problem *p, int 
         e->announced_level = e->finding.level;
 }
 
-static enum sighting why_missing(const struct episode *e, const struct problems *list,
-                                 int64_t wall_ms)
+static void see_history(struct announcer *h, const struct figures *f, int64_t now_ms)
+{
+    int64_t from_ms = f->order_summary ? f->order_summary->history_from_ms : h->history_from_ms;
+
+    if (h->history_from_ms && (from_ms > h->history_from_ms || from_ms == 0))
+        h->deleted_ms = now_ms;
+    h->history_from_ms = from_ms;
+}
+
+/* A problem that goes together with the oldest file has not recovered: we only forget its orders. */
+static bool was_deleted(const struct announcer *h, const struct episode *e)
+{
+    bool needs_history = e->source == HEALTH_OVERDUE || e->source == HEALTH_DLQ ||
+                         e->source == HEALTH_INCIDENTS || e->source == HEALTH_SERVICES;
+
+    if (!needs_history || !e->is_open || !h->deleted_ms)
+        return false;
+    return e->sighting != SEEN_GONE && e->listed_ms <= h->deleted_ms + DELETION_MS;
+}
+
+static enum sighting why_missing(const struct announcer *h, const struct episode *e,
+                                 const struct problems *list, int64_t wall_ms)
 {
     if (e->sighting != SEEN_GONE && e->reported_until_ms && wall_ms >= e->reported_until_ms)
         return SEEN_LAPSED;
     if (problems_may_hide(list, &(struct worded_problem){.source = e->source, .key = e->key}))
         return SEEN_HIDDEN;
-    return SEEN_GONE;
+    return was_deleted(h, e) ? SEEN_LAPSED : SEEN_GONE;
 }
 
 /* While the chat is down, a problem that it has never heard of is kept for a day after its end. */
@@ -180,10 +201,11 @@ void announcer_observe(struct announcer *h, const struct problems *list, const s
 {
     int ranks[PROBLEM_SOURCES] = {0};
 
+    see_history(h, f, now_ms);
     ARRAY_EACH (e, &h->episodes) {
         count_time(h, e, now_ms - h->now_ms);
         if (!problems_find(list, e->key))
-            e->sighting = why_missing(e, list, f->now_ms);
+            e->sighting = why_missing(h, e, list, f->now_ms);
     }
     h->now_ms = now_ms;
     ARRAY_EACH (p, &list->all)

@@ -174,6 +174,7 @@ void incidents_report_json(const struct incidents *all, struct strbuf *out)
         json_text(&w, "service", i->service);
         json_text(&w, "cause", i->cause);
         json_string(&w, "state", incident_state_names[i->state]);
+        json_bool(&w, "is_severe", i->is_severe);
         json_time(&w, "began", i->began_ms);
         json_known_time(&w, "ended", i->state == INCIDENT_ONGOING ? 0 : i->ended_ms);
         json_text(&w, "text", text.data);

@@ -450,6 +450,12 @@ static void write_incidents(struct writer *w)
           "while the latest orders are not known. Labels: kind.");
     for (enum incident_kind kind = INCIDENT_SILENCE; kind <= INCIDENT_STALL; kind++)
         add_labelled(w, "kind", incident_kind_names[kind], incident_alarm_count(w->all, kind));
+    begin(w, "severe_incidents", "gauge",
+          "Severe incidents that have not ended. The value is absent while the latest orders are "
+          "not known. Labels: kind.");
+    for (enum incident_kind kind = INCIDENT_SILENCE; kind <= INCIDENT_STALL; kind++)
+        add_labelled(w, "kind", incident_kind_names[kind],
+                     incident_alarm_count_severe(w->all, kind));
 }
 
 /* ---- all ---- */

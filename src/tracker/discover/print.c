@@ -311,11 +311,13 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
 
 /* ---- limits ---- */
 
+#define LIMIT_MAX_MS (21 * DAY_MS) /* the packages delete an order's lines after 30 days */
+
 /* Returns the next round duration. */
 static const char *round_limit(int64_t limit_ms)
 {
-    static const char *const limits[] = {"5m", "15m", "30m", "1h", "2h",  "4h",  "12h",
-                                         "1d", "2d",  "4d",  "7d", "14d", "30d", "90d"};
+    static const char *const limits[] = {"5m", "15m", "30m", "1h", "2h",  "4h", "12h",
+                                         "1d", "2d",  "4d",  "7d", "14d", "21d"};
     size_t i = 0;
     int64_t ms;
 
@@ -354,7 +356,8 @@ static bool is_slowest(const struct discovery *d, const struct found_step *s)
 static void add_limit(const struct found_step *s, const char *kind, struct wait_sample waits,
                       struct strbuf *limits, struct strbuf *too_slow)
 {
-    bool is_short = wait_history_is_short(waits);
+    bool is_short =
+        wait_history_is_short(waits) || WAIT_ESTIMATE_FACTOR * waits.p95_ms > LIMIT_MAX_MS;
     struct strbuf *list = is_short ? too_slow : limits;
 
     if ((!is_short && wait_estimate_ms(waits) == 0) || list->len >= LIMITS_MAX_BYTES)
@@ -677,7 +680,8 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
     field_proposal_offer(&d->fields, yaml);
     add_kind(yaml, d);
     add_comment(yaml, 0,
-                "The monitor warns when orders stop coming, or fail far more often than usual.");
+                "The monitor warns when orders stop coming, or fail far more often than usual. "
+                "For a pager, write crit: a severe incident is then CRIT.");
     add_setting(yaml, 0, "monitor.incidents", "warn");
     strbuf_adds(yaml,
                 "trace:\n"

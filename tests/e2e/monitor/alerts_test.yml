@@ -432,3 +432,15 @@ tests:
       - expr: count by (alertname, severity, kind) (ALERTS{alertstate="firing"})
         eval_time: 35m
         exp_samples: []
+
+  - name: a severe incident has an alert of its own
+    interval: 1m
+    input_series:
+      - series: order_tracker_severe_incidents{job="order-tracker", instance="a", kind="stall"}
+        values: 0x9 1x20
+    promql_expr_test:
+      - expr: count by (alertname, severity, kind) (ALERTS{alertstate="firing"})
+        eval_time: 13m
+        exp_samples:
+          - labels: '{alertname="OrderIncidentSevere", severity="page", kind="stall"}'
+            value: 1

@@ -183,7 +183,7 @@ void store_past_read(const void *bytes, size_t len, struct order_past *out);
 bool store_past_knows(const struct order_past *past, int64_t group, size_t step);
 
 /* True if no other step has followed the one with this number in time, or none so far. */
-bool store_past_has_stalled(const struct order_past *past, size_t step);
+bool store_past_has_stalled(const struct order_past *past, size_t step, int64_t stall_ms);
 
 /* ---- store_slots.c ---- */
 
@@ -205,7 +205,8 @@ enum tally_kind {
     TALLY_BEGAN,   /* orders whose first step is a */
     TALLY_REACHED, /* orders that have reached the step a */
     TALLY_FAILED, /* orders that began with b, and had the failed status a `amount` seconds later */
-    TALLY_QUICK,  /* orders that have reached the step a, and the next one in time */
+    TALLY_QUICK,  /* orders that have reached the step a, and the next one within STALL_MS */
+    TALLY_SLOW,   /* or else within SLOW_STALL_MS */
     TALLY_STALLED, /* the other orders that have reached it */
 };
 

@@ -106,20 +106,27 @@ static void take_slots(const struct loading *l, struct group_slots *group)
 }
 
 /* Returns false if the group has too few bad orders for a surge. */
-static bool load_group(const struct loading *l, bool are_stalled, int64_t key,
+static bool load_group(const struct loading *l, int64_t stall_ms, int64_t key,
                        struct slots_by_group *out)
 {
     size_t size = (size_t)l->known.to * sizeof(*l->bad);
     struct group_slots *group;
 
+    int64_t bad;
+
     memset(l->bad, 0, size);
-    if (add_tallies(l, key, are_stalled ? TALLY_STALLED : TALLY_FAILED, l->bad) < SURGE_MIN)
+    bad = add_tallies(l, key, stall_ms ? TALLY_STALLED : TALLY_FAILED, l->bad);
+    if (stall_ms == STALL_MS)
+        bad += add_tallies(l, key, TALLY_SLOW, l->bad);
+    if (bad < SURGE_MIN)
         return false;
-    if (are_stalled)
+    if (stall_ms)
         memcpy(l->orders, l->bad, size);
     else
         memset(l->orders, 0, size);
-    add_tallies(l, key, are_stalled ? TALLY_QUICK : TALLY_BEGAN, l->orders);
+    add_tallies(l, key, stall_ms ? TALLY_QUICK : TALLY_BEGAN, l->orders);
+    if (stall_ms == SLOW_STALL_MS)
+        add_tallies(l, key, TALLY_SLOW, l->orders);
     group = array_add(out);
     group->key = key;
     take_slots(l, group);
@@ -134,36 +141,52 @@ static int64_t sum_of(const struct loading *l, int64_t group, enum tally_kind ki
                      DB_INT(group), DB_INT(kind), DB_INT(first_day(l)), DB_INT(l->step));
 }
 
-/* Most steps take hours in every group, and their slots need not be read. */
-static bool is_quick_anywhere(const struct loading *l, const struct group_keys *groups)
+/* Returns the shorter of the two times within which most orders of the group go on, or 0. */
+static int64_t stall_ms_of_group(const struct loading *l, int64_t group)
 {
-    int64_t quick = sum_of(l, WHOLE_SHOP, TALLY_QUICK);
+    int64_t quick = sum_of(l, group, TALLY_QUICK);
+    int64_t slow = sum_of(l, group, TALLY_SLOW);
+    int64_t stalled = sum_of(l, group, TALLY_STALLED);
 
-    if (quick < QUICK_MIN)
-        return false;
-    if (quick > sum_of(l, WHOLE_SHOP, TALLY_STALLED))
-        return true;
-    ARRAY_EACH (key, groups)
-        if (sum_of(l, *key, TALLY_QUICK) > sum_of(l, *key, TALLY_STALLED))
-            return true;
-    return false;
+    if (quick >= QUICK_MIN && quick > slow + stalled)
+        return STALL_MS;
+    return quick + slow >= QUICK_MIN && quick + slow > stalled ? SLOW_STALL_MS : 0;
 }
 
-static void load(void *self, bool are_stalled, int row, struct stretch known,
+/* The quickest group decides. Many steps take days in every group, and their slots need not be read. */
+static int64_t stall_ms_of(void *self, int row, struct stretch known)
+{
+    const struct stored_source *source = self;
+    const struct traffic *t = source->traffic;
+    const struct loading l = {source->store, t, known, .step = t->summary->statuses[row].number};
+    int64_t stall_ms;
+
+    if (sum_of(&l, WHOLE_SHOP, TALLY_QUICK) + sum_of(&l, WHOLE_SHOP, TALLY_SLOW) < QUICK_MIN)
+        return 0;
+    stall_ms = stall_ms_of_group(&l, WHOLE_SHOP);
+    for (size_t i = 0; i < source->groups.count && stall_ms != STALL_MS; i++) {
+        int64_t of_group = stall_ms_of_group(&l, source->groups.items[i]);
+
+        stall_ms = of_group ? of_group : stall_ms;
+    }
+    return stall_ms;
+}
+
+static void load(void *self, int64_t stall_ms, int row, struct stretch known,
                  struct slots_by_group *out)
 {
     const struct stored_source *source = self;
     const struct traffic *t = source->traffic;
     struct loading l = {source->store, t, known, .step = t->summary->statuses[row].number};
 
-    if (known.from >= known.to || (are_stalled && !is_quick_anywhere(&l, &source->groups)))
+    if (known.from >= known.to)
         return;
     l.bad = mem_alloc_array((size_t)known.to, sizeof(*l.bad));
     l.orders = mem_alloc_array((size_t)known.to, sizeof(*l.orders));
     l.taken = mem_alloc_array((size_t)known.to, sizeof(*l.taken));
-    if (load_group(&l, are_stalled, WHOLE_SHOP, out)) {
+    if (load_group(&l, stall_ms, WHOLE_SHOP, out)) {
         ARRAY_EACH (key, &source->groups)
-            load_group(&l, are_stalled, *key, out);
+            load_group(&l, stall_ms, *key, out);
     }
     free(l.bad);
     free(l.orders);
@@ -187,11 +210,11 @@ static bool is_bad(struct store *s, const struct bad_orders *which, const struct
 {
     if (step == past->count)
         return false;
-    if (!which->are_stalled)
+    if (!which->stall_ms)
         return store_row_of(s, past->first)->is_beginning;
     if (past->steps[step].at_ms < which->from_ms || past->steps[step].at_ms >= which->to_ms)
         return false;
-    return store_past_has_stalled(past, step);
+    return store_past_has_stalled(past, step, which->stall_ms);
 }
 
 static bool is_in(const struct bad_order_cursor *c, const struct order_past *past, size_t step,
@@ -199,7 +222,7 @@ static bool is_in(const struct bad_order_cursor *c, const struct order_past *pas
 {
     struct order_name value;
 
-    if (c->which->are_stalled && !store_past_knows(past, group, step))
+    if (c->which->stall_ms && !store_past_knows(past, group, step))
         return false;
     return order_group_find(c->names, group, &value);
 }
@@ -225,7 +248,7 @@ static int64_t age_ms_at(struct store *s, int step)
 
 struct bad_order_cursor store_bad_orders_open(struct store *s, const struct bad_orders *which)
 {
-    int64_t from_ms = which->from_ms - (which->are_stalled ? age_ms_at(s, which->step) : 0);
+    int64_t from_ms = which->from_ms - (which->stall_ms ? age_ms_at(s, which->step) : 0);
 
     return (struct bad_order_cursor){
         s, which,
@@ -247,7 +270,7 @@ bool store_bad_orders_next(struct bad_order_cursor *c)
 {
     const struct bad_orders *which = c->which;
 
-    while (!(which->are_stalled && c->found >= which->at_most) && db_next(&c->rows)) {
+    while (!(which->stall_ms && c->found >= which->at_most) && db_next(&c->rows)) {
         const struct status *now = statuses_at(&c->store->catalog.statuses, db_int(&c->rows));
         size_t len;
         const void *bytes = db_blob(&c->rows, &len);
@@ -259,13 +282,13 @@ bool store_bad_orders_next(struct bad_order_cursor *c)
         store_past_read(bytes, len, &past);
         step = find_step(&past, which->step);
         c->has_recovered = status_ending(now) == ENDING_OPEN || status_ending(now) == ENDING_DONE;
-        if (which->are_stalled && step + 1 >= past.count)
+        if (which->stall_ms && step + 1 >= past.count)
             c->has_recovered = false;
         if (is_bad(c->store, which, &past, step) && is_wanted(c, &past, step)) {
             c->found++;
             return true;
         }
-        if (!which->are_stalled && status_ending(now) == ENDING_OPEN)
+        if (!which->stall_ms && status_ending(now) == ENDING_OPEN)
             c->undecided += lacks_field(which, c->names);
     }
     return false;
@@ -303,7 +326,7 @@ static void inspect(void *self, const struct bad_orders *which, struct inspectio
 
 void stored_source_init(struct stored_source *out, struct store *s, const struct traffic *t)
 {
-    *out = (struct stored_source){{out, load, inspect}, .store = s, .traffic = t};
+    *out = (struct stored_source){{out, stall_ms_of, load, inspect}, .store = s, .traffic = t};
     choose_groups(s, &out->groups);
 }
 

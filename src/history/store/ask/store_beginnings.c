@@ -1,7 +1,7 @@
 /* Finds the steps with which orders begin, and how far back the history of each status reaches. An
  * order without such a step is no new order, and may be the rest of one that we have forgotten.
  *
- * It is taken for such a rest if a partition's history begins after offset 0, and the order reached
+ * That matters only in a status which may follow the end of an order. There it is taken for such a rest if a partition's history begins after offset 0, and the order reached
  * its status soon after that beginning: within twice the longest time that orders have needed to
  * reach this status, or within a day if that is longer. */
 
@@ -14,6 +14,7 @@
 #include "base/time_units.h"
 
 #define SAMPLE_ORDERS 100 /* the latest ones of a status show whether orders begin with it */
+#define SAMPLE_DONE   500 /* the latest ones of an ending show which statuses orders skip */
 
 /* Of the status in one row of the summary. */
 struct sample {
@@ -21,6 +22,7 @@ struct sample {
     int64_t reached, began;
     int64_t first_ms; /* when the first order reached it; 0: not known */
     int64_t age_days; /* no order was older when it reached it */
+    int64_t skipped;  /* by so many of the sampled done orders */
 };
 
 static struct sample *sample_of(struct store *s, struct sample *samples, int64_t status)
@@ -118,22 +120,64 @@ static int64_t mark_beginnings(struct order_summary *r, const struct sample *sam
     return none->is_beginning || r->statuses[STATUS_ROW_OTHER].is_beginning ? 0 : since_ms;
 }
 
+/* Returns how many orders it has sampled. They are done, and have a known beginning. */
+static int64_t take_skips(struct store *s, const struct order_summary *r, struct sample *samples)
+{
+    int64_t done = 0;
+
+    for (int end = 0; end < r->status_count; end++) {
+        struct db_rows rows;
+
+        if (r->statuses[end].ending != ENDING_DONE)
+            continue;
+        rows = db_select(
+            &s->db,
+            "SELECT reached, count(*) FROM (SELECT reached FROM order_rows WHERE status = ?"
+            " ORDER BY since_ms DESC LIMIT ?) WHERE reached & ? GROUP BY 1",
+            DB_INT(r->statuses[end].number), DB_INT(SAMPLE_DONE), DB_INT(r->beginnings));
+        while (db_next(&rows)) {
+            int64_t reached = db_int(&rows);
+            int64_t count = db_int(&rows);
+
+            done += count;
+            for (int row = 0; row < r->status_count; row++)
+                samples[row].skipped += reached & status_bit(r->statuses[row].number) ? 0 : count;
+        }
+    }
+    return done;
+}
+
+/* An invoice is paid after the delivery. If that takes longer than the history is, the only sign is
+ * that done orders lack the payment. */
+static bool may_follow_end(const struct order_summary *r, int row, int64_t skipped, int64_t done)
+{
+    if (row >= r->status_count || done == 0 || 20 * skipped > done)
+        return true;
+    for (int end = 0; end < r->status_count; end++)
+        if (r->statuses[end].is_final && 100 * r->steps[end][row].later > r->statuses[row].entered)
+            return true;
+    return false;
+}
+
 void store_take_beginnings(struct store *s)
 {
     struct order_summary *r = &s->asker->answers.orders;
     struct sample *samples = mem_alloc_array(STATUS_ROWS, sizeof(*samples));
-    int64_t since_ms;
+    int64_t since_ms, done;
     bool is_cut;
 
     take_samples(s, samples);
     take_first_times(s, samples);
     take_ages(s, samples);
     since_ms = mark_beginnings(r, samples);
-    is_cut = since_ms > 0 && is_history_cut(s);
+    r->history_from_ms = db_number(&s->db, "SELECT min(nullif(first_ms, 0)) FROM files", );
+    r->is_history_cut = is_history_cut(s);
+    is_cut = since_ms > 0 && r->is_history_cut;
+    done = is_cut ? take_skips(s, r, samples) : 0;
     for (int i = 0; i < STATUS_ROWS; i++) {
         r->statuses[i].history_ms = s->asker->now_ms - samples[i].first_ms;
         /* Twice the age, because the history hides the oldest orders. */
-        if (is_cut)
+        if (is_cut && may_follow_end(r, i, samples[i].skipped, done))
             r->statuses[i].cut_until_ms = since_ms + MAX(2 * samples[i].age_days, 1) * DAY_MS;
     }
     free(samples);

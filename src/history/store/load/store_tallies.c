@@ -72,6 +72,13 @@ static void tally_slot(struct store *s, struct slot_tally tally, int64_t ms, int
     store_slots_add(s, &s->loader->slots, tally, ms, by, 0);
 }
 
+static enum tally_kind pace_of(const struct order_past *past, size_t step)
+{
+    if (store_past_has_stalled(past, step, SLOW_STALL_MS))
+        return TALLY_STALLED;
+    return store_past_has_stalled(past, step, STALL_MS) ? TALLY_SLOW : TALLY_QUICK;
+}
+
 static void tally_group(struct store *s, const struct order_past *past, int64_t group, int by)
 {
     tally_slot(s, (struct slot_tally){group, TALLY_BEGAN, past->first, 0}, past->began_ms, by);
@@ -85,7 +92,7 @@ static void tally_group(struct store *s, const struct order_past *past, int64_t 
             store_slots_add(s, &s->loader->slots, tally, past->began_ms, by,
                             (at_ms - past->began_ms) / 1000);
         } else if (store_past_knows(past, group, n)) {
-            tally.kind = store_past_has_stalled(past, n) ? TALLY_STALLED : TALLY_QUICK;
+            tally.kind = pace_of(past, n);
             tally_slot(s, tally, at_ms, by);
         }
     }

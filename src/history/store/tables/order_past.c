@@ -146,8 +146,8 @@ bool store_past_knows(const struct order_past *past, int64_t group, size_t step)
     return true;
 }
 
-bool store_past_has_stalled(const struct order_past *past, size_t step)
+bool store_past_has_stalled(const struct order_past *past, size_t step, int64_t stall_ms)
 {
     return step + 1 == past->count ||
-           past->steps[step + 1].at_ms - past->steps[step].at_ms > STALL_MS;
+           past->steps[step + 1].at_ms - past->steps[step].at_ms > stall_ms;
 }

@@ -68,9 +68,36 @@ static bool is_counted(const struct figures *f, const struct incident *i)
     return i->state == INCIDENT_ONGOING && !waits_for_stuck_service(f, i);
 }
 
-static bool is_alarm(const struct figures *f, const struct incident *i)
+static bool is_news(const struct figures *f, const struct incident *i)
 {
     return is_counted(f, i) && !i->is_echo;
+}
+
+static bool is_critical(const struct figures *f, const struct incident *i)
+{
+    return f->settings->incidents == INCIDENTS_CRIT && i->is_severe && i->state == INCIDENT_ONGOING;
+}
+
+/* A milder alarm that says the same must not keep a pager quiet. */
+static bool is_alarm(const struct figures *f, const struct incident *i)
+{
+    if (is_news(f, i) || !is_critical(f, i))
+        return is_news(f, i);
+    ARRAY_EACH (other, &f->incidents->all)
+        if (is_critical(f, other) && is_news(f, other))
+            return false;
+    return true;
+}
+
+int incident_alarm_count_severe(const struct figures *f, enum incident_kind kind)
+{
+    int count = 0;
+
+    if (!can_judge(f))
+        return -1;
+    ARRAY_EACH (i, &f->incidents->all)
+        count += i->kind == kind && i->is_severe && i->state == INCIDENT_ONGOING;
+    return count;
 }
 
 int incident_alarm_count(const struct figures *f, enum incident_kind kind)
@@ -88,8 +115,8 @@ static struct problem judge_incident(const struct figures *f, const struct incid
 {
     struct problem p = {INCIDENT, .since_ms = i->began_ms, .count = i->count, .incident = i};
 
-    if (f->settings->incidents == INCIDENTS_WARN)
-        p.level = LEVEL_WARN;
+    if (incidents_are_alarms(f->settings->incidents))
+        p.level = is_critical(f, i) ? LEVEL_CRIT : LEVEL_WARN;
     if (i->kind == INCIDENT_SILENCE)
         p.count = llround(i->usual) - i->count;
     if (i->group.field)
@@ -107,18 +134,18 @@ static enum kind kind_without_alarm(const struct incidents *all)
     return all->is_too_young_for_stalls ? STALL_UNSEEN : AS_USUAL;
 }
 
-/* The newest alarm speaks for all. Without one, the result has no incident. */
+/* The newest of the worst alarms speaks for all. Without one, the result has no incident. */
 static struct problem judge_newest(const struct figures *f)
 {
     struct problem p = problem_none(kind_without_alarm(f->incidents));
+    int alarms = 0;
 
     ARRAY_EACH (i, &f->incidents->all) {
         if (!is_alarm(f, i))
             continue;
-        if (p.incident)
-            p.value++;
-        else
+        if (!p.incident || (is_critical(f, i) && p.level < LEVEL_CRIT))
             p = judge_incident(f, i);
+        p.value = alarms++;
     }
     p.counts = p.level >= LEVEL_WARN;
     return p;
@@ -126,7 +153,7 @@ static struct problem judge_newest(const struct figures *f)
 
 static struct problem judge(const struct figures *f)
 {
-    if (f->settings->incidents != INCIDENTS_WARN || !f->incidents)
+    if (!incidents_are_alarms(f->settings->incidents) || !f->incidents)
         return PROBLEM_ABSENT;
     if (!completeness_can_judge(&f->completeness))
         return problem_unknown(PARTIAL);
