@@ -21,18 +21,42 @@ static const struct {
     [DOUBT_READERS] = {"Send to these groups too, or hold back? [send/HOLD] ", {"hold", "send"}},
 };
 
+static bool has_doubts(const struct doubts *d)
+{
+    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
+        if (d->records[doubt] > 0)
+            return true;
+    return false;
+}
+
+static const char *why_stale(const struct doubt_facts *facts)
+{
+    if (!facts->is_stale)
+        return "warning: the tracker is behind: newer records of these orders wait for it\n";
+    if (facts->warnings.len == 0)
+        return "warning: there is no journal here; --events names it\n";
+    return facts->warnings.data;
+}
+
+/* What an answer leaves out makes room within --max, so the questions cover the whole plan. */
 void questions_take(struct questions *q, const struct redrive *dry)
 {
-    for (size_t i = 0; i < dry->end; i++)
-        if (dry->plan.items[i]->fate == REDRIVE_SEND)
-            consent_cover(&q->consent, &dry->facts, &dry->plan.items[i]->refusal);
-    if (dry->doubts.records[DOUBT_STALE] > 0)
-        strbuf_adds(&q->texts[DOUBT_STALE],
-                    dry->facts.warnings.len > 0
-                        ? dry->facts.warnings.data
-                        : "warning: there is no journal here; --events names it\n");
+    LOCAL_DOUBTS doubts = {0};
+
+    if (!has_doubts(&dry->doubts))
+        return;
+    for (size_t i = 0; i < dry->plan.count; i++) {
+        const struct redrive_entry *entry = dry->plan.items[i];
+
+        if (entry->fate != REDRIVE_SEND && i < dry->end)
+            continue;
+        consent_cover(&q->consent, &dry->facts, &entry->refusal);
+        doubts_add(&doubts, &dry->facts, &entry->refusal);
+    }
+    if (doubts.records[DOUBT_STALE] > 0)
+        strbuf_adds(&q->texts[DOUBT_STALE], why_stale(&dry->facts));
     for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
-        doubts_write_one(&dry->doubts, doubt, "", &q->texts[doubt]);
+        doubts_write_one(&doubts, doubt, "", &q->texts[doubt]);
 }
 
 /* It takes one byte at a time, because the rest of the input may be for the next command. Returns
@@ -55,14 +79,16 @@ static bool read_line(struct strbuf *line)
     return false;
 }
 
-static enum answer ask(enum doubt_kind doubt)
+/* A terminal goes on after Ctrl+D, so `has_ended` keeps that for the next question. */
+static enum answer ask(enum doubt_kind doubt, bool *has_ended)
 {
     const char *const *words = offers[doubt].words;
     LOCAL_STRBUF line = {0};
 
     fputs(offers[doubt].question, stderr);
     fflush(stderr);
-    if (!read_line(&line) || !isatty(STDIN_FILENO))
+    *has_ended = *has_ended || !read_line(&line);
+    if (*has_ended || !isatty(STDIN_FILENO))
         fputc('\n', stderr);
     while (line.len > 0 && isspace((unsigned char)line.data[line.len - 1]))
         strbuf_cut(&line, line.len - 1);
@@ -76,11 +102,13 @@ static enum answer ask(enum doubt_kind doubt)
 
 void questions_ask(struct questions *q)
 {
+    bool has_ended = false;
+
     for (enum doubt_kind doubt = 0; doubt < DOUBTS && stop_count() == 0; doubt++) {
         if (q->texts[doubt].len == 0)
             continue;
         fputs(q->texts[doubt].data, stderr);
-        q->consent.answers[doubt] = ask(doubt);
+        q->consent.answers[doubt] = ask(doubt, &has_ended);
     }
 }
 

@@ -1,4 +1,5 @@
-/* --redrive: turns the options into a policy, and runs the job. For --edit and for --ask, a dry job comes first. */
+/* --redrive: turns the options into a policy, and runs the job. For --edit and for --ask, a dry job
+ * comes first. */
 
 #include <stdio.h>
 #include <string.h>

@@ -39,7 +39,8 @@ struct doubt_facts {
     ARRAY(struct retry_topic) retry_topics;
     bool knows_readers;
     bool is_stale;
-    struct strbuf warnings; /* lines that say so, or what else is not known */
+    struct hash_table stale_orders; /* ids with a record in Kafka that the journal lacks */
+    struct strbuf warnings;         /* lines that say so, or what else is not known */
     struct arena arena;
 };
 

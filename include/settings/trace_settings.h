@@ -108,6 +108,7 @@ void trace_settings_release(struct trace_settings *s);
 
 /* Adds a copy of the `len` bytes at `name`. */
 void trace_names_add(struct trace_names *names, const char *name, size_t len);
+void trace_names_add_once(struct trace_names *names, const char *name);
 
 /* Adds the names of a list as base/list.h reads it, which may be NULL; and appends such a list. */
 void trace_names_split(struct trace_names *names, const char *list);

@@ -205,6 +205,10 @@ bool fact_is_foreign(const struct fact *copy, const struct topics *topics);
 /* False if the fact has no status, or only the one that a trace gives all records of its topic. */
 bool fact_has_own_status(const struct fact *f);
 
+/* True if its own status says where the order is. "order.updated" does not, so two of them are
+ * different events. */
+bool fact_names_step(const struct fact *f);
+
 /* True if both have a status of their own, and it is the same in some spelling. */
 bool fact_is_same_status(const struct fact *a, const struct fact *b);
 

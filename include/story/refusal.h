@@ -51,6 +51,7 @@ enum refusal_twin {
     TWIN_IS_OLDER = 1 << 0,      /* and refused, too */
     TWIN_IS_NEWER = 1 << 1,      /* likewise */
     TWIN_IS_ON_ITS_WAY = 1 << 2, /* it was sent again, or waits for the service */
+    TWIN_WAS_TAKEN = 1 << 3,     /* by the service */
 };
 
 struct refusal {

@@ -36,6 +36,9 @@ void story_find_refusals(struct story *s);
 #define STORY_EACH_WITHIN(i, s, at, n) \
     for (size_t i = (at)-MIN((at), (n)); (i) < MIN((s)->facts.count, (at) + (n) + 1); (i)++)
 
+/* True if the service of this failure has taken the fact at this place. */
+bool story_has_refuser_taken(const struct story *s, const struct fact *failure, size_t at);
+
 /* True if this record or dead letter is what the action has sent again. */
 bool story_send_is_of(const struct action *send, const struct fact *f);
 

@@ -54,6 +54,7 @@ void doubt_facts_release(struct doubt_facts *f)
 {
     free(f->readers.items);
     free(f->retry_topics.items);
+    hash_table_release(&f->stale_orders);
     strbuf_release(&f->warnings);
     arena_release(&f->arena);
     *f = (struct doubt_facts){0};
@@ -79,7 +80,7 @@ unsigned doubts_find(const struct doubt_facts *f, const struct refusal *r)
 {
     unsigned found = 0;
 
-    if (f->is_stale)
+    if (f->is_stale || (r->id && hash_table_find(&f->stale_orders, r->id, strlen(r->id))))
         found |= DOUBT_BIT(DOUBT_STALE);
     if (r->twins)
         found |= DOUBT_BIT(DOUBT_TWIN);
@@ -89,12 +90,6 @@ unsigned doubts_find(const struct doubt_facts *f, const struct refusal *r)
 }
 
 /* ---- counting ---- */
-
-static void add_once(struct trace_names *names, const char *name)
-{
-    if (!trace_names_has(names, name))
-        trace_names_add(names, name, strlen(name));
-}
 
 static void add_way_around(struct doubts *d, const struct doubt_facts *f, const struct refusal *r)
 {
@@ -107,7 +102,7 @@ static void add_way_around(struct doubts *d, const struct doubt_facts *f, const 
         shell_word_add(&options, t->service);
         strbuf_adds(&options, " --to ");
         shell_word_add(&options, t->name);
-        add_once(&d->ways_around, options.data);
+        trace_names_add_once(&d->ways_around, options.data);
         return;
     }
 }
@@ -116,9 +111,9 @@ static void add_readers(struct doubts *d, const struct doubt_facts *f, const str
 {
     ARRAY_EACH (reader, &f->readers) {
         if (is_bystander(reader, r))
-            add_once(&d->readers, reader->group);
+            trace_names_add_once(&d->readers, reader->group);
     }
-    add_once(&d->topics, r->topic);
+    trace_names_add_once(&d->topics, r->topic);
     add_way_around(d, f, r);
 }
 
@@ -188,7 +183,7 @@ void doubts_write_one(const struct doubts *d, enum doubt_kind doubt, const char 
     static const char *const texts[DOUBTS] = {
         [DOUBT_STALE] = "may no longer be needed; let the tracker catch up to find out",
         [DOUBT_TWIN] = "may repeat a step: another record of the same order and status is refused "
-                       "too, or is on its way",
+                       "too, is on its way, or was taken",
         [DOUBT_READERS] = "would reach other services again",
     };
     int64_t count = d->records[doubt];
@@ -198,6 +193,8 @@ void doubts_write_one(const struct doubts *d, enum doubt_kind doubt, const char 
     strbuf_addf(out, "%swarning: %" PRId64 " record%s %s\n", indent, count, PLURAL_S(count),
                 texts[doubt]);
     strbuf_addf(out, "%s    %s%s\n", indent, count > 1 ? "such as " : "", d->examples[doubt].data);
+    if (doubt == DOUBT_TWIN)
+        strbuf_addf(out, "%s    monitor order ID shows the records of an order\n", indent);
     if (doubt == DOUBT_READERS)
         write_readers(d, indent, out);
 }

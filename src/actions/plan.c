@@ -121,16 +121,16 @@ static int choose(struct store *store, enum action_kind kind, struct list_spec s
     return check_store(store, e);
 }
 
-static enum topic_evidence prove_topic(const struct refusal *r, struct store_failures *failures)
+static const struct fact *find_equal(const struct refusal *r, struct store_failures *failures)
 {
     char place[DISMISSAL_PLACE_SIZE];
     const struct fact *failure;
 
-    if (r->topic_evidence != TOPIC_IS_UNPROVED)
-        return r->topic_evidence;
+    if (r->topic_evidence != TOPIC_IS_UNPROVED && !r->lacks_original)
+        return NULL;
     failure = store_failures_find_known(failures, refusal_position(r, place), false, r->refused_ms,
                                         r->id);
-    return store_failures_find_equal(failures, failure) ? TOPIC_IS_PROVED : TOPIC_IS_UNPROVED;
+    return store_failures_find_equal(failures, failure);
 }
 
 /* Returns a copy with what the journal alone has against sending it. The redrive also asks
@@ -139,10 +139,17 @@ static const struct refusal *prove(const struct refusal *r, struct store_failure
                                    struct arena *arena)
 {
     struct refusal *copy = arena_alloc(arena, sizeof(*copy));
-    const struct evidence evidence = {.topic = prove_topic(r, failures),
-                                      .place = store_failures_place_of(failures, r)};
+    struct evidence evidence = {.topic = r->topic_evidence,
+                                .place = store_failures_place_of(failures, r)};
+    const struct fact *equal = find_equal(r, failures);
+    char place[DISMISSAL_PLACE_SIZE];
 
     *copy = *r;
+    if (equal) {
+        evidence.topic = TOPIC_IS_PROVED;
+        copy->origin = arena_strdup(arena, record_place_text(place, fact_place(equal)));
+        copy->lacks_original = false;
+    }
     copy->objection = proof_objection(&evidence);
     if (store_failures_is_replaced(failures, r))
         copy->dead_letter.topic = NULL;
@@ -151,7 +158,8 @@ static const struct refusal *prove(const struct refusal *r, struct store_failure
 
 /* ---- doubts ---- */
 
-/* At the confirmation, a record also stays out for a doubt that the preview has not shown. */
+/* At the confirmation, a record also stays out for a doubt that the preview has not shown. A
+ * stale journal is the exception: that doubt comes with time alone, and Kafka is not asked here. */
 static bool is_unwanted(const struct chosen *c, const struct plan *p, const struct refusal *r)
 {
     const unsigned char *shown = find_key(&p->refusals, r);
@@ -162,26 +170,38 @@ static bool is_unwanted(const struct chosen *c, const struct plan *p, const stru
     return (doubts & p->without) || (shown && (doubts & ~(*shown | DOUBT_BIT(DOUBT_STALE))));
 }
 
+/* With retries, an earlier event may be refused later. So the offsets decide where they can. */
+static bool is_earlier(const struct refusal *r, const struct refusal *other)
+{
+    char topics[2][DISMISSAL_PLACE_SIZE];
+    const struct record_place a = record_place_read(r->place, topics[0]);
+    const struct record_place b = record_place_read(other->place, topics[1]);
+
+    if (a.topic && b.topic && strcmp(a.topic, b.topic) == 0 && a.partition == b.partition)
+        return a.offset < b.offset;
+    return r->first_ms < other->first_ms;
+}
+
 /* The later events of an order stay out with it. Returns how many refusals it has dropped. */
 static size_t drop_unwanted(struct chosen *c, const struct plan *p)
 {
     struct hash_table since = {0}; /* by order: its earliest unwanted refusal */
+    const struct refusal **first;
     size_t count = c->count;
 
     ARRAY_EACH (r, c) {
-        int64_t *ms;
-
         if (!(*r)->id || !is_unwanted(c, p, *r))
             continue;
-        ms = hash_table_get(&since, (*r)->id, strlen((*r)->id), sizeof(*ms));
-        *ms = *ms ? MIN(*ms, (*r)->first_ms) : (*r)->first_ms;
+        first = hash_table_get(&since, (*r)->id, strlen((*r)->id), sizeof(*first));
+        if (!*first || is_earlier(*r, *first))
+            *first = *r;
     }
     c->count = 0;
     for (size_t i = 0; i < count; i++) {
         const struct refusal *r = c->items[i];
-        const int64_t *ms = r->id ? hash_table_find(&since, r->id, strlen(r->id)) : NULL;
 
-        if (!is_unwanted(c, p, r) && !(ms && r->first_ms >= *ms))
+        first = r->id ? hash_table_find(&since, r->id, strlen(r->id)) : NULL;
+        if (!is_unwanted(c, p, r) && (!first || is_earlier(r, *first)))
             c->items[c->count++] = r;
     }
     hash_table_release(&since);

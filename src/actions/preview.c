@@ -13,12 +13,6 @@
 
 #define NAMED_MAX 10
 
-static void add_once(struct trace_names *names, const char *name)
-{
-    if (name && !trace_names_has(names, name))
-        trace_names_add(names, name, strlen(name));
-}
-
 /* ---- counting ---- */
 
 /* Returns false if it has had this name in this scope before. What has no name is always new. */
@@ -108,7 +102,7 @@ void preview_add(struct preview *p, const struct refusal *r, enum preview_fate f
         add_to_list(&p->lists[REMARK_NO_RECORD], r);
     if (fate == PREVIEW_RESENT && r->state == REFUSAL_SENT_AGAIN) {
         p->resent_ms = MAX(p->resent_ms, r->resent_ms);
-        add_once(&p->awaited, r->service);
+        trace_names_add_once(&p->awaited, r->service);
     }
 }
 

@@ -77,8 +77,8 @@ static const struct {
     [OBJECTION_DOUBT] = {"you have not agreed to send such records", ANSWER_OR_DISMISS},
     [OBJECTION_NEW_DOUBT] = {"there is a doubt that no question has covered", ANSWER_OR_DISMISS},
     [OBJECTION_NOT_NEWEST] =
-        {"another record of the same step is on its way, or is newer and not in this run",
-         ANSWER_OR_DISMISS},
+        {"the other record of the step was taken, is on its way, or cannot be sent in its place",
+         "compare both with monitor order ID, and then answer all, or dismiss one"},
     [OBJECTION_EARLIER_EVENT] = {"an earlier event of the order is held back",
                                  "deal with that event first"},
 };

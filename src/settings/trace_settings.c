@@ -13,6 +13,12 @@ void trace_names_add(struct trace_names *names, const char *name, size_t len)
     names->items[names->count++] = mem_strndup(name, len);
 }
 
+void trace_names_add_once(struct trace_names *names, const char *name)
+{
+    if (!trace_names_has(names, name))
+        trace_names_add(names, name, strlen(name));
+}
+
 void trace_names_split(struct trace_names *names, const char *list)
 {
     const char *name;

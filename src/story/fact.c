@@ -321,6 +321,14 @@ bool fact_has_own_status(const struct fact *f)
                           strcmp(f->status->name, topic_rules_of(topic)->status) != 0));
 }
 
+bool fact_names_step(const struct fact *f)
+{
+    if (!fact_has_own_status(f))
+        return false;
+    return f->status->step ||
+           (f->status->topic && topic_rules_of(f->status->topic)->sets_no_status);
+}
+
 bool fact_is_same_status(const struct fact *a, const struct fact *b)
 {
     return fact_has_own_status(a) && fact_has_own_status(b) && a->status->key == b->status->key;

@@ -373,18 +373,18 @@ static void keep_earliest(int64_t *ms, int64_t other_ms)
         *ms = other_ms;
 }
 
-/* True if the refusing service has taken the fact at this place. */
-static bool is_taken(const struct story *s, const struct refusal_draft *d, size_t at)
+bool story_has_refuser_taken(const struct story *s, const struct fact *failure, size_t at)
 {
     const struct fact *f = s->facts.items[at];
+    const char *service = service_of(failure);
 
     if (f->kind == FACT_RECORD)
-        return d->latest->kind == FACT_COPY && story_has_taken(s, d->latest, at);
+        return failure->kind == FACT_COPY && story_has_taken(s, failure, at);
     /* Only a tracker's own journal says what it did; a dead letter without owner may be
      * another's. */
-    if (d->latest->kind == FACT_COPY && !(f->group && d->refusal.service))
+    if (failure->kind == FACT_COPY && !(f->group && service))
         return false;
-    return !fact_is(f, FACT_IS_REFUSAL) && may_be_same(f->group, d->refusal.service);
+    return !fact_is(f, FACT_IS_REFUSAL) && may_be_same(f->group, service);
 }
 
 static bool corrects(const struct fact *f, const struct fact *refused,
@@ -392,10 +392,7 @@ static bool corrects(const struct fact *f, const struct fact *refused,
 {
     if (f->kind == FACT_RECORD && d->latest->source != f->log->topic)
         return false;
-    if (!fact_has_own_status(f) || !refused->status || f->status->key != refused->status->key)
-        return false;
-    /* "order.updated" says nothing about where an order is, so two of them are different events. */
-    if (!f->status->step && !(f->status->topic && topic_rules_of(f->status->topic)->sets_no_status))
+    if (!fact_names_step(f) || !refused->status || f->status->key != refused->status->key)
         return false;
     return f->part && refused->part ? strcmp(f->part, refused->part) == 0
                                     : !f->part && !refused->part;
@@ -434,7 +431,7 @@ static void take_repeat(const struct story *s, struct refusal_draft *d, size_t a
         return;
     if (f->kind == FACT_RECORD)
         keep_earliest(&r->resent_ms, f->record_ms);
-    if (!is_taken(s, d, at))
+    if (!story_has_refuser_taken(s, d->latest, at))
         return;
     /* A success that is only assumed is a guess, so somebody still has to look at the refusal. */
     if (fact_is(f, FACT_IS_ASSUMED)) {
@@ -462,7 +459,7 @@ static void take_later(const struct story *s, struct refusal_draft *d, size_t at
     if (story_is_final(s) && fact_step(f) && f->status->is_final &&
         !fact_is(f, FACT_IS_REFUSAL | FACT_IS_ASSUMED))
         keep_earliest(&r->outdated_ms, f->line_ms);
-    if (!is_taken(s, d, at))
+    if (!story_has_refuser_taken(s, d->latest, at))
         return;
     if (fact_is(f, FACT_IS_ASSUMED)) {
         if (corrects(f, refused, d))

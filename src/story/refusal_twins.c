@@ -57,6 +57,9 @@ static bool is_of_same_record(const struct fact *a, const struct fact *b)
         return a->value == b->value;
     if (a->refusal->origin && is_same_text(a->refusal->origin, b->refusal->origin))
         return true;
+    if (!a->refusal->origin && !b->refusal->origin && a->value == b->value &&
+        !is_same_text(a->refusal->service, b->refusal->service))
+        return true;
     return record_of(a)->first == record_of(b)->first;
 }
 
@@ -98,17 +101,34 @@ static bool waits_for_owner(const struct story *s, const struct fact *letter, si
     return story_follows_owner(s, letter) && !story_has_taken(s, letter, at);
 }
 
-static void take_record(const struct story *s, const struct fact *letter, size_t at)
+/* Two records with the status "updated", or with none, are usually two events. Such a record counts
+ * only if it was sent again, perhaps in the place of the refused one. */
+static bool was_taken_as_step(const struct story *s, const struct fact *failure, size_t at)
 {
     const struct fact *record = s->facts.items[at];
 
-    if (!s->id || (letter->refusal->twins & TWIN_IS_ON_ITS_WAY) ||
-        !is_same_step(record_of(letter), record))
+    if (!fact_names_step(record) && !fact_is_repeat(record))
+        return false;
+    if (!failure->original && !failure->refusal->origin) /* it may be the refused record */
+        return false;
+    return story_has_refuser_taken(s, failure, at);
+}
+
+static void take_record(const struct story *s, const struct fact *failure, size_t at)
+{
+    const struct fact *record = s->facts.items[at];
+    bool is_traced = failure->kind == FACT_COPY && record->kind == FACT_RECORD;
+    unsigned *twins = &failure->refusal->twins;
+
+    if (!s->id || (*twins & TWIN_IS_ON_ITS_WAY) || !is_same_step(record_of(failure), record))
         return;
-    if (record->first == record_of(letter)->first || story_is_resend(record, letter))
+    if (record->first == record_of(failure)->first ||
+        (is_traced && story_is_resend(record, failure)))
         return;
-    if (waits_for_owner(s, letter, at))
-        letter->refusal->twins |= TWIN_IS_ON_ITS_WAY;
+    if (is_traced && waits_for_owner(s, failure, at))
+        *twins |= TWIN_IS_ON_ITS_WAY;
+    else if (!(*twins & TWIN_WAS_TAKEN) && was_taken_as_step(s, failure, at))
+        *twins |= TWIN_WAS_TAKEN;
 }
 
 static bool is_latest_of_open_refusal(const struct fact *f)
@@ -126,9 +146,12 @@ static void find_twins(struct story *s, size_t at)
 
         if (f->refusal != own->refusal && is_latest_of_open_refusal(f))
             take_failure(s, own, f, &refusers);
-        else if (f->kind == FACT_RECORD && own->kind == FACT_COPY)
+        else if (f->kind != FACT_COPY)
             take_record(s, own, i);
     }
+    /* Two dead letters may have one guess, and the record of one of them then seems taken. */
+    if (own->refusal->lacks_original && (own->refusal->twins & (TWIN_IS_OLDER | TWIN_IS_NEWER)))
+        own->refusal->twins &= ~(unsigned)TWIN_WAS_TAKEN;
     own->refusal->other_refusers = arena_strdup(&s->arena, refusers.data);
 }
 

@@ -42,6 +42,9 @@ const char *history_problem(const struct history *h);
 /* Adds the services, and whether the tracker is stopped or behind. A missing journal is stale. */
 void history_add_facts(const struct history *h, struct doubt_facts *out);
 
+/* True if a journal has the record of this order at this place. */
+bool history_has_record(struct history *h, const char *id, struct record_place place);
+
 /* Sets `next` of each partition in a zeroed checkpoint, as far as any of the journals has come. */
 void history_read_checkpoints(const struct history *h, struct checkpoint *out);
 

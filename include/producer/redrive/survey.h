@@ -19,7 +19,13 @@ struct survey {
 int survey_readers(const struct survey *s, const struct trace_names *topics,
                    struct doubt_facts *out, struct err *e);
 
-/* True if one of the topics has a record beyond `journaled`, or Kafka does not say. A record that a
- * redrive has noted in `actions` is no news. */
-bool survey_has_news(const struct survey *s, const struct trace_names *topics,
-                     struct checkpoint *journaled, const struct actions *actions);
+struct news_query {
+    const struct trace_names *topics;
+    struct checkpoint *journaled;
+    const struct actions *actions;                    /* what a redrive has sent is no news */
+    bool (*take)(void *ctx, const struct message *m); /* returns false to stop */
+    void *ctx;
+};
+
+/* Passes the records beyond `journaled` to `take`. Returns true if that has taken all of them. */
+bool survey_read_news(const struct survey *s, const struct news_query *q);

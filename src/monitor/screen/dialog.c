@@ -74,9 +74,9 @@ void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_prev
     strbuf_reset(&d->question);
     d->scroll = 0;
     d->doubts = 0;
-    for (enum doubt_kind doubt = 0; doubt < DOUBT_STALE;
-         doubt++) /* that one is about all records */
+    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
         d->doubts |= preview->doubts[doubt] > 0 ? DOUBT_BIT(doubt) : 0;
+    d->doubts &= ~DOUBT_BIT(DOUBT_STALE); /* it is about all records, so none would be left */
     if (kind == ACTION_SENT || kind == ACTION_DISMISSED)
         describe_refusals(d, preview);
     else

@@ -65,7 +65,7 @@ static const struct {
     {"y", "Yes", AWAITS_YES, NULL},
     {"Enter", "Go on", CAN_GO_ON, NULL},
     {"Esc", "Cancel", IN_DIALOG, NULL},
-    {"Shift+Tab", "Without the doubtful", DOUBTFUL, NULL},
+    {"Shift+Tab", "Doubtful in or out", DOUBTFUL, NULL},
     {"Tab", "With or without the outdated records", OUTDATED, NULL},
     {"q", "Quit", ON_ROWS | ON_WAITING | ON_PAGE, "quit, as does Ctrl+C"},
     {"Esc", "Back", ON_PAGE, NULL},

@@ -45,8 +45,7 @@ enum objection consent_objection(const struct consent *c, const struct doubt_fac
     for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
         if ((now.doubts & DOUBT_BIT(doubt)) && c->answers[doubt] == ANSWER_HOLD)
             return OBJECTION_DOUBT;
-    if (c->answers[DOUBT_TWIN] == ANSWER_NEWEST &&
-        (r->twins & (TWIN_IS_NEWER | TWIN_IS_ON_ITS_WAY)))
+    if (c->answers[DOUBT_TWIN] == ANSWER_NEWEST && (r->twins & ~(unsigned)TWIN_IS_OLDER))
         return OBJECTION_NOT_NEWEST;
     return OBJECTION_NONE;
 }

@@ -245,6 +245,16 @@ static bool is_order_closed(void *self, const char *id)
     return is_closed;
 }
 
+bool history_has_record(struct history *h, const char *id, struct record_place place)
+{
+    bool has;
+
+    do
+        has = store_failures_has_record(&h->failures, id, place);
+    while (history_recovers(h));
+    return has;
+}
+
 static void match(void *self, const struct redrive_clues *clues, struct redrive_history *known)
 {
     struct history *h = self;

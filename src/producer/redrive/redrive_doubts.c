@@ -13,19 +13,23 @@ static void object(struct redrive_record *record, enum objection objection)
 }
 
 /* The plan keeps each of these texts once. */
-static bool is_same_step(const struct redrive_entry *a, const struct redrive_entry *b)
+static bool are_twins(const struct redrive_entry *a, const struct redrive_entry *b)
 {
     return a->own_topic == b->own_topic && a->refusal.part == b->refusal.part &&
            (a->refusal.status == b->refusal.status ||
             status_is_same(a->refusal.status, b->refusal.status));
 }
 
-/* The newest record takes the place of its twins, so these hold up no later event. */
+/* The newest record takes the place of its twins, so these hold up no later event. It cannot do so
+ * across another step: of created, paid, created, the service would get paid first. */
 static void supersede_older(const struct redrive_entry *newest)
 {
-    for (struct redrive_entry *entry = newest->after; entry; entry = entry->after)
-        if (entry->refusal.objection == OBJECTION_NOT_NEWEST && is_same_step(entry, newest))
+    for (struct redrive_entry *entry = newest->after; entry; entry = entry->after) {
+        if (entry->own_topic == newest->own_topic && !entry->refusal.twins)
+            return;
+        if (entry->refusal.objection == OBJECTION_NOT_NEWEST && are_twins(entry, newest))
             entry->is_superseded = true;
+    }
 }
 
 static void hold_later_events(struct redrive_plan *plan)

@@ -6,7 +6,8 @@
 
 #include "base/stop.h"
 
-#define READ_MS 100
+#define READ_MS      100
+#define WATCHER_MARK "-watch-tracker-" /* in the group of a tracker that only watches */
 
 /* ---- who reads the topics? ---- */
 
@@ -14,7 +15,7 @@ static bool may_be_service(const struct survey *s, const struct cluster_group *g
 {
     if (g->state == CLUSTER_GROUP_EMPTY && !s->counts_empty_groups)
         return false;
-    return !trace_settings_ignores(s->trace, g->name) && !strstr(g->name, "-watch-tracker-");
+    return !trace_settings_ignores(s->trace, g->name) && !strstr(g->name, WATCHER_MARK);
 }
 
 /* A new member has partitions before it has commits. */
@@ -47,7 +48,8 @@ int survey_readers(const struct survey *s, const struct trace_names *topics,
     }
     for (size_t i = 0; i < count; i++) {
         add_group(&groups[i], topics, out);
-        rc |= groups[i].commits_answer == CLUSTER_NO_ANSWER;
+        if (groups[i].commits_answer == CLUSTER_NO_ANSWER)
+            rc = 1; /* as list_groups says that */
     }
     arena_release(&arena);
     out->knows_readers |= rc == 0;
@@ -64,62 +66,95 @@ static bool is_own_send(const struct message *m, const struct actions *actions)
     return actions_sent_to(actions, place) != NULL;
 }
 
+struct unread {
+    struct cluster_range *items; /* `low` is the next offset to read */
+    size_t count, capacity;
+    bool is_partial; /* Kafka has not said all */
+};
+
+static void list_partitions(const struct survey *s, const struct trace_names *topics,
+                            struct unread *out)
+{
+    const struct cluster *c = &s->cluster;
+
+    ARRAY_EACH (name, topics) {
+        struct cluster_topic topic = {.name = *name};
+
+        c->find_topic(c->self, &topic, s->timeout_ms);
+        out->is_partial |= topic.answer != CLUSTER_OK && topic.answer != CLUSTER_MISSING;
+        for (int32_t p = 0; topic.answer == CLUSTER_OK && p < topic.partition_count; p++)
+            *array_add(out) = (struct cluster_range){.topic = topic.name, .partition = p};
+    }
+    if (out->count > 0)
+        c->read_ranges(c->self, out->items, out->count, s->timeout_ms);
+}
+
+static void keep_unread(struct unread *u, struct checkpoint *journaled)
+{
+    size_t kept = 0;
+
+    ARRAY_EACH (range, u) {
+        int64_t next = checkpoint_find(journaled, range->topic, range->partition)->next;
+
+        range->low = MAX(range->low, next);
+        if (range->answer != CLUSTER_OK || next > range->high) /* the topic was recreated */
+            u->is_partial = true;
+        else if (range->low < range->high)
+            u->items[kept++] = *range;
+    }
+    u->count = kept;
+}
+
+static void advance(const struct cluster *c, struct unread *u, struct cluster_range *range,
+                    enum cluster_read got, int64_t offset)
+{
+    if (got == CLUSTER_READ_DOUBT) {
+        c->start(c->self, range->topic, range->partition, range->low);
+        return;
+    }
+    if (got == CLUSTER_READ_RECORD && offset + 1 < range->high) {
+        range->low = offset + 1;
+        return;
+    }
+    if (got != CLUSTER_READ_RECORD)
+        u->is_partial |= got != CLUSTER_READ_END || offset < range->high;
+    c->stop(c->self, range->topic, range->partition);
+    *range = u->items[--u->count];
+}
+
+static struct cluster_range *range_of(const struct unread *u, const struct message *m)
+{
+    ARRAY_EACH (range, u) {
+        if (range->partition == m->partition && strcmp(range->topic, m->topic) == 0)
+            return range;
+    }
+    return NULL;
+}
+
 /* The offsets alone do not tell, since the end of a transaction takes one, too. */
-static bool has_record_from(const struct survey *s, const struct cluster_range *range,
-                            int64_t offset, const struct actions *actions)
+bool survey_read_news(const struct survey *s, const struct news_query *q)
 {
     const struct cluster *c = &s->cluster;
     int64_t deadline = clock_mono_ms(s->clock) + s->timeout_ms;
-    bool has_news = true;
+    struct unread unread = {0};
 
-    c->start(c->self, range->topic, range->partition, offset);
-    while (clock_mono_ms(s->clock) < deadline && stop_count() == 0) {
+    list_partitions(s, q->topics, &unread);
+    keep_unread(&unread, q->journaled);
+    ARRAY_EACH (range, &unread)
+        c->start(c->self, range->topic, range->partition, range->low);
+    while (unread.count > 0 && clock_mono_ms(s->clock) < deadline && stop_count() == 0) {
         struct message m;
         enum cluster_read got = c->read(c->self, &m, READ_MS, &(struct err){0});
+        struct cluster_range *range = got == CLUSTER_READ_NOTHING ? NULL : range_of(&unread, &m);
 
-        if (got == CLUSTER_READ_DOUBT) {
-            c->start(c->self, range->topic, range->partition, offset);
-        } else if (got == CLUSTER_READ_RECORD && is_own_send(&m, actions)) {
-            offset = m.offset + 1;
-        } else if (got != CLUSTER_READ_NOTHING) {
-            has_news = got != CLUSTER_READ_END || m.offset < range->high;
+        if (!range)
+            continue;
+        if (got == CLUSTER_READ_RECORD && !is_own_send(&m, q->actions) && !q->take(q->ctx, &m))
             break;
-        }
+        advance(c, &unread, range, got, m.offset);
     }
-    c->stop(c->self, range->topic, range->partition);
-    return has_news;
-}
-
-static bool has_news_in(const struct survey *s, const struct cluster_range *range,
-                        struct checkpoint *journaled, const struct actions *actions)
-{
-    int64_t next = checkpoint_find(journaled, range->topic, range->partition)->next;
-
-    if (range->answer != CLUSTER_OK || next > range->high) /* the topic was recreated */
-        return true;
-    next = MAX(next, range->low);
-    return next < range->high && has_record_from(s, range, next, actions);
-}
-
-bool survey_has_news(const struct survey *s, const struct trace_names *topics,
-                     struct checkpoint *journaled, const struct actions *actions)
-{
-    const struct cluster *c = &s->cluster;
-    ARRAY(struct cluster_range) ranges = {0};
-    bool has_news = false;
-
-    for (size_t i = 0; i < topics->count && !has_news; i++) {
-        struct cluster_topic topic = {.name = topics->items[i]};
-
-        c->find_topic(c->self, &topic, s->timeout_ms);
-        has_news = topic.answer != CLUSTER_OK && topic.answer != CLUSTER_MISSING;
-        for (int32_t p = 0; topic.answer == CLUSTER_OK && p < topic.partition_count; p++)
-            *array_add(&ranges) = (struct cluster_range){.topic = topic.name, .partition = p};
-    }
-    if (!has_news && ranges.count > 0)
-        c->read_ranges(c->self, ranges.items, ranges.count, s->timeout_ms);
-    for (size_t i = 0; i < ranges.count && !has_news; i++)
-        has_news = has_news_in(s, &ranges.items[i], journaled, actions);
-    free(ranges.items);
-    return has_news;
+    ARRAY_EACH (range, &unread)
+        c->stop(c->self, range->topic, range->partition);
+    free(unread.items);
+    return unread.count == 0 && !unread.is_partial;
 }

@@ -3,6 +3,7 @@
 
 import contextlib
 import json
+import os
 import signal
 import subprocess
 import sys
@@ -53,6 +54,57 @@ class Asking(ShopTest):
         self.assertEqual(self.numbers(), [1, 2, 3])
         self.shop.trace()
         self.assertEqual(self.listed("--open"), [])
+
+    def test_a_step_that_the_service_has_taken_is_a_doubt_but_an_update_is_not(self):
+        self.open_tracked_shop()
+        for n, (order, status) in enumerate([("A", "new"), ("B", "order.updated")] * 2):
+            self.shop.event(order, status, hours_ago(1) + n, n=n)
+        self.shop.process(refused=".n > 1")
+        self.assertIn("1 record may repeat a step", self.redrive("--ask", text="newest\n", status=1).stderr)
+        self.assertEqual(self.numbers(), [3])
+
+    def test_the_newest_fits_into_a_trial_and_overtakes_no_other_step(self):
+        self.with_twins()
+        self.redrive("--ask", "--max", "1", text="newest\n")
+        self.assertEqual(self.numbers(), [1])
+        self.refused("B", "paid", 4)
+        self.refused("B", "new", 5)
+        self.shop.trace()
+        self.redrive("--ask", "--order", "B", text="newest\n", status=1)
+        self.assertEqual(self.numbers(), [])
+
+    def test_a_record_that_waits_for_a_running_tracker_is_a_doubt_for_its_order(self):
+        self.open_tracked_shop()
+        for order in "AB":
+            self.shop.event(order, "paid", hours_ago(1))
+        self.shop.process()
+        self.shop.event("A", "cancelled", hours_ago(0))
+        self.shop.send()
+        os.mkfifo(self.shop.folder / "began")
+        with self.shop.running("tracker", "-c", self.shop.settings_file, "-q",
+                               "-s", "processor.command=head -n 1 >began; cat >unanswered"):
+            self.shop.run("cat", "began")
+            self.assertIn("newer records of these orders", self.redrive("--ask", status=1).stderr)
+        self.assert_orders_arrived(["B"])
+
+    def test_the_retry_topic_of_another_service_is_a_doubt(self):
+        self.open_shop("billing", "mail")
+        retries = self.shop.create(self.shop.name + "-retry")
+        self.shop.settings["trace"]["retry_topics"] = {retries.name: {"source": self.shop.name, "service": self.services[1]}}
+        self.shop.save_settings()
+        self.refused("A", "paid", 0)
+        self.shop.trace()
+        self.assertIn(self.services[1], self.redrive("--ask", "--to", retries.name, status=1).stderr)
+        self.assertEqual(self.shop.arrived(retries), [])
+
+    def test_the_page_leaves_out_a_later_event_that_was_refused_first(self):
+        self.open_shop("billing")
+        for n, status in enumerate(["new", "new", "paid"]):
+            self.shop.refuse(self.shop.event("A", status, hours_ago(2) + n, n=n), self.services[0], "outage", hours_ago(1) - n)
+        self.shop.trace()
+        with self.shop.monitor.page() as page:
+            page.get("/list")
+            self.assertEqual(post(page, "preview", action="send", refusals="all", without=["twin"])["records"], 0)
 
     def test_a_question_holds_no_lock_and_covers_only_what_it_has_counted(self):
         self.with_twins()

@@ -172,13 +172,17 @@ const struct fact *store_failures_find_equal(struct store_failures *f, const str
     const struct fact *found = NULL;
     struct cJSON *letter;
 
-    if (!failure || failure->source_evidence != TOPIC_IS_UNPROVED ||
-        f->story->facts.count > STORY_NEAR)
+    if (!failure || f->story->facts.count > STORY_NEAR)
+        return NULL;
+    if (failure->source_evidence != TOPIC_IS_UNPROVED && !failure->refusal->lacks_original)
         return NULL;
     letter = read_value(f->store, failure);
     if (letter)
         found = find_only_equal(f, letter);
     cJSON_Delete(letter);
+    /* Only a send of the record that the story has guessed would close the refusal. */
+    if (failure->source_evidence != TOPIC_IS_UNPROVED && found != failure->original)
+        return NULL;
     return found && found->log->topic == failure->source ? found : NULL;
 }
 
@@ -318,6 +322,31 @@ bool store_failures_is_order_closed(struct store_failures *f, const char *id)
     }
     db_end(&s->db);
     return is_closed;
+}
+
+static bool has_fact_at(const struct story *story, struct record_place place)
+{
+    ARRAY_EACH (fact, &story->facts) {
+        const struct record_place at = fact_place(*fact);
+
+        if (at.offset == place.offset && at.partition == place.partition &&
+            strcmp(at.topic, place.topic) == 0)
+            return true;
+    }
+    return false;
+}
+
+bool store_failures_has_record(struct store_failures *f, const char *id, struct record_place place)
+{
+    bool has = false;
+    int64_t order;
+
+    if (!begin(f))
+        return false;
+    order = number_of(f->store, id);
+    for (int shop = 0, shops = 1; order && shop < shops; shop++)
+        has |= has_fact_at(story_of(f, order + shop, &shops), place);
+    return db_end(&f->store->db) && has;
 }
 
 struct copy_match store_failures_match(struct store_failures *f, struct copy_clues clues,
