@@ -86,7 +86,7 @@ static void put_commands(struct json_writer *w, struct selection selection, cons
         inbox_offer(&a->inbox, &selection, &a->services, &redrive, &dismiss, &doubts);
     json_text(w, "redrive", redrive.data);
     json_text(w, "dismiss", dismiss.data);
-    json_text(w, "redrive_warning", doubts.data);
+    json_text(w, "redrive_warning", doubts.len > 0 ? doubts.data : NULL);
 }
 
 void list_report_json(const struct order_list *list, const struct list_spec *q, const char *ignored,
