@@ -5,7 +5,8 @@
 
 /* The commands that the inbox prints. Each has the options of the selection that was listed. */
 
-/* Follows a redrive that is printed for people. A script runs those in the JSON, and cannot answer. */
+/* Follows a redrive that is printed for people. A script runs those in the JSON, and cannot
+ * answer. */
 #define FOR_PEOPLE " --ask"
 
 /* Append the commands for a cause, quoted for a shell and safe to print:
@@ -26,7 +27,8 @@ bool inbox_add_redrive_by_places(const struct inbox *s, const struct inbox_cause
 void inbox_offer_one(const struct inbox *s, const struct refusal *r, struct strbuf *redrive,
                      struct strbuf *edit, struct strbuf *dismiss);
 
-/* Appends both commands for any selection, and lines about the doubts of the redrive. It appends nothing if no selected refusal is open. */
+/* Appends both commands for any selection, and lines about the doubts of the redrive. It appends
+ * nothing if no selected refusal is open. */
 void inbox_offer(const struct inbox *s, const struct selection *selection,
                  const struct service_summary *services, struct strbuf *redrive,
                  struct strbuf *dismiss, struct strbuf *doubts);

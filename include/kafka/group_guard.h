@@ -29,8 +29,8 @@ enum log_event_id group_judge(enum processor_kind kind, const struct group_past 
 bool group_ask_past(const struct config *cfg, struct group_past *past);
 
 /* Nothing replaces ${...} in the name of a group, and a new group gets all old orders again. So
- * such a name needs commits. The check returns 1 if it has some, 0 if Kafka has not answered within some
- * seconds, or -1 with `e`. */
+ * such a name needs commits. The check returns 1 if it has some, 0 if Kafka has not answered within
+ * some seconds, or -1 with `e`. */
 bool group_has_placeholder(const struct config *cfg);
 int group_check_name(const struct config *cfg, struct err *e);
 

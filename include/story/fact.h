@@ -189,7 +189,8 @@ bool fact_is_of_other_buyer(const struct fact *f, uint64_t key, const char *cust
  * its topic suggest, or NULL. */
 const struct topic *fact_source(const struct fact *copy, const struct topics *topics);
 
-/* Returns the service that the settings give a copy's topic, also if they did so only later; or NULL. */
+/* Returns the service that the settings give a copy's topic, also if they did so only later; or
+ * NULL. */
 const char *fact_service(const struct fact *copy, const struct topics *topics);
 
 /* True if a copy names the partition and the offset of its original in that topic. */

@@ -5,11 +5,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/time_units.h"
 #include "journal/action_file.h"
 #include "support/fake_clock.h"
 #include "support/test.h"
-
-#define DAY_MS 86400000
 
 void stored_journal_open(struct stored_journal *j, const struct store_options *options)
 {

@@ -19,6 +19,7 @@ struct staleness {
 struct staleness staleness_read(const struct found_journals *journals, int64_t stale_ms,
                                 int64_t now_ms);
 
-/* Appends a line if the journals are stale, and one if the history has a hole. Returns true if they are stale. */
+/* Appends a line if the journals are stale, and one if the history has a hole. Returns true if they
+ * are stale. */
 bool staleness_warn(struct staleness s, const struct completeness *history, bool is_trace,
                     int64_t now_ms, struct strbuf *out);

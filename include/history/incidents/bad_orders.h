@@ -61,7 +61,8 @@ struct inspection {
 struct order_source {
     void *self;
 
-    /* Returns after how long an order in this status has stalled, or 0 if most orders take longer than SLOW_STALL_MS. */
+    /* Returns after how long an order in this status has stalled, or 0 if most orders take longer
+     * than SLOW_STALL_MS. */
     int64_t (*stall_ms_of)(void *self, int row, struct stretch known);
 
     /* Adds the slots in [known.from, known.to) of the status in this row of the summary. */

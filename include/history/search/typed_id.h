@@ -38,7 +38,7 @@ enum id_meaning {
 
 enum id_meaning typed_id_means(const struct typed_id *t, const char *id);
 
-/* True if `typed` is some id, or this one, with a part left out, as the screen shows it: "8f3a…c1". Three dots and
- * the one dot of an ASCII screen count as that mark, too. */
+/* True if `typed` is some id, or this one, with a part left out, as the screen shows it: "8f3a…c1".
+ * Three dots and the one dot of an ASCII screen count as that mark, too. */
 bool typed_id_is_shortened(const char *typed);
 bool typed_id_shortens(const char *typed, const char *id);

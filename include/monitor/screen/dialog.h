@@ -18,7 +18,7 @@ enum dialog_step { DIALOG_CLOSED, DIALOG_NOTE, DIALOG_QUESTION, DIALOG_ARMED };
 
 enum dialog_result {
     DIALOG_NOTHING,
-    DIALOG_PREVIEW, /* `with_outdated` or `without` has changed: call dialog_show with a new preview */
+    DIALOG_PREVIEW, /* `with_outdated` or `without` has changed: call dialog_show again */
     DIALOG_CONFIRM,
 };
 

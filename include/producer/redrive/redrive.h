@@ -44,7 +44,8 @@ struct redrive_ports {
     const struct sink *sink;             /* may be NULL for a dry run */
     const struct log *log;
     const struct clock *clock;
-    /* Is called once the plan has entries, and returns 0, or -1 with `e`. NULL if nobody would learn of a doubt. */
+    /* Is called once the plan has entries, and returns 0, or -1 with `e`. NULL if nobody would
+     * learn of a doubt. */
     int (*read_facts)(void *self, struct doubt_facts *out, struct err *e);
     void *self;
 };

@@ -110,7 +110,6 @@ static void find_stalls(const struct traffic *t, const struct order_source *sour
                         const struct traffic_status *step, struct incidents *out)
 {
     size_t first = out->all.count;
-
     struct stretch known = known_for_stalls(t, step->row);
     int64_t stall_ms;
 
@@ -182,7 +181,8 @@ static void add_holidays(const struct traffic *t, int lead, struct causes *out)
     }
 }
 
-/* When orders could not reach the step in this row, to which they need `lead` slots. The caller frees the items. */
+/* When orders could not reach the step in this row, to which they need `lead` slots. The caller
+ * frees the items. */
 static struct causes find_causes(const struct traffic *t, const struct incidents *found, int row,
                                  int lead)
 {

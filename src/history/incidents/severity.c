@@ -58,11 +58,18 @@ static bool waits_for_resting_step(const struct traffic *t, const struct inciden
     return next && (days_of_rest(t, &next->orders, stall) & ~without_orders) != 0;
 }
 
+static bool is_most(int64_t bad, int64_t orders, double usual)
+{
+    double usually_good = (double)orders * (1 - usual);
+
+    return 3 * (double)(orders - bad) <= usually_good;
+}
+
+/* The latest orders count by themselves, or days of mild trouble would hide a full stop. */
 static bool hits_most_orders(const struct incident *surge)
 {
-    double usually_good = (double)surge->of * (1 - surge->usual);
-
-    return 3 * (double)(surge->of - surge->count) <= usually_good;
+    return is_most(surge->count, surge->of, surge->usual) ||
+           is_most(surge->latest_count, surge->latest_of, surge->usual);
 }
 
 bool severity_is_high(const struct traffic *t, const struct incident *i)

@@ -9,7 +9,8 @@
  *   It ends      when its own group has recovered, so not merely because a provider has few orders
  *                in the afternoon. A surge that has widened waits for the shop and for its groups.
  *
- * After a week, or when its group gets no orders any more that can be judged, it is no longer reported.
+ * After a week, or when its group gets no orders any more that can be judged, it is no longer
+ * reported.
  *
  * The result follows from the orders alone, and later orders do not take a surge back. */
 
@@ -22,7 +23,8 @@
 
 #include "history/incidents/group_scores.h"
 
-#define CALM_ORDERS 30
+#define CALM_ORDERS   30
+#define LATEST_ORDERS 100
 
 struct surge {
     int began, noticed;
@@ -274,12 +276,28 @@ static struct incident_group group_of(const struct watch *w, int ended)
                                        !common_value_may_be_personal(named->field, named->value)};
 }
 
+static struct share latest_in_period(const struct track *t, int from, int to)
+{
+    struct share latest = {0};
+
+    for (size_t at = t->next; at-- > 0 && latest.orders < LATEST_ORDERS;) {
+        const struct group_slot *s = &t->group->slots[at];
+
+        if (s->slot >= from && s->slot < to) {
+            latest.bad += s->bad;
+            latest.orders += s->orders;
+        }
+    }
+    return latest;
+}
+
 static void report(const struct watch *w, enum incident_state state, int ended,
                    struct incidents *out)
 {
     const struct surge *s = &w->surge;
     const struct traffic *traffic = w->scores.traffic;
     struct share all = track_share(shop_of(w), s->began, ended);
+    struct share latest = latest_in_period(shop_of(w), s->began, ended);
     struct incident *i = array_add(&out->all);
 
     *i = (struct incident){
@@ -292,6 +310,8 @@ static void report(const struct watch *w, enum incident_state state, int ended,
         .has_widened = s->has_widened,
         .count = all.bad,
         .of = all.orders,
+        .latest_count = latest.bad,
+        .latest_of = latest.orders,
         .usual = usual_in_period(shop_of(w), s->began, ended),
         .lead_ms = s->delay_ms,
         .bad_orders = group_scores_bad_orders(&w->scores, owner_of(w), s->began, ended),

@@ -124,7 +124,8 @@ static void see_history(struct announcer *h, const struct figures *f, int64_t no
     h->history_from_ms = from_ms;
 }
 
-/* A problem that goes together with the oldest file has not recovered: we only forget its orders. */
+/* A problem that goes together with the oldest file has not recovered: we only forget its
+ * orders. */
 static bool was_deleted(const struct announcer *h, const struct episode *e)
 {
     bool needs_history = e->source == HEALTH_OVERDUE || e->source == HEALTH_DLQ ||

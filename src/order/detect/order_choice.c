@@ -605,6 +605,22 @@ bool order_choice_is_in_other_zone(const struct order_field *f)
     return f->hours_off > 0 && f->hours_off * 10 > f->count;
 }
 
+/* Debezium's ts_ms says when the connector read a change. After a crash it reads some again, and
+ * with their new times they would move their orders back. `f` may be NULL. */
+static const struct order_field *prefer_database_time(const struct order_fields *all,
+                                                      const struct order_field *f)
+{
+    const char *name = f ? strrchr(f->path, '/') : NULL;
+    const struct order_field *source;
+    LOCAL_STRBUF path = {0};
+
+    if (!name || strcmp(name, "/ts_ms") != 0)
+        return f;
+    strbuf_addf(&path, "%.*s/source/ts_ms", (int)(name - f->path), f->path);
+    source = order_choice_find(all, path.data);
+    return source && source->usable[ORDER_PATH_TIME] * 10 >= f->count * 9 ? source : f;
+}
+
 struct time_choice order_choice_time(const struct order_fields *all)
 {
     struct time_choice c = {.lacks_timestamps = all->untimed * 20 > all->records};
@@ -616,7 +632,7 @@ struct time_choice order_choice_time(const struct order_fields *all)
         c.reason = TIME_IS_ALONE;
     else if ((f = find_time(all, agrees)))
         c.reason = TIME_AGREES;
-    c.path = f ? f->path : NULL;
+    c.path = f ? prefer_database_time(all, f)->path : NULL;
     if (!f || order_choice_is_in_other_zone(f))
         c.in_other_zone = f ? f : find_time(all, order_choice_is_in_other_zone);
     return c;
@@ -631,9 +647,16 @@ const char *order_choice_row_time(const struct order_fields *all)
 
 struct order_choice order_choice_make(const struct order_fields *all, enum order_path path)
 {
+    struct order_choice c;
+
     if (path == ORDER_PATH_ID)
         return choose_id(all);
-    return path == ORDER_PATH_STATUS ? choose_status(all) : choose(all, path);
+    if (path == ORDER_PATH_STATUS)
+        return choose_status(all);
+    c = choose(all, path);
+    if (path == ORDER_PATH_TIME)
+        c.best = prefer_database_time(all, c.best);
+    return c;
 }
 
 static bool differs_from_previous(const struct order_fields *all, const struct order_field *f,

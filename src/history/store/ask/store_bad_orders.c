@@ -111,7 +111,6 @@ static bool load_group(const struct loading *l, int64_t stall_ms, int64_t key,
 {
     size_t size = (size_t)l->known.to * sizeof(*l->bad);
     struct group_slots *group;
-
     int64_t bad;
 
     memset(l->bad, 0, size);
@@ -153,7 +152,7 @@ static int64_t stall_ms_of_group(const struct loading *l, int64_t group)
     return quick + slow >= QUICK_MIN && quick + slow > stalled ? SLOW_STALL_MS : 0;
 }
 
-/* The quickest group decides. Many steps take days in every group, and their slots need not be read. */
+/* The quickest group decides. Many steps take days, and their slots need not be read. */
 static int64_t stall_ms_of(void *self, int row, struct stretch known)
 {
     const struct stored_source *source = self;

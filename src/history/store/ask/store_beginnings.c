@@ -1,9 +1,10 @@
 /* Finds the steps with which orders begin, and how far back the history of each status reaches. An
  * order without such a step is no new order, and may be the rest of one that we have forgotten.
  *
- * That matters only in a status which may follow the end of an order. There it is taken for such a rest if a partition's history begins after offset 0, and the order reached
- * its status soon after that beginning: within twice the longest time that orders have needed to
- * reach this status, or within a day if that is longer. */
+ * That matters only in a status which may follow the end of an order. There it is taken for such a
+ * rest if a partition's history begins after offset 0, and the order reached its status soon after
+ * that beginning: within twice the longest time that orders have needed to reach this status, or
+ * within a day if that is longer. */
 
 #include "history/store/ask/store_asker.h"
 

@@ -412,6 +412,19 @@ TEST(the_steps_that_are_silent_because_of_a_holiday_are_no_incident)
             .holidays = "2026-12-03");
 }
 
+TEST(a_holiday_with_orders_hides_no_stop_after_it)
+{
+    RUN(AT(17, 21), .a_day = 300, .shipping_hours = 48, .no_shipping = {AT(17, 0), AT(19, 0)},
+        .holidays = "2026-12-09");
+    assert_true(only_incident(INCIDENT_SILENCE, INCIDENT_ONGOING)->is_severe);
+}
+
+TEST(the_silence_of_a_warehouse_that_rests_on_sundays_is_not_severe)
+{
+    RUN(AT(18, 12), .batch_hours = 24, .no_shipping = {AT(17, 0), AT(19, 0)});
+    assert_false(only_incident(INCIDENT_SILENCE, INCIDENT_ONGOING)->is_severe);
+}
+
 /* ---- silences ---- */
 
 TEST(when_no_order_comes_only_that_is_shown_and_the_night_does_not_end_it)
@@ -426,6 +439,7 @@ TEST(when_no_order_comes_only_that_is_shown_and_the_night_does_not_end_it)
     openmetrics_write(shop_take(), METRICS_CLASSIC, &shop.answer);
     assert_has(shop.answer.data, "order_tracker_incidents{kind=\"silence\"} 1\n");
     assert_has(shop.answer.data, "order_tracker_incidents{kind=\"failures\"} 0\n");
+    assert_has(shop.answer.data, "order_tracker_severe_incidents{kind=\"silence\"} 1\n");
 }
 
 TEST(a_silence_is_over_when_the_orders_come_again)

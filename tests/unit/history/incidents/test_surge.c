@@ -25,6 +25,7 @@ struct sale {
     bool is_declined;
     bool tries_again;      /* after a decline, with Northpay */
     int64_t paid_after_ms; /* -1: never */
+    bool is_held;          /* after its creation */
     bool expires;          /* if it is not paid, it is cancelled after an hour, with a reason */
 };
 
@@ -169,6 +170,8 @@ static void plan_events(void)
         const struct sale *s = &sales.items[n];
 
         *array_add(&events) = (struct event){s->at_ms, "created", n};
+        if (s->is_held)
+            *array_add(&events) = (struct event){s->at_ms + SECONDS(2), "on hold", n};
         if (s->is_declined)
             *array_add(&events) = (struct event){s->at_ms + SECONDS(5), "declined", n};
         else if (s->paid_after_ms >= 0)
@@ -565,10 +568,55 @@ static const char *rule_text_at(int64_t now_ms)
 
     report_at(now_ms);
     settings = *shop.figures.settings;
-    settings.incidents = INCIDENTS_WARN;
+    settings.incidents = INCIDENTS_CRIT;
     shop.figures.settings = &settings;
     health_take(&shop.figures);
     return shop.figures.health.findings[HEALTH_INCIDENTS].text;
+}
+
+static enum level level_at(int64_t now_ms)
+{
+    rule_text_at(now_ms);
+    return shop.figures.health.findings[HEALTH_INCIDENTS].level;
+}
+
+TEST(failures_of_one_provider_are_warn_and_those_of_the_shop_are_crit)
+{
+    SELL(7);
+    decline("Sunpay", AT(3, 9), AT(3, 15));
+    decline(NULL, AT(6, 9), AT(7, 0));
+    assert_int_equal(level_at(AT(3, 14)), LEVEL_WARN);
+    assert_int_equal(incident_alarm_count_severe(&shop.figures, INCIDENT_FAILURES), 0);
+    assert_int_equal(level_at(AT(6, 12)), LEVEL_CRIT);
+    assert_int_equal(incident_alarm_count_severe(&shop.figures, INCIDENT_FAILURES), 1);
+}
+
+TEST(trouble_that_was_mild_for_days_is_crit_soon_after_it_hits_the_shop)
+{
+    SELL(7, .an_hour = 30);
+    decline("Sunpay", AT(3, 9), AT(7, 0));
+    decline(NULL, AT(6, 9), AT(7, 0));
+    assert_int_equal(level_at(AT(6, 8)), LEVEL_WARN);
+    assert_int_equal(level_at(AT(6, 14)), LEVEL_CRIT);
+}
+
+TEST(a_step_that_needs_half_an_hour_stalls_after_two_hours)
+{
+    SELL(18);
+    ARRAY_EACH (s, &sales)
+        s->paid_after_ms = MINUTES(30);
+    hang("Sunpay", AT(17, 9), AT(18, 0));
+    assert_has(report_at(AT(17, 16)), "Sunpay waited more than 2 h 0 min in created");
+}
+
+TEST(neither_abandoned_checkouts_nor_one_rare_status_hide_a_stall)
+{
+    SELL(18, .an_hour = 30);
+    ARRAY_EACH (s, &sales)
+        abandon_a_quarter(s);
+    sales.items[sales.count * 3 / 4].is_held = true;
+    hang("Sunpay", AT(17, 9), AT(18, 0));
+    assert_has(report_at(AT(17, 16)), "Sunpay waited more than 15 min in created");
 }
 
 TEST(the_rule_does_not_call_the_flow_usual_before_it_can_see_a_stall)

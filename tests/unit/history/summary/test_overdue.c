@@ -229,6 +229,14 @@ TEST(an_estimate_needs_a_history_of_three_times_the_wait)
     assert_lacks(table(), ">");
 }
 
+TEST(an_estimate_fits_into_the_history_of_a_month)
+{
+    deliver(30, "parcel", DAYS(30), DAYS(12));
+    create("lost", "parcel", AGO(DAYS(24)));
+    create("slow", "parcel", AGO(DAYS(20)));
+    assert_string_equal(overdue(), "lost");
+}
+
 TEST(the_mark_of_a_short_history_stays_in_its_column)
 {
     deliver(30, "parcel", DAYS(2), HOURS(38) + MINUTES(40));
@@ -286,6 +294,22 @@ TEST(the_rest_of_an_order_that_began_before_the_history_is_counted_apart)
     assert_int_equal(tracked_status("paid")->without_beginning, 1);
     assert_has(table(), "not judged: 1 open order whose beginning is no longer known");
     assert_has(tracked_text("rest", 0), "Its beginning is no longer known");
+}
+
+TEST(a_parcel_stays_overdue_without_its_first_line_and_a_limit_beyond_the_history_is_named)
+{
+    TRACKED_WITH(.waits.overdue_after = "shipped 10d, created 40d");
+    tracked.next_offset = 1000;
+    for (int i = 0; i < 10; i++) {
+        struct text_buffer id = format_text("%d", i);
+
+        EVENT(id.text, "created", AGO(DAYS(30)));
+        EVENT(id.text, "shipped", AGO(DAYS(27)));
+        EVENT(id.text, "delivered", AGO(DAYS(25)));
+    }
+    EVENT("lost", "shipped", AGO(DAYS(29)));
+    assert_string_equal(overdue(), "lost");
+    assert_has(unjudged(), "the limit \"created 40d\" outlasts the history");
 }
 
 TEST(no_beginning_is_forgotten_while_the_history_is_whole)

@@ -430,6 +430,20 @@ TEST(an_incident_that_is_no_longer_reported_is_not_called_over)
     assert_string_equal(pass(25 * HOUR), "");
 }
 
+TEST(a_problem_that_goes_with_a_deleted_file_is_not_called_over)
+{
+    static struct order_summary orders = {.history_from_ms = 1};
+
+    run.figures.order_summary = &orders;
+    announce(HEALTH_OVERDUE, "parcel", LEVEL_WARN);
+    announce(HEALTH_OVERDUE, "payment", LEVEL_WARN);
+    orders.history_from_ms++;
+    end("parcel");
+    assert_string_equal(pass(HOUR), "[WARN>WARN parcel unreported]");
+    end("payment");
+    assert_string_equal(pass(MINUTE), "[WARN>OK payment over]");
+}
+
 TEST(an_incident_that_ends_at_the_last_moment_is_over)
 {
     begin(HEALTH_INCIDENTS, "silence", LEVEL_WARN)->reported_until_ms = HOURS(1);

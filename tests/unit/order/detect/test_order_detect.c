@@ -218,7 +218,7 @@ static const struct {
     /* Debezium: a table, and an outbox */
     {"{'before':null,'after':{'id':10,'customer_id':5,'amount':'12.00','status':'NEW'},'source':{"
      "'db':'shop','table':'orders','ts_ms':1700000000000},'op':'c','ts_ms':1700000000001}",
-     {"id_path: after.id ", "time_path: ts_ms ", "status_path: after.status ",
+     {"id_path: after.id ", "time_path: source.ts_ms ", "status_path: after.status ",
       "customer_path: after.customer_id ", "total_path: after.amount "},
      false},
     {"{'after':{'id':'406c','aggregatetype':'Order','aggregateid':'A-17','type':'OrderCreated',"

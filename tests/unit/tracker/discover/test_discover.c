@@ -674,6 +674,18 @@ TEST(a_history_that_shows_only_the_fast_parcels_gives_no_limit_for_them)
     assert_says("# order.overdue_after: created 5m\n");
 }
 
+TEST(no_limit_above_three_weeks_is_proposed)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        add_step("shipments", n, 60 * SECOND_MS, "SHIPPED");
+        add_step("shipments", n, 8 * DAY_MS, "DELIVERED");
+    }
+    w.clock.wall = time_of(ORDERS) + 60 * DAY_MS;
+    run_from(NULL);
+    assert_says("# order.overdue_after: created 5m\n");
+}
+
 /* Each fifth order has the second value in the field, and is paid `slow_ms` later. */
 static void add_two_kinds(const char *field, int64_t slow_ms)
 {
@@ -913,6 +925,15 @@ TEST(the_first_event_has_the_total_and_a_later_one_names_the_new_state)
     assert_setting("status_path", "orders=\"orderState, type\"");
     assert_setting("total_path", "orders=total");
     assert_setting("customer_path", "orders=customerId");
+}
+
+TEST(a_change_has_the_time_of_the_database_also_if_the_connector_lags)
+{
+    for (int n = 1; n <= ORDERS; n++)
+        add("orders", time_of(n),
+            "{'payload':{'op':'u','ts_ms':%lld,'source':{'ts_ms':%lld},'after':{'id':%d}}}",
+            (long long)time_of(n), (long long)time_of(n - 20), n % 100);
+    assert_setting("time_path", "orders=payload.source.ts_ms");
 }
 
 TEST(a_snapshot_has_the_times_of_its_rows_and_op_is_no_status)

@@ -6,11 +6,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/time_units.h"
 #include "support/fake_log.h"
 #include "support/test.h"
 
 #define BEGIN      INT64_C(1795367071000)
-#define DAY_MS     INT64_C(86400000)
 #define PARTITIONS 3
 #define RECORDS    2000
 
