@@ -98,6 +98,8 @@ check_includes() {
       may("tracker/trace", "port")
       may("tracker/discover", "tracker/trace")
       may("kafka", "config tracker/watch")
+      may("tracker", "kafka tracker/processor")
+      may("tracker/preflight", "tracker journal tracker/trace")
 
       may("history/files", "journal")
       may("history/summary", "story")
@@ -126,7 +128,7 @@ check_includes() {
       may("monitor/web", "monitor/report")
 
       # A program links what it includes.
-      may("cmd/tracker", "kafka journal story tracker/consume tracker/processor tracker/discover")
+      may("cmd/tracker", "story tracker/consume tracker/discover tracker/preflight")
       may("cmd/producer", "kafka producer/produce producer/redrive")
 
       # The only file that may include the library.

@@ -15,7 +15,7 @@
 #include "base/utf8.h"
 #include "config/key.h"
 #include "config/secret.h"
-#include "format.h"
+#include "tracker/format.h"
 #include "found_orders.h"
 #include "journal/log_file.h"
 #include "kafka/kafka_observer.h"

@@ -16,14 +16,9 @@
 
 /* ---- opening ---- */
 
-bool files_log_is_stderr(const struct config *cfg)
-{
-    return strcmp(cfg->tracker.log_file, "-") == 0;
-}
-
 int files_open_log(struct files *f, struct config *cfg, struct err *e)
 {
-    bool is_stderr = files_log_is_stderr(cfg);
+    bool is_stderr = config_logs_to_stderr(cfg);
 
     f->cfg = cfg;
     f->log_file =
@@ -148,7 +143,7 @@ void files_log_stop(struct files *f, const struct strbuf *metrics, bool was_drai
     struct err why = *failure;
 
     /* A tracker that holds the journal may use this log: "stopped" would look like its own. */
-    if (failure->kind == ERR_IN_USE && !files_log_is_stderr(f->cfg))
+    if (failure->kind == ERR_IN_USE && !config_logs_to_stderr(f->cfg))
         return;
     for (char *end = why.text; (end = strchr(end, '\n'));)
         *end = ' ';

@@ -18,9 +18,6 @@ struct files {
     struct journal *journal;
 };
 
-/* Returns true if the log goes to standard error. Then the tracker prints nothing else. */
-bool files_log_is_stderr(const struct config *cfg);
-
 /* Opens the log, unless the path belongs to the journal. Returns 0, or -1 with `e`. */
 int files_open_log(struct files *f, struct config *cfg, struct err *e);
 

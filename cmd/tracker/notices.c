@@ -3,7 +3,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "files.h"
 #include "record/log_event.h"
 #include "text/plural.h"
 
@@ -34,7 +33,7 @@ void notice_refused(const struct config *cfg, const int64_t outcomes[RECORD_OUTC
     int64_t dropped = outcomes[RECORD_DROPPED];
 
     /* A log on standard error is JSON, and has these numbers in its last line. */
-    if (files_log_is_stderr(cfg) || cfg->processor.kind == PROCESSOR_WATCH)
+    if (config_logs_to_stderr(cfg) || cfg->processor.kind == PROCESSOR_WATCH)
         return;
     if (letters > 0)
         fprintf(stderr, "tracker: %" PRId64 " %s in %s; monitor refused says why\n", letters,

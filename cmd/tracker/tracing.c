@@ -9,7 +9,7 @@
 #include "base/wake.h"
 #include "console.h"
 #include "files.h"
-#include "format.h"
+#include "tracker/format.h"
 #include "kafka/kafka_conf.h"
 #include "kafka/kafka_observer.h"
 #include "kafka/kafka_topic_id.h"
@@ -122,7 +122,7 @@ static bool report_caught_up(struct tracing *t)
         const struct traced_topic *topic = topics->items[i];
 
         has_orders |= topic->role == TOPIC_ORDERS && !topic->problem;
-        if (topic->is_held && !files_log_is_stderr(t->cfg))
+        if (topic->is_held && !config_logs_to_stderr(t->cfg))
             fprintf(stderr,
                     "tracker: topic %s: an open transaction holds back its newest records\n",
                     topic->name);
@@ -229,7 +229,7 @@ int tracing_run(struct config *cfg, const struct tracing_options *options, struc
 {
     /* Static: a round of the survey that still waits for Kafka outlives this function. */
     static struct tracing t;
-    bool is_silent = options->quiet || files_log_is_stderr(cfg);
+    bool is_silent = options->quiet || config_logs_to_stderr(cfg);
     LOCAL_STRBUF metrics = {0};
     int rc;
 
@@ -250,5 +250,5 @@ int tracing_run(struct config *cfg, const struct tracing_options *options, struc
     if (rc == 0 && t.must_restart)
         return restart_run(cfg, options->argv, e);
     /* A log on standard error has just printed the error. */
-    return rc < 0 && files_log_is_stderr(cfg) ? err_exit_status(e) : rc;
+    return rc < 0 && config_logs_to_stderr(cfg) ? err_exit_status(e) : rc;
 }

@@ -66,6 +66,11 @@ bool config_is_set(const struct config *cfg, const char *name)
            strcmp(config_origin(cfg, name), "default") != 0;
 }
 
+bool config_logs_to_stderr(const struct config *cfg)
+{
+    return strcmp(cfg->tracker.log_file, "-") == 0;
+}
+
 bool config_is_trace(const struct config *cfg)
 {
     for (size_t i = 0; i < cfg->trace.topic_count; i++)

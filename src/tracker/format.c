@@ -1,4 +1,4 @@
-#include "format.h"
+#include "tracker/format.h"
 
 #include <errno.h>
 #include <string.h>

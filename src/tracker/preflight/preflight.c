@@ -1,4 +1,4 @@
-#include "preflight.h"
+#include "tracker/preflight/preflight.h"
 
 #include <errno.h>
 #include <stdbool.h>
@@ -14,9 +14,8 @@
 #include "base/stop.h"
 #include "base/strbuf.h"
 #include "config/key.h"
-#include "demo_guard.h"
-#include "files.h"
-#include "format.h"
+#include "tracker/preflight/demo_guard.h"
+#include "tracker/format.h"
 #include "journal/log_file.h"
 #include "kafka/group_guard.h"
 #include "kafka/kafka_admin.h"
@@ -27,9 +26,9 @@
 #include "order/detect/order_detect.h"
 #include "order/detect/path_survey.h"
 #include "order/skip_list.h"
-#include "path_check.h"
-#include "trace_preflight.h"
-#include "watch_preflight.h"
+#include "tracker/preflight/path_check.h"
+#include "tracker/preflight/trace_preflight.h"
+#include "tracker/preflight/watch_preflight.h"
 
 #define SAMPLE_MAX     1000 /* records */
 #define SCHEMA_WAIT_MS 10000
@@ -246,7 +245,7 @@ int preflight_run(struct config *cfg, bool is_porcelain, struct err *e)
 
     kafka_conf_review(cfg, !config_is_trace(cfg), &log);
     check_file(&report, "tracker.events_file", cfg->tracker.events_file, true);
-    if (!files_log_is_stderr(cfg))
+    if (!config_logs_to_stderr(cfg))
         check_file(&report, "tracker.log_file", cfg->tracker.log_file, false);
     rc = config_is_trace(cfg) ? trace_preflight_run(cfg, &log, &report, e)
                               : check_kafka(&report, cfg, &log, e);

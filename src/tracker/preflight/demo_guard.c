@@ -1,4 +1,4 @@
-#include "demo_guard.h"
+#include "tracker/preflight/demo_guard.h"
 
 #include <string.h>
 

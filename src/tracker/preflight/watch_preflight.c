@@ -1,4 +1,4 @@
-#include "watch_preflight.h"
+#include "tracker/preflight/watch_preflight.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-#include "trace_preflight.h"
+#include "tracker/preflight/trace_preflight.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -6,9 +6,9 @@
 #include "base/clock.h"
 #include "base/shell_word.h"
 #include "base/stop.h"
-#include "format.h"
+#include "tracker/format.h"
 #include "kafka/kafka_observer.h"
-#include "path_check.h"
+#include "tracker/preflight/path_check.h"
 #include "record/dialect.h"
 #include "text/plural.h"
 

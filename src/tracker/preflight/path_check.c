@@ -1,4 +1,4 @@
-#include "path_check.h"
+#include "tracker/preflight/path_check.h"
 
 #include <string.h>
 
