@@ -126,6 +126,8 @@ check_includes() {
       may("monitor/notify", "monitor/health")
       may("monitor/screen", "monitor/report")
       may("monitor/web", "monitor/report")
+      may("monitor", "monitor/follow monitor/notify monitor/screen")
+      may("monitor/control", "monitor")
 
       # A program links what it includes.
       may("cmd/tracker", "story tracker/consume tracker/discover tracker/preflight")

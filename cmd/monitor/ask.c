@@ -1,7 +1,7 @@
 /* Answers a question of the table once: it brings the store up to date, checks that the store has
  * what the question needs, calls the writer, and says what the answer may lack. */
 
-#include "monitor.h"
+#include "run.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* --close, --unclose, and --note without --dismiss: the actions on a whole order. */
 
-#include "monitor.h"
+#include "run.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* --dismiss and --reopen: append a line for each chosen record to the file beside its journal. */
 
-#include "monitor.h"
+#include "run.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "monitor.h"
+#include "run.h"
 
 /* --routes, --ending and --confirm. A function with `e` returns 0, or -1. */
 

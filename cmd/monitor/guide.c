@@ -1,7 +1,7 @@
 /* Finds alarms.md from where the program is, so that the address of an alarm's entry is right in a
  * checkout and under any PREFIX. */
 
-#include "monitor.h"
+#include "run.h"
 
 #include <libgen.h>
 #include <stdlib.h>

@@ -19,7 +19,7 @@
 #include "base/stop.h"
 #include "base/terminal.h"
 #include "choose_question.h"
-#include "monitor.h"
+#include "run.h"
 #include "monitor/health/health.h"
 #include "options.h"
 #include "sources.h"
@@ -165,6 +165,8 @@ static int run_monitor(const struct config *cfg, const struct options *o, struct
     };
     int status;
 
+    m.needs_kept_store = monitor_has_trait(&m, NEEDS_KEPT_STORE);
+    m.shows_no_verdict = monitor_has_trait(&m, SHOWS_NO_VERDICT);
     m.started_ms = clock_mono_ms(m.clock);
     if (*limit)
         duration_read(limit, strlen(limit), &m.settings.refused_warn_ms);

@@ -1,7 +1,7 @@
 #include "question.h"
 
 #include "endings.h"
-#include "monitor.h"
+#include "run.h"
 #include "option_rules.h"
 #include "writers.h"
 

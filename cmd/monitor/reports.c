@@ -1,6 +1,6 @@
 /* The questions about the health: one report, or with --watch one after another. */
 
-#include "monitor.h"
+#include "run.h"
 
 #include <errno.h>
 #include <poll.h>

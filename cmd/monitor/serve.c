@@ -1,7 +1,7 @@
 /* --listen: one loop reads the files and answers the requests, so each answer covers everything
  * that was read so far. */
 
-#include "monitor.h"
+#include "run.h"
 
 #include <stdio.h>
 #include <string.h>

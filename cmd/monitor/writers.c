@@ -5,7 +5,7 @@
 #include "base/time_units.h"
 #include "choose_question.h"
 #include "history/summary/overdue.h"
-#include "monitor.h"
+#include "run.h"
 #include "monitor/health/health.h"
 #include "monitor/health/retried.h"
 #include "monitor/report/fields_report.h"

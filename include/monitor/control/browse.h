@@ -1,6 +1,6 @@
 #pragma once
 
-#include "monitor.h"
+#include "monitor/monitor.h"
 
 /* Asks the store for what the screen has opened: a list, or the story of an order. All functions
  * need the figures of monitor_take. */
@@ -13,7 +13,7 @@ void browse_update(struct monitor *m, bool is_urgent);
 const char *browse_chosen_id(const struct monitor *m);
 
 /* Opens the list that the filters of the command line select, if there are any. */
-void browse_filters(struct monitor *m);
+void browse_filters(struct monitor *m, const struct selection *filters);
 
 /* Opens the orders that the text of the filter finds. If it finds none, rows that match stay. */
 void browse_search(struct monitor *m);

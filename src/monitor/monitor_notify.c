@@ -1,7 +1,7 @@
 /* Joins the delivery to the loops of the screen, of --listen and of --watch, and runs
  * --test-message. */
 
-#include "monitor.h"
+#include "monitor/monitor.h"
 
 #include <stdio.h>
 

@@ -1,4 +1,4 @@
-#include "browse.h"
+#include "monitor/control/browse.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -176,9 +176,8 @@ static const char *searched_text(const struct selection *filters)
     return filters->values[SELECT_ORDER].count == 1 ? filters->values[SELECT_ORDER].items[0] : NULL;
 }
 
-void browse_filters(struct monitor *m)
+void browse_filters(struct monitor *m, const struct selection *filters)
 {
-    const struct selection *filters = &m->options->selection;
     const char *searched = searched_text(filters);
     LOCAL_STRBUF options = {0};
     enum worklist_kind kind;

@@ -1,4 +1,4 @@
-#include "operate.h"
+#include "monitor/control/operate.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 #include "actions/plan.h"
 #include "base/mem.h"
 #include "base/utf8.h"
-#include "browse.h"
+#include "monitor/control/browse.h"
 #include "journal/action_file.h"
 #include "story/story_actions.h"
 #include "text/plural.h"
@@ -28,19 +28,17 @@ struct operator_desk {
     bool has_warned;           /* that quitting stops the redrive */
 };
 
-struct operator_desk *operate_open(struct monitor *m, struct err *e)
+struct operator_desk *operate_open(struct monitor *m, const struct arg_list *settings,
+                                   const struct tracker_source *source, struct err *e)
 {
-    const struct options *o = m->options;
     struct operator_desk *d = mem_alloc(sizeof(*d));
 
     d->m = m;
     d->child.clock = m->clock;
     d->child.store = m->store;
-    if (options_check_acting(o, e) == 0 &&
-        redrive_child_open(&d->child, m->cfg, &o->settings, &o->sources[0], e) == 0 &&
-        action_write_prepare(o->sources[0].events, e) == 0)
+    if (redrive_child_open(&d->child, m->cfg, settings, source, e) == 0 &&
+        action_write_prepare(source->events, e) == 0)
         return d;
-    err_wrap(e, "--act");
     operate_close(d);
     return NULL;
 }

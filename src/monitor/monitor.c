@@ -1,6 +1,6 @@
 /* Keeps the figures and the store up to date, for the screen, the server and the reports. */
 
-#include "monitor.h"
+#include "monitor/monitor.h"
 
 #include <poll.h>
 #include <stdio.h>
@@ -12,6 +12,7 @@
 #include "monitor/follow/merge.h"
 #include "monitor/health/health.h"
 #include "monitor/health/known_until.h"
+#include "monitor/screen/paint.h"
 
 #define LIVE_SLICE_MS   60 /* keys and requests wait for so long at most */
 #define SHORT_SLICE_MS  10 /* while the figures have lines to count */
@@ -30,8 +31,7 @@ bool monitor_update_store(struct monitor *m, int64_t slice_ms)
         store_name_log(m->store, a->events_reader.path, a->log_reader.path);
     }
     has_more = store_update(m->store, slice_ms);
-    if (*status->warning && !m->has_warned && !m->has_screen &&
-        !monitor_has_trait(m, NEEDS_KEPT_STORE))
+    if (*status->warning && !m->has_warned && !m->has_screen && !m->needs_kept_store)
         fprintf(stderr,
                 "monitor: the store cannot be written, so a temporary one is used: %s; "
                 "monitor.index_folder names another folder, or none with \"-\"\n",
@@ -141,7 +141,7 @@ void monitor_take(struct monitor *m)
         snprintf(orders->lacks, sizeof(orders->lacks), "older lines, which are being read");
     figures_take(&m->figures, m->flow, &m->settings, now);
     figures_take_services(&m->figures, answers);
-    if (monitor_has_trait(m, SHOWS_NO_VERDICT))
+    if (m->shows_no_verdict)
         store_set_known_until(m->store, known_until_of(&m->figures));
     else
         store_take_incidents(m->store, known_until_of(&m->figures));
@@ -151,6 +151,16 @@ void monitor_take(struct monitor *m)
     m->view.waited_ms = clock_mono_ms(m->clock) - m->started_ms;
     m->view.tiles = figures_take_at_stop(&m->at_stop, &m->figures);
     verdict_update(&m->verdict, m->figures.health.level, m->figures.health.at_once, now);
+}
+
+void monitor_screen_text(const struct monitor *m, int width, int height, struct strbuf *out)
+{
+    struct screen s = {0};
+
+    screen_init(&s, width, height, m->ascii);
+    paint(&s, &m->view);
+    screen_text(&s, out);
+    screen_release(&s);
 }
 
 int monitor_merge(struct monitor *m, struct err *e)

@@ -1,0 +1,41 @@
+#pragma once
+
+#include "monitor/monitor.h"
+#include "options.h"
+
+/* Runs the question that the options have chosen. */
+
+static inline bool monitor_has_trait(const struct monitor *m, enum question_trait trait)
+{
+    return (m->options->question->traits & trait) != 0;
+}
+
+/* Returns the path of alarms.md, which the caller frees. Returns NULL if the file is not installed,
+ * or if ALARMS_GUIDE leads to it from the current folder. */
+char *guide_find(void);
+
+/* ---- The functions of the table of questions ---- */
+
+/* These return the exit status, or -1 with `e`. ask_run answers once; it is the default. live_run
+ * shows the screen until the user quits, and serve_run answers HTTP requests until a signal
+ * comes. */
+int ask_run(struct monitor *m, struct err *e);
+int reports_run(struct monitor *m, struct err *e);
+int live_run(struct monitor *m, struct err *e);
+int serve_run(struct monitor *m, struct err *e);
+
+/* What ask_run returns, in silence, if `is_attempt` is set and no journal has the order. */
+#define ASK_NO_ORDER (-2)
+
+/* Calls the writer for the form that the options ask for, and prints its remarks. Returns 0, or -1
+ * with `e`. */
+int ask_write(struct monitor *m, struct strbuf *out, struct err *e);
+
+/* Answer a route with the JSON writer of its question, which writes one object or JSON Lines. */
+route_fn serve_object, serve_lines;
+
+/* --dismiss and --reopen, after monitor_take with the whole inbox. Returns 0, or -1 with `e`. */
+int dismiss_run(struct monitor *m, struct err *e);
+
+/* --close, --unclose and a note on an order, after monitor_take. Returns 0, or -1 with `e`. */
+int close_run(struct monitor *m, struct err *e);
