@@ -3,7 +3,9 @@
 #include "monitor/monitor.h"
 #include "options.h"
 
-/* Runs the question that the options have chosen. */
+/* Runs the question that the options have chosen: opens the journals and the store, and calls the
+ * function of the question. Returns what that returns. */
+int run_question(const struct config *cfg, const struct options *o, struct err *e);
 
 static inline bool monitor_has_trait(const struct monitor *m, enum question_trait trait)
 {

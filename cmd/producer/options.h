@@ -44,8 +44,12 @@ static inline bool options_will_ask(const struct options *o)
 enum args_result options_read(int argc, char **argv, struct options *o, struct config *cfg,
                               struct err *e);
 
-/* What the producer does besides --init. Each function prints the result and returns the exit
+/* What the producer does. Each function prints the result and returns the exit
  * status, or -1 with `e`. */
+
+/* Creates missing topics, then checks that their leaders can be reached. */
+int init_run(const struct config *cfg, const struct options *o, const struct log *log,
+             struct err *e);
 
 /* Sends orders until the end or a signal. */
 int send_run(const struct config *cfg, const struct options *o, const struct log *log,

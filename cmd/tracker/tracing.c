@@ -3,18 +3,13 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/stop.h"
-#include "base/wake.h"
-#include "console.h"
-#include "files.h"
-#include "tracker/format.h"
 #include "kafka/kafka_conf.h"
 #include "kafka/kafka_observer.h"
 #include "kafka/kafka_topic_id.h"
 #include "record/log_event.h"
-#include "restart.h"
+#include "session.h"
 #include "text/plural.h"
 #include "tracker/trace/trace.h"
 
@@ -24,18 +19,14 @@
 /* The parts of a running trace, in the order of their creation. */
 struct tracing {
     struct config *cfg;
-    struct tracing_options options;
-    int wake_fd;
-    struct console console;
-    struct files files;
-    struct format format;
+    struct session session;
+    const struct log *log; /* of the session */
     struct kafka_observer *observer;
     struct cluster cluster;
     struct journal_port journal;
     struct trace trace;
     char cluster_id[CHECKPOINT_CLUSTER_SIZE]; /* as the journal has it */
     bool is_tracing;                          /* `trace` was initialized */
-    bool must_restart;
 };
 
 /* ---- Starting ---- */
@@ -43,16 +34,13 @@ struct tracing {
 /* Returns false if a signal came before Kafka answered. */
 static bool wait_for_kafka(struct tracing *t)
 {
-    bool is_shown = false;
     struct err why;
 
     while (kafka_observer_reach(t->observer, REACH_TURN_MS, &why) < 0) {
         if (stop_count() > 0)
             return false;
-        if (!is_shown)
-            console_say(&t->console, "waiting for Kafka at %s", t->cfg->kafka.broker);
-        is_shown = true;
-        files_check(&t->files);
+        session_say_waiting(&t->session);
+        files_check(&t->session.files);
     }
     return true;
 }
@@ -72,7 +60,7 @@ static void note_cluster(struct tracing *t)
     if (!*id || strcmp(id, t->cluster_id) == 0)
         return;
     snprintf(t->cluster_id, sizeof(t->cluster_id), "%s", id);
-    journal_set_cluster(t->files.journal, id);
+    journal_set_cluster(t->session.files.journal, id);
 }
 
 static void start_trace(struct tracing *t)
@@ -81,30 +69,30 @@ static void start_trace(struct tracing *t)
 
     note_cluster(t);
     t->cluster = kafka_observer_port(t->observer);
-    t->journal = journal_port(t->files.journal);
+    t->journal = journal_port(t->session.files.journal);
     trace_init(&t->trace,
                &(struct trace_options){
                    .settings = &cfg->trace,
                    .redrive_group = cfg->kafka.consumer_group,
-                   .journaled = journal_notes(t->files.journal),
+                   .journaled = journal_notes(t->session.files.journal),
                    .cluster = &t->cluster,
                    .journal = &t->journal,
                    .clock = clock_system(),
-                   .log = &t->files.log,
+                   .log = t->log,
                    .recorder = {.payload = cfg->tracker.events_payload,
-                                .fields = &t->format.fields,
+                                .fields = &t->session.format.fields,
                                 .max_message_bytes = (size_t)cfg->tracker.max_message_bytes,
                                 .find_schemas = find_schemas,
-                                .schemas_ctx = t->format.registry},
+                                .schemas_ctx = t->session.format.registry},
                    /* The rest is for the records that librdkafka fetches ahead. */
                    .max_buffered_bytes = (size_t)(cfg->tracker.max_buffered_bytes + 1) / 2,
                    .metrics_interval_ms = cfg->tracker.metrics_interval_seconds * 1000,
                });
     t->is_tracing = true;
-    log_with(&t->files.log, EVENT_TRACKER_STARTED, NULL, LOG_TEXT("broker", cfg->kafka.broker),
+    log_with(t->log, EVENT_TRACKER_STARTED, NULL, LOG_TEXT("broker", cfg->kafka.broker),
              LOG_INT("topics", (int64_t)cfg->trace.topic_count), LOG_TEXT("cluster", t->cluster_id),
              LOG_TEXT("librdkafka", kafka_library_version()), LOG_TEXT("processor", "trace"));
-    console_say(&t->console, "tracker: traces %zu topic%s, broker %s; journal %s, log %s",
+    console_say(&t->session.console, "tracker: traces %zu topic%s, broker %s; journal %s, log %s",
                 cfg->trace.topic_count, PLURAL_S(cfg->trace.topic_count), cfg->kafka.broker,
                 cfg->tracker.events_file, cfg->tracker.log_file);
 }
@@ -127,7 +115,7 @@ static bool report_caught_up(struct tracing *t)
                     "tracker: topic %s: an open transaction holds back its newest records\n",
                     topic->name);
     }
-    console_say(&t->console, "caught up: %" PRId64 " new record%s, %zu consumer group%s",
+    console_say(&t->session.console, "caught up: %" PRId64 " new record%s, %zu consumer group%s",
                 t->trace.records, PLURAL_S(t->trace.records), groups, PLURAL_S(groups));
     return has_orders;
 }
@@ -155,41 +143,35 @@ static int follow(struct tracing *t, struct err *e)
 
         if (sleep_ms < 0)
             return -1;
-        files_check(&t->files);
+        session_turn(&t->session);
         if (sleep_ms > 0)
             note_cluster(t);
-        schema_registry_renew(t->format.registry);
         if (t->trace.is_caught_up && !is_reported) {
             is_reported = true;
-            if (!report_caught_up(t) && t->options.drain)
+            if (!report_caught_up(t) && t->session.options->drain)
                 return err_set(e, ERR_RUNTIME, "--drain: no topic with orders can be read");
-            if (t->options.drain)
+            if (t->session.options->drain)
                 return 0;
         }
-        if (t->options.drain && check_progress(t, e) < 0)
+        if (t->session.options->drain && check_progress(t, e) < 0)
             return -1;
-        if (kafka_topic_id_has_changed()) {
-            t->must_restart = true;
-            log_with(&t->files.log, EVENT_TRACKER_RESTARTING, NULL,
-                     LOG_TEXT("librdkafka", kafka_library_version()));
+        if (session_take_restart(&t->session))
             return 0;
-        }
         if (sleep_ms > 0)
-            stop_wait(t->wake_fd, -1, sleep_ms);
+            stop_wait(t->session.wake_fd, -1, sleep_ms);
     }
     return 0;
 }
 
 static int run_parts(struct tracing *t, struct err *e)
 {
-    int ready = files_open_journal(&t->files, t->wake_fd, &t->console, e);
+    int ready = session_open_journal(&t->session, e);
 
     if (ready <= 0)
         return ready;
-    if (config_resolve_properties(t->cfg, e) < 0 ||
-        format_open(&t->format, t->cfg, t->wake_fd, &t->files.log, e) < 0)
+    if (format_open(&t->session.format, t->cfg, t->session.wake_fd, t->log, e) < 0)
         return -1;
-    t->observer = kafka_observer_open(t->cfg, &t->files.log, e);
+    t->observer = kafka_observer_open(t->cfg, t->log, e);
     if (!t->observer)
         return -1;
     if (!wait_for_kafka(t))
@@ -208,8 +190,8 @@ static int64_t close_parts(struct tracing *t, struct strbuf *metrics)
 
     if (t->is_tracing)
         trace_write_metrics(&t->trace, metrics);
-    journal_close(t->files.journal);
-    format_close(&t->format);
+    journal_close(t->session.files.journal);
+    format_close(&t->session.format);
     /* After a topic was replaced, some versions of librdkafka cannot free their memory safely. */
     if ((!t->is_tracing || trace_release(&t->trace)) && !kafka_topic_id_has_changed())
         kafka_observer_close(t->observer);
@@ -219,36 +201,26 @@ static int64_t close_parts(struct tracing *t, struct strbuf *metrics)
 static void report_stop(struct tracing *t, const struct strbuf *metrics, int64_t remaining,
                         const struct err *failure)
 {
-    files_log_stop(&t->files, metrics, t->trace.is_caught_up && remaining == 0, remaining, failure);
-    if (failure->kind == ERR_NONE && t->is_tracing && !t->options.drain)
-        console_say(&t->console, "stopped: %" PRId64 " new record%s", t->trace.records,
+    files_log_stop(&t->session.files, metrics, t->trace.is_caught_up && remaining == 0, remaining,
+                   failure);
+    if (failure->kind == ERR_NONE && t->is_tracing && !t->session.options->drain)
+        console_say(&t->session.console, "stopped: %" PRId64 " new record%s", t->trace.records,
                     PLURAL_S(t->trace.records));
 }
 
-int tracing_run(struct config *cfg, const struct tracing_options *options, struct err *e)
+int tracing_run(struct config *cfg, const struct options *o, struct err *e)
 {
     /* Static: a round of the survey that still waits for Kafka outlives this function. */
     static struct tracing t;
-    bool is_silent = options->quiet || config_logs_to_stderr(cfg);
     LOCAL_STRBUF metrics = {0};
     int rc;
 
-    t = (struct tracing){.cfg = cfg,
-                         .options = *options,
-                         .wake_fd = wake_open(),
-                         .console.fd = is_silent ? -1 : STDOUT_FILENO};
-    rc = files_open_log(&t.files, cfg, e);
-    if (rc == 0) {
-        kafka_conf_review(cfg, false, &t.files.log);
-        rc = run_parts(&t, e);
-        if (rc == 0)
-            *e = (struct err){0}; /* a wait that was stopped has its reason there */
-        report_stop(&t, &metrics, close_parts(&t, &metrics), e);
-        log_file_close(t.files.log_file);
-    }
-    close(t.wake_fd);
-    if (rc == 0 && t.must_restart)
-        return restart_run(cfg, options->argv, e);
-    /* A log on standard error has just printed the error. */
-    return rc < 0 && config_logs_to_stderr(cfg) ? err_exit_status(e) : rc;
+    t = (struct tracing){.cfg = cfg, .log = &t.session.files.log};
+    if (session_begin(&t.session, cfg, o, e) < 0)
+        return -1;
+    rc = run_parts(&t, e);
+    if (rc == 0)
+        *e = (struct err){0}; /* a wait that was stopped has its reason there */
+    report_stop(&t, &metrics, close_parts(&t, &metrics), e);
+    return session_end(&t.session, rc, e);
 }

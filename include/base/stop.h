@@ -5,7 +5,7 @@
 /* Signals as flags. The handler sets a flag and writes to an eventfd, nothing else; loops check the
  * flags each turn. One set of flags per process. */
 
-/* Call this first in main. From then on SIGPIPE is ignored, and stop_take_hangup reports SIGHUP.
+/* Begins a process. From then on SIGPIPE is ignored, and stop_take_hangup reports SIGHUP.
  * Exception: if the program was started at a terminal (standard input is one, and SIGHUP is not
  * ignored, as it is under nohup), and that was closed, SIGHUP stops the program like SIGTERM. Until
  * stop_install, a signal that stops the program ends it at once: it has nothing to lose yet, and

@@ -1,0 +1,151 @@
+#include "run.h"
+
+#include <errno.h>
+#include <langinfo.h>
+#include <locale.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <wchar.h>
+
+#include "base/clock.h"
+#include "base/duration.h"
+#include "base/mem.h"
+#include "monitor/health/health.h"
+
+/* Block and line characters need a UTF-8 locale in which they are one column wide (some CJK locales
+ * count two). The Linux console lacks the blocks of one to seven eighths. */
+static bool needs_ascii(const struct options *o)
+{
+    const char *locale = setlocale(LC_CTYPE, ""); /* not LC_ALL: numbers keep their format */
+    const char *terminal = getenv("TERM");
+
+    return o->ascii || !locale || strcmp(nl_langinfo(CODESET), "UTF-8") != 0 ||
+           wcwidth(L'\u2588') != 1 || (terminal && strcmp(terminal, "linux") == 0);
+}
+
+/* The commands that the inbox offers must find the same settings and journals as this monitor. */
+static void name_options(struct invocation *i, const struct config *cfg, const struct options *o)
+{
+    /* The shell into which a command is pasted may have other variables. */
+    const char *key =
+        config_is_set(cfg, "monitor.events_file") ? "monitor.events_file" : "tracker.events_file";
+    bool is_of_variable = strncmp(config_origin(cfg, key), "env ", 4) == 0;
+
+    invocation_set_name(i, program_invocation_name);
+    invocation_add_settings(i, cfg, &o->settings);
+    for (int at = 0; at < o->source_count; at++) {
+        const char *journal = o->sources[at].events;
+
+        if (o->events.count || is_of_variable || strcmp(journal, cfg->monitor.events_file) != 0)
+            invocation_add(i, "--events", journal);
+    }
+}
+
+static struct figures_settings settings_of(const struct config *cfg, const char *alarms_guide)
+{
+    return (struct figures_settings){
+        .success_warn = cfg->monitor.success_warn,
+        .success_crit = cfg->monitor.success_crit,
+        .latency_warn_ms = cfg->monitor.latency_warn_ms,
+        .latency_crit_ms = cfg->monitor.latency_crit_ms,
+        .dlq_crit = cfg->monitor.dlq_crit,
+        .incidents = cfg->monitor.incidents,
+        .silence_ms = cfg->monitor.silence_seconds * 1000,
+        .stale_ms = cfg->monitor.stale_seconds * 1000,
+        .topic = cfg->kafka.topic,
+        .is_topic_set = config_is_set(cfg, "kafka.topic"),
+        .group = cfg->kafka.consumer_group,
+        .contact = *cfg->monitor.contact ? cfg->monitor.contact : NULL,
+        .alarms_guide = alarms_guide,
+        .offset_at = clock_utc_offset,
+    };
+}
+
+static enum trackers_need need_of(const struct options *o)
+{
+    if (!o->question->run)
+        return NEED_LAST;
+    return o->no_history ? NEED_RECENT : o->question->need;
+}
+
+static void open_journals(struct monitor *m, const char **paths)
+{
+    const struct config *cfg = m->cfg;
+    const struct options *o = m->options;
+    int64_t since_ms = o->since ? clock_wall_ms(m->clock) - o->since_ago_ms : 0;
+
+    for (int i = 0; i < o->source_count; i++)
+        paths[i] = o->sources[i].events;
+    field_list_parse(&m->fields, cfg->monitor.fields);
+    m->store = store_new(
+        &(struct store_options){.folder = cfg->monitor.index_folder,
+                                .max_mb = cfg->monitor.index_max_mb,
+                                .sources = paths,
+                                .source_count = o->source_count,
+                                .final_statuses = cfg->order.final_statuses,
+                                .done = cfg->order.done,
+                                .failed = cfg->order.failed,
+                                .trace = &cfg->trace,
+                                .fields = &m->fields,
+                                .waits = {cfg->order.overdue_after,
+                                          cfg->order.kind_field,
+                                          {cfg->order.holidays, clock_utc_offset}},
+                                .ignores_incidents = cfg->monitor.incidents == INCIDENTS_IGNORE,
+                                .since_ms = monitor_has_trait(m, USES_WHOLE_STORE) ? 0 : since_ms,
+                                .clock = m->clock});
+    name_options(&m->invocation, cfg, o);
+    store_answers(m->store)->inbox.commands = (struct inbox_commands){&m->invocation, since_ms};
+    m->trackers = (struct trackers){.sources = o->sources,
+                                    .source_count = o->source_count,
+                                    .events_kept = (size_t)cfg->monitor.max_recent_events,
+                                    .logs_kept = (size_t)cfg->monitor.max_recent_logs,
+                                    .need = need_of(o),
+                                    .since_ms = since_ms,
+                                    .late_ms = cfg->monitor.latency_warn_ms,
+                                    .answers = store_answers(m->store),
+                                    .clock = m->clock};
+    trackers_open(&m->trackers);
+    store_set_listener(m->store, (struct store_listener){trackers_offer, &m->trackers});
+    m->trackers.digests = store_digest_source(m->store);
+    m->flow = trackers_flow(&m->trackers);
+}
+
+int run_question(const struct config *cfg, const struct options *o, struct err *e)
+{
+    const char *limit = cfg->monitor.refused_warn_after;
+    const char **paths = mem_alloc_array((size_t)o->source_count, sizeof(*paths));
+    char *alarms_guide = guide_find();
+    struct monitor m = {
+        .view = {.figures = &m.figures, .ui = &m.ui, .verdict = &m.verdict},
+        .scope = STORE_RECENT_REFUSALS,
+        .clock = o->clock,
+        .cfg = cfg,
+        .options = o,
+        .ascii = needs_ascii(o),
+        .settings = settings_of(cfg, alarms_guide),
+    };
+    int status;
+
+    m.needs_kept_store = monitor_has_trait(&m, NEEDS_KEPT_STORE);
+    m.shows_no_verdict = monitor_has_trait(&m, SHOWS_NO_VERDICT);
+    m.started_ms = clock_mono_ms(m.clock);
+    if (*limit)
+        duration_read(limit, strlen(limit), &m.settings.refused_warn_ms);
+    open_journals(&m, paths);
+    if (m.trackers.found.left_out && !monitor_has_trait(&m, NEEDS_JOURNALS))
+        fprintf(stderr, "monitor: %d journals beyond the first %d are left out\n",
+                m.trackers.found.left_out, JOURNALS_MAX);
+    ui_init(&m.ui);
+    status = o->question->run ? o->question->run(&m, e) : ask_run(&m, e);
+    delivery_free(m.delivery);
+    ui_release(&m.ui);
+    figures_release(&m.figures);
+    figures_release(&m.at_stop);
+    trackers_release(&m.trackers);
+    store_free(m.store);
+    invocation_release(&m.invocation);
+    free(paths);
+    free(alarms_guide);
+    return status;
+}

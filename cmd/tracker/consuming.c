@@ -1,0 +1,390 @@
+#include "consuming.h"
+
+#include <inttypes.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/rng.h"
+#include "base/stop.h"
+#include "config/key.h"
+#include "kafka/group_guard.h"
+#include "kafka/kafka_admin.h"
+#include "kafka/kafka_conf.h"
+#include "kafka/kafka_sink.h"
+#include "kafka/kafka_source.h"
+#include "kafka/kafka_topic_id.h"
+#include "notices.h"
+#include "policy.h"
+#include "processors.h"
+#include "record/log_event.h"
+#include "session.h"
+#include "text/plural.h"
+#include "tracker/preflight/preflight.h"
+
+#define ADMIN_TURN_MS    100
+#define INSTANCE_SIZE    (CHECKPOINT_INSTANCE_SIZE + 24)
+#define CLOSE_TIMEOUT_MS 5000
+#define RESTART_MS       3000 /* for the orders in progress */
+
+/* The parts of a running tracker, in the order of their creation. */
+struct tracker {
+    struct config *cfg;
+    struct session session;
+    const struct log *log; /* of the session */
+    struct id_notice id_notice;
+    struct kafka_cluster cluster;
+    char instance_id[INSTANCE_SIZE];
+    struct kafka_sink *kafka_sink;
+    struct kafka_source *kafka_source;
+    struct processors processors;
+    struct journal_port journal_port;
+    struct sink sink;
+    struct source source;
+    struct processor processor;
+    struct consume consume;
+    bool is_flowing;    /* `consume` was initialized */
+    int64_t give_up_ms; /* monotonic: when a restart waits no longer for orders; 0: never */
+    int64_t stop_ms;    /* monotonic time of the first stop signal; 0: none yet */
+};
+
+/* ---- Kafka ---- */
+
+/* Waits until Kafka answers. Returns 1, 0 if a signal came first, or -1 with `e`. */
+static int wait_for_kafka(struct tracker *t, struct err *e)
+{
+    struct kafka_admin *admin = kafka_admin_open(t->cfg, t->log, e);
+    enum kafka_admin_result result = KAFKA_ADMIN_WAITING;
+    struct err why;
+
+    if (!admin)
+        return -1;
+    while (result != KAFKA_ADMIN_GOOD && stop_count() == 0) {
+        files_check(&t->session.files);
+        result = kafka_admin_turn(admin, ADMIN_TURN_MS, &t->cluster, &why);
+        if (result == KAFKA_ADMIN_UNAVAILABLE)
+            session_say_waiting(&t->session);
+    }
+    kafka_admin_close(admin);
+    if (result != KAFKA_ADMIN_GOOD)
+        return 0;
+    for (size_t i = 0; i < t->cluster.topic_count && stop_count() == 0; i++)
+        if (kafka_admin_check(&t->cluster.topics[i], &why) < 0)
+            log_with(t->log, EVENT_TOPIC_UNAVAILABLE, why.text,
+                     LOG_TEXT("remedy",
+                              "correct the topic's name in the settings, or create the topic"));
+    return 1;
+}
+
+/* Makes the name for static membership (group.instance.id). The topic and its number of partitions
+ * give the tracker a new name when they change: a member that returns under its old name gets its
+ * old partitions back without a rebalance, and then nobody would get the new ones. Trackers that
+ * watch a group do not share its partitions: each has a group of its own. */
+static void make_instance_id(struct tracker *t)
+{
+    const char *topic = t->cfg->kafka.topic;
+    const char *id = journal_notes(t->session.files.journal)->instance_id;
+    struct strbuf group = {0}; /* others borrow the former name, so that stays in memory */
+
+    snprintf(t->instance_id, sizeof(t->instance_id), "%s-%d-%08" PRIx32, id,
+             t->cluster.topics[0].partitions, (uint32_t)checkpoint_hash(topic, strlen(topic)));
+    if (!t->cfg->watched)
+        return;
+    strbuf_addf(&group, "%s-watch-%s", t->cfg->watched, id);
+    t->cfg->kafka.consumer_group = strbuf_take(&group);
+}
+
+static int open_kafka(struct tracker *t, struct err *e)
+{
+    const struct config *cfg = t->cfg;
+    bool has_sink = cfg->dlq.enabled && cfg->processor.kind != PROCESSOR_WATCH;
+
+    if (has_sink && !(t->kafka_sink = kafka_sink_open(
+                          cfg,
+                          &(struct kafka_sink_options){
+                              .linger_ms = "0", .topic_wait_ms = "5000", .keeps_partitions = true},
+                          t->session.wake_fd, t->log, e)))
+        return -1;
+    if (format_open(&t->session.format, cfg, t->session.wake_fd, t->log, e) < 0)
+        return -1;
+    make_instance_id(t);
+    /* Half of the memory is for records that are fetched ahead. */
+    t->kafka_source = kafka_source_open(
+        &(struct kafka_source_options){
+            .cfg = cfg,
+            .fetch_bytes = (size_t)cfg->tracker.max_buffered_bytes / 2,
+            .partitions = (size_t)t->cluster.topics[0].partitions,
+            .instance_id = t->instance_id,
+            .tracker = journal_notes(t->session.files.journal)->instance_id,
+            .processor = journal_notes(t->session.files.journal)->processor,
+            .wake_fd = t->session.wake_fd,
+            .is_ready = t->session.format.registry ? schema_registry_is_ready : NULL,
+            .ready_ctx = t->session.format.registry,
+            .log = t->log,
+        },
+        e);
+    return t->kafka_source ? 0 : -1;
+}
+
+static void observe(void *tracker, const struct record_line *r)
+{
+    struct tracker *t = tracker;
+
+    if (r->is_skipped)
+        return;
+    console_settled(&t->session.console, r);
+    if (t->cfg->processor.kind == PROCESSOR_WATCH)
+        id_notice_count(&t->id_notice, r);
+}
+
+static int start_flow(struct tracker *t, struct err *e)
+{
+    struct consume_policy policy = policy_of(t->cfg, journal_had_order(t->session.files.journal));
+    struct consume_ports ports;
+
+    policy.lane.format = t->session.format.orders;
+    policy.lane.fields = &t->session.format.fields;
+    policy.lane.is_drain = t->session.options->drain;
+    policy.topic_partitions = t->cluster.topics[0].partitions;
+    t->journal_port = journal_port(t->session.files.journal);
+    t->source = kafka_source_port(t->kafka_source);
+    if (processors_open(&t->processors, t->cfg, t->session.wake_fd, t->log, &t->processor, e) < 0)
+        return -1;
+    if (t->kafka_sink)
+        t->sink = kafka_sink_port(t->kafka_sink);
+    ports = (struct consume_ports){
+        .source = &t->source,
+        .sink = t->kafka_sink ? &t->sink : NULL,
+        .processor = &t->processor,
+        .journal = &t->journal_port,
+        .clock = clock_system(),
+        .log = t->log,
+        .observe = observe,
+        .observe_ctx = t,
+    };
+    consume_init(&t->consume, &policy, &ports, rng_random_seed());
+    t->is_flowing = true;
+    return 0;
+}
+
+/* ---- running ---- */
+
+/* Logs that dead letters cannot be written because a permission is missing. Prints this and other
+ * errors of Kafka, which the log also has, for people who wait at the terminal. */
+static void report_errors(struct tracker *t)
+{
+    const char *topic = t->cfg->dlq.topic;
+    bool prints = !config_logs_to_stderr(t->cfg);
+    struct err error;
+
+    if (t->kafka_sink && kafka_sink_take_denial(t->kafka_sink, &error)) {
+        log_with(t->log, EVENT_DEAD_LETTER_WRITE_DENIED, error.text, LOG_TEXT("topic", topic));
+        if (prints)
+            fprintf(stderr,
+                    "tracker: not authorized to write dead letters to %s: %s; grant this user "
+                    "WRITE on it\n",
+                    topic, error.text);
+    }
+    if (kafka_source_take_error(t->kafka_source, &error) && prints)
+        fprintf(stderr, "tracker: Kafka reports an error, trying again: %s\n", error.text);
+}
+
+static void note_cluster(struct tracker *t)
+{
+    const char *id = t->cluster.id;
+
+    if (journal_set_cluster(t->session.files.journal, id))
+        log_with(t->log, EVENT_JOURNAL_OTHER_CLUSTER, NULL, LOG_TEXT("cluster", id));
+}
+
+/* Somebody has copied the files of this tracker, and started another one with them. */
+static void renew_instance_id(struct tracker *t)
+{
+    journal_renew_instance_id(t->session.files.journal);
+    make_instance_id(t);
+    log_with(t->log, EVENT_KAFKA_INSTANCE_RENEWED, NULL, LOG_TEXT("instance_id", t->instance_id));
+}
+
+static void check_restart(struct tracker *t)
+{
+    if (t->consume.phase == CONSUME_RUNNING && session_take_restart(&t->session)) {
+        consume_stop(&t->consume);
+        t->stop_ms = clock_now_ms();
+        t->give_up_ms = t->stop_ms + RESTART_MS;
+    }
+    if (t->give_up_ms == 0 || clock_now_ms() < t->give_up_ms)
+        return;
+    consume_abort(&t->consume);
+    t->give_up_ms = 0;
+}
+
+static int flow(struct tracker *t, struct err *e)
+{
+    int stops_seen = 0;
+
+    while (t->consume.phase != CONSUME_DONE) {
+        int sleep_ms;
+
+        for (; stops_seen < stop_count(); stops_seen++) {
+            if (stops_seen == 0)
+                consume_stop(&t->consume);
+            else
+                consume_abort(&t->consume);
+            if (t->stop_ms == 0)
+                t->stop_ms = clock_now_ms();
+        }
+        /* Another cluster may take over the address. The journaled offsets do not apply to it. */
+        if (kafka_source_take_cluster(t->kafka_source, t->cluster.id, sizeof(t->cluster.id)))
+            note_cluster(t);
+        sleep_ms = consume_turn(&t->consume, e);
+        if (sleep_ms < 0)
+            return -1;
+        if (kafka_source_take_fenced(t->kafka_source))
+            renew_instance_id(t);
+        session_turn(&t->session);
+        check_restart(t);
+        report_errors(t);
+        id_notice_give(&t->id_notice, t->log);
+        console_tick(&t->session.console, clock_wall_ms(clock_system()));
+        if (sleep_ms > 0)
+            stop_wait(t->session.wake_fd, command_wake_fd(t->processors.command), sleep_ms);
+    }
+    *e = t->consume.failure;
+    return e->kind == ERR_NONE ? 0 : -1;
+}
+
+static void report_start(struct tracker *t)
+{
+    const struct config *cfg = t->cfg;
+    bool watches = cfg->processor.kind == PROCESSOR_WATCH;
+    const char *group = watches ? cfg->watched : cfg->kafka.consumer_group;
+
+    log_with(t->log, EVENT_TRACKER_STARTED, NULL, LOG_TEXT("broker", cfg->kafka.broker),
+             LOG_TEXT("topic", cfg->kafka.topic), LOG_TEXT("group", group),
+             LOG_TEXT("cluster", t->cluster.id), LOG_TEXT("librdkafka", kafka_library_version()),
+             LOG_TEXT("processor", key_find("processor.kind")->choices[cfg->processor.kind]));
+    console_say(&t->session.console, "tracker: topic %s, %sgroup %s, broker %s; journal %s, log %s",
+                cfg->kafka.topic, watches ? "watches " : "", group, cfg->kafka.broker,
+                cfg->tracker.events_file, cfg->tracker.log_file);
+    if (cfg->processor.kind == PROCESSOR_SIMULATE)
+        console_say(&t->session.console,
+                    "SIMULATED: orders count as processed, although no code of yours "
+                    "gets them; processor.kind names it");
+}
+
+/* Appends the last metrics to `metrics`, if the flow was started. */
+static void close_parts(struct tracker *t, struct strbuf *metrics)
+{
+    int64_t from_ms;
+
+    /* Before the consumer leaves the group, the lanes give their records back to the source. */
+    if (t->is_flowing) {
+        consume_write_metrics(&t->consume, metrics);
+        consume_release(&t->consume);
+    }
+    command_close_input(t->processors.command);
+    if (kafka_source_leave(t->kafka_source, CLOSE_TIMEOUT_MS) < 0)
+        log_plain(t->log, EVENT_TRACKER_GROUP_NOT_LEFT, NULL);
+    if (t->is_flowing)
+        consume_note_commits(&t->consume);
+    format_close(&t->session.format);
+    if (!kafka_topic_id_has_changed()) { /* else they cannot free their memory safely */
+        kafka_source_free(t->kafka_source);
+        kafka_sink_close(t->kafka_sink);
+    }
+    journal_close(t->session.files.journal);
+    from_ms = t->stop_ms > 0 ? t->stop_ms : clock_now_ms();
+    processors_close(&t->processors,
+                     from_ms + (t->session.must_restart ? INT64_C(2) * RESTART_MS
+                                                        : t->cfg->tracker.drain_timeout_ms));
+}
+
+/* `metrics` is a JSON object, or empty if the flow never started. */
+static void report_stop(struct tracker *t, const struct strbuf *metrics, const struct err *failure)
+{
+    const int64_t *outcomes = t->consume.env.metrics.outcomes;
+    int64_t left = t->consume.remaining;
+    bool failed = failure->kind != ERR_NONE;
+    bool was_drained = consume_is_drained(&t->consume);
+
+    files_log_stop(&t->session.files, metrics, was_drained, was_drained || left > 0 ? left : -1,
+                   failure);
+    if (t->session.options->drain && !t->session.options->quiet && failure->kind != ERR_IN_USE)
+        notice_refused(t->cfg, outcomes);
+    if (failed || !t->is_flowing)
+        return;
+    console_say(&t->session.console,
+                "stopped: processed %" PRId64 ", dead-lettered %" PRId64 ", dropped %" PRId64,
+                outcomes[RECORD_PROCESSED], outcomes[RECORD_DEAD_LETTERED],
+                outcomes[RECORD_DROPPED]);
+    if (t->consume.env.metrics.skipped > 0)
+        console_say(&t->session.console, "skipped by order.skip_statuses: %" PRId64,
+                    t->consume.env.metrics.skipped);
+    if (left > 0 && !t->session.must_restart)
+        console_say(&t->session.console,
+                    "stopped early: %" PRId64
+                    " record%s no journal line and %s read again at the next start",
+                    left, ONE_OR_MANY(left, " has", "s have"), ONE_OR_MANY(left, "is", "are"));
+    else if (!was_drained)
+        console_say(&t->session.console,
+                    "stopped early: the number of remaining records is not known");
+}
+
+/* ---- the whole run ---- */
+
+/* This comes before the journal is opened, which would record the new group. Returns as
+ * wait_for_kafka does. */
+static int check_group_name(struct tracker *t, struct err *e)
+{
+    int ready = 1;
+
+    if (!group_has_placeholder(t->cfg))
+        return ready;
+    if (preflight_check_properties(t->cfg, e) < 0)
+        return -1;
+    while ((ready = wait_for_kafka(t, e)) > 0 && (ready = group_check_name(t->cfg, e)) == 0)
+        log_plain(t->log, EVENT_KAFKA_ERROR,
+                  "the commits of the group cannot be read; tracker --preflight says why");
+    return ready;
+}
+
+static int run_parts(struct tracker *t, struct err *e)
+{
+    int ready = check_group_name(t, e);
+
+    if (ready > 0)
+        ready = session_open_journal(&t->session, e);
+    if (ready <= 0)
+        return ready;
+    if (preflight_check_properties(t->cfg, e) < 0)
+        return -1;
+    ready = wait_for_kafka(t, e);
+    if (ready <= 0)
+        return ready;
+    note_cluster(t);
+    if (group_check(t->cfg, journal_notes(t->session.files.journal)->processor, t->log, e) < 0)
+        return -1;
+    if (t->cfg->processor.kind == PROCESSOR_SIMULATE)
+        journal_note_simulation(t->session.files.journal);
+    if (open_kafka(t, e) < 0 || start_flow(t, e) < 0)
+        return -1;
+    report_start(t);
+    return flow(t, e);
+}
+
+int consuming_run(struct config *cfg, const struct options *o, struct err *e)
+{
+    struct tracker t = {.cfg = cfg, .log = &t.session.files.log};
+    LOCAL_STRBUF metrics = {0};
+    int rc;
+
+    if (session_begin(&t.session, cfg, o, e) < 0)
+        return -1;
+    rc = run_parts(&t, e);
+    if (rc == 0)
+        *e = (struct err){0}; /* a wait that was stopped has its reason there */
+    close_parts(&t, &metrics);
+    report_stop(&t, &metrics, e);
+    return session_end(&t.session, rc, e);
+}

@@ -1,0 +1,78 @@
+#include "options.h"
+
+#include "kafka/kafka_conf.h"
+#include "processors.h"
+#include "tracker/format.h"
+
+static int check(const struct options *o, struct config *cfg, struct err *e)
+{
+    bool finds_settings = o->detect || o->discover;
+
+    if (o->porcelain && (!o->preflight || finds_settings))
+        return err_set(e, ERR_USAGE, "--porcelain: needs --print-config or --preflight");
+    if (o->read_again && (!config_is_trace(cfg) || finds_settings || o->preflight))
+        return err_set(e, ERR_USAGE,
+                       "--read-again: needs the settings of a trace, and no other command");
+    if (o->topics && !o->discover)
+        return err_set(e, ERR_USAGE, "--topics: needs --discover");
+    if (processors_complete_settings(cfg, e) < 0 || processors_check(cfg, e) < 0)
+        return -1;
+    return format_check(cfg, e);
+}
+
+enum args_result options_read(int argc, char **argv, struct options *o, struct config *cfg,
+                              struct err *e)
+{
+    const struct arg args[] = {
+        arg_group("Reach Kafka"),
+        arg_brokers(),
+        arg_group("Find the settings"),
+        arg_flag(0, "discover", &o->discover,
+                 "Print the settings for a trace, then exit. The tracker searches the cluster for "
+                 "topics with orders, and prints YAML."),
+        arg_text(0, "topics", "PATTERNS", &o->topics,
+                 "With --discover: search only these topics. Separate the patterns with commas, as "
+                 "in `--topics 'shop.*,*-dlq'`. The wildcards are `*` and `?`."),
+        arg_flag(0, "detect", &o->detect,
+                 "Print the format and paths of a topic, then exit. The tracker reads the newest "
+                 "records of kafka.topic, and prints the settings that fit them as YAML."),
+        arg_flag(0, "preflight", &o->preflight,
+                 "Check topics, permissions and files, then exit. The exit status is 1 if a check "
+                 "fails."),
+        arg_group("Run"),
+        arg_flag(0, "drain", &o->drain,
+                 "Process the records that are there now, then exit. A trace reads all its topics "
+                 "up to their current end."),
+        arg_flag(0, "read-again", &o->read_again,
+                 "Read a trace's topics into a new journal, then exit. Use this after you have "
+                 "corrected its paths. If the checks of `--preflight` pass, the old journal moves "
+                 "to a folder `old-trace-TIME`. Dismissals and other actions are kept. The new "
+                 "journal has only the records that Kafka still has."),
+        arg_flag('q', "quiet", &o->quiet, "Do not print the orders and the counters."),
+    };
+    const struct arg_program program = {
+        .name = "tracker",
+        .summary = "Reads orders from Kafka and records what happens to each. The tracker passes "
+                   "each order to your handler, retries it after a failure, and writes the outcome "
+                   "to its journal. If the settings have a section `trace`, the tracker only "
+                   "follows orders through your own services.",
+        .examples = {{"--discover >trace.yaml", "Find the topics with orders."},
+                     {"-c trace.yaml", "Follow the orders through your services."},
+                     {"--detect >>config.yaml", "Find the format of one topic."},
+                     {"--preflight", "Check the settings before a start."},
+                     {"-s processor.kind=command -s processor.command=./handler",
+                      "Pass each order to your handler."}},
+        .args = args,
+        .arg_count = sizeof(args) / sizeof(args[0]),
+        .features = http_library_version() ? "http, avro" : NULL,
+        .porcelain = &o->porcelain,
+        .finds_format = &o->discover,
+    };
+    enum args_result result = args_load(&program, argc, argv, kafka_library_version(), cfg, e);
+
+    o->argv = argv;
+    o->drain |= o->read_again;
+    if (result == ARGS_RUN && check(o, cfg, e) < 0)
+        return ARGS_FAILED;
+    return result;
+}

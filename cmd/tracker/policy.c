@@ -1,0 +1,44 @@
+#include "policy.h"
+
+#include "config/key.h"
+
+/* This retired setting has one meaning left: its largest value turns the circuit breaker off. */
+static bool never_waits(const struct config *cfg)
+{
+    return cfg->dlq.breaker_consecutive == BREAKER_OFF;
+}
+
+struct consume_policy policy_of(const struct config *cfg, bool had_order)
+{
+    enum processor_kind kind = cfg->processor.kind;
+
+    return (struct consume_policy){
+        .lane.watches = kind == PROCESSOR_WATCH,
+        .lane.watched_group = cfg->watched,
+        .lane.ordering = cfg->processor.ordering,
+        .lane.window = (size_t)cfg->processor.window,
+        .lane.reads_on = kind == PROCESSOR_HTTP && !config_is_set(cfg, "processor.window"),
+        .lane.drain_timeout_ms = cfg->tracker.drain_timeout_ms,
+        .lane.max_in_flight = (size_t)cfg->processor.max_in_flight,
+        .lane.timeout_ms = kind == PROCESSOR_HTTP ? cfg->processor.timeout_ms : 0,
+        .lane.retry = cfg->retry,
+        .lane.breaker.max_in_a_row =
+            cfg->dlq.breaker_enabled && !never_waits(cfg) ? cfg->dlq.max_in_a_row : BREAKER_OFF,
+        .lane.breaker.pause_ms = cfg->dlq.breaker_pause_ms,
+        .lane.breaker.max_ms = cfg->dlq.breaker_max_ms,
+        .lane.max_message_bytes = (size_t)cfg->tracker.max_message_bytes,
+        .lane.payload = cfg->tracker.events_payload,
+        .lane.has_short_ids = cfg->processor.short_id,
+        /* Journal lines name no processor for simulate. */
+        .lane.processor =
+            kind == PROCESSOR_SIMULATE ? NULL : key_find("processor.kind")->choices[kind],
+        .lane.group = cfg->kafka.consumer_group,
+        .lane.dlq_topic = cfg->dlq.enabled ? cfg->dlq.topic : NULL,
+        .lane.halts = !cfg->dlq.enabled && cfg->dlq.on_disabled == CONFIG_ON_DISABLED_HALT,
+        .is_first_contact = cfg->dlq.wait_for_first_order && !never_waits(cfg) && !had_order,
+        .topic = cfg->kafka.topic,
+        .broker = cfg->kafka.broker,
+        .max_buffered_bytes = (size_t)cfg->tracker.max_buffered_bytes,
+        .metrics_interval_ms = cfg->tracker.metrics_interval_seconds * 1000,
+    };
+}

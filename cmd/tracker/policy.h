@@ -1,0 +1,8 @@
+#pragma once
+
+#include "config/config.h"
+#include "tracker/consume/consume.h"
+
+/* Returns the rules that the settings give the flow, with texts borrowed from `cfg`. `had_order` is
+ * true if the journal has ever had a valid order. */
+struct consume_policy policy_of(const struct config *cfg, bool had_order);

@@ -1,0 +1,63 @@
+#include "session.h"
+
+#include <unistd.h>
+
+#include "base/wake.h"
+#include "kafka/kafka_conf.h"
+#include "kafka/kafka_topic_id.h"
+#include "record/log_event.h"
+#include "restart.h"
+
+int session_begin(struct session *s, struct config *cfg, const struct options *o, struct err *e)
+{
+    bool is_silent = o->quiet || config_logs_to_stderr(cfg);
+
+    *s = (struct session){.cfg = cfg, .options = o, .console.fd = is_silent ? -1 : STDOUT_FILENO};
+    if (files_open_log(&s->files, cfg, e) < 0)
+        return -1;
+    s->wake_fd = wake_open();
+    kafka_conf_review(cfg, !config_is_trace(cfg), &s->files.log);
+    return 0;
+}
+
+int session_open_journal(struct session *s, struct err *e)
+{
+    int ready = files_open_journal(&s->files, s->wake_fd, &s->console, e);
+
+    if (ready > 0 && config_resolve_properties(s->cfg, e) < 0)
+        return -1;
+    return ready;
+}
+
+void session_say_waiting(struct session *s)
+{
+    if (!s->has_waited)
+        console_say(&s->console, "waiting for Kafka at %s", s->cfg->kafka.broker);
+    s->has_waited = true;
+}
+
+void session_turn(struct session *s)
+{
+    files_check(&s->files);
+    schema_registry_renew(s->format.registry);
+}
+
+bool session_take_restart(struct session *s)
+{
+    if (s->must_restart || !kafka_topic_id_has_changed())
+        return false;
+    s->must_restart = true;
+    log_with(&s->files.log, EVENT_TRACKER_RESTARTING, NULL,
+             LOG_TEXT("librdkafka", kafka_library_version()));
+    return true;
+}
+
+int session_end(struct session *s, int rc, struct err *e)
+{
+    log_file_close(s->files.log_file);
+    close(s->wake_fd);
+    if (rc == 0 && s->must_restart)
+        return restart_run(s->cfg, s->options->argv, e);
+    /* A log on standard error has just printed the error. */
+    return rc < 0 && config_logs_to_stderr(s->cfg) ? err_exit_status(e) : rc;
+}

@@ -1,0 +1,40 @@
+#pragma once
+
+#include "console.h"
+#include "files.h"
+#include "options.h"
+#include "tracker/format.h"
+
+/* What a consuming tracker and a trace have in common: their files, their start and their stop. */
+
+struct session {
+    struct config *cfg;
+    const struct options *options;
+    int wake_fd;
+    struct console console;
+    struct files files;
+    struct format format;
+    bool has_waited; /* for Kafka */
+    bool must_restart;
+};
+
+/* Opens the console and the log. Returns 0, or -1 with `e`; then there is nothing to end. */
+int session_begin(struct session *s, struct config *cfg, const struct options *o, struct err *e);
+
+/* Opens the journal, and reads the secrets for Kafka. Returns 1, 0 if a signal came first, or -1
+ * with `e`. */
+int session_open_journal(struct session *s, struct err *e);
+
+/* Says, once, that Kafka does not answer yet. */
+void session_say_waiting(struct session *s);
+
+/* Call it in each turn. It follows a rotation of the files, and renews secrets and schemas. */
+void session_turn(struct session *s);
+
+/* Returns true, once, if a topic was recreated, which may soon crash this librdkafka
+ * (kafka/kafka_topic_id.h). The caller must then stop, and session_end starts the program again. */
+bool session_take_restart(struct session *s);
+
+/* Closes the log. `rc` is the result of the run: 0, or -1 with `e`. Returns the same, or the exit
+ * status if the error is already printed. */
+int session_end(struct session *s, int rc, struct err *e);
