@@ -5,17 +5,17 @@
 
 A page has its own text, and parts between <!-- generated: NAME --> and <!-- end -->. Only these parts are replaced:
 
-    settings.md, options.md, config.yaml.example   from --help all of the programs, and --help of the scripts
+    settings.md, options.md, config.yaml.example   from --help all of the programs
     log-events.md                                  from the table in include/record/log_event.h
-    metrics.md                                     from monitor --metrics, and from docs/log.schema.json
+    metrics.md                                     from monitor --metrics
 
 With --check, it changes nothing, and exits with 1 if a file is out of date.
 """
 import dataclasses
-import json
 import os
 import pathlib
 import re
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -42,9 +42,15 @@ NAMES = re.compile(r"""`[^`]*`                                      # is code al
                        | \$?\b[A-Z]+(?:_[A-Z]+)+\b                  # a variable""", re.VERBOSE)
 
 
+def link_to(address: re.Match[str]) -> str:
+    """Turns docs/answers.md#failed-attempts into a link with the text "Failed attempts"."""
+    return f"[{address['anchor'].replace('-', ' ').capitalize()}]({address['page']}#{address['anchor']})"
+
+
 def marked_up(help_text: str) -> str:
     code = NAMES.sub(lambda name: f"`{name[0].strip('`')}`", help_text)
-    return code.replace("Warning:", "**[Warning](guarantee.md):**")
+    linked = re.sub(r"docs/(?P<page>[\w-]+\.md)#(?P<anchor>[\w-]+)", link_to, code)
+    return linked.replace("Warning:", "**[Warning](guarantee.md):**")
 
 
 def wrapped(text: str) -> str:
@@ -71,13 +77,22 @@ def anchor_of(name: str) -> str:
     return name.replace(".", "").lower()
 
 
-def by_section(head: list[str], entries: list[tuple[str, list[str]]]) -> Parts:
-    """Makes a table for each first word of the names. An entry is a name, such as retry.jitter, and its other cells."""
-    sections: dict[str, list[list[str]]] = {}
-    for name, cells in entries:
-        rows = sections.setdefault(name.split(".")[0], [])
-        rows.append([f'<a id="{anchor_of(name)}"></a>`{name}`', *cells])
-    return {section: table(head, rows) for section, rows in sections.items()}
+def target(name: str) -> str:
+    return f'<a id="{anchor_of(name)}"></a>'
+
+
+def anchored(name: str) -> str:
+    return f"{target(name)}`{name}`"
+
+
+def section_of(name: str) -> str:
+    return name.split(".")[0]
+
+
+def listed(words: list[str]) -> str:
+    """Joins the words as in "a, b and c"."""
+    *others, last = words
+    return f"{', '.join(others)} and {last}" if others else last
 
 
 # ---- Settings
@@ -105,7 +120,7 @@ def read_settings(help_text: str) -> list[Setting]:
     return settings
 
 
-def describe_setting(setting: Setting) -> list[str]:
+def describe_setting(setting: Setting, usual_users: str) -> list[str]:
     def as_code(words: str) -> str:
         return re.sub(r"\b(?!to\b|or\b)\w+\*?|-1", r"`\g<0>`", words)
 
@@ -117,18 +132,46 @@ def describe_setting(setting: Setting) -> list[str]:
         lines.append(f"*Allowed:* {as_code(setting.allowed)}")
     if setting.variable and not is_variable_plain:
         lines.append(f"*Variable:* {as_code(setting.variable)}")
+    if setting.users != usual_users:
+        lines.append(f"*Used by:* {setting.users}")
     default = "empty" if setting.default == '""' else f"`{setting.default}`"
-    return [default, "<br>".join(lines), setting.users]
+    return [anchored(setting.name), default, "<br>".join(lines)]
+
+
+def without_second_copy(setting: Setting, settings: list[Setting]) -> Setting:
+    """A key of a dead letter topic points to the same key of a retry topic, if both have the same help."""
+    twin = setting.name.replace(".dead_letter_topics.", ".retry_topics.")
+    if twin != setting.name and any(s.name == twin and s.meaning == setting.meaning for s in settings):
+        return dataclasses.replace(setting, meaning="The same as for a retry topic, above.")
+    return setting
+
+
+def settings_section(settings: list[Setting]) -> str:
+    """Names the programs that use most of the settings once. The settings without an effect share one sentence."""
+    retired = [s for s in settings if s.meaning.startswith("Has no effect")]
+    active = [s for s in settings if s not in retired]
+    users = statistics.mode(s.users for s in active)
+    programs = listed([f"the {program}" for program in users.split(", ")])
+    unless = ", unless a row says otherwise" if any(s.users != users for s in active) else ""
+    text = paragraphs(f"These settings are used by {programs}{unless}.",
+                      table(["Setting", "Default", "Meaning"], [describe_setting(s, users) for s in active]))
+    if not retired:
+        return text
+    names = listed([anchored(s.name) for s in retired])
+    return paragraphs(text, f"Older settings files may keep {names}, without any effect.")
 
 
 def settings_parts(settings: list[Setting]) -> Parts:
     """The keys of a traced topic that only repeat a setting of the section order share one sentence."""
     repeats = [s for s in settings if re.fullmatch(r"The same as order\.\w+, for this topic\.", s.meaning)]
-    parts = by_section(["Setting", "Default", "Meaning", "Used by"],
-                       [(s.name, describe_setting(s)) for s in settings if s not in repeats])
+    sections: dict[str, list[Setting]] = {}
+    for setting in settings:
+        if setting not in repeats:
+            sections.setdefault(section_of(setting.name), []).append(without_second_copy(setting, settings))
+    parts = {section: settings_section(members) for section, members in sections.items()}
     keys = ", ".join(f"`{s.name.split('.')[-1]}`" for s in repeats)
-    parts["trace"] = paragraphs(wrapped(f"These keys of a topic have the same meanings and defaults as in the section "
-                                        f"[order](#order): {keys}."), parts["trace"])
+    shared = f"A topic also has these keys, with the same meanings and defaults as in [order](#order): {keys}."
+    parts["trace"] = paragraphs(parts["trace"], wrapped(shared))
     return parts
 
 
@@ -302,8 +345,6 @@ def options_parts(settings: list[Setting]) -> Parts:
         parts["common"] = tables.pop("Common options")
         parts[program] = paragraphs(f"```text\n{usage}\n```", wrapped(marked_up(one_line(summary))),
                                     leads.get(program, ""), *tables.values())
-    for script in ("start.sh", "stop.sh"):
-        parts[script] = f"```text\n{output_of(script, '--help')}```"
     return parts
 
 
@@ -319,22 +360,38 @@ def describe_event(row: re.Match[str]) -> list[str]:
         sys.exit(f"include/record/log_event.h: {row['name']} needs a comment that explains it")
     message = "".join(re.findall(r'"([^"]*)"', row["message"]))
     comment = one_line(re.sub(r"\n +\* ", " ", row["comment"]))
-    meaning, _, metadata = comment.partition(" Metadata: ")
-    return [f"{row['level']} `{message}`", meaning.replace(" Remedy: ", "<br>*Remedy:* "), metadata]
+    text, _, metadata = comment.partition("Metadata: ")
+    meaning = text.strip().replace(" Remedy:", "<br>Remedy:").replace("Remedy:", "*Remedy:*")
+    return [anchored(row["name"]), f"{row['level']} `{message}`", meaning, metadata]
 
 
 def events_parts() -> Parts:
+    """Events with the same first word stand together, the most severe first. That word is an anchor, too."""
     header = (ROOT / "include/record/log_event.h").read_text(encoding="utf-8")
     levels = ["ERROR", "WARN", "INFO", "DEBUG"]
-    rows = sorted(EVENT_ROW.finditer(header), key=lambda row: levels.index(row["level"]))
-    return by_section(["Event", "Level and message", "Meaning", "Metadata"],
-                      [(row["name"], describe_event(row)) for row in rows])
+    sections: dict[str, list[re.Match[str]]] = {}
+    for event in EVENT_ROW.finditer(header):
+        sections.setdefault(section_of(event["name"]), []).append(event)
+    rows = []
+    for section, events in sections.items():
+        first, *others = map(describe_event, sorted(events, key=lambda event: levels.index(event["level"])))
+        first[0] = target(section) + first[0]
+        rows += [first, *others]
+    return {"events": table(["Event", "Level and message", "Explanation", "Metadata"], rows)}
 
 
 # ---- Metrics
 
 
-def read_metrics(journal_line: str) -> list[list[str]]:
+@dataclasses.dataclass
+class Metric:
+    name: str
+    kind: str
+    meaning: str
+    labels: list[str]
+
+
+def read_metrics(journal_line: str) -> list[Metric]:
     """The monitor prints type and help of each metric, even if it has no value. Only --output has all types."""
     with tempfile.TemporaryDirectory() as folder:
         journal, metrics = pathlib.Path(folder, "tracker.events"), pathlib.Path(folder, "metrics")
@@ -342,28 +399,28 @@ def read_metrics(journal_line: str) -> list[list[str]]:
         output_of("bin/monitor", "--metrics", "--output", str(metrics), str(journal))
         families = re.findall(r"^# TYPE (\S+) (\S+)\n# HELP \1 (.*?)(?: Labels: (.*)\.)?$",
                               metrics.read_text(encoding="utf-8"), re.MULTILINE)
-    return [[f"`{name}`", kind, re.sub(r"\w+", r"`\g<0>`", labels), marked_up(meaning)]
-            for name, kind, meaning, labels in families]
+    return [Metric(name, kind, meaning, re.findall(r"\w+", labels)) for name, kind, meaning, labels in families]
 
 
-def members_table(definition: str) -> str:
-    schema = json.loads((ROOT / "docs/log.schema.json").read_text(encoding="utf-8"))
-    rows = []
-    for name, member in schema["$defs"][definition]["properties"].items():
-        if name == "env":  # every line of the log has it
-            continue
-        if "description" not in member:
-            sys.exit(f"docs/log.schema.json: {name} needs a description")
-        rows.append([f"`{name}`", member["description"]])
-    return table(["Member", "Meaning"], rows)
+def describe_metric(metric: Metric, usual_label: str) -> list[str]:
+    kind = "" if metric.kind == "gauge" else f" ({metric.kind})"
+    labels = ", ".join(f"`{label}`" for label in metric.labels if label != usual_label)
+    return [f"`{metric.name}`{kind}", marked_up(metric.meaning) + (f"<br>*Labels:* {labels}" if labels else "")]
+
+
+def metrics_tables(metrics: list[Metric], label: str) -> str:
+    """The metrics with the usual label have a table of their own, which names that label once."""
+    having = [describe_metric(metric, label) for metric in metrics if label in metric.labels]
+    others = [describe_metric(metric, label) for metric in metrics if label not in metric.labels]
+    return paragraphs(table([f"Metrics with the label `{label}`", "Meaning"], having),
+                      table(["Other metrics", "Meaning"], others))
 
 
 def metrics_parts() -> Parts:
-    head = ["Metric", "Type", "Labels", "Meaning"]
     general = read_metrics("")
     of_trace = read_metrics('{"timestamp":"2026-01-01T00:00:00.000Z","event_type":"trace.topics","topics":[]}\n')
-    return {"general": table(head, general), "trace": table(head, [row for row in of_trace if row not in general]),
-            "log": members_table("metrics"), "watched": members_table("watched")}
+    return {"general": metrics_tables(general, "tracker"),
+            "trace": metrics_tables([metric for metric in of_trace if metric not in general], "service")}
 
 
 # ---- Files

@@ -30,7 +30,8 @@ static const struct {
     const char *help;
 } parts[PART_COUNT] = {
     {"topics", "The topics with orders, as a map from the name of each topic to its settings. A "
-               "trace needs at least one topic."},
+               "trace needs at least one topic. A change of `done`, `failed`, `failed_attempts`, "
+               "`final`, `sets_status`, `follows` or trace.tolerate_skew applies to all history."},
     {"retry_topics", "The topics to which a service copies a record that it will try again, as a "
                      "map from the name of each topic to its settings."},
     {"dead_letter_topics", "The topics to which a service copies a record that it has refused, as "
@@ -45,11 +46,8 @@ static const struct {
                       "wildcards `*` and `?` are allowed."},
     {"groups", "A list of consumer groups to follow even if Kafka does not list them or "
                "trace.ignore_groups matches them. The trace finds all other groups automatically."},
-    {"tolerate_skew",
-     "Whether Kafka decides the order of events that are close in time. If so, the time at "
-     "`time_path` counts only for an order with a record that has no timestamp or is more than a "
-     "minute newer than its event, and events in one partition that are less than ten seconds "
-     "apart are sorted by offset. Discovery writes `true`. A change applies to all history."},
+    {"tolerate_skew", "Whether Kafka decides the order of events that are close in time. Discovery "
+                      "writes `true`. See docs/answers.md#when-clocks-disagree."},
     {"endings",
      "Whether somebody has checked how the orders end. Discovery writes `guessed`, and the monitor "
      "then says that the endings are guesses. `monitor --confirm` removes the setting."},
@@ -109,29 +107,25 @@ static const struct topic_key {
      "of the topic is the status."},
     {"done", true, VALUE_LIST, AT(done),
      "The statuses that finish an order on this topic as a success, in addition to `final` or the "
-     "known words. `monitor --ending` writes this list. A change applies to all history."},
+     "known words. `monitor --ending` writes this list."},
     {"failed", true, VALUE_LIST, AT(failed),
      "The same as `done`, for the statuses that finish an order as a failure. A status in both "
      "lists is a failure."},
     {"failed_attempts", true, VALUE_LIST, AT(failed_attempts),
      "The statuses that fail an order only while it has no step on a later topic, such as a "
-     "declined card. A later topic is one that stands further down in trace.topics. These statuses "
-     "do not change an order that is finished already. `monitor --ending` writes this list. A "
-     "change applies to all history."},
+     "declined card. `monitor --ending` writes this list. See docs/answers.md#failed-attempts."},
     {"final", true, VALUE_LIST, AT(final),
      "The only statuses that finish an order on this topic, apart from `done`, `failed` and "
      "`failed_attempts`. `[]` means that none does, as on a topic of payments. If you leave this "
-     "setting out, order.done, "
-     "order.failed and order.final_statuses apply. Only the first 1,999 bytes of the list count. A "
-     "change applies to all history."},
+     "setting out, order.done, order.failed and order.final_statuses apply. Only the first 1,999 "
+     "bytes of the list count."},
     {"sets_status", true, VALUE_BOOL, AT(sets_status),
      "Whether the records of this topic are steps of an order. Set it to `false` for a topic such "
      "as sent mails: its records then appear in the story of an order, but do not change its "
-     "status. A change applies to all history."},
+     "status."},
     {"follows", true, VALUE_NAME, AT(follows),
-     "The topic on which an order always is before it comes to this one. An event here that seems "
-     "up to ten seconds older than the order's first event there counts as the later one, because "
-     "clocks differ. A topic that is not traced has no effect. A change applies to all history."},
+     "The topic on which an order always is before it comes to this one. A topic that is not "
+     "traced has no effect. See docs/answers.md#when-clocks-disagree."},
     {"source", false, VALUE_NAME, AT(source),
      "The topic with orders whose records are copied to this topic. Leave this setting empty if "
      "the copies come from several topics."},

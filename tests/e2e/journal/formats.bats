@@ -48,6 +48,11 @@ examples() {
   sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`\`\`/d;p}" "$ROOT/docs/formats.md" "$ROOT/docs/internals.md"
 }
 
+# names_in HEADING [MARK]: prints the names in the first column of that table of formats.md, or of its rows with the mark.
+names_in() {
+  sed -n "/^#* $1\$/,/^#/p" "$ROOT/docs/formats.md" | grep "^| ${2-}" | cut -d '|' -f 2 | grep -o '`[^`]*`' | tr -d '`'
+}
+
 @test "every line of a journal matches its schema" {
   has_lines tracker.events 1502
   matches journal <tracker.events
@@ -65,13 +70,13 @@ examples() {
 
 @test "the keys of a journal line come in the order of the table" {
   local table
-  table=$(sed -n '/^### Members of a line$/,/^#/s/^| `\([a-z_]*\)` |.*/\1/p' "$ROOT/docs/formats.md" | jq -Rn '[inputs]')
+  table=$(names_in 'Members of a line' | jq -Rn '[inputs]')
   [ "$(jq length <<<"$table")" -eq 44 ]
   cat ./*.events | jq -e -s --argjson table "$table" 'all(.[]; keys_unsorted as $k | $k == ($table | map(select(IN($k[])))))' >/dev/null
 }
 
 @test "the keys that the table marks are those that every line has" {
-  diff <(sed -n 's/^| `\([a-z_]*\)` | ● |.*/\1/p' "$ROOT/docs/formats.md" | sort) \
+  diff <(names_in 'Members of a line' '[*][*]' | sort) \
     <(cat ./*.events | jq -rs 'map(keys) | reduce .[] as $k (.[0]; . - (. - $k)) | .[]' | sort)
 }
 
@@ -129,7 +134,7 @@ examples() {
 
 @test "a dead letter has the headers of the table, in its order" {
   local names
-  names=$(sed -n 's/^| `\([_a-z.-]*\)` | .*/\1/p' "$ROOT/docs/formats.md" | sed -n '/^__dlq.errors.topic$/,/^dlq.first-id$/p')
+  names=$(names_in 'Dead letters')
   names=$(grep -vx dlq.summary <<<"$names") # only an endpoint's answer has one
   [ "$(wc -l <<<"$names")" -eq 16 ]
   # -J prints one JSON object per record, so each header name may occur only once.

@@ -17,7 +17,7 @@ setup() {
   mkdir -p scripts include/record
   cp -r "$ROOT"/{docs,config.yaml.example} .
   cp "$ROOT/scripts/reference.py" scripts
-  ln -s "$ROOT"/{bin,start.sh,stop.sh} .
+  ln -s "$ROOT/bin" .
   sed 's/"tracker started"/"tracker began"/' "$ROOT/include/record/log_event.h" >include/record/log_event.h
   echo 'A last sentence.' >>docs/log-events.md
   run -1 scripts/reference.py --check
@@ -28,14 +28,33 @@ setup() {
   scripts/reference.py --check
 }
 
-@test "each setting has an entry, with a program that uses it" {
-  local name
+@test "each setting has an entry, with the programs that use it" {
   "$ROOT/bin/tracker" --print-config --porcelain | cut -f 1 >names
   printf '%s\n' kafka.properties trace.topics.NAME.status trace.dead_letter_topics.NAME.service trace.groups >>names
-  while read -r name; do
-    grep -qE "</a>.$name. \| [^|]+ \| .* \| (tracker|producer|monitor)[a-z, ]* \|$" "$ROOT/docs/settings.md" ||
-      fail "$name: no entry, or no user"
-  done <names
+  "$ROOT/bin/tracker" --help all >help.txt
+  python3 - "$ROOT/docs/settings.md" <<'END'
+import re, sys
+def programs(text):
+    return re.findall("tracker|producer|monitor", text)
+in_help = dict(re.findall(r"^  ([\w.]+) = .*?^ +Used by: (.*?)$", open("help.txt").read(), re.M | re.S))
+in_page, retired = {}, []
+for line in open(sys.argv[1], encoding="utf-8"):
+    if line.startswith("These settings are used by"):
+        usual = programs(line)
+    elif line.startswith("Older settings files"):
+        retired += re.findall("</a>`(.*?)`", line)
+    elif row := re.match(r"\| <a .*?</a>`(.*?)` \| [^|]+ \| (.+) \|$", line):
+        in_page[row[1]] = programs(row[2].partition("*Used by:*")[2]) or usual
+for name in open("names").read().split():
+    assert programs(in_help[name]), f"{name}: no user"
+    assert name in retired or in_page.get(name) == programs(in_help[name]), f"{name}: no entry, or other users"
+END
+}
+
+@test "the schema of the log describes each metric, as metrics.md promises" {
+  run -0 jq -r '."$defs" | (.metrics, .watched).properties | del(.env) | map_values(select(.description | not)) | keys[]' \
+    "$ROOT/docs/log.schema.json"
+  [ -z "$output" ] || fail "no description: $output"
 }
 
 # Finds the fields in the statements that name an event: log_with(log, EVENT_X, NULL, LOG_INT("partition", 3));
