@@ -211,10 +211,11 @@ is_quoted() {
   fail "alarms.md lacks: $message"
 }
 
-@test "alarms.md quotes the messages that the tracker prints" {
+@test "alarms.md quotes the messages of the tracker that do not explain themselves" {
   local reason
   make_topics 1
-  is_quoted -s retry.max_atempts=5
+  run -2 drain -s retry.max_atempts=5
+  [[ $output == *'unknown key (did you mean retry.max_attempts?)'* ]]
   echo '{}' | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P
   is_quoted
   produce -n 1
@@ -223,7 +224,8 @@ is_quoted() {
   is_quoted
   kill -TERM "$tracker"
   ends_with 0 "$tracker"
-  is_quoted
+  run -2 drain
+  [[ $output == *'has processed the orders of the group'*'set processor.kind: command'*'another kafka.consumer_group'* ]]
 
   # The names of the reasons are the only texts of this form in their table.
   while read -r reason; do
