@@ -175,6 +175,7 @@ groups:
           description: "`monitor incidents` says since when, and what the orders have in common. If the shop is closed today, set order.holidays."
           runbook: "/usr/share/doc/order-monitor/alarms.md#incidents"
 
+      # OrderIncident fires for these, too. To be paged only for severe incidents, give it the severity "ticket".
       - alert: OrderIncidentSevere
         expr: order_tracker_severe_incidents > 0
         for: 2m

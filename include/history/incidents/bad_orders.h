@@ -61,9 +61,9 @@ struct inspection {
 struct order_source {
     void *self;
 
-    /* Returns after how long an order in this status has stalled, or 0 if most orders take longer
-     * than SLOW_STALL_MS. */
-    int64_t (*stall_ms_of)(void *self, int row, struct stretch known);
+    /* True if, for some group, this is the shorter of STALL_MS and SLOW_STALL_MS within which most
+     * of its orders leave the status. */
+    bool (*is_judged_at)(void *self, int64_t stall_ms, int row, struct stretch known);
 
     /* Adds the slots in [known.from, known.to) of the status in this row of the summary. */
     void (*load)(void *self, int64_t stall_ms, int row, struct stretch known,

@@ -63,7 +63,7 @@ struct incident {
 
     /* Only of a surge. */
     struct incident_group group;
-    int64_t latest_count, latest_of; /* like `count` and `of`, for about its last 100 orders */
+    bool hits_most_orders; /* now; or at some time, if it is no longer ongoing */
     bool has_widened;
     int64_t troubled_to_ms; /* the orders since then look ordinary */
     struct bad_orders bad_orders;

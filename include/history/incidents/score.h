@@ -59,3 +59,16 @@ bool recovery_is_proved(const struct recovery *r);
 
 /* Somebody has switched the group off, so nothing will show whether it works again. */
 bool recovery_is_hopeless(const struct recovery *r);
+
+/* Follows whether a surge hits two thirds of the orders that usually go well. The answer changes
+ * only when the orders prove it, so a share near that line does not ring a pager again and again.
+ * It begins zeroed. */
+struct reach {
+    double score;
+    bool is_wide, was_wide;
+};
+
+void reach_add(struct reach *r, struct share orders, double usual);
+
+/* Takes the few orders with which a surge has begun as a proof, if they speak for a wide reach. */
+void reach_trust(struct reach *r);

@@ -67,3 +67,9 @@ void overdue_name_longest(const struct order_summary *r, int64_t now_ms, char *o
 
 /* Writes "3 orders are overdue: SO-000118, payment received 5 h 12 min ago". */
 void overdue_sum_up(const struct order_summary *r, int64_t now_ms, char *out, size_t size);
+
+/* Returns the peers whose limit applies. An order that may have lost its kind with its first line
+ * gets the longest limit of its status. */
+const struct wait_group *overdue_peers_in(const struct order_summary *r,
+                                          const struct status_summary *row,
+                                          const struct order_wait *order);

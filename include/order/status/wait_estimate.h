@@ -34,7 +34,7 @@ static inline int64_t wait_estimate_ms(struct wait_sample s)
 
     if (s.orders < WAIT_ESTIMATE_ORDERS)
         return 0;
-    if (s.history_ms >= WAIT_FULL_HISTORY_MS)
+    if (s.history_ms >= WAIT_FULL_HISTORY_MS && fitting_ms > s.p95_ms)
         return MIN(wanted_ms, fitting_ms);
     return wait_history_is_short(s) ? 0 : wanted_ms;
 }

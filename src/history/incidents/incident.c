@@ -107,16 +107,14 @@ static struct stretch known_for_stalls(const struct traffic *t, int row)
 }
 
 static void find_stalls(const struct traffic *t, const struct order_source *source,
-                        const struct traffic_status *step, struct incidents *out)
+                        const struct traffic_status *step, int64_t stall_ms, struct incidents *out)
 {
     size_t first = out->all.count;
     struct stretch known = known_for_stalls(t, step->row);
-    int64_t stall_ms;
 
     if (t->summary->statuses[step->row].is_final || known.to - known.from <= STALL_HISTORY)
         return;
-    stall_ms = source->stall_ms_of(source->self, step->row, known);
-    if (stall_ms == 0)
+    if (!source->is_judged_at(source->self, stall_ms, step->row, known))
         return;
     known.to -= (int)(stall_ms / SLOT_MS) + 1;
     surge_find(t, source, step, stall_ms, known, out);
@@ -153,18 +151,25 @@ static void add_worst_parts(const struct traffic *t, const struct incident *surg
     }
 }
 
-/* True if it had less than a tenth of the usual new orders. */
-static bool was_shop_closed(const struct traffic *t, int from, int to)
+/* True if that time had less than a tenth of the average. */
+static bool was_idle(const struct series *orders, int from, int to)
 {
-    const struct series *orders = &t->new_orders;
-
-    return 10 * series_between(orders, from, to) * (orders->to - orders->from) <=
+    return 10 * series_between(orders, from, to) * (orders->to - orders->from) <
            series_between(orders, orders->from, orders->to) * (to - from);
 }
 
-/* A holiday lasts until the next order. With a change of the clock, it may lack an hour. If orders
- * came all the same, they are ready for the next step as soon as it is over. */
-static void add_holidays(const struct traffic *t, int lead, struct causes *out)
+static bool was_idle_before(const struct traffic *t, int row, int from, int to)
+{
+    ARRAY_EACH (step, &t->steps)
+        if (comes_before(t->summary, step->row, row) && is_judged(t, step) &&
+            was_idle(&step->orders, from, to))
+            return true;
+    return was_idle(&t->new_orders, from, to);
+}
+
+/* A holiday lasts until the next order. With a change of the clock, it may lack an hour. If the
+ * earlier steps went on all the same, orders are ready for this one as soon as it is over. */
+static void add_holidays(const struct traffic *t, int row, int lead, struct causes *out)
 {
     for (int from = 0; from < t->slots; from++) {
         int to = from;
@@ -175,7 +180,7 @@ static void add_holidays(const struct traffic *t, int lead, struct causes *out)
             while (to < t->slots && series_between(&t->new_orders, to, to + 1) == 0)
                 to++;
             *array_add(out) =
-                (struct cause){from, was_shop_closed(t, from, to) ? to + lead : to, 0};
+                (struct cause){from, was_idle_before(t, row, from, to) ? to + lead : to, 0};
         }
         from = to;
     }
@@ -199,7 +204,7 @@ static struct causes find_causes(const struct traffic *t, const struct incidents
     }
     ARRAY_EACH (cause, &causes)
         cause->to += lead;
-    add_holidays(t, lead, &causes);
+    add_holidays(t, row, lead, &causes);
     return causes;
 }
 
@@ -250,14 +255,27 @@ static void mark_echo(const struct traffic *t, struct incident *stall, struct in
         stall->is_echo |= stall->troubled_to_ms <= silence->ended_ms;
 }
 
+/* Orders that hang for two hours have also hung for 15 minutes. */
+static bool repeats_quick_stall(const struct incident *slow, const struct incident *quick)
+{
+    if (slow->row != quick->row || slow->bad_orders.stall_ms <= quick->bad_orders.stall_ms)
+        return false;
+    if (slow->noticed_ms < quick->noticed_ms)
+        return false;
+    return quick->state == INCIDENT_ONGOING || slow->troubled_to_ms <= quick->ended_ms + HOUR_MS;
+}
+
 static void mark_echoes(const struct traffic *t, struct incidents *all)
 {
     ARRAY_EACH (stall, &all->all) {
         if (stall->kind != INCIDENT_STALL)
             continue;
-        ARRAY_EACH (other, &all->all)
+        ARRAY_EACH (other, &all->all) {
             if (other->kind == INCIDENT_SILENCE)
                 mark_echo(t, stall, other);
+            else if (other->kind == INCIDENT_STALL)
+                stall->is_echo |= repeats_quick_stall(stall, other);
+        }
     }
 }
 
@@ -273,7 +291,8 @@ void incidents_find(const struct traffic *t, const struct order_source *source,
         ARRAY_EACH (step, &t->steps) {
             if (step->row != t->summary->shown[i])
                 continue;
-            find_stalls(t, source, step, out);
+            find_stalls(t, source, step, STALL_MS, out);
+            find_stalls(t, source, step, SLOW_STALL_MS, out);
             if (is_judged(t, step))
                 find_silent_step(t, step, out);
         }
@@ -297,6 +316,8 @@ struct incident_id incident_id(const struct incident *i)
     uint64_t hash = add_text(add_text(0, incident_kind_names[i->kind]), i->label);
 
     hash = add_text(add_text(hash, i->service), i->cause);
+    if (i->bad_orders.stall_ms == SLOW_STALL_MS)
+        hash = add_text(hash, "slow");
     return (struct incident_id){i->began_ms, (uint32_t)hash & INCIDENT_SUBJECT_MASK};
 }
 

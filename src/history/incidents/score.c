@@ -18,6 +18,7 @@
 #define END_LEAD       0.05
 #define RECOVERED_ODDS 10000
 #define MISSED_MAX     20
+#define REACH_BAR      7 /* 15 bad orders in a row */
 #define REST_MARGIN    1.5
 
 static double evidence(struct weights w, struct group_slot slot)
@@ -143,4 +144,27 @@ bool recovery_is_proved(const struct recovery *r)
 bool recovery_is_hopeless(const struct recovery *r)
 {
     return r->missed > MISSED_MAX;
+}
+
+/* ---- the reach ---- */
+
+/* Between a half and 81 %, the evidence is even at two thirds. */
+void reach_add(struct reach *r, struct share orders, double usual)
+{
+    double good = fmax(1 - usual, 0.01);
+    struct weights w = weights_of(1 - 0.5 * good, 1 - 0.19 * good);
+
+    r->score += (double)orders.bad * w.bad + (double)(orders.orders - orders.bad) * w.good;
+    if (r->score >= REACH_BAR) {
+        reach_trust(r);
+    } else if (r->score <= 0) {
+        r->score = 0;
+        r->is_wide = false;
+    }
+}
+
+void reach_trust(struct reach *r)
+{
+    if (r->score > 0)
+        *r = (struct reach){REACH_BAR, .is_wide = true, .was_wide = true};
 }

@@ -2,7 +2,7 @@
  * cannot explain it:
  *
  *   a silence    unless it is that of a later step which rests on a day of the week
- *   failures     if they hit two thirds of the shop's orders that usually go well
+ *   failures     if they hit two thirds of the shop's orders that usually go well (struct reach)
  *   a stall      likewise, unless the next step rests on a day on which orders still come
  *
  * A warehouse that rests on Sundays also rests on a holiday that nobody has put into the
@@ -58,25 +58,11 @@ static bool waits_for_resting_step(const struct traffic *t, const struct inciden
     return next && (days_of_rest(t, &next->orders, stall) & ~without_orders) != 0;
 }
 
-static bool is_most(int64_t bad, int64_t orders, double usual)
-{
-    double usually_good = (double)orders * (1 - usual);
-
-    return 3 * (double)(orders - bad) <= usually_good;
-}
-
-/* The latest orders count by themselves, or days of mild trouble would hide a full stop. */
-static bool hits_most_orders(const struct incident *surge)
-{
-    return is_most(surge->count, surge->of, surge->usual) ||
-           is_most(surge->latest_count, surge->latest_of, surge->usual);
-}
-
 bool severity_is_high(const struct traffic *t, const struct incident *i)
 {
     if (i->kind == INCIDENT_SILENCE)
         return i->row == INCIDENT_NEW_ORDERS || days_of_rest_in(t, i->row, i) == 0;
-    if (!incident_is_surge(i) || !hits_most_orders(i))
+    if (!i->hits_most_orders)
         return false;
     return i->kind == INCIDENT_FAILURES || !waits_for_resting_step(t, i);
 }

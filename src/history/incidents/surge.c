@@ -23,8 +23,7 @@
 
 #include "history/incidents/group_scores.h"
 
-#define CALM_ORDERS   30
-#define LATEST_ORDERS 100
+#define CALM_ORDERS 30
 
 struct surge {
     int began, noticed;
@@ -32,6 +31,7 @@ struct surge {
     struct track *part;   /* the last group that was named; or NULL */
     struct track outside; /* of `part` */
     bool has_widened;
+    struct reach reach;
     int64_t delay_ms; /* of the failures after their orders' beginning */
 };
 
@@ -183,6 +183,13 @@ static bool is_old_enough(const struct watch *w)
            traffic_ms(t, w->scores.slot) <= t->until_ms - 2 * (young_ms % SLOT_MS);
 }
 
+/* Such a stall cannot prove its end, so it is given up when its orders move. A step that pauses
+ * every night is judged again in the morning. */
+static bool is_no_longer_judged(const struct watch *w, const struct track *t)
+{
+    return w->scores.basis.stall_ms && w->scores.slot >= t->recovery.troubled_to + DAY_SLOTS;
+}
+
 static void follow_recovery(const struct watch *w, struct track *t)
 {
     const struct track *shop = shop_of(w);
@@ -193,8 +200,8 @@ static void follow_recovery(const struct watch *w, struct track *t)
 
         if (usual->is_judged)
             recovery_add(&t->recovery, *t->now, usual->cautious);
-        else if (w->scores.basis.stall_ms) /* nothing else could end it within a week */
-            t->recovery.missed += t->now->orders;
+        else if (is_no_longer_judged(w, t))
+            t->recovery.missed += t->now->orders - t->now->bad;
         return;
     }
     usual_part = (double)usual_share_orders_at(&t->past, w->scores.slot) /
@@ -227,6 +234,34 @@ static int troubled_to(const struct watch *w)
         if (t->is_awaited)
             slot = MAX(slot, t->recovery.troubled_to);
     return slot;
+}
+
+/* ---- its reach ---- */
+
+/* A surge that no group explains gets the benefit of the doubt, or a small shop would be paged
+ * hours later. */
+static void follow_reach(struct watch *w)
+{
+    struct surge *s = &w->surge;
+    int slot = w->scores.slot;
+    bool is_new = slot == s->noticed;
+    struct share orders = track_share(shop_of(w), is_new ? s->began : slot, slot + 1);
+    const struct usual *usual = usual_of(&w->scores, shop_of(w));
+
+    if (is_new || (usual->is_judged && is_old_enough(w)))
+        reach_add(&s->reach, orders, usual->share);
+    if (is_new && owner_of(w) == shop_of(w))
+        reach_trust(&s->reach);
+}
+
+/* A stall counts only the orders of its step, and no slow groups. These may be few of the
+ * shop's. */
+static bool judges_a_third(const struct watch *w, int ended)
+{
+    int from = shop_of(w)->group->slots[0].slot;
+
+    return 3 * track_share(shop_of(w), from, ended).orders >=
+           series_between(&w->scores.traffic->new_orders, from, ended);
 }
 
 /* ---- the result ---- */
@@ -276,28 +311,13 @@ static struct incident_group group_of(const struct watch *w, int ended)
                                        !common_value_may_be_personal(named->field, named->value)};
 }
 
-static struct share latest_in_period(const struct track *t, int from, int to)
-{
-    struct share latest = {0};
-
-    for (size_t at = t->next; at-- > 0 && latest.orders < LATEST_ORDERS;) {
-        const struct group_slot *s = &t->group->slots[at];
-
-        if (s->slot >= from && s->slot < to) {
-            latest.bad += s->bad;
-            latest.orders += s->orders;
-        }
-    }
-    return latest;
-}
-
 static void report(const struct watch *w, enum incident_state state, int ended,
                    struct incidents *out)
 {
     const struct surge *s = &w->surge;
     const struct traffic *traffic = w->scores.traffic;
     struct share all = track_share(shop_of(w), s->began, ended);
-    struct share latest = latest_in_period(shop_of(w), s->began, ended);
+    bool is_wide = state == INCIDENT_ONGOING ? s->reach.is_wide : s->reach.was_wide;
     struct incident *i = array_add(&out->all);
 
     *i = (struct incident){
@@ -308,10 +328,9 @@ static void report(const struct watch *w, enum incident_state state, int ended,
         .ended_ms = MIN(traffic_ms(traffic, ended), traffic->until_ms),
         .troubled_to_ms = traffic_ms(traffic, troubled_to(w)),
         .has_widened = s->has_widened,
+        .hits_most_orders = is_wide && judges_a_third(w, ended),
         .count = all.bad,
         .of = all.orders,
-        .latest_count = latest.bad,
-        .latest_of = latest.orders,
         .usual = usual_in_period(shop_of(w), s->began, ended),
         .lead_ms = s->delay_ms,
         .bad_orders = group_scores_bad_orders(&w->scores, owner_of(w), s->began, ended),
@@ -376,6 +395,8 @@ static void take_slot(struct watch *w, int slot, struct incidents *out)
     }
     if (!w->has_surge || !w->surge.has_widened)
         take_highest_score(w);
+    if (w->has_surge)
+        follow_reach(w);
 }
 
 static void walk(struct watch *w, struct slots_by_group *groups, int end, struct incidents *out)

@@ -26,6 +26,20 @@ bool overdue_lacks_beginning(const struct order_summary *r, const struct status_
     return order->since_ms < row->cut_until_ms && !(order->reached & r->beginnings);
 }
 
+const struct wait_group *overdue_peers_in(const struct order_summary *r,
+                                          const struct status_summary *row,
+                                          const struct order_wait *order)
+{
+    const struct wait_group *peers = order_summary_peers(row, order->kind);
+
+    if (order->kind || !r->is_history_cut || !r->beginnings || (order->reached & r->beginnings))
+        return peers;
+    ARRAY_EACH (p, &row->peers)
+        if (p->limit_ms > peers->limit_ms)
+            peers = p;
+    return peers;
+}
+
 enum standing overdue_judge(const struct order_summary *r, const struct status_summary *row,
                             const struct order_wait *order, int64_t now_ms)
 {
@@ -35,7 +49,7 @@ enum standing overdue_judge(const struct order_summary *r, const struct status_s
         return STANDING_FINISHED;
     if (overdue_lacks_beginning(r, row, order))
         return STANDING_NO_BEGINNING;
-    limit_ms = order_summary_peers(row, order->kind)->limit_ms;
+    limit_ms = overdue_peers_in(r, row, order)->limit_ms;
     if (limit_ms == 0)
         return STANDING_NO_LIMIT;
     return now_ms - order->since_ms > limit_ms ? STANDING_OVERDUE : STANDING_IN_TIME;
@@ -53,7 +67,9 @@ enum standing overdue_judge_story(const struct order_summary *r, const struct st
 
 const struct wait_group *overdue_peers(const struct order_summary *r, const struct story *s)
 {
-    return order_summary_peers(order_summary_status(r, s->now.step), order_wait_of(s).kind);
+    struct order_wait order = order_wait_of(s);
+
+    return overdue_peers_in(r, order_summary_status(r, s->now.step), &order);
 }
 
 bool overdue_expects_more(const struct order_summary *r, const struct story *s)
@@ -176,7 +192,8 @@ static void add_long_limits(const struct order_summary *r, const char *prefix, s
     strbuf_addf(out, "%sthe limit \"", prefix);
     printable_add(out, longest->setting.text, longest->setting.len, SIZE_MAX);
     strbuf_addf(out,
-                "\" outlasts the history of %s, so such orders may be gone before they are "
+                "\" outlasts the history, which is %s now and shorter after a rotation, so such "
+                "orders may be gone before they are "
                 "overdue; lower it, or keep more journal files\n",
                 format_bound(history_ms).text);
 }

@@ -391,8 +391,8 @@ static void add_limits(struct strbuf *yaml, const struct discovery *d)
     strbuf_adds(&comment, "Overdue orders raise an alarm only if you set limits.");
     if (too_slow.len > 0)
         strbuf_addf(&comment,
-                    " The history is too short to propose one for: %s. A limit must also stay "
-                    "within three weeks, since the journal is usually kept for 30 days.",
+                    " The history is too short to propose one, or it would exceed three weeks, "
+                    "for: %s.",
                     too_slow.data);
     if (limits.len > 0)
         strbuf_adds(&comment, " These leave at least three times as long as 95 of 100 orders "

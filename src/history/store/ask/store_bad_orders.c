@@ -132,12 +132,16 @@ static bool load_group(const struct loading *l, int64_t stall_ms, int64_t key,
     return group->count > 0;
 }
 
+/* The last week is left out, or a long stall would make its step look too slow to be judged. */
 static int64_t sum_of(const struct loading *l, int64_t group, enum tally_kind kind)
 {
+    int64_t last_day = (l->traffic->first_slot + l->known.to - WEEK_SLOTS) / DAY_SLOTS;
+
     return db_number(&l->store->db,
                      "SELECT sum(count) FROM slots WHERE order_group = ? AND kind = ? AND day >= ?"
-                     " AND a = ?",
-                     DB_INT(group), DB_INT(kind), DB_INT(first_day(l)), DB_INT(l->step));
+                     " AND day <= ? AND a = ?",
+                     DB_INT(group), DB_INT(kind), DB_INT(first_day(l)), DB_INT(last_day),
+                     DB_INT(l->step));
 }
 
 /* Returns the shorter of the two times within which most orders of the group go on, or 0. */
@@ -152,23 +156,21 @@ static int64_t stall_ms_of_group(const struct loading *l, int64_t group)
     return quick + slow >= QUICK_MIN && quick + slow > stalled ? SLOW_STALL_MS : 0;
 }
 
-/* The quickest group decides. Many steps take days, and their slots need not be read. */
-static int64_t stall_ms_of(void *self, int row, struct stretch known)
+/* Many steps take days, and their slots need not be read. */
+static bool is_judged_at(void *self, int64_t stall_ms, int row, struct stretch known)
 {
     const struct stored_source *source = self;
     const struct traffic *t = source->traffic;
     const struct loading l = {source->store, t, known, .step = t->summary->statuses[row].number};
-    int64_t stall_ms;
 
-    if (sum_of(&l, WHOLE_SHOP, TALLY_QUICK) + sum_of(&l, WHOLE_SHOP, TALLY_SLOW) < QUICK_MIN)
-        return 0;
-    stall_ms = stall_ms_of_group(&l, WHOLE_SHOP);
-    for (size_t i = 0; i < source->groups.count && stall_ms != STALL_MS; i++) {
-        int64_t of_group = stall_ms_of_group(&l, source->groups.items[i]);
-
-        stall_ms = of_group ? of_group : stall_ms;
-    }
-    return stall_ms;
+    if (sum_of(&l, WHOLE_SHOP, stall_ms == STALL_MS ? TALLY_QUICK : TALLY_SLOW) < SURGE_MIN)
+        return false;
+    if (stall_ms_of_group(&l, WHOLE_SHOP) == stall_ms)
+        return true;
+    ARRAY_EACH (key, &source->groups)
+        if (stall_ms_of_group(&l, *key) == stall_ms)
+            return true;
+    return false;
 }
 
 static void load(void *self, int64_t stall_ms, int row, struct stretch known,
@@ -325,7 +327,7 @@ static void inspect(void *self, const struct bad_orders *which, struct inspectio
 
 void stored_source_init(struct stored_source *out, struct store *s, const struct traffic *t)
 {
-    *out = (struct stored_source){{out, stall_ms_of, load, inspect}, .store = s, .traffic = t};
+    *out = (struct stored_source){{out, is_judged_at, load, inspect}, .store = s, .traffic = t};
     choose_groups(s, &out->groups);
 }
 

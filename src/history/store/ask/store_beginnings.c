@@ -152,10 +152,12 @@ static int64_t take_skips(struct store *s, const struct order_summary *r, struct
  * that done orders lack the payment. */
 static bool may_follow_end(const struct order_summary *r, int row, int64_t skipped, int64_t done)
 {
+    int64_t by_mistake = r->statuses[row].entered / 400; /* a few events have a wrong time */
+
     if (row >= r->status_count || done == 0 || 20 * skipped > done)
         return true;
     for (int end = 0; end < r->status_count; end++)
-        if (r->statuses[end].is_final && 100 * r->steps[end][row].later > r->statuses[row].entered)
+        if (r->statuses[end].is_final && r->steps[end][row].later > by_mistake)
             return true;
     return false;
 }
@@ -171,7 +173,7 @@ void store_take_beginnings(struct store *s)
     take_first_times(s, samples);
     take_ages(s, samples);
     since_ms = mark_beginnings(r, samples);
-    r->history_from_ms = db_number(&s->db, "SELECT min(nullif(first_ms, 0)) FROM files", );
+    r->history_from_ms = db_number(&s->db, "SELECT min(first_ms) FROM files WHERE first_ms > 0", );
     r->is_history_cut = is_history_cut(s);
     is_cut = since_ms > 0 && r->is_history_cut;
     done = is_cut ? take_skips(s, r, samples) : 0;

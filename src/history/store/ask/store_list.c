@@ -429,7 +429,9 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
     int64_t order = db_int(rows);
     int64_t status = db_int(rows);
     const struct status_summary *summary = store_row_of(s, status);
-    const struct wait_group *peers = order_summary_peers(summary, db_int(rows));
+    int64_t kind = db_int(rows);
+    const struct order_wait wait = {.kind = kind, .reached = db_int(rows)};
+    const struct wait_group *peers = overdue_peers_in(&s->asker->answers.orders, summary, &wait);
     enum standing judged = db_int(rows);
     struct db_rows refusals;
 
@@ -466,7 +468,7 @@ static void take_rows(const struct query *q, struct order_list *out)
 
     strbuf_addf(&sql, "SELECT o.n, %s %s",
                 q->list->of_refusals ? "customer, " REFUSAL_COLUMNS
-                                     : "o.status, order_kind, " STANDING
+                                     : "o.status, order_kind, reached, " STANDING
                                        ", id, customer, currency, names, total,"
                                        " since_ms, is_refused",
                 q->from.data);

@@ -287,6 +287,8 @@ static void name_part(const struct problem *p, struct problem_names *out)
     }
     strbuf_addf(&out->key, "incidents/%s/%s", incident_kind_names[i->kind],
                 i->label ? i->label : "");
+    if (i->bad_orders.stall_ms == SLOW_STALL_MS)
+        strbuf_adds(&out->key, "/slow");
     if (i->kind == INCIDENT_FAILURES)
         strbuf_addf(&out->name, "unusually many orders reach the status %s", i->label);
     else if (i->kind == INCIDENT_STALL)

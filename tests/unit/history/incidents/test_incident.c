@@ -44,7 +44,7 @@ struct plan {
     int renewals; /* at 3 o'clock, and 30 % are declined */
     int clock_change_hours;
     bool cancels_unpaid; /* a third of the orders, in the night after two days */
-    struct when no_orders, no_shipping, declines, trace_stops;
+    struct when no_orders, no_payments, no_shipping, declines, trace_stops;
     struct when also_no_orders, also_declines; /* another outage, which hits all orders */
     int trickle;                 /* in `no_orders`, one of so many orders still comes */
     double declined_share;       /* in `declines`; default: all */
@@ -132,6 +132,8 @@ static void add_order(int64_t at_ms, double declined_share)
         if (plan.pays_otherwise)
             add(shipping_ms(at_ms), "shipments", "delivered");
     } else {
+        if (is_in(plan.no_payments, at_ms))
+            at_ms += plan.no_payments.to_ms - plan.no_payments.from_ms;
         add(at_ms + SECONDS(8), "payments", "paid");
         add(shipping_ms(at_ms), "shipments", "delivered");
     }
@@ -417,6 +419,12 @@ TEST(a_holiday_with_orders_hides_no_stop_after_it)
     RUN(AT(17, 21), .a_day = 300, .shipping_hours = 48, .no_shipping = {AT(17, 0), AT(19, 0)},
         .holidays = "2026-12-09");
     assert_true(only_incident(INCIDENT_SILENCE, INCIDENT_ONGOING)->is_severe);
+}
+
+TEST(a_step_that_rests_on_a_holiday_excuses_the_next_one_days_later)
+{
+    HEALTHY(AT(18, 21), .a_day = 300, .shipping_hours = 48, .no_payments = {AT(16, 0), AT(17, 0)},
+            .holidays = "2026-12-09");
 }
 
 TEST(the_silence_of_a_warehouse_that_rests_on_sundays_is_not_severe)

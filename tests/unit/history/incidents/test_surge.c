@@ -591,13 +591,72 @@ TEST(failures_of_one_provider_are_warn_and_those_of_the_shop_are_crit)
     assert_int_equal(incident_alarm_count_severe(&shop.figures, INCIDENT_FAILURES), 1);
 }
 
-TEST(trouble_that_was_mild_for_days_is_crit_soon_after_it_hits_the_shop)
+TEST(trouble_that_was_mild_for_days_is_crit_while_it_hits_the_shop)
 {
-    SELL(7, .an_hour = 30);
-    decline("Sunpay", AT(3, 9), AT(7, 0));
+    SELL(8);
+    decline("Sunpay", AT(3, 9), AT(8, 0));
     decline(NULL, AT(6, 9), AT(7, 0));
     assert_int_equal(level_at(AT(6, 8)), LEVEL_WARN);
-    assert_int_equal(level_at(AT(6, 14)), LEVEL_CRIT);
+    assert_int_equal(level_at(AT(6, 12)), LEVEL_CRIT);
+    assert_int_equal(level_at(AT(7, 14)), LEVEL_WARN);
+}
+
+TEST(failures_near_two_thirds_do_not_page_again_and_again)
+{
+    for (int seed = 0; seed < 4; seed++) {
+        int pages = 0;
+        bool was_crit = false;
+
+        SELL(4, .seed = seed);
+        decline("Northpay", AT(3, 9), AT(4, 0));
+        for (int64_t ms = AT(3, 9); ms < AT(3, 18); ms += MINUTES(15)) {
+            bool is_crit = level_at(ms) == LEVEL_CRIT;
+
+            pages += is_crit && !was_crit;
+            was_crit = is_crit;
+        }
+        assert_in_range(pages, 0, 1);
+    }
+}
+
+TEST(a_few_quick_payments_hide_no_stall_of_the_slow_ones)
+{
+    SELL(18);
+    ARRAY_EACH (s, &sales)
+        s->paid_after_ms = is_with(s, "Walletto") ? SECONDS(8) : MINUTES(30);
+    hang("Sunpay", AT(17, 9), AT(18, 0));
+    hang("Northpay", AT(17, 9), AT(18, 0));
+    assert_has(report_at(AT(17, 16)), "waited more than 2 h");
+    assert_int_equal(incident_alarm_count_severe(shop_take(), INCIDENT_STALL), 1);
+}
+
+TEST(a_stall_that_both_lengths_find_is_one_alarm)
+{
+    SELL(18);
+    ARRAY_EACH (s, &sales)
+        s->paid_after_ms = is_with(s, "Walletto") ? MINUTES(30) : SECONDS(8);
+    hang("Sunpay", AT(17, 9), AT(18, 0));
+    assert_has(report_at(AT(17, 18)), "waited more than 2 h");
+    assert_int_equal(found.all.count, 2);
+    assert_int_equal(found.all.items[0].is_echo + found.all.items[1].is_echo, 1);
+}
+
+TEST(a_stall_in_a_step_that_few_orders_reach_is_not_severe)
+{
+    SELL(18, .an_hour = 20);
+    ARRAY_EACH (s, &sales)
+        s->is_held = is_with(s, "Walletto");
+    hang("Walletto", AT(17, 9), AT(18, 0));
+    assert_false(only_at(AT(17, 20), INCIDENT_ONGOING)->is_severe);
+}
+
+TEST(a_stall_goes_on_through_the_hours_in_which_its_step_always_pauses)
+{
+    SELL(18, .an_hour = 20);
+    ARRAY_EACH (s, &sales)
+        s->paid_after_ms = hour_of(s) >= 17 ? HOURS(8) : SECONDS(8);
+    hang("Northpay", AT(17, 9), AT(18, 0));
+    only_at(AT(17, 23), INCIDENT_ONGOING);
 }
 
 TEST(a_step_that_needs_half_an_hour_stalls_after_two_hours)

@@ -312,6 +312,30 @@ TEST(a_parcel_stays_overdue_without_its_first_line_and_a_limit_beyond_the_histor
     assert_has(unjudged(), "the limit \"created 40d\" outlasts the history");
 }
 
+TEST(an_order_that_has_lost_its_kind_gets_the_longest_limit)
+{
+    begin_with_kinds("shipped 5d, shipped 20d for freight");
+    tracked.next_offset = 1000;
+    for (int i = 0; i < 10; i++) {
+        struct text_buffer id = format_text("%d", i);
+
+        create(id.text, "freight", AGO(DAYS(30)));
+        EVENT(id.text, "shipped", AGO(DAYS(9)));
+        if (i > 0)
+            EVENT(id.text, "delivered", AGO(DAYS(1)));
+    }
+    EVENT("on-its-way", "shipped", AGO(DAYS(10)));
+    EVENT("lost", "shipped", AGO(DAYS(25)));
+    assert_string_equal(overdue(), "lost");
+}
+
+TEST(no_estimate_is_shorter_than_the_usual_wait)
+{
+    deliver(30, "freight", DAYS(30), DAYS(27));
+    create("in-time", "freight", AGO(DAYS(25)));
+    assert_string_equal(overdue(), "");
+}
+
 TEST(no_beginning_is_forgotten_while_the_history_is_whole)
 {
     sell_on_invoice(0);
