@@ -102,7 +102,8 @@ void preview_add(struct preview *p, const struct refusal *r, enum preview_fate f
         add_to_list(&p->lists[REMARK_NO_RECORD], r);
     if (fate == PREVIEW_RESENT && r->state == REFUSAL_SENT_AGAIN) {
         p->resent_ms = MAX(p->resent_ms, r->resent_ms);
-        trace_names_add_once(&p->awaited, r->service);
+        if (r->service)
+            trace_names_add_once(&p->awaited, r->service);
     }
 }
 

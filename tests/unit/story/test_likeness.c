@@ -37,6 +37,16 @@ TEST(a_true_copy_needs_no_remark)
     assert_lacks(preview_of(r), "dead letter");
 }
 
+TEST(a_record_that_was_sent_again_waits_for_its_service_only_if_that_is_known)
+{
+    struct refusal r = *refuse(RECORD("orders", "A", "paid"));
+
+    r.state = REFUSAL_SENT_AGAIN;
+    assert_has(preview_of(&r), "waits for stock");
+    r.service = NULL;
+    assert_lacks(preview_of(&r), "waits for");
+}
+
 TEST(a_changed_copy_is_of_the_record_with_its_status)
 {
     const struct refusal *r;
