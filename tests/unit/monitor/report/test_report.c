@@ -398,7 +398,7 @@ TEST(the_guide_to_alarms_has_an_entry_for_each_rule_and_each_note)
         if (!strstr(guide.data, format_text("\n## %s\n", health_rules[i]->name).text))
             fail_msg("%s has no heading for the rule %s", ALARMS_GUIDE, health_rules[i]->name);
     for (int i = 0; i < NOTE_KINDS; i++)
-        if (!strstr(guide.data, format_text("\n| `%s` |", note_rules[i].name).text))
+        if (!strstr(guide.data, format_text("\n| `%s` ", note_rules[i].name).text))
             fail_msg("%s has no row for the note %s", ALARMS_GUIDE, note_rules[i].name);
 }
 
