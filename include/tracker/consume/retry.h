@@ -5,12 +5,22 @@
 #include "base/rng.h"
 #include "settings/settings.h"
 
-/* The backoff between two attempts of an order. */
+/* The backoff between two attempts of an order. A delay is made in three steps:
+ *
+ *   grow     initial_delay_ms, times the multiplier for each further failure
+ *   jitter   randomize it, so that orders which failed together do not return together
+ *   cap      at max_delay_ms
+ *
+ * The full, equal and decorrelated jitter are those of "Exponential Backoff And Jitter", AWS
+ * Architecture Blog, 2015. For the first two, that article caps before the jitter. We cap last, so
+ * a delay that has grown far beyond the cap is exactly the cap. That keeps the cap a hard bound for
+ * the proportional jitter, too, and users can work out how long an outage their attempts outlast:
+ * the article's order would shorten those delays by a quarter or a half. The earlier delays have
+ * already spread the orders. Those that wait through an outage are spread again in fate.c. */
 
 /* Returns the delay before the next attempt in milliseconds, or -1 if there is none: max_attempts
  * is reached, or the delay would end after max_elapsed_ms. `attempt` is the number of the failed
  * attempt, counted from 1; `elapsed_ms` is the time since the first failure; `previous_ms` is the
- * delay before this attempt, 0 if there was none. The kinds of jitter are those of "Exponential
- * Backoff And Jitter", AWS Architecture Blog, 2015. Pure. */
+ * delay before this attempt, 0 if there was none. Pure. */
 int64_t retry_delay_ms(const struct retry_policy *p, int attempt, int64_t elapsed_ms,
                        int64_t previous_ms, struct rng *rng);

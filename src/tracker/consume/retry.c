@@ -36,6 +36,7 @@ int64_t retry_delay_ms(const struct retry_policy *p, int attempt, int64_t elapse
         return -1;
     delay = (double)p->initial_delay_ms * fmin(pow(p->multiplier, attempt - 1), MAX_GROWTH);
     delay = jittered_ms(p, delay, previous_ms, rng);
+    /* The cap comes after the jitter: retry.h says why. */
     ms = delay < (double)p->max_delay_ms ? (int64_t)round(delay) : p->max_delay_ms;
     if (p->max_elapsed_ms > 0 && ms > p->max_elapsed_ms - elapsed_ms)
         return -1;
