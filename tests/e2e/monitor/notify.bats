@@ -57,6 +57,7 @@ start_tracker() {
   log INFO tracker.started started
 }
 
+# bats test_tags=short
 @test "an alarm and its end each send one message, and a renewed secret needs no restart" {
   echo "$MONITOR_NOTIFY_URL" >secret
   # shellcheck disable=SC2016 # a reference

@@ -67,6 +67,7 @@ story_of() { # ID: asks until the search has ended
   wait_for found "$1"
 }
 
+# bats test_tags=short
 @test "data needs the key, whatever the address; the page itself, /metrics and /health need none" {
   local path
   shop
