@@ -416,7 +416,7 @@
      * read it. */ \
     ROW(EVENT_DEAD_LETTER_HIDDEN, "dead_letter.hidden", LOG_WARN, \
         "dead letters of the watched group may be missed, so refused orders may count as taken") \
-    /* This happens if the watched group uses retry topics.
+    /* This happens, for example, if the watched group uses retry topics.
      * Remedy: Use a [trace](trace.md), which shows such refusals.
      * Metadata: `topic`, `count`, `remedy`; `partition` and `offset` of the last such record, or
      * -1. */ \
