@@ -260,6 +260,9 @@ static bool repeats_quick_stall(const struct incident *slow, const struct incide
 {
     if (slow->row != quick->row || slow->bad_orders.stall_ms <= quick->bad_orders.stall_ms)
         return false;
+    if (slow->group.field && quick->group.field &&
+        slow->bad_orders.group != quick->bad_orders.group)
+        return false;
     if (slow->noticed_ms < quick->noticed_ms)
         return false;
     return quick->state == INCIDENT_ONGOING || slow->troubled_to_ms <= quick->ended_ms + HOUR_MS;

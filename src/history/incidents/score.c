@@ -148,11 +148,13 @@ bool recovery_is_hopeless(const struct recovery *r)
 
 /* ---- the reach ---- */
 
-/* Between a half and 81 %, the evidence is even at two thirds. */
+/* Between a half and 81 %, the evidence is even at two thirds. Once the reach is wide, it is even
+ * at a half. */
 void reach_add(struct reach *r, struct share orders, double usual)
 {
     double good = fmax(1 - usual, 0.01);
-    struct weights w = weights_of(1 - 0.5 * good, 1 - 0.19 * good);
+    struct weights w = r->is_wide ? weights_of(1 - 0.7 * good, 1 - 0.3 * good)
+                                  : weights_of(1 - 0.5 * good, 1 - 0.19 * good);
 
     r->score += (double)orders.bad * w.bad + (double)(orders.orders - orders.bad) * w.good;
     if (r->score >= REACH_BAR) {

@@ -34,9 +34,12 @@ const struct wait_group *overdue_peers_in(const struct order_summary *r,
 
     if (order->kind || !r->is_history_cut || !r->beginnings || (order->reached & r->beginnings))
         return peers;
-    ARRAY_EACH (p, &row->peers)
+    ARRAY_EACH (p, &row->peers) {
+        if (p->kind && p->limit_ms == 0 && *r->rules.overdue_after)
+            return row->peers.items; /* it may be of a kind that the owner lets wait for ever */
         if (p->limit_ms > peers->limit_ms)
             peers = p;
+    }
     return peers;
 }
 

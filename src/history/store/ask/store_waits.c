@@ -189,11 +189,14 @@ void store_take_overdue(struct store *s, int64_t status)
 
     for (struct order_wait order = {0}; next_open(&rows, &order);) {
         enum standing standing = overdue_judge(r, row, &order, s->asker->now_ms);
+        struct wait_group *own = &row->peers.items[place_of(row, order.kind)];
 
         overdue += standing == STANDING_OVERDUE;
+        if (standing == STANDING_OVERDUE && own->limit_ms == 0)
+            own->orders--; /* another kind's limit has judged it */
         if (standing != STANDING_NO_BEGINNING)
             continue;
-        row->peers.items[place_of(row, order.kind)].orders--;
+        own->orders--;
         row->without_beginning++;
         r->without_beginning++;
     }

@@ -603,19 +603,20 @@ TEST(trouble_that_was_mild_for_days_is_crit_while_it_hits_the_shop)
 
 TEST(failures_near_two_thirds_do_not_page_again_and_again)
 {
-    for (int seed = 0; seed < 4; seed++) {
+    for (int seed = 0; seed < 2; seed++) {
         int pages = 0;
         bool was_crit = false;
 
-        SELL(4, .seed = seed);
-        decline("Northpay", AT(3, 9), AT(4, 0));
-        for (int64_t ms = AT(3, 9); ms < AT(3, 18); ms += MINUTES(15)) {
+        SELL(2, .an_hour = 100, .seed = seed);
+        ARRAY_EACH (s, &sales)
+            s->is_declined |= s->at_ms >= AT(1, 9) && chance(2.0 / 3);
+        for (int64_t ms = AT(1, 9); ms < AT(1, 22); ms += MINUTES(15)) {
             bool is_crit = level_at(ms) == LEVEL_CRIT;
 
             pages += is_crit && !was_crit;
             was_crit = is_crit;
         }
-        assert_in_range(pages, 0, 1);
+        assert_int_equal(pages, 1);
     }
 }
 

@@ -314,7 +314,7 @@ TEST(a_parcel_stays_overdue_without_its_first_line_and_a_limit_beyond_the_histor
 
 TEST(an_order_that_has_lost_its_kind_gets_the_longest_limit)
 {
-    begin_with_kinds("shipped 5d, shipped 20d for freight");
+    begin_with_kinds("shipped 5d for parcel, shipped 20d for freight");
     tracked.next_offset = 1000;
     for (int i = 0; i < 10; i++) {
         struct text_buffer id = format_text("%d", i);
@@ -327,6 +327,9 @@ TEST(an_order_that_has_lost_its_kind_gets_the_longest_limit)
     EVENT("on-its-way", "shipped", AGO(DAYS(10)));
     EVENT("lost", "shipped", AGO(DAYS(25)));
     assert_string_equal(overdue(), "lost");
+    create("without-limit", "pallet", AGO(DAYS(3)));
+    EVENT("without-limit", "shipped", AGO(DAYS(2)));
+    assert_string_equal(overdue(), "");
 }
 
 TEST(no_estimate_is_shorter_than_the_usual_wait)
