@@ -3,7 +3,7 @@
  *
  *   live.c    shows the terminal screen
  *   serve.c   serves the page
- *   ask.c     answers once, as text, JSON or CSV */
+ *   ask.c     answers once, as text, JSON or CSV, or does one action such as --dismiss */
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -27,7 +27,7 @@ static int64_t fixed_wall_ms(void *self)
     return fixed_ms;
 }
 
-/* MONITOR_NOW, in milliseconds since 1970, stops the wall clock at that time. */
+/* For tests: MONITOR_NOW, in milliseconds since 1970, stops the wall clock at that time. */
 static const struct clock *choose_clock(void)
 {
     static struct clock stopped;

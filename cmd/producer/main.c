@@ -15,7 +15,7 @@
 #include "options.h"
 
 /* The topics of a trace belong to other people. */
-static int check_trace(struct config *cfg, const struct options *o, struct err *e)
+static int protect_traced_topics(struct config *cfg, const struct options *o, struct err *e)
 {
     if (!config_is_trace(cfg) || o->init)
         return 0;
@@ -47,7 +47,7 @@ static int run(struct config *cfg, const struct options *o, struct err *e)
     kafka_conf_review(cfg, false, &log);
     if (o->redrive)
         status = redrive_run(cfg, o, &log, e);
-    else if (check_trace(cfg, o, e) < 0)
+    else if (protect_traced_topics(cfg, o, e) < 0)
         status = -1;
     else if (o->init)
         status = init_run(cfg, o, &log, e);
@@ -69,7 +69,7 @@ int main(int argc, char **argv)
     args = options_read(argc, argv, &o, &cfg, &e);
     status = args == ARGS_FAILED ? -1 : 0;
     if (args == ARGS_RUN) {
-        stop_install();
+        stop_install(); /* from here on, a signal lets the work end in good order */
         status = run(&cfg, &o, &e);
     }
     selection_args_release(&o.selecting);

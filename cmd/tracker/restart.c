@@ -13,7 +13,7 @@
 
 static bool is_inherited[INHERITED_MAX]; /* by descriptor */
 
-void restart_begin(void)
+void restart_note_descriptors(void)
 {
     for (int fd = STDERR_FILENO + 1; fd < INHERITED_MAX; fd++)
         is_inherited[fd] = fcntl(fd, F_GETFD) == 0;

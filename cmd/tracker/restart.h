@@ -9,7 +9,7 @@
 
 /* Notes which descriptors the program was started with. The new process keeps them, since one may
  * hold the lock of a script. Call it before any descriptor is opened. */
-void restart_begin(void);
+void restart_note_descriptors(void);
 
 /* Replaces this process by a new one of the same program, with the same id, arguments and
  * environment. Returns 0 if a stop was requested before, or -1 with `e` when it fails. A signal

@@ -10,13 +10,14 @@
 
 int session_begin(struct session *s, struct config *cfg, const struct options *o, struct err *e)
 {
+    bool joins_group = !config_is_trace(cfg);
     bool is_silent = o->quiet || config_logs_to_stderr(cfg);
 
     *s = (struct session){.cfg = cfg, .options = o, .console.fd = is_silent ? -1 : STDOUT_FILENO};
     if (files_open_log(&s->files, cfg, e) < 0)
         return -1;
     s->wake_fd = wake_open();
-    kafka_conf_review(cfg, !config_is_trace(cfg), &s->files.log);
+    kafka_conf_review(cfg, joins_group, &s->files.log);
     return 0;
 }
 

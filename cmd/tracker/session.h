@@ -21,8 +21,8 @@ struct session {
 /* Opens the console and the log. Returns 0, or -1 with `e`; then there is nothing to end. */
 int session_begin(struct session *s, struct config *cfg, const struct options *o, struct err *e);
 
-/* Opens the journal, and reads the secrets for Kafka. Returns 1, 0 if a signal came first, or -1
- * with `e`. */
+/* Opens the journal, which the caller closes, and reads the secrets for Kafka. Returns 1, 0 if a
+ * signal came first, or -1 with `e`. */
 int session_open_journal(struct session *s, struct err *e);
 
 /* Says, once, that Kafka does not answer yet. */
@@ -35,6 +35,6 @@ void session_turn(struct session *s);
  * (kafka/kafka_topic_id.h). The caller must then stop, and session_end starts the program again. */
 bool session_take_restart(struct session *s);
 
-/* Closes the log. `rc` is the result of the run: 0, or -1 with `e`. Returns the same, or the exit
- * status if the error is already printed. */
+/* Closes the log, and replaces the process if a restart is due. `rc` is the result of the run: 0,
+ * or -1 with `e`. Returns 0, -1 with `e`, or the exit status if the error is already printed. */
 int session_end(struct session *s, int rc, struct err *e);

@@ -23,6 +23,9 @@ struct retry_policy {
     int64_t max_elapsed_ms; /* since the first failure; 0: no limit */
 };
 
+/* As dlq.max_in_a_row, it turns the circuit breaker off: no dead letter needs evidence. */
+#define BREAKER_OFF 1000000000
+
 enum incident_alarm {
     INCIDENTS_NOTE,
     INCIDENTS_WARN,

@@ -21,7 +21,8 @@ void process_begin(enum process_kind kind)
     /* Orders come from strangers, and their texts must not control a terminal. */
     terminal_guard();
 
-    /* A closed pipe becomes an error of write(), and a signal a flag that the loops check. */
+    /* A closed pipe becomes an error of write(), and SIGHUP a flag that the loops check. So do the
+     * signals that stop a program, but for a worker only after stop_install. */
     if (kind == PROCESS_WORKER)
         stop_begin();
     else

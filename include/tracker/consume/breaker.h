@@ -3,15 +3,14 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "settings/settings.h"
+
 /* The circuit breaker: it decides whether a failing order becomes a dead letter or is parked, and
  * when a parked order is tried again. The top of breaker.c tells the whole rule. Pure.
  *
  * `now_ms` is the monotonic clock. `up_ms` is the same clock without the time in which the handler
  * could not be reached at all (pace_clock). A "mark" is a moment, counted in successes: it is the
  * number that the next success will get, so 0 means never. */
-
-/* As max_in_a_row, it turns the breaker off: no dead letter needs evidence. */
-#define BREAKER_OFF 1000000000
 
 struct breaker_policy {
     int64_t max_in_a_row; /* dlq.max_in_a_row: the dead letters that need no evidence */

@@ -11,12 +11,14 @@
  *   jitter   randomize it, so that orders which failed together do not return together
  *   cap      at max_delay_ms
  *
- * The full, equal and decorrelated jitter are those of "Exponential Backoff And Jitter", AWS
- * Architecture Blog, 2015. For the first two, that article caps before the jitter. We cap last, so
- * a delay that has grown far beyond the cap is exactly the cap. That keeps the cap a hard bound for
- * the proportional jitter, too, and users can work out how long an outage their attempts outlast:
- * the article's order would shorten those delays by a quarter or a half. The earlier delays have
- * already spread the orders. Those that wait through an outage are spread again in fate.c. */
+ * The full, equal and decorrelated jitter (enum retry_jitter) are those of "Exponential Backoff And
+ * Jitter", AWS Architecture Blog, 2015. The last one grows from the previous delay instead.
+ *
+ * For the first two, that article caps before the jitter. We cap last, so a delay that has grown
+ * far beyond the cap is no longer randomized. The cap thus also bounds the proportional jitter,
+ * which may add a quarter. And users rely on how long an outage their attempts outlast: capping
+ * first would shorten the longest delays by a quarter or a half. The earlier delays have already
+ * spread the orders, and fate.c spreads those again that wait through an outage. */
 
 /* Returns the delay before the next attempt in milliseconds, or -1 if there is none: max_attempts
  * is reached, or the delay would end after max_elapsed_ms. `attempt` is the number of the failed
