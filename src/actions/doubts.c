@@ -107,13 +107,27 @@ static void add_way_around(struct doubts *d, const struct doubt_facts *f, const 
     }
 }
 
+static int by_name(const void *left, const void *right)
+{
+    return strcmp(*(const char *const *)left, *(const char *const *)right);
+}
+
+/* The page and the redrive meet the refusals in different sequences, and must say the same. */
+static void add_sorted(struct trace_names *names, const char *name)
+{
+    if (trace_names_has(names, name))
+        return;
+    trace_names_add(names, name, strlen(name));
+    array_sort(names, by_name);
+}
+
 static void add_readers(struct doubts *d, const struct doubt_facts *f, const struct refusal *r)
 {
     ARRAY_EACH (reader, &f->readers) {
         if (is_bystander(reader, r))
-            trace_names_add_once(&d->readers, reader->group);
+            add_sorted(&d->readers, reader->group);
     }
-    trace_names_add_once(&d->topics, r->topic);
+    add_sorted(&d->topics, r->topic);
     add_way_around(d, f, r);
 }
 
