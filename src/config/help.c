@@ -23,8 +23,8 @@ static const struct {
                 "simulate, trace, monitor.fields"},
     {"producer", "app, kafka, order.format, order.id_path, order.time_path, producer, "
                  "order.final_statuses, order.overdue_after, order.kind_field, monitor.fields, "
-                 "monitor.index_folder, "
-                 "monitor.index_max_mb, "
+                 "monitor.index_folder, monitor.index_max_mb, "
+                 "monitor.log_file, monitor.stale_seconds, "
                  "order.done, order.failed, trace.topics.NAME.done, trace.topics.NAME.failed, "
                  "trace.topics.NAME.failed_attempts, "
                  "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
