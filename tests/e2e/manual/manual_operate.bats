@@ -201,10 +201,10 @@ send_to_both() {
   diff <(head -n 3 keys) <(tail -n +4 keys)
 }
 
-# is_quoted OPTION...: the tracker exits with a message of which alarms.md quotes a part.
+# is_quoted: the tracker exits with a message of which alarms.md quotes a part.
 is_quoted() {
   local message quote
-  message=$(drain "$@" 2>&1 | sed -n 1p)
+  message=$(drain 2>&1 | sed -n 1p)
   while read -r quote; do
     [[ $message != *"$quote"* ]] || return 0
   done < <(sed -n '/^### The tracker exits/,/^#/s/^| `\([^`]*\)` |.*/\1/p' "$ROOT/docs/alarms.md")

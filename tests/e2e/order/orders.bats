@@ -170,7 +170,7 @@ END
   wait_for has_lines "$journal" 5100
   wait_for alarms 'CRIT dlq ' # the monitor counts whole seconds
   run "$ROOT/bin/monitor" --once
-  [[ $output == *"tracker --detect"*"producer --redrive"* ]] || fail "$output"
+  [[ $output == *"tracker --detect"*"producer --events tracker.events --redrive"* ]] || fail "$output"
   kill "$tracker"
   ends_with 0 "$tracker"
   [ "$(count_where '.outcome == "dead_lettered"')" -eq 5000 ]

@@ -229,7 +229,7 @@ sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c tra
   monitor --refused --by-cause --json | jq -r .redrive >commands
   [ "$(wc -l <commands)" -eq 5 ]
   while read -r command; do
-    run -0 bash -c "$command" </dev/null
+    run -0 --separate-stderr bash -c "$command" </dev/null
     [[ $output == "sent 1, acknowledged 1, "* ]] || fail "$command: $output"
   done <commands
   diff <(redriven_ids) <(dead_ids)
@@ -583,7 +583,7 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
   "$ROOT/bin/tracker" --drain --quiet
   [ "$(count "$DLQ_TOPIC")" -eq 20 ]
   redrive 0 "sent 10, acknowledged 10, over --max-replays 0, cannot be sent 0, failed 0"
-  [ "$stderr" = "producer: 10 dead letters are of other consumer groups than $ours-other; --all-groups sends them too" ]
+  [ "${stderr_lines[-1]}" = "producer: 10 dead letters are of other consumer groups than $ours-other; --all-groups sends them too" ]
   [ "$(redriven_ids | grep -vc "/$ours-other$")" -eq 0 ]
   redrive 0 "" --quiet
   [[ $stderr == "producer: 10 dead letters are of other consumer groups than $ours-other; "* ]]

@@ -93,8 +93,8 @@ class Property(ShopTest):
         self.assertRegex(dry_run, rf"(?m)^{len(orders)} records? of {len(orders)} orders? \({sum(map(self.totals.get, orders))}\.00")
         self.assertEqual(dry_run.splitlines()[-1], f"{len(orders)} would be sent")
         for service in self.services:
-            self.assertEqual(bool(re.search(f"not refused: .*{service}", dry_run)),
-                             orders != {r.order for r in expected if r.service == service})
+            refused = {r.order for r in self.sendable(self.refusals) if r.service == service}  # selected or not
+            self.assertEqual(bool(re.search(f"not refused: .*{service}", dry_run)), bool(orders - refused))
         token = "page" in way and self.check_page(page, query, chosen, dry_run)
         if way == "options":
             self.redrive(*options, "--skip-outdated")

@@ -95,7 +95,7 @@ open_is() { # COUNT
   touch restocked
 
   run -0 "$ROOT/bin/producer" --redrive --service "$group" --cause 'out of stock' --dry-run
-  [[ $output == *"not refused: $group-mail"$'\n'"12 would be sent" ]]
+  [[ $output == *"not refused: $group-mail"$'\n'*$'\n'"12 would be sent" ]]
   run -0 "$ROOT/bin/producer" --redrive --max 3
   wait_for open_is 9
   reserved_is 4

@@ -95,28 +95,42 @@ class Oracle:
         self.first_ms: dict[str, int] = {}
         self.longest_age: Counter[str] = Counter()
         self.waits: dict[tuple[str | None, str], list[int]] = defaultdict(list)
+        self.after_end: set[str] = set()
         for event in events:
             own = self.orders[event.id]
             self.first_ms.setdefault(event.status, event.at_ms)
             if own and event.at_ms - own[0].at_ms > DAY / 2:
                 self.longest_age[event.status] = max(self.longest_age[event.status], (event.at_ms - own[0].at_ms) // DAY + 1)
             if own and own[-1].status == "delivered":
+                self.after_end.add(event.status)
                 continue
             for kind in {None, own[0].kind} if own else ():
                 self.waits[kind, own[-1].status].append(event.at_ms - own[-1].at_ms)
             own.append(event)
 
     def lacks_beginning(self, own: list[Event]) -> bool:
+        if own[-1].status not in self.after_end:
+            return False
         soon_ms = max(2 * self.longest_age[own[-1].status], 1) * DAY
         return self.is_cut and own[0].status != "created" and own[-1].at_ms < self.first_ms["created"] + soon_ms
 
+    def estimate(self, kind: str | None, status: str) -> float:
+        """Returns 0 if there is none."""
+        waits, history_ms = self.waits[kind, status], self.now_ms - self.first_ms[status]
+        if len(waits) < 20:
+            return 0
+        wanted_ms = max(3 * p95(waits), 30_000)
+        if history_ms >= 28 * DAY and 0.75 * history_ms > p95(waits):
+            return min(wanted_ms, 0.75 * history_ms)
+        return wanted_ms if history_ms >= wanted_ms else 0
+
     def share_of_estimate(self, own: list[Event]) -> float:
         """How much of its limit the order has used up. Without a limit, that is 0."""
-        last = own[-1]
-        waits = self.waits[own[0].kind, last.status]
-        if len(waits) < 20 or self.now_ms - self.first_ms[last.status] < 3 * p95(waits):
-            return 0
-        return (self.now_ms - last.at_ms) / max(3 * p95(waits), 30_000)
+        last, kinds = own[-1], {own[0].kind}
+        if own[0].status != "created":
+            kinds = {other[0].kind for other in self.orders.values() if other[-1].status == last.status}
+        limit_ms = max(self.estimate(kind, last.status) for kind in kinds)
+        return (self.now_ms - last.at_ms) / limit_ms if limit_ms else 0
 
     def share_of_own_limit(self, own: list[Event]) -> float:
         since_ms, is_created = own[-1].at_ms, own[-1].status == "created"

@@ -135,7 +135,7 @@ static bool load_group(const struct loading *l, int64_t stall_ms, int64_t key,
 /* The last week is left out, or a long stall would make its step look too slow to be judged. */
 static int64_t sum_of(const struct loading *l, int64_t group, enum tally_kind kind)
 {
-    int64_t last_day = (l->traffic->first_slot + l->known.to - WEEK_SLOTS) / DAY_SLOTS;
+    int64_t last_day = (l->traffic->first_slot + l->known.to) / DAY_SLOTS - 7;
 
     return db_number(&l->store->db,
                      "SELECT sum(count) FROM slots WHERE order_group = ? AND kind = ? AND day >= ?"
