@@ -62,6 +62,16 @@ struct kafka_observer *kafka_observer_open(const struct config *cfg, const struc
     return NULL;
 }
 
+/* If the list of the groups is a client's first question, it often takes a whole second. A failure
+ * here shows in that question. */
+static void connect_early(struct cluster_questions *q)
+{
+    const struct rd_kafka_metadata *brokers;
+
+    if (!rd_kafka_metadata(q->rk, 0, NULL, &brokers, TRY_MS))
+        rd_kafka_metadata_destroy(brokers);
+}
+
 /* The reader asks, since its callbacks learn why a connection fails. */
 int kafka_observer_reach(struct kafka_observer *o, int64_t timeout_ms, struct err *e)
 {
@@ -78,6 +88,7 @@ int kafka_observer_reach(struct kafka_observer *o, int64_t timeout_ms, struct er
     rd_kafka_metadata_destroy(brokers);
     rd_kafka_poll(client->rk, 0); /* errors from before the answer are out of date */
     kafka_client_good(client);
+    connect_early(&o->questions);
     return 0;
 }
 
