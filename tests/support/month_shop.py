@@ -10,7 +10,7 @@ values, with the fields of FIELDS. Each order that is too heavy is paid with Sun
 With --groups, each order has four fields with 10 values each, and one more with a value of its own. Then nearly 4 % of
 the payments are declined, and about 2 % take half an hour. An order whose number ends in 0 is never declined.
 
-A shop of two weeks or more has two incidents. Five days before the end, nine of ten payments are declined for an hour.
+A shop of two weeks or more has two outages. Five days before the end, nine of ten payments are declined for an hour.
 Three days before the end, nothing is shipped for four hours.
 """
 
@@ -44,6 +44,8 @@ FATES = {1: ("the address of # has no postcode", REFUSED),
          4: ("# is too heavy", REFUSED)}
 DECLINED = [USUAL[0], (600, "payments", "declined")]
 INCIDENTS_NEED_DAYS = 14
+# The kind and the status of each, and the days that the shop needs for it. A stall needs 15 days before it.
+INCIDENTS = [("silence", "shipped", INCIDENTS_NEED_DAYS), ("stall", "packed", 19), ("failures", "declined", INCIDENTS_NEED_DAYS)]
 FIELDS = "Name=customer.name, E-mail=customer.email, Country=country, Provider=provider"
 GROUP_FIELDS = "A=a, B=b, C=c, D=d, Code=code"
 SYLLABLES = ["mü", "lé", "ran", "ko", "ña", "vi", "ber", "sø", "ta", "din"]
@@ -154,7 +156,7 @@ class Shop:
             f"{fields}trace:\n  topics:\n{topics}  dead_letter_topics:\n    {DEAD_LETTERS}: {{source: packing}}\n")
         (folder / "truth.json").write_text(json.dumps({
             "end_ms": self.end * 1000, "orders_by_status": Counter(self.statuses.values()),
-            "incidents": [["silence", "shipped"], ["failures", "declined"]] if self.days >= INCIDENTS_NEED_DAYS else [],
+            "incidents": [[kind, status] for kind, status, days in INCIDENTS if self.days >= days],
             "open_by_cause": Counter(self.open_refusals.values()),
             "waiting_for_mail": sum(self.ends["orders"]) - sum(self.commits["mail"])}))
 
