@@ -154,7 +154,7 @@ FUZZ_ROOMS := base/% settings/% text/% config/% order/% record/% story/% \
 	$(addprefix history/,summary/% search/% endings/% incidents/% store/tables/fact_pack.c) \
 	$(addprefix history/files/,completeness.c period.c staleness.c tracker_log.c file_end.c) journal/% \
 	$(addprefix monitor/,counts/% health/% screen/% report/%) \
-	$(addprefix actions/,command.c inbox_commands.c preview.c proof.c) \
+	$(addprefix actions/,command.c doubts.c inbox_commands.c preview.c proof.c) \
 	$(addprefix tracker/processor/,http_answer.c http_explain.c http_secrets.c answer_text.c complaint.c order_echo.c)
 FUZZ_OBJECTS := $(patsubst %.c,build/fuzz/%.o,$(filter $(addprefix src/,$(FUZZ_ROOMS)),$(filter-out %/term.c,$(CORE_SOURCES))))
 
