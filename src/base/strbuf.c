@@ -49,12 +49,14 @@ void strbuf_addc(struct strbuf *sb, char c)
 
 void strbuf_addf(struct strbuf *sb, const char *fmt, ...)
 {
-    size_t room = sb->cap - sb->len;
+    size_t room;
     va_list ap;
     int n;
 
+    strbuf_reserve(sb, 0); /* or the first text would always be formatted twice */
+    room = sb->cap - sb->len;
     va_start(ap, fmt);
-    n = vsnprintf(room ? sb->data + sb->len : NULL, room, fmt, ap);
+    n = vsnprintf(sb->data + sb->len, room, fmt, ap);
     va_end(ap);
     assert(n >= 0);
     if ((size_t)n >= room) {

@@ -345,23 +345,28 @@ bool printable_is(uint32_t code)
 
 size_t printable_add(struct strbuf *out, const char *text, size_t len, size_t max)
 {
-    size_t begin = out->len;
+    size_t copied = 0; /* what is printable is copied in one piece */
     size_t i = 0;
 
     while (i < len) {
-        uint32_t code;
-        size_t n = utf8_decode(text + i, len - i, &code);
+        uint32_t code = (unsigned char)text[i];
+        size_t n = code < 0x80 ? 1 : utf8_decode(text + i, len - i, &code);
         bool shown = n > 0 && printable_is(code);
+        size_t next = i + (n ? n : 1);
 
-        if (out->len - begin + (shown ? n : 1) > max)
-            return i;
-        if (shown)
-            strbuf_add(out, text + i, n);
-        else
+        if ((shown ? n : 1) > max)
+            break;
+        max -= shown ? n : 1;
+        if (!shown) {
+            strbuf_add(out, text + copied, i - copied);
             strbuf_addc(out, '?');
-        i += n ? n : 1;
+            copied = next;
+        }
+        i = next;
     }
-    return len;
+    if (i > copied)
+        strbuf_add(out, text + copied, i - copied);
+    return i;
 }
 
 void printable_adds(struct strbuf *out, const char *text)

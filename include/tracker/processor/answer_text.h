@@ -16,6 +16,11 @@ bool answer_text_is_page(const char *text);
  * content of the tags style and script is then left out, too. The text ends with a NUL. */
 void answer_text_add_line(struct strbuf *line, const char *text, size_t len, bool without_tags);
 
+/* `marks` has a 0 or a 1 for each byte of the text, which is not empty. Appends the text with the
+ * mask instead of each run of marked bytes. */
+void answer_text_add_masked(struct strbuf *out, const char *text, const struct strbuf *marks,
+                            const char *mask);
+
 enum answer_escape {
     ESCAPES_OF_HTML = 1, /* &amp; and &#252; */
     ESCAPES_OF_JSON = 2, /* \" and \u00fc */

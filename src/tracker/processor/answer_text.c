@@ -26,17 +26,23 @@ static bool is_space(char c)
 
 static void add_words(struct strbuf *line, const char *text, size_t len, bool is_after_gap)
 {
-    for (size_t at = 0; at < len; at++) {
-        size_t from = at;
+    char *out;
+    size_t to = line->len;
 
-        while (at < len && !is_space(text[at]))
-            at++;
-        if (at == from)
+    strbuf_reserve(line, len + 1);
+    out = line->data;
+    for (size_t at = 0; at < len; at++) {
+        if (is_space(text[at])) {
+            is_after_gap = true;
             continue;
-        if (line->len > 0 && (from > 0 || is_after_gap))
-            strbuf_addc(line, ' ');
-        strbuf_add(line, text + from, at - from);
+        }
+        if (is_after_gap && to > 0)
+            out[to++] = ' ';
+        is_after_gap = false;
+        out[to++] = text[at];
     }
+    out[to] = '\0';
+    line->len = to;
 }
 
 /* Returns what follows a tag. The code in a style or a script counts as a part of its tag. */
@@ -62,6 +68,22 @@ void answer_text_add_line(struct strbuf *line, const char *text, size_t len, boo
         at = skip_tag(tag, end);
     }
     add_words(line, at, (size_t)(end - at), at > text);
+}
+
+void answer_text_add_masked(struct strbuf *out, const char *text, const struct strbuf *marks,
+                            const char *mask)
+{
+    const char *marked;
+    size_t at = 0;
+
+    while ((marked = memchr(marks->data + at, 1, marks->len - at))) {
+        size_t from = (size_t)(marked - marks->data);
+
+        strbuf_add(out, text + at, from - at);
+        strbuf_adds(out, mask);
+        at = from + strlen(marked);
+    }
+    strbuf_add(out, text + at, marks->len - at);
 }
 
 /* ---- escapes. Each reader returns the length of the escape at `text`, or 0. ---- */

@@ -8,6 +8,7 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/url.h"
 #include "base/utf8.h"
@@ -115,20 +116,27 @@ static void drop_indexes(struct strbuf *text)
     strbuf_cut(text, to);
 }
 
-static const char *summarize(const struct explaining *x, enum echo_mask mask, const char *line)
+/* The result lives as long as the order's strings. */
+static const char *shorten(const struct explaining *x, const struct strbuf *text)
 {
-    LOCAL_STRBUF text = {0}, shown = {0};
+    LOCAL_STRBUF shown = {0};
 
-    strbuf_adds(&text, line);
-    hide(x, mask, &text);
-    if (x->is_complaint)
-        drop_indexes(&text);
-    printable_adds(&shown, strbuf_text(&text));
+    printable_adds(&shown, strbuf_text(text));
     if (utf8_prefix_len(strbuf_text(&shown), HTTP_SUMMARY_CHARACTERS) < shown.len) {
         strbuf_cut(&shown, utf8_prefix_len(shown.data, HTTP_SUMMARY_CHARACTERS - 1));
         strbuf_adds(&shown, CUT_MARK);
     }
     return arena_strdup(&x->order->arena, strbuf_text(&shown));
+}
+
+static const char *summarize(const struct explaining *x, enum echo_mask mask, const char *complaint)
+{
+    LOCAL_STRBUF text = {0};
+
+    strbuf_adds(&text, complaint);
+    hide(x, mask, &text);
+    drop_indexes(&text);
+    return shorten(x, &text);
 }
 
 static void explain_complaint(const struct explaining *x, const char *complaint, const char *head,
@@ -148,25 +156,19 @@ static void explain_complaint(const struct explaining *x, const char *complaint,
         r->explanation.summary = summary;
 }
 
-static bool has_to_hide(const struct explaining *x, enum echo_mask mask, const char *line)
-{
-    LOCAL_STRBUF text = {0};
-
-    strbuf_adds(&text, line);
-    hide(x, mask, &text);
-    return strcmp(strbuf_text(&text), line) != 0;
-}
-
 /* Without a complaint, the inbox has the error, and only other readers get a masked text. */
 static void explain_error(const struct explaining *x, const char *head, const struct strbuf *text,
                           struct attempt_result *r)
 {
-    LOCAL_STRBUF whole = {0};
+    LOCAL_STRBUF whole = {0}, hidden = {0};
 
-    strbuf_addf(&whole, "%s%s%.*s", head, text->len > 0 ? ": " : "", SEARCHED_BYTES / 2,
-                strbuf_text(text));
-    if (has_to_hide(x, MASK_FOR_ANYONE, whole.data))
-        r->explanation.masked = r->logged = summarize(x, MASK_FOR_ANYONE, whole.data);
+    strbuf_adds(&whole, head);
+    strbuf_adds(&whole, text->len > 0 ? ": " : "");
+    strbuf_add(&whole, strbuf_text(text), MIN(text->len, SEARCHED_BYTES / 2));
+    strbuf_adds(&hidden, whole.data);
+    hide(x, MASK_FOR_ANYONE, &hidden);
+    if (strcmp(strbuf_text(&hidden), whole.data) != 0)
+        r->explanation.masked = r->logged = shorten(x, &hidden);
 }
 
 /* ---- the detail ---- */

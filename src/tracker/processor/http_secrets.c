@@ -130,10 +130,5 @@ void http_secrets_mask_all(struct strbuf *out, const char *text, size_t len,
     mark_url(text, &marks, secrets->url);
     if (*secrets->token)
         mark(text, &marks, secrets->token, strlen(secrets->token));
-    for (size_t at = 0; at < len; at++) {
-        if (!marks.data[at])
-            strbuf_addc(out, text[at]);
-        else if (at == 0 || !marks.data[at - 1])
-            strbuf_adds(out, SECRET_MASK);
-    }
+    answer_text_add_masked(out, text, &marks, SECRET_MASK);
 }

@@ -142,7 +142,7 @@ static void mark_beginning_at_end(const char *line, const char *string, struct s
     for (size_t len = strnlen(string, marks->len); len >= MASKED_MIN; len--) {
         const char *at = line + marks->len - len;
 
-        if (memcmp(at, string, len) == 0 && !is_within_word(line, at)) {
+        if (*at == *string && memcmp(at, string, len) == 0 && !is_within_word(line, at)) {
             memset(marks->data + marks->len - len, 1, len);
             return;
         }
@@ -168,10 +168,5 @@ void order_echo_mask(const struct order_echo *e, enum echo_mask mask, const char
         if (is_cut)
             mark_beginning_at_end(line, *string, &marks);
     }
-    for (size_t at = 0; at < marks.len; at++) {
-        if (!marks.data[at])
-            strbuf_addc(out, line[at]);
-        else if (at == 0 || !marks.data[at - 1])
-            strbuf_addc(out, '#');
-    }
+    answer_text_add_masked(out, line, &marks, "#");
 }
