@@ -125,6 +125,22 @@ static void take_operand(struct options *o, struct arg_word *w, const struct con
     w->value = arena_strdup(&o->arena, text.data);
 }
 
+static bool follows_value(const struct options *o, const struct arg_word *w)
+{
+    return w > o->words.items && w[-1].option && w[-1].value;
+}
+
+static int refuse_word(const struct options *o, const struct arg_word *w, const struct question *q,
+                       struct err *e)
+{
+    if (follows_value(o, w))
+        return err_set(e, ERR_USAGE,
+                       "%s: unexpected argument after --%s; a value with spaces needs quotes",
+                       value_quote(w->value).text, w[-1].option);
+    return err_set(e, ERR_USAGE, "%s: unexpected argument; see monitor help %s",
+                   value_quote(w->value).text, q->name);
+}
+
 /* The word after the name is the operand even if it looks like a path, as the order 2026/17
  * does. */
 static int take_name(struct options *o, struct arg_word *w, const struct question *q,
@@ -144,8 +160,7 @@ static int take_name(struct options *o, struct arg_word *w, const struct questio
         take_operand(o, w, cfg);
     }
     if ((next = find_plain(o, cfg)))
-        return err_set(e, ERR_USAGE, "%s: unexpected argument; see monitor help %s",
-                       value_quote(next->value).text, q->name);
+        return refuse_word(o, next, q, e);
     return 0;
 }
 
@@ -294,11 +309,16 @@ void words_warn_of_journals(const struct options *o, const struct config *cfg)
 {
     const struct arg_word *w = find_plain(o, cfg);
     bool is_question = w && (question_named(w->value) || question_of_option(w->value));
+    bool may_lack_quotes = w && o->question->act && follows_value(o, w);
 
-    if (!w || (o->question->traits & IS_PLUGIN) || !(is_question || o->question->json))
+    if (!w || (o->question->traits & IS_PLUGIN))
+        return;
+    if (!is_question && !may_lack_quotes && !o->question->json)
         return;
     fprintf(stderr, "monitor: %s is taken for a journal; ", value_quote(w->value).text);
-    if (is_question)
+    if (may_lack_quotes)
+        fputs("a value with spaces needs quotes\n", stderr);
+    else if (is_question)
         fprintf(stderr, "see `monitor help %s`\n", w->value);
     else
         fputs("`monitor order ID` searches for an order\n", stderr);
@@ -313,4 +333,16 @@ const char *words_near_question(const struct options *o)
             suggest_consider(&s, q->name, strlen(q->name));
     }
     return s.asked && suggest_is_near(&s) ? s.word : NULL;
+}
+
+const char *words_meant_action(const struct options *o)
+{
+    LOCAL_STRBUF first = {0};
+    const struct question *q;
+
+    if (!o->searched_word)
+        return NULL;
+    strbuf_add(&first, o->searched_word, strcspn(o->searched_word, " "));
+    q = question_of_option(first.data);
+    return q && q->act ? q->option : NULL;
 }

@@ -31,5 +31,8 @@ void words_warn_of_journals(const struct options *o, const struct config *cfg);
 /* If the word that is searched for is nearly the name of a question, returns that name. */
 const char *words_near_question(const struct options *o);
 
+/* If the search begins with an action, as in `monitor dismiss 1007`, returns its option. */
+const char *words_meant_action(const struct options *o);
+
 /* Returns a word that is taken for a journal although it does not look like one, or NULL. */
 const char *words_doubtful_journal(const struct options *o);

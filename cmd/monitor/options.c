@@ -277,8 +277,9 @@ static int read_values(struct options *o, struct err *e)
         return err_set(
             e, ERR_USAGE,
             "--since %s: expected a duration, as in 90s, 15m, 2h, 1d12h (at most " DURATION_LONGEST
-            ")",
-            o->since);
+            ")%s",
+            o->since,
+            question_takes(o->question, "after") ? "; --after takes a day or a time" : "");
     if (o->size && read_size(o->size, &o->width, &o->height) < 0)
         return err_set(e, ERR_USAGE,
                        "--size %s: expected WIDTHxHEIGHT, as in 120x40 (each from 1 to %d)",

@@ -112,6 +112,24 @@ journals_of() { # ARGUMENT...
   [[ $output == "UNKNOWN monitor: missing.yaml"* ]]
 }
 
+@test "an action without dashes, a value without quotes and a day for --since each say what to type" {
+  run -1 monitor dismiss 1009
+  [ "$output" = "monitor: words only search, and no order was found; did you mean --dismiss?" ]
+  run -1 monitor close 1009
+  [[ $output == *"did you mean --close?" ]]
+  run -1 monitor --dismiss --cause no stock
+  [[ $output == *'"stock" is taken for a journal; a value with spaces needs quotes'* ]]
+  monitor refused | grep 1009
+  run -2 monitor refused --cause no stock
+  [ "$output" = 'monitor: "stock": unexpected argument after --cause; a value with spaces needs quotes' ]
+  run -2 monitor refused --by-cause stock
+  [[ $output != *quotes* ]]
+  run -2 monitor orders --since today
+  [[ $output == *"--after takes a day or a time" ]]
+  run -2 monitor report --since today
+  [[ $output != *--after* ]]
+}
+
 # bats test_tags=short
 @test "an option without effect says so, and changes neither the answer nor the status" {
   local question option
