@@ -125,15 +125,17 @@ static void take_operand(struct options *o, struct arg_word *w, const struct con
     w->value = arena_strdup(&o->arena, text.data);
 }
 
-static bool follows_value(const struct options *o, const struct arg_word *w)
+static bool follows_text(const struct options *o, const struct arg_word *w)
 {
-    return w > o->words.items && w[-1].option && w[-1].value;
+    const char *option = w > o->words.items ? w[-1].option : NULL;
+
+    return option && list_has("cause, exact-cause, summary, note, customer, field", option);
 }
 
 static int refuse_word(const struct options *o, const struct arg_word *w, const struct question *q,
                        struct err *e)
 {
-    if (follows_value(o, w))
+    if (follows_text(o, w))
         return err_set(e, ERR_USAGE,
                        "%s: unexpected argument after --%s; a value with spaces needs quotes",
                        value_quote(w->value).text, w[-1].option);
@@ -309,17 +311,17 @@ void words_warn_of_journals(const struct options *o, const struct config *cfg)
 {
     const struct arg_word *w = find_plain(o, cfg);
     bool is_question = w && (question_named(w->value) || question_of_option(w->value));
-    bool may_lack_quotes = w && o->question->act && follows_value(o, w);
+    bool may_lack_quotes = w && follows_text(o, w);
 
     if (!w || (o->question->traits & IS_PLUGIN))
         return;
-    if (!is_question && !may_lack_quotes && !o->question->json)
+    if (!is_question && !o->question->json && !(may_lack_quotes && o->question->act))
         return;
     fprintf(stderr, "monitor: %s is taken for a journal; ", value_quote(w->value).text);
-    if (may_lack_quotes)
-        fputs("a value with spaces needs quotes\n", stderr);
-    else if (is_question)
+    if (is_question)
         fprintf(stderr, "see `monitor help %s`\n", w->value);
+    else if (may_lack_quotes)
+        fputs("a value with spaces needs quotes\n", stderr);
     else
         fputs("`monitor order ID` searches for an order\n", stderr);
 }
@@ -335,14 +337,17 @@ const char *words_near_question(const struct options *o)
     return s.asked && suggest_is_near(&s) ? s.word : NULL;
 }
 
-const char *words_meant_action(const struct options *o)
+int words_refuse_action(const char *words, enum err_kind kind, struct err *e)
 {
     LOCAL_STRBUF first = {0};
     const struct question *q;
 
-    if (!o->searched_word)
-        return NULL;
-    strbuf_add(&first, o->searched_word, strcspn(o->searched_word, " "));
+    if (!words)
+        return 0;
+    strbuf_add(&first, words, strcspn(words, " "));
     q = question_of_option(first.data);
-    return q && q->act ? q->option : NULL;
+    if (!q || !q->act)
+        return 0;
+    return err_set(e, kind, "an action needs its dashes: --%s; see monitor help %s", q->option,
+                   q->option);
 }

@@ -31,8 +31,9 @@ void words_warn_of_journals(const struct options *o, const struct config *cfg);
 /* If the word that is searched for is nearly the name of a question, returns that name. */
 const char *words_near_question(const struct options *o);
 
-/* If the search begins with an action, as in `monitor dismiss 1007`, returns its option. */
-const char *words_meant_action(const struct options *o);
+/* For words that have led to nothing, or NULL. Returns -1 with an error of that kind if they begin
+ * with an action, as in `monitor dismiss 1007`, and otherwise 0. */
+int words_refuse_action(const char *words, enum err_kind kind, struct err *e);
 
 /* Returns a word that is taken for a journal although it does not look like one, or NULL. */
 const char *words_doubtful_journal(const struct options *o);

@@ -26,16 +26,14 @@
 static int report_miss(const struct monitor *m, const struct search *found,
                        const struct strbuf *retried, struct strbuf *remarks, struct err *e)
 {
-    const char *action = words_meant_action(m->options);
     LOCAL_STRBUF paths = {0}, text = {0};
 
     if (retried->len > 0) {
         strbuf_adds(remarks, retried->data);
         return err_set(e, ERR_RUNTIME, "the journal has no line of this order yet");
     }
-    if (action)
-        return err_set(e, ERR_RUNTIME,
-                       "words only search, and no order was found; did you mean --%s?", action);
+    if (words_refuse_action(m->options->searched_word, ERR_RUNTIME, e) < 0)
+        return -1;
     store_add_paths(m->store, &paths);
     miss_report_error(found, strbuf_text(&paths), clock_utc_offset, &text);
     return err_set(e, ERR_RUNTIME, "%s", text.data);

@@ -114,15 +114,15 @@ journals_of() { # ARGUMENT...
 
 @test "an action without dashes, a value without quotes and a day for --since each say what to type" {
   run -1 monitor dismiss 1009
-  [ "$output" = "monitor: words only search, and no order was found; did you mean --dismiss?" ]
-  run -1 monitor close 1009
-  [[ $output == *"did you mean --close?" ]]
+  [ "$output" = "monitor: an action needs its dashes: --dismiss; see monitor help dismiss" ]
+  run -2 monitor close 1009 --note refunded
+  [[ $output == *"needs its dashes: --close;"* ]]
   run -1 monitor --dismiss --cause no stock
   [[ $output == *'"stock" is taken for a journal; a value with spaces needs quotes'* ]]
   monitor refused | grep 1009
   run -2 monitor refused --cause no stock
   [ "$output" = 'monitor: "stock": unexpected argument after --cause; a value with spaces needs quotes' ]
-  run -2 monitor refused --by-cause stock
+  run -2 monitor refused --since 2h stock
   [[ $output != *quotes* ]]
   run -2 monitor orders --since today
   [[ $output == *"--after takes a day or a time" ]]
