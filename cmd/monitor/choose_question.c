@@ -125,6 +125,7 @@ static void take_operand(struct options *o, struct arg_word *w, const struct con
     w->value = arena_strdup(&o->arena, text.data);
 }
 
+/* After an option that takes free text, a word may be the rest of a value without quotes. */
 static bool follows_text(const struct options *o, const struct arg_word *w)
 {
     const char *option = w > o->words.items ? w[-1].option : NULL;
@@ -310,20 +311,21 @@ const char *words_doubtful_journal(const struct options *o)
 void words_warn_of_journals(const struct options *o, const struct config *cfg)
 {
     const struct arg_word *w = find_plain(o, cfg);
-    bool is_question = w && (question_named(w->value) || question_of_option(w->value));
-    bool may_lack_quotes = w && follows_text(o, w);
+    const struct question *q = o->question;
+    LOCAL_STRBUF advice = {0};
 
-    if (!w || (o->question->traits & IS_PLUGIN))
+    if (!w || (q->traits & IS_PLUGIN))
         return;
-    if (!is_question && !o->question->json && !(may_lack_quotes && o->question->act))
-        return;
-    fprintf(stderr, "monitor: %s is taken for a journal; ", value_quote(w->value).text);
-    if (is_question)
-        fprintf(stderr, "see `monitor help %s`\n", w->value);
-    else if (may_lack_quotes)
-        fputs("a value with spaces needs quotes\n", stderr);
+    if (question_named(w->value) || question_of_option(w->value))
+        strbuf_addf(&advice, "see `monitor help %s`", w->value);
+    else if (follows_text(o, w) && (q->json || q->act))
+        strbuf_adds(&advice, "a value with spaces needs quotes");
+    else if (q->json)
+        strbuf_adds(&advice, "`monitor order ID` searches for an order");
     else
-        fputs("`monitor order ID` searches for an order\n", stderr);
+        return;
+    fprintf(stderr, "monitor: %s is taken for a journal; %s\n", value_quote(w->value).text,
+            advice.data);
 }
 
 const char *words_near_question(const struct options *o)

@@ -31,8 +31,8 @@ void words_warn_of_journals(const struct options *o, const struct config *cfg);
 /* If the word that is searched for is nearly the name of a question, returns that name. */
 const char *words_near_question(const struct options *o);
 
-/* For words that have led to nothing, or NULL. Returns -1 with an error of that kind if they begin
- * with an action, as in `monitor dismiss 1007`, and otherwise 0. */
+/* Explains a failed command such as `monitor dismiss 1007`. Returns -1 with an error of `kind` if
+ * the first word names an action, and otherwise 0. `words` may be NULL. */
 int words_refuse_action(const char *words, enum err_kind kind, struct err *e);
 
 /* Returns a word that is taken for a journal although it does not look like one, or NULL. */

@@ -353,10 +353,11 @@ size_t printable_add(struct strbuf *out, const char *text, size_t len, size_t ma
         size_t n = code < 0x80 ? 1 : utf8_decode(text + i, len - i, &code);
         bool shown = n > 0 && printable_is(code);
         size_t next = i + (n ? n : 1);
+        size_t needed = shown ? n : 1;
 
-        if ((shown ? n : 1) > max)
+        if (needed > max)
             break;
-        max -= shown ? n : 1;
+        max -= needed;
         if (!shown) {
             strbuf_add(out, text + copied, i - copied);
             strbuf_addc(out, '?');

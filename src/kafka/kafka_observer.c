@@ -62,8 +62,8 @@ struct kafka_observer *kafka_observer_open(const struct config *cfg, const struc
     return NULL;
 }
 
-/* If the list of the groups is a client's first question, it often takes a whole second. A failure
- * here shows in that question. */
+/* Listing the groups often takes a whole second if the client has no connection yet. A failure to
+ * connect is reported later, when the groups are listed. */
 static void connect_early(struct cluster_questions *q)
 {
     const struct rd_kafka_metadata *brokers;

@@ -44,7 +44,7 @@ FATES = {1: ("the address of # has no postcode", REFUSED),
          4: ("# is too heavy", REFUSED)}
 DECLINED = [USUAL[0], (600, "payments", "declined")]
 INCIDENTS_NEED_DAYS = 14
-# The kind and the status of each, and the days that the shop needs for it. A stall needs 15 days before it.
+# Each incident has a kind, a status, and the days that the shop must last. A stall needs 15 days of earlier history.
 INCIDENTS = [("silence", "shipped", INCIDENTS_NEED_DAYS), ("stall", "packed", 19), ("failures", "declined", INCIDENTS_NEED_DAYS)]
 FIELDS = "Name=customer.name, E-mail=customer.email, Country=country, Provider=provider"
 GROUP_FIELDS = "A=a, B=b, C=c, D=d, Code=code"

@@ -81,7 +81,7 @@ void answer_text_add_masked(struct strbuf *out, const char *text, const struct s
 
         strbuf_add(out, text + at, from - at);
         strbuf_adds(out, mask);
-        at = from + strlen(marked);
+        at = from + strlen(marked); /* a run ends at the next 0, as a string does */
     }
     strbuf_add(out, text + at, marks->len - at);
 }
