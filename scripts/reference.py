@@ -195,6 +195,7 @@ producer:
   interval_ms  the pause between two orders; 0 is full speed
 
 retry:
+  keep_trying  with your own handler and 6h, a failing order is tried for six hours while others go on
   max_attempts  including the first attempt
   initial_delay_ms  the backoff before the second attempt
   multiplier  the backoff grows by this factor

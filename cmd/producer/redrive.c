@@ -67,6 +67,7 @@ static struct redrive_policy policy_of(const struct config *cfg, const struct op
         .takes_all_groups = o->all_groups || takes_any,
         .selection = o->selection,
         .from_journal = o->from_journal,
+        .marks_repairs = config_keep_trying_ms(cfg) > 0,
         .sends_diverted = o->send_diverted,
         .who = {.by = o->by, .is_name_typed = o->by_typed, .note = o->note},
         .must_save = o->note || o->by || o->from_journal,

@@ -15,6 +15,7 @@
 #include "kafka/kafka_sink.h"
 #include "kafka/kafka_source.h"
 #include "kafka/kafka_topic_id.h"
+#include "kafka/topic_guard.h"
 #include "notices.h"
 #include "policy.h"
 #include "processors.h"
@@ -44,6 +45,7 @@ struct tracker {
     struct source source;
     struct processor processor;
     struct consume consume;
+    int64_t deferred;   /* records that were still deferred when the flow ended */
     bool is_flowing;    /* `consume` was initialized */
     int64_t give_up_ms; /* monotonic: when a restart waits no longer for orders; 0: never */
     int64_t stop_ms;    /* monotonic time of the first stop signal; 0: none yet */
@@ -209,6 +211,7 @@ static void renew_instance_id(struct tracker *t)
 static void check_restart(struct tracker *t)
 {
     if (t->consume.phase == CONSUME_RUNNING && session_take_restart(&t->session)) {
+        consume_note_topic_gone(&t->consume);
         consume_stop(&t->consume);
         t->stop_ms = clock_now_ms();
         t->give_up_ms = t->stop_ms + RESTART_MS;
@@ -281,6 +284,7 @@ static void close_parts(struct tracker *t, struct strbuf *metrics)
     /* Before the consumer leaves the group, the lanes give their records back to the source. */
     if (t->is_flowing) {
         consume_write_metrics(&t->consume, metrics);
+        t->deferred = (int64_t)t->consume.env.deferred.count;
         consume_release(&t->consume);
     }
     command_close_input(t->processors.command);
@@ -312,6 +316,8 @@ static void report_stop(struct tracker *t, const struct strbuf *metrics, const s
                    failure);
     if (t->session.options->drain && !t->session.options->quiet && failure->kind != ERR_IN_USE)
         notice_refused(t->cfg, outcomes);
+    if (!t->session.options->quiet)
+        notice_deferred(t->cfg, t->deferred);
     if (failed || !t->is_flowing)
         return;
     console_say(&t->session.console,
@@ -364,6 +370,8 @@ static int run_parts(struct tracker *t, struct err *e)
         return ready;
     note_cluster(t);
     if (group_check(t->cfg, journal_notes(t->session.files.journal)->processor, t->log, e) < 0)
+        return -1;
+    if (topic_allows_deferring(t->cfg, e) < 0)
         return -1;
     if (t->cfg->processor.kind == PROCESSOR_SIMULATE)
         journal_note_simulation(t->session.files.journal);

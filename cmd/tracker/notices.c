@@ -43,3 +43,12 @@ void notice_refused(const struct config *cfg, const int64_t outcomes[RECORD_OUTC
         fprintf(stderr, "tracker: %" PRId64 " %s dropped; monitor refused says why\n", dropped,
                 ONE_OR_MANY(dropped, "order was", "orders were"));
 }
+
+void notice_deferred(const struct config *cfg, int64_t records)
+{
+    if (records == 0 || config_logs_to_stderr(cfg))
+        return;
+    fprintf(stderr, "tracker: %" PRId64 " %s still deferred; the next run tries %s again\n",
+            records, ONE_OR_MANY(records, "record is", "records are"),
+            ONE_OR_MANY(records, "it", "them"));
+}

@@ -25,3 +25,6 @@ void id_notice_give(struct id_notice *n, const struct log *log);
 /* For the end of --drain, whose exit status is 0 all the same: says how many orders were not
  * processed, if any. */
 void notice_refused(const struct config *cfg, const int64_t outcomes[RECORD_OUTCOME_COUNT]);
+
+/* Says on standard error that the run has left records without an outcome, if it has. */
+void notice_deferred(const struct config *cfg, int64_t records);

@@ -22,6 +22,7 @@ struct consume_policy policy_of(const struct config *cfg, bool had_order)
         .lane.max_in_flight = (size_t)cfg->processor.max_in_flight,
         .lane.timeout_ms = kind == PROCESSOR_HTTP ? cfg->processor.timeout_ms : 0,
         .lane.retry = cfg->retry,
+        .lane.keep_trying_ms = config_deferring_ms(cfg),
         .lane.breaker.max_in_a_row =
             cfg->dlq.breaker_enabled && !never_waits(cfg) ? cfg->dlq.max_in_a_row : BREAKER_OFF,
         .lane.breaker.pause_ms = cfg->dlq.breaker_pause_ms,

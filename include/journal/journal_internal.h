@@ -21,6 +21,7 @@ struct journal_batch {
     uint64_t number; /* as `submit` returned it; 0 with is_cluster */
     struct strbuf lines;
     bool is_cluster; /* `lines` is the id of the cluster to which the following ones belong */
+    struct deferred_offset *changes; /* of all marks */
     size_t mark_count;
     struct journal_mark marks[]; /* the positions once the lines are written */
 };

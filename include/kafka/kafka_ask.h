@@ -86,8 +86,8 @@ struct kafka_cleanup {
  * seems to keep all its records. */
 struct kafka_cleanup kafka_read_cleanup(rd_kafka_t *rk, const char *name);
 
-/* Returns `retention_ms` of kafka.topic, with a client of its own. */
-int64_t kafka_read_retention(const struct config *cfg);
+/* The same for kafka.topic, with a client of its own. */
+struct kafka_cleanup kafka_read_own_cleanup(const struct config *cfg);
 
 /* The type of a local list that is destroyed when its block ends: LOCAL_LIST *list = ...; */
 #define LOCAL_LIST __attribute__((cleanup(kafka_drop_list))) rd_kafka_topic_partition_list_t

@@ -75,11 +75,19 @@ struct kafka_partition {
     struct record_mark stored_last; /* the last record before it; hash 0: not known */
     int64_t asked;                  /* offset in the last commit request, -1: none */
     int64_t committed;              /* offset that the broker acknowledged, -1: none */
-    int64_t asked_high;  /* its high watermark by the last query about the group; 0: none */
-    bool is_paused;      /* by kafka_prefetch */
-    int64_t resumed_ms;  /* when it was resumed, 0: something has come since */
-    int64_t read_ms;     /* when its queue was read last */
-    size_t record_bytes; /* average size of a record, 0: unknown */
+    /* With deferred records, the three offsets above are positions: see commit_text_position. */
+    struct deferred_set stored_deferred; /* as many as could fit into a commit */
+    bool has_new_deferred;               /* they may have changed since the last request */
+    bool is_deferred_unsure;             /* no request with them has been acknowledged */
+    bool asked_deferred;                 /* the last request had some */
+    bool committed_deferred;             /* likewise the acknowledged one */
+    int64_t asked_offset;                /* what the last request commits */
+    int64_t asked_position; /* its position; lower than `asked` if not all have fitted */
+    int64_t asked_high;     /* its high watermark by the last query about the group; 0: none */
+    bool is_paused;         /* by kafka_prefetch */
+    int64_t resumed_ms;     /* when it was resumed, 0: something has come since */
+    int64_t read_ms;        /* when its queue was read last */
+    size_t record_bytes;    /* average size of a record, 0: unknown */
 };
 
 /* Takes `conf`. The caller has set the members down to `was_missing`, with client.log and

@@ -26,6 +26,7 @@ struct kafka_commits {
     int64_t asked_ms;
     int64_t interval_ms; /* auto.commit.interval.ms */
     bool is_urgent;      /* a partition waits for the next one, see source.replace_commit */
+    size_t room; /* for the text of a commit; halved whenever the broker finds it too long */
 };
 
 /* The step that the current rebalance has reached. The last three release partitions. */

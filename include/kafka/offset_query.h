@@ -38,7 +38,7 @@ struct offset_query *offset_query_new(rd_kafka_t *rk, struct offset_probe *probe
 struct offset_answer *offset_query_turn(struct offset_query *q,
                                         const rd_kafka_topic_partition_list_t *partitions);
 
-/* Reads the text of a commit, see commit_text_read. */
+/* Reads the text of a commit, see commit_text_read. `text` borrows from `commit`. */
 enum commit_author offset_query_read(const rd_kafka_topic_partition_t *commit,
                                      const struct commit_text *here, struct commit_text *text);
 

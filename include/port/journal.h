@@ -21,7 +21,8 @@ enum journal_state {
 struct journal_port {
     void *self;
     /* Hands over a batch of whole lines. Takes the buffer of `lines` and leaves an empty one; the
-     * marks are copied. Returns the number of the batch: 1, and then always one more. So the flow
+     * marks are copied. A batch with marks may have no lines. The state file has a mark that
+     * `takes_over` before the next batch is written. Returns the number of the batch: 1, and then always one more. So the flow
      * knows the number of the next one, and notes with it up to which offset the lines reach
      * (tracker/consume/watermark.h). */
     uint64_t (*submit)(void *self, struct strbuf *lines, const struct journal_mark *marks,
@@ -35,7 +36,8 @@ struct journal_port {
     enum journal_state (*state)(void *self, struct err *e);
     /* Syncs what was handed over without waiting for more lines. */
     void (*flush_soon)(void *self);
-    /* Returns how far a partition is journaled, by all lines that were handed over. */
+    /* Returns how far a partition is journaled, by all lines that were handed over. Its deferred
+     * offsets are borrowed until the next call of submit. */
     struct checkpoint_entry (*position)(void *self, int32_t partition);
     /* Notes the group's commit. Ignores a lower one, unless a mark with begins_again came since. */
     void (*note_commit)(void *self, int32_t partition, int64_t committed);

@@ -32,7 +32,7 @@ enum doubt {
 struct assigned_partition {
     int32_t partition;
     int32_t generation; /* of the group: it grows when a member joins or leaves; 1: unknown */
-    int64_t committed;  /* the group's committed offset, -1 if none */
+    int64_t committed;  /* the position of the group's commit (commit_text_position), -1 if none */
     enum commit_author author; /* of `committed` */
     struct commit_text commit; /* what it wrote beside it; zeroed for COMMIT_BY_OTHERS */
     /* The partition holds the offsets [low, high). Both are -1 while no broker knows them; a
@@ -85,6 +85,7 @@ struct source_event {
     bool is_deleted;                           /* SOURCE_REVOKED: their topic is missing */
     int32_t partition;                         /* SOURCE_COMMITTED */
     int64_t offset;                            /* SOURCE_COMMITTED */
+    int64_t position;                          /* likewise: see commit_text_position */
 };
 
 struct source {
@@ -98,8 +99,10 @@ struct source {
     void (*set_start)(void *self, int32_t partition, int64_t offset, uint64_t run,
                       int64_t short_id_end);
     /* For a partition that has not started: commits `offset`, even if the group's is higher. Call
-     * `check` too: `committed` in a later SOURCE_ANSWERED shows whether it is done. */
-    void (*replace_commit)(void *self, int32_t partition, int64_t offset, uint64_t run);
+     * `check` too: `committed` in a later SOURCE_ANSWERED shows whether it is done. `deferred` is
+     * as for `store`. */
+    void (*replace_commit)(void *self, int32_t partition, int64_t offset, uint64_t run,
+                           const struct deferred_set *deferred);
     /* Asks Kafka for the partition's first record, for the first one at or after last->offset,
      * which is 0 or more, and for those newer than `last`. A SOURCE_ANSWERED has the answer. */
     void (*check)(void *self, int32_t partition, const struct record_mark *last);
@@ -116,8 +119,11 @@ struct source {
     void (*read_headers)(void *self, struct message *m, struct arena *arena);
     /* Stores `next`, the offset after the last finished record; a later next_event commits it, with
      * `last`, the record before it, if it is known: by that others see which log it belongs to.
-     * Ignored if the partition is no longer ours: its new owner processes the records again. */
-    void (*store)(void *self, int32_t partition, int64_t next, const struct record_mark *last);
+     * Ignored if the partition is no longer ours: its new owner processes the records again. If
+     * `deferred`, which may be NULL, has offsets, the oldest one is committed, and the text of the
+     * commit has the rest. */
+    void (*store)(void *self, int32_t partition, int64_t next, const struct record_mark *last,
+                  const struct deferred_set *deferred);
     /* Releases the partitions of the last SOURCE_REVOKED, after everything that can be stored for
      * them was stored. Later calls of next_event commit it, for some seconds at most, and then give
      * the partitions back to the group. */

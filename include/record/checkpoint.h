@@ -6,6 +6,7 @@
 
 #include "base/err.h"
 #include "base/strbuf.h"
+#include "record/deferred_set.h"
 #include "record/journal_line.h"
 
 /* How far each partition is journaled, and the JSON in which the state file keeps this. What a
@@ -42,13 +43,17 @@ struct checkpoint_entry {
      * may already be of another log. Offset -1: none. */
     struct record_mark checked;
     int32_t epoch; /* how often the offsets began to mean other records: see trace_line.h */
+    struct deferred_set deferred; /* the offsets before `next` whose records have no outcome yet */
+    int64_t
+        known_from;    /* recovery has lacked the lines before it, so `deferred` may lack offsets */
+    int64_t elsewhere; /* so many offsets before `next` were taken over, and no line says so yet */
 };
 
 /* How far a partition is journaled after a batch. */
 struct journal_mark {
     const char *topic; /* must outlive the journal; NULL: the topic of its options */
     int32_t partition;
-    int64_t next;               /* the offset after the last line */
+    int64_t next;               /* the offset after the last line; -1: all lines were late ones */
     int64_t timestamp_ms;       /* as in checkpoint_entry */
     uint64_t hash;              /* likewise */
     int64_t rewind_end;         /* as in checkpoint_entry */
@@ -59,6 +64,11 @@ struct journal_mark {
     const char *processor;      /* static, as in struct checkpoint; NULL: no line is of code */
     bool begins_again; /* first lines of a rewind or another log: replace the noted commit */
     int64_t committed; /* with begins_again: by this one, -1: none */
+    /* What the lines change in the deferred offsets. The journal copies the list. */
+    const struct deferred_offset *changes;
+    size_t change_count;
+    bool takes_over;   /* the partition starts, and its deferred offsets are now all known */
+    int64_t elsewhere; /* as in checkpoint_entry */
 };
 
 #define CHECKPOINT_CLUSTER_SIZE   64
@@ -80,6 +90,7 @@ struct checkpoint {
     uint64_t tail_hash;                  /* of up to CHECKPOINT_TAIL_BYTES right before `length` */
     int64_t saved_ms;                    /* wall clock when it was written, 0 if unknown */
     bool is_clean;                       /* the tracker wrote it at an orderly shutdown */
+    bool keeps_trying;                   /* the tracker has retry.keep_trying; not in the file */
     bool had_order;                      /* at least one record of the topic was processed */
     char format[CHECKPOINT_FORMAT_SIZE]; /* the order.format that it has fitted; "" if unknown */
     /* The processor.kind that has processed orders of the group, "" if unknown. It is

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #include "base/strbuf.h"
@@ -30,19 +32,35 @@ enum commit_author {
 
 /* What a tracker writes beside an offset that it commits. */
 struct commit_text {
-    struct record_mark last; /* the last record journaled before it; hash 0: not known */
+    struct record_mark last; /* the last record journaled before the position; hash 0: not known */
     int64_t offset;          /* the one that is committed */
     uint64_t run;
     char cluster_id[CHECKPOINT_CLUSTER_SIZE];  /* "" if unknown */
     char tracker[CHECKPOINT_INSTANCE_SIZE];    /* the instance_id of its checkpoint */
     int64_t short_id_end;                      /* as in checkpoint_entry */
     char processor[CHECKPOINT_PROCESSOR_SIZE]; /* as in struct checkpoint */
+    /* With deferred records, `offset` is the oldest of them, and the position is further ahead. */
+    const char *deferred; /* borrowed: their word, see deferred_set_write; NULL: there are none */
+    size_t deferred_len;
+    int64_t next;        /* with `deferred`: the position */
+    bool lacks_deferred; /* it has some, but they are not known: it finishes no record */
 };
+
+#define COMMIT_TEXT_ROOM 4096 /* the default of the broker's offset.metadata.max.bytes */
+
+/* Adds the deferred offsets to `c`, whose `offset` is the position. If the text would be longer than
+ * `room`, the position goes back to the first offset that does not fit. `c` borrows from `word`. */
+void commit_text_defer(struct commit_text *c, const struct deferred_set *deferred, size_t room,
+                       struct strbuf *word);
+
+/* Returns the offset below which every record is finished or deferred. */
+int64_t commit_text_position(const struct commit_text *c);
 
 void commit_text_write(const struct commit_text *c, struct strbuf *out);
 
 /* Fills `c` from the text of a commit. `here` has the committed offset, and the cluster and tracker
  * that read it. Other programs copy offsets with their texts to other clusters and topics: a text
- * that does not fit is none, and `c` is zeroed. */
+ * that does not fit is none, and `c` is zeroed. If the part about deferred records cannot be read,
+ * the position is the committed offset. `c` borrows from `text`. */
 enum commit_author commit_text_read(struct commit_text *c, const char *text,
                                     const struct commit_text *here);

@@ -63,6 +63,11 @@ struct journal_line {
     int64_t gap_from;        /* of a line about a range: offsets [gap_from, gap_to) */
     int64_t gap_to;
 
+    /* Deferred records: see docs/formats.md. */
+    bool is_deferred; /* JOURNAL_SKIP: the record at `offset` has no outcome yet */
+    bool is_late;     /* an earlier line has the record's place, so this one is out of order */
+    int64_t since_ms, until_ms; /* with is_deferred: the time in which the record is tried */
+
     /* The lines of a trace, which have no outcome and never count as failed: see trace_line.h. */
     enum trace_kind trace;
     int32_t epoch;

@@ -42,6 +42,7 @@ struct record_line {
     bool replay;       /* the record is reprocessed after a rewind */
     int64_t skipped;   /* how many offsets right before this one are known to hold no record */
     int64_t elsewhere; /* how many before those another tracker of the group has processed */
+    bool is_late;      /* the record's place in the order of the offsets has a deferred line */
     bool with_raw;     /* write raw_message */
     bool with_order;   /* write order_full, if the value is a JSON object */
     bool with_fields;  /* write order_fields; with raw_message, it has only headers and the key */
@@ -51,7 +52,14 @@ struct record_line {
 /* Appends the journal line of a record, with its newline. */
 void journal_line_write(const struct record_line *r, struct strbuf *out);
 
-/* Two parts of that line, which the lines of a trace have too: the members `order_*`, and the
+/* Appends the line of a record that has no outcome yet, and is tried from `since_ms` to `until_ms`.
+ * It is a JOURNAL_SKIP, since 0.9.0 takes every unknown event_type for a refusal. */
+void journal_line_write_deferred(const struct record_line *r, int64_t since_ms, int64_t until_ms,
+                                 struct strbuf *out);
+
+#define JOURNAL_CAUSE_DEFERRED "deferred"
+
+/* Two parts of a record's line, which the lines of a trace have too: the members `order_*`, and the
  * explanation and the payload as `with_raw` and `with_order` say. */
 void journal_line_write_order(struct json_writer *w, const struct order_facts *o);
 void journal_line_write_payload(struct json_writer *w, const struct record_line *r);
@@ -68,6 +76,8 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_FROM, "from") \
     ROW(JOURNAL_KEY_TO, "to") \
     ROW(JOURNAL_KEY_CAUSE, "cause") \
+    ROW(JOURNAL_KEY_SINCE, "since") \
+    ROW(JOURNAL_KEY_UNTIL, "until") \
     ROW(JOURNAL_KEY_RECREATED, "recreated") \
     ROW(JOURNAL_KEY_SIZE, "message_size") \
     ROW(JOURNAL_KEY_DESERIALIZED, "deserialized") \
@@ -100,6 +110,7 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_ORDER_COUNT, "order_count") \
     ROW(JOURNAL_KEY_ORDER_TIME, "order_time_ms") \
     ROW(JOURNAL_KEY_DLQ, "dlq") \
+    ROW(JOURNAL_KEY_LATE, "late") \
     ROW(JOURNAL_KEY_REPLAY, "replay") \
     ROW(JOURNAL_KEY_SKIPPED, "offsets_skipped") \
     ROW(JOURNAL_KEY_ELSEWHERE, "offsets_elsewhere") \
@@ -131,7 +142,7 @@ extern const struct journal_key_name {
 enum journal_kind {
     JOURNAL_MESSAGE, /* one record: its outcome, or what a trace saw */
     JOURNAL_GAP,     /* offsets that retention deleted before they were read */
-    JOURNAL_SKIP,    /* offsets that hold no record */
+    JOURNAL_SKIP,    /* offsets that hold no record; the last one may hold a deferred record */
     JOURNAL_REPLAY,  /* offsets come again: after a rewind, or for other records */
     JOURNAL_STATE,   /* the groups or topics of a trace: a line without a place */
 };

@@ -310,6 +310,30 @@
      * Metadata: `order_id`, `partition`, `offset`, `attempt` (the number of the failed attempt),
      * `delay_ms` (the time until the next attempt). */ \
     ROW(EVENT_RECORD_RETRIED, "record.retried", LOG_WARN, "attempt failed, retrying") \
+    /* The order [is tried again](handlers.md#when-an-order-fails) until `retry.keep_trying` is over.
+     * In a flood, [one line stands for many](formats.md#the-log).
+     * Metadata: `order_id`, `partition`, `offset`, `attempts`, `left_ms` (the time until the order
+     * is given up). */ \
+    ROW(EVENT_RECORD_DEFERRED, "record.deferred", LOG_WARN, \
+        "order deferred, other orders go on") \
+    /* The deferred records take half of `tracker.max_buffered_bytes`. Partitions with such records
+     * are not read until some have ended, so new orders wait in Kafka. `error` has the most frequent
+     * error.
+     * Remedy: Repair the cause, or raise `tracker.max_buffered_bytes`. With a lower
+     * `retry.keep_trying`, the orders become dead letters instead.
+     * Metadata: `records`, `bytes`, `remedy`. */ \
+    ROW(EVENT_DEFERRED_FULL, "deferred.full", LOG_ERROR, \
+        "the memory for deferred orders is full, new orders wait") \
+    /* At least a tenth of that memory is free. */ \
+    ROW(EVENT_DEFERRED_NOT_FULL, "deferred.not_full", LOG_INFO, \
+        "the memory for deferred orders has room again") \
+    /* Retention, compaction or a recreated topic has removed a deferred record, and the tracker had
+     * no copy in memory. The record gets the outcome `dropped`. The order may be lost.
+     * Remedy: Find the [deferred line](formats.md#deferred-and-late-lines) of this offset in the
+     * journal, and send its order again.
+     * Metadata: `partition`, `offset`, `remedy`. */ \
+    ROW(EVENT_DEFERRED_LOST, "deferred.lost", LOG_ERROR, \
+        "Kafka has deleted a deferred order") \
     /* Kafka has acknowledged the dead letter. In a flood, [one line stands for
      * many](formats.md#the-log).
      * Remedy: [Deal with the refusal](dead-letters.md). `monitor refused` lists all of them.

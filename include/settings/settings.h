@@ -21,6 +21,7 @@ struct retry_policy {
     double multiplier;
     enum retry_jitter jitter;
     int64_t max_elapsed_ms; /* since the first failure; 0: no limit */
+    char *keep_trying;      /* a duration, or ""; see config_deferring_ms */
 };
 
 /* As dlq.max_in_a_row, it turns the circuit breaker off: no dead letter needs evidence. */

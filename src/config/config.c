@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/duration.h"
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "config/key.h"
@@ -69,6 +70,23 @@ bool config_is_set(const struct config *cfg, const char *name)
 bool config_logs_to_stderr(const struct config *cfg)
 {
     return strcmp(cfg->tracker.log_file, "-") == 0;
+}
+
+int64_t config_keep_trying_ms(const struct config *cfg)
+{
+    int64_t ms;
+
+    if (duration_read(cfg->retry.keep_trying, strlen(cfg->retry.keep_trying), &ms) < 0)
+        return 0;
+    return ms;
+}
+
+int64_t config_deferring_ms(const struct config *cfg)
+{
+    enum processor_kind kind = cfg->processor.kind;
+    bool has_handler = kind == PROCESSOR_COMMAND || kind == PROCESSOR_HTTP;
+
+    return has_handler && !config_is_trace(cfg) ? config_keep_trying_ms(cfg) : 0;
 }
 
 bool config_is_trace(const struct config *cfg)

@@ -43,21 +43,39 @@ static void save_notes(struct journal *j)
 
 /* ---- the port ---- */
 
+static void copy_marks(struct journal_batch *b, const struct journal_mark *marks, size_t count)
+{
+    size_t changes = 0;
+
+    for (size_t i = 0; i < count; i++)
+        changes += marks[i].change_count;
+    if (changes > 0)
+        b->changes = mem_alloc_array(changes, sizeof(*b->changes));
+    b->mark_count = count;
+    for (size_t i = 0, at = 0; i < count; i++) {
+        b->marks[i] = marks[i];
+        if (marks[i].change_count == 0)
+            continue;
+        b->marks[i].changes =
+            memcpy(b->changes + at, marks[i].changes, marks[i].change_count * sizeof(*b->changes));
+        at += marks[i].change_count;
+    }
+}
+
 static uint64_t submit(void *self, struct strbuf *lines, const struct journal_mark *marks,
                        size_t mark_count)
 {
     struct journal *j = self;
     struct journal_batch *b = mem_alloc(sizeof(*b) + mark_count * sizeof(*marks));
 
-    assert(lines->len > 0 && lines->data[lines->len - 1] == '\n');
-    b->mark_count = mark_count;
-    if (mark_count)
-        memcpy(b->marks, marks, mark_count * sizeof(*marks));
+    assert(lines->len > 0 ? lines->data[lines->len - 1] == '\n' : mark_count > 0);
+    copy_marks(b, marks, mark_count);
     if (checkpoint_advance(&j->submitted, j->options.topic, marks, mark_count)) {
         save_notes(j); /* a crash after the first line of the code must not leave "simulate" */
         j->must_save = true;
     }
-    j->has_topic |= mark_count > 0;
+    for (size_t i = 0; i < mark_count; i++)
+        j->has_topic |= marks[i].next >= 0;
     j->buffered_bytes += lines->len;
     b->lines = *lines;
     *lines = (struct strbuf){0};
@@ -311,6 +329,7 @@ static int begin(struct journal *j, struct recovery_report *report, struct err *
     j->has_marks = !report->had_state || found->saved_ms > 0;
     if (found->group && strcmp(found->group, j->options.group) != 0)
         utf8_copy(report->previous_group, sizeof(report->previous_group), found->group);
+    found->keeps_trying = j->options.keeps_trying;
     j->must_save = checkpoint_set_group(found, j->options.group);
     checkpoint_copy(&j->submitted, found);
     for (size_t i = 0; i < found->entry_count; i++)

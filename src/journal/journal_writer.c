@@ -319,7 +319,7 @@ static int write_batch(struct journal *j, const struct journal_batch *b)
         return -1;
     if (!j->is_unsynced)
         j->unsynced_since_ms = now_ms(j);
-    if (write_lines(j, b->lines.data, b->lines.len, true) < 0)
+    if (write_lines(j, strbuf_text(&b->lines), b->lines.len, true) < 0)
         return -1;
     j->unsynced_bytes += b->lines.len;
     assert(b->number == j->last_written + 1);
@@ -328,6 +328,9 @@ static int write_batch(struct journal *j, const struct journal_batch *b)
     checkpoint_advance(&j->written, j->options.topic, b->marks, b->mark_count);
     j->is_unsaved = true;
     pthread_mutex_unlock(&j->lock);
+    for (size_t i = 0; i < b->mark_count; i++)
+        if (b->marks[i].takes_over) /* no line says it, and the next lines rely on it */
+            j->must_save = true;
     return 0;
 }
 
@@ -341,6 +344,7 @@ static int64_t sync_due_ms(const struct journal *j)
 void journal_batch_free(struct journal_batch *b)
 {
     strbuf_release(&b->lines);
+    free(b->changes);
     free(b);
 }
 

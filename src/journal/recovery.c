@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/disk.h"
@@ -26,13 +27,34 @@ struct recovery {
     int64_t doubt_from;    /* bytes from here on may not have been synced, see recovery.h */
     int64_t end;           /* where the trusted part ends; -1: no broken line was found */
     int64_t lines_dropped; /* readable lines after `end` */
+    bool may_lack_lines;   /* the file does not begin where the state file ends */
 };
 
 /* ---- reading lines ---- */
 
-static void apply_line(struct recovery *r, const char *text, size_t len, int64_t at)
+/* The lines that are missing before this one may have deferred records. */
+static void note_missing_lines(struct checkpoint_entry *p, const struct journal_line *line)
+{
+    int64_t from = line->kind == JOURNAL_MESSAGE ? line->offset - line->skipped : line->gap_from;
+
+    if (!line->is_late && from - line->elsewhere > MAX(p->next, p->committed))
+        p->known_from = from;
+}
+
+static void apply_to_entry(const struct recovery *r, const struct journal_line *line)
 {
     char topic[TOPIC_SIZE];
+    struct checkpoint_entry *p;
+
+    scan_text(&line->topic, topic, sizeof(topic));
+    p = checkpoint_find(r->state, topic, line->partition);
+    if (r->may_lack_lines)
+        note_missing_lines(p, line);
+    checkpoint_apply(p, line);
+}
+
+static void apply_line(struct recovery *r, const char *text, size_t len, int64_t at)
+{
     struct journal_line line;
     bool is_read = journal_line_parse(&line, text, len) == 0;
 
@@ -46,8 +68,7 @@ static void apply_line(struct recovery *r, const char *text, size_t len, int64_t
         return; /* it is about no partition */
     } else if (is_read) {
         r->state->had_order |= line.kind == JOURNAL_MESSAGE && !line.is_failed && !line.is_skipped;
-        scan_text(&line.topic, topic, sizeof(topic));
-        checkpoint_apply(checkpoint_find(r->state, topic, line.partition), &line);
+        apply_to_entry(r, &line);
     } else if (at >= r->doubt_from) {
         r->end = at;
     } else if (r->report->broken_lines++ == 0) {
@@ -178,6 +199,7 @@ static int recover(struct recovery *r, int fd, struct err *e)
     if (r->report->had_state && state_file_matches(fd, r->state))
         return recover_file(r, fd, r->state->length, is_trusted, e);
     renamed = r->report->had_state ? find_renamed(r) : -1;
+    r->may_lack_lines = renamed < 0;
     if (renamed < 0)
         return recover_file(r, fd, 0, true, e);
     find_processor(r->state, renamed);

@@ -326,14 +326,14 @@ struct kafka_cleanup kafka_read_cleanup(rd_kafka_t *rk, const char *name)
     return cleanup;
 }
 
-int64_t kafka_read_retention(const struct config *cfg)
+struct kafka_cleanup kafka_read_own_cleanup(const struct config *cfg)
 {
     rd_kafka_t *rk = kafka_guest_new(cfg, cfg->kafka.consumer_group, NULL);
-    int64_t ms;
+    struct kafka_cleanup cleanup = {.retention_ms = INT64_MAX};
 
     if (!rk)
-        return INT64_MAX;
-    ms = kafka_read_cleanup(rk, cfg->kafka.topic).retention_ms;
+        return cleanup;
+    cleanup = kafka_read_cleanup(rk, cfg->kafka.topic);
     rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
-    return ms;
+    return cleanup;
 }

@@ -91,6 +91,7 @@ void kafka_consumer_remove(struct kafka_consumer *c, int32_t partition)
         return;
     kafka_consumer_release(c, &p->waiting);
     release_queue(p);
+    deferred_set_release(&p->stored_deferred);
     for (c->partition_count--; p < c->partitions + c->partition_count; p++)
         *p = p[1];
 }

@@ -130,6 +130,8 @@ static struct assigned_partition *read_commit(struct kafka_member *m,
     struct commit_text here = text_of(m, p->committed);
 
     p->author = offset_query_read(&answer->committed->elems[i], &here, &p->commit);
+    if (p->commit.deferred)
+        p->committed = p->commit.next;
     group_allows(m->consumer.client.cfg, p->commit.processor, &m->consumer.failure);
     return p;
 }
@@ -149,8 +151,10 @@ static void complete_answer(struct kafka_member *m, const struct offset_answer *
         if (p->committed >= 0 && p->committed < ours->committed) {
             p->committed = ours->committed;
             p->author = COMMIT_BY_US;
-            p->commit = (struct commit_text){
-                .last.offset = -1, .run = ours->run, .short_id_end = ours->short_id_end};
+            p->commit = (struct commit_text){.last.offset = -1,
+                                             .run = ours->run,
+                                             .short_id_end = ours->short_id_end,
+                                             .lacks_deferred = ours->committed_deferred};
         }
         p->doubt = ours->doubt;
         if (m->reset == RD_KAFKA_OFFSET_BEGINNING)
@@ -428,14 +432,42 @@ static void note_answer(struct kafka_member *m, const rd_kafka_topic_partition_t
 {
     struct kafka_partition *p = kafka_consumer_find(&m->consumer, answer->partition);
     struct kafka_acks *acks = m->acks;
+    struct source_event ack = {.kind = SOURCE_COMMITTED,
+                               .partition = answer->partition,
+                               .offset = answer->offset,
+                               .position = answer->offset};
 
-    if (answer->err)
+    if (answer->err) {
+        log_failure(m, answer->err, rd_kafka_err2str(answer->err));
         return;
-    if (p && p->asked == answer->offset)
-        p->committed = answer->offset;
+    }
+    if (p && p->asked_offset == answer->offset) {
+        p->committed = p->asked;
+        p->committed_deferred = p->asked_deferred;
+        p->is_deferred_unsure = false;
+        ack.position = p->asked_position;
+    }
     acks->list = mem_realloc_array(acks->list, acks->count + 1, sizeof(*acks->list));
-    acks->list[acks->count++] = (struct source_event){
-        .kind = SOURCE_COMMITTED, .partition = answer->partition, .offset = answer->offset};
+    acks->list[acks->count++] = ack;
+}
+
+static rd_kafka_resp_err_t error_of(const rd_kafka_topic_partition_t *answer,
+                                    rd_kafka_resp_err_t of_request)
+{
+    return of_request ? of_request : answer->err;
+}
+
+/* The broker's offset.metadata.max.bytes is lower than usual. */
+static void reduce_room(struct kafka_member *m, const rd_kafka_topic_partition_list_t *list,
+                        rd_kafka_resp_err_t err)
+{
+    for (int i = 0; i < list->cnt; i++) {
+        if (error_of(&list->elems[i], err) != RD_KAFKA_RESP_ERR_OFFSET_METADATA_TOO_LARGE)
+            continue;
+        m->commits.room /= 2;
+        m->commits.is_urgent = true;
+        return;
+    }
 }
 
 /* The topic does not exist any more. If it is created again, the offset must not be committed for
@@ -457,8 +489,9 @@ static void on_answer(rd_kafka_t *rk, rd_kafka_resp_err_t err,
     (void)rk;
     m->commits.is_asked = false;
     for (int i = 0; i < list->cnt; i++)
-        if ((err ? err : list->elems[i].err) == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+        if (error_of(&list->elems[i], err) == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
             drop_commit(m, list->elems[i].partition);
+    reduce_room(m, list, err);
     if (err) {
         log_failure(m, err, rd_kafka_err2str(err));
         return;
@@ -470,7 +503,9 @@ static void on_answer(rd_kafka_t *rk, rd_kafka_resp_err_t err,
 
 static bool is_due(const struct kafka_partition *p)
 {
-    return p && p->stored >= 0 && p->stored != p->committed;
+    if (!p || p->stored < 0)
+        return false;
+    return p->stored != p->committed || p->has_new_deferred || p->is_deferred_unsure;
 }
 
 /* Whether an offset of the partitions in `list` (NULL: of all) is not committed yet. */
@@ -484,30 +519,42 @@ static bool is_any_due(const struct kafka_member *m, const rd_kafka_topic_partit
     return false;
 }
 
+/* Adds what is stored for a partition to a request. `text` has what all partitions share. */
+static void add_commit(const struct kafka_member *m, struct kafka_partition *p,
+                       struct commit_text text, rd_kafka_topic_partition_list_t *list)
+{
+    LOCAL_STRBUF word = {0};
+    struct strbuf metadata = {0};
+    rd_kafka_topic_partition_t *entry;
+
+    text.offset = p->stored;
+    text.last = p->stored_last;
+    text.run = p->run;
+    text.short_id_end = p->short_id_end;
+    commit_text_defer(&text, &p->stored_deferred, m->commits.room, &word);
+    commit_text_write(&text, &metadata);
+    entry = rd_kafka_topic_partition_list_add(list, m->consumer.topic, p->partition);
+    entry->offset = text.offset;
+    entry->metadata_size = metadata.len;
+    entry->metadata = strbuf_take(&metadata); /* the list frees it */
+
+    p->asked = p->stored;
+    p->asked_offset = text.offset;
+    p->asked_position = commit_text_position(&text);
+    p->asked_deferred = p->stored_deferred.count > 0;
+    p->is_deferred_unsure |= p->has_new_deferred;
+    p->has_new_deferred = false;
+}
+
 static void commit(struct kafka_member *m)
 {
     LOCAL_LIST *list = rd_kafka_topic_partition_list_new(1);
     struct commit_text text = text_of(m, -1);
     rd_kafka_resp_err_t err;
 
-    for (size_t i = 0; i < m->consumer.partition_count; i++) {
-        struct kafka_partition *p = &m->consumer.partitions[i];
-        struct strbuf metadata = {0};
-        rd_kafka_topic_partition_t *entry;
-
-        if (!is_due(p))
-            continue;
-        p->asked = p->stored;
-        text.offset = p->stored;
-        text.last = p->stored_last;
-        text.run = p->run;
-        text.short_id_end = p->short_id_end;
-        commit_text_write(&text, &metadata);
-        entry = rd_kafka_topic_partition_list_add(list, m->consumer.topic, p->partition);
-        entry->offset = p->asked;
-        entry->metadata_size = metadata.len;
-        entry->metadata = strbuf_take(&metadata); /* the list frees it */
-    }
+    for (size_t i = 0; i < m->consumer.partition_count; i++)
+        if (is_due(&m->consumer.partitions[i]))
+            add_commit(m, &m->consumer.partitions[i], text, list);
     m->commits.asked_ms = clock_now_ms();
     m->commits.is_asked = true;
     m->commits.is_urgent = false;
@@ -653,6 +700,7 @@ struct kafka_member *kafka_member_open(const struct kafka_source_options *o,
     m->acks = acks;
     m->reset = take_reset(conf);
     m->commits.interval_ms = kafka_conf_number(conf, "auto.commit.interval.ms");
+    m->commits.room = COMMIT_TEXT_ROOM;
     m->consumer = (struct kafka_consumer){
         .client = {.cfg = o->cfg, .log = o->log, .wake_fd = o->wake_fd},
         .topic = o->cfg->kafka.topic,

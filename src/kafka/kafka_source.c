@@ -318,9 +318,19 @@ static enum fetch_result fetch(void *self, int32_t partition, struct message *m)
     return kafka_consumer_fetch(&s->member->consumer, partition, m);
 }
 
+/* The deferred offsets may change while the position stays, and that has to be committed, too. */
+static void store_deferred(struct kafka_partition *p, const struct deferred_set *deferred)
+{
+    p->has_new_deferred |= p->stored_deferred.count > 0 || (deferred && deferred->count > 0);
+    deferred_set_release(&p->stored_deferred);
+    if (deferred) /* each takes a character at least, so these are more than fit */
+        p->stored_deferred = deferred_set_copy(deferred, COMMIT_TEXT_ROOM);
+}
+
 /* A partition that has to start again may have another log now, for which the offset must not be
  * committed. If it has not, the next start commits it. */
-static void store(void *self, int32_t partition, int64_t next, const struct record_mark *last)
+static void store(void *self, int32_t partition, int64_t next, const struct record_mark *last,
+                  const struct deferred_set *deferred)
 {
     struct kafka_partition *p = find(self, partition);
 
@@ -328,15 +338,18 @@ static void store(void *self, int32_t partition, int64_t next, const struct reco
         return;
     p->stored = next;
     p->stored_last = last ? *last : (struct record_mark){.offset = -1};
+    store_deferred(p, deferred);
 }
 
-static void replace_commit(void *self, int32_t partition, int64_t offset, uint64_t run)
+static void replace_commit(void *self, int32_t partition, int64_t offset, uint64_t run,
+                           const struct deferred_set *deferred)
 {
     struct kafka_source *s = self;
     struct kafka_partition *p = find(s, partition);
 
     p->stored = offset;
     p->stored_last = (struct record_mark){.offset = -1};
+    store_deferred(p, deferred);
     p->committed = -1;
     p->run = run;
     p->short_id_end = 0;
@@ -392,7 +405,7 @@ static void ask_retention(void *self)
 {
     struct kafka_source *s = self;
 
-    s->retention_ms = kafka_read_retention(s->options.cfg);
+    s->retention_ms = kafka_read_own_cleanup(s->options.cfg).retention_ms;
 }
 
 /* It may be changed, so each answer is given once. */

@@ -140,6 +140,8 @@ enum commit_author offset_query_read(const rd_kafka_topic_partition_t *commit,
     char *bytes = mem_strndup(commit->metadata_size ? commit->metadata : "", commit->metadata_size);
     enum commit_author author = commit_text_read(text, bytes, here);
 
+    if (text->deferred)
+        text->deferred = (const char *)commit->metadata + (text->deferred - bytes);
     free(bytes);
     return author;
 }

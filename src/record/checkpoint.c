@@ -12,6 +12,10 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 
+/* 0.9.0 knows no deferred offsets, and would continue after them. But it trusts no offset in the
+ * state file of another group. So `group` gets this suffix, and `consumer_group` has the name. */
+#define DEFERRING_SUFFIX " (with deferred orders)"
+
 /* FNV-1a, 64 bits. */
 uint64_t checkpoint_hash(const char *bytes, size_t len)
 {
@@ -59,15 +63,36 @@ struct checkpoint_entry *checkpoint_find(struct checkpoint *s, const char *topic
     return p;
 }
 
+static void apply_to_deferred(struct checkpoint_entry *p, const struct journal_line *line)
+{
+    if (line->is_deferred)
+        deferred_set_change(&p->deferred, (struct deferred_offset){line->offset, line->since_ms});
+    else if (line->is_late)
+        deferred_set_change(&p->deferred,
+                            (struct deferred_offset){line->offset, DEFERRED_FINISHED});
+    else if (line->kind == JOURNAL_REPLAY)
+        deferred_set_cut(&p->deferred, line->gap_from);
+}
+
 void checkpoint_apply(struct checkpoint_entry *p, const struct journal_line *line)
 {
+    bool is_record = line->kind == JOURNAL_MESSAGE || line->is_deferred;
+
+    apply_to_deferred(p, line);
+    if (line->is_late)
+        return;
+    p->elsewhere = 0;
     /* It may be of another log, which was noticed when this line was written. */
     if (line->elsewhere > 0 || line->kind == JOURNAL_GAP || line->kind == JOURNAL_REPLAY)
         p->checked.offset = -1;
     switch (line->kind) {
     case JOURNAL_STATE:
-    case JOURNAL_SKIP: /* `next` and timestamp_ms remain those of the last record */
         return;
+    case JOURNAL_SKIP:
+        if (!is_record)
+            return; /* `next` and timestamp_ms remain those of the last record */
+        p->next = line->gap_to;
+        break;
     case JOURNAL_MESSAGE:
         p->next = line->offset + 1;
         p->epoch = line->epoch;
@@ -84,10 +109,33 @@ void checkpoint_apply(struct checkpoint_entry *p, const struct journal_line *lin
         p->epoch += line->is_recreated && p->epoch < INT32_MAX;
         break;
     }
-    p->timestamp_ms = line->kind == JOURNAL_MESSAGE ? line->kafka_timestamp_ms : -1;
+    p->timestamp_ms = is_record ? line->kafka_timestamp_ms : -1;
     p->hash = 0;
     if (p->next >= p->rewind_end)
         p->rewind_end = -1;
+}
+
+static void advance_entry(struct checkpoint_entry *p, const struct journal_mark *m)
+{
+    for (size_t i = 0; i < m->change_count; i++)
+        deferred_set_change(&p->deferred, m->changes[i]);
+    if (m->takes_over) {
+        p->run = m->run;
+        p->known_from = 0;
+    }
+    if (m->next < 0)
+        return;
+    p->next = m->next;
+    p->timestamp_ms = m->timestamp_ms;
+    p->hash = m->hash;
+    p->rewind_end = m->rewind_end;
+    p->run = m->run;
+    p->short_id_end = m->short_id_end;
+    p->checked = m->checked;
+    p->epoch = m->epoch;
+    p->elsewhere = m->elsewhere;
+    if (m->begins_again)
+        p->committed = m->committed;
 }
 
 bool checkpoint_advance(struct checkpoint *s, const char *topic, const struct journal_mark *marks,
@@ -97,18 +145,8 @@ bool checkpoint_advance(struct checkpoint *s, const char *topic, const struct jo
 
     for (size_t i = 0; i < count; i++) {
         const struct journal_mark *m = &marks[i];
-        struct checkpoint_entry *p = checkpoint_find(s, m->topic ? m->topic : topic, m->partition);
 
-        p->next = m->next;
-        p->timestamp_ms = m->timestamp_ms;
-        p->hash = m->hash;
-        p->rewind_end = m->rewind_end;
-        p->run = m->run;
-        p->short_id_end = m->short_id_end;
-        p->checked = m->checked;
-        p->epoch = m->epoch;
-        if (m->begins_again)
-            p->committed = m->committed;
+        advance_entry(checkpoint_find(s, m->topic ? m->topic : topic, m->partition), m);
         if (m->processor && strcmp(m->processor, s->processor) != 0) {
             snprintf(s->processor, sizeof(s->processor), "%s", m->processor);
             is_new_code = true;
@@ -126,6 +164,8 @@ static int64_t forget(struct checkpoint_entry *p)
     p->hash = p->run = 0;
     p->short_id_end = 0;
     p->generation = 0;
+    p->known_from = p->elsewhere = 0;
+    deferred_set_release(&p->deferred);
     return end;
 }
 
@@ -172,13 +212,16 @@ void checkpoint_copy(struct checkpoint *to, const struct checkpoint *from)
     for (size_t i = 0; i < from->entry_count; i++) {
         to->entries[i] = from->entries[i];
         to->entries[i].topic = mem_strdup(from->entries[i].topic);
+        to->entries[i].deferred = deferred_set_copy(&from->entries[i].deferred, SIZE_MAX);
     }
 }
 
 void checkpoint_release(struct checkpoint *s)
 {
-    for (size_t i = 0; i < s->entry_count; i++)
+    for (size_t i = 0; i < s->entry_count; i++) {
         free(s->entries[i].topic);
+        deferred_set_release(&s->entries[i].deferred);
+    }
     free(s->entries);
     free(s->group);
     free(s->groups);
@@ -195,7 +238,38 @@ static void add_u64(struct json_writer *w, const char *key, uint64_t value)
     json_string(w, key, text);
 }
 
-static void add_entry(struct json_writer *w, const struct checkpoint_entry *p)
+static bool is_deferring(const struct checkpoint *s)
+{
+    for (size_t i = 0; i < s->entry_count; i++)
+        if (s->entries[i].deferred.count > 0)
+            return true;
+    return s->keeps_trying;
+}
+
+static void add_group(struct json_writer *w, const char *group, bool has_suffix)
+{
+    LOCAL_STRBUF name = {0};
+    bool is_text = group && utf8_valid(group, strlen(group), NULL);
+
+    strbuf_addf(&name, "%s%s", is_text ? group : "", has_suffix ? DEFERRING_SUFFIX : "");
+    if (is_text || has_suffix)
+        json_string(w, "group", name.data);
+    if (is_text && has_suffix)
+        json_string(w, "consumer_group", group);
+}
+
+static void add_deferred(struct json_writer *w, const struct checkpoint_entry *p)
+{
+    LOCAL_STRBUF word = {0};
+
+    deferred_set_write(&p->deferred, 1, SIZE_MAX, &word);
+    if (word.len > 0)
+        json_string(w, "deferred", word.data);
+    if (p->known_from > 0)
+        json_int(w, "known_from", p->known_from);
+}
+
+static void add_entry(struct json_writer *w, const struct checkpoint_entry *p, bool with_deferred)
 {
     json_begin_object(w, NULL);
     json_string(w, "topic", p->topic);
@@ -223,18 +297,22 @@ static void add_entry(struct json_writer *w, const struct checkpoint_entry *p)
         add_u64(w, "hash", p->checked.hash);
         json_end_object(w);
     }
+    if (p->elsewhere > 0)
+        json_int(w, "elsewhere", p->elsewhere);
+    if (with_deferred)
+        add_deferred(w, p);
     json_end_object(w);
 }
 
 void checkpoint_encode(const struct checkpoint *s, struct strbuf *out)
 {
     struct json_writer w = json_writer_on(out);
+    bool with_deferred = is_deferring(s);
 
     json_begin_object(&w, NULL);
     json_int(&w, "version", CHECKPOINT_VERSION);
     json_string(&w, "cluster_id", s->cluster_id);
-    if (s->group && utf8_valid(s->group, strlen(s->group), NULL))
-        json_string(&w, "group", s->group);
+    add_group(&w, s->group, with_deferred);
     if (*s->instance_id)
         json_string(&w, "instance_id", s->instance_id);
     if (*s->boot_id)
@@ -257,7 +335,7 @@ void checkpoint_encode(const struct checkpoint *s, struct strbuf *out)
         json_string(&w, "old_topics", s->old_topics);
     json_begin_array(&w, "partitions");
     for (size_t i = 0; i < s->entry_count; i++)
-        add_entry(&w, &s->entries[i]);
+        add_entry(&w, &s->entries[i], with_deferred);
     json_end_array(&w);
     json_end_object(&w);
     strbuf_addc(out, '\n');
@@ -294,6 +372,28 @@ static int read_u64(const cJSON *object, const char *key, uint64_t *value, struc
     return 0;
 }
 
+static int read_deferred(const cJSON *object, struct deferred_set *set, struct err *e)
+{
+    const char *word = json_doc_text(object, "deferred");
+
+    deferred_set_release(set);
+    if (!json_doc_get(object, "deferred"))
+        return 0;
+    if (!word || deferred_set_read(set, word, strlen(word)) < 0)
+        return err_set(e, ERR_RUNTIME, "deferred is not a list of offsets");
+    return 0;
+}
+
+/* Returns NULL if the file names no group. */
+static const char *read_group(const cJSON *doc)
+{
+    const char *group = json_doc_text(doc, "group");
+
+    if (json_doc_text(doc, "consumer_group"))
+        return json_doc_text(doc, "consumer_group");
+    return group && strcmp(group, DEFERRING_SUFFIX) != 0 ? group : NULL;
+}
+
 static int read_entry(struct checkpoint *s, const cJSON *object, struct err *e)
 {
     const char *topic = json_doc_text(object, "topic");
@@ -314,6 +414,9 @@ static int read_entry(struct checkpoint *s, const cJSON *object, struct err *e)
         read_int(object, "rewind_end", -1, &p->rewind_end, e) < 0 ||
         read_int(object, "other_next", 0, &p->other_next, e) < 0 ||
         read_int(object, "short_id_end", 0, &p->short_id_end, e) < 0 ||
+        read_int(object, "known_from", 0, &p->known_from, e) < 0 ||
+        read_int(object, "elsewhere", 0, &p->elsewhere, e) < 0 ||
+        read_deferred(object, &p->deferred, e) < 0 ||
         read_int(checked, "offset", -1, &p->checked.offset, e) < 0 ||
         read_u64(checked, "hash", &p->checked.hash, e) < 0 ||
         read_u64(object, "hash", &p->hash, e) < 0 || read_u64(object, "run", &p->run, e) < 0)
@@ -326,7 +429,7 @@ static int read_entry(struct checkpoint *s, const cJSON *object, struct err *e)
 static int read_state(struct checkpoint *s, const cJSON *doc, struct err *e)
 {
     int64_t version = json_doc_integer(json_doc_get(doc, "version"), 0);
-    const char *group = json_doc_text(doc, "group");
+    const char *group = read_group(doc);
     const cJSON *list = json_doc_get(doc, "partitions");
     const cJSON *entry;
 

@@ -1,6 +1,7 @@
 #include "record/journal_line.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/rfc3339.h"
 #include "base/utf8.h"
@@ -156,6 +157,30 @@ static int read_trace(struct journal_line *line, const struct scan_value found[J
     return read_place(line, found);
 }
 
+static int64_t time_or(const struct scan_value *v, int64_t otherwise)
+{
+    int64_t ms;
+
+    if (v->kind != JSON_STRING || rfc3339_parse(v->text, v->len, &ms) < 0)
+        return otherwise;
+    return ms;
+}
+
+/* A deferred record is neither processed nor refused, whatever error it has had. */
+static void read_deferred(struct journal_line *line,
+                          const struct scan_value found[JOURNAL_KEY_COUNT])
+{
+    if (!scan_is(&found[JOURNAL_KEY_CAUSE], JOURNAL_CAUSE_DEFERRED) ||
+        line->gap_to <= line->gap_from)
+        return;
+    line->is_deferred = true;
+    line->is_failed = false;
+    line->is_late = found[JOURNAL_KEY_LATE].kind == JSON_TRUE;
+    line->offset = line->gap_to - 1;
+    line->since_ms = MAX(time_or(&found[JOURNAL_KEY_SINCE], line->timestamp_ms), 0);
+    line->until_ms = time_or(&found[JOURNAL_KEY_UNTIL], -1);
+}
+
 #define SHORT_KEY 8 /* as base64; it could be taken for the id of another order */
 
 int journal_line_parse(struct journal_line *line, const char *text, size_t len)
@@ -219,7 +244,12 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     line->assumed = found[JOURNAL_KEY_ASSUMED];
     line->is_assumed =
         line->kind == JOURNAL_MESSAGE && !line->is_failed && line->assumed.kind == JSON_STRING;
-    return read_place(line, found);
+    line->is_late = line->kind == JOURNAL_MESSAGE && found[JOURNAL_KEY_LATE].kind == JSON_TRUE;
+    if (read_place(line, found) < 0)
+        return -1;
+    if (line->kind == JOURNAL_SKIP)
+        read_deferred(line, found);
+    return 0;
 }
 
 void order_id_copy(char id[ORDER_ID_SIZE], const char *text)

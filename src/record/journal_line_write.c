@@ -65,13 +65,17 @@ const char *record_event_type(enum record_reason reason)
 
 /* ---- Lines ---- */
 
-static void write_received(struct json_writer *w, const struct record_line *r)
+static void write_place(struct json_writer *w, const struct record_line *r, const char *event_type)
 {
     json_time(w, KEY(TIMESTAMP), r->timestamp_ms);
-    json_string(w, KEY(EVENT_TYPE), record_event_type(r->reason));
+    json_string(w, KEY(EVENT_TYPE), event_type);
     json_text(w, KEY(TOPIC), r->message.topic);
     json_int(w, KEY(PARTITION), r->message.partition);
     json_int(w, KEY(OFFSET), r->message.offset);
+}
+
+static void write_received(struct json_writer *w, const struct record_line *r)
+{
     json_known(w, KEY(SIZE), r->message.value ? (int64_t)r->message.value_len : -1);
     json_bool(w, KEY(DESERIALIZED), r->order->is_decoded);
     if (r->error)
@@ -146,7 +150,6 @@ void journal_line_write_event(struct json_writer *w, const struct message *m,
 
 static void write_result(struct json_writer *w, const struct record_line *r)
 {
-    json_string(w, KEY(OUTCOME), record_outcome_name(r->outcome));
     if (r->is_skipped)
         json_bool(w, KEY(IS_SKIPPED), true);
     if (r->reason != RECORD_REASON_NONE)
@@ -170,6 +173,8 @@ static void write_result(struct json_writer *w, const struct record_line *r)
         json_int(w, "offset", r->dlq_offset);
         json_end_object(w);
     }
+    if (r->is_late)
+        json_bool(w, KEY(LATE), true);
     if (r->replay)
         json_bool(w, KEY(REPLAY), true);
     if (r->skipped > 0)
@@ -239,8 +244,33 @@ void journal_line_write(const struct record_line *r, struct strbuf *out)
 
     strbuf_reserve(out, MEMBERS_ROOM + r->message.value_len * 5 / 2);
     json_begin_object(&w, NULL);
+    write_place(&w, r, record_event_type(r->reason));
     write_received(&w, r);
+    json_string(&w, KEY(OUTCOME), record_outcome_name(r->outcome));
     write_result(&w, r);
+    journal_line_write_payload(&w, r);
+    write_end(&w, r);
+    json_end_object(&w);
+    strbuf_addc(out, '\n');
+}
+
+void journal_line_write_deferred(const struct record_line *r, int64_t since_ms, int64_t until_ms,
+                                 struct strbuf *out)
+{
+    struct json_writer w = json_writer_on(out);
+    struct record_line open = *r;
+
+    open.processor = open.dlq_topic = NULL;
+    open.skipped = 0; /* the range has them */
+    json_begin_object(&w, NULL);
+    write_place(&w, r, journal_kind_name(JOURNAL_SKIP));
+    json_int(&w, KEY(FROM), r->message.offset - r->skipped);
+    json_int(&w, KEY(TO), r->message.offset + 1);
+    json_string(&w, KEY(CAUSE), JOURNAL_CAUSE_DEFERRED);
+    json_time(&w, KEY(SINCE), since_ms);
+    json_time(&w, KEY(UNTIL), until_ms);
+    write_received(&w, r);
+    write_result(&w, &open);
     journal_line_write_payload(&w, r);
     write_end(&w, r);
     json_end_object(&w);

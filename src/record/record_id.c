@@ -47,12 +47,17 @@ static bool read_first(struct record_id *id, const struct message *m)
     return copy_id(id, first->value, first->value_len) && id->text[place_len(id->text)] == '/';
 }
 
+void record_id_content(const struct message *m, char out[RECORD_CONTENT_SIZE])
+{
+    snprintf(out, RECORD_CONTENT_SIZE, "%08" PRIx32, content_hash(m));
+}
+
 static bool fits_content(const struct record_id *id, const struct message *m)
 {
-    char hash[16];
+    char hash[RECORD_CONTENT_SIZE];
 
-    snprintf(hash, sizeof(hash), "/%08" PRIx32, content_hash(m));
-    return strcmp(strrchr(id->text, '/'), hash) == 0;
+    record_id_content(m, hash);
+    return strcmp(strrchr(id->text, '/') + 1, hash) == 0;
 }
 
 bool record_id_is_passed_on(const struct message *m)
@@ -73,6 +78,20 @@ static bool find_first(struct record_id *id, const struct message *m)
     if (strncmp(id->text, m->topic, topic_len) != 0 || id->text[topic_len] != '/')
         return false;
     return fits_content(id, m);
+}
+
+bool record_id_is_repair(const struct message *m)
+{
+    const struct header *repair = header_find(m->headers, m->header_count, RECORD_REPAIR_HEADER);
+    char hash[RECORD_CONTENT_SIZE];
+    struct record_id id;
+
+    if (find_first(&id, m))
+        return true;
+    if (!repair)
+        return false;
+    record_id_content(m, hash);
+    return header_is(repair, hash);
 }
 
 struct record_id record_id_of(const struct message *m)

@@ -32,10 +32,10 @@ TEST(records_come_in_order_up_to_the_end_and_stored_offsets_are_committed)
     assert_int_equal(m->end[2], 3);
     assert_int_equal(m->end[0], 0);
     assert_int_equal(m->port.high_watermark(m->port.self, 1), 20);
-    m->port.store(m->port.self, 1, 12, NULL);
+    m->port.store(m->port.self, 1, 12, NULL, NULL);
     MOCK_WAIT(m->acknowledged[1] == 12, member_serve(m));
-    m->port.store(m->port.self, 1, 15, NULL);
-    m->port.store(m->port.self, 2, 3, NULL);
+    m->port.store(m->port.self, 1, 15, NULL, NULL);
+    m->port.store(m->port.self, 2, 3, NULL, NULL);
     member_close(m);
     assert_int_equal(mock_kafka_committed(&f->kafka, GROUP_TOPIC, 1), 15);
     assert_int_equal(mock_kafka_committed(&f->kafka, GROUP_TOPIC, 2), 3);
@@ -54,9 +54,9 @@ TEST(only_what_was_committed_is_reported_as_committed)
     group_write(f, 2, 0, 3);
     member_open(f, m);
     member_join(m);
-    m->port.store(m->port.self, 1, 12, NULL);
+    m->port.store(m->port.self, 1, 12, NULL, NULL);
     MOCK_WAIT(m->acknowledged[1] == 12, member_serve(m));
-    m->port.store(m->port.self, 2, 3, NULL);
+    m->port.store(m->port.self, 2, 3, NULL, NULL);
     MOCK_WAIT(m->acknowledged[2] == 3, member_serve(m));
     assert_int_equal(m->acknowledged[0], -1);
     assert_int_equal(m->acknowledged[1], 12);
@@ -119,8 +119,8 @@ TEST(it_begins_where_it_is_asked_to_and_continues_from_what_was_committed)
     MOCK_WAIT(m->end[1] >= 0, member_take(m, 1));
     assert_int_equal(m->position[0], 10);
     assert_int_equal(m->position[1], 10);
-    m->port.store(m->port.self, 0, 9, NULL);
-    m->port.store(m->port.self, 1, 4, NULL);
+    m->port.store(m->port.self, 0, 9, NULL, NULL);
+    m->port.store(m->port.self, 1, 4, NULL, NULL);
     member_close(m);
     member_open(f, &f->b);
     member_join(&f->b);
@@ -139,7 +139,7 @@ TEST(an_offset_that_goes_back_is_committed_until_it_is_acknowledged)
     group_write(f, 0, 0, 10);
     member_open(f, &f->a);
     member_join(&f->a);
-    f->a.port.store(f->a.port.self, 0, 9, NULL);
+    f->a.port.store(f->a.port.self, 0, 9, NULL, NULL);
     member_close(&f->a);
     member_open(f, &f->b);
     f->b.start[0] = 2;
@@ -152,7 +152,7 @@ TEST(an_offset_that_goes_back_is_committed_until_it_is_acknowledged)
     assert_int_equal(f->b.reported_by[0], SOURCE_ANSWERED);
     assert_int_equal(mock_kafka_committed(&f->kafka, GROUP_TOPIC, 0), 2);
     assert_int_equal(f->b.acknowledged[0], 2);
-    f->b.port.store(f->b.port.self, 0, 4, NULL);
+    f->b.port.store(f->b.port.self, 0, 4, NULL, NULL);
     MOCK_WAIT(f->b.acknowledged[0] == 4, member_serve(&f->b));
 }
 
@@ -168,10 +168,10 @@ TEST(an_offset_of_a_topic_that_is_gone_is_not_committed_later)
     for (int i = 0; i < 20; i++) /* librdkafka tries some times */
         rd_kafka_mock_push_request_errors(f->kafka.cluster, MOCK_OFFSET_COMMIT, 1,
                                           RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
-    m->port.store(m->port.self, 0, 9, NULL);
+    m->port.store(m->port.self, 0, 9, NULL, NULL);
     MOCK_WAIT(fake_log_count(&m->log, EVENT_OFFSETS_COMMIT_FAILED) > 0, member_serve(m));
     rd_kafka_mock_clear_request_errors(f->kafka.cluster, MOCK_OFFSET_COMMIT);
-    m->port.store(m->port.self, 1, 3, NULL);
+    m->port.store(m->port.self, 1, 3, NULL, NULL);
     MOCK_WAIT(m->acknowledged[1] == 3, member_serve(m));
     assert_int_equal(m->acknowledged[0], -1);
 }
@@ -185,8 +185,8 @@ TEST(nor_is_one_of_a_partition_that_has_to_start_again)
     MOCK_WAIT(m->end[0] >= 0 && m->end[1] >= 0 && m->end[2] >= 0 && m->end[3] >= 0,
               for (int32_t p = 0; p < GROUP_PARTITIONS; p++) member_take(m, p));
     m->port.set_same_log(m->port.self, 0, false);
-    m->port.store(m->port.self, 0, 9, NULL);
-    m->port.store(m->port.self, 1, 3, NULL);
+    m->port.store(m->port.self, 0, 9, NULL, NULL);
+    m->port.store(m->port.self, 1, 3, NULL, NULL);
     MOCK_WAIT(m->acknowledged[1] == 3, member_serve(m));
     assert_int_equal(m->acknowledged[0], -1);
     assert_int_equal(mock_kafka_committed(&f->kafka, GROUP_TOPIC, 0), -1);
@@ -210,7 +210,7 @@ TEST(a_member_that_has_left_before_it_released_its_partitions_closes)
     group_write(f, 0, 0, 10);
     member_open(f, &f->a);
     member_join(&f->a);
-    f->a.port.store(f->a.port.self, 0, 9, NULL);
+    f->a.port.store(f->a.port.self, 0, 9, NULL, NULL);
     is_group_left = true;
     member_close(&f->a);
     is_group_left = false;

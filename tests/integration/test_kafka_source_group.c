@@ -20,7 +20,7 @@ TEST(two_members_share_the_partitions)
     member_join(&f->a);
     for (int32_t p = 0; p < GROUP_PARTITIONS; p++) {
         MOCK_WAIT(f->a.end[p] >= 0, member_take(&f->a, p));
-        f->a.port.store(f->a.port.self, p, 3, NULL);
+        f->a.port.store(f->a.port.self, p, 3, NULL, NULL);
     }
     for (int32_t p = 0; p < GROUP_PARTITIONS; p++)
         MOCK_WAIT(f->a.acknowledged[p] == 3, member_serve(&f->a));
@@ -35,7 +35,7 @@ TEST(two_members_share_the_partitions)
         if (f->b.is_ours[p])
             assert_int_equal(f->b.assigned[p].committed, 3);
         else /* ignored, since the partition is no longer assigned */
-            f->b.port.store(f->b.port.self, p, 1, NULL);
+            f->b.port.store(f->b.port.self, p, 1, NULL, NULL);
     }
     member_close(&f->b);
     member_join(&f->a);
@@ -52,7 +52,7 @@ TEST(a_commit_before_the_first_record_is_known_as_a_trackers)
     group_write(f, 0, 0, 5);
     member_open(f, &f->a);
     member_join(&f->a);
-    f->a.port.store(f->a.port.self, 0, 0, NULL);
+    f->a.port.store(f->a.port.self, 0, 0, NULL, NULL);
     MOCK_WAIT(mock_kafka_committed(&f->kafka, GROUP_TOPIC, 0) == 0, member_serve(&f->a));
     member_close(&f->a);
     member_open(f, &f->b);
@@ -72,7 +72,7 @@ TEST(a_member_that_is_fenced_is_one_warning)
     member_join(m);
     MOCK_WAIT(m->position[0] == 5, member_take(m, 0));
     mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 0, RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID);
-    m->port.store(m->port.self, 0, 5, NULL);
+    m->port.store(m->port.self, 0, 5, NULL, NULL);
     MOCK_WAIT(fake_log_count(&m->log, EVENT_KAFKA_CONSUMER_REPLACED) == 1, member_serve(m));
     member_join(m);
     for (size_t i = 0; i < m->log.count; i++)
@@ -86,7 +86,7 @@ static bool blames_another_tracker(struct group *f, struct member *m, int64_t of
 
     member_join(m);
     mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 0, RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID);
-    m->port.store(m->port.self, 0, offset, NULL);
+    m->port.store(m->port.self, 0, offset, NULL, NULL);
     MOCK_WAIT(fake_log_count(&m->log, EVENT_KAFKA_CONSUMER_REPLACED) > replaced, member_serve(m));
     return kafka_source_take_fenced(m->source);
 }
@@ -121,7 +121,7 @@ TEST(a_member_that_the_group_has_removed_loses_its_partitions)
     mock_kafka_delay(&f->kafka, MOCK_JOIN_GROUP, 0, RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID);
     mock_kafka_delay(&f->kafka, MOCK_HEARTBEAT, 0, RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS);
     MOCK_WAIT(m->revocations == 1, {
-        m->port.store(m->port.self, 0, ++next, NULL);
+        m->port.store(m->port.self, 0, ++next, NULL, NULL);
         member_serve(m);
     });
     assert_int_equal(fake_log_count(&m->log, EVENT_KAFKA_CONSUMER_REPLACED), 1);

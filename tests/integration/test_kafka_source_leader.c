@@ -46,7 +46,7 @@ static void read_with_a_partition_without_a_leader(struct group *f)
     assert_int_equal(first_level(&m->log, EVENT_OFFSETS_QUERY_FAILED), LOG_DEBUG);
     MOCK_WAIT(fake_log_last(&m->log, EVENT_OFFSETS_QUERY_FAILED)->level == LOG_WARN,
               take_all(m, taken));
-    m->port.store(m->port.self, 1, 4, NULL);
+    m->port.store(m->port.self, 1, 4, NULL, NULL);
     rd_kafka_mock_partition_set_leader(f->kafka.cluster, GROUP_TOPIC, 2, 1);
     group_write(f, 2, 5, 7);
     MOCK_WAIT(taken[2] == 7, take_all(m, taken));
@@ -57,7 +57,7 @@ static void read_with_a_partition_without_a_leader(struct group *f)
               take_all(m, taken));
     for (int32_t p = 0; p < GROUP_PARTITIONS; p++) {
         assert_int_equal(m->position[p], 10);
-        m->port.store(m->port.self, p, 10, NULL);
+        m->port.store(m->port.self, p, 10, NULL, NULL);
     }
     member_close(m);
     for (int32_t p = 0; p < GROUP_PARTITIONS; p++)

@@ -92,7 +92,7 @@ TEST(a_commit_that_is_repeated_does_not_rewind_the_group)
     mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 500,
                      RD_KAFKA_RESP_ERR_COORDINATOR_LOAD_IN_PROGRESS);
     for (int64_t next = 1; next <= 20; next++) {
-        m->port.store(m->port.self, 0, next, NULL);
+        m->port.store(m->port.self, 0, next, NULL, NULL);
         for (int i = 0; i < 25; i++) {
             member_serve(m);
             usleep(2000);
@@ -162,7 +162,7 @@ TEST(a_broker_that_does_not_answer_does_not_hold_the_close_up)
 
     read_five(f, m);
     mock_kafka_answer(&f->kafka, false);
-    m->port.store(m->port.self, 0, 5, NULL);
+    m->port.store(m->port.self, 0, 5, NULL, NULL);
     began = clock_now_ms();
     assert_int_equal(kafka_source_leave(m->source, 1000), -1);
     kafka_source_free(m->source);
@@ -179,7 +179,7 @@ TEST(a_last_commit_without_an_answer_is_not_passed_over)
 
     read_five(f, m);
     mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 3500, RD_KAFKA_RESP_ERR_NO_ERROR);
-    m->port.store(m->port.self, 0, 5, NULL);
+    m->port.store(m->port.self, 0, 5, NULL, NULL);
     assert_int_equal(kafka_source_leave(m->source, 4000), -1);
     kafka_source_free(m->source);
     m->source = NULL;

@@ -28,7 +28,7 @@ TEST(a_revocation_waits_until_the_partitions_are_released)
 
     begin_revoking(f);
     /* Offsets may be stored until the release. */
-    f->a.port.store(f->a.port.self, 0, 2, NULL);
+    f->a.port.store(f->a.port.self, 0, 2, NULL, NULL);
     for (int i = 0; i < 100; i++) {
         member_serve(&f->a);
         member_serve(&f->b);
@@ -90,7 +90,7 @@ TEST(a_commit_that_is_not_answered_before_the_release_is_logged)
     mock_kafka_delay(&f->kafka, MOCK_HEARTBEAT, 0, RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS);
     MOCK_WAIT(m->is_waiting, member_serve(m));
     held.is_wanted = true;
-    m->port.store(m->port.self, 0, 2, NULL);
+    m->port.store(m->port.self, 0, 2, NULL, NULL);
     m->keeps_revoked = false;
     MOCK_WAIT(fake_log_last(&m->log, EVENT_OFFSETS_COMMIT_FAILED), member_serve(m));
     pass_answer_on();
@@ -115,7 +115,7 @@ TEST(what_a_revocation_leaves_uncommitted_is_not_passed_over)
 
     begin_revoking(f);
     mock_kafka_ignore(&f->kafka, MOCK_OFFSET_COMMIT, 10);
-    f->a.port.store(f->a.port.self, 0, 2, NULL);
+    f->a.port.store(f->a.port.self, 0, 2, NULL, NULL);
     assert_int_equal(kafka_source_leave(f->a.source, 4000), -1);
     kafka_source_free(f->a.source);
     f->a.source = NULL;

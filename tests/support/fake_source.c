@@ -93,6 +93,8 @@ void fake_source_recreate(struct fake_source *s, int32_t partition)
 
     drop_records(p);
     p->low = p->end = p->committed = p->acknowledged = 0;
+    p->commit.deferred = NULL;
+    p->commit.deferred_len = 0;
     p->age_ms += 1000000;
     add_event(s, partition, partition, true, false);
     s->events[s->event_first + s->event_count - 1].doubt = DOUBT_REFUSED;
@@ -126,6 +128,7 @@ void fake_source_release(struct fake_source *s)
         struct fake_partition *p = &s->partitions[i];
 
         drop_records(p);
+        strbuf_release(&p->word);
     }
     assert_int_equal(s->outstanding, 0);
     *s = (struct fake_source){0};
@@ -158,6 +161,17 @@ static void commit(struct fake_partition *p, int64_t next, enum commit_author au
     p->committed = next;
     p->author = author;
     p->commit = text;
+}
+
+static void commit_own(const struct fake_source *s, struct fake_partition *p, int64_t next,
+                       struct commit_text text, const struct deferred_set *deferred)
+{
+    commit(p, next, COMMIT_BY_US, text);
+    strbuf_reset(&p->word);
+    if (deferred)
+        commit_text_defer(&p->commit, deferred, s->commit_room ? s->commit_room : COMMIT_TEXT_ROOM,
+                          &p->word);
+    p->committed = commit_text_position(&p->commit);
 }
 
 static void fill(const struct fake_partition *p, struct assigned_partition *a, int64_t check_at)
@@ -201,7 +215,8 @@ static void set_start(void *self, int32_t partition, int64_t offset, uint64_t ru
     p->short_id_end = short_id_end;
 }
 
-static void replace_commit(void *self, int32_t partition, int64_t offset, uint64_t run)
+static void replace_commit(void *self, int32_t partition, int64_t offset, uint64_t run,
+                           const struct deferred_set *deferred)
 {
     struct fake_source *s = self;
     struct fake_partition *p = partition_of(s, partition);
@@ -209,7 +224,7 @@ static void replace_commit(void *self, int32_t partition, int64_t offset, uint64
     assert_true(p->was_unknown);
     p->replaced_commits++;
     if (!p->keeps_commit)
-        commit(p, offset, COMMIT_BY_US, (struct commit_text){.last.offset = -1, .run = run});
+        commit_own(s, p, offset, (struct commit_text){.last.offset = -1, .run = run}, deferred);
 }
 
 static void check(void *self, int32_t partition, const struct record_mark *last)
@@ -284,8 +299,10 @@ static int report_committed(struct fake_source *s, struct source_event *ev)
         if (!p->is_ours || p->acknowledged == p->committed)
             continue;
         p->acknowledged = p->committed;
-        *ev =
-            (struct source_event){.kind = SOURCE_COMMITTED, .partition = i, .offset = p->committed};
+        *ev = (struct source_event){.kind = SOURCE_COMMITTED,
+                                    .partition = i,
+                                    .offset = p->commit.deferred ? p->commit.offset : p->committed,
+                                    .position = p->committed};
         return 1;
     }
     return 0;
@@ -399,7 +416,8 @@ void fake_source_commit(struct fake_source *s, int32_t partition, int64_t next)
            (struct commit_text){.last = first_record(p, next - 1, next)});
 }
 
-static void store(void *self, int32_t partition, int64_t next, const struct record_mark *last)
+static void store(void *self, int32_t partition, int64_t next, const struct record_mark *last,
+                  const struct deferred_set *deferred)
 {
     struct fake_source *s = self;
     struct fake_partition *p = partition_of(s, partition);
@@ -408,9 +426,10 @@ static void store(void *self, int32_t partition, int64_t next, const struct reco
     assert_false(p->is_lost);
     assert_true(next >= p->committed);
     if (s->stored)
-        s->stored(s->stored_ctx, partition, next);
-    commit(p, next, COMMIT_BY_US,
-           (struct commit_text){.last = *last, .run = p->run, .short_id_end = p->short_id_end});
+        s->stored(s->stored_ctx, partition, next, deferred);
+    commit_own(s, p, next,
+               (struct commit_text){.last = *last, .run = p->run, .short_id_end = p->short_id_end},
+               deferred);
 }
 
 static void release_partitions(void *self)

@@ -30,9 +30,10 @@ struct fake_partition {
     int64_t end;               /* offset of the next record */
     int64_t start;             /* where the flow asked to start; -1: at the default */
     int64_t position;          /* next offset to fetch */
-    int64_t committed;         /* the offset stored last */
+    int64_t committed;         /* the offset stored last: a position, see commit_text_position */
     enum commit_author author; /* of it */
     struct commit_text commit; /* and its text */
+    struct strbuf word;        /* of its deferred offsets, which the text borrows */
     uint64_t run;              /* of the lane that reads it */
     int64_t short_id_end;      /* likewise */
     int64_t acknowledged;      /* the offset reported last by SOURCE_COMMITTED */
@@ -89,11 +90,12 @@ struct fake_source {
     size_t releases;      /* calls of release_partitions */
     bool is_deleted;      /* the topic, as SOURCE_REVOKED says */
     bool hides_watermarks;
+    size_t commit_room;           /* for the text of a commit; 0: COMMIT_TEXT_ROOM */
     int64_t retention_ms;         /* 0: not known yet */
     const struct header *headers; /* for each record without headers of its own */
     size_t header_count;
     /* Called for each store, before `committed` changes. May be NULL. */
-    void (*stored)(void *ctx, int32_t partition, int64_t next);
+    void (*stored)(void *ctx, int32_t partition, int64_t next, const struct deferred_set *deferred);
     void *stored_ctx;
 };
 

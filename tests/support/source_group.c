@@ -18,7 +18,7 @@ static void begin(struct member *m, const struct assigned_partition *a)
     if (a->high < 0)
         return;
     if (m->replaces_commit && is_chosen && a->committed > m->start[p]) {
-        m->port.replace_commit(m->port.self, p, m->start[p], 1);
+        m->port.replace_commit(m->port.self, p, m->start[p], 1, NULL);
         m->port.check(m->port.self, p, &(struct record_mark){.timestamp_ms = -1});
         return;
     }

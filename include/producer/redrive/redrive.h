@@ -27,6 +27,7 @@ struct redrive_policy {
     const struct strbuf *edited;   /* send this value instead; NULL: the original one */
     const char *to_service;        /* whose retry topic `letter.to` is; may be NULL */
     const struct consent *consent; /* the answers of --ask; NULL: a doubt holds nothing back */
+    bool marks_repairs;            /* the tracker defers records: see RECORD_REPAIR_HEADER */
     bool skips_outdated;
     bool sends_diverted; /* see REDRIVE_DIVERTED */
     struct action who;   /* the name and the note for the file of actions */

@@ -20,7 +20,7 @@ struct consume_policy {
     const char *topic;
     int64_t topic_partitions;  /* how many it has; for the metrics */
     const char *broker;        /* for the commands in the log */
-    size_t max_buffered_bytes; /* half of it for the source, which fetches ahead */
+    size_t max_buffered_bytes; /* half of it for the source; a further half for deferred records */
     int64_t metrics_interval_ms;
     bool is_first_contact; /* no record of the topic ever fitted the settings */
 };
@@ -63,8 +63,12 @@ struct consume {
     bool is_revoking;          /* revoked partitions finish the records in progress */
     bool is_lost;              /* while is_revoking: they belong to another member already */
     int64_t revoke_deadline_ms;
+    bool may_take_over; /* a lane that has started in this turn may have deferred records */
     bool is_journal_blocked;
-    int64_t down_ms; /* pace.down_ms, and how its reason begins, as last logged */
+    bool is_full_logged;    /* the memory for deferred records is full, as logged */
+    bool is_down_logged;    /* the schedule takes the handler for down, as logged */
+    int32_t down_partition; /* which that line has named */
+    int64_t down_ms;        /* pace.down_ms, and how its reason begins, as last logged */
     char down_why[20];
     bool has_parked;          /* records wait until others are processed, as logged */
     char parked_why[20];      /* how their error begins, as last logged */
@@ -91,6 +95,9 @@ int consume_turn(struct consume *c, struct err *e);
 /* Requests a stop in order: records that were in the partitions before it are still processed, for
  * drain_timeout_ms at most. */
 void consume_stop(struct consume *c);
+
+/* The topic was recreated, and the flow has to stop. Each deferred record gets a last attempt. */
+void consume_note_topic_gone(struct consume *c);
 
 /* Processes nothing more, also during a stop in order, and only waits for the journal. */
 void consume_abort(struct consume *c);

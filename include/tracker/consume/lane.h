@@ -12,6 +12,7 @@
 #include "port/source.h"
 #include "settings/settings.h"
 #include "tracker/consume/breaker.h"
+#include "tracker/consume/deferrals.h"
 #include "tracker/consume/pace.h"
 #include "tracker/consume/placement.h"
 #include "tracker/consume/same_log.h"
@@ -20,7 +21,9 @@
 
 /* A lane handles one partition: it has a window of records in offset order. Only their processing
  * overlaps. Lines are written, and offsets stored, strictly in order. When the window is full, the
- * lane reads nothing until its oldest record has its line; the other lanes continue. */
+ * lane reads nothing until its oldest record has its line; the other lanes continue.
+ *
+ * With retry.keep_trying, that line may say that the record is deferred: see deferring.h. */
 
 /* The user's settings. Texts are borrowed. */
 struct lane_policy {
@@ -31,6 +34,7 @@ struct lane_policy {
     int64_t timeout_ms;   /* of an attempt, if they wait for each other in the processor, else 0 */
     int64_t drain_timeout_ms; /* for a stop in order */
     struct retry_policy retry;
+    int64_t keep_trying_ms; /* retry.keep_trying; 0: the circuit breaker decides instead */
     struct breaker_policy breaker;
     struct order_format format; /* of the records */
     bool is_drain; /* stop at the ends that the partitions have at the start, and wait for nobody */
@@ -64,7 +68,8 @@ struct lane_policy {
  *   high           are all that Kafka holds         assigned_partition.high
  *
  * A rewind sets those from `committed` to `fetched` back. Retention may raise `low` above them; see
- * tracker/consume/placement.h. */
+ * tracker/consume/placement.h. While the lane reads the deferred records that it takes over,
+ * `position` and `fetched` are below the others. */
 struct lane {
     int32_t partition;
     uint32_t epoch;         /* part of each tag: tells late answers to an earlier lane from ours */
@@ -84,11 +89,17 @@ struct lane {
     int64_t end;          /* of the partition at the start or, later, at the stop; -1 until known */
     bool has_stopped;     /* a stop has abandoned records: nothing more is read */
     struct watermark watermark;
-    struct message last; /* the last record with a line, until lane_take_hash; no handle: none */
+    struct message last; /* the last record with a line, until it is hashed; no handle: none */
+    uint64_t last_hash;  /* without a handle: its hash, or 0 */
     struct placement placement; /* while there is no position */
     struct same_log same_log;
     struct slots slots;
     bool is_parking_logged; /* that there are records in SLOT_PARKED */
+
+    struct deferrals *deferrals; /* they stay when the lane begins again */
+    struct deferred_set unread;  /* the deferred records that it takes over, see takeover.h */
+    const struct deferred_offset *next_unread; /* NULL: it has read all of them */
+    int64_t clear_by_ms; /* the lane ends: by then its window is to be empty, monotonic; else 0 */
 
     /* For metrics_watch_ends. */
     bool was_idle; /* since its last look, the source had nothing after the readable end */
@@ -109,6 +120,7 @@ struct metrics {
     /* Of the current interval, in milliseconds, 8 years at most. */
     int64_t interval_started_ms;
     struct histogram latency;
+    int64_t late;               /* lines that are not in `latency` */
     struct histogram processor; /* of the attempts that were answered later */
     int64_t handled;            /* those of them that the user's code has answered */
     int64_t handler_ms;         /* how long it took for them */
@@ -121,9 +133,17 @@ struct dlq_end {
 };
 #define DLQ_ENDS 64
 
+struct failure_note {
+    int32_t partition;
+    int64_t offset;
+    enum record_reason reason;
+    char error[360];
+};
+
 /* What all lanes share. Each turn of the loop sets `now_ms` and `wall_ms`. */
 struct lane_env {
     const struct lane_policy *policy;
+    const char *topic;
     const struct source *source;
     const struct sink *sink; /* NULL if dead letters are disabled */
     const struct processor *processor;
@@ -133,9 +153,13 @@ struct lane_env {
     int64_t now_ms;  /* monotonic */
     int64_t wall_ms; /* wall clock */
     struct breaker breaker;
-    int64_t success_wall_ms; /* of the last order that was processed; 0: none was */
-    bool is_first_contact;   /* no record of the topic ever fitted the settings */
-    uint64_t last_busy;      /* tag of the last order that the processor has told to wait */
+    struct schedule schedule;
+    struct deferral_sums deferred;
+    bool has_news; /* deferred records have come or gone, so an attempt may be due at once */
+    struct failure_note last_failure; /* while the schedule takes the handler for down */
+    int64_t success_wall_ms;          /* of the last order that was processed; 0: none was */
+    bool is_first_contact;            /* no record of the topic ever fitted the settings */
+    uint64_t last_busy; /* tag of the last order that the processor has told to wait */
     struct slot_pool pool;
     struct dlq_end dlq_ends[DLQ_ENDS]; /* by partition, modulo their number */
     size_t window_bytes; /* max. bytes of a window, counted as in slot_pool; 0: no limit */
@@ -159,20 +183,29 @@ static inline int64_t lane_up_ms(const struct lane_env *env)
 }
 
 /* Storage is the caller's. `epoch` must differ from that of every earlier lane. */
-void lane_init(struct lane *lane, int32_t partition, uint32_t epoch);
+void lane_init(struct lane *lane, int32_t partition, uint32_t epoch, struct lane_env *env);
 
 /* Frees what the lane owns. Its window must be empty. */
 void lane_release(struct lane *lane);
 
-/* Returns the tag for the attempts and the dead letter of a record: the lane's epoch in the upper
- * 32 bits, the slot's serial in the lower ones. */
+/* Returns the tag for the attempts and the dead letter of a record. Its highest bit is the slot's
+ * `has_late_serial`, the next 31 are the lane's epoch, and the lower 32 the slot's serial. */
 uint64_t lane_tag(const struct lane *lane, const struct slot *slot);
 
-/* Returns the hash of the last record that got a line since the last call, or 0. */
-uint64_t lane_take_hash(struct lane *lane, const struct lane_env *env);
+static inline uint32_t lane_tag_epoch(uint64_t tag)
+{
+    return (uint32_t)(tag >> 32) & INT32_MAX;
+}
 
-/* True if the lane can take one more record. */
+/* Returns the slot with a tag of this lane, or NULL if it was abandoned. */
+struct slot *lane_find_slot(const struct lane *lane, uint64_t tag);
+
+/* True if the lane can take one more record. The second asks only about its window. */
 bool lane_has_room(const struct lane *lane, const struct lane_env *env);
+bool lane_window_has_room(const struct lane *lane, const struct lane_env *env);
+
+/* Returns the offset of the next record that has no line yet, or -1 if that is not known. */
+int64_t lane_next_new(const struct lane *lane);
 
 /* True if the window has used up its memory, so that the lane can read no further. */
 bool lane_is_stuck(const struct lane *lane, const struct lane_env *env);
@@ -183,7 +216,7 @@ void lane_end(struct lane *lane, struct lane_env *env);
 /* True if it starts nothing new: whoever gets the partition next does that. */
 bool lane_is_leaving(const struct lane *lane);
 
-/* True if the window is empty. */
+/* True if the window is empty, and no deferred record is in progress or needs its last attempt. */
 bool lane_is_idle(const struct lane *lane);
 
 /* True if the lane has records, and the processor is unavailable. */
@@ -193,11 +226,24 @@ bool lane_waits_for_processor(const struct lane *lane, const struct lane_env *en
  * source when the record has its line or is abandoned. */
 void lane_take(struct lane *lane, struct lane_env *env, const struct message *m);
 
-/* Returns the next deadline of the lane, or INT64_MAX. */
+/* Decodes the record of a slot. Returns false if it is not for the processor. Then its fate is
+ * decided, but it waits while the settings may be wrong for the whole topic. */
+bool lane_read_order(struct lane *lane, struct slot *slot, struct lane_env *env);
+
+/* Gives the record its headers. The copy of a deferred record has them already. */
+void lane_read_headers(const struct lane_env *env, struct message *m, struct arena *arena);
+
+/* Passes a slot in SLOT_READY to the processor. The caller has asked the pace. */
+enum attempt_start lane_begin_attempt(struct lane *lane, struct slot *slot, struct lane_env *env);
+
+/* The answer to the slot's attempt, if it has one in progress, is no longer wanted. */
+void lane_cancel(const struct lane *lane, const struct slot *slot, struct lane_env *env);
+
+/* Returns the next deadline of the window, or INT64_MAX. */
 int64_t lane_due_ms(const struct lane *lane);
 
-/* Writes the lines of the oldest records, up to the first one that is not settled, and releases
- * them. Call it after each turn's answers, reports and lane_run: a settled record without a line is
+/* Writes the lines of the oldest records, up to the first one that is neither settled nor to
+ * be deferred, and releases them. Call it after each turn's answers, reports and lane_run: a settled record without a line is
  * processed again if the lane is abandoned. */
 void lane_write_lines(struct lane *lane, struct lane_env *env);
 
@@ -207,5 +253,5 @@ void lane_run(struct lane *lane, struct lane_env *env);
 /* Abandons all records from the i-th slot on: they are read again, if Kafka has them. */
 void lane_abandon_from(struct lane *lane, struct lane_env *env, size_t i);
 
-/* Abandons all records of the window. */
+/* Abandons all records of the window, and the attempts of deferred records. */
 void lane_abandon(struct lane *lane, struct lane_env *env);

@@ -29,6 +29,7 @@ struct placement_facts {
     uint64_t new_run; /* see run_new */
     int64_t now_ms;   /* monotonic */
     bool is_drain;    /* decide without waiting for new records: --drain has to end */
+    bool defers;      /* records may be deferred: see takeover_is_needed */
     /* Set by placement_next. */
     const struct placement *seen;
     struct record_mark last; /* the last journaled record */
@@ -72,6 +73,7 @@ struct placement {
     bool is_decided;         /* `start` and `run` are valid */
     bool has_last;           /* `last` is set: by same_log.c, before the first call */
     struct record_mark last; /* a journaled record that Kafka no longer holds at its offset */
+    bool is_loss_recorded;   /* by takeover_ends_lost */
     struct start start;
     uint64_t run; /* see run_new */
 };

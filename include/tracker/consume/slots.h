@@ -5,14 +5,17 @@
 #include <stdint.h>
 
 #include "base/arena.h"
+#include "base/array.h"
 #include "base/strbuf.h"
 #include "record/dead_letter.h"
 #include "record/journal_line_write.h"
 #include "record/message.h"
 #include "tracker/consume/breaker.h"
+#include "tracker/consume/schedule.h"
 
 /* The window of a lane: the records of one partition that were read and have no journal line yet.
- * Each has a slot; the slots are in offset order. */
+ * Each has a slot; the slots are in offset order. A deferred record has a slot only while it is
+ * attempted or given up. That is a late slot, which is in no order and in none of the counts. */
 
 /*  HELD ---> READY ---> ATTEMPTING ---> SETTLED    processed
  *              ^            |
@@ -47,12 +50,16 @@ struct slot {
     bool must_wait;            /* the processor has asked for this delay */
     bool had_last_chance;      /* a stop ended its backoff: it had one more attempt at once */
     bool is_forgotten;         /* its order has to be read again */
+    bool had_conflict;         /* it has got a 409 that followed no timeout */
+    bool has_late_serial;      /* it was never in the window, and `serial` counts only such slots */
     char *parked_id;           /* a copy of the id of its order, once it was parked; or NULL */
     int failures;              /* of all its rounds */
     int free_attempts;         /* those that do not count */
     int64_t unanswered_ms;     /* when an attempt last had no answer, or 0 */
     const char *may_be_booked; /* why the processor may have done the work; static, or NULL */
     struct breaker_order evidence;
+    struct schedule_order schedule;
+    struct deferral *deferral;       /* of a late slot; else NULL */
     struct record_id *id;            /* for the user's code; NULL in a simulation */
     struct record_line line;         /* its journal line, as far as it is known */
     struct dead_letter_facts letter; /* likewise; `form` is the largest that was not refused yet */
@@ -90,6 +97,8 @@ struct slots {
     size_t held_bytes; /* as in slot_pool, of this window */
     size_t ready_from; /* no slot before it is SLOT_READY */
     size_t counts[SLOT_STATE_COUNT];
+    ARRAY(struct slot *) late;
+    uint32_t next_late_serial;
 };
 
 void slot_pool_release(struct slot_pool *pool);
@@ -122,6 +131,10 @@ static inline void slots_set(struct slots *s, struct slot *slot, enum slot_state
 {
     uint32_t i = slot->serial - s->first_serial;
 
+    if (slot->deferral) {
+        slot->state = state;
+        return;
+    }
     s->counts[slot->state]--;
     s->counts[state]++;
     slot->state = state;
@@ -138,7 +151,7 @@ struct slot *slots_follower(const struct slots *s, const struct slot *slot);
 /* Sets SLOT_SETTLED with this outcome, and makes the follower ready. */
 void slots_settle(struct slots *s, struct slot *slot, enum record_outcome outcome);
 
-/* Returns the oldest slot in this state, or NULL. */
+/* Returns the oldest slot in this state, or else a late one, or NULL. */
 struct slot *slots_first(const struct slots *s, enum slot_state state);
 
 /* Returns how many slots before this one are SLOT_HELD, of a limited number of the nearest. */
@@ -167,3 +180,18 @@ void slots_drop_newest(struct slots *s, struct slot_pool *pool);
 /* Makes the newest slot SLOT_HELD, and returns true, if an earlier one of its key is open. For a
  * record without a key, the id of its order counts. */
 bool slots_hold_by_key(struct slots *s);
+
+/* Makes the newest slot SLOT_HELD until slots_release_key is called with this hash of a key. */
+void slots_hold_for(struct slots *s, uint64_t key);
+
+/* Makes the oldest open slot with this key ready, if it is held. */
+void slots_release_key(struct slots *s, uint64_t key);
+
+/* Adds a late slot, in SLOT_READY and without a record. */
+struct slot *slots_add_late(struct slots *s, struct slot_pool *pool, struct deferral *d);
+
+/* The oldest slot leaves the window, and goes on as a late slot. */
+void slots_make_late(struct slots *s, struct slot_pool *pool, struct deferral *d);
+
+/* Removes a late slot. Those after it in `late` move up. */
+void slots_remove_late(struct slots *s, struct slot_pool *pool, struct slot *slot);

@@ -14,6 +14,9 @@ void wind_down_stop(struct lane *lane, struct lane_env *env);
 /* Marks the lane as revoked. */
 void wind_down_revoke(struct lane *lane, struct lane_env *env, bool is_lost);
 
-/* Abandons all records from the first one on that is neither settled nor in progress: no later
- * record can have its line before it. */
-void wind_down_cut_waiting(struct lane *lane, struct lane_env *env);
+/* Call it in each turn for a lane that is leaving. It abandons the records that cannot get their
+ * lines any more. */
+void wind_down_leave(struct lane *lane, struct lane_env *env);
+
+/* The flow ends now. Writes the lines that can still be written, and abandons the other records. */
+void wind_down_end(struct lane *lane, struct lane_env *env);

@@ -21,6 +21,7 @@ enum {
     IS_STATE = 1 << 11,
     IS_MALFORMED = 1 << 12,
     IS_SKIPPED = 1 << 13,
+    IS_LATE = 1 << 14,
 };
 
 #define NEW_TOPIC (-1)
@@ -49,7 +50,7 @@ static int flags_of(const struct journal_line *l)
            has_rare_numbers * HAS_RARE_NUMBERS | l->is_failed * IS_FAILED |
            l->is_replay * IS_REPLAY | l->is_recreated * IS_RECREATED | l->is_watched * IS_WATCHED |
            l->is_taken * IS_TAKEN | l->is_assumed * IS_ASSUMED | l->is_skipped * IS_SKIPPED |
-           (l->kind == JOURNAL_STATE) * IS_STATE;
+           (l->kind == JOURNAL_STATE) * IS_STATE | l->is_late * IS_LATE;
 }
 
 static void pack_value(struct strbuf *out, const struct scan_value *v)
@@ -150,6 +151,7 @@ static void take_flags(struct journal_line *l, int64_t flags)
     l->is_taken = flags & IS_TAKEN;
     l->is_assumed = flags & IS_ASSUMED;
     l->is_skipped = flags & IS_SKIPPED;
+    l->is_late = flags & IS_LATE;
 }
 
 static void unpack_line(struct reading *r, int64_t flags)

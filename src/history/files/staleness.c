@@ -56,6 +56,8 @@ static void take_journal_line(struct signs *s, const char *text, size_t len)
     s->event_ms = MAX(s->event_ms, line.timestamp_ms);
     if (line.has_outcome && line.outcome == RECORD_PROCESSED)
         s->processed_ms = MAX(s->processed_ms, line.timestamp_ms);
+    if (line.is_late) /* its age says nothing about a backlog */
+        return;
     has_waited =
         line.kafka_timestamp_ms > 0 && line.timestamp_ms > line.kafka_timestamp_ms + MINUTE_MS;
     for (int i = 0; i < m->partition_count; i++)

@@ -175,6 +175,8 @@ static bool has_own_latency(const struct journal_line *line)
     int64_t made_ms = line->timestamp_ms - line->latency_ms;
     bool is_old = line->kafka_timestamp_ms > made_ms + SENT_LATE_MS;
 
+    if (line->is_late) /* it has waited for its handler, and has held up nobody */
+        return false;
     return line->has_latency && line->is_deserialized && line->first_timestamp_ms <= 0 && !is_old;
 }
 
@@ -404,7 +406,7 @@ static void count_placed(struct flow_summary *d, const struct journal_line *line
 
     if (place && d->has_file_ended)
         begin_file(d, line);
-    if (place)
+    if (place && !line->is_late)
         allow_jump(d, p, line);
     change = partition_count(p, line, d->number, !place, false);
     if (!is_rotated(place))

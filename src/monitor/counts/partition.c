@@ -58,7 +58,7 @@ static void note_time(struct partition *p, const struct journal_line *line, int 
         return;
     p->newest_ms = line->timestamp_ms;
     p->newest_journal = journal;
-    if (line->kind != JOURNAL_MESSAGE)
+    if (line->kind != JOURNAL_MESSAGE || line->is_late)
         return;
     p->made_ms = line->has_latency ? line->timestamp_ms - line->latency_ms : 0;
     p->record_ms = line->kafka_timestamp_ms;
@@ -112,6 +112,8 @@ struct partition_change partition_count(struct partition *p, const struct journa
     if (line->kind == JOURNAL_REPLAY && line->is_recreated && line->timestamp_ms > p->recreated_ms)
         begin_topic(p, line);
     if (line->kind == JOURNAL_REPLAY || line->timestamp_ms < p->recreated_ms || from >= to)
+        return change;
+    if (line->is_late) /* the deferred line has its offset */
         return change;
     if (is_message && !is_whole)
         count_offset(p, line, is_newest, &change);

@@ -231,6 +231,8 @@ static int make_record(struct redrive *r, struct redrive_entry *entry, struct me
     if (to && out->key && (!entry->own_topic || strcmp(to, entry->own_topic) != 0))
         out->partition = -1;
     out->topic = entry->refusal.topic;
+    if (r->policy.marks_repairs)
+        redrive_letter_mark_repair(out, &r->arena);
     return 0;
 }
 

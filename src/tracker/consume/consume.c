@@ -10,7 +10,10 @@
 #include "tracker/consume/consume_internal.h"
 #include "tracker/consume/fate.h"
 #include "tracker/consume/give_up.h"
+#include "tracker/consume/lane_lines.h"
+#include "tracker/consume/late.h"
 #include "tracker/consume/parking.h"
+#include "tracker/consume/takeover.h"
 #include "tracker/consume/wind_down.h"
 
 #define TURN_MAX_SLEEP_MS 200
@@ -42,6 +45,8 @@ int consume_turn(struct consume *c, struct err *e)
     read_clock(c);
     if (take_events(c, e) < 0 || check_journal(c, e) < 0) /* partitions come and go */
         return -1;
+    if (c->may_take_over) /* the state file gets the deferred offsets before the next lines */
+        submit_lines(c);
     take_answers(c); /* of the processor, and of Kafka to dead letters */
     run_lanes(c);    /* attempts begin that are due, or have waited for room */
     flush_orders(c); /* the processor works on them while lines are written */
@@ -58,7 +63,7 @@ int consume_turn(struct consume *c, struct err *e)
     first_contact_check(c);
     metrics_watch_ends(c);
     metrics_log(c);
-    return more || c->phase != before ? 0 : sleep_ms(c);
+    return more || c->env.has_news || c->phase != before ? 0 : sleep_ms(c);
 }
 
 /* ---- what has happened since the last turn ---- */
@@ -92,7 +97,7 @@ static int take_events(struct consume *c, struct err *e)
             rebalance_revoke(c, &ev);
             break;
         case SOURCE_COMMITTED:
-            c->ports.journal->note_commit(c->ports.journal->self, ev.partition, ev.offset);
+            c->ports.journal->note_commit(c->ports.journal->self, ev.partition, ev.position);
             log_with(c->ports.log, EVENT_OFFSETS_COMMITTED, NULL,
                      LOG_INT("partition", ev.partition), LOG_INT("offset", ev.offset));
             break;
@@ -125,7 +130,7 @@ static int check_journal(struct consume *c, struct err *e)
 
 static int compare_epochs(const void *tag, const void *lane)
 {
-    uint32_t a = (uint32_t)(*(const uint64_t *)tag >> 32);
+    uint32_t a = lane_tag_epoch(*(const uint64_t *)tag);
     uint32_t b = (*(struct lane *const *)lane)->epoch;
 
     return (a > b) - (a < b);
@@ -166,12 +171,25 @@ static void flush_orders(const struct consume *c)
         c->ports.processor->flush(c->ports.processor->self);
 }
 
+/* A handler cannot count as down for ever because of orders that are all gone. */
+static void check_calm(struct consume *c)
+{
+    if (c->env.schedule.down_ms == 0 || c->env.deferred.count > 0)
+        return;
+    for (size_t i = 0; i < c->lane_count; i++)
+        if (!lane_is_idle(c->lanes[i]))
+            return;
+    schedule_note_calm(&c->env.schedule);
+}
+
 /* Each turn starts with any of the lanes, so that all get their share of the processor. */
 static void run_lanes(struct consume *c)
 {
     size_t first = rng_next(&c->env.rng) >> 32;
 
+    check_calm(c);
     parking_release(c->lanes, c->lane_count, &c->env);
+    late_run(c->lanes, c->phase <= CONSUME_DRAINING ? c->lane_count : 0, first, &c->env);
     if (c->lane_count > 0)
         c->env.share = (pace_limit(&c->env.pace) + c->lane_count - 1) / c->lane_count;
     for (size_t i = 0; i < c->lane_count; i++) {
@@ -202,8 +220,10 @@ static bool halt(struct consume *c, const struct lane *lane)
 
 static void write_lines(struct consume *c)
 {
-    for (size_t i = 0; i < c->lane_count; i++)
+    for (size_t i = 0; i < c->lane_count; i++) {
         lane_write_lines(c->lanes[i], &c->env);
+        late_collect(c->lanes[i], &c->env);
+    }
     for (size_t i = 0; i < c->lane_count; i++)
         halt(c, c->lanes[i]);
 }
@@ -217,9 +237,15 @@ static void take_message(struct consume *c, struct lane *lane, struct message *m
         log_with(c->ports.log, EVENT_RECORD_DUPLICATE, NULL, LOG_INT("partition", lane->partition),
                  LOG_INT("offset", m->offset), LOG_INT("position", lane->position));
         c->ports.source->release(c->ports.source->self, m);
-    } else {
-        lane_take(lane, &c->env, m);
+        return;
     }
+    takeover_reach(lane, &c->env, m->offset);
+    if (takeover_is_finished(lane, m->offset)) {
+        lane->position = m->offset + 1;
+        c->ports.source->release(c->ports.source->self, m);
+        return;
+    }
+    lane_take(lane, &c->env, m);
 }
 
 /* Reads the available records, up to LANE_BURST or a full batch. True if there may be more. */
@@ -242,6 +268,7 @@ static bool read_lane(struct consume *c, struct lane *lane)
             lane->is_caught_up = true;
             lane->caught_up_ms = c->env.now_ms;
             lane->position = MAX(lane->position, m.offset);
+            takeover_reach(lane, &c->env, m.offset);
             break;
         case FETCH_MESSAGE:
             lane->is_caught_up = false;
@@ -312,22 +339,24 @@ static void submit_lines(struct consume *c)
     struct journal_mark *marks;
     size_t count = 0;
 
-    if (c->env.lines.len == 0)
+    if (c->env.lines.len == 0 && !c->may_take_over)
         return;
+    c->may_take_over = false;
     marks = mem_alloc_array(c->lane_count, sizeof(*marks));
     for (size_t i = 0; i < c->lane_count; i++) {
         struct watermark *w = &c->lanes[i]->watermark;
 
-        if (w->mark.next < 0)
+        if (!watermark_has_news(w))
             continue;
-        w->mark.hash = lane_take_hash(c->lanes[i], &c->env);
+        w->mark.hash = lane_lines_take_hash(c->lanes[i], &c->env);
         w->mark.checked = c->lanes[i]->same_log.last;
         if (w->mark.next >= w->mark.rewind_end)
             w->mark.rewind_end = -1;
-        marks[count++] = w->mark;
+        marks[count++] = watermark_mark(w);
         watermark_hand_over(w, c->last_batch + 1);
     }
-    hand_over(c, marks, count);
+    if (c->env.lines.len > 0 || count > 0)
+        hand_over(c, marks, count);
     free(marks);
 }
 
@@ -337,7 +366,7 @@ static bool ends_with_skip(const struct consume *c, const struct lane *lane)
     bool is_at_rest = c->policy.lane.is_drain || c->phase != CONSUME_RUNNING ||
                       c->env.now_ms - lane->caught_up_ms >= AT_REST_MS;
 
-    return is_at_rest && lane_is_idle(lane) && lane->is_caught_up && !lane->is_revoked &&
+    return is_at_rest && lane->slots.count == 0 && lane->is_caught_up && !lane->is_revoked &&
            lane->expected >= 0 && lane->position > lane->expected;
 }
 
@@ -374,11 +403,12 @@ static void store_durable(struct consume *c)
     uint64_t durable = c->ports.journal->durable(c->ports.journal->self);
 
     for (size_t i = 0; i < c->lane_count; i++) {
-        int64_t next = watermark_take_durable(&c->lanes[i]->watermark, durable);
+        struct watermark *w = &c->lanes[i]->watermark;
+        int64_t next = watermark_take_durable(w, durable);
 
         assert(next <= c->lanes[i]->expected);
         if (next >= 0 && !(c->lanes[i]->is_revoked && c->is_lost))
-            s->store(s->self, c->lanes[i]->partition, next, &c->lanes[i]->watermark.last);
+            s->store(s->self, c->lanes[i]->partition, next, &w->last, &w->deferred);
     }
 }
 
@@ -391,14 +421,18 @@ static int sleep_ms(const struct consume *c)
 
     due = MIN(due, c->env.now_ms + TURN_MAX_SLEEP_MS);
     for (size_t i = 0; i < c->lane_count; i++) {
-        int64_t lane_ms = lane_is_leaving(c->lanes[i]) ? INT64_MAX : lane_due_ms(c->lanes[i]);
+        int64_t window_ms = lane_due_ms(c->lanes[i]);
+        int64_t late_ms = late_due_ms(c->lanes[i], &c->env);
 
-        due = MIN(due, lane_ms);
+        if (!lane_is_leaving(c->lanes[i]))
+            due = MIN(due, MIN(window_ms, late_ms));
         if (c->lanes[i]->same_log.is_asking && !c->lanes[i]->is_revoked)
             due = MIN(due, c->env.now_ms + ASKING_SLEEP_MS);
     }
     if (c->env.pace.paused_to_ms > c->env.now_ms)
         due = MIN(due, c->env.pace.paused_to_ms);
+    if (c->env.schedule.request_ms > c->env.now_ms)
+        due = MIN(due, c->env.schedule.request_ms);
     if (c->env.breaker.probe_ms > c->env.now_ms)
         due = MIN(due, c->env.breaker.probe_ms);
     if (c->phase == CONSUME_DRAINING || c->phase == CONSUME_FLUSHING)
@@ -420,10 +454,15 @@ void consume_init(struct consume *c, const struct consume_policy *policy,
     *c = (struct consume){.policy = *policy, .ports = *ports};
     c->env = (struct lane_env){
         .policy = &c->policy.lane,
+        .topic = policy->topic,
         .source = ports->source,
         .sink = ports->sink,
         .processor = ports->processor,
         .log = ports->log,
+        .schedule = {.retry = &c->policy.lane.retry,
+                     .keep_ms = policy->lane.keep_trying_ms,
+                     .is_drain = policy->lane.is_drain},
+        .deferred.max_bytes = policy->max_buffered_bytes / 2,
         .is_first_contact = policy->is_first_contact,
         .observe = ports->observe,
         .observe_ctx = ports->observe_ctx,

@@ -1,5 +1,9 @@
 #include "tracker/consume/consume_internal.h"
 
+#include "tracker/consume/deferring.h"
+#include "tracker/consume/late.h"
+#include "tracker/consume/wind_down.h"
+
 #define FLUSH_MS   2000  /* max. wait for the journal at the end */
 #define EMPTY_MS   5000  /* a group gives a new member nothing until others have released it */
 #define REFUSED_MS 60000 /* of --drain, for orders that alone are refused */
@@ -19,11 +23,11 @@ static void begin_flushing(struct consume *c)
     for (size_t i = 0; i < c->lane_count; i++) {
         struct lane *lane = c->lanes[i];
 
-        lane_abandon(lane, &c->env);
+        wind_down_end(lane, &c->env);
         if (lane->position < 0)
             c->are_ends_unknown = true;
-        else if (lane->end > lane->position)
-            c->remaining += lane->end - lane->position;
+        else if (lane->end > lane_next_new(lane))
+            c->remaining += lane->end - lane_next_new(lane);
     }
 }
 
@@ -44,6 +48,15 @@ void consume_stop(struct consume *c)
         if (high > c->lanes[i]->end)
             c->lanes[i]->end = high;
     }
+    for (size_t i = 0; i < c->lane_count; i++)
+        if (c->lanes[i]->is_ending) /* the next start may not find its deferred records */
+            late_mark_gone(c->lanes[i], &c->env, 0);
+}
+
+void consume_note_topic_gone(struct consume *c)
+{
+    for (size_t i = 0; i < c->lane_count; i++)
+        late_mark_gone(c->lanes[i], &c->env, 0);
 }
 
 void consume_abort(struct consume *c)
@@ -54,16 +67,24 @@ void consume_abort(struct consume *c)
         begin_flushing(c);
 }
 
-/* A stop does not wait for partitions of which it is not known yet where they start. */
+/* A stop does not wait for partitions of which it is not known yet where they start. --drain waits
+ * until each deferred record has had its attempt. */
+static bool is_over(const struct consume *c, const struct lane *lane)
+{
+    if (!lane_is_idle(lane))
+        return false;
+    if (c->phase == CONSUME_DRAINING)
+        return lane->position < 0 || drain_is_at_end(c, lane);
+    if (deferrals_due_ms(lane->deferrals) != INT64_MAX)
+        return false;
+    return drain_is_at_end(c, lane) || deferring_is_full(lane, &c->env);
+}
+
 static bool has_reached_ends(const struct consume *c)
 {
-    for (size_t i = 0; i < c->lane_count; i++) {
-        const struct lane *lane = c->lanes[i];
-        bool is_over = drain_is_at_end(c, lane) && lane_is_idle(lane);
-
-        if (!is_over && !(lane->position < 0 && c->phase == CONSUME_DRAINING))
+    for (size_t i = 0; i < c->lane_count; i++)
+        if (!is_over(c, c->lanes[i]))
             return false;
-    }
     return !c->is_revoking;
 }
 
@@ -79,12 +100,14 @@ static bool are_lines_durable(const struct consume *c)
  * The next run tries them again. */
 static void end_if_refused(struct consume *c)
 {
-    const struct pace *p = &c->env.pace;
+    const struct lane_env *env = &c->env;
+    bool is_shut_out = env->pace.down_ms > 0 && env->pace.is_alone;
+    int64_t since_ms = is_shut_out ? env->pace.down_ms : env->schedule.down_ms;
 
-    if (p->down_ms == 0 || !p->is_alone || c->env.now_ms - p->down_ms < REFUSED_MS)
+    if (since_ms == 0 || env->now_ms - since_ms < REFUSED_MS)
         return;
     err_set(&c->failure, ERR_RUNTIME, "the handler accepts none of the remaining orders: %s",
-            c->env.unavailable_why);
+            is_shut_out ? env->unavailable_why : env->last_failure.error);
     consume_abort(c);
 }
 

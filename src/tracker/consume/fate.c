@@ -25,14 +25,13 @@ static const char *logged_text(const struct attempt_result *r)
     return r->logged ? r->logged : r->text;
 }
 
-/* Only the last answer of an order is recorded, so no waiting order needs memory for these. */
+/* Only an answer that may get into a journal line needs memory for these. */
 static void keep_texts(struct lane *lane, struct slot *slot, struct lane_env *env,
                        const struct attempt_result *r)
 {
     size_t before = arena_size(&slot->arena);
 
-    if (r->logged)
-        slot->line.error = arena_strdup(&slot->arena, r->text);
+    slot->line.error = r->logged ? arena_strdup(&slot->arena, r->text) : NULL;
     slot->line.explanation = explanation_copy(&r->explanation, &slot->arena);
     slots_count_more(&lane->slots, &env->pool, slot, arena_size(&slot->arena) - before);
 }
@@ -147,6 +146,16 @@ static void refund_attempt(const struct lane *lane, struct slot *slot, struct la
     }
 }
 
+static void sleep_until_retry(struct lane *lane, struct slot *slot, const struct lane_env *env,
+                              int64_t delay_ms)
+{
+    log_with(env->log, EVENT_RECORD_RETRIED, slot->error,
+             LOG_TEXT_IF_ANY("order_id", slot->order.id), LOG_INT("partition", lane->partition),
+             LOG_INT("offset", slot->message.offset), LOG_INT("attempt", slot->line.attempts),
+             LOG_INT("delay_ms", delay_ms));
+    slots_sleep(&lane->slots, slot, SLOT_WAITING, env->now_ms + delay_ms);
+}
+
 /* Waits for the backoff, or longer if the processor asks for it. */
 static void retry_later(struct lane *lane, struct slot *slot, struct lane_env *env,
                         const struct attempt_result *r)
@@ -177,11 +186,7 @@ static void retry_later(struct lane *lane, struct slot *slot, struct lane_env *e
     slot->must_wait = delay < asked;
     if (slot->must_wait)
         delay = asked;
-    log_with(env->log, EVENT_RECORD_RETRIED, slot->error,
-             LOG_TEXT_IF_ANY("order_id", slot->order.id), LOG_INT("partition", lane->partition),
-             LOG_INT("offset", slot->message.offset), LOG_INT("attempt", slot->line.attempts),
-             LOG_INT("delay_ms", delay));
-    slots_sleep(&lane->slots, slot, SLOT_WAITING, env->now_ms + delay);
+    sleep_until_retry(lane, slot, env, delay);
 }
 
 /* The processor was unavailable. If it was so again for one order only, and no other one was
@@ -203,6 +208,89 @@ static void wait_for_processor(struct lane *lane, struct slot *slot, struct lane
     slots_sleep(&lane->slots, slot, SLOT_WAITING, env->now_ms + pause_ms);
 }
 
+/* ---- with retry.keep_trying ---- */
+
+/* True if the schedule decides about the order, and not the circuit breaker. */
+static bool is_scheduled(const struct slot *slot, const struct lane_env *env)
+{
+    return env->policy->keep_trying_ms > 0 || slot->schedule.is_inherited;
+}
+
+/* The schedule need not guess whose fault a failure is. So refused credentials, a crash and a
+ * doubtful refusal are failures like any other. Returns `r`, or `plain` filled with such a failure. */
+static const struct attempt_result *simplify(const struct slot *slot, const struct lane_env *env,
+                                             const struct attempt_result *r,
+                                             struct attempt_result *plain)
+{
+    bool is_shut_out = r->kind == ATTEMPT_UNAVAILABLE && r->is_alone;
+
+    if ((!is_shut_out && r->hint != HINT_DOUBTFUL_REFUSAL) || !is_scheduled(slot, env))
+        return r;
+    *plain = *r;
+    plain->kind = ATTEMPT_RETRY;
+    plain->reason = RECORD_PROCESS;
+    return plain;
+}
+
+/* In hours of attempts, one is likely to time out. So a 409 may stand for a success only if it came
+ * first after that timeout, and no other answer came since. Of an order that was taken over, the
+ * earlier answers are not known. */
+static void doubt_conflicts(struct slot *slot, const struct attempt_result *r)
+{
+    bool is_other_answer = r->hint != HINT_HAS_ORDER && r->hint != HINT_NO_ANSWER;
+
+    slot->had_conflict |= r->hint == HINT_HAS_ORDER && slot->unanswered_ms == 0;
+    if (is_other_answer || slot->had_conflict || slot->schedule.is_inherited)
+        slot->unanswered_ms = 0;
+}
+
+static void note_last_failure(const struct slot *slot, struct failure_note *note)
+{
+    note->partition = slot->message.partition;
+    note->offset = slot->message.offset;
+    note->reason = slot->line.reason;
+    utf8_copy(note->error, sizeof(note->error), slot->error);
+}
+
+static void keep_trying(struct lane *lane, struct slot *slot, struct lane_env *env,
+                        const struct attempt_result *r)
+{
+    const struct schedule_failure failure = {
+        .attempt = slot->line.attempts,
+        .previous_ms = slot->previous_delay_ms,
+        .asked_ms = has_order(slot, r) ? env->policy->timeout_ms : r->retry_after_ms,
+        .is_timeout = r->reason == RECORD_TIMEOUT,
+        .now_ms = env->now_ms,
+        .wall_ms = env->wall_ms,
+    };
+    int64_t wait_ms = schedule_after_failure(&env->schedule, &slot->schedule, &failure, &env->rng);
+
+    note_failure(slot, env, r->reason, logged_text(r));
+    keep_texts(lane, slot, env, r);
+    doubt_conflicts(slot, r);
+    if (env->schedule.down_ms > 0)
+        note_last_failure(slot, &env->last_failure);
+    if (wait_ms == SCHEDULE_GIVE_UP) {
+        give_up(lane, slot, env);
+    } else if (wait_ms == SCHEDULE_NEXT_RUN) {
+        slots_sleep(&lane->slots, slot, SLOT_WAITING, INT64_MAX);
+    } else {
+        slot->previous_delay_ms = wait_ms;
+        sleep_until_retry(lane, slot, env, wait_ms);
+    }
+}
+
+/* The first answer after an outage always counts, because it tells the pace that the outage is over. */
+static bool is_about_order_only(const struct slot *slot, const struct lane_env *env,
+                                const struct attempt_result *r)
+{
+    if (r->hint != HINT_BUSY && r->reason != RECORD_TIMEOUT)
+        return false;
+    if (!is_scheduled(slot, env) || env->pace.down_ms > 0)
+        return false;
+    return !schedule_blames_handler(&env->schedule, env->now_ms);
+}
+
 /* ---- answers ---- */
 
 static void succeed(struct lane *lane, struct slot *slot, struct lane_env *env,
@@ -216,8 +304,11 @@ static void succeed(struct lane *lane, struct slot *slot, struct lane_env *env,
         slot->line.assumed = arena_strndup(&slot->arena, r->text, strlen(r->text));
     slot->line.reason = RECORD_REASON_NONE;
     slot->error[0] = '\0';
+    slot->line.error = NULL;
+    slot->line.explanation = (struct explanation){0};
     if (slot->message.value) { /* a tombstone fits each format, so it shows nothing */
         breaker_note_success(&env->breaker, &slot->evidence, slot->started_ms, lane_up_ms(env));
+        schedule_note_success(&env->schedule, &slot->schedule, slot->deferral != NULL);
         env->success_wall_ms = env->wall_ms;
     }
     slots_settle(&lane->slots, slot, RECORD_PROCESSED);
@@ -294,13 +385,17 @@ static void adjust_pace(const struct slot *slot, struct lane_env *env,
         .is_pause_cut = asked_ms(env, r) < r->retry_after_ms,
     };
 
+    if (is_about_order_only(slot, env, r))
+        return;
+    if (env->pace.down_ms > 0)
+        schedule_note_outage(&env->schedule, env->pace.down_ms, env->now_ms);
     if (is_busy)
         answer.busy_ms = r->retry_after_ms > 0 ? asked_ms(env, r) : BUSY_MS;
     pace_answered(&env->pace, &answer, env->now_ms);
 }
 
-void fate_decide(struct lane *lane, struct slot *slot, struct lane_env *env,
-                 const struct attempt_result *r)
+static void decide(struct lane *lane, struct slot *slot, struct lane_env *env,
+                   const struct attempt_result *r)
 {
     enum result_kind kind = kind_of(slot, env, r);
 
@@ -324,7 +419,10 @@ void fate_decide(struct lane *lane, struct slot *slot, struct lane_env *env,
         succeed(lane, slot, env, r);
         return;
     case ATTEMPT_RETRY:
-        retry_later(lane, slot, env, r);
+        if (is_scheduled(slot, env))
+            keep_trying(lane, slot, env, r);
+        else
+            retry_later(lane, slot, env, r);
         return;
     case ATTEMPT_REJECT:
         reject(lane, slot, env, r);
@@ -337,6 +435,14 @@ void fate_decide(struct lane *lane, struct slot *slot, struct lane_env *env,
         slots_set(&lane->slots, slot, SLOT_READY);
         return;
     }
+}
+
+void fate_decide(struct lane *lane, struct slot *slot, struct lane_env *env,
+                 const struct attempt_result *r)
+{
+    struct attempt_result plain;
+
+    decide(lane, slot, env, simplify(slot, env, r, &plain));
 }
 
 /* Notes what the user's code has answered, for the metrics and the journal line. */
@@ -356,10 +462,12 @@ static void keep_answer(struct slot *slot, struct lane_env *env, const struct at
 
 void fate_answered(struct lane *lane, struct lane_env *env, const struct attempt_result *r)
 {
-    struct slot *slot = slots_find(&lane->slots, (uint32_t)r->tag);
+    struct slot *slot = lane_find_slot(lane, r->tag);
+    struct attempt_result plain;
 
     if (!slot || slot->state != SLOT_ATTEMPTING)
         return;
+    r = simplify(slot, env, r, &plain);
     env->in_flight--;
     if (!env->policy->watches) {
         histogram_add(&env->metrics.processor, env->now_ms - slot->started_ms);
@@ -368,5 +476,5 @@ void fate_answered(struct lane *lane, struct lane_env *env, const struct attempt
         if (r->kind == ATTEMPT_OK)
             wind_down_note_answer(env, env->now_ms - slot->started_ms);
     }
-    fate_decide(lane, slot, env, r);
+    decide(lane, slot, env, r);
 }

@@ -37,7 +37,8 @@ static void commit_starts(struct consume *c)
         struct lane *lane = c->lanes[i];
 
         if (lane->is_start_deferred && !lane->is_revoked)
-            s->store(s->self, lane->partition, lane->watermark.durable, &lane->watermark.last);
+            s->store(s->self, lane->partition, lane->watermark.durable, &lane->watermark.last,
+                     NULL);
         lane->is_start_deferred = false;
     }
 }

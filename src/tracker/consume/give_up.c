@@ -63,7 +63,7 @@ void give_up_send(struct lane *lane, struct slot *slot, struct lane_env *env)
     struct record_id id;
 
     /* A simulation has not read them. */
-    env->source->read_headers(env->source->self, &original, &arena);
+    lane_read_headers(env, &original, &arena);
     id = record_id_of(&original); /* by these, the monitor knows a record that has failed again */
     slot->line.first_timestamp_ms = id.first_timestamp_ms;
     slot->line.first_partition = id.first_partition;
@@ -106,7 +106,7 @@ static void check_dlq(struct lane_env *env, const struct sink_report *r)
 
 void give_up_reported(struct lane *lane, struct lane_env *env, const struct sink_report *r)
 {
-    struct slot *slot = slots_find(&lane->slots, (uint32_t)r->tag);
+    struct slot *slot = lane_find_slot(lane, r->tag);
 
     if (!slot || slot->state != SLOT_SENDING)
         return;

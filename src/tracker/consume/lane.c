@@ -1,20 +1,25 @@
 #include "tracker/consume/lane.h"
 
-#include <assert.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "order/skip_list.h"
 #include "record/log_event.h"
+#include "tracker/consume/deferring.h"
 #include "tracker/consume/fate.h"
 #include "tracker/consume/give_up.h"
+#include "tracker/consume/lane_lines.h"
+#include "tracker/consume/late.h"
+#include "tracker/consume/takeover.h"
 
-void lane_init(struct lane *lane, int32_t partition, uint32_t epoch)
+void lane_init(struct lane *lane, int32_t partition, uint32_t epoch, struct lane_env *env)
 {
     *lane = (struct lane){.partition = partition,
                           .epoch = epoch,
                           .position = -1,
                           .expected = -1,
                           .end = -1,
+                          .deferrals = deferrals_new(&env->deferred),
                           .same_log = same_log_begin(&(struct same_log){.last.offset = -1})};
     watermark_init(&lane->watermark);
     lane->watermark.mark.partition = partition;
@@ -24,12 +29,26 @@ void lane_release(struct lane *lane)
 {
     slots_release(&lane->slots);
     watermark_release(&lane->watermark);
+    deferrals_free(lane->deferrals);
+    deferred_set_release(&lane->unread);
     *lane = (struct lane){0};
 }
 
 uint64_t lane_tag(const struct lane *lane, const struct slot *slot)
 {
-    return (uint64_t)lane->epoch << 32 | slot->serial;
+    return (uint64_t)slot->has_late_serial << 63 | (uint64_t)lane->epoch << 32 | slot->serial;
+}
+
+struct slot *lane_find_slot(const struct lane *lane, uint64_t tag)
+{
+    struct slot *slot = slots_find(&lane->slots, (uint32_t)tag);
+
+    if (slot && lane_tag(lane, slot) == tag)
+        return slot;
+    ARRAY_EACH (late, &lane->slots.late)
+        if (lane_tag(lane, *late) == tag)
+            return *late;
+    return NULL;
 }
 
 /* True if the oldest order is only slow. Its answer or its timeout will come soon, so the finished
@@ -47,7 +66,7 @@ static bool may_read_on(const struct slots *s, const struct lane_env *env)
            env->now_ms - oldest->started_ms > oldest->started_ms - oldest->taken_ms;
 }
 
-bool lane_has_room(const struct lane *lane, const struct lane_env *env)
+bool lane_window_has_room(const struct lane *lane, const struct lane_env *env)
 {
     const struct slots *s = &lane->slots;
     bool is_looking = s->counts[SLOT_PARKED] > 0; /* for an order that is processed */
@@ -68,6 +87,19 @@ bool lane_has_room(const struct lane *lane, const struct lane_env *env)
            (env->window_bytes == 0 || s->held_bytes < env->window_bytes);
 }
 
+bool lane_has_room(const struct lane *lane, const struct lane_env *env)
+{
+    return lane_window_has_room(lane, env) && !deferring_is_full(lane, env);
+}
+
+int64_t lane_next_new(const struct lane *lane)
+{
+    int64_t offset =
+        lane->slots.count > 0 ? slots_at(&lane->slots, 0)->message.offset : lane->position;
+
+    return MAX(offset, lane->expected);
+}
+
 /* If its oldest record is settled, the line follows in this turn and makes room. */
 bool lane_is_stuck(const struct lane *lane, const struct lane_env *env)
 {
@@ -82,7 +114,7 @@ bool lane_is_leaving(const struct lane *lane)
 
 bool lane_is_idle(const struct lane *lane)
 {
-    return lane->slots.count == 0;
+    return lane->slots.count == 0 && lane->slots.late.count == 0 && lane->deferrals->gone == 0;
 }
 
 bool lane_waits_for_processor(const struct lane *lane, const struct lane_env *env)
@@ -92,93 +124,35 @@ bool lane_waits_for_processor(const struct lane *lane, const struct lane_env *en
 
 /* ---- journal lines ---- */
 
-/* Since the order's own timestamp, or else the record's. 0 if neither is known. */
-static int64_t latency_ms(const struct slot *slot, int64_t wall_ms)
+static void write_settled(struct lane *lane, struct slot *slot, struct lane_env *env)
 {
-    int64_t begin = slot->order.time_ms >= 0 ? slot->order.time_ms : slot->message.timestamp_ms;
-
-    return begin < 0 ? 0 : wall_ms - begin;
+    lane_lines_write_outcome(lane, slot, env);
+    if (slot->message.handle)
+        env->source->release(env->source->self, &slot->message);
+    slots_pop(&lane->slots, &env->pool);
 }
 
-static void complete_line(const struct lane *lane, struct slot *slot, const struct lane_env *env)
-{
-    struct record_line *r = &slot->line;
-    const struct message *m = &slot->message;
-    enum lane_payload payload = env->policy->payload;
-    bool is_failure = r->outcome != RECORD_PROCESSED;
-
-    r->timestamp_ms = env->wall_ms;
-    r->message = *m;
-    r->order = &slot->order;
-    if (!r->error && slot->error[0])
-        r->error = slot->error;
-    r->replay = m->offset < lane->watermark.mark.rewind_end;
-    /* Markers, aborted and compacted records. */
-    r->skipped = lane->expected < 0 ? 0 : m->offset - lane->expected;
-    r->elsewhere = lane->elsewhere;
-    r->latency_ms = latency_ms(slot, env->wall_ms);
-    r->dlq_topic = r->outcome == RECORD_DEAD_LETTERED ? env->policy->dlq_topic : NULL;
-    r->watched_group = env->policy->watched_group;
-    r->with_order =
-        payload == LANE_PAYLOAD_BOTH || (payload == LANE_PAYLOAD_FAILURES && is_failure);
-    r->with_raw = r->with_order || payload == LANE_PAYLOAD_RAW;
-    r->with_fields = payload == LANE_PAYLOAD_FIELDS;
-    r->fields = env->policy->fields;
-}
-
-static void release_last(struct lane *lane, const struct lane_env *env)
-{
-    if (lane->last.handle)
-        env->source->release(env->source->self, &lane->last);
-    lane->last.handle = NULL;
-}
-
-/* Only one record of each batch is hashed, so the last one stays until the batch is closed. */
-uint64_t lane_take_hash(struct lane *lane, const struct lane_env *env)
-{
-    uint64_t hash = lane->last.handle ? message_mark(&lane->last).hash : 0;
-
-    release_last(lane, env);
-    return hash;
-}
-
-static void count_line(struct metrics *m, const struct record_line *r)
-{
-    if (r->is_skipped) {
-        m->skipped++;
-        return;
-    }
-    m->received++;
-    m->outcomes[r->outcome]++;
-    histogram_add(&m->latency, r->latency_ms);
-}
-
-/* This order is invariant 2 of docs/internals.md. */
 void lane_write_lines(struct lane *lane, struct lane_env *env)
 {
-    while (lane->slots.count > 0 && slots_at(&lane->slots, 0)->state == SLOT_SETTLED) {
-        struct slot *slot = slots_at(&lane->slots, 0);
-        const struct record_line *r = &slot->line;
+    while (lane->slots.count > 0) {
+        struct slot *oldest = slots_at(&lane->slots, 0);
 
-        assert(slot->message.offset >= lane->expected); /* invariant 3 */
-        complete_line(lane, slot, env);
-        journal_line_write(r, &env->lines);
-        lane->expected = lane->watermark.mark.next = slot->message.offset + 1;
-        lane->watermark.mark.timestamp_ms = slot->message.timestamp_ms;
-        if (r->processor && !env->policy->watches)
-            lane->watermark.mark.processor = r->processor;
-        lane->elsewhere = 0;
-        count_line(&env->metrics, r);
-        if (env->observe)
-            env->observe(env->observe_ctx, r);
-        release_last(lane, env);
-        lane->last = slot->message;
-        lane->last.header_count = 0; /* they go with the slot */
-        slots_pop(&lane->slots, &env->pool);
+        if (oldest->state == SLOT_SETTLED)
+            write_settled(lane, oldest, env);
+        else if (deferring_is_due(lane, oldest, env))
+            deferring_leave(lane, env);
+        else
+            return;
     }
 }
 
 /* ---- reading orders ---- */
+
+void lane_read_headers(const struct lane_env *env, struct message *m, struct arena *arena)
+{
+    if (m->handle)
+        env->source->read_headers(env->source->self, m, arena);
+}
 
 /* The built-in orders have their own time, so one that comes twice moves no order back. */
 static bool may_have_event_header(const struct order_facts *order)
@@ -195,7 +169,7 @@ static enum record_reason decode(struct slot *slot, struct lane_env *env, struct
 
     /* The headers would take a tenth of the time of a simulated order. */
     if (policy->processor || policy->format.reads_headers)
-        env->source->read_headers(env->source->self, m, &slot->arena);
+        lane_read_headers(env, m, &slot->arena);
     if (policy->processor) {
         slot->id = arena_alloc(&slot->arena, sizeof(*slot->id));
         *slot->id = record_id_of(m);
@@ -211,7 +185,7 @@ static enum record_reason decode(struct slot *slot, struct lane_env *env, struct
     }
     reason = policy->format.read(&policy->format, m, &slot->arena, &slot->order, e);
     if (!m->headers && may_have_event_header(&slot->order))
-        env->source->read_headers(env->source->self, m, &slot->arena);
+        lane_read_headers(env, m, &slot->arena);
     return reason;
 }
 
@@ -224,7 +198,7 @@ static enum order_fit fit_of(struct slot *slot, const struct lane_env *env,
     struct message *m = &slot->message;
 
     if (format->kind == ORDER_BUILTIN && reason != RECORD_REASON_NONE) {
-        env->source->read_headers(env->source->self, m, &slot->arena);
+        lane_read_headers(env, m, &slot->arena);
         if (!header_is(header_find(m->headers, m->header_count, "ce_source"), "producer-service"))
             return ORDER_IS_FOREIGN;
     }
@@ -250,9 +224,7 @@ static void skip(struct lane *lane, struct slot *slot)
     slots_settle(&lane->slots, slot, RECORD_PROCESSED);
 }
 
-/* Returns false if the record is not for the processor. Then its fate is decided, but it waits
- * while the settings may be wrong for the whole topic. */
-static bool read_order(struct lane *lane, struct slot *slot, struct lane_env *env)
+bool lane_read_order(struct lane *lane, struct slot *slot, struct lane_env *env)
 {
     struct err why;
     enum record_reason reason = decode(slot, env, &why);
@@ -282,7 +254,7 @@ static bool read_order(struct lane *lane, struct slot *slot, struct lane_env *en
 
 /* ---- attempts ---- */
 
-static enum attempt_start begin_attempt(struct lane *lane, struct slot *slot, struct lane_env *env)
+enum attempt_start lane_begin_attempt(struct lane *lane, struct slot *slot, struct lane_env *env)
 {
     struct attempt_result result;
     struct attempt attempt = {
@@ -294,7 +266,9 @@ static enum attempt_start begin_attempt(struct lane *lane, struct slot *slot, st
     };
     enum attempt_start started;
 
-    if (slot->is_forgotten && !read_order(lane, slot, env))
+    if (!schedule_allows(&env->schedule, &slot->schedule, env->deferred.count, env->now_ms))
+        return ATTEMPT_FULL;
+    if (slot->is_forgotten && !lane_read_order(lane, slot, env))
         return ATTEMPT_ANSWERED;
     attempt.id = slot->id;
     slot->started_ms = env->now_ms;
@@ -303,6 +277,8 @@ static enum attempt_start begin_attempt(struct lane *lane, struct slot *slot, st
         return started;
     slot->line.attempts++;
     breaker_note_attempt(&env->breaker, &slot->evidence);
+    schedule_note_request(&env->schedule, &slot->schedule, slot->deferral != NULL,
+                          env->deferred.count, env->now_ms);
     if (started == ATTEMPT_ANSWERED) {
         fate_decide(lane, slot, env, &result);
     } else {
@@ -360,7 +336,7 @@ static void begin_ready(struct lane *lane, struct lane_env *env)
     while (pace_prefers_untried(&env->pace, env->now_ms) && has_attempts_left(lane, env)) {
         struct slot *slot = least_suspicious(s);
 
-        if (!slot || begin_attempt(lane, slot, env) >= ATTEMPT_FULL)
+        if (!slot || lane_begin_attempt(lane, slot, env) >= ATTEMPT_FULL)
             return;
     }
     i = s->ready_from;
@@ -368,7 +344,7 @@ static void begin_ready(struct lane *lane, struct lane_env *env)
     for (; s->counts[SLOT_READY] > 0 && i < s->count && has_attempts_left(lane, env); i++) {
         struct slot *slot = slots_at(s, i);
 
-        if (slot->state == SLOT_READY && begin_attempt(lane, slot, env) == ATTEMPT_NOT_YET)
+        if (slot->state == SLOT_READY && lane_begin_attempt(lane, slot, env) == ATTEMPT_NOT_YET)
             break;
         if (slot->state == SLOT_READY && i < still_ready)
             still_ready = i;
@@ -378,6 +354,13 @@ static void begin_ready(struct lane *lane, struct lane_env *env)
 
 /* ---- new records ---- */
 
+static bool hold(struct lane *lane, struct slot *newest, const struct lane_env *env)
+{
+    if (env->policy->ordering == LANE_ORDER_KEY && slots_hold_by_key(&lane->slots))
+        return true;
+    return deferring_holds(lane, newest, env);
+}
+
 void lane_take(struct lane *lane, struct lane_env *env, const struct message *m)
 {
     struct slot *slot = slots_push(&lane->slots, &env->pool, m);
@@ -386,8 +369,9 @@ void lane_take(struct lane *lane, struct lane_env *env, const struct message *m)
     slot->message.has_short_id =
         env->policy->has_short_ids || m->offset < lane->watermark.mark.short_id_end;
     lane->position = m->offset + 1;
-    if (read_order(lane, slot, env) &&
-        (env->policy->ordering != LANE_ORDER_KEY || !slots_hold_by_key(&lane->slots)))
+    if (m->offset < lane->expected)
+        takeover_accept(lane, slot);
+    if (lane_read_order(lane, slot, env) && !hold(lane, slot, env))
         begin_ready(lane, env);
     lane_write_lines(lane, env);
 }
@@ -443,6 +427,15 @@ void lane_run(struct lane *lane, struct lane_env *env)
 
 /* ---- abandoning records ---- */
 
+void lane_cancel(const struct lane *lane, const struct slot *slot, struct lane_env *env)
+{
+    if (slot->state != SLOT_ATTEMPTING)
+        return;
+    env->in_flight--;
+    if (env->processor->cancel)
+        env->processor->cancel(env->processor->self, lane_tag(lane, slot));
+}
+
 void lane_abandon_from(struct lane *lane, struct lane_env *env, size_t i)
 {
     struct slots *s = &lane->slots;
@@ -461,9 +454,7 @@ void lane_abandon_from(struct lane *lane, struct lane_env *env, size_t i)
         struct slot *slot = slots_at(s, s->count - 1);
 
         breaker_forget(&env->breaker, &slot->evidence);
-        env->in_flight -= slot->state == SLOT_ATTEMPTING;
-        if (slot->state == SLOT_ATTEMPTING && env->processor->cancel)
-            env->processor->cancel(env->processor->self, lane_tag(lane, slot));
+        lane_cancel(lane, slot, env);
         env->source->release(env->source->self, &slot->message);
         slots_drop_newest(s, &env->pool);
     }
@@ -478,6 +469,7 @@ void lane_end(struct lane *lane, struct lane_env *env)
 
 void lane_abandon(struct lane *lane, struct lane_env *env)
 {
-    release_last(lane, env);
+    lane_lines_release_last(lane, env);
     lane_abandon_from(lane, env, 0);
+    late_abandon(lane, env);
 }

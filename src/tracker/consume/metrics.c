@@ -20,6 +20,7 @@
 #include "record/log_event.h"
 #include "record/open_transaction.h"
 #include "record/retry_report.h"
+#include "tracker/consume/deferred_report.h"
 
 #define ENDS_MS 1000
 
@@ -41,8 +42,9 @@ static void write_rates(struct json_writer *w, const struct metrics *m, int64_t 
 {
     double success = 10000.0 * (double)m->outcomes[RECORD_PROCESSED] / (double)m->received;
     double interval_ms = (double)(now_ms - m->interval_started_ms);
+    double lines = (double)m->latency.count + (double)m->late;
 
-    json_number(w, "messages_per_second", 1000.0 * (double)m->latency.count / interval_ms, 2);
+    json_number(w, "messages_per_second", 1000.0 * lines / interval_ms, 2);
     json_number(w, "success_rate_percent", floor(success) / 100, 2);
 }
 
@@ -74,8 +76,7 @@ static struct sums write_partitions(struct json_writer *w, const struct consume 
         const struct lane *lane = c->lanes[i];
         const size_t *counts = lane->slots.counts;
         const struct slot *first = lane->slots.count > 0 ? slots_at(&lane->slots, 0) : NULL;
-        /* Of the oldest record without a journal line, or else of the next one to read. */
-        int64_t offset = first ? first->message.offset : lane->position;
+        int64_t offset = lane_next_new(lane);
         int64_t high = s->high_watermark(s->self, lane->partition);
         int64_t lag;
 
@@ -232,7 +233,8 @@ void consume_write_metrics(const struct consume *c, struct strbuf *out)
     json_int(&w, "dlq_pending", sink ? (int64_t)sink->in_flight(sink->self) : 0);
     json_int(&w, "processor_in_flight", (int64_t)c->env.in_flight);
     write_times(&w, "processor_ms", &c->env.metrics.processor);
-    json_bool(&w, "processor_unavailable", c->env.pace.down_ms > 0 || c->has_parked);
+    json_bool(&w, "processor_unavailable",
+              c->env.pace.down_ms > 0 || c->has_parked || c->is_down_logged);
     write_handler(&w, c, sum.open);
     json_known(&w, "head_of_line_ms", sum.oldest ? c->env.now_ms - sum.oldest->taken_ms : -1);
     json_known(&w, "head_of_line_partition", sum.oldest ? sum.oldest->message.partition : -1);
@@ -243,6 +245,7 @@ void consume_write_metrics(const struct consume *c, struct strbuf *out)
         watch_report_write(c->ports.processor->watch->report(c->ports.processor->self), &w);
     else
         write_retries(&w, c);
+    deferred_report_write(c, &w);
     /* With `tail -f tracker.log | jq`, only the end of the line stays on the screen. */
     write_rates(&w, &c->env.metrics, c->env.now_ms);
     json_known(&w, "lag", sum.lag);
@@ -259,6 +262,6 @@ void metrics_log(struct consume *c)
     consume_write_metrics(c, &text);
     m->interval_started_ms = c->env.now_ms;
     m->latency = m->processor = (struct histogram){0};
-    m->handled = m->handler_ms = 0;
+    m->handled = m->handler_ms = m->late = 0;
     log_with(c->ports.log, EVENT_TRACKER_METRICS, NULL, LOG_JSON(NULL, strbuf_text(&text)));
 }

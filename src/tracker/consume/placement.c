@@ -44,12 +44,21 @@ static bool is_all_newer(const struct placement_facts *k)
            (has_lost_a_commit(k) || was_short(k));
 }
 
+/* The position of a commit can go back when its text has no room for all deferred records, or
+ * when 0.9.0 has had the partition. Nobody has reset such a commit. */
+static bool is_commit_of_our_run(const struct placement_facts *k)
+{
+    return k->defers && k->journal.run && k->kafka->commit.run == k->journal.run;
+}
+
 /* Such a commit is below the last one that we know: somebody has reset it, or a tracker has
  * replaced the old one and was interrupted. Any other may be a commit for the old log. */
 static bool has_new_commit(const struct placement_facts *k, int64_t end)
 {
     int64_t committed = k->kafka->committed;
 
+    if (is_commit_of_our_run(k))
+        return false;
     return committed >= k->kafka->low && committed <= end && committed < k->journal.committed;
 }
 
@@ -165,7 +174,17 @@ static bool was_rewound(const struct placement_facts *k, int64_t again)
     bool is_below = j->generation > 0 ? was_alone(k) && again != j->committed : j->committed < 0;
     bool was_reset = k->kafka->author == COMMIT_BY_OTHERS && j->has_marks && is_below;
 
+    if (is_commit_of_our_run(k))
+        return false;
     return k->kafka->committed >= 0 && again < j->next && (again < j->committed || was_reset);
+}
+
+/* True if neither the commit nor the journal knows which records from `again` on are deferred. */
+static bool lacks_deferred(const struct placement_facts *k, int64_t again)
+{
+    const struct checkpoint_entry *j = &k->journal;
+
+    return k->defers && k->kafka->committed >= 0 && again < MIN(j->known_from, j->next);
 }
 
 /* Returns the kind of start if the group's commit skips offsets that no other tracker has
@@ -199,7 +218,8 @@ static struct start start_in_same_log(const struct placement_facts *k)
     int64_t known = MAX(j->next, j->committed);
     enum start_kind skip = skip_of(k);
 
-    if (was_rewound(k, again)) /* 13; if another rewind is in progress, the higher end counts */
+    /* 13; if another rewind is in progress, the higher end counts */
+    if (was_rewound(k, again) || lacks_deferred(k, again))
         return (struct start){START_REWIND, again, again, MAX(j->next, j->rewind_end)};
     if (skip != START_NORMAL) /* 14 */
         return (struct start){skip, again, known >= 0 ? known : low, again};
@@ -225,6 +245,8 @@ static uint64_t run_of(const struct placement_facts *k, enum start_kind kind, ui
     bool is_ahead = k->kafka->committed >= k->journal.next && k->kafka->commit.run;
     uint64_t run = is_ahead ? k->kafka->commit.run : k->journal.run;
 
+    if (!run && k->defers) /* the state file is lost */
+        run = k->kafka->commit.run;
     return is_new || !run ? new_run : run;
 }
 

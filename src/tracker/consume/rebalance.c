@@ -10,8 +10,10 @@
 #include "base/shell_word.h"
 #include "record/commit_text.h"
 #include "record/log_event.h"
-#include "tracker/consume/wind_down.h"
+#include "tracker/consume/inheritance.h"
 #include "tracker/consume/placement.h"
+#include "tracker/consume/takeover.h"
+#include "tracker/consume/wind_down.h"
 
 #define REVOKE_MS       2000  /* max. time for the records in progress of revoked partitions */
 #define ENDING_MS       30000 /* more, for those that nobody can read again */
@@ -91,7 +93,7 @@ static struct lane *add_lane(struct consume *c, int32_t partition)
     struct lane *lane = mem_alloc(sizeof(*lane));
 
     assert(!lane_of(c, partition));
-    lane_init(lane, partition, ++c->last_epoch);
+    lane_init(lane, partition, ++c->last_epoch, &c->env);
     lane->came_later = c->has_begun;
     c->lanes = mem_realloc_array(c->lanes, c->lane_count + 1, sizeof(struct lane *));
     while (c->partition_end <= (size_t)partition) {
@@ -119,8 +121,9 @@ void rebalance_remove_lanes(struct consume *c, bool are_all)
             remove_lane(c, i);
 }
 
-/* Replaces a lane by a new one, which keeps only what is known about Kafka's log. */
-static struct lane *renew_lane(struct consume *c, const struct lane *old)
+/* Replaces a lane by a new one, which keeps only what is known about Kafka's log, and the deferred
+ * records: Kafka may no longer have them. */
+static struct lane *renew_lane(struct consume *c, struct lane *old)
 {
     const struct lane before = *old;
     struct lane *lane;
@@ -128,8 +131,11 @@ static struct lane *renew_lane(struct consume *c, const struct lane *old)
 
     while (c->lanes[i] != old) /* near the front: those that were renewed are at the end */
         i++;
+    old->deferrals = NULL;
     remove_lane(c, i);
     lane = add_lane(c, before.partition);
+    deferrals_free(lane->deferrals);
+    lane->deferrals = before.deferrals;
     lane->came_later = before.came_later;
     lane->placement = before.placement;
     lane->same_log = same_log_begin(&before.same_log);
@@ -147,6 +153,12 @@ static int64_t processed_elsewhere(const struct placement_facts *f, const struct
     if (start->kind != START_NORMAL || f->journal.next < 0 || start->offset <= from)
         return 0;
     return start->offset - from;
+}
+
+/* Adds those that an earlier start has taken over, if no line has followed. */
+static int64_t all_elsewhere(const struct placement_facts *f, const struct start *start)
+{
+    return processed_elsewhere(f, start) + (start->kind == START_NORMAL ? f->journal.elsewhere : 0);
 }
 
 /* Records that were in progress on a tracker of 0.1.0 keep their short ids, or they would be
@@ -170,29 +182,34 @@ static void start_lane(struct consume *c, struct lane *lane, const struct placem
     const struct assigned_partition *a = f->kafka;
     const struct start start = lane->placement.start;
     bool is_other_log = starts[start.kind].is_other_log;
+    int64_t read_from = start.offset;
 
     /* A rewind may still be in progress after a restart. The records of another log are new. */
     if (!is_other_log)
         lane->watermark.mark.rewind_end =
             starts[start.kind].line == JOURNAL_REPLAY ? start.to : f->journal.rewind_end;
-    lane->watermark.durable = start.offset;
+    watermark_begin(&lane->watermark, start.offset);
+    lane->elsewhere = all_elsewhere(f, &start);
+    lane->is_start_deferred = first_contact_is_unasked(c) && start.kind == START_NORMAL &&
+                              a->committed < 0 && start.offset == a->low;
+    if (f->defers && start.offset >= 0 && !lane->is_start_deferred)
+        read_from = takeover_begin(lane, &c->env, f);
     write_start_line(c, lane, &start);
     if (start.kind == START_NORMAL && start.offset == f->journal.next)
         lane->watermark.last = placement_last(&(struct placement){0}, &f->journal);
     /* Commits the start even if no record follows: after a crash between journal and commit, at the
      * very first start, since auto.offset.reset=latest would give a later one next time, and if a
-     * commit lacks a text, by which others see that this release was here. */
-    if (first_contact_is_unasked(c) && start.kind == START_NORMAL && a->committed < 0 &&
-        start.offset == a->low)
-        lane->is_start_deferred = true;
-    else if ((start.kind == START_NORMAL && start.offset > a->committed) ||
-             a->author == COMMIT_BY_OTHERS)
+     * commit lacks a text, by which others see that this release was here. A takeover is always
+     * committed, with its own batch. */
+    if (!lane->is_start_deferred && !lane->watermark.mark.takes_over &&
+        ((start.kind == START_NORMAL && start.offset > a->committed) ||
+         a->author == COMMIT_BY_OTHERS))
         watermark_add(&lane->watermark, c->last_batch + (c->env.lines.len > 0), start.offset);
     lane->watermark.mark.begins_again = start.kind != START_NORMAL && start.kind != START_GAP;
     lane->watermark.mark.committed = is_other_log ? -1 : start.offset;
     lane->watermark.mark.run = lane->placement.run;
     lane->watermark.mark.short_id_end = short_id_end(lane, f);
-    s->set_start(s->self, a->partition, start.offset, lane->watermark.mark.run,
+    s->set_start(s->self, a->partition, read_from, lane->watermark.mark.run,
                  lane->watermark.mark.short_id_end);
     if (start.kind == START_NORMAL && lane->placement.has_last)
         lane->same_log.last = lane->placement.last;
@@ -203,8 +220,8 @@ static void start_lane(struct consume *c, struct lane *lane, const struct placem
         record_mark_is_known(&f->journal.checked))
         lane->same_log.last = f->journal.checked;
     lane->placement = (struct placement){0};
-    lane->position = lane->expected = start.offset;
-    lane->elsewhere = processed_elsewhere(f, &start);
+    lane->position = read_from;
+    lane->expected = start.offset;
     lane->end = a->readable_end;
     log_with(c->ports.log, EVENT_PARTITION_ASSIGNED, NULL, LOG_INT("partition", a->partition),
              LOG_INT("start", start.offset), LOG_INT("journal_offset", f->journal.next),
@@ -236,6 +253,29 @@ static void log_missing_commit(const struct consume *c, const struct placement_f
                  LOG_INT("journal_offset", f->journal.next));
 }
 
+/* The deferred records before the start stay in the commit. */
+static void replace_commit(const struct consume *c, const struct lane *lane,
+                           const struct placement_facts *f)
+{
+    const struct source *s = c->ports.source;
+    const struct placement *p = &lane->placement;
+    struct deferred_set kept = inheritance_kept(f, p);
+
+    s->replace_commit(s->self, lane->partition, p->start.offset, p->run, &kept);
+    deferred_set_release(&kept);
+}
+
+static enum placement_step next_step(struct consume *c, struct lane *lane,
+                                     const struct placement_facts *f)
+{
+    enum placement_step step = placement_next(&lane->placement, f);
+    bool is_decided = step == PLACEMENT_REPLACE_COMMIT || step == PLACEMENT_START;
+
+    if (is_decided && f->defers && takeover_ends_lost(lane, &c->env, f))
+        return PLACEMENT_ASK;
+    return step;
+}
+
 /* Takes an answer of Kafka about a partition that has to start, and does what is next. */
 static void place_lane(struct consume *c, struct lane *lane, const struct assigned_partition *a)
 {
@@ -248,13 +288,15 @@ static void place_lane(struct consume *c, struct lane *lane, const struct assign
                                 .is_drain = c->policy.lane.is_drain};
 
     f.journal = j->position(j->self, a->partition);
-    switch (placement_next(&lane->placement, &f)) {
+    f.defers = takeover_is_needed(lane, &c->env, &f);
+    c->may_take_over |= f.defers;
+    switch (next_step(c, lane, &f)) {
     case PLACEMENT_WAIT:
         log_with(c->ports.log, EVENT_PARTITION_LEADERLESS, NULL,
                  LOG_INT("partition", lane->partition));
         break;
     case PLACEMENT_REPLACE_COMMIT:
-        s->replace_commit(s->self, a->partition, lane->placement.start.offset, lane->placement.run);
+        replace_commit(c, lane, &f);
         /* fall through */
     case PLACEMENT_ASK:
         last = placement_last(&lane->placement, &f.journal);
@@ -294,15 +336,16 @@ void rebalance_stop(struct consume *c, const struct assigned_partition *a)
 void rebalance_answer(struct consume *c, const struct assigned_partition *a)
 {
     struct lane *lane = lane_of(c, a->partition);
-    struct record_mark newest;
+    struct record_mark newest = {.timestamp_ms = -1};
 
     assert(lane && !lane->is_revoked && (lane->position < 0 || lane->is_ending));
-    if (lane_is_idle(lane)) {
+    if (!lane->is_ending || lane_is_idle(lane)) {
         place_lane(c, lane->is_ending ? renew_lane(c, lane) : lane, a);
         return;
     }
     /* The records in progress get their lines first: nobody may be able to read them again. */
-    newest = message_mark(&slots_at(&lane->slots, lane->slots.count - 1)->message);
+    if (lane->slots.count > 0)
+        newest = message_mark(&slots_at(&lane->slots, lane->slots.count - 1)->message);
     c->ports.source->check(c->ports.source->self, lane->partition, &newest);
 }
 
@@ -338,7 +381,7 @@ void rebalance_release(struct consume *c)
         if (!lane->is_revoked)
             continue;
         if (lane_is_leaving(lane))
-            wind_down_cut_waiting(lane, &c->env);
+            wind_down_leave(lane, &c->env);
         if (lane->is_ending && !lane_is_idle(lane) &&
             c->env.now_ms < c->revoke_deadline_ms + ENDING_MS)
             return;

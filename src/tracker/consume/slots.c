@@ -92,6 +92,7 @@ void slots_release(struct slots *s)
 {
     free(s->ring);
     free(s->keys);
+    free(s->late.items);
     *s = (struct slots){0};
 }
 
@@ -121,12 +122,15 @@ struct slot *slots_first(const struct slots *s, enum slot_state state)
     for (size_t i = 0; s->counts[state] > 0 && i < s->count; i++)
         if (slots_at(s, i)->state == state)
             return slots_at(s, i);
+    ARRAY_EACH (slot, &s->late)
+        if ((*slot)->state == state)
+            return *slot;
     return NULL;
 }
 
 size_t slots_held_before(const struct slots *s, const struct slot *slot)
 {
-    size_t end = slot->serial - s->first_serial;
+    size_t end = slot->deferral ? 0 : slot->serial - s->first_serial;
     size_t held = 0;
 
     for (size_t i = end - MIN(end, NEAR_MAX); i < end && held < s->counts[SLOT_HELD]; i++)
@@ -206,27 +210,70 @@ void slots_park(struct slots *s, struct slot_pool *pool, struct slot *slot, int6
         count_bytes(s, pool, slot, sizeof(*slot) + m->key_len + m->value_len);
 }
 
-static void drop(struct slots *s, struct slot_pool *pool, struct slot *slot)
+static struct slot *take_out(struct slots *s, struct slot_pool *pool, struct slot *slot)
 {
     s->counts[slot->state]--;
     s->count--;
     count_bytes(s, pool, slot, 0);
-    put_slot(pool, slot);
+    return slot;
 }
 
-void slots_pop(struct slots *s, struct slot_pool *pool)
+static struct slot *take_oldest(struct slots *s, struct slot_pool *pool)
 {
-    drop(s, pool, slots_at(s, 0));
+    struct slot *slot = take_out(s, pool, slots_at(s, 0));
+
     s->first = slots_place(s, 1);
     s->first_serial++;
     if (s->ready_from > 0)
         s->ready_from--;
+    return slot;
+}
+
+void slots_pop(struct slots *s, struct slot_pool *pool)
+{
+    put_slot(pool, take_oldest(s, pool));
 }
 
 void slots_drop_newest(struct slots *s, struct slot_pool *pool)
 {
-    drop(s, pool, slots_at(s, s->count - 1));
+    put_slot(pool, take_out(s, pool, slots_at(s, s->count - 1)));
     s->ready_from = MIN(s->ready_from, s->count);
+}
+
+/* ---- late slots ---- */
+
+struct slot *slots_add_late(struct slots *s, struct slot_pool *pool, struct deferral *d)
+{
+    struct slot *slot = take_slot(pool);
+
+    slot->state = SLOT_READY;
+    slot->serial = s->next_late_serial++;
+    slot->has_late_serial = true;
+    slot->is_forgotten = true;
+    slot->deferral = d;
+    slot->message = (struct message){0};
+    *array_add(&s->late) = slot;
+    return slot;
+}
+
+/* Its follower now waits for all deferred records of the key. */
+void slots_make_late(struct slots *s, struct slot_pool *pool, struct deferral *d)
+{
+    struct slot *slot = take_oldest(s, pool);
+
+    slot->has_follower = false;
+    slot->deferral = d;
+    *array_add(&s->late) = slot;
+}
+
+void slots_remove_late(struct slots *s, struct slot_pool *pool, struct slot *slot)
+{
+    struct slot **place = s->late.items;
+
+    while (*place != slot)
+        place++;
+    array_remove(&s->late, place);
+    put_slot(pool, slot);
 }
 
 /* ---- keys ---- */
@@ -259,4 +306,26 @@ bool slots_hold_by_key(struct slots *s)
         return true;
     }
     return false;
+}
+
+void slots_hold_for(struct slots *s, uint64_t key)
+{
+    struct slot *newest = slots_at(s, s->count - 1);
+
+    s->keys[slots_place(s, s->count - 1)] = key;
+    newest->was_held = true;
+    slots_set(s, newest, SLOT_HELD);
+}
+
+void slots_release_key(struct slots *s, uint64_t key)
+{
+    for (size_t i = 0; s->counts[SLOT_HELD] > 0 && i < s->count; i++) {
+        struct slot *slot = slots_at(s, i);
+
+        if (s->keys[slots_place(s, i)] != key || slot->state == SLOT_SETTLED)
+            continue;
+        if (slot->state == SLOT_HELD)
+            slots_set(s, slot, SLOT_READY);
+        return;
+    }
 }

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "record/log_event.h"
+#include "tracker/consume/deferred_report.h"
 #include "tracker/consume/parking.h"
 
 #define DELAYED_MS   10000  /* a healthy broker acknowledges in milliseconds */
@@ -172,29 +173,57 @@ static void warn_of_parked(struct consume *c)
 
 /* ---- retention ---- */
 
+/* A record that has waited for long. */
+struct waiting {
+    int32_t partition;
+    int64_t offset;
+    int64_t timestamp_ms; /* -1: there is none, or its age is not known */
+};
+
+static struct waiting oldest_in(const struct lane *lane, const struct lane_env *env)
+{
+    const struct deferral *d = lane->deferrals->all.first;
+    const struct slot *first = lane->slots.count > 0 ? slots_at(&lane->slots, 0) : NULL;
+
+    if (d)
+        return (struct waiting){lane->partition, d->offset, d->timestamp_ms};
+    if (first && env->now_ms - first->taken_ms >= RETENTION_MS)
+        return (struct waiting){lane->partition, first->message.offset,
+                                first->message.timestamp_ms};
+    return (struct waiting){.timestamp_ms = -1};
+}
+
+static struct waiting oldest_of_all(const struct consume *c)
+{
+    struct waiting oldest = {.timestamp_ms = -1};
+
+    for (size_t i = 0; i < c->lane_count; i++) {
+        struct waiting w = oldest_in(c->lanes[i], &c->env);
+
+        if (w.timestamp_ms >= 0 &&
+            (oldest.timestamp_ms < 0 || w.timestamp_ms < oldest.timestamp_ms))
+            oldest = w;
+    }
+    return oldest;
+}
+
 /* Kafka also deletes orders that wait. Says so while there is time to keep them longer. */
 static void warn_of_retention(struct consume *c)
 {
     const struct source *s = c->ports.source;
-    const struct message *oldest = NULL;
+    struct waiting oldest;
     int64_t age_ms, kept_ms;
     LOCAL_STRBUF remedy = {0};
 
     if (c->env.now_ms < c->retention_due_ms)
         return;
     c->retention_due_ms = c->env.now_ms + RETENTION_MS;
-    for (size_t i = 0; i < c->lane_count; i++) {
-        const struct slots *window = &c->lanes[i]->slots;
-        const struct slot *first = window->count > 0 ? slots_at(window, 0) : NULL;
-
-        if (first && c->env.now_ms - first->taken_ms >= RETENTION_MS &&
-            first->message.timestamp_ms >= 0 &&
-            (!oldest || first->message.timestamp_ms < oldest->timestamp_ms))
-            oldest = &first->message;
-    }
-    kept_ms = oldest ? s->retention_ms(s->self) : 0;
-    age_ms = oldest ? c->env.wall_ms - oldest->timestamp_ms : 0;
-    if (oldest && kept_ms == 0) /* Kafka is asked */
+    oldest = oldest_of_all(c);
+    if (oldest.timestamp_ms < 0)
+        return;
+    kept_ms = s->retention_ms(s->self);
+    age_ms = c->env.wall_ms - oldest.timestamp_ms;
+    if (kept_ms == 0) /* Kafka is asked */
         c->retention_due_ms = c->env.now_ms + LOOK_MS;
     if (kept_ms == 0 || age_ms < kept_ms / 10 * 8)
         return;
@@ -202,38 +231,54 @@ static void warn_of_retention(struct consume *c)
                 "keep them longer: kafka-configs --bootstrap-server %s --topic %s --alter "
                 "--add-config retention.ms=%" PRId64,
                 c->policy.broker, c->policy.topic, 3 * kept_ms);
-    log_with(c->ports.log, EVENT_OFFSETS_EXPIRING, NULL, LOG_INT("partition", oldest->partition),
-             LOG_INT("offset", oldest->offset), LOG_INT("age_ms", age_ms),
+    log_with(c->ports.log, EVENT_OFFSETS_EXPIRING, NULL, LOG_INT("partition", oldest.partition),
+             LOG_INT("offset", oldest.offset), LOG_INT("age_ms", age_ms),
              LOG_INT("retention_ms", kept_ms), LOG_TEXT("remedy", remedy.data));
 }
 
 /* ---- dead letters ---- */
+
+struct delayed {
+    const struct slot *oldest;
+    int64_t count;
+};
+
+static void consider_letter(struct delayed *d, const struct slot *slot, int64_t now_ms)
+{
+    if (slot->sends == 0 || slot->state == SLOT_SETTLED ||
+        now_ms - slot->sending_since_ms < DELAYED_MS)
+        return;
+    d->count++;
+    if (!d->oldest || slot->sending_since_ms < d->oldest->sending_since_ms)
+        d->oldest = slot;
+}
+
+static struct delayed find_delayed(const struct consume *c)
+{
+    struct delayed d = {0};
+
+    for (size_t i = 0; i < c->lane_count; i++) {
+        const struct slots *s = &c->lanes[i]->slots;
+        size_t sent = s->counts[SLOT_SENDING] + s->counts[SLOT_BLOCKED];
+
+        for (size_t k = 0; sent > 0 && k < s->count; k++)
+            consider_letter(&d, slots_at(s, k), c->env.now_ms);
+        ARRAY_EACH (slot, &s->late)
+            consider_letter(&d, *slot, c->env.now_ms);
+    }
+    return d;
+}
 
 /* Logs once when dead letters wait too long for their acknowledgement, and once when none does any
  * more. The sink may report nothing in between: librdkafka repeats what brokers refuse for the
  * moment, for instance with too few in-sync replicas. */
 static void warn_of_delayed(struct consume *c)
 {
-    const struct slot *oldest = NULL;
-    int64_t count = 0;
+    const struct delayed delayed = find_delayed(c);
+    const struct slot *oldest = delayed.oldest;
 
-    for (size_t i = 0; i < c->lane_count; i++) {
-        const struct slots *s = &c->lanes[i]->slots;
-        size_t sent = s->counts[SLOT_SENDING] + s->counts[SLOT_BLOCKED];
-
-        for (size_t k = 0; sent > 0 && k < s->count; k++) {
-            const struct slot *slot = slots_at(s, k);
-
-            if (slot->sends == 0 || slot->state == SLOT_SETTLED ||
-                c->env.now_ms - slot->sending_since_ms < DELAYED_MS)
-                continue;
-            count++;
-            if (!oldest || slot->sending_since_ms < oldest->sending_since_ms)
-                oldest = slot;
-        }
-    }
     if (oldest && !c->is_dlq_delayed)
-        log_with(c->ports.log, EVENT_DEAD_LETTER_DELAYED, NULL, LOG_INT("count", count),
+        log_with(c->ports.log, EVENT_DEAD_LETTER_DELAYED, NULL, LOG_INT("count", delayed.count),
                  LOG_INT("partition", oldest->message.partition),
                  LOG_INT("offset", oldest->message.offset),
                  LOG_INT("waiting_ms", c->env.now_ms - oldest->sending_since_ms));
@@ -248,4 +293,5 @@ void warnings_log(struct consume *c)
     warn_of_outage(c);
     warn_of_parked(c);
     warn_of_retention(c);
+    deferred_report_log(c);
 }

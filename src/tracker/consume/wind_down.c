@@ -6,14 +6,20 @@
  *             \------------- begun -----------------/   \- abandoned -/
  *
  * A stop works through the backlog for as long as it can. When the remaining time is only just
- * enough for the records that are begun, the lane abandons the others and reads no more. */
+ * enough for the records that are begun, the lane abandons the others and reads no more.
+ *
+ * With retry.keep_trying, no finished order comes again. The records before it are deferred. */
 
 #include "tracker/consume/wind_down.h"
 
 #include <sys/param.h>
 
+#include "tracker/consume/deferring.h"
+#include "tracker/consume/late.h"
+
 #define SLOWEST_KEPT_MS 60000
 #define MARGIN_MS       1000 /* for an answer that is slower than all before it */
+#define CLEAR_MS        1000 /* of the time for a revocation; the rest is for the journal */
 
 /* ---- what is begun ---- */
 
@@ -54,6 +60,13 @@ static void stop_at(struct lane *lane, struct lane_env *env, size_t i)
 static void keep_only_begun(struct lane *lane, struct lane_env *env)
 {
     stop_at(lane, env, first_waiting(&lane->slots, count_begun(&lane->slots)));
+}
+
+/* deferring.c empties the window by that time, as far as something would be lost otherwise. */
+static void clear_window(struct lane *lane, struct lane_env *env, int64_t by_ms)
+{
+    lane->clear_by_ms = by_ms;
+    keep_only_begun(lane, env);
 }
 
 /* ---- how long that takes ---- */
@@ -131,11 +144,31 @@ static bool is_too_late(const struct lane_env *env, const struct slot *slot)
     return (slot->state == SLOT_WAITING && slot->had_last_chance) || slot->state == SLOT_PARKED;
 }
 
+static bool is_handler_away(const struct lane_env *env)
+{
+    if (env->pace.down_ms > 0 && env->now_ms < env->pace.paused_to_ms)
+        return true;
+    return schedule_holds_new_orders(&env->schedule, env->deferred.count);
+}
+
+/* A failing order needs no last attempt, because it keeps its place. */
+static void stop_deferring(struct lane *lane, struct lane_env *env)
+{
+    if (lane->clear_by_ms > 0 || is_handler_away(env))
+        clear_window(lane, env, env->stop_at_ms);
+    else if (is_time_short(lane, env) || deferring_is_full(lane, env))
+        keep_only_begun(lane, env);
+}
+
 void wind_down_stop(struct lane *lane, struct lane_env *env)
 {
     struct slots *s = &lane->slots;
     size_t first = 0;
 
+    if (env->policy->keep_trying_ms > 0) {
+        stop_deferring(lane, env);
+        return;
+    }
     if (is_time_short(lane, env))
         keep_only_begun(lane, env);
     end_backoffs(s, env);
@@ -156,12 +189,35 @@ void wind_down_revoke(struct lane *lane, struct lane_env *env, bool is_lost)
     bool has_read_on = env->policy->reads_on && counts[SLOT_SETTLED] > env->policy->window;
 
     lane->is_revoked = true;
+    if (lane->is_ending)
+        late_mark_gone(lane, env, 0);
+    if (env->policy->keep_trying_ms > 0) {
+        if (!is_lost && !lane->is_ending)
+            clear_window(lane, env, env->now_ms + CLEAR_MS);
+        return;
+    }
     lane->is_catching_up = has_read_on && counts[SLOT_PARKED] == 0 && !is_lost && !lane->is_ending;
     if (lane->is_catching_up)
         keep_only_begun(lane, env);
 }
 
-void wind_down_cut_waiting(struct lane *lane, struct lane_env *env)
+/* No record behind one that waits can have its line, unless that one is deferred. */
+void wind_down_leave(struct lane *lane, struct lane_env *env)
 {
-    lane_abandon_from(lane, env, first_waiting(&lane->slots, 0));
+    if (lane->clear_by_ms > 0)
+        keep_only_begun(lane, env);
+    else
+        lane_abandon_from(lane, env, first_waiting(&lane->slots, 0));
+}
+
+/* ---- the end of the flow ---- */
+
+void wind_down_end(struct lane *lane, struct lane_env *env)
+{
+    if (env->policy->keep_trying_ms > 0) {
+        clear_window(lane, env, env->now_ms);
+        lane_write_lines(lane, env);
+    }
+    late_collect(lane, env);
+    lane_abandon(lane, env);
 }

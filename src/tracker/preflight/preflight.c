@@ -23,10 +23,12 @@
 #include "kafka/kafka_preflight.h"
 #include "kafka/kafka_sink.h"
 #include "kafka/kafka_source.h"
+#include "kafka/topic_guard.h"
 #include "order/detect/order_detect.h"
 #include "order/detect/path_survey.h"
 #include "order/skip_list.h"
 #include "tracker/preflight/path_check.h"
+#include "tracker/preflight/retry_check.h"
 #include "tracker/preflight/trace_preflight.h"
 #include "tracker/preflight/watch_preflight.h"
 
@@ -229,6 +231,9 @@ static int check_kafka(struct preflight_report *r, const struct config *cfg, con
         check_group_name(r, cfg);
     if (group_check(cfg, "", log, &why) < 0)
         preflight_say(r, PREFLIGHT_WRONG, "processor", "processor", "%s", why.text);
+    if (topic_allows_deferring(cfg, &why) < 0)
+        preflight_say(r, PREFLIGHT_WRONG, "retry.topic", "retry.keep_trying", "%s", why.text);
+    retry_check_report(cfg, r);
     check_orders(r, cfg);
     /* Only start.sh needs this finding, and only for the format of its made-up orders. */
     if (rc == 0 && r->is_porcelain && !cfg->watched && cfg->order.format == ORDER_BUILTIN)

@@ -81,6 +81,8 @@ void store_holes_add_line(struct store *s, const struct store_file *f,
     int64_t to = is_record ? line->offset + 1 : line->gap_to;
     struct extent *x;
 
+    if (line->is_late) /* the deferred line has its offset */
+        return;
     from -= MIN(line->elsewhere, MAX(from, 0));
     if (line->kind == JOURNAL_REPLAY) { /* the offsets begin again, so it joins any earlier line */
         to = from;
@@ -209,7 +211,7 @@ static void add_gap_at_end(struct gaps *all, const struct reach *last,
         const struct checkpoint_entry *entry = &state->entries[i];
 
         if (entry->partition == last->partition && strcmp(entry->topic, last->topic) == 0)
-            add_gap(all, last, entry->next, current_ms, INT64_MAX);
+            add_gap(all, last, entry->next - entry->elsewhere, current_ms, INT64_MAX);
     }
 }
 

@@ -14,6 +14,7 @@
 #include "support/valid_order.h"
 #include "tracker/consume/fate.h"
 #include "tracker/consume/give_up.h"
+#include "tracker/consume/lane_lines.h"
 #include "tracker/consume/wind_down.h"
 #include "tracker/consume/parking.h"
 
@@ -82,7 +83,7 @@ static int set_up(void **state)
         .observe = on_settled,
         .observe_ctx = f,
     };
-    lane_init(&f->lane, 2, 1);
+    lane_init(&f->lane, 2, 1, &f->env);
     *state = f;
     return 0;
 }
@@ -187,7 +188,7 @@ static void report(struct fixture *f)
 static void assert_settled(struct fixture *f, enum record_outcome outcome,
                            enum record_reason reason, int attempts)
 {
-    assert_true(lane_take_hash(&f->lane, &f->env) != 0);
+    assert_true(lane_lines_take_hash(&f->lane, &f->env) != 0);
     assert_int_equal(f->settled, 1);
     assert_int_equal(f->last.outcome, outcome);
     assert_int_equal(f->last.reason, reason);
@@ -838,7 +839,7 @@ TEST(an_abandoned_record_leaves_no_trace_and_comes_again)
     struct fixture *f = *state;
 
     take(f, VALID_ORDER);
-    lane_take_hash(&f->lane, &f->env);
+    lane_lines_take_hash(&f->lane, &f->env);
     f->settled = 0;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         f->lane.watermark.mark.next = -1;
@@ -1273,7 +1274,7 @@ TEST(what_waits_is_dropped_with_all_after_it)
         take_keyed(f, "a");
     answer_at(f, 1, ATTEMPT_OK);
     answer_at(f, 2, ATTEMPT_RETRY);
-    wind_down_cut_waiting(&f->lane, &f->env);
+    wind_down_leave(&f->lane, &f->env);
     assert_int_equal(f->lane.slots.count, 2);
     assert_int_equal(f->lane.position, 2);
     assert_int_equal(f->processor.cancels, 1);

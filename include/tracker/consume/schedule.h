@@ -1,0 +1,89 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/rng.h"
+#include "settings/settings.h"
+
+/* When a failing order is tried again under retry.keep_trying, and when it is given up. The top of
+ * schedule.c tells the whole rule. Times are monotonic unless they are called wall clock. Pure. */
+
+/* What all orders share. Set the first three members, and zero the rest. */
+struct schedule {
+    const struct retry_policy *retry; /* borrowed */
+    int64_t keep_ms;                  /* retry.keep_trying; 0: it is not set */
+    bool is_drain;
+    int failed_in_a_row;     /* first attempts of new orders */
+    int64_t down_ms;         /* since when the handler counts as down; 0: it does not */
+    int64_t blamed_until_ms; /* see schedule_blames_handler */
+    int64_t request_ms;      /* while it is down, the next request is not before */
+    int64_t resumed_ms;      /* when a long time ended in which it could not be reached */
+    bool was_last_late;      /* the last request was that of a deferred order */
+    size_t to_try_at_once;   /* so many deferred orders need not wait any longer */
+};
+
+/* What is known of one order. Begins zeroed. */
+struct schedule_order {
+    int64_t since_ms;      /* wall clock: when its time began to run; 0: it has not */
+    int64_t failed_ms;     /* its first failure at this tracker; 0: it has had none */
+    int64_t not_before_ms; /* the handler has asked for that */
+    bool is_deferred;      /* the attempts of retry.* are over */
+    bool is_inherited;     /* it was deferred before the partition started here */
+    bool is_gone;          /* Kafka no longer has it, so it cannot wait */
+};
+
+/* Lets the time of the order begin, unless it has. */
+void schedule_start_clock(struct schedule_order *o, int64_t wall_ms);
+
+/* Returns when the order is given up, by the wall clock. */
+int64_t schedule_until_ms(const struct schedule *s, const struct schedule_order *o);
+
+/* ---- requests ---- */
+
+#define SCHEDULE_REQUEST_MS 100 /* between two requests to a handler that is down */
+
+/* True if the order may have an attempt now. `deferred` counts the deferred records. */
+bool schedule_allows(const struct schedule *s, const struct schedule_order *o, size_t deferred,
+                     int64_t now_ms);
+
+/* True if the handler is down, and new orders have to wait for their first attempt, too. */
+bool schedule_holds_new_orders(const struct schedule *s, size_t deferred);
+
+/* True if one more deferred order may begin although new orders wait. `late` of them are in
+ * progress, and `limit` attempts are allowed in all. */
+bool schedule_has_share(const struct schedule *s, size_t late, size_t limit);
+
+/* An attempt has begun. `is_late`: the order has left its window. */
+void schedule_note_request(struct schedule *s, const struct schedule_order *o, bool is_late,
+                           size_t deferred, int64_t now_ms);
+
+/* ---- answers ---- */
+
+void schedule_note_success(struct schedule *s, const struct schedule_order *o, bool is_late);
+
+/* The handler could not be reached from `since_ms` until now. */
+void schedule_note_outage(struct schedule *s, int64_t since_ms, int64_t now_ms);
+
+/* No order is failing any more, since all were given up or have moved to another tracker. */
+void schedule_note_calm(struct schedule *s);
+
+/* True if a timeout or an answer such as 503 says something about the handler as a whole. */
+bool schedule_blames_handler(const struct schedule *s, int64_t now_ms);
+
+struct schedule_failure {
+    int attempt;         /* its number, from 1 */
+    int64_t previous_ms; /* the wait before it */
+    int64_t asked_ms;    /* the shortest wait that the handler accepts, or 0 */
+    bool is_timeout;
+    int64_t now_ms;
+    int64_t wall_ms;
+};
+
+#define SCHEDULE_GIVE_UP  (-1)
+#define SCHEDULE_NEXT_RUN INT64_MAX /* of --drain */
+
+/* Notes a failed attempt. Returns the wait until the next one, or one of the two above. */
+int64_t schedule_after_failure(struct schedule *s, struct schedule_order *o,
+                               const struct schedule_failure *f, struct rng *rng);

@@ -1,0 +1,329 @@
+#include "tracker/consume/deferrals.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+
+#define BUCKETS_FIRST 16
+
+/* The records with one key, by offset. */
+struct deferral_key {
+    uint64_t hash;
+    struct deferral_key *next; /* in its bucket */
+    struct deferral *first;
+    struct deferral *last;
+    struct deferral *first_redriven;
+    bool is_taken; /* one of its records is */
+};
+
+/* What a record takes besides its copy: a key, a place in a heap and in the table of keys, and its
+ * offset in the sets of the watermark and of both of the journal's checkpoints. */
+#define MORE_BYTES \
+    (sizeof(struct deferral_key) + 2 * sizeof(void *) + 3 * sizeof(struct deferred_offset))
+
+struct deferrals *deferrals_new(struct deferral_sums *sums)
+{
+    struct deferrals *s = mem_alloc(sizeof(*s));
+
+    s->sums = sums;
+    return s;
+}
+
+/* ---- the table of keys ---- */
+
+static struct deferral_key **bucket_of(const struct deferrals *s, uint64_t hash)
+{
+    return &s->keys[(hash >> 16) & (s->key_buckets - 1)];
+}
+
+static struct deferral_key *find_key(const struct deferrals *s, uint64_t hash)
+{
+    struct deferral_key *key = s->key_count > 0 ? *bucket_of(s, hash) : NULL;
+
+    while (key && key->hash != hash)
+        key = key->next;
+    return key;
+}
+
+static void link_key(struct deferrals *s, struct deferral_key *key)
+{
+    key->next = *bucket_of(s, key->hash);
+    *bucket_of(s, key->hash) = key;
+}
+
+static void grow_keys(struct deferrals *s)
+{
+    struct deferral_key **old = s->keys;
+    size_t old_buckets = s->key_buckets;
+
+    s->key_buckets = MAX(2 * old_buckets, BUCKETS_FIRST);
+    s->keys = mem_alloc_array(s->key_buckets, sizeof(struct deferral_key *));
+    for (size_t i = 0; i < old_buckets; i++) {
+        for (struct deferral_key *key = old[i], *next; key; key = next) {
+            next = key->next;
+            link_key(s, key);
+        }
+    }
+    free(old);
+}
+
+static struct deferral_key *get_key(struct deferrals *s, uint64_t hash)
+{
+    struct deferral_key *key = find_key(s, hash);
+
+    if (key)
+        return key;
+    if (s->key_count == s->key_buckets)
+        grow_keys(s);
+    key = mem_alloc(sizeof(*key));
+    key->hash = hash;
+    link_key(s, key);
+    s->key_count++;
+    return key;
+}
+
+static void remove_key(struct deferrals *s, struct deferral_key *key)
+{
+    struct deferral_key **link = bucket_of(s, key->hash);
+
+    while (*link != key)
+        link = &(*link)->next;
+    *link = key->next;
+    s->key_count--;
+    free(key);
+}
+
+bool deferrals_has_key(const struct deferrals *s, uint64_t key)
+{
+    return find_key(s, key) != NULL;
+}
+
+/* ---- whose turn it is ---- */
+
+static void offer(struct deferrals *s, struct deferral *d)
+{
+    if (d && !d->heap && d->due_ms != INT64_MAX)
+        due_heap_add(&s->waiting, d);
+}
+
+static void offer_key(struct deferrals *s, const struct deferral_key *key)
+{
+    if (key->is_taken)
+        return;
+    offer(s, key->first);
+    offer(s, key->first_redriven);
+}
+
+static void offer_in_turn(struct deferrals *s, struct deferral *d)
+{
+    if (d->key)
+        offer_key(s, d->key);
+    else if (!d->is_taken)
+        offer(s, d);
+}
+
+static void take(struct deferral *d)
+{
+    due_heap_remove(d);
+    d->is_taken = true;
+    if (!d->key)
+        return;
+    d->key->is_taken = true;
+    due_heap_remove(d->key->first);
+    if (d->key->first_redriven)
+        due_heap_remove(d->key->first_redriven);
+}
+
+static void join_key(struct deferral_key *key, struct deferral *d)
+{
+    d->key = key;
+    if (key->last)
+        key->last->next_of_key = d;
+    else
+        key->first = d;
+    key->last = d;
+    if (d->is_redriven && !key->first_redriven)
+        key->first_redriven = d;
+}
+
+/* The search is short, unless a redriven record has overtaken many others. */
+static void leave_key(struct deferral *d)
+{
+    struct deferral_key *key = d->key;
+    struct deferral *before = NULL;
+
+    for (struct deferral *each = key->first; each != d; each = each->next_of_key)
+        before = each;
+    *(before ? &before->next_of_key : &key->first) = d->next_of_key;
+    if (key->last == d)
+        key->last = before;
+    if (d->is_taken)
+        key->is_taken = false;
+    if (key->first_redriven == d) {
+        key->first_redriven = d->next_of_key;
+        while (key->first_redriven && !key->first_redriven->is_redriven)
+            key->first_redriven = key->first_redriven->next_of_key;
+    }
+    d->key = NULL;
+    d->next_of_key = NULL;
+}
+
+void deferrals_add(struct deferrals *s, struct deferral *d, uint64_t key, bool is_taken)
+{
+    queue_add(&s->all, d);
+    s->count++;
+    s->gone += d->schedule.is_gone;
+    s->sums->count++;
+    s->sums->bytes += d->size + MORE_BYTES;
+    if (key)
+        join_key(get_key(s, key), d);
+    if (is_taken)
+        take(d);
+    else
+        offer_in_turn(s, d);
+}
+
+void deferrals_give_back(struct deferrals *s, struct deferral *d, int64_t due_ms)
+{
+    d->due_ms = due_ms;
+    d->is_taken = false;
+    if (d->key)
+        d->key->is_taken = false;
+    offer_in_turn(s, d);
+}
+
+static struct deferral *first_due(const struct deferrals *s)
+{
+    struct deferral *waiting = due_heap_first(&s->waiting);
+    struct deferral *called = due_heap_first(&s->called);
+
+    if (!waiting || !called)
+        return waiting ? waiting : called;
+    return waiting->due_ms < called->due_ms ? waiting : called;
+}
+
+int64_t deferrals_due_ms(const struct deferrals *s)
+{
+    const struct deferral *d = first_due(s);
+
+    return d ? d->due_ms : INT64_MAX;
+}
+
+struct deferral *deferrals_take(struct deferrals *s, int64_t now_ms)
+{
+    struct deferral *d = first_due(s);
+
+    if (!d || d->due_ms > now_ms)
+        return NULL;
+    take(d);
+    return d;
+}
+
+void deferrals_call(struct deferrals *s, struct deferral *d, int64_t now_ms)
+{
+    bool is_offered = d->heap != NULL;
+
+    due_heap_remove(d);
+    d->due_ms = MIN(d->due_ms, MAX(now_ms, d->schedule.not_before_ms));
+    if (is_offered)
+        due_heap_add(&s->called, d);
+}
+
+struct deferral *deferrals_next_waiting(struct deferrals *s, int64_t now_ms)
+{
+    struct deferral *d;
+
+    while ((d = due_heap_first(&s->waiting)) && d->due_ms <= now_ms)
+        deferrals_call(s, d, now_ms);
+    return d;
+}
+
+void deferrals_call_overtaken(struct deferrals *s, const struct deferral *d, int64_t now_ms)
+{
+    if (d->key && d->key->first != d)
+        deferrals_call(s, d->key->first, now_ms);
+}
+
+void deferrals_note_error(struct deferrals *s, struct deferral *d, const char *error)
+{
+    deferred_causes_remove(&s->sums->causes, d->cause);
+    d->cause = deferred_causes_add(&s->sums->causes, error);
+}
+
+/* ---- the end of records ---- */
+
+uint64_t deferrals_remove(struct deferrals *s, struct deferral *d)
+{
+    struct deferral_key *key = d->key;
+    uint64_t hash = key ? key->hash : 0;
+
+    due_heap_remove(d);
+    if (key)
+        leave_key(d);
+    queue_remove(&s->all, d);
+    s->count--;
+    s->gone -= d->schedule.is_gone;
+    s->sums->count--;
+    s->sums->bytes -= d->size + MORE_BYTES;
+    deferred_causes_remove(&s->sums->causes, d->cause);
+    free(d);
+    if (key && key->first) {
+        offer_key(s, key);
+        return 0;
+    }
+    if (key)
+        remove_key(s, key);
+    return hash;
+}
+
+/* A record that is gone cannot wait for one that stays, and must not overtake it. */
+static void strand(struct deferral *d)
+{
+    leave_key(d);
+    d->is_stranded = true;
+}
+
+void deferrals_mark_gone(struct deferrals *s, int64_t from)
+{
+    for (struct deferral *d = s->all.first; d; d = d->link.next) {
+        if (d->offset < from || d->schedule.is_gone)
+            continue;
+        due_heap_remove(d);
+        d->schedule.is_gone = true;
+        d->due_ms = 0;
+        s->gone++;
+        if (d->key && d->key->first->offset < from && !d->is_taken)
+            strand(d);
+        offer_in_turn(s, d);
+    }
+}
+
+void deferrals_keep_only(struct deferrals *s, const struct deferred_set *kept)
+{
+    for (struct deferral *d = s->all.first, *next; d; d = next) {
+        next = d->link.next;
+        if (!deferred_set_has(kept, d->offset))
+            deferrals_remove(s, d);
+    }
+}
+
+struct deferred_set deferrals_offsets(const struct deferrals *s)
+{
+    struct deferred_set offsets = {0};
+
+    for (const struct deferral *d = s->all.first; d; d = d->link.next)
+        deferred_set_change(&offsets, (struct deferred_offset){d->offset, d->schedule.since_ms});
+    return offsets;
+}
+
+void deferrals_free(struct deferrals *s)
+{
+    if (!s)
+        return;
+    deferrals_keep_only(s, &(struct deferred_set){0});
+    free(s->waiting.records.items);
+    free(s->called.records.items);
+    free(s->keys);
+    free(s);
+}

@@ -1,0 +1,240 @@
+#include "tracker/consume/late.h"
+
+#include <sys/param.h>
+
+#include "tracker/consume/deferring.h"
+#include "tracker/consume/fate.h"
+#include "tracker/consume/give_up.h"
+#include "tracker/consume/lane_lines.h"
+
+/* Late slots count in no budget of memory. They pile up if dead letters cannot be written. */
+#define SLOTS_MAX 256
+
+#define STRANDED "Kafka has lost the record while it waited for an earlier event with its key"
+
+/* ---- the end of a late slot ---- */
+
+static void free_slot(struct lane *lane, struct slot *slot, struct lane_env *env)
+{
+    if (slot->message.handle) /* it has come from the window */
+        env->source->release(env->source->self, &slot->message);
+    slots_remove_late(&lane->slots, &env->pool, slot);
+}
+
+static void finish(struct lane *lane, struct slot *slot, struct lane_env *env)
+{
+    struct deferral *d = slot->deferral;
+    uint64_t free_key;
+
+    lane_lines_write_outcome(lane, slot, env);
+    if (slot->line.outcome == RECORD_PROCESSED)
+        deferrals_call_overtaken(lane->deferrals, d, env->now_ms);
+    free_slot(lane, slot, env);
+    free_key = deferrals_remove(lane->deferrals, d);
+    if (free_key)
+        slots_release_key(&lane->slots, free_key);
+    env->has_news = true;
+}
+
+static void put_back(struct lane *lane, struct slot *slot, struct lane_env *env, int64_t due_ms)
+{
+    struct deferral *d = slot->deferral;
+
+    deferral_update(d, slot);
+    free_slot(lane, slot, env);
+    deferrals_give_back(lane->deferrals, d, due_ms);
+}
+
+/* A stop leaves the deferred records to the next start. The exceptions are records that Kafka no
+ * longer has, and a tracker without the setting, whose new records may be waiting for them. */
+static bool may_attempt(const struct lane *lane, const struct lane_env *env)
+{
+    if (lane_is_leaving(lane))
+        return false;
+    if (lane->deferrals->gone > 0)
+        return true;
+    if (lane->is_ending) /* it has to become idle */
+        return env->policy->keep_trying_ms == 0 && lane->slots.count > 0;
+    return env->stop_at_ms == 0 || env->policy->keep_trying_ms == 0;
+}
+
+void late_collect(struct lane *lane, struct lane_env *env)
+{
+    for (size_t i = lane->slots.late.count; i-- > 0;) {
+        struct slot *slot = lane->slots.late.items[i];
+
+        if (slot->state == SLOT_SETTLED) {
+            finish(lane, slot, env);
+        } else if (slot->state == SLOT_WAITING) {
+            deferring_note_error(lane, slot, slot->deferral, env);
+            put_back(lane, slot, env, slot->deadline_ms);
+        } else if (slot->state == SLOT_READY && !may_attempt(lane, env)) {
+            put_back(lane, slot, env, 0);
+        }
+    }
+}
+
+static void abandon(struct lane *lane, struct slot *slot, struct lane_env *env)
+{
+    lane_cancel(lane, slot, env);
+    put_back(lane, slot, env, 0);
+}
+
+void late_abandon(struct lane *lane, struct lane_env *env)
+{
+    while (lane->slots.late.count > 0)
+        abandon(lane, lane->slots.late.items[0], env);
+}
+
+void late_keep_only(struct lane *lane, struct lane_env *env, const struct deferred_set *kept)
+{
+    for (size_t i = lane->slots.late.count; i-- > 0;)
+        if (!deferred_set_has(kept, lane->slots.late.items[i]->message.offset))
+            abandon(lane, lane->slots.late.items[i], env);
+    deferrals_keep_only(lane->deferrals, kept);
+}
+
+void late_mark_gone(struct lane *lane, struct lane_env *env, int64_t from)
+{
+    ARRAY_EACH (slot, &lane->slots.late)
+        (*slot)->schedule.is_gone |= (*slot)->message.offset >= from;
+    for (size_t i = 0; i < lane->slots.count; i++) {
+        struct slot *slot = slots_at(&lane->slots, i);
+
+        slot->schedule.is_gone |= slot->message.offset >= from;
+    }
+    deferrals_mark_gone(lane->deferrals, from);
+    env->has_news = true;
+}
+
+/* ---- attempts ---- */
+
+/* What the lanes share in one turn. */
+struct turn {
+    size_t in_progress;  /* attempts of late slots */
+    bool has_new_orders; /* a window has a record that waits only for its attempt */
+};
+
+static struct turn survey(struct lane *const *lanes, size_t count)
+{
+    struct turn t = {0};
+
+    for (size_t i = 0; i < count; i++) {
+        t.has_new_orders |= lanes[i]->slots.counts[SLOT_READY] > 0 && !lane_is_leaving(lanes[i]);
+        ARRAY_EACH (slot, &lanes[i]->slots.late)
+            t.in_progress += (*slot)->state == SLOT_ATTEMPTING;
+    }
+    return t;
+}
+
+static bool has_attempts_left(const struct turn *t, const struct lane_env *env)
+{
+    size_t limit = pace_limit(&env->pace);
+
+    if (env->now_ms < env->pace.paused_to_ms || (limit > 0 && env->in_flight >= limit))
+        return false;
+    return !t->has_new_orders || limit == 0 ||
+           schedule_has_share(&env->schedule, t->in_progress, limit);
+}
+
+/* Returns false if the attempt has to wait. The slot stays ready then. */
+static bool attempt(struct lane *lane, struct slot *slot, struct lane_env *env, struct turn *t)
+{
+    enum attempt_start started = lane_begin_attempt(lane, slot, env);
+
+    t->in_progress += started == ATTEMPT_TAKEN;
+    return started < ATTEMPT_FULL;
+}
+
+static void refuse_stranded(struct lane *lane, struct slot *slot, struct lane_env *env)
+{
+    if (!lane_read_order(lane, slot, env))
+        return;
+    slot->line.attempts = MAX(slot->line.attempts, 1);
+    fate_refuse(lane, slot, env, RECORD_PROCESS, STRANDED);
+}
+
+static void begin_due(struct lane *lane, struct lane_env *env, struct turn *t)
+{
+    while (lane->slots.late.count < SLOTS_MAX && has_attempts_left(t, env)) {
+        struct deferral *d = deferrals_take(lane->deferrals, env->now_ms);
+        struct slot *slot;
+
+        if (!d)
+            return;
+        if (!schedule_allows(&env->schedule, &d->schedule, env->deferred.count, env->now_ms)) {
+            deferrals_give_back(lane->deferrals, d, d->due_ms);
+            return;
+        }
+        slot = slots_add_late(&lane->slots, &env->pool, d);
+        slot->message.topic = env->topic;
+        slot->message.partition = lane->partition;
+        deferral_restore(d, slot);
+        if (d->is_stranded)
+            refuse_stranded(lane, slot, env);
+        else if (!attempt(lane, slot, env, t))
+            return;
+    }
+}
+
+static void run_lane(struct lane *lane, struct lane_env *env, struct turn *t)
+{
+    ARRAY_EACH (slot, &lane->slots.late)
+        if ((*slot)->state == SLOT_BLOCKED && (*slot)->deadline_ms <= env->now_ms)
+            give_up_send(lane, *slot, env);
+    if (!may_attempt(lane, env))
+        return;
+    ARRAY_EACH (slot, &lane->slots.late)
+        if ((*slot)->state == SLOT_READY && has_attempts_left(t, env))
+            attempt(lane, *slot, env, t);
+    begin_due(lane, env, t);
+}
+
+/* Returns false if no record is left that could be tried sooner. */
+static bool call_next(struct lane *const *lanes, size_t count, int64_t now_ms)
+{
+    struct deferrals *owner = NULL;
+    struct deferral *next = NULL;
+
+    for (size_t i = 0; i < count; i++) {
+        struct deferral *d = deferrals_next_waiting(lanes[i]->deferrals, now_ms);
+
+        if (d && (!next || d->due_ms < next->due_ms)) {
+            next = d;
+            owner = lanes[i]->deferrals;
+        }
+    }
+    if (next)
+        deferrals_call(owner, next, now_ms);
+    return next != NULL;
+}
+
+void late_run(struct lane *const *lanes, size_t count, size_t first, struct lane_env *env)
+{
+    size_t *at_once = &env->schedule.to_try_at_once;
+    struct turn t;
+
+    for (size_t i = 0; env->deferred.count > 0 && i < count; i++)
+        late_collect(lanes[i], env);
+    env->has_news = false;
+    while (*at_once > 0)
+        *at_once = call_next(lanes, count, env->now_ms) ? *at_once - 1 : 0;
+    if (env->deferred.count == 0)
+        return;
+    t = survey(lanes, count);
+    for (size_t i = 0; i < count; i++)
+        if (!lane_is_leaving(lanes[(first + i) % count]))
+            run_lane(lanes[(first + i) % count], env, &t);
+}
+
+int64_t late_due_ms(const struct lane *lane, const struct lane_env *env)
+{
+    int64_t due_ms = deferrals_due_ms(lane->deferrals);
+
+    if (due_ms <= env->now_ms) /* it waits for an answer, which wakes the flow */
+        due_ms = INT64_MAX;
+    ARRAY_EACH (slot, &lane->slots.late)
+        if ((*slot)->state == SLOT_BLOCKED)
+            due_ms = MIN(due_ms, (*slot)->deadline_ms);
+    return due_ms;
+}
