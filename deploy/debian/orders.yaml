@@ -6,3 +6,7 @@ kafka:
   broker: localhost:9092
   topic: orders
   consumer_group: order-tracker-group
+
+# With a handler of your own (processor.kind), this tries an order that fails again for six hours, while others go on.
+# retry:
+#   keep_trying: 6h

@@ -24,6 +24,9 @@ data:
       #   sasl.mechanism: SCRAM-SHA-512
       #   sasl.username: order-tracker
       #   sasl.password: ${file:/run/secrets/kafka/password}
+    # With a handler of your own (processor.kind), this tries an order that fails again for six hours, while others go on.
+    # retry:
+    #   keep_trying: 6h
 ---
 apiVersion: v1
 kind: Service
