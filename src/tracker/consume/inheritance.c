@@ -130,9 +130,11 @@ struct deferred_set inheritance_lost(const struct placement_facts *f, const stru
     return lost;
 }
 
+/* The journal may also have an outcome for a record before `known_from`: in a late line, or in the
+ * lines that recovery has lacked. */
 int64_t inheritance_first_repeat(const struct placement_facts *f, const struct deferred_set *kept)
 {
-    struct position journal = of_journal(&f->journal, true);
+    struct position journal = {true, 0, f->journal.next, &f->journal.deferred};
 
     DEFERRED_EACH (d, kept)
         if (finishes(&journal, d->offset))
