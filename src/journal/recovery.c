@@ -41,6 +41,17 @@ static void note_missing_lines(struct checkpoint_entry *p, const struct journal_
         p->known_from = from;
 }
 
+/* A takeover moves the position without a line, so only its late lines show how far it has come. A
+ * start that did not know this would give their records a second outcome without a warning. */
+static void note_missing_takeover(struct checkpoint_entry *p, const struct journal_line *line)
+{
+    if (!line->is_late || line->offset < p->next)
+        return;
+    p->next = p->known_from = line->offset + 1;
+    p->timestamp_ms = line->kafka_timestamp_ms;
+    p->hash = 0;
+}
+
 static void apply_to_entry(const struct recovery *r, const struct journal_line *line)
 {
     char topic[TOPIC_SIZE];
@@ -48,8 +59,10 @@ static void apply_to_entry(const struct recovery *r, const struct journal_line *
 
     scan_text(&line->topic, topic, sizeof(topic));
     p = checkpoint_find(r->state, topic, line->partition);
-    if (r->may_lack_lines)
+    if (r->may_lack_lines) {
         note_missing_lines(p, line);
+        note_missing_takeover(p, line);
+    }
     checkpoint_apply(p, line);
 }
 

@@ -1008,3 +1008,68 @@ TEST(a_state_file_that_is_a_pipe_is_not_waited_for)
     assert_false(f->report.had_state);
     assert_int_equal(next_of(f, 0), 2);
 }
+
+/* ---- deferred records ---- */
+
+#define ABOUT(type, offset, more)                                              \
+    "{\"timestamp\":\"2026-11-22T17:04:31.402Z\",\"event_type\":\"" type "\"," \
+    "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"kafka_offset\":" #offset more "}\n"
+#define DEFERRED_WITH(from, to, more)                                  \
+    ABOUT("journal.skip", from,                                        \
+          ",\"from\":" #from ",\"to\":" #to ",\"cause\":\"deferred\"," \
+          "\"since\":\"1970-01-01T00:00:09.000Z\"" more)
+#define DEFERRED(from, to)   DEFERRED_WITH(from, to, "")
+#define TAKEN_OVER(from, to) DEFERRED_WITH(from, to, ",\"late\":true")
+#define LATE(offset)         ABOUT("message.received", offset, ",\"outcome\":\"processed\",\"late\":true")
+
+TEST(the_lines_say_which_records_are_deferred)
+{
+    static const struct {
+        const char *lines;
+        int64_t next;
+        int64_t deferred; /* the only such offset, or -1 */
+        int64_t known_from;
+    } cases[] = {
+        {LINE(0, 0) DEFERRED(1, 4), 4, 3, 0},
+        {DEFERRED(0, 1) DEFERRED(1, 2) LINE(0, 2) LATE(0), 3, 1, 0},
+        {DEFERRED(0, 1) LINE(0, 1) TAKEN_OVER(0, 1), 2, 0, 0},
+        {DEFERRED(0, 1) DEFERRED(1, 2) SPAN("replay", 0, 1, 2), 1, 0, 0},
+        /* A rotation has taken the first lines. */
+        {LATE(2) DEFERRED(7, 8) LINE(0, 8), 9, 7, 7},
+        /* The tracker has taken over, and no new record has come. */
+        {TAKEN_OVER(5, 6) TAKEN_OVER(6, 7) LATE(5), 7, 6, 7},
+        {LINE(0, 0) TAKEN_OVER(5, 6) LATE(5), 6, -1, 6},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        const struct deferred_offset *d;
+
+        unlink(f->path);
+        append_text(f->path, cases[i].lines);
+        recover(f);
+        d = deferred_set_next(&entry_of(f, 0)->deferred, NULL);
+        assert_int_equal(next_of(f, 0), cases[i].next);
+        assert_int_equal(entry_of(f, 0)->known_from, cases[i].known_from);
+        assert_int_equal(entry_of(f, 0)->deferred.count, cases[i].deferred >= 0);
+        assert_int_equal(d ? d->offset : -1, cases[i].deferred);
+        assert_true(!d || d->since_ms == 9000);
+    }
+}
+
+TEST(the_lines_after_the_state_file_complete_its_deferred_offsets)
+{
+    struct fixture *f = *state;
+
+    append_text(f->path, DEFERRED(0, 1) DEFERRED(1, 2));
+    recover(f);
+    save(f);
+    append_text(f->path, DEFERRED(9, 10) LATE(0));
+    recover(f);
+    assert_int_equal(f->report.scanned_lines, 2);
+    assert_int_equal(next_of(f, 0), 10);
+    assert_int_equal(entry_of(f, 0)->known_from, 0);
+    assert_false(deferred_set_has(&entry_of(f, 0)->deferred, 0));
+    assert_true(deferred_set_has(&entry_of(f, 0)->deferred, 1));
+    assert_true(deferred_set_has(&entry_of(f, 0)->deferred, 9));
+}
