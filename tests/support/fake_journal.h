@@ -14,7 +14,7 @@ struct fake_batch {
     char *lines;
     size_t len;
     struct journal_mark *marks;
-    size_t mark_count;
+    size_t mark_count; /* each mark owns its changes */
 };
 
 struct fake_journal {
@@ -43,12 +43,25 @@ struct fake_journal {
     uint64_t run;
     int64_t short_id_end;
     bool is_of_first_release; /* the state file is of 0.1.0 */
+
+    /* The positions as a real journal keeps them, with the deferred offsets. */
+    bool is_exact;               /* `position` answers from `submitted`, and not from the above */
+    struct checkpoint submitted; /* after all batches */
+    struct checkpoint saved;     /* the state file */
+    size_t saved_count;          /* the batches that it covers */
 };
 
 struct journal_port fake_journal_port(struct fake_journal *j);
 
 /* Makes everything submitted so far durable. */
 void fake_journal_sync(struct fake_journal *j);
+
+/* The tracker is killed, and its next start recovers the journal. The first `count` batches
+ * survive, which must include the durable ones. */
+void fake_journal_crash(struct fake_journal *j, size_t count);
+
+/* The next start finds no state file, and reads all lines instead. They must be durable. */
+void fake_journal_lose_state(struct fake_journal *j);
 
 /* Counts the lines that contain `text` in the batches up to number `durable`; UINT64_MAX: in all.
  */

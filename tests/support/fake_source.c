@@ -122,6 +122,43 @@ void fake_source_truncate(struct fake_source *s, int32_t partition, int64_t end)
     p->age_ms += 1000000;
 }
 
+void fake_source_compact(struct fake_source *s, int32_t partition, int64_t offset)
+{
+    struct fake_partition *p = partition_of(s, partition);
+    size_t kept = 0;
+
+    for (size_t i = 0; i < p->count; i++) {
+        if (p->records[i].offset != offset) {
+            p->records[kept++] = p->records[i];
+            continue;
+        }
+        free(p->records[i].key);
+        free(p->records[i].value);
+    }
+    p->count = kept;
+}
+
+void fake_source_expire(struct fake_source *s, int32_t partition, int64_t low)
+{
+    struct fake_partition *p = partition_of(s, partition);
+
+    for (; p->low < low; p->low++)
+        fake_source_compact(s, partition, p->low);
+    if (!p->is_ours)
+        return;
+    add_event(s, partition, partition, true, false);
+    s->events[s->event_first + s->event_count - 1].doubt = DOUBT_REFUSED;
+}
+
+void fake_source_leave(struct fake_source *s)
+{
+    for (struct fake_partition *p = s->partitions; p < s->partitions + FAKE_PARTITIONS; p++) {
+        p->is_ours = p->is_revoked = p->is_lost = p->has_stored = false;
+        p->was_unknown = p->is_beyond = p->is_replaced = false;
+    }
+    s->event_first = s->event_count = 0;
+}
+
 void fake_source_release(struct fake_source *s)
 {
     for (int i = 0; i < FAKE_PARTITIONS; i++) {
@@ -129,6 +166,7 @@ void fake_source_release(struct fake_source *s)
 
         drop_records(p);
         strbuf_release(&p->word);
+        deferred_set_release(&p->stored_deferred);
     }
     assert_int_equal(s->outstanding, 0);
     *s = (struct fake_source){0};
@@ -172,6 +210,20 @@ static void commit_own(const struct fake_source *s, struct fake_partition *p, in
         commit_text_defer(&p->commit, deferred, s->commit_room ? s->commit_room : COMMIT_TEXT_ROOM,
                           &p->word);
     p->committed = commit_text_position(&p->commit);
+}
+
+static void commit_stored(const struct fake_source *s, struct fake_partition *p)
+{
+    if (p->has_stored)
+        commit_own(s, p, p->stored.offset, p->stored, &p->stored_deferred);
+    p->has_stored = false;
+}
+
+void fake_source_flush(struct fake_source *s)
+{
+    for (int i = 0; i < FAKE_PARTITIONS; i++)
+        if (!s->partitions[i].is_lost)
+            commit_stored(s, &s->partitions[i]);
 }
 
 static void fill(const struct fake_partition *p, struct assigned_partition *a, int64_t check_at)
@@ -261,6 +313,7 @@ static void report_assigned(struct fake_source *s, const struct fake_source_even
                                                      .doubt = p->is_beyond     ? DOUBT_REFUSED
                                                               : p->is_replaced ? DOUBT_REPLACED
                                                                                : DOUBT_NONE};
+        s->assigned[i].generation = s->generation;
         fill(p, &s->assigned[i], e->is_check ? p->check_at : -1);
     }
     *ev = (struct source_event){.kind = kind, .assigned = s->assigned, .count = e->count};
@@ -416,6 +469,23 @@ void fake_source_commit(struct fake_source *s, int32_t partition, int64_t next)
            (struct commit_text){.last = first_record(p, next - 1, next)});
 }
 
+void fake_source_commit_deferred(struct fake_source *s, int32_t partition, int64_t next,
+                                 const struct deferred_set *deferred, uint64_t run)
+{
+    struct fake_partition *p = partition_of(s, partition);
+
+    commit_own(s, p, next,
+               (struct commit_text){.last = first_record(p, next - 1, next), .run = run}, deferred);
+    p->author = COMMIT_BY_TRACKER;
+}
+
+void fake_source_reset(struct fake_source *s, int32_t partition, int64_t offset)
+{
+    struct fake_partition *p = partition_of(s, partition);
+
+    commit(p, offset, COMMIT_BY_OTHERS, (struct commit_text){0});
+}
+
 static void store(void *self, int32_t partition, int64_t next, const struct record_mark *last,
                   const struct deferred_set *deferred)
 {
@@ -427,9 +497,14 @@ static void store(void *self, int32_t partition, int64_t next, const struct reco
     assert_true(next >= p->committed);
     if (s->stored)
         s->stored(s->stored_ctx, partition, next, deferred);
-    commit_own(s, p, next,
-               (struct commit_text){.last = *last, .run = p->run, .short_id_end = p->short_id_end},
-               deferred);
+    p->has_stored = true;
+    p->stored = (struct commit_text){
+        .offset = next, .last = *last, .run = p->run, .short_id_end = p->short_id_end};
+    deferred_set_release(&p->stored_deferred);
+    if (deferred)
+        p->stored_deferred = deferred_set_copy(deferred, SIZE_MAX);
+    if (!s->delays_commits)
+        commit_stored(s, p);
 }
 
 static void release_partitions(void *self)
@@ -441,8 +516,10 @@ static void release_partitions(void *self)
     for (int i = 0; i < FAKE_PARTITIONS; i++) {
         struct fake_partition *p = &s->partitions[i];
 
+        if (p->is_revoked && !p->is_lost)
+            commit_stored(s, p);
         if (p->is_revoked)
-            p->is_ours = p->is_revoked = false;
+            p->is_ours = p->is_revoked = p->has_stored = false;
     }
 }
 

@@ -37,6 +37,10 @@ struct fake_partition {
     uint64_t run;              /* of the lane that reads it */
     int64_t short_id_end;      /* likewise */
     int64_t acknowledged;      /* the offset reported last by SOURCE_COMMITTED */
+    /* What was stored and is not committed yet. */
+    bool has_stored;
+    struct commit_text stored; /* its `offset` is the position */
+    struct deferred_set stored_deferred;
     bool is_ours;
     bool is_revoked; /* SOURCE_REVOKED was reported; not released yet */
     bool is_lost;
@@ -90,6 +94,8 @@ struct fake_source {
     size_t releases;      /* calls of release_partitions */
     bool is_deleted;      /* the topic, as SOURCE_REVOKED says */
     bool hides_watermarks;
+    bool delays_commits;          /* until fake_source_flush, or until the partition is released */
+    int32_t generation;           /* of the group */
     size_t commit_room;           /* for the text of a commit; 0: COMMIT_TEXT_ROOM */
     int64_t retention_ms;         /* 0: not known yet */
     const struct header *headers; /* for each record without headers of its own */
@@ -125,6 +131,19 @@ void fake_source_truncate(struct fake_source *s, int32_t partition, int64_t end)
 void fake_source_replace(struct fake_source *s, int32_t partition, int64_t end, int64_t age_ms);
 /* Another tracker has processed the records before `next`. */
 void fake_source_commit(struct fake_source *s, int32_t partition, int64_t next);
+/* Likewise, but it has deferred some of them, in the run with this number. */
+void fake_source_commit_deferred(struct fake_source *s, int32_t partition, int64_t next,
+                                 const struct deferred_set *deferred, uint64_t run);
+/* Another program commits this offset. */
+void fake_source_reset(struct fake_source *s, int32_t partition, int64_t offset);
+/* Commits what is stored. */
+void fake_source_flush(struct fake_source *s);
+/* The member is gone, with its events and with what it has not committed. */
+void fake_source_leave(struct fake_source *s);
+/* Removes one record, like compaction. */
+void fake_source_compact(struct fake_source *s, int32_t partition, int64_t offset);
+/* Retention deletes the records before `low`. An assigned partition has to begin again. */
+void fake_source_expire(struct fake_source *s, int32_t partition, int64_t low);
 void fake_source_revoke(struct fake_source *s, int32_t from, int32_t to, bool lost);
 
 void fake_source_release(struct fake_source *s);

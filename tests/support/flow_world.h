@@ -14,6 +14,16 @@
 #include "tracker/consume/consume.h"
 
 #define WORLD_MAX_OFFSET 4096
+#define WORLD_RUN        77 /* of the tracker from which a world inherits */
+
+/* What the witness knows about a record, besides the batch of its outcome. */
+struct world_record {
+    uint32_t deferred_in; /* the batch of its first deferred line, 0: it has none */
+    int attempts;
+    bool has_ended;    /* it has an outcome, perhaps in a line that is not handed over yet */
+    bool is_inherited; /* another tracker has deferred it */
+    bool is_elsewhere; /* another tracker has finished it */
+};
 
 /* The flow with fakes around it, and a witness that reads every journal line and checks every
  * stored offset. */
@@ -37,7 +47,10 @@ struct world {
     size_t scanned;                                           /* batches read by the witness */
     uint64_t journaled_in[FAKE_PARTITIONS][WORLD_MAX_OFFSET]; /* number of the batch, 0: not yet */
     int64_t last_journaled[FAKE_PARTITIONS];                  /* offset after the last line */
-    size_t lines, processed, dead_lettered, dropped;
+    size_t lines, processed, dead_lettered, dropped;          /* only lines with an outcome count */
+    size_t late;                                              /* those of them that are late */
+    struct world_record records[FAKE_PARTITIONS][WORLD_MAX_OFFSET];
+    struct processor witnessed_port; /* what the flow gets instead of `processor_port` */
 };
 
 /* For cmocka: a world with usual settings. A test changes them before world_begin. */
@@ -47,6 +60,13 @@ int world_tear_down(void **state);
 /* Creates the flow. world_end releases it before the test ends. */
 void world_begin(struct world *w);
 void world_end(struct world *w);
+
+/* Sets retry.keep_trying. The journal then keeps its positions as a real one does. */
+void world_keep_trying(struct world *w, int64_t ms);
+
+/* Another tracker has finished the records before `next`, except the deferred ones. */
+void world_inherit(struct world *w, int32_t partition, int64_t next,
+                   const struct deferred_set *deferred);
 
 /* Adds valid orders to a partition. */
 void world_add_orders(struct world *w, int32_t partition, int count);

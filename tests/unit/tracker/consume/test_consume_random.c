@@ -38,6 +38,8 @@ static struct fake_answer random_answer(void *ctx, const struct attempt *a)
     int64_t n = rng_range(r->rng, 0, 99);
 
     assert_order(r, a);
+    if (r->policy->lane.keep_trying_ms > 0 && a->message->offset % 7 == 3)
+        n = rng_range(r->rng, 69, 92); /* such an order fails for long */
     return (struct fake_answer){
         .kind = n < 70   ? ATTEMPT_OK
                 : n < 92 ? ATTEMPT_RETRY
@@ -122,6 +124,8 @@ static void calm_down(struct world *w)
 {
     w->journal.state = JOURNAL_RUNNING;
     w->journal.is_manual = false;
+    w->source.delays_commits = false;
+    fake_source_flush(&w->source);
     w->processor.decide = NULL;
     w->sink.decide = NULL;
     for (size_t i = 0; i < w->sink.count; i++)
@@ -136,9 +140,87 @@ static void calm_down(struct world *w)
 
         for (size_t i = 0; i < partition->count; i++)
             assert_true(w->journaled_in[p][partition->records[i].offset] > 0);
+        assert_null(partition->commit.deferred);
         if (partition->count > 0)
             assert_true(world_committed(w, p) > partition->records[partition->count - 1].offset);
     }
+}
+
+static void choose_settings(struct world *w, struct rng *rng)
+{
+    w->policy.lane.ordering = (enum lane_ordering)rng_range(rng, 0, 2);
+    w->policy.lane.window = (size_t)rng_range(rng, 1, 20);
+    w->policy.lane.max_in_flight = (size_t)rng_range(rng, 0, 10);
+    w->policy.lane.breaker =
+        (struct breaker_policy){.max_in_a_row = 5, .pause_ms = 500, .max_ms = 5000};
+    w->policy.max_buffered_bytes = (size_t)rng_range(rng, 1, 20000);
+}
+
+static void choose_deferring_settings(struct world *w, struct rng *rng)
+{
+    choose_settings(w, rng);
+    world_keep_trying(w, rng_range(rng, 1, 30) * 1000);
+    w->policy.lane.reads_on = rng_range(rng, 0, 1) == 0;
+    w->policy.lane.retry.initial_delay_ms = rng_range(rng, 1, 1500);
+    if (rng_range(rng, 0, 2) > 0)
+        w->policy.max_buffered_bytes = 1 << 20;
+    if (rng_range(rng, 0, 3) == 0)
+        w->policy.lane.dlq_topic = NULL;
+    if (rng_range(rng, 0, 2) == 0)
+        w->source.commit_room = (size_t)rng_range(rng, 40, 110);
+    w->source.delays_commits = rng_range(rng, 0, 1) == 0;
+}
+
+static void run_scene(struct world *w, uint64_t seed, bool defers)
+{
+    struct rng rng;
+    struct random_processor processor = {
+        .rng = &rng, .processor = &w->processor, .policy = &w->policy};
+
+    rng_seed(&rng, seed);
+    if (defers)
+        choose_deferring_settings(w, &rng);
+    else
+        choose_settings(w, &rng);
+    w->processor.decide = random_answer;
+    w->processor.decide_ctx = &processor;
+    w->sink.decide = random_send;
+    w->sink.decide_ctx = &rng;
+    w->journal.is_manual = true;
+    world_begin(w);
+    fake_source_assign(&w->source, 0, 2);
+    for (int i = 0; i < 2000; i++) {
+        stir(w, &rng);
+        if (i % 3 == 0)
+            world_turn(w);
+        if (i % 100 == 0)
+            fake_source_flush(&w->source);
+    }
+    if (seed % 3 != 0) {
+        calm_down(w);
+        return;
+    }
+    consume_stop(&w->c);
+    for (int i = 0; i < 2000 && w->c.phase != CONSUME_DONE; i++) {
+        stir(w, &rng);
+        world_turn(w);
+    }
+}
+
+/* Returns the number of late lines. */
+static size_t run_scenes(void **state, uint64_t count, bool defers)
+{
+    size_t late = 0;
+
+    for (uint64_t seed = 1; seed <= count; seed++) {
+        struct world *w = *state;
+
+        run_scene(w, seed, defers);
+        late += w->late;
+        world_tear_down(state);
+        world_set_up(state);
+    }
+    return late;
 }
 
 EACH_TEST(world_set_up, world_tear_down)
@@ -146,43 +228,10 @@ EACH_TEST(world_set_up, world_tear_down)
 /* The witness checks the invariants in each turn. */
 TEST(whatever_happens_the_invariants_hold)
 {
-    for (uint64_t seed = 1; seed <= 150; seed++) {
-        struct world *w = *state;
-        struct rng rng;
-        struct random_processor processor = {
-            .rng = &rng, .processor = &w->processor, .policy = &w->policy};
+    assert_int_equal(run_scenes(state, 150, false), 0);
+}
 
-        rng_seed(&rng, seed);
-        w->processor.decide = random_answer;
-        w->processor.decide_ctx = &processor;
-        w->policy.lane.ordering = (enum lane_ordering)rng_range(&rng, 0, 2);
-        w->policy.lane.window = (size_t)rng_range(&rng, 1, 20);
-        w->policy.lane.max_in_flight = (size_t)rng_range(&rng, 0, 10);
-        w->policy.lane.breaker =
-            (struct breaker_policy){.max_in_a_row = 5, .pause_ms = 500, .max_ms = 5000};
-        w->sink.decide = random_send;
-        w->sink.decide_ctx = &rng;
-        w->journal.is_manual = true;
-        w->policy.max_buffered_bytes = (size_t)rng_range(&rng, 1, 20000);
-        world_begin(w);
-        fake_source_assign(&w->source, 0, 2);
-        for (int i = 0; i < 2000; i++) {
-            stir(w, &rng);
-            if (i % 3 == 0)
-                world_turn(w);
-        }
-        if (seed % 3 == 0) {
-            consume_stop(&w->c);
-            for (int i = 0; i < 2000 && w->c.phase != CONSUME_DONE; i++) {
-                stir(w, &rng);
-                world_turn(w);
-            }
-        } else {
-            calm_down(w);
-        }
-        if (seed < 150) {
-            world_tear_down(state);
-            world_set_up(state);
-        }
-    }
+TEST(whatever_happens_to_deferred_records_the_invariants_hold)
+{
+    assert_true(run_scenes(state, 60, true) > 1000);
 }
