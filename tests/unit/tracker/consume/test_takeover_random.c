@@ -1,0 +1,375 @@
+/* Two trackers of one group take turns, each with its own journal. The witness of the world knows
+ * only one journal, so these tests have a judge of their own. */
+
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/rng.h"
+#include "support/flow_world.h"
+#include "support/test.h"
+#include "support/valid_order.h"
+
+#define PARTITIONS 2
+#define OFFSETS    200
+#define SHIFTS     12
+
+struct tracker {
+    struct fake_journal journal;           /* while the other tracker has its turn */
+    size_t judged;                         /* batches */
+    int name;                              /* it changes when the state file is lost */
+    bool has_outcome[PARTITIONS][OFFSETS]; /* since the last journal.replay */
+};
+
+struct scene {
+    struct world *w;
+    uint64_t seed;
+    struct rng rng;
+    bool is_gentle; /* trackers leave in order, and nobody tampers with files or commits */
+    bool is_repaired;
+    struct tracker trackers[2];
+    struct tracker *current;
+    int names;
+    int committer[PARTITIONS];
+    struct {
+        bool is_finished; /* one of the journals has a durable outcome */
+        bool has_ended;   /* the handler has taken or rejected it, or it was given up */
+    } records[PARTITIONS][OFFSETS];
+    size_t taken_over;
+};
+
+static bool one_in(struct scene *s, int n)
+{
+    return rng_range(&s->rng, 1, n) == 1;
+}
+
+static void object(const struct scene *s, int32_t partition, int64_t offset, const char *what)
+{
+    fail_msg("seed %d: partition %d, offset %d %s", (int)s->seed, partition, (int)offset, what);
+}
+
+/* ---- the judge ---- */
+
+static void judge_line(struct scene *s, const struct journal_line *line)
+{
+    bool *has_outcome = s->current->has_outcome[line->partition];
+
+    if (line->kind == JOURNAL_REPLAY)
+        memset(has_outcome + line->gap_from, 0, (size_t)(line->gap_to - line->gap_from));
+    if (!line->has_outcome && !line->is_deferred)
+        return;
+    if (has_outcome[line->offset])
+        object(s, line->partition, line->offset, "has a line after its outcome");
+    if (line->has_outcome && line->outcome == RECORD_DROPPED)
+        object(s, line->partition, line->offset, "was dropped");
+    s->taken_over += line->is_deferred && line->is_late && line->attempts == 0;
+    has_outcome[line->offset] = line->has_outcome;
+    s->records[line->partition][line->offset].is_finished |= line->has_outcome;
+}
+
+static void judge_durable_lines(struct scene *s)
+{
+    const struct fake_journal *j = &s->w->journal;
+    struct journal_line line;
+
+    for (; s->current->judged < j->durable; s->current->judged++) {
+        for (const char *at = j->batches[s->current->judged].lines; *at;
+             at = strchr(at, '\n') + 1) {
+            assert_int_equal(journal_line_parse(&line, at, strcspn(at, "\n")), 0);
+            judge_line(s, &line);
+        }
+    }
+}
+
+static void judge_store(void *ctx, int32_t partition, int64_t next,
+                        const struct deferred_set *deferred)
+{
+    struct scene *s = ctx;
+    const struct fake_partition *p = &s->w->source.partitions[partition];
+
+    judge_durable_lines(s);
+    for (size_t i = 0; i < p->count && p->records[i].offset < next; i++) {
+        int64_t offset = p->records[i].offset;
+
+        if (!s->records[partition][offset].is_finished && !deferred_set_has(deferred, offset))
+            object(s, partition, offset, "is committed without an outcome");
+    }
+}
+
+static void judge_attempt(const struct scene *s, const struct message *m)
+{
+    const struct fake_partition *p = &s->w->source.partitions[m->partition];
+    enum lane_ordering ordering = s->w->policy.lane.ordering;
+
+    if (s->is_gentle && s->records[m->partition][m->offset].has_ended)
+        object(s, m->partition, m->offset, "is repeated");
+    for (size_t i = 0; ordering != LANE_ORDER_NONE && p->records[i].offset < m->offset; i++) {
+        bool must_wait = ordering == LANE_ORDER_PARTITION || p->records[i].key[0] == m->key[0];
+
+        if (must_wait && !s->records[m->partition][p->records[i].offset].has_ended)
+            object(s, m->partition, m->offset, "overtakes an earlier record");
+    }
+}
+
+/* ---- the handler and the dead letter topic ---- */
+
+static struct fake_answer answer(void *ctx, const struct attempt *a)
+{
+    struct scene *s = ctx;
+    const struct message *m = a->message;
+    bool fails = m->offset % 5 == 2 ? !one_in(s, 8) : one_in(s, 10);
+    enum result_kind kind = fails && !s->is_repaired ? ATTEMPT_RETRY : ATTEMPT_OK;
+
+    judge_attempt(s, m);
+    s->records[m->partition][m->offset].has_ended |= kind == ATTEMPT_OK;
+    return (struct fake_answer){
+        .kind = kind, .later = true, .after_ms = rng_range(&s->rng, 0, 300)};
+}
+
+static struct fake_send take_dead_letter(void *ctx, const struct message *m)
+{
+    struct scene *s = ctx;
+    const struct header *id = header_find(m->headers, m->header_count, "dlq.id");
+    char text[64];
+    int partition, offset;
+
+    snprintf(text, sizeof(text), "%.*s", (int)id->value_len, id->value);
+    assert_int_equal(sscanf(text, "orders/%d/%d/", &partition, &offset), 2);
+    s->records[partition][offset].has_ended = true;
+    return (struct fake_send){0};
+}
+
+/* ---- a shift ---- */
+
+static void turn(struct scene *s, int64_t max_sleep_ms)
+{
+    struct err e = {0};
+    int sleep_ms = consume_turn(&s->w->c, &e);
+
+    assert_in_range(sleep_ms, 0, 200);
+    fake_clock_advance(&s->w->clock, sleep_ms < max_sleep_ms ? sleep_ms : max_sleep_ms);
+}
+
+static void add_record(struct scene *s)
+{
+    int32_t partition = (int32_t)rng_range(&s->rng, 0, PARTITIONS - 1);
+    const char *key = "abcdefghijkl" + rng_range(&s->rng, 0, 11);
+
+    if (s->w->source.partitions[partition].end >= OFFSETS - 2)
+        return;
+    fake_source_skip(&s->w->source, partition, one_in(s, 10));
+    fake_source_add_bytes(&s->w->source, partition, key, 1, VALID_ORDER, strlen(VALID_ORDER));
+}
+
+static void work(struct scene *s)
+{
+    struct world *w = s->w;
+    int64_t steps = one_in(s, 3) ? rng_range(&s->rng, 1, 6) : rng_range(&s->rng, 1, 80);
+
+    w->journal.is_manual = true;
+    for (int64_t i = 0; i < steps; i++) {
+        if (one_in(s, 3))
+            add_record(s);
+        if (one_in(s, 6))
+            w->journal.durable = (uint64_t)rng_range(&s->rng, (int64_t)w->journal.durable,
+                                                     (int64_t)w->journal.count);
+        if (one_in(s, 8))
+            fake_source_flush(&w->source);
+        turn(s, 200);
+    }
+}
+
+/* Each reset goes back, so it excuses no loss. */
+static void reset_offset(struct scene *s, int32_t partition)
+{
+    const struct fake_partition *p = &s->w->source.partitions[partition];
+    int64_t committed = p->commit.offset;
+
+    if (committed > 0)
+        fake_source_reset(&s->w->source, partition,
+                          one_in(s, 3) ? committed : rng_range(&s->rng, 1, committed));
+}
+
+static void empty_folder(struct scene *s)
+{
+    fake_journal_release(&s->w->journal);
+    *s->current = (struct tracker){.name = ++s->names};
+}
+
+static void tamper(struct scene *s)
+{
+    if (one_in(s, 12))
+        empty_folder(s);
+    if (s->is_gentle)
+        return;
+    if (one_in(s, 8)) {
+        fake_journal_lose_state(&s->w->journal);
+        s->current->name = ++s->names;
+    }
+    if (one_in(s, 10))
+        reset_offset(s, (int32_t)rng_range(&s->rng, 0, PARTITIONS - 1));
+}
+
+static void begin_shift(struct scene *s)
+{
+    struct world *w = s->w;
+    bool has_setting = s->is_gentle || !one_in(s, 6);
+
+    s->current = &s->trackers[rng_range(&s->rng, 0, 1)];
+    w->journal = s->current->journal;
+    s->current->journal = (struct fake_journal){0};
+    tamper(s);
+    world_keep_trying(w, has_setting ? 30000 : 0);
+    for (int32_t i = 0; i < PARTITIONS; i++) {
+        struct fake_partition *p = &w->source.partitions[i];
+
+        if (p->author == COMMIT_BY_TRACKER && s->committer[i] == s->current->name)
+            p->author = COMMIT_BY_US;
+    }
+    w->source.generation += 2;
+    world_begin(w);
+    w->c.env.processor = &w->processor_port; /* past the witness */
+    rng_seed(&w->c.env.rng, rng_next(&s->rng));
+    fake_source_assign(&w->source, 0, PARTITIONS - 1);
+}
+
+static void stop(struct scene *s)
+{
+    s->w->journal.is_manual = false;
+    consume_stop(&s->w->c);
+    while (s->w->c.phase != CONSUME_DONE)
+        turn(s, 200);
+    fake_source_flush(&s->w->source);
+}
+
+static void revoke(struct scene *s)
+{
+    size_t releases = s->w->source.releases;
+
+    s->w->journal.is_manual = false;
+    fake_source_revoke(&s->w->source, 0, PARTITIONS - 1, false);
+    while (s->w->source.releases == releases)
+        turn(s, 200);
+}
+
+/* What is not durable by now may survive, or not. */
+static void end_shift(struct scene *s)
+{
+    struct world *w = s->w;
+    int64_t surviving = rng_range(&s->rng, (int64_t)w->journal.durable, (int64_t)w->journal.count);
+
+    world_end(w);
+    w->sink.first_open = w->sink.count;
+    fake_source_leave(&w->source);
+    fake_journal_crash(&w->journal, (size_t)surviving);
+    judge_durable_lines(s);
+    for (int32_t i = 0; i < PARTITIONS; i++) {
+        if (w->source.partitions[i].author != COMMIT_BY_US)
+            continue;
+        w->source.partitions[i].author = COMMIT_BY_TRACKER;
+        s->committer[i] = s->current->name;
+    }
+    s->current->journal = w->journal;
+    w->journal = (struct fake_journal){0};
+}
+
+static void run_shift(struct scene *s)
+{
+    bool is_killed = !s->is_gentle && !one_in(s, 3);
+
+    begin_shift(s);
+    work(s);
+    if (!is_killed && one_in(s, 2))
+        stop(s);
+    else if (!is_killed)
+        revoke(s);
+    end_shift(s);
+}
+
+static bool is_all_committed(const struct scene *s)
+{
+    for (int32_t i = 0; i < PARTITIONS; i++) {
+        const struct fake_partition *p = &s->w->source.partitions[i];
+
+        if (p->commit.offset < p->end)
+            return false;
+    }
+    return true;
+}
+
+/* The judge has seen each stored position, so a commit at the end proves that nothing is lost. */
+static void run_last_shift(struct scene *s)
+{
+    s->is_repaired = true;
+    begin_shift(s);
+    s->w->journal.is_manual = false;
+    for (int turns = 0; !is_all_committed(s); turns++) {
+        if (turns == 10000)
+            object(s, 0, s->w->source.partitions[0].commit.offset, "or the next is stuck");
+        turn(s, 200);
+        fake_source_flush(&s->w->source);
+    }
+    end_shift(s);
+}
+
+static void set_scene(struct scene *s)
+{
+    struct world *w = s->w;
+
+    rng_seed(&s->rng, s->seed);
+    s->trackers[0].name = ++s->names;
+    s->trackers[1].name = ++s->names;
+    w->policy.lane.ordering = (enum lane_ordering)rng_range(&s->rng, 0, 2);
+    w->policy.lane.window = (size_t)rng_range(&s->rng, 1, 20);
+    w->policy.lane.retry.initial_delay_ms = 300;
+    w->policy.lane.payload = LANE_PAYLOAD_NONE;
+    w->policy.lane.breaker.max_in_a_row = BREAKER_OFF;
+    if (one_in(s, 5))
+        w->policy.max_buffered_bytes = 16000;
+    if (!s->is_gentle && one_in(s, 3))
+        w->source.commit_room = (size_t)rng_range(&s->rng, 80, 120);
+    w->source.delays_commits = true;
+    w->source.stored = judge_store;
+    w->source.stored_ctx = w->processor.decide_ctx = w->sink.decide_ctx = s;
+    w->processor.decide = answer;
+    w->sink.decide = take_dead_letter;
+    /* The fake takes a commit of offset 0 for none. */
+    for (int32_t i = 0; i < PARTITIONS; i++)
+        w->source.partitions[i].low = w->source.partitions[i].end = 1;
+}
+
+/* Returns how many deferred records were taken over. */
+static size_t run_scenes(void **state, uint64_t count, bool is_gentle)
+{
+    size_t taken_over = 0;
+
+    for (uint64_t seed = 1; seed <= count; seed++) {
+        struct scene s = {.w = *state, .seed = seed, .is_gentle = is_gentle};
+
+        set_scene(&s);
+        for (int i = 0; i < SHIFTS; i++)
+            run_shift(&s);
+        run_last_shift(&s);
+        taken_over += s.taken_over;
+        fake_journal_release(&s.trackers[0].journal);
+        fake_journal_release(&s.trackers[1].journal);
+        world_tear_down(state);
+        world_set_up(state);
+    }
+    return taken_over;
+}
+
+EACH_TEST(world_set_up, world_tear_down)
+
+TEST(stops_and_handovers_repeat_no_order)
+{
+    assert_true(run_scenes(state, 40, true) > 500);
+}
+
+TEST(kills_lost_files_and_resets_lose_no_order)
+{
+    assert_true(run_scenes(state, 230, false) > 500);
+}
