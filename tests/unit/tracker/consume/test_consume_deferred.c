@@ -1,0 +1,723 @@
+/* The flow with retry.keep_trying. The witness checks the lines, the positions and the sequence of
+ * each key in all of these tests. */
+
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "support/flow_world.h"
+#include "support/redriven.h"
+#include "support/test.h"
+#include "support/valid_order.h"
+
+#define SECOND       INT64_C(1000)
+#define MINUTE       (60 * SECOND)
+#define KEEP         (3 * MINUTE)
+#define CASES(table) (sizeof(table) / sizeof(*(table)))
+
+static struct world *w;
+static struct fake_answer answers[64]; /* by offset; zeroed: a success */
+
+static const struct fake_answer success = {.later = true};
+static const struct fake_answer failure = {.kind = ATTEMPT_RETRY, .later = true};
+static const struct fake_answer silence = {.later = true, .after_ms = -1};
+
+static struct fake_answer answer_by_offset(void *ctx, const struct attempt *a)
+{
+    struct fake_answer answer = answers[a->message->offset];
+
+    (void)ctx;
+    answer.later = true;
+    return answer;
+}
+
+static int set_up(void **state)
+{
+    world_set_up(state);
+    w = *state;
+    memset(answers, 0, sizeof(answers));
+    world_keep_trying(w, KEEP);
+    w->policy.lane.window = 10;
+    w->policy.lane.timeout_ms = 5 * SECOND;
+    w->policy.lane.retry.initial_delay_ms = 100;
+    w->processor.decide = answer_by_offset;
+    return 0;
+}
+
+static void next_case(void **state)
+{
+    world_tear_down(state);
+    set_up(state);
+}
+
+/* Each letter is the key of one order. The order fails if that is a capital letter. */
+static void add(const char *keys)
+{
+    for (; *keys; keys++) {
+        char key = (char)(*keys | 0x20);
+
+        answers[w->source.partitions[0].end] = key == *keys ? success : failure;
+        fake_source_add_bytes(&w->source, 0, &key, 1, VALID_ORDER, strlen(VALID_ORDER));
+    }
+}
+
+static void start(void)
+{
+    world_begin(w);
+    fake_source_assign(&w->source, 0, 0);
+}
+
+static void run(const char *keys, int64_t ms)
+{
+    add(keys);
+    start();
+    world_run_for(w, ms);
+}
+
+static void end(void)
+{
+    world_end(w);
+    fake_source_leave(&w->source);
+}
+
+static void stop(void)
+{
+    consume_stop(&w->c);
+    world_run_to_end(w, w->policy.lane.drain_timeout_ms + 2 * SECOND);
+    end();
+}
+
+static void restart_for(int64_t ms)
+{
+    stop();
+    run("", ms);
+}
+
+/* Another tracker has read all records, and has deferred those that fail, `ago_ms` ago. */
+static void inherit(const char *keys, int64_t ago_ms)
+{
+    struct deferred_set set = {0};
+
+    add(keys);
+    for (int64_t i = 0; keys[i]; i++)
+        if (answers[i].kind == ATTEMPT_RETRY)
+            deferred_set_change(&set, (struct deferred_offset){i, w->clock.wall - ago_ms});
+    world_inherit(w, 0, (int64_t)strlen(keys), &set);
+    deferred_set_release(&set);
+}
+
+static int attempts(int64_t offset)
+{
+    return w->records[0][offset].attempts;
+}
+
+static size_t lines_with(const char *text)
+{
+    return fake_journal_lines(&w->journal, UINT64_MAX, text);
+}
+
+static size_t deferred_lines(void)
+{
+    return lines_with("\"cause\":\"deferred\"");
+}
+
+static void assert_commit(int64_t offset, int64_t position)
+{
+    assert_int_equal(w->source.partitions[0].commit.offset, offset);
+    assert_int_equal(world_committed(w, 0), position);
+}
+
+static bool metrics_have(const char *text)
+{
+    LOCAL_STRBUF metrics = {0};
+
+    consume_write_metrics(&w->c, &metrics);
+    return strstr(metrics.data, text) != NULL;
+}
+
+EACH_TEST(set_up, world_tear_down)
+
+/* ---- an order that fails ---- */
+
+TEST(a_failing_order_holds_up_only_its_key_and_the_committed_offset)
+{
+    run("aBcbd", 2 * SECOND);
+    assert_int_equal(w->processed, 3);
+    assert_int_equal(attempts(3), 0);
+    assert_int_equal(deferred_lines(), 2);
+    assert_commit(1, 5);
+    answers[1] = success;
+    world_run_for(w, 2 * SECOND);
+    assert_int_equal(w->processed, 5);
+    assert_int_equal(w->late, 2);
+    assert_commit(5, 5);
+}
+
+TEST(the_ordering_says_who_waits_for_a_deferred_order)
+{
+    static const struct {
+        enum lane_ordering ordering;
+        size_t processed;
+    } cases[] = {{LANE_ORDER_PARTITION, 0}, {LANE_ORDER_KEY, 1}, {LANE_ORDER_NONE, 2}};
+
+    for (size_t i = 0; i < CASES(cases); i++, next_case(state)) {
+        w->policy.lane.ordering = cases[i].ordering;
+        run("Aab", 5 * SECOND);
+        assert_int_equal(w->processed, cases[i].processed);
+        assert_commit(0, 3);
+    }
+}
+
+TEST(an_order_that_a_quick_retry_heals_gets_no_deferred_line)
+{
+    run("Ab", 50);
+    answers[0] = success;
+    world_run_for(w, SECOND);
+    assert_int_equal(w->processed, 2);
+    assert_int_equal(deferred_lines(), 0);
+}
+
+TEST(a_long_backoff_holds_up_no_line)
+{
+    w->policy.lane.retry.initial_delay_ms = 5 * SECOND;
+    run("Ab", 10);
+    assert_int_equal(attempts(0), 1);
+    assert_commit(0, 2);
+}
+
+TEST(a_slow_answer_leaves_a_full_window_and_still_counts)
+{
+    add("abcdefghijklmnop");
+    answers[0] = silence;
+    run("", 2 * SECOND);
+    assert_int_equal(w->processed, 15);
+    fake_processor_answer(&w->processor, ATTEMPT_OK);
+    world_run_for(w, 10);
+    assert_int_equal(attempts(0), 1);
+    assert_commit(16, 16);
+}
+
+TEST(a_rejection_and_an_invalid_record_are_dead_letters_at_once)
+{
+    add("Ab");
+    answers[1].kind = ATTEMPT_REJECT;
+    fake_source_add_bytes(&w->source, 0, "a", 1, "broken", 6);
+    run("", SECOND);
+    assert_int_equal(w->dead_lettered, 2);
+    assert_int_equal(attempts(1), 1);
+}
+
+TEST(an_unreachable_handler_makes_all_orders_wait_without_using_their_time)
+{
+    add("ab");
+    answers[0].kind = answers[1].kind = ATTEMPT_UNAVAILABLE;
+    run("", 2 * KEEP);
+    assert_int_equal(w->lines + deferred_lines(), 0);
+    answers[0] = answers[1] = failure;
+    world_run_for(w, KEEP - SECOND);
+    assert_int_equal(w->lines, 0);
+}
+
+TEST(refused_credentials_a_crash_and_a_doubtful_refusal_fail_like_anything_else)
+{
+    static const struct fake_answer cases[] = {
+        {.kind = ATTEMPT_UNAVAILABLE, .is_alone = true},
+        {.kind = ATTEMPT_UNAVAILABLE, .is_alone = true, .hint = HINT_NO_ANSWER},
+        {.kind = ATTEMPT_REJECT, .hint = HINT_DOUBTFUL_REFUSAL},
+    };
+
+    for (size_t i = 0; i < CASES(cases); i++, next_case(state)) {
+        add("a");
+        answers[0] = cases[i];
+        run("", KEEP - SECOND);
+        add("b");
+        world_run_for(w, 10);
+        assert_int_equal(w->lines, 1);
+        assert_commit(0, 2);
+        world_run_for(w, 2 * SECOND);
+        assert_int_equal(w->dead_lettered, 1);
+    }
+}
+
+TEST(the_end_of_the_time_makes_the_dead_letter_and_frees_the_key)
+{
+    run("Aa", KEEP - 1);
+    assert_int_equal(w->lines, 0);
+    world_run_for(w, 2 * SECOND);
+    assert_int_equal(w->dead_lettered, 1);
+    assert_int_equal(w->processed, 1);
+    assert_commit(2, 2);
+}
+
+TEST(a_deferred_record_stays_open_until_its_dead_letter_is_acknowledged)
+{
+    w->sink.otherwise.report_later = true;
+    run("Ab", KEEP + 2 * SECOND);
+    fake_sink_report(&w->sink, 0, SINK_ERROR);
+    world_run_for(w, SECOND);
+    assert_commit(0, 2);
+    fake_sink_report(&w->sink, 1, SINK_OK);
+    world_run_for(w, 10);
+    assert_commit(2, 2);
+}
+
+TEST(a_deferred_record_stays_in_the_commit_until_its_late_line_is_durable)
+{
+    run("Ab", 2 * SECOND);
+    w->journal.is_manual = true;
+    answers[0] = success;
+    world_run_for(w, 2 * SECOND);
+    assert_int_equal(w->late, 1);
+    assert_commit(0, 2);
+    fake_journal_sync(&w->journal);
+    world_turn(w);
+    assert_commit(2, 2);
+}
+
+TEST(a_record_that_waited_for_its_key_gets_one_more_line_with_its_first_error)
+{
+    run("AA", 2 * SECOND);
+    assert_int_equal(deferred_lines(), 2);
+    answers[0] = success;
+    world_run_for(w, MINUTE);
+    assert_true(attempts(1) > 3);
+    assert_int_equal(deferred_lines(), 3);
+    assert_int_equal(fake_log_count(&w->log, EVENT_RECORD_DEFERRED), 2);
+}
+
+TEST(one_success_brings_all_deferred_orders_back_at_once)
+{
+    run("ABCDEFGHIJKLMNOP", 2 * MINUTE);
+    memset(answers, 0, sizeof(answers));
+    while (w->processed == 0)
+        world_run_for(w, 100);
+    assert_int_equal(w->processed, 16);
+}
+
+TEST(a_redriven_record_overtakes_the_order_that_fails_for_want_of_it)
+{
+    const struct message content = {
+        .key = "a", .key_len = 1, .value = VALID_ORDER, .value_len = strlen(VALID_ORDER)};
+
+    run("Aa", 2 * MINUTE);
+    add("a");
+    fake_source_set_headers(&w->source, 0, redriven_headers(&content, "orders/0/7/1795"),
+                            REDRIVEN_HEADERS);
+    answers[2] = silence;
+    world_run_for(w, 10);
+    answers[0] = success;
+    fake_processor_answer_at(&w->processor, 2, ATTEMPT_OK);
+    world_run_for(w, 10);
+    assert_int_equal(w->processed, 3);
+}
+
+TEST(a_busy_answer_or_a_timeout_of_one_order_does_not_slow_the_others)
+{
+    w->policy.lane.max_in_flight = 8;
+    add("ab");
+    answers[0] = (struct fake_answer){
+        .kind = ATTEMPT_RETRY, .hint = HINT_BUSY, .retry_after_ms = 30 * SECOND};
+    answers[1] = (struct fake_answer){
+        .kind = ATTEMPT_RETRY, .hint = HINT_NO_ANSWER, .reason = RECORD_TIMEOUT};
+    run("", SECOND);
+    add("cdef");
+    world_run_for(w, 1);
+    assert_int_equal(w->processed, 4);
+    world_run_for(w, 28 * SECOND);
+    assert_int_equal(attempts(0), 1);
+}
+
+TEST(a_handler_that_is_down_is_spared_and_logged_until_its_next_success)
+{
+    size_t starts;
+
+    run("ABCDEFGHIJKLMNOPQRSTUVWXYZ", SECOND);
+    starts = w->processor.starts;
+    world_run_for(w, 3 * SECOND);
+    assert_in_range(w->processor.starts - starts, 20, 31);
+    assert_int_equal(fake_log_count(&w->log, EVENT_CIRCUIT_BREAKER_OPENED), 1);
+    assert_int_equal(fake_log_count(&w->log, EVENT_CIRCUIT_BREAKER_CLOSED), 0);
+    answers[25] = success;
+    world_run_for(w, 10 * SECOND);
+    assert_int_equal(fake_log_count(&w->log, EVENT_CIRCUIT_BREAKER_CLOSED), 1);
+    assert_int_equal(w->dead_lettered, 0);
+}
+
+/* ---- 409 ---- */
+
+/* T is a timeout, C a conflict, and F another failure. The last answer is repeated. */
+static struct fake_answer answer_by_script(void *ctx, const struct attempt *a)
+{
+    const char *script = ctx;
+    size_t last = strlen(script) - 1;
+    char letter = script[(size_t)a->number - 1 < last ? (size_t)a->number - 1 : last];
+    struct fake_answer answer = failure;
+
+    if (letter == 'C')
+        answer.hint = HINT_HAS_ORDER;
+    if (letter == 'T') {
+        answer.hint = HINT_NO_ANSWER;
+        answer.reason = RECORD_TIMEOUT;
+    }
+    return answer;
+}
+
+TEST(a_conflict_is_a_success_only_if_nothing_else_came_around_the_timeout)
+{
+    static const struct {
+        char *script;
+        bool is_inherited;
+        size_t processed;
+    } cases[] = {
+        {"TC", false, 1},  {"FTC", false, 1},  {"TFTC", false, 1}, {"C", false, 0},
+        {"TFC", false, 0}, {"TCFC", false, 0}, {"CTC", false, 0},  {"TC", true, 0},
+    };
+
+    for (size_t i = 0; i < CASES(cases); i++, next_case(state)) {
+        w->processor.decide = answer_by_script;
+        w->processor.decide_ctx = cases[i].script;
+        w->policy.lane.timeout_ms = 20 * SECOND;
+        if (cases[i].is_inherited)
+            inherit("A", 0);
+        run(cases[i].is_inherited ? "" : "A", 2 * MINUTE);
+        if (w->processed != cases[i].processed)
+            fail_msg("%s: %zu processed", cases[i].script, w->processed);
+        assert_int_equal(lines_with("\"assumed\""), w->processed);
+    }
+}
+
+/* ---- stops and handovers ---- */
+
+TEST(a_restart_tries_the_deferred_orders_at_once_and_no_others)
+{
+    int before;
+
+    run("aBcbd", MINUTE);
+    before = attempts(1);
+    restart_for(10);
+    assert_int_equal(attempts(1), before + 1);
+    assert_int_equal(w->processor.starts, 3 + attempts(1));
+    assert_commit(1, 5);
+}
+
+TEST(a_restart_does_not_give_an_order_more_time)
+{
+    run("A", MINUTE);
+    restart_for(KEEP - MINUTE - SECOND);
+    assert_int_equal(w->lines, 0);
+    world_run_for(w, 3 * SECOND);
+    assert_int_equal(w->dead_lettered, 1);
+}
+
+TEST(a_tracker_with_an_empty_folder_takes_over_what_the_commit_says)
+{
+    inherit("aBcBd", 2 * MINUTE - 10 * SECOND);
+    run("e", MINUTE);
+    assert_int_equal(w->processor.starts, 1 + attempts(1));
+    assert_int_equal(w->lines, 1);
+    assert_true(deferred_lines() >= 2);
+    assert_commit(1, 6);
+    answers[3] = success;
+    world_run_for(w, 12 * SECOND);
+    assert_int_equal(w->dead_lettered, 1);
+    assert_commit(6, 6);
+}
+
+TEST(a_takeover_is_in_the_journal_even_if_no_new_record_comes)
+{
+    inherit("ABc", 0);
+    answers[0] = success;
+    w->source.delays_commits = true;
+    run("", SECOND);
+    end();
+    fake_journal_crash(&w->journal, w->journal.count);
+    run("", SECOND);
+    assert_int_equal(attempts(0), 1);
+    assert_int_equal(lines_with("journal.replay"), 0);
+}
+
+TEST(a_stop_or_a_revocation_repeats_no_order_behind_one_that_is_not_finished)
+{
+    const struct fake_answer cases[] = {failure, silence};
+
+    for (size_t i = 0; i < 2 * CASES(cases); i++, next_case(state)) {
+        add("abac");
+        answers[0] = cases[i / 2];
+        run("", 10);
+        assert_int_equal(w->lines, 0);
+        if (i % 2 == 0) {
+            stop();
+        } else {
+            fake_source_revoke(&w->source, 0, 0, false);
+            world_run_for(w, 2100);
+            assert_int_equal(w->source.releases, 1);
+        }
+        assert_int_equal(w->processed, 2);
+        assert_int_equal(attempts(0), 1);
+        assert_commit(0, 4);
+    }
+}
+
+TEST(a_stop_does_not_wait_for_deferred_orders)
+{
+    run("Ab", MINUTE);
+    consume_stop(&w->c);
+    assert_int_equal(world_run_to_end(w, SECOND), 0);
+    assert_true(consume_is_drained(&w->c));
+}
+
+TEST(what_does_not_fit_into_the_commit_is_not_repeated_by_the_same_tracker)
+{
+    w->source.commit_room = 107;
+    run("ABCDEFGHIJKLMNOPQRSz", SECOND);
+    assert_int_equal(w->processed, 1);
+    assert_in_range(world_committed(w, 0), 1, 18);
+    restart_for(SECOND);
+    memset(answers, 0, sizeof(answers));
+    world_run_for(w, 5 * SECOND);
+    assert_int_equal(attempts(19), 1);
+    assert_commit(20, 20);
+}
+
+/* ---- other settings ---- */
+
+TEST(a_drain_tries_each_deferred_order_once_and_gives_up_those_past_their_time)
+{
+    w->policy.lane.is_drain = true;
+    add("AaBc");
+    for (int round = 0; round < 2; round++) {
+        start();
+        world_run_to_end(w, 5 * SECOND);
+        assert_int_equal(attempts(0), 3 + round);
+        assert_int_equal(attempts(1), 0);
+        assert_int_equal(w->c.env.deferred.count, 3);
+        assert_commit(0, 4);
+        end();
+    }
+    fake_clock_advance(&w->clock, KEEP + SECOND);
+    answers[2] = success;
+    start();
+    world_run_to_end(w, 5 * SECOND);
+    assert_int_equal(w->dead_lettered, 1);
+    assert_commit(4, 4);
+}
+
+TEST(a_tracker_without_the_setting_gives_inherited_orders_one_attempt_and_defers_no_other)
+{
+    w->policy.lane.keep_trying_ms = 0;
+    inherit("ABc", 0);
+    answers[1] = success;
+    run("aD", 10);
+    assert_int_equal(attempts(0), 1);
+    assert_int_equal(w->dead_lettered, 1);
+    assert_int_equal(w->processed, 2);
+    world_run_for(w, 10 * SECOND);
+    assert_int_equal(w->records[0][4].deferred_in, 0);
+    assert_null(w->source.partitions[0].commit.deferred);
+    assert_false(metrics_have("\"deferred\""));
+}
+
+TEST(without_dead_letters_the_end_of_the_time_drops_the_order)
+{
+    w->policy.lane.dlq_topic = NULL;
+    run("Ab", KEEP + 2 * SECOND);
+    assert_int_equal(w->dropped, 1);
+    assert_commit(2, 2);
+}
+
+TEST(a_tracker_that_halts_leaves_the_deferred_order_open)
+{
+    w->policy.lane.dlq_topic = NULL;
+    w->policy.lane.halts = true;
+    run("Aab", KEEP - SECOND);
+    assert_int_equal(w->c.phase, CONSUME_RUNNING);
+    world_run_to_end(w, 5 * SECOND);
+    assert_non_null(strstr(w->c.failure.text, "offset 0"));
+    assert_int_equal(w->lines, 1);
+    assert_commit(0, 3);
+}
+
+/* ---- Kafka loses deferred records ---- */
+
+static void assert_lost(size_t count)
+{
+    assert_int_equal(w->dropped, count);
+    assert_int_equal(fake_log_count(&w->log, EVENT_DEFERRED_LOST), count);
+}
+
+TEST(the_copy_in_memory_survives_retention_and_keeps_its_time)
+{
+    run("Aab", 5 * SECOND);
+    w->source.partitions[0].is_slow = true;
+    add("ca");
+    fake_source_expire(&w->source, 0, 4);
+    w->source.partitions[0].is_slow = false;
+    world_run_for(w, MINUTE);
+    assert_int_equal(lines_with("journal.gap"), 1);
+    assert_int_equal(w->lines, 1);
+    assert_int_equal(attempts(4), 0);
+    answers[0] = success;
+    world_run_for(w, MINUTE);
+    assert_int_equal(w->processed, 4);
+    assert_commit(5, 5);
+}
+
+TEST(a_record_that_is_deleted_while_no_tracker_runs_is_dropped_with_an_alarm)
+{
+    static const struct {
+        int64_t low, compacted;
+    } cases[] = {{1, -1}, {0, 0}, {0, 2}, {0, 3}};
+
+    for (size_t i = 0; i < CASES(cases); i++, next_case(state)) {
+        run("AbCD", 5 * SECOND);
+        stop();
+        fake_source_expire(&w->source, 0, cases[i].low);
+        fake_source_compact(&w->source, 0, cases[i].compacted);
+        memset(answers, 0, sizeof(answers));
+        run("", SECOND);
+        assert_lost(1);
+        assert_int_equal(w->processed, 3);
+        assert_commit(4, 4);
+    }
+}
+
+TEST(a_recreated_topic_gives_the_copies_in_memory_a_last_attempt)
+{
+    run("AaBc", 5 * SECOND);
+    fake_source_recreate(&w->source, 0);
+    answers[2].after_ms = 100;
+    world_run_for(w, PLACEMENT_CONFIRM_MS - SECOND);
+    assert_int_equal(w->lines, 1);
+    fake_source_add_bytes(&w->source, 0, "z", 1, "broken", 6);
+    world_run_for(w, 5 * SECOND);
+    assert_lost(0);
+    assert_int_equal(w->processed, 2);
+    assert_int_equal(w->dead_lettered, 3);
+    assert_commit(1, 1);
+}
+
+TEST(the_deferred_offsets_of_a_recreated_topic_are_not_taken_for_its_new_records)
+{
+    run("aBcD", 5 * SECOND);
+    stop();
+    fake_source_replace(&w->source, 0, 0, 5000);
+    run("uvwxyz", PLACEMENT_CONFIRM_MS + 5 * SECOND);
+    assert_lost(2);
+    assert_int_equal(w->processed, 2 + 6);
+    assert_int_equal(w->late, 2);
+    assert_commit(6, 6);
+}
+
+TEST(a_truncation_ends_only_the_deferred_records_that_it_takes)
+{
+    for (size_t is_running = 0; is_running <= 1; is_running++, next_case(state)) {
+        w->source.partitions[0].finds_newer = true;
+        run("AbaCd", 5 * SECOND);
+        if (!is_running)
+            stop();
+        fake_source_replace(&w->source, 0, 2, 5000);
+        fake_source_add_bytes(&w->source, 0, "z", 1, "broken", 6);
+        if (!is_running)
+            start();
+        world_run_for(w, 2 * PLACEMENT_CONFIRM_MS + 5 * SECOND);
+        assert_lost(is_running ? 0 : 2);
+        assert_int_equal(w->dead_lettered, is_running ? 3 : 1);
+        assert_int_equal(lines_with("waited for an earlier event"), is_running);
+        assert_commit(0, 3);
+    }
+}
+
+TEST(a_deleted_topic_gives_the_deferred_orders_a_last_attempt_before_they_are_released)
+{
+    run("AaB", MINUTE);
+    answers[2] = success;
+    w->source.is_deleted = true;
+    fake_source_revoke(&w->source, 0, 0, false);
+    world_run_for(w, SECOND);
+    assert_int_equal(w->dead_lettered, 1);
+    assert_int_equal(w->processed, 2);
+    assert_int_equal(w->source.releases, 1);
+}
+
+/* ---- memory and metrics ---- */
+
+TEST(a_full_memory_stops_only_partitions_with_deferred_orders_and_is_logged)
+{
+    w->policy.max_buffered_bytes = 8000;
+    run("ABCDEFGHIJKLMNOP", 30 * SECOND);
+    assert_in_range(w->c.env.deferred.count, 4, 8);
+    assert_int_equal(fake_log_count(&w->log, EVENT_DEFERRED_FULL), 1);
+    assert_non_null(strstr(fake_log_last(&w->log, EVENT_DEFERRED_FULL)->fields,
+                           "raise tracker.max_buffered_bytes"));
+    assert_true(metrics_have("\"full\":true"));
+    fake_source_skip(&w->source, 1, 20);
+    world_add_orders(w, 1, 3);
+    fake_source_assign(&w->source, 1, 1);
+    world_run_for(w, SECOND);
+    assert_int_equal(w->processed, 3);
+    memset(answers, 0, sizeof(answers));
+    world_run_for(w, 30 * SECOND);
+    assert_int_equal(fake_log_count(&w->log, EVENT_DEFERRED_NOT_FULL), 1);
+    assert_commit(16, 16);
+}
+
+/* Some orders succeed, or the handler would count as down. */
+static struct fake_answer fail_ten_of_eleven(void *ctx, const struct attempt *a)
+{
+    (void)ctx;
+    return (struct fake_answer){.kind = a->message->offset % 11 ? ATTEMPT_RETRY : ATTEMPT_OK};
+}
+
+#define HEADER(name, value)            \
+    {                                  \
+        name, value, sizeof(value) - 1 \
+    }
+
+TEST(twenty_thousand_orders_of_a_kilobyte_fit_into_the_default_memory)
+{
+    static const struct header headers[] = {
+        HEADER("content-type", "application/json"),
+        HEADER("ce_specversion", "1.0"),
+        HEADER("ce_id", "00000000-0000-4000-8000-000000000000"),
+        HEADER("ce_source", "producer-service"),
+        HEADER("ce_type", "order.created"),
+        HEADER("ce_time", "2026-11-22T17:04:30.000Z"),
+        HEADER("traceparent", "00-0123456789abcdef0123456789abcdef-0123456789abcdef-01"),
+    };
+    char value[1000 + 1];
+    char key[36 + 1];
+
+    snprintf(value, sizeof(value), "%-1000s", VALID_ORDER);
+    for (int i = 0; i < 22000; i++) {
+        snprintf(key, sizeof(key), "%-36d", i);
+        fake_source_add_bytes(&w->source, i % FAKE_PARTITIONS, key, 36, value, 1000);
+    }
+    w->source.headers = headers;
+    w->source.header_count = CASES(headers);
+    w->policy.max_buffered_bytes = (size_t)64 << 20;
+    w->policy.lane.payload = LANE_PAYLOAD_NONE;
+    w->policy.lane.retry.max_attempts = 1;
+    w->processor.decide = fail_ten_of_eleven;
+    world_begin(w);
+    w->c.env.processor = &w->processor_port; /* the witness would compare all pairs of keys */
+    fake_source_assign(&w->source, 0, FAKE_PARTITIONS - 1);
+    world_settle(w);
+    assert_int_equal(w->c.env.deferred.count, 20000);
+    assert_int_equal(fake_log_count(&w->log, EVENT_DEFERRED_FULL), 0);
+}
+
+TEST(the_metrics_count_deferred_records_apart_from_the_lag)
+{
+    run("a", 598);
+    assert_true(metrics_have("\"deferred\":{\"orders\":0,\"records\":0,\"full\":false}"));
+    add("Bbc");
+    answers[1].text = "answered 503";
+    world_run_for(w, 30 * SECOND);
+    assert_true(metrics_have("\"deferred\":{\"orders\":1,\"records\":2,\"full\":false,"
+                             "\"since\":\"2026-11-22T17:04:32.000Z\","
+                             "\"until\":\"2026-11-22T17:07:32.000Z\",\"error\":\"answered 503\"}"));
+    assert_true(metrics_have("\"lag\":0"));
+    assert_true(metrics_have("\"lanes_waiting\":0"));
+    assert_true(metrics_have("\"lanes_blocked\":0"));
+}
