@@ -1,0 +1,95 @@
+/* Commits whose metadata has deferred offsets. */
+
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include "support/source_group.h"
+#include "support/test.h"
+
+#define SINCE_MS INT64_C(1795367071000)
+
+/* Stores a position whose deferred offsets are `first` and those from `from` on. */
+static void store(struct member *m, int64_t next, int64_t first, int64_t from)
+{
+    struct deferred_set set = {0};
+
+    deferred_set_change(&set, (struct deferred_offset){first, SINCE_MS});
+    for (int64_t offset = from; offset < next; offset++)
+        deferred_set_change(&set, (struct deferred_offset){offset, SINCE_MS});
+    m->port.store(m->port.self, 0, next, NULL, &set);
+    deferred_set_release(&set);
+}
+
+static void wait_for_commit(struct member *m, int64_t offset)
+{
+    m->acknowledged[0] = -1;
+    MOCK_WAIT(m->acknowledged[0] == offset, member_serve(m));
+}
+
+static void join(struct group *f)
+{
+    mock_kafka_set(&f->kafka, "processor.kind", "command"); /* a simulation defers nothing */
+    group_write(f, 0, 0, 1);
+    member_open(f, &f->a);
+    member_join(&f->a);
+}
+
+/* Returns what the next member learns about the partition. Its word is only borrowed by the event,
+ * so the tests look at its length. */
+static const struct assigned_partition *hand_over(struct group *f)
+{
+    member_close(&f->a);
+    member_open(f, &f->b);
+    f->b.start[0] = 0;
+    member_join(&f->b);
+    return &f->b.assigned[0];
+}
+
+EACH_TEST(group_set_up, group_tear_down)
+
+TEST(a_change_of_the_metadata_alone_is_committed_and_the_next_member_gets_the_position)
+{
+    struct group *f = *state;
+    const struct assigned_partition *a;
+
+    join(f);
+    store(&f->a, 20, 3, 10);
+    wait_for_commit(&f->a, 3);
+    store(&f->a, 20, 3, 19);
+    a = hand_over(f);
+    assert_int_equal(mock_kafka_committed(&f->kafka, GROUP_TOPIC, 0), 3);
+    assert_int_equal(a->committed, 20);
+    assert_int_equal(a->commit.offset, 3);
+    assert_int_not_equal(a->author, COMMIT_BY_OTHERS);
+    assert_int_equal(a->commit.deferred_len, strlen(".-pwsgrDDP"));
+}
+
+TEST(the_end_of_the_last_deferred_record_is_committed_again_after_an_error)
+{
+    struct group *f = *state;
+
+    join(f);
+    store(&f->a, 20, 3, 20);
+    wait_for_commit(&f->a, 3);
+    mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 0,
+                     RD_KAFKA_RESP_ERR_INVALID_COMMIT_OFFSET_SIZE);
+    f->a.port.store(f->a.port.self, 0, 20, NULL, &(struct deferred_set){0});
+    MOCK_WAIT(fake_log_count(&f->a.log, EVENT_OFFSETS_COMMIT_FAILED) == 1, member_serve(&f->a));
+    member_close(&f->a);
+    assert_int_equal(mock_kafka_committed(&f->kafka, GROUP_TOPIC, 0), 20);
+}
+
+TEST(metadata_that_the_broker_finds_too_large_is_halved)
+{
+    struct group *f = *state;
+    const struct assigned_partition *a;
+
+    join(f);
+    mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 0, RD_KAFKA_RESP_ERR_OFFSET_METADATA_TOO_LARGE);
+    store(&f->a, 3000, 3, 4);
+    wait_for_commit(&f->a, 3);
+    assert_int_equal(fake_log_count(&f->a.log, EVENT_OFFSETS_COMMIT_FAILED), 1);
+    a = hand_over(f);
+    assert_in_range(a->committed, COMMIT_TEXT_ROOM / 2 - 200, COMMIT_TEXT_ROOM / 2);
+}
