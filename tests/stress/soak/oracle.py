@@ -2,7 +2,7 @@
 """Compares the journals of trackers with the records on the topics. Shares no code with the product.
 
     oracle.py [--group NAME] [--topic NAME] [--dlq-topic NAME] [--resets] [--holes] [--compacted] [--json] [--recreated]
-              FOLDER
+              [--deferred] [--no-dlq] FOLDER
 
 It reads only these files in FOLDER:
 
@@ -13,7 +13,11 @@ It reads only these files in FOLDER:
     trackers/NAME/        one folder per journal: tracker.events, its rotated files tracker.events.0001, ... in the
                           order of their names, and the state file tracker.events.state
     requests/             if wild.py processed the orders: a log of each of its processes, and the file `storm` with
-                          other events that may cost an order an attempt
+                          other events that may cost an order an attempt, one on each line:
+                              K TIME               the endpoint was killed
+                              F TRACKER FROM TO    a tracker was frozen
+                              L TRACKER TIME MS    from then on, its retry.keep_trying was MS; 0: it was removed
+                              X TOPIC TIME         the topic's log was replaced, soon after that time
 
 Prints the figures, then the violations by kind, with details for the first 20 of each kind.
 --resets     allows that somebody reset the group's offsets (journal.replay and journal.gap lines)
@@ -25,6 +29,10 @@ Prints the figures, then the violations by kind, with details for the first 20 o
              topic was deleted and created again or the broker's disk was restored from a copy. All records of a log
              have lines when it is replaced. A tracker may notice a log only after some of its records. Then it begins
              once at the first one, and these have two lines
+--deferred   the trackers had retry.keep_trying; needs requests/. A record may have a deferred line at its place, and
+             its one outcome in a late line. A commit may name a position and the records that are deferred below it.
+             Only a rejection, the end of the time or a replaced log makes a dead letter
+--no-dlq     the trackers had dlq.enabled: false, so they drop what would be a dead letter
 Exit status: 0 no violation, 1 violations, 2 files are missing or damaged.
 
 Needs about fifty bytes of memory per record of the topic, whatever the size of the journals.
@@ -33,6 +41,7 @@ Needs about fifty bytes of memory per record of the topic, whatever the size of 
 import argparse
 import array
 import base64
+import bisect
 import calendar
 import functools
 import glob
@@ -65,9 +74,10 @@ JSON_SETTINGS = {
 SHOWN = 20
 
 KINDS = {
-    "lost": "a record of the topic has no line",
+    "lost": "a record of the topic has no line with an outcome",
     "doubled": "a journal has two lines for an offset",
     "out_of_order": "a journal goes back within a partition",
+    "not_deferred": "a late outcome of a record that the journal has not deferred",
     "malformed": "a line is not what a line must be",
     "foreign": "a line is about a record that is not on the topic",
     "altered": "a line does not hold the record's bytes",
@@ -79,6 +89,8 @@ KINDS = {
     "dlq_unexplained": "a dead letter of a record that no line calls dead-lettered",
     "commit_ahead": "an offset is committed beyond what is journaled",
     "commit_early": "an offset was committed before each record below it was journaled",
+    "position_early": "a commit's position passed a record without a line, or called an open record finished",
+    "commit_malformed": "the deferred records in a commit's metadata cannot be read, or do not fit the commit",
     "commit_behind": "the last committed offset is not the end of the partition",
     "commit_backwards": "a commit goes back",
     "state_file_ahead": "a state file is ahead of its journal",
@@ -88,6 +100,7 @@ KINDS = {
     "skip": "a journal.skip line, though the topic holds a record there",
     "unasked": "processed, and the user's code was not asked or did not say ok",
     "wrong_verdict": "a dead letter is not what the user's code made of the record's last attempt",
+    "given_up_early": "an order that was not rejected was given up before the end of retry.keep_trying",
     "uncounted": "an attempt was counted that was none",
     "unwanted": "the user's code was given what is no order",
     "key_order": "a record was given to the user's code before an earlier one of its key was done",
@@ -167,7 +180,8 @@ class Partition:
         self.times = array.array("q")
         self.header_prints = array.array("Q")
         self.header_sizes = array.array("l")
-        self.journaled_ms = array.array("q")  # time of its first line in any journal; 0: none yet
+        self.journaled_ms = array.array("q")  # time of its first outcome in any journal; 0: none yet
+        self.deferred_ms = {}  # offset: time of its first deferred line in any journal
         self.fates = bytearray()  # outcome in any journal; 0: none yet
         self.in_gap = bytearray()
         self.shared = 0  # how many of its first records the next log of a restored topic still has
@@ -286,7 +300,7 @@ class Request:
     """One attempt at a record."""
 
     __slots__ = ("at", "life", "id", "place", "order", "attempt", "kind", "key", "what", "answered", "token", "waits",
-                 "is_singled_out")
+                 "is_singled_out", "is_doubtful")
 
     def __init__(self, at, life, id, order, attempt, kind, key):
         self.at = at
@@ -302,6 +316,7 @@ class Request:
         self.token = None
         self.waits = False  # the answer told the order to wait, which may cost no attempt
         self.is_singled_out = False  # its credentials were refused again, although another order succeeded in between
+        self.is_doubtful = False  # a rejection that is an ordinary failure with retry.keep_trying
 
     def tracker(self):
         return sys.intern(self.life.rpartition(".")[0])
@@ -315,6 +330,9 @@ class Request:
         if self.what in ("ok", "reject"):
             return self.answered <= when or self.attempt >= max_attempts
         return self.attempt >= max_attempts and self.was_counted()
+
+    def is_rejection(self):
+        return self.what == "reject" and not self.is_doubtful
 
 
 class Requests:
@@ -331,6 +349,8 @@ class Requests:
         self.partitions = {}
         self.freezes = []  # (tracker, from, to)
         self.kills = []  # times when the endpoint was killed
+        self.limits = {}  # tracker: (from when, retry.keep_trying), in the order of time
+        self.replacements = []  # for each log of the topic but the last, a time before it was replaced
         for name in sorted(os.listdir(folder)):
             path = os.path.join(folder, name)
             if name == "storm":
@@ -362,8 +382,12 @@ class Requests:
             for word in map(str.split, f):
                 if word[0] == "K":
                     self.kills.append(int(word[1]))
-                else:
+                elif word[0] == "F":
                     self.freezes.append((word[1], int(word[2]), int(word[3])))
+                elif word[0] == "L":
+                    self.limits.setdefault(word[1], []).append((int(word[2]), int(word[3])))
+                elif word[0] == "X" and word[1] == self.options.topic:
+                    self.replacements.append(int(word[2]))
 
     def load(self, path, kind):
         asked = {}
@@ -396,8 +420,8 @@ class Requests:
         elif self.ids.setdefault(record, r.id) != r.id:
             self.report.object("second_id", f"{r.life}: {r.id} at {r.at}, before {self.ids[record]}")
 
-    def answer(self, r, at, _, what, token, wait=None):
-        r.what, r.answered, r.waits = what, int(at), wait is not None
+    def answer(self, r, at, _, what, token, mark=None):
+        r.what, r.answered, r.waits, r.is_doubtful = what, int(at), mark == "wait", mark == "doubt"
         self.report.add(f"answers {what}")
         if what == "ok":
             self.report.add("orders given again after an ok" if r.id in self.booked else "orders booked by id")
@@ -525,18 +549,21 @@ class Requests:
                 before = dict(zip(offsets[1:], offsets))
                 self.judge_key(p, key, requests, before)
 
+    def is_over(self, earlier, r):
+        """Returns True if the request `earlier` may have settled its record before the request `r` came."""
+        return earlier.is_over(r.at, self.options.max_attempts)
+
     def judge_key(self, p, key, requests, before):
         """Checks that the record before, with the same key, was settled first: by any tracker, unless compaction has
         removed it since, and by this life if it had sent it."""
-        is_over = lambda x, r: x.is_over(r.at, self.options.max_attempts)
         asked, last = {}, {}  # by offset
         for r in requests:
             o = r.place[1]
             earlier = before.get(o)
             own = last.get((r.life, earlier))
             is_there = earlier is not None and p in self.partitions and self.partitions[p].has(earlier)
-            is_done = not is_there or any(is_over(x, r) for x in asked.get(earlier, ()))
-            is_left = is_there and own and not is_over(own, r) and not self.has_moved(own, r)
+            is_done = not is_there or any(self.is_over(x, r) for x in asked.get(earlier, ()))
+            is_left = is_there and own and not self.is_over(own, r) and not self.has_moved(own, r)
             if not is_done or is_left:
                 self.report.object("key_order", f"{r.life}: {p}/{o} at {r.at}, key {bytes.fromhex(key)!r}, before {p}/{earlier}")
             asked.setdefault(o, []).append(r)
@@ -546,6 +573,85 @@ class Requests:
         """Returns True if another tracker had the partition in between."""
         others = itertools.chain.from_iterable(self.by_key.values())
         return any(x.place[0] == r.place[0] and x.life != r.life and own.at <= x.at <= r.at for x in others)
+
+
+class KeptRequests(Requests):
+    """The rules with retry.keep_trying: time gives an order up, and not the number of its attempts. An order's time
+    begins with its first request or its first deferred line, in any tracker. So it is known only after all journals
+    have been read."""
+
+    def __init__(self, folder, trackers, options, report):
+        self.began = {}  # place and order: when its time began, at the earliest
+        self.given_up = []  # (tracker, place and order, time, text)
+        super().__init__(folder, trackers, options, report)
+        for r in itertools.chain.from_iterable(self.by_place.values()):
+            # An attempt that went to an endpoint which was just being killed is not in the log.
+            unlogged = [at for at in self.kills if at <= r.at] if r.attempt > 1 and not self.has_first(r) else []
+            self.begin((*r.place, r.order), max(unlogged, default=r.at))
+
+    def has_first(self, r):
+        return any(x.attempt == 1 and x.life == r.life for x in self.by_place[r.tracker(), *r.place])
+
+    def begin(self, record, when):
+        self.began[record] = min(when, self.began.get(record, when))
+
+    @staticmethod
+    def record_of(line):
+        return line["kafka_partition"], line["kafka_offset"], essence(bytes_of(line, "raw_message", "raw_encoding") or b"null")
+
+    def time_left(self, tracker, record, when):
+        limits = [ms for since, ms in self.limits.get(tracker, ()) if since <= when]
+        if not limits:
+            raise CannotJudge(f"requests/storm does not have the retry.keep_trying of {tracker} at {when}")
+        return self.began.get(record, when) + limits[-1] - when
+
+    def is_over(self, earlier, r):
+        if (earlier.what == "ok" or earlier.is_rejection()) and earlier.answered <= r.at:
+            return True
+        return self.time_left(r.tracker(), (*earlier.place, earlier.order), r.at) <= 0
+
+    def is_rejected(self, tracker, line):
+        r = self.of_token(tracker, line, line.get("error"))
+        return r is not None and r.is_rejection()
+
+    def has_failed(self, tracker, line):
+        """Refused credentials and crashes are failures like any other. A command may die before it has logged the
+        request, or after it has logged an answer. And the first attempt after a takeover has no attempt before it that
+        could show that it was on its way to an endpoint that was killed."""
+        if self.explain(tracker, line) or re.match(r"command (ended|closed its standard output)", line.get("error", "")):
+            return True
+        if "who are you" in line.get("error", ""):
+            return any(r.what == "refused" and r.attempt == line["attempts"] for r in self.of_line(tracker, line))
+        when = epoch_ms(line["timestamp"])
+        return self.has_lost_connection(line) and any(0 <= when - at <= self.options.timeout_ms for at in self.kills)
+
+    def judge_dead_letter(self, tracker, line, where):
+        text = f"{where}: {line['kafka_partition']}/{line['kafka_offset']}, attempt {line['attempts']}: {line.get('error')}"
+        if self.is_rejected(tracker, line):
+            return
+        if not self.has_failed(tracker, line):
+            self.report.object("wrong_verdict", text)
+        self.given_up.append((tracker, self.record_of(line), epoch_ms(line["timestamp"]), text))
+
+    def judge_times(self):
+        for tracker, record, when, text in self.given_up:
+            self.report.add("orders given up in the end")
+            left = self.time_left(tracker, record, when)
+            if left > 0:
+                self.report.object("given_up_early", f"{text}: {left} ms too early")
+
+    def is_by_time(self, line):
+        """Another tracker may have had a success before the time was over, or in an attempt after that."""
+        if line.get("reason") not in ("PROCESS", "TIMEOUT"):
+            return False
+        found = re.search(r"<[\d.]+>", line.get("error", ""))
+        r = self.by_token.get(found[0]) if found else None
+        return r is None or not r.is_rejection()
+
+    def was_overdue(self, p, o, when):
+        """Returns True if some tracker could give the record up before that time."""
+        asked = [r for tracker in self.trackers for r in self.by_place.get((tracker, p, o), ())]
+        return any(self.time_left(r.tracker(), (p, o, r.order), max(when, r.at)) <= 0 for r in asked)
 
 
 # ---- orders
@@ -654,10 +760,33 @@ def fits(value, kind):
     return isinstance(value, kind) and not (kind is int and isinstance(value, bool))
 
 
-def why_malformed(line):
+def is_deferral(line):
+    return line.get("event_type") == "journal.skip" and line.get("cause") == "deferred"
+
+
+def is_loss(line):
+    """Returns True for the line of a deferred record that Kafka has deleted. It has nothing but the record's place."""
+    return "late" in line and line.get("outcome") == "dropped" and (line.get("kafka_timestamp_ms") or -1) < 0
+
+
+def why_no_deferral(line):
+    if any(key in line for key in ("outcome", "dlq", "processor", "offsets_skipped")):
+        return "a deferred line has what only an outcome has"
+    if not line["from"] <= line["kafka_offset"] == line["to"] - 1:
+        return "from and to do not end with the record"
+    if not (TIMESTAMP.fullmatch(line["since"]) and TIMESTAMP.fullmatch(line["until"])):
+        return "since or until"
+    return None
+
+
+def why_malformed(line, may_defer=False):
     """Returns why a JSON object is not a valid line, or None."""
     required = [("timestamp", str), ("event_type", str), ("kafka_topic", str), ("kafka_partition", int)]
-    if line.get("event_type") in RANGES:
+    if "late" in line and not (may_defer and line["late"] is True):
+        return "late"
+    if may_defer and is_deferral(line):
+        required += [("from", int), ("to", int), ("kafka_offset", int), ("since", str), ("until", str), ("attempts", int)]
+    elif line.get("event_type") in RANGES:
         required += [("from", int), ("to", int)]
         if "cause" in line and (line["event_type"] != "journal.gap" or line["cause"] not in CAUSES):
             return f"cause {line['cause']}"
@@ -671,6 +800,8 @@ def why_malformed(line):
             return f"{key} is missing or no {kind.__name__}"
     if not TIMESTAMP.fullmatch(line["timestamp"]):
         return "timestamp"
+    if is_deferral(line):
+        return why_no_deferral(line)
     if line.get("outcome", "processed") not in FATES:
         return f"outcome {line['outcome']}"
     if "outcome" in line and (line["outcome"] == "processed") == ("reason" in line):
@@ -699,6 +830,9 @@ class Journal:
         self.replay = {}  # partition: (from, to) of the last journal.replay line
         self.seen = {}  # partition: bytearray
         self.first = {}  # partition: offset of the first line, or of the one that began again
+        self.skipped = {}  # partition: the end of the last range without records
+        self.open = set()  # places of the records that have a deferred line, and no outcome after it
+        self.repeats = {}  # partition: (from, to) of a journal.replay line that announces a takeover
 
 
 class Judge:
@@ -712,11 +846,14 @@ class Judge:
         self.requests = None
         self.by_time = set()  # records with a dead letter whose reason is time or a lost connection
         self.begun_again = set()  # journal and partition of the journal.replay lines, with --recreated
+        self.moved = []  # (partition, next, text) of state files that have taken their position from a commit
+        self.repeated = []  # (partition, offset, text) of journal.replay lines that announce a takeover
 
     def judge_range(self, journal, line, where):
         p, low, high = line["kafka_partition"], line["from"], line["to"]
         if line["event_type"] == "journal.skip":
             self.report.add("skip lines")
+            journal.skipped[p] = high
             part = self.partitions.get(p)
             if not self.options.recreated and part and any(part.has(o) for o in range(low, high)):
                 self.report.object("skip", f"{where}: partition {p} from {low} to {high}")
@@ -724,6 +861,12 @@ class Judge:
         if self.options.recreated and line["event_type"] == "journal.replay":
             self.report.add("replay lines")
             self.begun_again.add((journal.name, p))
+            return
+        if line["event_type"] == "journal.replay" and self.options.deferred and not self.options.resets:
+            # Two trackers have begun the partition before either had committed. Neither can vouch for the other's work.
+            self.report.add("replay lines")
+            journal.repeats[p] = (low, high)
+            self.repeated.append((p, low, f"{where}: partition {p} from {low} to {high}"))
             return
         if line["event_type"] == "journal.replay":
             self.report.add("replay lines")
@@ -755,6 +898,64 @@ class Judge:
             self.report.object("out_of_order", f"{where}: {p}/{o} after {p}/{journal.next[p] - 1}")
         seen[o] = 1
         journal.next[p] = max(o + 1, journal.next.get(p, 0))
+
+    def judge_late_place(self, journal, line, where):
+        """Checks that a late line is about a record that is open in this journal, or that it takes over now."""
+        p, o = line["kafka_partition"], line["kafka_offset"]
+        seen = journal.seen.setdefault(p, bytearray(self.partitions[p].end()))
+        low, high = journal.repeats.get(p) or journal.replay.get(p, (0, 0))
+        if (p, o) in journal.open:
+            pass
+        elif seen[o] and not (is_deferral(line) and low <= o < high):
+            self.report.object("doubled", f"{where}: {p}/{o}")
+        elif is_deferral(line):
+            self.report.add("records taken over from another journal")
+        else:
+            self.report.object("not_deferred", f"{where}: {p}/{o}")
+        seen[o] = 1
+
+    def judge_deferral(self, journal, line, where):
+        p, o = line["kafka_partition"], line["kafka_offset"]
+        part, when = self.partitions[p], epoch_ms(line["timestamp"])
+        if not self.options.recreated and any(part.has(x) for x in range(line["from"], o)):
+            self.report.object("skip", f"{where}: partition {p} from {line['from']} to {o}")
+        if part.has(o):
+            self.judge_bytes(line, where)
+        self.report.add("deferred records", o not in part.deferred_ms)
+        self.report.add("deferred lines that are late", "late" in line)
+        part.deferred_ms[o] = min(when, part.deferred_ms.get(o, when))
+        journal.open.add((p, o))
+        self.requests.begin(self.requests.record_of(line), when)
+
+    def was_replaced(self, line):
+        """Returns True if the log that had the line's record was gone at the time of the line, or about to go."""
+        n = next(n for n, partitions in enumerate(self.topics) if partitions is self.partitions)
+        times = self.requests.replacements
+        return n < len(self.topics) - 1 and n < len(times) and times[n] <= epoch_ms(line["timestamp"])
+
+    def judge_loss(self, journals, line, where):
+        """The line belongs to the oldest log in which the journal has deferred this offset."""
+        p, o = line["kafka_partition"], line["kafka_offset"]
+        n = next((n for n, journal in enumerate(journals) if (p, o) in journal.open), None)
+        if n is None:
+            self.report.object("not_deferred", f"{where}: {p}/{o}")
+            return
+        journals[n].open.remove((p, o))
+        self.partitions = self.topics[n]
+        self.partitions[p].fates[o] = FATES["dropped"]
+        self.report.add("deferred records that went with their log")
+        if not self.was_replaced(line):
+            self.report.object("wrong_fate", f"{where}: {p}/{o} is called deleted, but the topic has it")
+
+    def judge_outcome(self, journal, line, where):
+        """Checks that the user's code and the settings account for the outcome."""
+        is_refusal = line["outcome"] != "processed"
+        if is_refusal and (self.options.deferred or self.options.no_dlq) and self.options.no_dlq != (line["outcome"] == "dropped"):
+            self.report.object("wrong_fate", f"{where}: {line['outcome']} does not fit dlq.enabled")
+        if self.options.deferred and line.get("reason") in ("PROCESS", "TIMEOUT") and self.was_replaced(line):
+            self.report.add("orders given up with their log")
+        elif self.requests:
+            self.requests.judge_line(journal.name, line, where)
 
     def judge_bytes(self, line, where):
         """Checks that the line has the bytes of the record. Returns the value."""
@@ -846,7 +1047,7 @@ class Judge:
                 if p in partitions and partitions[p].has(o) and partitions[p].prints[o] == print_:
                     at = n
         self.partitions = self.topics[at]
-        if any(later.next.get(p, 0) > self.partitions[p].shared for later in journals[at + 1 :]):
+        if "late" not in line and any(later.next.get(p, 0) > self.partitions[p].shared for later in journals[at + 1 :]):
             self.report.object("out_of_order", f"{journals[at].name}: {p}/{o} of a log that was replaced, after one of its successor")
         return journals[at]
 
@@ -855,14 +1056,17 @@ class Judge:
         report.add("lines")
         try:
             line = parse_json(text)
-            wrong = why_malformed(line) if isinstance(line, dict) else "no object"
+            wrong = why_malformed(line, self.options.deferred) if isinstance(line, dict) else "no object"
         except (ValueError, RecursionError) as e:
             wrong = str(e)
         if wrong:
             report.object("malformed", f"{where}: {wrong}: {text[:200]!r}")
             return
         p = line["kafka_partition"]
-        if line["event_type"] in RANGES:
+        if is_loss(line):
+            self.judge_loss(journals, line, where)
+            return
+        if line["event_type"] in RANGES and not is_deferral(line):
             self.partitions = self.topics[-1]
             self.judge_range(journals[-1], line, where)
             return
@@ -875,9 +1079,17 @@ class Judge:
         if not part.has(o) and not self.options.compacted:
             report.object("foreign", f"{where}: {p}/{o} holds no record")
             return
-        self.judge_place(journal, line, where)
-        if self.requests:
-            self.requests.judge_line(journal.name, line, where)
+        if "late" in line:
+            self.judge_late_place(journal, line, where)
+        else:
+            self.judge_place(journal, line, where)
+        if is_deferral(line):
+            self.judge_deferral(journal, line, where)
+            return
+        journal.open.discard((p, o))
+        if "late" in line:
+            report.add(f"late lines {line['outcome']}")
+        self.judge_outcome(journal, line, where)
         if not part.has(o):
             report.add("records removed by compaction, after their lines")
             if line["outcome"] == "dead_lettered":
@@ -923,7 +1135,11 @@ class Judge:
                 if self.options.recreated and p not in journal.next:
                     continue  # the offset belongs to a deleted topic
                 text = f"{journal.name}: partition {p}: next {entry['next']}, the journal ends at {end}"
-                if entry["next"] > end:
+                # A takeover moves `next` to the commit's position, over the work of others or offsets without a record.
+                may_move = "elsewhere" in entry or entry["next"] <= journal.skipped.get(p, 0)
+                if entry["next"] > end and self.options.deferred and may_move:
+                    self.moved.append((p, entry["next"], text))
+                elif entry["next"] > end:
                     self.report.object("state_file_ahead", text)
                 elif state["clean"] and p in journal.next and entry["next"] != end:
                     self.report.object("state_file_wrong", f"clean, but {text}")
@@ -954,6 +1170,14 @@ class Judge:
                     self.report.object("lost", f"{p}/{o}")
                 o = part.fates.find(0, o + 1)
 
+    def may_have_letter(self, part, p, o):
+        """With retry.keep_trying, a crash may come between a dead letter and its line, and the next attempt succeed."""
+        if part.fates[o] == FATES["dead_lettered"]:
+            return True
+        if not self.options.deferred or not part.fates[o]:
+            return False
+        return part is not self.topics[-1].get(p) or self.requests.was_overdue(p, o, part.journaled_ms[o])
+
     def judge_dead_letters(self):
         for p, sources in sorted(self.dead.sources.items()):
             for o, source in enumerate(sources):
@@ -963,21 +1187,62 @@ class Judge:
                 so = source & ((1 << 48) - 1)
                 if self.options.compacted and part and so < part.end() and not part.has(so):
                     self.report.add("dead letters of records removed by compaction")
-                elif not part or so >= part.end() or part.fates[so] != FATES["dead_lettered"]:
+                elif not part or so >= part.end() or not self.may_have_letter(part, source >> 48, so):
                     self.report.object("dlq_unexplained", f"dead letter {p}/{o} of {source >> 48}/{so}")
                 elif (p, o) not in self.dead.omitted and self.dead.prints[p][o] != part.prints[so]:
                     self.report.object("dlq_differs", f"redelivery {p}/{o} of {source >> 48}/{so}")
                 else:
                     self.report.add("dead letters delivered again")
 
+    def judge_positions(self, commits):
+        """Checks what the metadata says about the records from the committed offset on: each one below the position
+        has a line, and each one that is not named as deferred has an outcome. A line that a power failure took is
+        written again later, so the times also tell whether it was durable."""
+        positions, named = set(), set()
+        lined_ms = {p: array.array("q", itertools.accumulate(first_lines_ms(part), max)) for p, part in self.partitions.items()}
+        once_deferred = {p: sorted(part.deferred_ms) for p, part in self.partitions.items()}
+        for p, offset, when, metadata in commits:
+            try:
+                position, deferred = read_position(offset, metadata)
+                if deferred and not self.options.deferred:
+                    raise ValueError("deferred records without retry.keep_trying")
+            except ValueError as e:
+                self.report.object("commit_malformed", f"partition {p}: {offset}: {e}: {metadata[:200]}")
+                continue
+            positions.add((p, position))
+            named.update((p, o) for o in deferred)
+            if not deferred:
+                continue
+            self.report.add("commits with deferred records")
+            if self.options.recreated:
+                continue
+            part, text = self.partitions.get(p), f"partition {p}: {offset} with the position {position}"
+            if not part or position > max(part.end(), self.ends.get(p, 0)):
+                self.report.object("position_early", f"{text}, which is beyond the end")
+                continue
+            if lined_ms[p][min(position, part.end()) - 1] > when:
+                self.report.object("position_early", f"{text}, before a line below it")
+            between = once_deferred[p][bisect.bisect_left(once_deferred[p], offset) : bisect.bisect_left(once_deferred[p], position)]
+            for o in between:
+                if o not in deferred and not 0 < part.journaled_ms[o] <= when:
+                    self.report.object("position_early", f"{text} lacks the open record {o}")
+        for p, position, text in self.moved:
+            if (p, position) not in positions:
+                self.report.object("state_file_ahead", text)
+        for p, o, text in self.repeated:
+            if (p, o) not in named:
+                self.report.object("replay", text)
+
     def judge_commits(self, path):
         """For a recreated topic, checks only the last commits, since Kafka deletes those of a deleted topic."""
         self.partitions = self.topics[-1]
         last = {}
+        commits = list(read_commits(path, self.options.group, self.options.topic))
+        self.judge_positions(commits)
         # Replaces each record's time by the time when all records up to it were journaled.
         for part in self.partitions.values():
             part.journaled_ms = array.array("q", itertools.accumulate(part.journaled_ms, max))
-        for p, offset, when in read_commits(path, self.options.group, self.options.topic):
+        for p, offset, when, _ in commits:
             self.report.add("commits")
             part = self.partitions.get(p)
             if self.options.recreated:
@@ -999,8 +1264,45 @@ class Judge:
                 self.report.object("commit_behind", f"partition {p}: {last.get(p, 0)} of {part.end()}")
 
 
+def first_lines_ms(part):
+    """Yields the time of each record's first line, with or without an outcome; 0: it has none."""
+    for o, ended in enumerate(part.journaled_ms):
+        deferred = part.deferred_ms.get(o, ended)
+        yield min(deferred, ended or deferred)
+
+
+DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
+NUMBER = r"[g-z0-9_-]*[A-Za-f]"  # five bits in each digit, the lowest first; the upper half of DIGITS says that more follow
+
+
+def read_offsets(word):
+    """Each number says how many offsets lie before the next deferred one. A number after a dot is about time."""
+    if not re.fullmatch(rf"(?:(?:\.{NUMBER})?{NUMBER})+", word):
+        raise ValueError("no word of offsets")
+    offsets = [-1]
+    for dot, number in re.findall(rf"(\.?)({NUMBER})", word):
+        if not dot:
+            offsets.append(offsets[-1] + 1 + sum(DIGITS.index(digit) % 32 << 5 * n for n, digit in enumerate(number)))
+    return offsets[1:]
+
+
+def read_position(offset, metadata):
+    """Returns the position of a commit, and the set of the offsets that are deferred below it."""
+    fields = metadata.split(" ")
+    if fields[0] != "order-tracker" or len(fields) <= 10:
+        return offset, set()
+    if len(fields) < 16:
+        raise ValueError("too few fields")
+    position, deferred = int(fields[10]), read_offsets(fields[14])
+    if fields[1:5] != ["-1", "-1", "0", str(offset)]:
+        raise ValueError("version 0.9.0 would not start at the commit")
+    if deferred[0] != offset or deferred[-1] >= position:
+        raise ValueError("the offsets do not lie between the commit and the position")
+    return position, set(deferred)
+
+
 def read_commits(path, group, topic):
-    """Yields (partition, offset, when) for each commit of the group in __consumer_offsets."""
+    """Yields (partition, offset, when, metadata) for each commit of the group in __consumer_offsets."""
     for _, _, when, key, value, _ in read_dump(path):
         if key is None or value is None or struct.unpack_from(">h", key)[0] > 1:
             continue
@@ -1010,7 +1312,20 @@ def read_commits(path, group, topic):
             names.append(key[at + 2 : at + 2 + length].decode())
             at += 2 + length
         if names == [group, topic]:
-            yield struct.unpack_from(">i", key, at)[0], struct.unpack_from(">q", value, 2)[0], when
+            yield struct.unpack_from(">i", key, at)[0], struct.unpack_from(">q", value, 2)[0], when, metadata_of(value)
+
+
+def metadata_of(value):
+    """From version 3 on, the leader's epoch comes before the text. From version 4 on, its length plus one is a varint."""
+    (version,) = struct.unpack_from(">h", value)
+    at = 14 if version >= 3 else 10
+    if version < 4:
+        at, length = at + 2, struct.unpack_from(">h", value, at)[0]
+    elif value[at] < 128:
+        at, length = at + 1, value[at] - 1
+    else:
+        at, length = at + 2, value[at] - 128 + (value[at + 1] << 7) - 1
+    return value[at : at + length].decode(errors="replace")
 
 
 def judge(folder, options):
@@ -1031,10 +1346,16 @@ def judge(folder, options):
     trackers = sorted(glob.glob(os.path.join(glob.escape(folder), "trackers", "*")))
     requests = os.path.join(folder, "requests")
     if os.path.exists(requests):
-        judge.requests = Requests(requests, set(map(os.path.basename, trackers)), options, report)
-        judge.requests.judge_keys(topics[-1])
+        rules = KeptRequests if options.deferred else Requests
+        judge.requests = rules(requests, set(map(os.path.basename, trackers)), options, report)
+    elif options.deferred:
+        raise CannotJudge(f"--deferred needs {requests}")
     for tracker in trackers:
         judge.judge_journal(tracker)
+    if judge.requests:
+        judge.requests.judge_keys(topics[-1])
+    if options.deferred:
+        judge.requests.judge_times()
     judge.judge_losses()
     judge.judge_dead_letters()
     judge.judge_commits(os.path.join(folder, "offsets.dump"))
@@ -1065,6 +1386,8 @@ def make_parser():
     parser.add_argument("--compacted", action="store_true", help="compaction removed records")
     parser.add_argument("--json", action="store_true", help="the trackers had JSON_SETTINGS")
     parser.add_argument("--recreated", action="store_true", help="other logs have replaced the topic's")
+    parser.add_argument("--deferred", action="store_true", help="the trackers had retry.keep_trying")
+    parser.add_argument("--no-dlq", action="store_true", help="the trackers had dlq.enabled: false")
     parser.add_argument("--max-attempts", type=int, default=3, help="retry.max_attempts")
     parser.add_argument("--timeout-ms", type=int, default=5000, help="processor.timeout_ms")
     parser.add_argument("folder")

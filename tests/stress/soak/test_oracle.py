@@ -56,6 +56,8 @@ class Case:
         self.a = []  # lines of tracker a: dicts or bytes
         self.b = []
         self.commits = [(0, 4), (1, 4), (0, 8), (1, 8)]
+        self.metadata = {}  # commit: its text
+        self.delays = {}  # commit: its milliseconds after TIME
         self.states = {"a": (True, {0: 8, 1: 8}), "b": (False, {1: 3})}
         for p in (0, 1):
             for o, kind in enumerate(self.KINDS):
@@ -128,8 +130,9 @@ class Case:
     def write_commits(self):
         data = self.record(0, 0, struct.pack(">h", 2) + b"group metadata", b"\0\0")
         for i, (p, offset) in enumerate(self.commits, 1):
+            metadata, delay = self.metadata.get((p, offset), b""), self.delays.get((p, offset), 0)
             key = struct.pack(">hh", 1, len(GROUP)) + GROUP.encode() + struct.pack(">h", 6) + b"orders" + struct.pack(">i", p)
-            data += self.record(0, i, key, struct.pack(">hqih", 3, offset, -1, 0))
+            data += self.record(0, i, key, struct.pack(">hqih", 3, offset, -1, len(metadata)) + metadata, time=TIME + delay)
         self.write("offsets.dump", data)
 
     def write_state(self, name):
@@ -221,13 +224,7 @@ class Asked:
         self.case.write("requests/storm", self.storm.encode())
 
 
-class OracleTest(unittest.TestCase):
-    def setUp(self):
-        self.case = Case()
-        # Both trackers have journaled three records of partition 1.
-        at = self.case.find(1, 0)
-        self.case.b = [dict(x) for x in self.case.a[at : at + 3]]
-
+class Judged(unittest.TestCase):
     def tearDown(self):
         shutil.rmtree(self.case.folder)
 
@@ -242,6 +239,14 @@ class OracleTest(unittest.TestCase):
         found = {line.split(":")[0] for line in text.splitlines() if line and not line.startswith(" ")}
         self.assertEqual(found, set(kinds), text)
         return text
+
+
+class OracleTest(Judged):
+    def setUp(self):
+        self.case = Case()
+        # Both trackers have journaled three records of partition 1.
+        at = self.case.find(1, 0)
+        self.case.b = [dict(x) for x in self.case.a[at : at + 3]]
 
     def test_a_good_run_is_accepted_and_counted(self):
         text = self.accepts()
@@ -957,6 +962,232 @@ class OracleTest(unittest.TestCase):
     def test_an_order_whose_forerunner_another_tracker_has_finished_meanwhile(self):
         self.same_key(("a.1", 6, 1, "retry"), ("b.1", 6, 1, "ok"), ("a.1", 7, 1, "ok"), ("a.2", 6, 1, "ok"))
         self.accepts_code()
+
+
+class Deferred(Judged):
+    """The record 0/2 fails, is deferred, and succeeds three seconds later. A commit in between names it."""
+
+    LATER = "2026-11-22T17:00:03.000Z"
+
+    def setUp(self):
+        case = self.case = Case()
+        case.states["b"] = (False, {})
+        asked = self.asked = Asked(case)
+        asked.storm = f"L a {TIME - 1000} 2000\nL b {TIME - 1000} 2000\n"
+        asked.find("a", 0, 2)["what"] = "retry"
+        at = case.find(0, 2)
+        self.deferral = self.deferred(case.a[at])
+        self.late = case.a[at] | {"late": True, "timestamp": self.LATER, "attempts": 2}
+        self.last = asked.add("a", self.late, attempt=2, at=TIME + 2900)
+        case.a[at] = self.deferral
+        case.a.append(self.late)
+        self.commit(2, 8, "C")
+
+    def deferred(self, line):
+        o = line["kafka_offset"]
+        line = {key: value for key, value in line.items() if key not in ("outcome", "processor")}
+        return line | {"event_type": "journal.skip", "cause": "deferred", "from": o, "to": o + 1,
+                       "since": line["timestamp"], "until": self.LATER}
+
+    def commit(self, offset, position, word):
+        text = f"order-tracker -1 -1 0 {offset} 1f - tracker-a 0 command {position} -1 -1 0 .g2hvhsD{word} 00000000"
+        self.case.commits = [(0, offset), (1, 8), (0, 8)]
+        self.case.metadata = {(0, offset): text.encode()}
+        self.case.delays = {(0, 8): 3000}
+
+    def accepts(self, *arguments):
+        self.asked.write()
+        return super().accepts("--deferred", *arguments)
+
+    def objects(self, *kinds, arguments=("--deferred",)):
+        self.asked.write()
+        return super().objects(*kinds, arguments=arguments)
+
+    def give_up(self, what, mark=""):
+        """Makes a dead letter of the late line, with this last answer."""
+        self.last |= {"what": what, "wait": mark}
+        self.late |= {"outcome": "dead_lettered", "reason": "PROCESS", "error": f"answered: {self.last['token']}",
+                      "processor": {"kind": "command"}, "dlq": {"topic": "orders-dlq", "partition": 0, "offset": 4}}
+        self.send_letter()
+
+    def send_letter(self):
+        self.case.dead.append([0, 4, b"key-2", order(2), f"orders/0/2/{GROUP}"])
+
+    def raise_limit(self):
+        self.asked.storm += f"L a {TIME} 60000\n"
+
+    def test_a_deferred_record_with_a_late_outcome(self):
+        text = self.accepts()
+        for figure in ("deferred records", "late lines processed", "commits with deferred records"):
+            self.assertRegex(text, rf"  {figure} +1\n")
+
+    def test_without_the_setting_nothing_may_be_deferred(self):
+        self.objects("malformed", "lost", "commit_malformed", arguments=())
+
+    def test_a_deferred_record_without_an_outcome(self):
+        self.case.a.remove(self.late)
+        self.objects("lost")
+
+    def test_two_late_outcomes(self):
+        self.case.a.append(self.late)
+        self.objects("doubled")
+
+    def test_a_record_that_is_taken_over_after_its_outcome_needs_a_replay_line(self):
+        self.case.a += [self.deferral | {"late": True}, self.late]
+        self.objects("doubled")
+        self.case.a.insert(-2, OracleTest.begins_again(2, 8))
+        self.accepts()
+
+    def test_a_replay_line_that_no_commit_explains(self):
+        self.case.a.append(OracleTest.begins_again(3, 8))
+        self.objects("replay")
+
+    def test_a_late_outcome_without_a_deferred_line(self):
+        self.case.a.remove(self.deferral)
+        self.objects("not_deferred", "position_early")
+
+    def test_an_outcome_out_of_order_that_is_not_marked_as_late(self):
+        del self.late["late"]
+        self.objects("doubled")
+
+    def test_a_deferred_line_out_of_order(self):
+        self.case.a.remove(self.deferral)
+        self.case.a.insert(-1, self.deferral)
+        self.objects("out_of_order")
+
+    def test_a_deferred_line_whose_range_hides_a_record(self):
+        self.deferral["from"] = 1
+        self.objects("skip")
+
+    def test_a_deferred_line_with_other_bytes(self):
+        self.deferral["kafka_key"] = "other"
+        self.objects("altered")
+
+    def test_another_tracker_takes_the_record_over_with_a_line_of_its_own(self):
+        self.case.a.remove(self.late)
+        self.last["life"] = "b.1"
+        self.case.b = [self.late]
+        self.objects("not_deferred")
+        self.case.b.insert(0, self.deferral | {"late": True})
+        self.assertRegex(self.accepts(), r"records taken over from another journal +1\n")
+
+    def test_a_takeover_moves_the_state_file_only_to_the_position_of_a_commit(self):
+        skip = {key: self.deferral[key] for key in ("timestamp", "event_type", "kafka_topic", "kafka_partition")}
+        self.case.a.append(skip | {"from": 8, "to": 10})
+        self.case.write("orders.ends", b"0 10\n")
+        self.case.states["a"] = (True, {0: 10, 1: 8})
+        self.objects("state_file_ahead")
+        self.commit(2, 10, "C")
+        self.accepts()
+
+    def test_a_late_success_without_an_ok(self):
+        self.last["what"] = "retry"
+        self.objects("unasked")
+
+    def test_a_commit_that_passes_a_deferred_record(self):
+        self.case.commits[0] = (0, 3)
+        self.objects("commit_early")
+
+    def test_a_position_that_passes_a_record_without_a_line(self):
+        self.case.a[self.case.find(0, 7)]["timestamp"] = self.LATER
+        self.objects("position_early")
+        self.commit(2, 7, "C")
+        self.accepts()
+
+    def test_a_position_beyond_the_end(self):
+        self.commit(2, 9, "C")
+        self.objects("position_early")
+
+    def test_a_position_that_forgets_a_deferred_record(self):
+        at = self.case.find(0, 6)
+        self.case.a.append(self.case.a[at] | {"late": True, "timestamp": self.LATER})
+        self.case.a[at] = self.deferred(self.case.a[at])
+        self.objects("position_early")
+        self.commit(2, 8, "C.CD")
+        self.accepts()
+
+    def test_metadata_that_does_not_fit_its_commit(self):
+        for position, word in ((8, "D"), (8, "Cg"), (8, "C!"), (6, "CD")):
+            self.commit(2, position, word)
+            self.objects("commit_malformed")
+
+    def test_offsets_of_several_digits(self):
+        self.assertEqual(oracle.read_offsets(".CfAgB._B-_B"), [31, 32, 65, 66 + 30 + 31 * 32 + 1024])
+
+    def test_a_rejection_needs_no_time(self):
+        self.raise_limit()
+        self.give_up("reject")
+        self.accepts()
+
+    def test_a_failure_needs_the_end_of_the_time(self):
+        self.give_up("retry")
+        self.accepts()
+        self.raise_limit()
+        self.objects("given_up_early")
+
+    def test_a_doubtful_rejection_needs_it_too(self):
+        self.raise_limit()
+        self.give_up("reject", " doubt")
+        self.objects("given_up_early")
+
+    def test_a_crash_of_the_command_needs_it_too(self):
+        self.give_up(None)
+        self.late["error"] = "command ended by signal 9 (Killed)"
+        self.accepts()
+        self.raise_limit()
+        self.objects("given_up_early")
+
+    def test_the_end_of_the_time_does_not_give_up_a_success(self):
+        self.give_up("ok")
+        self.objects("wrong_verdict")
+
+    def test_a_dead_letter_that_a_crash_has_left_without_its_line_needs_the_end_of_the_time(self):
+        self.send_letter()
+        self.accepts()
+        self.raise_limit()
+        self.objects("dlq_unexplained")
+
+    def test_a_record_is_dropped_only_without_dead_letters(self):
+        self.give_up("retry")
+        self.case.dead.pop()
+        self.late["outcome"] = "dropped"
+        del self.late["dlq"]
+        self.objects("wrong_fate")
+        self.objects("wrong_fate", arguments=("--deferred", "--no-dlq"))
+        self.case.dead = []
+        for line in self.case.a:
+            if line.pop("dlq", None):
+                line["outcome"] = "dropped"
+        self.accepts("--no-dlq")
+
+    def test_a_later_event_of_the_key_must_wait_however_many_attempts_have_failed(self):
+        self.raise_limit()
+        self.asked.find("a", 0, 2)["attempt"] = 5
+        follower = self.asked.find("a", 0, 6)
+        follower["key"] = self.last["key"]
+        self.objects("key_order")
+        follower["at"] = TIME + 2950
+        self.accepts()
+
+    def test_a_record_is_called_deleted_only_if_its_log_was_replaced(self):
+        self.case.a[-1] = {"timestamp": self.LATER, "event_type": "message.failed", "kafka_topic": "orders", "kafka_partition": 0,
+                           "kafka_offset": 2, "deserialized": True, "kafka_timestamp_ms": None, "outcome": "dropped",
+                           "reason": "PROCESS", "attempts": 1, "latency_ms": 0, "late": True}
+        self.objects("wrong_fate")
+        self.replace_log()
+        self.accepts("--recreated")
+
+    def test_a_replaced_log_gives_an_order_up_at_once(self):
+        self.raise_limit()
+        self.give_up("retry")
+        self.replace_log()
+        self.accepts("--recreated")
+        self.asked.storm = self.asked.storm.replace(f"X orders {TIME}", f"X orders {TIME + 4000}")
+        self.objects("given_up_early", arguments=("--deferred", "--recreated"))
+
+    def replace_log(self):
+        self.case.earlier, self.case.topic = [self.case.topic], []
+        self.asked.storm += f"X orders {TIME}\n"
 
 
 class Json(unittest.TestCase):

@@ -11,7 +11,7 @@ ids, and stops reading for a while. The endpoint refuses credentials for a while
 
 RATES replaces the numbers below: NAME=NUMBER, separated by commas. `death` and `refusal` are mean seconds between two;
 `pause` is the delay of each answer in seconds. With STEP=N a command dies when it reaches this step (DEATHS) for the
-N-th time, once for each tracker.
+N-th time, once for each tracker. With `outage=N` every N-th offset fails in the first lives of a tracker (`is_down`).
 
 NOTES is a folder. Each process appends to a file of its own, KIND.PID.TIME: a line for each request before it handles
 the request, and a line for each answer before it sends the answer. So every answer that was sent is logged. A line that
@@ -20,8 +20,9 @@ a kill cut off has no newline.
     R TIME N LIFE ID ATTEMPT KEY ORDER
                                      the N-th request of this process; KEY in hex, - without one; ORDER: hash of the
                                      order without white space
-    A TIME N WHAT TOKEN [wait]       WHAT: ok retry reject, hang (no answer), cut (connection closed), refused;
-                                     wait: the answer names a time to come again, so it may cost no attempt;
+    A TIME N WHAT TOKEN [MARK]       WHAT: ok retry reject, hang (no answer), cut (connection closed), refused;
+                                     MARK wait: the answer names a time to come again, so it may cost no attempt;
+                                     MARK doubt: a rejection by a status that a gateway may send, too;
                                      TOKEN, - without one: what the receipt or the error holds, given once
 
 TIME is in milliseconds. LIFE is the tracker's name and how often it was started; an endpoint has it from its path.
@@ -43,18 +44,21 @@ RATES = {
     "retry-twice": 0.003,
     "hang-once": 0.00005,
     "hang-always": 0.00001,
+    "retry-long": 0,
+    "outage": 0,
     "death": 12,
     "refusal": 10,
     "pause": 0,
 }
 DEATHS = ("unread", "read", "noted", "answering", "exit", "closing")
-FATES = ("reject", "retry-always", "retry-once", "retry-twice", "hang-once", "hang-always")
-REPEATS = {"retry-once": 1, "retry-twice": 2, "hang-once": 1}  # how many attempts get this answer
+FATES = ("reject", "retry-always", "retry-once", "retry-twice", "hang-once", "hang-always", "retry-long")
+REPEATS = {"retry-once": 1, "retry-twice": 2, "hang-once": 1, "retry-long": 4}  # how many attempts get this answer
 CHUNK_BYTES = 1 << 16
 LONG_LINE = b"x" * 70000 + b"\n"
 
 RETRIES = (303, 404, 405, 408, 421, 423, 425, 500, 502, 504)  # 409, 429 and 503 have rules of their own
 REJECTS = (400, 410, 413, 422, 501, 505)
+DOUBTFUL = (410, 501, 505)
 REFUSALS = (401, 403, 407)
 
 
@@ -79,12 +83,23 @@ def fate(seed, rates, id, attempt):
     return "ok"
 
 
+def is_down(every, id, life):
+    """Returns True if the order's provider is down in this life. Later offsets stay down for more lives. No chance is
+    involved, so a test can count on deferred orders, and on some that succeed after a restart."""
+    offset = int(id.split("/")[2])
+    return every > 0 and offset % every == 1 and int(life.rpartition(".")[2]) <= 1 + offset // (2 * every)
+
+
 class Request:
-    __slots__ = ("number", "id", "attempt", "life", "waits")
+    __slots__ = ("number", "id", "attempt", "life", "waits", "is_doubtful")
 
     def __init__(self, number, id, attempt, life):
         self.number, self.id, self.attempt, self.life = number, id, attempt, life
         self.waits = 0  # what its answer names as the time to come again
+        self.is_doubtful = False
+
+    def mark(self):
+        return " wait" if self.waits else " doubt" if self.is_doubtful else ""
 
 
 class Notes:
@@ -109,12 +124,14 @@ class Notes:
     def answers(self, given):
         """Logs answers, given as (request, what, token)."""
         now = time.time_ns() // 1000000
-        os.write(self.fd, "".join(f"A {now} {r.number} {what} {token}{' wait' if r.waits else ''}\n" for r, what, token in given).encode())
+        os.write(self.fd, "".join(f"A {now} {r.number} {what} {token}{r.mark()}\n" for r, what, token in given).encode())
 
     def token(self, request):
         return f"<{self.name}.{request.number}>"
 
     def fate(self, request):
+        if is_down(self.rates["outage"], request.id, request.life):
+            return "retry"
         return fate(self.seed, self.rates, request.id, request.attempt)
 
     def often(self, share):
@@ -296,6 +313,7 @@ class Endpoint(asyncio.Protocol):
         else:
             status, result = rng.choice([(rng.choice(REJECTS), None), (200, "reject"), (401, "reject")])
             body = f"never {token}"
+            request.is_doubtful = status in DOUBTFUL
         self.notes.answers([(request, what, token)])
         if what == "cut":
             self.transport.abort()
