@@ -116,10 +116,13 @@ SEED ?=
 KEEP ?=
 BROKERS ?= 3
 PROCESSOR ?= simulate
+KEEP_TRYING ?=
+NO_DLQ ?=
 
 .PHONY: soak
-soak: build $(OUT)/kafka-transact $(OUT)/kafka-topic ## random faults over a real Kafka, checked by an independent program; MINUTES=n SEED=s BROKERS=3 PROCESSOR=command,http KEEP=1
-	@python3 tests/stress/soak/soak.py --minutes '$(MINUTES)' --brokers '$(BROKERS)' --processor '$(PROCESSOR)' $(if $(SEED),--seed '$(SEED)') $(if $(KEEP),--keep)
+soak: build $(OUT)/kafka-transact $(OUT)/kafka-topic ## random faults over a real Kafka, checked by an independent program; MINUTES=n SEED=s BROKERS=3 PROCESSOR=command,http KEEP_TRYING=20s NO_DLQ=1 KEEP=1
+	@python3 tests/stress/soak/soak.py --minutes '$(MINUTES)' --brokers '$(BROKERS)' --processor '$(PROCESSOR)' $(if $(SEED),--seed '$(SEED)') $(if $(KEEP),--keep) \
+		$(if $(KEEP_TRYING),--keep-trying '$(KEEP_TRYING)') $(if $(NO_DLQ),--no-dlq)
 
 .PHONY: test-faults
 test-faults: ## a fault on each call of a short run, over a real Kafka; SEED=s

@@ -34,6 +34,10 @@ SETTINGS = {
 }
 
 
+# With retry.keep_trying, more orders fail for longer than their quick attempts last, so that some are always deferred.
+DEFERRING_RATES = "retry-always=0.005,retry-long=0.01"
+
+
 class CannotRun(Exception):
     pass
 
@@ -244,8 +248,9 @@ class OwnCode:
     PYTHON = [sys.executable, "-S", "-E", "-B"]  # fast to start
     WILD = os.path.join(os.path.dirname(os.path.abspath(__file__)), "wild.py")
 
-    def __init__(self, folder, kinds, seed):
+    def __init__(self, folder, kinds, seed, rates=""):
         self.kinds = kinds
+        self.rates = rates
         self.seed = seed
         self.folder = folder
         self.notes = os.path.join(folder, "requests")
@@ -254,7 +259,7 @@ class OwnCode:
         os.mkdir(self.notes)
 
     def words(self, kind, last):
-        return [*self.PYTHON, self.WILD, kind, self.notes, str(self.seed), "", last]
+        return [*self.PYTHON, self.WILD, kind, self.notes, str(self.seed), self.rates, last]
 
     def settings(self, life, rng):
         """For one start of a tracker."""
@@ -327,6 +332,7 @@ class Slot:
         self.settings = settings  # more settings, for instance broker and topic
         self.rng = rng
         self.own_code = None
+        self.keep_trying_ms = 0
         self.kind = None  # kind of its processor
         self.starts = 0
         self.process = None
@@ -355,6 +361,9 @@ class Slot:
         settings["tracker.fsync"] = self.rng.choice(["group"] * 8 + ["always", "never"])
         if self.own_code:
             settings |= self.own_code.settings(f"{self.name}.{self.starts}", self.rng)
+        if self.keep_trying_ms:
+            settings["retry.keep_trying"] = f"{self.keep_trying_ms // 1000}s"
+            self.own_code.note(f"L {self.name} {now_ms()} {self.keep_trying_ms}")
         self.kind = settings.get("processor.kind", "simulate")
         properties = {
             "session.timeout.ms": self.rng.choice([1500, 1500, SESSION_MAX_MS]),
@@ -415,6 +424,18 @@ class Slot:
             return os.stat(self.events).st_size
         except FileNotFoundError:
             return 0
+
+    def has_deferred(self):
+        """Returns True if its state file has deferred records."""
+        try:
+            with open(self.events + ".state") as f:
+                return any("deferred" in entry for entry in json.load(f)["partitions"])
+        except (FileNotFoundError, ValueError):  # on a full disk, the tracker writes over the file
+            return False
+
+    def is_deferring(self):
+        """Returns True if it has deferred records, and has written lines since its start, so that it has partitions."""
+        return self.is_running() and self.size() > self.size_at_start and self.has_deferred()
 
     def note_rss(self):
         try:

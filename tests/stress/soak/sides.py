@@ -11,7 +11,7 @@ import threading
 import time
 
 from oracle import DUMP_FORMAT
-from parts import ROOT, CannotRun, Slot, clean_environment, plain_order
+from parts import ROOT, CannotRun, Slot, clean_environment, now_ms, plain_order
 
 import kafka_admin  # parts.py adds its folder
 from cluster import NotInTime, wait_for
@@ -26,6 +26,7 @@ class Side:
 
     name = None
     judged_with = ()  # more options for the oracle
+    may_defer = True
 
     def __init__(self, storm, replicas, **settings):
         self.storm = storm
@@ -46,8 +47,11 @@ class Side:
         if storm.own_code:
             self.slot.own_code = storm.own_code
             os.symlink(storm.own_code.notes, os.path.join(self.folder, "requests"))
+        if self.may_defer:
+            self.slot.keep_trying_ms = storm.keep_trying_ms
         self.acknowledged = 0
-        self.lines = 0
+        self.lines = 0  # in the order of the offsets
+        self.open = set()  # places of the deferred records
         self.bytes_read = 0  # of the journal
         self.batches = 0
         self.problem = None
@@ -91,8 +95,17 @@ class Side:
             for line in f:
                 if line.endswith(b"\n"):
                     self.bytes_read += len(line)
-                    self.lines += b'"event_type":"journal.' not in line
+                    self.note_line(line)
         return self.lines
+
+    def note_line(self, text):
+        if b'"cause":"deferred"' not in text and b'"late":true' not in text:
+            self.lines += b'"event_type":"journal.' not in text
+            return
+        line = json.loads(text)
+        self.lines += "late" not in line
+        change = self.open.discard if "outcome" in line else self.open.add
+        change((line["kafka_partition"], line["kafka_offset"]))
 
     def is_journaled(self):
         return self.count_lines() >= self.acknowledged
@@ -108,9 +121,12 @@ class Side:
         self.thread.join(2 * WAIT_SECONDS)
         if not self.problem:
             try:
-                wait_for(max(1, deadline - time.monotonic()), "all is journaled", self.is_journaled, 0.5)
+                wait_for(max(1, deadline - time.monotonic()), "all is journaled", self.is_finished, 0.5)
             except NotInTime as e:
                 self.problem = f"{self.name}: {e}"
+
+    def is_finished(self):
+        return self.is_journaled() and not self.open
 
     def dump(self, offsets):
         self.cluster.dump(self.topic, os.path.join(self.folder, "orders.dump"), DUMP_FORMAT)
@@ -118,7 +134,8 @@ class Side:
         shutil.copy(offsets, os.path.join(self.folder, "offsets.dump"))
 
     def oracle_options(self):
-        return ["--group", self.group, "--topic", self.topic, "--dlq-topic", self.letters, *self.judged_with, self.folder]
+        more = [*self.judged_with, *(["--deferred"] if self.slot.keep_trying_ms else [])]
+        return ["--group", self.group, "--topic", self.topic, "--dlq-topic", self.letters, *more, self.folder]
 
 
 class Compacted(Side):
@@ -127,6 +144,7 @@ class Compacted(Side):
 
     name = "compacted"
     judged_with = ("--compacted",)
+    may_defer = False  # a tracker refuses retry.keep_trying for a compacted topic
     KEYS = 40
     BATCH = 200
     PAUSE_SECONDS = 2
@@ -164,7 +182,7 @@ class Compacted(Side):
 
 class Replaced(Side):
     """Writes orders and waits for their lines. Then another log takes the place of the topic's, with other records at
-    the same offsets, and is filled at once."""
+    the same offsets, and is filled at once. Deferred records are not waited for, so they go with their log."""
 
     judged_with = ("--recreated",)
     BREATH_SECONDS = 2  # more than a second between the records of two logs
@@ -180,6 +198,8 @@ class Replaced(Side):
             return
         wait_for(WAIT_SECONDS, "the topic can be read", self.is_kept, 1)
         self.times += 1
+        if self.slot.keep_trying_ms:
+            self.storm.own_code.note(f"X {self.topic} {now_ms()}")
         self.replace()
 
     def fill(self):

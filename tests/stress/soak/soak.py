@@ -2,6 +2,7 @@
 """Runs the real programs and a real Kafka under many random faults, then checks the results with the oracle.
 
     soak.py [--minutes N] [--seed S] [--brokers N] [--assignor NAME] [--processor KIND[,KIND]] [--folder DIR] [--keep]
+            [--keep-trying SECONDSs] [--no-dlq] [--light]
 
 Producers send orders all the time, some of them in transactions. Trackers are killed, stopped and frozen; up to three
 more join the group, some as static members. Journals are rotated, and their disk is filled and freed. Brokers are
@@ -13,6 +14,11 @@ the broker of another one is restored from an earlier copy of its disk. The proc
 command or an endpoint, which is killed, too. With both kinds each start of a tracker uses one of them, so that the
 trackers of a group differ. The time has parts with alternating assignors. A group cannot change its assignor while it
 has members, so all trackers stop between two parts.
+
+With --keep-trying, all trackers but that of the compacted topic have retry.keep_trying, and more orders fail. A part then
+lasts until a kill, a long freeze and a full disk have each met a tracker with deferred records. With --no-dlq, the
+trackers of the main topic have dlq.enabled: false. --light saves time and processor: it leaves out the smaller topics, the
+bursts, the faults of brokers and the orders that hang, and the other faults come sooner.
 
 At the end a tracker drains the topic, and oracle.py checks the journals. The last lines are the figures, as a
 Markdown table, and the path of the evidence. The evidence is kept after an error, or with --keep. Needs
@@ -42,8 +48,8 @@ sys.path.insert(0, HERE)
 sys.dont_write_bytecode = True
 from oracle import DUMP_FORMAT, JSON_SETTINGS  # noqa: E402
 from parts import (  # noqa: E402
-    PARTITIONS, SESSION_MAX_MS, SETTINGS, Brokers, CannotRun, OwnCode, Producers, Slot, Transactions, Volume, children, end,
-    now_ms, plain_order,
+    DEFERRING_RATES, PARTITIONS, SESSION_MAX_MS, SETTINGS, Brokers, CannotRun, OwnCode, Producers, Slot, Transactions, Volume,
+    children, end, now_ms, plain_order,
 )
 from sides import Compacted, OfOneDay, Recreated, Restored  # noqa: E402
 
@@ -70,6 +76,7 @@ CLOCKS = {
     "restore": (10, 1, 30),
 }
 ONE_BROKER_CLOCKS = {"broker_kill": (50, 30, 70)}
+LIGHT_CLOCKS = {"kill": (3, 1, 6), "stop": (8, 3, 20), "freeze": (5, 2, 20), "join": (3, 1, 10), "rotate": (8, 3, 20), "fill": (8, 3, 30)}
 COMMAND_CLOCKS = {"command_kill": (5, 0.5, 20)}
 HTTP_CLOCKS = {"endpoint_kill": (12, 3, 30)}
 
@@ -96,6 +103,7 @@ STUCK_SECONDS = 120  # limit between two journal lines, whatever happens
 BROKER_SECONDS = 300
 DRAIN_SECONDS = 300  # limit between two journal lines while a tracker drains the topic
 DRAINS = 3
+MEETING_SECONDS = 300  # limit for a part to go on until its faults have met deferred records
 SIDE_SECONDS = 300  # limit for all sides together to journal the rest
 
 
@@ -123,8 +131,15 @@ class Storm:
         self.assignor = options.assignor
         self.folder = folder
         self.brokers = Brokers(folder, options.brokers)
-        self.own_code = OwnCode(folder, options.processor, options.seed) if options.processor else None
+        self.keep_trying_ms = options.keep_trying
+        self.has_dlq = not options.no_dlq
+        self.is_light = options.light
+        rates = (DEFERRING_RATES if self.keep_trying_ms else "") + (",hang-once=0,hang-always=0" if self.is_light else "")
+        self.own_code = OwnCode(folder, options.processor, options.seed, rates) if options.processor else None
+        self.unmet = set()  # the faults that have yet to meet deferred records in this part
         self.clocks = {**CLOCKS, **(ONE_BROKER_CLOCKS if options.brokers == 1 else {})}
+        if self.is_light:
+            self.clocks = dict(LIGHT_CLOCKS)
         for kind, clocks in (("command", COMMAND_CLOCKS), ("http", HTTP_CLOCKS)):
             self.clocks |= clocks if kind in options.processor else {}
         self.worker = concurrent.futures.ThreadPoolExecutor(1)  # for requests to brokers, which may take long
@@ -155,6 +170,12 @@ class Storm:
 
     def count(self, what):
         self.counts[what] = self.counts.get(what, 0) + 1
+
+    def meet(self, fault, slot):
+        """Counts the fault if the tracker has deferred records."""
+        if slot.keep_trying_ms and slot in self.slots and slot.has_deferred():
+            self.count(f"{fault} with deferred records")
+            self.unmet.discard(fault)
 
     def problem(self, text):
         self.note(f"PROBLEM {text}")
@@ -209,6 +230,7 @@ class Storm:
 
     def kill_slot(self, slot):
         has_journaled = slot.kill()
+        self.meet("kills", slot)
         self.count("kills of a tracker")
         self.count("kills of a tracker with lines" if has_journaled else "kills of a tracker without lines")
         self.note(f"kill {slot.name} journaled={has_journaled}")
@@ -225,14 +247,16 @@ class Storm:
         slot.signal(signal.SIGTERM)
         slot.stop_deadline = time.monotonic() + STOP_SECONDS
         self.count("stops of a tracker")
+        self.meet("stops", slot)
         self.note(f"stop {slot.name}")
 
     def freeze(self, rng):
-        slots = [s for s in self.running_slots() if not s.is_frozen]
+        is_needed = "long freezes" in self.unmet
+        slots = [s for s in self.running_slots() if not s.is_frozen and (not is_needed or s.is_deferring())]
         if not slots:
             return False
         slot = rng.choice(slots)
-        is_long = rng.random() < 0.5
+        is_long = rng.random() < 0.5 or is_needed
         seconds = rng.uniform(3.5, 7) if is_long else rng.uniform(0.1, 1)
         process = slot.process
         if self.own_code:
@@ -240,6 +264,7 @@ class Storm:
         process.send_signal(signal.SIGSTOP)
         slot.is_frozen = True
         self.count("freezes beyond the session" if is_long else "freezes within the session")
+        self.meet("long freezes" if is_long else "short freezes", slot)
         self.note(f"freeze {slot.name} {seconds:.2f} s")
 
         def thaw():
@@ -289,6 +314,9 @@ class Storm:
     def fill(self, rng):
         if not self.volume.kind or self.is_full:
             return True
+        if "full disks" in self.unmet and not self.slots[0].is_deferring():
+            return False
+        self.meet("full disks", self.slots[0])
         left = rng.choice([0, 0, 4096, 65536])
         self.volume.fill(left)
         self.is_full = True
@@ -574,15 +602,19 @@ class Storm:
         settings = {"kafka.broker": cluster.address, "kafka.partitions": PARTITIONS}
         if self.is_json:
             settings |= JSON_SETTINGS
+        if not self.has_dlq:
+            settings["dlq.enabled"] = "false"
         for name in "abcd":
             folder = self.volume.folder if name == "a" else os.path.join(self.folder, "trackers", name)
             self.slots.append(Slot(name, folder, self.folder, settings, self.rng(f"slot {name}")))
             self.slots[-1].own_code = self.own_code
+            self.slots[-1].keep_trying_ms = self.keep_trying_ms
         self.producers = Producers(self.folder, cluster.address, self.seed)
         self.transactions = Transactions(self.folder, cluster.address, TOPIC, self.seed)
         if self.own_code:
             self.own_code.start_endpoint()
-        self.sides = [Compacted(self), Recreated(self), OfOneDay(self), Restored(self)]
+        if not self.is_light:
+            self.sides = [Compacted(self), Recreated(self), OfOneDay(self), Restored(self)]
 
     def parts(self):
         """Returns the assignor and the seconds of each part of the storm."""
@@ -599,18 +631,22 @@ class Storm:
             slot.assignor = assignor
         self.slots[0].is_wanted = True
         self.start_slot(self.slots[0])
+        if self.keep_trying_ms:
+            self.unmet = {"kills", "long freezes", *(["full disks"] if self.volume.kind else [])}
         for kind in self.clocks:
             self.wind_up(kind)
-        for _ in self.brokers.nodes():
+        for _ in self.brokers.nodes() if "broker_delay" in self.clocks else ():
             self.broker_delay(self.rng("broker_delay"))
         self.grown_at = time.monotonic()
         self.check_now_and_then()
         finish = time.monotonic() + seconds
-        while time.monotonic() < finish:
+        while time.monotonic() < finish + (MEETING_SECONDS if self.unmet else 0):
             while self.queue and self.queue[0][0] <= time.monotonic():
                 heapq.heappop(self.queue)[2]()
             self.check_all()
             time.sleep(LOOK_SECONDS)
+        if self.unmet:
+            self.problem(f"with {assignor}, these faults met no deferred record: {', '.join(sorted(self.unmet))}")
 
     def calm_down(self):
         """Ends all faults: starts all brokers and stops the running trackers in order."""
@@ -668,6 +704,15 @@ class Storm:
             if status == 0:
                 return
             self.problem(f"the draining tracker ended with status {status}: {slot.last_words()}")
+
+    def drain_deferred(self):
+        """A drain gives each deferred record one attempt. Once their time is over, that attempt ends them all."""
+        if not self.slots[0].has_deferred():
+            return
+        time.sleep(self.keep_trying_ms / 1000 + 1)  # an order's time begins with a whole second
+        self.drain()
+        if self.slots[0].has_deferred():
+            self.problem("records are still deferred after a drain at the end of their time")
 
     def wait_while_it_grows(self, slot):
         """Returns the tracker's exit status. A large rest takes long, since the user's code hangs at times."""
@@ -741,7 +786,8 @@ def ask_oracle(name, options):
 def judge(storm):
     """Runs the oracle for the main topic and for each side. Returns whether all is well, the figures of the main
     topic, and those of the sides by name."""
-    form = ["--json"] if storm.is_json else []
+    flags = {"--json": storm.is_json, "--deferred": storm.keep_trying_ms, "--no-dlq": not storm.has_dlq}
+    form = [flag for flag, is_set in flags.items() if is_set]
     good, figures = ask_oracle(TOPIC, ["--group", GROUP, "--holes", *form, *OF_ORACLE, storm.folder])
     sides = {}
     for side in storm.sides:
@@ -798,6 +844,20 @@ OWN_CODE_ROWS = [
     ("**ids of two records; records with two ids**", ["shared_id", "second_id"]),
 ]
 
+OF_REPLACED_LOGS = ("orders given up with their log", "deferred records that went with their log")
+DEFERRED_ROWS = [
+    ("deferred records; taken over from another journal; commits that have some",
+     ["deferred records", "records taken over from another journal", "commits with deferred records"]),
+    ("their late lines: processed; dead letter; dropped",
+     ["late lines processed", "late lines dead_lettered", "late lines dropped"]),
+    ("orders given up at the end of their time", ["orders given up in the end"]),
+    ("with deferred records: kill -9; SIGTERM; SIGSTOP within the session; beyond it; full disks",
+     [f"{fault} with deferred records" for fault in ("kills", "stops", "short freezes", "long freezes", "full disks")]),
+    ("in logs that were replaced: orders given up; deferred records that went with the log", list(OF_REPLACED_LOGS)),
+    ("**given up too early; late without a deferred line; positions too early**",
+     ["given_up_early", "not_deferred", "position_early"]),
+]
+
 
 def acknowledged(storm):
     return storm.producers.acknowledged + storm.transactions.figures()["committed"][1]
@@ -808,7 +868,9 @@ def print_table(storm, figures, sides):
     figures = {**figures, **storm.counts}
     for name, of in sides.items():
         figures[f"{name} lost"] = of.get("lost", 0) + of.get("doubled", 0)
-    figures["offsets removed by compaction"] = sides["compacted"].get("offsets without a record", 0)
+    figures["offsets removed by compaction"] = sides.get("compacted", {}).get("offsets without a record", 0)
+    for name in OF_REPLACED_LOGS:
+        figures[name] = sum(of.get(name, 0) for of in sides.values())
     figures["partitions at the end"] = storm.partition_count
     for name, (n, _) in storm.transactions.figures().items():
         figures[f"transactions {name}"] = n
@@ -816,7 +878,7 @@ def print_table(storm, figures, sides):
     figures["restarts of a broker"] = storm.brokers.restarts
     figures["orders acknowledged to producers"] = acknowledged(storm)
     figures["peak memory of a tracker, MiB"] = max(s.peak_rss for s in storm.all_slots()) >> 10
-    rows = ROWS + (OWN_CODE_ROWS if storm.own_code else [])
+    rows = ROWS + (OWN_CODE_ROWS if storm.own_code else []) + (DEFERRED_ROWS if storm.keep_trying_ms else [])
     in_table = {name for _, names in rows for name in names}
     for what, n in sorted(storm.counts.items()):
         if what not in in_table:
@@ -834,10 +896,15 @@ def do_it(options, folder):
         storm.prepare()
         parts = ", ".join(f"{seconds:g} s {assignor}" for assignor, seconds in storm.parts())
         processor = ",".join(options.processor) or "simulate"
+        if storm.keep_trying_ms:
+            processor += f", retry.keep_trying: {storm.keep_trying_ms // 1000}s"
+        if not storm.has_dlq:
+            processor += ", dlq.enabled: false"
         log(f"{options.minutes:g} minutes, seed {options.seed}, brokers: {options.brokers}, processor: {processor}, order.format: {'json' if storm.is_json else 'builtin'}: {parts}; disk of its own: {storm.volume.kind or 'none, it is not filled up'}")
         storm.storm()
         log("the storm is over, draining")
         storm.drain()
+        storm.drain_deferred()
         storm.finish_sides()
         log("reading the topics")
         storm.read_topics()
@@ -849,6 +916,8 @@ def do_it(options, folder):
     orders = figures.get("orders on the topic", 0)
     if orders < acknowledged(storm):
         storm.problems.append(f"{acknowledged(storm)} orders were acknowledged and {orders} are on the topic")
+    if storm.keep_trying_ms and not figures.get("commits with deferred records"):
+        storm.problems.append("the oracle has found no commit with deferred records")
     for text in storm.problems + storm.producers.problems:
         print(f"problem: {text}")
     return good and not storm.problems and not storm.producers.problems
@@ -878,6 +947,12 @@ def kinds(text):
     return found
 
 
+def milliseconds(text):
+    if not re.fullmatch(r"[1-9]\d*s", text):
+        raise argparse.ArgumentTypeError(f"not a number of seconds such as 20s: {text}")
+    return 1000 * int(text[:-1])
+
+
 def make_parser():
     parser = argparse.ArgumentParser(description="a storm of faults, and the oracle's verdict")
     parser.add_argument("--minutes", type=float, default=2, help="how long faults happen (default 2)")
@@ -886,6 +961,10 @@ def make_parser():
     parser.add_argument("--assignor", choices=ASSIGNORS, help="this one only (default: both, in turns)")
     parser.add_argument("--processor", type=kinds, default=[], metavar="KIND[,KIND]",
                         help="what processes orders: simulate (default), command, http, or command,http")
+    parser.add_argument("--keep-trying", type=milliseconds, default=0, metavar="SECONDSs",
+                        help="retry.keep_trying, such as 20s; the default processor is then command,http")
+    parser.add_argument("--no-dlq", action="store_true", help="dlq.enabled: false")
+    parser.add_argument("--light", action="store_true", help="only the main topic, and only faults of trackers and handlers")
     parser.add_argument("--folder", default=tempfile.gettempdir(), help="where the evidence goes (default: the temporary folder)")
     parser.add_argument("--keep", action="store_true", help="keep the evidence also when all is well")
     return parser
@@ -894,6 +973,8 @@ def make_parser():
 def main():
     options = make_parser().parse_args()
     in_own_mounts()
+    if options.keep_trying and not options.processor:  # a simulation ignores the setting
+        options.processor = KINDS
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(1 << 31)
     for n in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
