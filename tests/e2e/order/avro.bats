@@ -21,6 +21,24 @@ send() {
   done
 }
 
+# start_guid_registry: sets $registry_url. The registry has the schema in the file `schema`, and ca.pem is its CA.
+start_guid_registry() {
+  openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 \
+    -keyout key.pem -out ca.pem 2>/dev/null
+  cat ca.pem key.pem >server.pem
+  start_in_background registry.out /usr/bin/python3 "$ROOT/tests/support/guid_registry.py" port \
+    6f1c1f3e-8a55-4c11-9d0a-0a1b2c3d4e5f schema server.pem
+  wait_for test -s port
+  registry_url=https://127.0.0.1:$(cat port)
+}
+
+# send_with_guid LINE [OPTION]...: sends the sample value of this line. The options are for kcat.
+send_with_guid() {
+  sed -n "$1p" "$samples" | perl -ne 'chomp; print pack "H*", $_' >value
+  kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -X allow.auto.create.topics=true "${@:2}" \
+    -H $'__value_schema_id=\x01\x6f\x1c\x1f\x3e\x8a\x55\x4c\x11\x9d\x0a\x0a\x1b\x2c\x3d\x4e\x5f' value
+}
+
 @test "Avro is detected, read as JSON, and waits while the registry does not answer; unknown schemas make dead letters" {
   samples=$ROOT/tests/unit/order/formats/golden/avro.txt
   start_registry
@@ -114,17 +132,9 @@ send() {
 
 @test "the schema may be named by a GUID in a header, and the registry's certificate by a CA of its own" {
   samples=$ROOT/tests/unit/order/formats/golden/avro.txt
-  openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 \
-    -keyout key.pem -out ca.pem 2>/dev/null
-  cat ca.pem key.pem >server.pem
-  start_in_background registry.out /usr/bin/python3 "$ROOT/tests/support/guid_registry.py" port \
-    6f1c1f3e-8a55-4c11-9d0a-0a1b2c3d4e5f schema server.pem
-  wait_for test -s port
-  sed -n 2p "$samples" | perl -ne 'chomp; print pack "H*", $_' >value
-  kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -X allow.auto.create.topics=true \
-    -H $'__value_schema_id=\x01\x6f\x1c\x1f\x3e\x8a\x55\x4c\x11\x9d\x0a\x0a\x1b\x2c\x3d\x4e\x5f' value
-  export ORDER_FORMAT=avro ORDER_ID_PATH=id ORDER_REGISTRY_URL
-  ORDER_REGISTRY_URL=https://127.0.0.1:$(cat port)
+  start_guid_registry
+  send_with_guid 2
+  export ORDER_FORMAT=avro ORDER_ID_PATH=id ORDER_REGISTRY_URL=$registry_url
   start_tracker
   wait_for has_logged registry.unavailable
   [[ $(logged registry.unavailable | jq -r .error) == *"; order.registry_ca_file can name the CA of its certificate" ]]
@@ -154,4 +164,44 @@ send() {
   unset ORDER_FORMAT ORDER_ID_PATH ORDER_REGISTRY_URL ORDER_REGISTRY_CA_FILE
   drain
   [ "$(tail -n 1 "$journal" | jq -r .order_id)" = J1 ]
+}
+
+# The schema's GUID is in a header, so the copy of a deferred record has to keep the headers, too.
+@test "deferred orders in Avro are decoded for each attempt, and a restart waits for their schema" {
+  samples=$ROOT/tests/unit/order/formats/golden/avro.txt
+  start_guid_registry
+  sed -n 1p "$samples" >schema
+  make_topics 1
+  send_with_guid 2 -k a
+  send_with_guid 4 -k a
+  send_with_guid 2 -k b
+  cat >handler <<'END'
+while read -r line; do
+  result=ok
+  [ -e repaired ] || [ "$(printf '%s\n' "$line" | jq -r .key)" = b ] || result=retry
+  [ $result = retry ] || printf '%s\n' "$line" >>booked
+  printf '%s\n' "$line" | jq -c --arg result $result '{id, $result}'
+done
+END
+  export ORDER_FORMAT=avro ORDER_ID_PATH=id ORDER_REGISTRY_URL=$registry_url ORDER_REGISTRY_CA_FILE=ca.pem \
+    PROCESSOR_KIND=command PROCESSOR_COMMAND='sh handler' RETRY_KEEP_TRYING=1h RETRY_MAX_ATTEMPTS=1
+  drain
+  [ "$(jq -r '"\(.kafka_offset) \(.outcome // .cause)"' "$journal" | xargs)" = "0 deferred 1 deferred 2 processed" ]
+
+  rm schema
+  start_tracker
+  wait_for has_logged registry.unavailable
+  [ "$(line_count "$journal")" -eq 3 ]
+  sed -n 1p "$samples" >schema.new
+  mv schema.new schema
+  wait_for has_logged record.deferred 2 # it has failed in this run, too
+  touch repaired
+  wait_for has_lines booked 3
+  kill -TERM "$tracker"
+  ends_with 0 "$tracker"
+  [ "$(jq -r 'select(.outcome) | "\(.kafka_offset) \(.outcome) \(.late)"' "$journal" | xargs)" = \
+    "2 processed null 0 processed true 1 processed true" ]
+  sed -n '3p;5p' "$samples" | jq -c . >expected
+  jq -c 'select(.key == "a").order' booked | diff expected -
+  jq -c 'select(.outcome and .late).order_full' "$journal" | diff expected -
 }
