@@ -162,6 +162,10 @@ order_rotated_files() {
   one_fault_each http
 }
 
+@test "a kill, a loss of power or a full disk while orders are deferred or taken over: each gets one outcome, none too early" {
+  one_fault_each deferred
+}
+
 @test "a full disk: partitions wait and are kept, it continues by itself when there is room" {
   mount_small_disk 1
   produce 2000

@@ -12,6 +12,9 @@ several orders per key. GROUP is one of
     either    kills, each with or without a power failure
     command   tests/stress/soak/wild.py processes the orders as a command; a call fails, or the tracker or the command is killed
     http      the same with wild.py as an endpoint
+    deferred  kills, power failures and full disks with retry.keep_trying, with either kind of wild.py, with and without dead
+              letters. The first run defers records, the second takes them over, and one of them has the fault. A third
+              run ends the rest, because its limit is over or it lacks the setting
 
 build/faults.so causes the faults (see faults.c), and tests/stress/soak/oracle.py checks the journals. First, a run without
 faults counts the calls. With --all each call up to the 40th, and some later ones, then has a fault in a run of its own;
@@ -51,6 +54,9 @@ WILD = [sys.executable, "-S", "-E", "-B", os.path.join(ROOT, "tests", "stress", 
 # After each refusal in a row the tracker waits twice as long, so refusals are rare.
 RATES = ("reject=0.1,retry-always=0.1,retry-once=0.2,retry-twice=0.1,hang-once=0,hang-always=0,death=1000,refusal=10,"
          "pause=0.005")
+# A drain gives a deferred order one attempt, which is a first attempt again. So few orders may fail in each first one.
+DEFERRING_RATES = f"{RATES},retry-always=0.03,retry-once=0.05,retry-twice=0,outage=5"
+LONG_MS, SHORT_MS = 3600000, 1000  # of retry.keep_trying
 OWN_CODE_SETTINGS = {
     "retry.initial_delay_ms": 20,
     "retry.max_delay_ms": 50,
@@ -99,6 +105,7 @@ class Step:
     torn: int = -1  # number of files with torn lines afterwards; -1: any
     fsync: str = "group"
     fsync_ms: int = 1
+    keep_trying_ms: int = 0
 
 
 @dataclasses.dataclass
@@ -108,12 +115,17 @@ class Case:
     power: str = ""  # what a power failure destroys: TAIL or BLOCKS
     processor: str = "simulate"
     rates: str = RATES
+    has_dlq: bool = True
     is_any_call: bool = False  # an earlier call will do, too
     number: int = 0
     folder: str = ""
     wrong: str = ""
     tries: int = 0
     holes: int = 0  # lost blocks before a block that was kept
+    deferred: int = 0  # records that were deferred at the time of the fault, as far as that is known
+
+    def defers(self):
+        return self.steps[0].keep_trying_ms > 0
 
 
 KILLED = (-signal.SIGKILL,)
@@ -127,7 +139,7 @@ class Runner:
         self.folder = tempfile.mkdtemp(prefix="faults.", dir=os.path.join(ROOT, "build"))
         self.name = os.path.basename(self.folder)
         self.requests = os.path.join(self.folder, "requests")
-        self.endpoint = self.port = None
+        self.endpoints = {}  # rates: process and port
         os.mkdir(self.requests)
 
     # ---- one run of the tracker
@@ -141,16 +153,22 @@ class Runner:
         if case.processor == "command":
             words = ["env", "-u", "LD_PRELOAD", *WILD, "command", self.requests, str(self.options.seed), case.rates, life]
             return {**own, "processor.command": f"exec {shlex.join(words)}"}
-        return {**own, "processor.url": f"http://127.0.0.1:{self.port}/{life}"}
+        return {**own, "processor.url": f"http://127.0.0.1:{self.endpoints[case.rates][1]}/{life}"}
 
-    def start_endpoint(self):
-        self.port = free_port()
-        self.endpoint = subprocess.Popen([*WILD, "http", self.requests, str(self.options.seed), RATES, str(self.port)])
+    def start_endpoint(self, rates):
+        if rates not in self.endpoints:
+            port = free_port()
+            self.endpoints[rates] = subprocess.Popen([*WILD, "http", self.requests, str(self.options.seed), rates, str(port)]), port
 
     def close(self):
-        if self.endpoint:
-            self.endpoint.kill()
-            self.endpoint.wait()
+        for process, _ in self.endpoints.values():
+            process.kill()
+            process.wait()
+
+    def note_limit(self, case, step):
+        """Tells the oracle which retry.keep_trying holds from now on."""
+        with open(os.path.join(self.requests, "storm"), "a", encoding="utf-8") as f:
+            f.write(f"L {os.path.basename(case.folder)} {time.time_ns() // 1000000} {step.keep_trying_ms}\n")
 
     def tracker(self, case, number, step, log):
         files = os.path.join(case.folder, FOLDER)
@@ -171,6 +189,10 @@ class Runner:
             "tracker.events_file": os.path.join(files, JOURNAL),
             "tracker.log_file": os.path.join(files, LOG),
         }
+        if step.keep_trying_ms:
+            settings["retry.keep_trying"] = f"{step.keep_trying_ms // 1000}s"
+        if not case.has_dlq:
+            settings["dlq.enabled"] = "false"
         for key, value in settings.items():
             command += ["-s", f"{key}={value}"]
         env = {k: v for k, v in os.environ.items() if not k.startswith(("KAFKA_", "TRACKER_", "FAULTS"))}
@@ -205,6 +227,11 @@ class Runner:
         log = os.path.join(case.folder, f"faults.{number}")
         tracker_log = os.path.join(case.folder, FOLDER, LOG)
         before = os.path.getsize(tracker_log) if os.path.exists(tracker_log) else 0
+        inherited = deferred_records(case) if case.defers() else {}
+        if case.defers():
+            self.note_limit(case, step)
+        if step.keep_trying_ms == SHORT_MS:
+            time.sleep(max(0, (max(inherited.values(), default=0) + SHORT_MS) / 1000 - time.time()))
         status, said = self.tracker(case, number, step, log)
         with open(os.path.join(case.folder, f"stderr.{number}"), "w", encoding="utf-8") as f:
             f.write(said)
@@ -228,6 +255,12 @@ class Runner:
         torn = [name for name in os.listdir(os.path.join(case.folder, FOLDER)) if fnmatch.fnmatch(name, TORN)]
         if step.torn not in (-1, len(torn)):
             return f"{len(torn)} files with torn lines, not {step.torn}"
+        if step.keep_trying_ms == LONG_MS:
+            throughout = deferred_records(case).keys() & inherited.keys()
+            if step.faults:
+                case.deferred = len(deferred_records(case) if status in KILLED else throughout)
+            if (status == 0 and not deferred_records(case)) or (step.faults and number > 1 and not throughout):
+                return "no record stayed deferred"
         if status != 0:
             self.lose_power(case, log) if case.power else self.lose_failed(case, log)
         return ""
@@ -270,7 +303,8 @@ class Runner:
             if "never fell" not in case.wrong or case.tries == TRIES:
                 return case
             if case.is_any_call:
-                case.steps[0].faults = sooner(case.steps[0].faults)
+                step = next(step for step in case.steps if step.faults)
+                step.faults = sooner(step.faults)
 
     def run_once(self, case):
         case.number = next(self.numbers)
@@ -322,10 +356,15 @@ class Runner:
         if case.processor != "simulate":
             os.symlink(self.requests, os.path.join(case.folder, "requests"))
         group = self.name_of(case)
-        self.dump(f"{group}-dlq", os.path.join(case.folder, "orders-dlq.dump"))
+        letters = os.path.join(case.folder, "orders-dlq.dump")
+        if case.has_dlq:
+            self.dump(f"{group}-dlq", letters)
+        else:
+            open(letters, "wb").close()
+        flags = {"--json": self.options.json, "--deferred": case.defers(), "--no-dlq": not case.has_dlq}
         options = oracle.make_parser().parse_args(
             [f"--group={group}", f"--topic={topic}", f"--dlq-topic={group}-dlq", "--timeout-ms=20000",
-             *(["--json"] if self.options.json else []), case.folder]
+             *(flag for flag, is_set in flags.items() if is_set), case.folder]
         )
         report = oracle.judge(case.folder, options)
         case.wrong = "; ".join(f"{kind} ({oracle.KINDS[kind]}): {texts[0]}" for kind, texts in report.shown.items())
@@ -354,6 +393,9 @@ class Runner:
         holes = sum(case.holes > 0 for case in cases)
         if holes:
             print(f"{'a block lost and a later one kept':44} {holes:4}")
+        if any(case.defers() for case in cases):
+            print(f"{'faults that met deferred records':44} {sum(case.deferred > 0 for case in cases):4}")
+            print(f"{'deferred records that they met':44} {sum(case.deferred for case in cases):4}")
         print(f"{len(cases)} faults, {sum(bad.values())} failed, {again} runs repeated, seed {self.options.seed}, {seconds:.0f} s")
         for case in cases:
             if case.wrong:
@@ -376,6 +418,21 @@ def topic_of(case):
     return "orders" if case.processor == "simulate" else "keyed"
 
 
+def deferred_records(case):
+    """Returns {place: when its time began} for the records whose last line in the journal is a deferred line."""
+    found = {}
+    for text in read_lines(os.path.join(case.folder, FOLDER, JOURNAL), errors="replace"):
+        try:
+            line = json.loads(text)
+        except ValueError:  # it is torn, or its block is lost
+            break
+        if oracle.is_deferral(line):
+            found[line["kafka_partition"], line["kafka_offset"]] = oracle.epoch_ms(line["since"])
+        elif "outcome" in line:
+            found.pop((line["kafka_partition"], line["kafka_offset"]), None)
+    return found
+
+
 def lose_blocks(path, keep, size, rng):
     """Loses about half of the blocks that are not durable: they get zeros or the content of an earlier block. Returns
     how many lost blocks have a kept one after them."""
@@ -393,10 +450,10 @@ def lose_blocks(path, keep, size, rng):
     return sum(start < kept for start in lost)
 
 
-def read_lines(path):
+def read_lines(path, errors="strict"):
     if not os.path.exists(path):
         return []
-    with open(path, encoding="utf-8") as f:
+    with open(path, encoding="utf-8", errors=errors) as f:
         return f.read().splitlines()
 
 
@@ -420,16 +477,16 @@ def has_fallen(faults, log):
 
 def counted(runner, processor="simulate"):
     """Counts the calls in a run without faults: {(function, name): n}."""
-    case = Case("count", [Step()], processor=processor)
+    return counted_steps(runner, Case("count", [Step()], processor=processor))[0]
+
+
+def counted_steps(runner, case):
+    """The same for each run of a case."""
     runner.run_case(case)
     if case.wrong:
         sys.exit(f"a run without faults: {case.wrong}")
-    calls = {}
-    for line in read_lines(os.path.join(case.folder, "faults.1")):
-        word = line.split()
-        if word[0] == "call":
-            calls[word[1], word[3]] = int(word[2])
-    return calls
+    logs = [read_lines(os.path.join(case.folder, f"faults.{n}")) for n in range(1, len(case.steps) + 1)]
+    return [{(word[1], word[3]): int(word[2]) for word in map(str.split, log) if word[0] == "call"} for log in logs]
 
 
 class Maker:
@@ -620,8 +677,7 @@ class Maker:
             yield case
 
     def http(self):
-        if not self.runner.endpoint:
-            self.runner.start_endpoint()
+        self.runner.start_endpoint(RATES)
         yield from self.own_code("http")
 
     def own_code(self, processor):
@@ -648,8 +704,52 @@ class Maker:
         for what in ("produce", "report"):
             yield from self.each(what, "-", "fail", 1)
 
+    # ---- with retry.keep_trying
 
-GROUPS = ("journal", "others", "kills", "power", "either", "command", "http")
+    def deferred(self):
+        """Each case takes three runs. So a call gets its fault with only one of the processors, and without --all only
+        a few cases are left: one for each processor, run and kind of fault."""
+        self.runner.start_endpoint(DEFERRING_RATES)
+        self.sure = 0.5
+        with_dlq = itertools.cycle((True, True, False))
+        for half, processor in enumerate(("command", "http")):
+            steps = [Step(keep_trying_ms=LONG_MS), Step(keep_trying_ms=LONG_MS)]
+            runs = counted_steps(self.runner, Case("count", steps, processor=processor, rates=DEFERRING_RATES))
+            for run, self.calls in enumerate(runs):
+                for kind in (self.deferring_kills(0), self.deferring_kills(1), self.deferring_failures(run)):
+                    cases = list(kind)
+                    for case in cases[half::2] if self.options.all else self.random.sample(cases, 1):
+                        yield self.defer(case, processor, run, next(with_dlq))
+
+    def deferring_kills(self, power_share):
+        for function in ("ask", "answer"):
+            for when in ("kill-before", "kill-after"):
+                yield from self.kill(function, "-", when, power_share)
+        yield from self.kills(power_share)
+
+    def deferring_failures(self, run):
+        yield from self.each("write", JOURNAL, "ENOSPC", 3, logs={BLOCKED: 1, UNBLOCKED: 1})
+        if not self.options.all:
+            return
+        yield from self.each("write", TEMPORARY, "ENOSPC", 1, logs={WARNING: None})
+        yield from self.each_fsync("EIO", 1, status=(1,), says="Input/output error")
+        for what in ("produce", "report", "store"):
+            yield from self.each(what, "-", "fail", 1)
+        if run > 0:
+            for fault in (f"open@{STATE_FILE}:1:EACCES", f"pread@{STATE_FILE}:1:EIO"):
+                yield Case("state file not readable", [Step(faults=fault, logs={STATE_NOT_USED: 1})])
+
+    def defer(self, case, processor, run, has_dlq):
+        """Makes the only step of the case the first or the second of three runs."""
+        steps = [Step(keep_trying_ms=LONG_MS), Step(keep_trying_ms=LONG_MS), Step(keep_trying_ms=self.random.choice((0, SHORT_MS)))]
+        steps[run] = dataclasses.replace(case.steps[0], keep_trying_ms=LONG_MS)
+        is_about_dlq = steps[run].faults.startswith(("produce", "report"))
+        kind = f"{('deferring', 'taking over')[run]}: {case.kind}"
+        return dataclasses.replace(case, kind=kind, steps=steps, processor=processor, rates=DEFERRING_RATES,
+                                   has_dlq=has_dlq or is_about_dlq)
+
+
+GROUPS = ("journal", "others", "kills", "power", "either", "command", "http", "deferred")
 
 
 def main():
