@@ -20,3 +20,11 @@ load ../../support/common
   run timeout --signal=TERM --kill-after=60 1500 python3 "$ROOT/tests/stress/soak/soak.py" --minutes 1 --seed 1 --processor command,http
   [ "$status" -eq 0 ] || fail "$output"
 }
+
+# The fault injection has the other assignor, power failures and dlq.enabled: false. The run goes on until a kill, a
+# freeze and a full disk have each met deferred records.
+@test "kills, freezes, cooperative rebalances and full disks while orders are deferred: each gets one outcome, none too early" {
+  run timeout --signal=TERM --kill-after=60 1500 python3 "$ROOT/tests/stress/soak/soak.py" --minutes 0.2 --seed 1 --light \
+    --brokers 1 --assignor cooperative-sticky --keep-trying 3s
+  [ "$status" -eq 0 ] || fail "$output"
+}
