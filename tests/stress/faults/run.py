@@ -232,6 +232,8 @@ class Runner:
             self.note_limit(case, step)
         if step.keep_trying_ms == SHORT_MS:
             time.sleep(max(0, (max(inherited.values(), default=0) + SHORT_MS) / 1000 - time.time()))
+        if case.defers() and number > 1 and case.steps[0].status == (0,):
+            note_durable(log, os.path.join(case.folder, FOLDER, JOURNAL))
         status, said = self.tracker(case, number, step, log)
         with open(os.path.join(case.folder, f"stderr.{number}"), "w", encoding="utf-8") as f:
             f.write(said)
@@ -455,6 +457,12 @@ def read_lines(path, errors="strict"):
         return []
     with open(path, encoding="utf-8", errors=errors) as f:
         return f.read().splitlines()
+
+
+def note_durable(log, journal):
+    """An earlier run has synced the journal. The next one may be killed before it logs that itself."""
+    with open(log, "a", encoding="utf-8") as f:
+        f.write(f"durable {JOURNAL} {os.path.getsize(journal)}\n")
 
 
 def durable_size(log):
