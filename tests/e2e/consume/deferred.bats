@@ -1,0 +1,184 @@
+#!/usr/bin/env bats
+# What a user sees of retry.keep_trying. The schedule and the position have unit tests, processor/day.bats has whole
+# outages, and journal/released.bats lets the last release take deferred orders over.
+
+# flow.bash sets these variables; jq uses those in single quotes.
+# shellcheck disable=SC2016,SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/flow_on_kafka
+load ../../support/deferring
+
+matches() { # SCHEMA FILE
+  /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/$1.schema.json" <"$2"
+}
+
+# requests_are EVENT...: the endpoint has got these since forget_requests, in this sequence. An immediate repeat counts once.
+requests_are() {
+  requested | uniq | diff <(printf '%s\n' "$@") -
+}
+
+set_topic() { # NAME=VALUE
+  "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" config "$KAFKA_TOPIC" "$1"
+}
+
+# preflight_finds NAME: prints the finding with this name, and fails if there is none.
+preflight_finds() {
+  { "$ROOT/bin/tracker" --preflight --porcelain || :; } | grep -F "$1"
+}
+
+# bats test_tags=short
+@test "a failing order waits with its later events while others go on, a restart repeats nothing, and a repair heals it" {
+  begin_deferring
+  answer 1 500
+  send A:created A:paid B:created A:shipped B:paid
+  start_tracker
+  wait_for has_outcomes A:created B:created B:paid
+  wait_for has_deferred A:paid A:shipped
+  kill "$tracker"
+  ends_with 0 "$tracker"
+  [ "$(committed)" -eq 1 ]
+  matches state "$journal.state"
+  jq -e '.partitions[0] | .next == 5 and has("deferred")' "$journal.state"
+  [ "$(requested | grep -c A:shipped)" -eq 0 ]
+
+  forget_requests
+  start_tracker
+  wait_for has_lines requests 1
+  answer
+  wait_for has_outcomes A:created B:created B:paid A:paid A:shipped
+  kill "$tracker"
+  ends_with 0 "$tracker"
+  requests_are A:paid A:shipped
+  [ "$(committed)" -eq 5 ]
+  [ "$(count_where '.outcome == "processed" and .late')" -eq 2 ]
+  [ "$(count_records "$DLQ_TOPIC")" -eq 0 ]
+  has_logged record.deferred
+  matches journal "$journal"
+  matches log "$log"
+}
+
+@test "--drain tries a deferred order once, and says what stays open" {
+  begin_deferring
+  answer 0 500
+  send A:paid A:shipped B:paid
+  run -0 "$ROOT/bin/tracker" --drain
+  [[ $output == *'2 records are still deferred; the next run tries them again'* ]] || fail "$output"
+  has_outcomes B:paid
+
+  forget_requests
+  run -0 "$ROOT/bin/tracker" --drain
+  [[ $output == *'2 records are still deferred'* ]] || fail "$output"
+  [ "$(requested)" = A:paid ]
+
+  answer
+  run -0 "$ROOT/bin/tracker" --drain
+  [[ $output != *'still deferred'* ]] || fail "$output"
+  has_outcomes B:paid A:paid A:shipped
+  [ "$(committed)" -eq 3 ]
+}
+
+# is_refused TEXT: --preflight and the start both refuse the setting with these words, and no order is touched.
+is_refused() {
+  wait_for preflight_finds "$1" # the broker takes a moment to apply a topic's setting
+  run ! "$ROOT/bin/tracker" --preflight
+  grep -E "^wrong +retry.keep_trying: .*$1" <<<"$output" || fail "$output"
+  run -2 drain
+  [[ $output == *"$1"* ]] || fail "$output"
+  [ "$(line_count requests)" -eq 0 ]
+}
+
+@test "the setting is refused for a compacted topic, which works without it" {
+  begin_deferring
+  send A:paid
+  set_topic cleanup.policy=compact
+  is_refused "the topic $KAFKA_TOPIC is compacted"
+  unset RETRY_KEEP_TRYING
+  drain
+  has_outcomes A:paid
+}
+
+@test "the setting is refused for a topic that keeps its records for less than twice its time" {
+  begin_deferring
+  send A:paid
+  set_topic retention.ms=$((12 * 3600000 - 1))
+  is_refused 'raise retention.ms to at least 43200000'
+  RETRY_KEEP_TRYING=359m drain
+  has_outcomes A:paid
+}
+
+@test "--preflight has a note if a handler's failing order would be given up within a minute" {
+  begin_deferring
+  run -1 preflight_finds retry.short
+  RETRY_KEEP_TRYING=30s preflight_finds retry.short | grep -F 'after about 30.0 s'
+  unset RETRY_KEEP_TRYING RETRY_INITIAL_DELAY_MS
+  preflight_finds retry.short
+  run -0 "$ROOT/bin/tracker" --preflight
+  grep -E '^note +retry.keep_trying: .* after about 0.3 s; .* set retry.keep_trying' <<<"$output" || fail "$output"
+  RETRY_MAX_ATTEMPTS=8 RETRY_INITIAL_DELAY_MS=1000 RETRY_MAX_DELAY_MS=30000 run -1 preflight_finds retry.short
+  unset PROCESSOR_KIND PROCESSOR_URL
+  run -1 preflight_finds retry.short
+}
+
+@test "a simulation ignores the setting, also on a compacted topic" {
+  make_topics 1
+  set_topic cleanup.policy=compact
+  produce -n 5 --invalid-rate 0
+  RETRY_KEEP_TRYING=6h RETRY_INITIAL_DELAY_MS=1 SIMULATE_TRANSIENT_RATE=1 drain
+  journal_is_exact
+  [ "$(count_where '.outcome == "dead_lettered" and .attempts == 3 and (.late | not)')" -eq 5 ]
+  jq -e '.group == env.KAFKA_CONSUMER_GROUP' "$journal.state"
+}
+
+# refuse_payment: the endpoint rejects `paid`, and `shipped` is then deferred, as if it failed for want of the payment.
+refuse_payment() {
+  begin_deferring
+  answer 0 422 1 500
+  send A:paid A:shipped
+  drain
+  has_outcomes A:paid
+  has_deferred A:shipped
+  forget_requests
+}
+
+correct_payment() {
+  EDITOR='sed -i s/kard/card/' "$ROOT/bin/producer" --redrive --quiet --edit --order A
+}
+
+is_marked_as_repair() { # OFFSET
+  records "$KAFKA_TOPIC" | grep -E "^0 $1 .*[ ,]dlq\.repair="
+}
+
+# payment_overtakes: `paid` was sent again, and is processed although `shipped` still fails.
+payment_overtakes() {
+  is_marked_as_repair 2
+  drain
+  [ "$(count_where '.kafka_offset == 2 and .outcome == "processed"')" -eq 1 ]
+  has_outcomes A:paid A:paid
+  answer
+  drain
+  has_outcomes A:paid A:paid A:shipped
+}
+
+@test "a record that --edit has corrected overtakes a deferred later event of its order" {
+  refuse_payment
+  correct_payment
+  payment_overtakes
+}
+
+@test "a record that --from-journal has sent overtakes a deferred later event of its order" {
+  export DLQ_ENABLED=false
+  refuse_payment
+  "$ROOT/bin/producer" --redrive --quiet --from-journal
+  payment_overtakes
+}
+
+@test "a producer without the setting does not mark a corrected record, which then waits like any other" {
+  refuse_payment
+  (unset RETRY_KEEP_TRYING && correct_payment)
+  has_records "$KAFKA_TOPIC" 3
+  run -1 is_marked_as_repair 2
+  drain
+  requests_are A:shipped
+  has_deferred A:shipped A:paid
+}
