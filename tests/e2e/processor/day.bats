@@ -12,6 +12,6 @@ teardown_file() {
   stop_kafka
 }
 
-@test "a bad day costs no order, and the monitor is right all day, in a quiet shop and in a busy one" {
+@test "a bad day costs no order, and the monitor is right all day, in quiet and busy shops, with and without retry.keep_trying" {
   TMPDIR=$BATS_TEST_TMPDIR python3 -B "$BATS_TEST_DIRNAME/day/run.py"
 }

@@ -6,9 +6,10 @@ import time
 from collections import Counter
 from datetime import datetime
 
-from harness import Report
+from harness import PROVIDERS, Report, Shop, event_of, is_deferral, provider_of
 
 DATABASE_ERROR = "unable to open database file"
+FAILING_PROVIDER = PROVIDERS[0]
 POISON_ERRORS = (": quantity: ", "division by zero")
 HANDLER_IS_DOWN = "cannot be processed|processed no order|[Rr]epair the handler|handler is unavailable|seems to be down"
 OUTAGE_IS_OVER = "Orders are processed again|The retried orders have been handled"
@@ -41,16 +42,52 @@ def only_poison_or_database_made_dead_letters(shop):
 
 
 def no_request_repeated_after_stop(shop):
-    query = "select order_id from requests group by order_id having min(at) < ? and max(at) > ?"
+    query = "select order_id from requests group by order_id, status having min(at) < ? and max(at) > ?"
     assert_none(shop.select(query, shop.stopped_at, shop.stopped_at), "orders came again after a clean stop")
 
 
 def each_valid_order_is_booked_once(shop):
-    valid = list(shop.valid)
+    valid = [event for event in shop.events if event[0] not in shop.poison]
     shop.wait_until_handled()
-    bookings = Counter(shop.booked())
-    assert_none([order for order in valid if bookings[order] == 0], "valid orders are not booked")
-    assert_none([order for order in valid if bookings[order] > 1], "orders are booked more than once")
+    bookings = Counter(shop.booked_events())
+    assert_none([event for event in valid if bookings[event] == 0], "valid events are not booked")
+    assert_none([event for event in valid if bookings[event] > 1], "events are booked more than once")
+
+
+def no_valid_order_is_dead_letter(shop: Shop) -> None:
+    assert_none([item for item in dead_letters_of_scene(shop).items() if item[0] not in shop.poison],
+                "valid orders are dead letters")
+
+
+def events_are_booked_in_sequence(shop: Shop) -> None:
+    statuses: dict[str, list[str]] = {}
+    for order, status in shop.booked_events():
+        statuses.setdefault(order, []).append(status)
+    sequence = ["created", *shop.later_statuses]
+    assert_none([item for item in statuses.items() if item[1] != sequence[:len(item[1])]], "orders are out of sequence")
+
+
+def each_event_has_one_outcome(shop: Shop) -> None:
+    assert_none([item for item in Counter(map(event_of, shop.journal())).items() if item[1] > 1], "events have several outcomes")
+
+
+def other_providers_are_served(shop: Shop) -> None:
+    """The provider stays down while this waits, so an order that is held up by it never comes."""
+    first = len(shop.events)
+
+    def shipped() -> set[str]:
+        return {order for order, status in set(shop.events[first:]).intersection(shop.booked_events())
+                if status == "shipped" and provider_of(order) != FAILING_PROVIDER}
+
+    shop.wait_for("orders of other providers are shipped", lambda: len(shipped()) >= 3)
+    others = {event for event in shop.events if provider_of(event[0]) != FAILING_PROVIDER}
+    shop.wait_for("all orders of other providers are handled", lambda: others <= shop.handled())
+
+
+def only_rejected_poison_is_dead_letter(shop: Shop) -> None:
+    rejected, failing = shop.poison
+    assert set(dead_letters_of_scene(shop)) == {rejected}, f"the dead letters are {dead_letters_of_scene(shop)}"
+    assert any(is_deferral(line) and line["order_id"] == failing for line in shop.lines("tracker.events")), f"{failing} is not deferred"
 
 
 def order_is_being_retried(shop):
@@ -69,6 +106,17 @@ def inbox_explains_poison_orders(shop):
     inbox = shop.must("./bin/monitor refused --by-cause")
     for word in (*shop.poison, *POISON_ERRORS):
         assert word in inbox, f"the inbox lacks '{word}': {inbox}"
+
+
+def inbox_has_only_poison_orders(shop: Shop) -> None:
+    refused = {json.loads(line)["id"] for line in shop.run("./bin/monitor --refused --json").stdout.splitlines()}
+    assert refused == set(shop.poison), f"{len(refused)} orders are refused, such as {sorted(refused)[:5]}"
+
+
+def monitor_finds_journal_whole(shop: Shop) -> None:
+    report = json.loads(shop.run("./bin/monitor --json").stdout)
+    assert_none([(name, report[name]) for name in ("gaps_total", "dups_total", "rewinds_total") if report[name]], "counts are not 0")
+    assert report["coverage"]["level"] == "whole", f"the journal has holes: {report['coverage']}"
 
 
 def inbox_is_empty(shop):

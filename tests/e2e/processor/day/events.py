@@ -3,8 +3,10 @@
 import re
 import time
 
-from checks import POISON_ERRORS, RECOVERY_SECONDS
-from harness import WAIT_SECONDS
+from checks import DATABASE_ERROR, FAILING_PROVIDER, POISON_ERRORS, RECOVERY_SECONDS
+from harness import WAIT_SECONDS, Shop
+
+OUTAGE_SECONDS = 8  # long enough for several attempts of a deferred order
 
 
 def nothing(shop):
@@ -23,9 +25,78 @@ def deploy_for_ten_seconds(shop):
     assert '" 502 ' in (shop.folder / "access.log").read_text(), "no order has met the deployment"
 
 
-def place_poison_orders(shop):
+def wait_for_failures(shop: Shop, text: str, count: int = 2) -> None:
+    """Keeps a fault up until it has outlasted the quick attempts of some events, and for OUTAGE_SECONDS. Without
+    retry.keep_trying, the circuit breaker may hold the events back instead, and they then have no line."""
+    earlier, end = len(shop.lines("tracker.events")), time.time() + OUTAGE_SECONDS
+    if shop.keep_trying:
+        shop.wait_for(f"events fail with '{text}'", lambda: sum(text in line["error"] for line in shop.failed_since(earlier)) >= count)
+    shop.report_after(end)
+
+
+def deploy_one_instance_after_the_other(shop: Shop) -> None:
+    """The gateway learns of each change too late, so half of the events meet an instance that does not listen. The
+    tracker is deployed, too, while it has such events."""
+    spare, new_version = shop.load_application("spare"), shop.load_application()
+    (shop.folder / "gateway.rolling").touch()
+    wait_for_failures(shop, "502")
+    shop.serve(spare, "spare")
+    shop.application.kill()
+    shop.application.wait(WAIT_SECONDS)
+    wait_for_failures(shop, "502")
+    shop.stop_tracker()
+    shop.start_tracker()
+    shop.serve(new_version)
+    (shop.folder / "gateway.rolling").unlink()
+    spare.terminate()
+    shop.wait_until_handled()
+
+
+def break_gateway(shop: Shop, fault: str, status: int) -> None:
+    """Only the first events of an outage surely fail: later ones may wait, while the handler counts as down."""
+    (shop.folder / fault).touch()
+    wait_for_failures(shop, "", 1)
+    (shop.folder / fault).unlink()
+    shop.wait_until_handled()
+    assert f'" {status} ' in (shop.folder / "access.log").read_text(), f"no order has met {fault}"
+
+
+def lose_route_in_gateway(shop: Shop) -> None:
+    break_gateway(shop, "gateway.lost", 404)
+
+
+def close_connections_in_gateway(shop: Shop) -> None:
+    break_gateway(shop, "gateway.closes", 444)  # nginx logs this status, and sends nothing
+
+
+def stop_provider(shop: Shop) -> None:
+    (shop.folder / f"{FAILING_PROVIDER}.down").touch()
+    wait_for_failures(shop, f"{FAILING_PROVIDER} does not answer")
+
+
+def start_provider(shop: Shop) -> None:
+    (shop.folder / f"{FAILING_PROVIDER}.down").unlink()
+    shop.wait_until_handled()
+
+
+def send_poison_orders(shop: Shop) -> None:
     shop.place(is_poison=True, quantity="many")  # FastAPI answers 422
     shop.place(is_poison=True, quantity=0)  # the application divides by it, and answers 500
+
+
+def place_poison_orders(shop):
+    send_poison_orders(shop)
+    shop.wait_until_handled()
+
+
+def place_poison_orders_until_they_fail(shop: Shop) -> None:
+    earlier = len(shop.lines("tracker.events"))
+    send_poison_orders(shop)
+    shop.wait_for("both have failed", lambda: set(shop.poison) <= {line["order_id"] for line in shop.failed_since(earlier)})
+
+
+def let_application_check_quantity(shop: Shop) -> None:
+    (shop.folder / "quantity.checked").touch()
     shop.wait_until_handled()
 
 
@@ -67,6 +138,13 @@ def order_sold_out_product(shop):
 def stop_database(shop):
     shop.begin_outage()
     shop.stop_database()
+
+
+def stop_database_for_a_while(shop: Shop) -> None:
+    shop.stop_database()
+    wait_for_failures(shop, DATABASE_ERROR)
+    shop.start_database()
+    shop.wait_until_handled()
 
 
 def start_database_with_cold_cache(shop):

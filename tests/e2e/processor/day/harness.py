@@ -26,6 +26,7 @@ from cluster import free_port  # noqa: E402
 
 WAIT_SECONDS = 180
 DAY_MAX_SECONDS = 1800
+PROVIDERS = ("bank", "cards", "wallet")
 WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 SETTINGS = """\
@@ -34,8 +35,11 @@ dlq: {{topic: {topic}-dlq}}
 order: {{format: json, id_path: id, status_path: status, total_path: total}}
 processor: {{kind: http, url: "http://127.0.0.1:{nginx}/orders"}}
 producer: {{interval_ms: 0, flush_timeout_ms: 60000}}
+{more}
 """
 
+# Files in the shop's folder switch the gateway's faults on. During a rolling deployment, it has two instances of the
+# application, and an event always goes to the same one, whether that listens or not.
 NGINX = """\
 daemon off; master_process off; pid nginx.pid; error_log stderr;
 events {{}}
@@ -44,12 +48,35 @@ http {{
     client_body_temp_path nginx; proxy_temp_path nginx; fastcgi_temp_path nginx;
     uwsgi_temp_path nginx; scgi_temp_path nginx;
     upstream application {{ server 127.0.0.1:{application}; keepalive 64; }}
+    upstream both {{
+        hash $http_idempotency_key;
+        server 127.0.0.1:{application} max_fails=0;
+        server 127.0.0.1:{spare} max_fails=0;
+    }}
     server {{
         listen 127.0.0.1:{nginx};
-        location / {{ proxy_pass http://application; proxy_http_version 1.1; proxy_set_header Connection ""; }}
+        proxy_http_version 1.1;
+        proxy_set_header Connection "";
+        if (-f "{folder}/gateway.lost") {{ return 404; }}
+        if (-f "{folder}/gateway.closes") {{ return 444; }}
+        if (-f "{folder}/gateway.rolling") {{ rewrite ^ /both last; }}
+        location / {{ proxy_pass http://application; }}
+        location /both {{ proxy_pass http://both/orders; proxy_next_upstream off; }}
     }}
 }}
 """
+
+
+def provider_of(order_id: str) -> str:
+    return PROVIDERS[int(order_id.removeprefix("SO-")) % len(PROVIDERS)]
+
+
+def event_of(line: dict) -> tuple[str, str]:
+    return line["order_id"], line["order_status"]
+
+
+def is_deferral(line: dict) -> bool:
+    return line.get("cause") == "deferred"
 
 
 @dataclass
@@ -72,16 +99,19 @@ class Report:
 
 
 class Shop:
-    def __init__(self, folder, programs, orders_per_second, partitions):
+    def __init__(self, folder, programs, orders_per_second, partitions, later_statuses=(), keep_trying=""):
         self.folder, self.programs = folder, programs
+        self.later_statuses, self.keep_trying = later_statuses, keep_trying
         self.orders_per_second, self.partitions = orders_per_second, partitions
-        self.ports = {name: free_port() for name in ("application", "nginx", "monitor", "chat")}
+        self.ports = {name: free_port() for name in ("application", "spare", "nginx", "monitor", "chat")}
         self.page_key = secrets.token_hex(16)
         # No variable of the caller may change a setting.
         self.environment = {"PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8", "CACHE_DIRECTORY": str(folder / "cache")}
         self.processes, self.threads = [], []
         self.closed, self.placing = threading.Event(), threading.Lock()
         self.valid, self.poison = [], []  # order ids
+        self.events = []  # all that were sent: (order id, status)
+        self.under_way = []  # the orders with events to come: (order, their statuses)
         self.reports = []
         self.read = {}  # for each file: the position, and the lines before it
         self.outages = []  # of the application or its database: [began, ended]
@@ -94,10 +124,11 @@ class Shop:
     def open(self):
         self.folder.mkdir()
         (self.folder / "bin").symlink_to(self.programs)
-        (self.folder / "nginx.conf").write_text(NGINX.format(**self.ports))
+        (self.folder / "nginx.conf").write_text(NGINX.format(folder=self.folder, **self.ports))
         (self.folder / "config.yaml").write_text(SETTINGS.format(
             broker=os.environ["KAFKA_BROKER"], topic=f"day-{self.folder.name}-{secrets.token_hex(4)}",
-            partitions=self.partitions, **self.ports))
+            partitions=self.partitions, more=f"retry: {{keep_trying: {self.keep_trying}}}" if self.keep_trying else "",
+            **self.ports))
         self.db = sqlite3.connect(self.folder / "shop.db", isolation_level=None, timeout=WAIT_SECONDS)
         self.db.executescript("pragma synchronous = off;" + (HERE / "schema.sql").read_text())
         self.serve(self.load_application())
@@ -114,7 +145,7 @@ class Shop:
         self.wait_for_port("monitor")
         self.keep_report()
         self.repeat(1, self.keep_report)
-        self.repeat(1 / self.orders_per_second, self.place)
+        self.repeat(1 / self.orders_per_second, self.serve_customer)
         # The rules judge shares, so they need some orders.
         for _ in range(30):
             self.place()
@@ -158,8 +189,8 @@ class Shop:
         self.wait_for(f"{name} listens", is_open)
 
     def wait_until_handled(self):
-        placed = set(self.valid + self.poison)
-        self.wait_for("each order has a journal line", lambda: placed <= {line["order_id"] for line in self.journal()})
+        placed = set(self.events)
+        self.wait_for("each event has an outcome in the journal", lambda: placed <= self.handled())
 
     def report_after(self, moment):
         self.wait_for("a new report", lambda: self.reports[-1].at > moment)
@@ -197,17 +228,18 @@ class Shop:
         status = self.tracker.wait(WAIT_SECONDS)
         assert status == 0, f"the tracker has exited with {status}"
 
-    def load_application(self):
+    def load_application(self, port="application"):
         # Only Debian's Python has Debian's packages.
-        process = self.start("application", "/usr/bin/python3", HERE / "application.py", self.ports["application"],
+        process = self.start("application", "/usr/bin/python3", HERE / "application.py", self.ports[port],
                              stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         assert process.stdout.readline(), (self.folder / "application.out").read_text()
         return process
 
-    def serve(self, application):
-        self.application = application
+    def serve(self, application, port="application"):
+        if port == "application":
+            self.application = application
         print(file=application.stdin, flush=True)
-        self.wait_for_port("application")
+        self.wait_for_port(port)
 
     # ---- the database
 
@@ -226,6 +258,9 @@ class Shop:
     def booked(self, since=0):
         return self.select("select order_id from bookings where at > ?", since)
 
+    def booked_events(self) -> list[tuple[str, str]]:
+        return self.db.execute("select order_id, status from bookings order by rowid").fetchall()
+
     def begin_outage(self):
         self.outages.append([time.time(), float("inf")])
 
@@ -237,13 +272,27 @@ class Shop:
 
     # ---- orders, and what the programs say about them
 
-    def place(self, is_poison=False, **members):
+    def send(self, order: dict, status: str) -> None:
+        print(json.dumps({**order, "status": status}), file=self.producer.stdin, flush=True)
+        self.events.append((order["id"], status))
+
+    def place(self, is_poison=False, later_statuses=(), **members):
         with self.placing:
             order_id = f"SO-{10000 + len(self.valid) + len(self.poison)}"
-            order = {"id": order_id, "status": "created", "total": 24.5, "quantity": 1, **members}
-            print(json.dumps(order), file=self.producer.stdin, flush=True)
+            order = {"id": order_id, "total": 24.5, "quantity": 1, "provider": provider_of(order_id), **members}
+            self.send(order, "created")
             (self.poison if is_poison else self.valid).append(order_id)
+            if later_statuses:
+                self.under_way.append((order, later_statuses))
         return order_id
+
+    def serve_customer(self) -> None:
+        """Each order that is under way takes its next step, and a new one begins."""
+        with self.placing:
+            for order, statuses in self.under_way:
+                self.send(order, statuses[0])
+            self.under_way = [(order, statuses[1:]) for order, statuses in self.under_way if statuses[1:]]
+        self.place(later_statuses=self.later_statuses)
 
     def lines(self, name):
         """The complete JSON lines of a growing file. Each line is parsed only once, since the scenes ask often."""
@@ -257,7 +306,15 @@ class Shop:
         return lines
 
     def journal(self):
-        return [line for line in self.lines("tracker.events") if "order_id" in line]
+        return [line for line in self.lines("tracker.events") if "order_id" in line and not is_deferral(line)]
+
+    def handled(self) -> set[tuple[str, str]]:
+        return set(map(event_of, self.journal()))
+
+    def failed_since(self, count: int) -> list[dict]:
+        """The lines after the first `count` whose events have used up their quick attempts, or were rejected."""
+        return [line for line in self.lines("tracker.events")[count:]
+                if "error" in line and line.get("outcome") != "processed" and not line.get("late")]
 
     def keep_report(self):
         url = f"http://127.0.0.1:{self.ports['monitor']}/json?key={self.page_key}"

@@ -2,6 +2,7 @@
 
     DAY_SCENES=poison,repair   only these scenes
     DAY_SHOPS=busy             only these shops
+    DAY_KEEP_TRYING=           another retry.keep_trying for the shops that have one; without any, their day must fail
     DAY_BIN=FOLDER             the programs in this folder, instead of those in bin/
 
 The day continues after a failed check, so one run shows all of them. The shops' folders then stay. In each, the file
@@ -19,11 +20,12 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from harness import DAY_MAX_SECONDS, HERE, Shop
-from scenes import AFTER_EACH_SCENE, SCENES, SHOPS
+from scenes import SCENES, SHOPS, TRYING_SCENES, day_of
 
 
 def chosen(variable, table):
-    names = os.environ[variable].split(",") if os.environ.get(variable) else list(table)
+    """Returns no names if the variable is not set."""
+    names = os.environ[variable].split(",") if os.environ.get(variable) else []
     if not set(names) <= set(table):
         sys.exit(f"{variable} may name only {', '.join(table)}")
     return names
@@ -37,23 +39,24 @@ def failed_checks(shop, checks):
             yield f"{check.__name__}: {error}"
 
 
-def play_scene(shop, rows):
+def play_scene(shop, rows, last_checks):
     """Yields the failures."""
     shop.scene_began = time.time()
     for event, checks in rows:
         shop.earlier_messages = len(shop.lines("messages"))
         event(shop)
         yield from failed_checks(shop, checks)
-    yield from failed_checks(shop, AFTER_EACH_SCENE)
+    yield from failed_checks(shop, last_checks)
 
 
 def play_day(shop, scenes):
     """Returns the failures. An event that fails ends the day, since the state of the shop is then unknown."""
     name, failures = shop.folder.name, []
+    table, last_checks = day_of(name)
     try:
         shop.open()
-        for scene in scenes:
-            for failure in play_scene(shop, SCENES[scene]):
+        for scene in filter(table.__contains__, scenes or table):
+            for failure in play_scene(shop, table[scene], last_checks):
                 failures.append(f"{name} {scene}: {failure}")
             print(f"{name} {scene}: {time.time() - shop.scene_began:.0f} s\n", end="", flush=True)  # one write
     except Exception:
@@ -63,15 +66,22 @@ def play_day(shop, scenes):
     return failures
 
 
+def new_shop(folder: Path, programs: Path) -> Shop:
+    shop = Shop(folder, programs, **SHOPS[folder.name])
+    if shop.keep_trying:
+        shop.keep_trying = os.environ.get("DAY_KEEP_TRYING", shop.keep_trying)
+    return shop
+
+
 def main():
     # Both signals end this process at once, and its programs end with it.
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     signal.alarm(DAY_MAX_SECONDS)
-    scenes, names = chosen("DAY_SCENES", SCENES), chosen("DAY_SHOPS", SHOPS)
+    scenes, names = chosen("DAY_SCENES", SCENES | TRYING_SCENES), chosen("DAY_SHOPS", SHOPS) or list(SHOPS)
     programs = Path(os.environ.get("DAY_BIN") or HERE.parents[3] / "bin").resolve()
     folder = Path(tempfile.mkdtemp(prefix="day-"))
     with ThreadPoolExecutor(len(names)) as pool:
-        days = [pool.submit(play_day, Shop(folder / name, programs, **SHOPS[name]), scenes) for name in names]
+        days = [pool.submit(play_day, new_shop(folder / name, programs), scenes) for name in names]
     failures = [f"FAILED {failure}" for day in days for failure in day.result()]
     if failures:
         sys.exit("\n".join([*failures, f"the files are in {folder}"]))

@@ -1,7 +1,7 @@
 """The scenes of the day. Each has a name, and rows of what happens (events.py) with what must then be true (checks.py).
 
 Both are functions that take the shop. A scene leaves a working shop behind, so that it can also run alone. Only its
-refusals stay for the scene `repair`.
+refusals stay for the scene `repair`. A shop with retry.keep_trying has a day of its own, which runs at the same time.
 """
 
 import checks as see
@@ -10,6 +10,8 @@ import events as do
 SHOPS = {
     "quiet": {"orders_per_second": 0.5, "partitions": 1},
     "busy": {"orders_per_second": 20, "partitions": 4},
+    "quiet-trying": {"orders_per_second": 0.5, "partitions": 1, "later_statuses": ("paid", "shipped"), "keep_trying": "6h"},
+    "busy-trying": {"orders_per_second": 5, "partitions": 4, "later_statuses": ("paid", "shipped"), "keep_trying": "6h"},
 }
 
 SCENES = {
@@ -41,3 +43,45 @@ SCENES = {
 }
 
 AFTER_EACH_SCENE = [see.only_poison_or_database_made_dead_letters, see.working_handler_was_not_called_down]
+
+# Nobody helps a valid order on this day. It needs no long backoff, since the setting takes the place of that.
+TRYING_SCENES = {
+    "morning": SCENES["morning"],
+    "deployment": [
+        (do.deploy_for_ten_seconds, []),
+    ],
+    "poison": [
+        (do.place_poison_orders_until_they_fail, [see.only_rejected_poison_is_dead_letter]),
+        (do.let_application_check_quantity, [see.inbox_explains_poison_orders]),
+    ],
+    "stop": SCENES["stop"],
+    "database": [
+        (do.stop_database_for_a_while, []),
+    ],
+    "provider": [
+        # The checks of this row run while the provider is down. What the monitor must say then belongs here.
+        (do.stop_provider, [see.other_providers_are_served]),
+        (do.start_provider, []),
+    ],
+    "rolling": [
+        (do.deploy_one_instance_after_the_other, []),
+    ],
+    "gateway": [
+        (do.lose_route_in_gateway, []),
+        (do.close_connections_in_gateway, []),
+    ],
+    "repair": [
+        (do.nothing, [see.each_valid_order_is_booked_once, see.events_are_booked_in_sequence, see.each_event_has_one_outcome,
+                      see.inbox_has_only_poison_orders, see.monitor_finds_journal_whole]),
+        (do.paste_printed_commands, [see.inbox_is_empty, see.verdict_becomes_ok]),
+    ],
+}
+
+AFTER_EACH_TRYING_SCENE = [see.no_valid_order_is_dead_letter]
+
+
+def day_of(shop_name: str) -> tuple[dict, list]:
+    """Returns the scenes, and the checks after each of them."""
+    if "keep_trying" in SHOPS[shop_name]:
+        return TRYING_SCENES, AFTER_EACH_TRYING_SCENE
+    return SCENES, AFTER_EACH_SCENE
