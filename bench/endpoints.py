@@ -1,6 +1,7 @@
 """Compares the tracker at its default settings with a bare consumer in Go, for endpoints that answer at different speeds.
 
-The consumer and the endpoint are in go/. The key of an order is its id, so no order waits for another one.
+The tracker also runs with retry.keep_trying. The consumer and the endpoint are in go/.
+The key of an order is its id, so no order waits for another one.
 """
 
 import contextlib
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 
 GROUP = "endpoints"
 TRACKER = "tracker"
+TRYING = "tracker with retry.keep_trying"
 RELEASED = "released tracker"
 GO = "Go consumer"
 BUILD_SECONDS = 600  # the first build downloads the client of Kafka
@@ -83,6 +85,13 @@ def tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
     return Job(words + ["--drain"], os.path.join(folder, "tracker.events"), clean_environment())
 
 
+def trying_tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
+    """No order fails, so this shows what the setting costs on a good day."""
+    job = tracker(bench, folder, endpoint, url)
+    job.argv.append("-sretry.keep_trying=6h")
+    return job
+
+
 def released_tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
     program = os.path.abspath(os.path.join(os.environ["RELEASED"], "bin", "tracker"))
     if not os.path.exists(program):
@@ -107,7 +116,7 @@ def run_row(bench: "Bench", contender: Contender, endpoint: Endpoint) -> dict:
 
 
 def endpoints(bench: "Bench") -> None:
-    contenders: dict[str, Contender] = {TRACKER: tracker, GO: go_consumer}
+    contenders: dict[str, Contender] = {TRACKER: tracker, TRYING: trying_tracker, GO: go_consumer}
     if os.environ.get("RELEASED"):
         contenders[RELEASED] = released_tracker
     rows = []

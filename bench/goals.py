@@ -103,6 +103,11 @@ def against_go_consumer(endpoint: endpoints.Endpoint) -> Callable[[Results], flo
     return lambda r: over(r.rate(endpoints.GROUP, ours), r.rate(endpoints.GROUP, theirs))
 
 
+def against_default_settings(endpoint: endpoints.Endpoint) -> Callable[[Results], float | None]:
+    trying, usual = endpoint.row(endpoints.TRYING), endpoint.row(endpoints.TRACKER)
+    return lambda r: over(r.rate(endpoints.GROUP, trying), r.rate(endpoints.GROUP, usual))
+
+
 def peak_with(endpoint: endpoints.Endpoint) -> Callable[[Results], float | None]:
     return peak(endpoint.row(endpoints.TRACKER), endpoints.GROUP)
 
@@ -128,6 +133,8 @@ GOALS = [
     ("endpoint with 20 ms, peak MB", peak_with(endpoints.STEADY), -1, 150, "{:.0f}"),
     ("endpoint with 1 in 100 after 1 s, of the Go consumer", against_go_consumer(endpoints.TAIL), +1, 0.9, "{:.2f}"),
     ("endpoint with 1 in 100 after 1 s, peak MB", peak_with(endpoints.TAIL), -1, 150, "{:.0f}"),
+    *((f"retry.keep_trying, endpoint {endpoint.name}, of the rate without it", against_default_settings(endpoint), +1, 0.95,
+       "{:.2f}") for endpoint in endpoints.ENDPOINTS),
     ("p99 to durable line at 1,000 a second, ms", value("latency", "1,000 a second", "p99_ms"), -1,
      FSYNC_INTERVAL_MS + 20, "{:.0f}"),
     ("restart after kill -9, s to the first new line", value("recovery", "default settings", "seconds"), -1, 1, "{:.2f}"),

@@ -257,6 +257,17 @@ class Endpoints(Folder):
         self.assertEqual([line.replace(" ", "").split("|")[3:5] for line in goals.table_of(rows)[2:]],
                          [["0.95", "yes"], ["151", "no"], ["0.85", "no"], ["149", "yes"]])
 
+    def test_the_tracker_that_keeps_trying_differs_only_in_that_setting(self) -> None:
+        words = endpoints.trying_tracker(self.new_bench(), self.folder.name, endpoints.TAIL, "URL").argv
+        usual = endpoints.tracker(self.new_bench(), self.folder.name, endpoints.TAIL, "URL").argv
+        self.assertEqual(words, usual + ["-sretry.keep_trying=6h"])
+
+    def test_keep_trying_may_cost_a_twentieth_of_the_rate(self) -> None:
+        for seconds, expected in (10.4, ["0.96", "yes"]), (10.6, ["0.94", "no"]):
+            rows = [{"group": endpoints.GROUP, "name": endpoints.INSTANT.row(name), "orders": 100, "rounds": [{"seconds": time}]}
+                    for name, time in ((endpoints.TRACKER, 10), (endpoints.TRYING, seconds))]
+            self.assertEqual([line.replace(" ", "").split("|")[3:5] for line in goals.table_of(rows)[2:]], [expected])
+
     def test_they_run_alone_or_once_with_processing(self) -> None:
         self.assertEqual(bench.parse(["endpoints"]).what, ["endpoints"])
         self.assertEqual(bench.parse(["processing", "idle"]).what, ["processing", "endpoints", "idle"])
