@@ -78,6 +78,10 @@ SCENES: dict[str, tuple[list[str], list[str]]] = {
     "2b0cef2c/crashed": ([], REPORTS),
     "2b0cef2c/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
     "2b0cef2c/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
+    "a5b1a20a/stopped": ([], REPORTS + about_orders("o-3")),
+    "a5b1a20a/crashed": ([], REPORTS),
+    "a5b1a20a/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
+    "a5b1a20a/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
 }
 
 

@@ -12,8 +12,8 @@
 #
 # Then add COMMIT to RELEASES in released.bats, and the lines of names.sh and answers.py to names/ and answers. Replace
 # outputs.jsonl by what outputs.py prints for CHECKOUT, and empty `corrections`. Before that, give the new folder
-# its SCENES in outputs.py. COMMIT is also the last release in compare/released_scenes.py, e2e/produce/selection.bats
-# and bench/month.py.
+# its SCENES in outputs.py. COMMIT is also the last release in compare/released_scenes.py, e2e/produce/selection.bats,
+# bench/month.py and .ci/run.
 set -euo pipefail
 
 here=$(dirname "$(realpath "${BASH_SOURCE[0]}")")

@@ -7,8 +7,9 @@
 
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
+load ../../support/deferring
 
-RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c)
+RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c a5b1a20a)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
@@ -246,4 +247,75 @@ keeps_ids() {
     [ "$known" ] || fail "it was: $line"
     tr '\n' ' ' <"$ROOT/docs/upgrading.md" | grep -qF "$known" || fail "docs/upgrading.md does not say: $known"
   done <differing
+}
+
+# ---- going back to 0.9.0, which does not know deferred orders
+
+stop_with() { # SIGNAL
+  [ "$1" != KILL ] || { kill_child "$tracker" && return; }
+  kill "$tracker"
+  ends_with 0 "$tracker"
+}
+
+# defer_payment SIGNAL [OPTION]...: this version defers the offsets 1 and 3, finishes 2 and 4, and ends by the signal.
+# Sets $released to the tracker of 0.9.0.
+defer_payment() {
+  git -C "$ROOT" cat-file -e a5b1a20a || skip 'needs the history of git'
+  released=$("$ROOT/tests/released/build.sh" a5b1a20a tracker)
+  begin_deferring
+  send A:created
+  drain
+  answer 1 500
+  send A:paid B:created A:shipped B:paid
+  start_tracker "${@:2}"
+  wait_for has_outcomes A:created B:created B:paid
+  wait_for has_deferred A:paid A:shipped
+  wait_for jq -e '.partitions[0].next == 5' "$journal.state"
+  stop_with "$1"
+  [ "$(committed)" -eq 1 ]
+}
+
+# released_takes_over [OPTION]...: it starts at the oldest deferred order, so it may repeat the finished ones after that.
+released_takes_over() {
+  answer
+  forget_requests
+  (unset RETRY_KEEP_TRYING && timeout "$WAIT_SECONDS" "$released" -q --drain "$@")
+  [ "$(requested | grep ^A: | xargs)" = 'A:paid A:shipped' ] || fail "0.9.0 has posted: $(requested | xargs)"
+  [ "$(committed)" -eq 5 ]
+}
+
+# this_version_returns: it repeats nothing that 0.9.0 has finished, and can defer an order again.
+this_version_returns() {
+  answer 5 500
+  forget_requests
+  send C:paid D:paid
+  drain
+  [ "$(committed)" -eq 5 ]
+  answer
+  drain
+  [ "$(requested | sort -u | xargs)" = 'C:paid D:paid' ] || fail "this version has posted: $(requested | xargs)"
+  [ "$(requested | grep -c D:paid)" -eq 1 ]
+  lines_are '.outcome == "processed" and .kafka_offset >= 5' C:paid D:paid
+  [ "$(committed)" -eq 7 ]
+  [ "$(count_records "$DLQ_TOPIC")" -eq 0 ]
+}
+
+@test "0.9.0 skips no deferred order in the folder of a stopped tracker, and this version continues after it" {
+  defer_payment TERM
+  released_takes_over
+  [ "$(count_where '.event_type == "journal.replay"')" -eq 1 ]
+  this_version_returns
+}
+
+@test "0.9.0 skips no deferred order after a kill that came before the next commit, and this version continues after it" {
+  defer_payment KILL -X auto.commit.interval.ms=600000
+  released_takes_over
+  [ "$(count_where '.event_type == "journal.replay"')" -eq 1 ]
+  this_version_returns
+}
+
+@test "0.9.0 skips no deferred order if it gets only the group, and this version continues after it" {
+  defer_payment TERM
+  released_takes_over -s tracker.events_file=other.events -s tracker.log_file=other.log
+  this_version_returns
 }

@@ -17,12 +17,10 @@ check() { # CLASS
 }
 
 check_with_release() { # COMMIT TEST
-  local old=$BATS_TEST_TMPDIR/old
+  local producer
   git -C "$ROOT" cat-file -e "$1" || skip 'needs the history of git'
-  mkdir "$old"
-  git -C "$ROOT" archive "$1" | tar -x -C "$old"
-  MAKEFLAGS='' make -s -C "$old" SAN= CFLAGS=-O0 bin/producer
-  RELEASED_PRODUCER=$old/bin/producer check "$2"
+  producer=$("$ROOT/tests/released/build.sh" "$1" producer)
+  RELEASED_PRODUCER=$producer check "$2"
 }
 
 @test "on random histories, list, preview, printed commands, page and Kafka have the same refusals" {
@@ -49,8 +47,8 @@ check_with_release() { # COMMIT TEST
   check Correcting
 }
 
-@test "the producer of 0.8.0 and this one take turns, and send each record once" {
-  check_with_release 2b0cef2c Progress.test_the_last_release_and_this_one_take_turns_and_send_each_record_once
+@test "the producer of 0.9.0 and this one take turns, and send each record once" {
+  check_with_release a5b1a20a Progress.test_the_last_release_and_this_one_take_turns_and_send_each_record_once
 }
 
 @test "the producer of 0.6.0 and this one take turns, and send each record once" {
