@@ -266,7 +266,9 @@ static void report_start(struct tracker *t)
     log_with(t->log, EVENT_TRACKER_STARTED, NULL, LOG_TEXT("broker", cfg->kafka.broker),
              LOG_TEXT("topic", cfg->kafka.topic), LOG_TEXT("group", group),
              LOG_TEXT("cluster", t->cluster.id), LOG_TEXT("librdkafka", kafka_library_version()),
-             LOG_TEXT("processor", key_find("processor.kind")->choices[cfg->processor.kind]));
+             LOG_TEXT("processor", key_find("processor.kind")->choices[cfg->processor.kind]),
+             LOG_TEXT_IF_ANY("keep_trying",
+                             config_deferring_ms(cfg) > 0 ? cfg->retry.keep_trying : NULL));
     console_say(&t->session.console, "tracker: topic %s, %sgroup %s, broker %s; journal %s, log %s",
                 cfg->kafka.topic, watches ? "watches " : "", group, cfg->kafka.broker,
                 cfg->tracker.events_file, cfg->tracker.log_file);

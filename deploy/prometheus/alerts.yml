@@ -115,6 +115,16 @@ groups:
           description: "A record cannot be completed, and those after it wait. tracker.log names it."
           runbook: "/usr/share/doc/order-monitor/alarms.md#processor"
 
+      - alert: OrderTrackerOrdersRetrying
+        expr: order_tracker_retrying_orders >= 5
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $value | humanize }} orders on {{ $labels.instance }} are being retried"
+          description: "Other orders go on. `monitor refused --by-cause` says why these fail, and when they are given up."
+          runbook: "/usr/share/doc/order-monitor/alarms.md#processor"
+
       - alert: OrderTrackerSlow
         expr: |
           histogram_quantile(0.99, sum by (job, instance, tracker, le) (rate(order_tracker_latency_seconds_bucket[5m]))) > 10

@@ -17,8 +17,8 @@
 #define LOG_EVENTS(ROW) \
     /* The tracker has reached Kafka and begins to read.
      * Metadata: `broker`, `topic`, `group`, `cluster`, `librdkafka`, `processor` (the value of
-     * `processor.kind`, or `trace`). A trace has `topics` (their number) instead of `topic` and
-     * `group`. */ \
+     * `processor.kind`, or `trace`), and `keep_trying` if that setting applies. A trace has `topics`
+     * (their number) instead of `topic` and `group`. */ \
     ROW(EVENT_TRACKER_STARTED, "tracker.started", LOG_INFO, "tracker started") \
     /* The tracker writes its counters and its lag every `tracker.metrics_interval_seconds`. A
      * trace also writes this line as soon as it has caught up.

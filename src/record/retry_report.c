@@ -4,10 +4,8 @@
 #include <sys/param.h>
 
 #include "base/json_doc.h"
-#include "base/rfc3339.h"
 #include "base/utf8.h"
-
-#define COUNT_MAX INT32_MAX /* so that a damaged line overflows no sum */
+#include "record/log_member.h"
 
 struct retried_order *retry_report_add(struct retry_report *r, int64_t since_ms)
 {
@@ -69,30 +67,15 @@ void retry_report_write(const struct retry_report *r, struct json_writer *w)
 
 /* ---- reading ---- */
 
-static int64_t read_time(const cJSON *object, const char *name)
-{
-    const char *text = json_doc_text(object, name);
-    int64_t ms;
-
-    return text && rfc3339_parse(text, strlen(text), &ms) == 0 ? ms : 0;
-}
-
-static int64_t read_count(const cJSON *object, const char *name)
-{
-    int64_t count = json_doc_integer(json_doc_get(object, name), 0);
-
-    return count >= 0 && count <= COUNT_MAX ? count : 0;
-}
-
 static void read_order(struct retried_order *o, const cJSON *item)
 {
     const char *id = json_doc_text(item, "order_id");
     const char *error = json_doc_text(item, "error");
 
     order_id_copy(o->id, id ? id : "");
-    o->partition = read_count(item, "partition");
+    o->partition = log_member_count(item, "partition");
     o->offset = json_doc_integer(json_doc_get(item, "offset"), 0);
-    o->attempts = read_count(item, "attempts");
+    o->attempts = log_member_count(item, "attempts");
     o->is_parked = cJSON_IsTrue(json_doc_get(item, "parked"));
     utf8_copy(o->error, sizeof(o->error), error ? error : "");
 }
@@ -104,16 +87,16 @@ void retry_report_read(struct retry_report *r, const cJSON *metadata)
     const cJSON *item;
 
     r->is_known = json_doc_get(metadata, "last_success") != NULL;
-    r->success_ms = read_time(metadata, "last_success");
-    r->failing_ms = read_time(metadata, "failing_since");
-    r->finished = read_count(retrying, "finished");
+    r->success_ms = log_member_time(metadata, "last_success");
+    r->failing_ms = log_member_time(metadata, "failing_since");
+    r->finished = log_member_count(retrying, "finished");
     r->count = r->listed = 0;
     cJSON_ArrayForEach(item, orders)
     {
-        struct retried_order *o = retry_report_add(r, read_time(item, "since"));
+        struct retried_order *o = retry_report_add(r, log_member_time(item, "since"));
 
         if (o)
             read_order(o, item);
     }
-    r->count = MAX(r->count, read_count(retrying, "count"));
+    r->count = MAX(r->count, log_member_count(retrying, "count"));
 }

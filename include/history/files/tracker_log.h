@@ -5,6 +5,7 @@
 
 #include "history/files/period.h"
 #include "base/tally.h"
+#include "record/deferred_metrics.h"
 #include "record/log_line.h"
 #include "record/retry_report.h"
 #include "record/watch_report.h"
@@ -57,7 +58,9 @@ struct tracker_log {
     int64_t fatal_ms;                  /* of the last FATAL line; 0: none */
     struct tally errors;               /* ERROR lines per second */
     struct log_metrics metrics;
-    struct retry_report retry_report;                  /* of the same line */
+    struct retry_report retry_report; /* of the same line */
+    struct deferred_metrics deferred; /* likewise */
+    bool keeps_trying; /* by its start, or by that line: the tracker defers an order that fails */
     struct lag_reading readings[TRACKER_LOG_READINGS]; /* newest last */
     int reading_count;
     int64_t metrics_ms;    /* of the last metrics line; 0: none */

@@ -95,6 +95,7 @@ struct health_finding {
     struct chat_wording chat;
     char chat_redrive[FINDING_PART_SIZE];
     char service[256];
+    const char *list; /* a constant, or NULL */
     int64_t until_ms, count;
     bool waits, is_minimum;
 };

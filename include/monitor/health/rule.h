@@ -25,6 +25,7 @@ struct problem_words {
      * and `screen_remedy` instead of a remedy with a command. Both may be NULL. */
     const char *keys, *screen_remedy;
     bool is_command_in_guide; /* the screen names the rule's entry in the manual instead */
+    const char *list;         /* the page's address of its orders, if only the kind knows it */
     const char *service;      /* of a trace; or NULL */
     bool is_plain;            /* `what` is the whole text */
 };

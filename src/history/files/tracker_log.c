@@ -70,6 +70,8 @@ static void take_metrics(struct tracker_log *log, const struct log_line *line)
         return;
     log->arriving = arriving(&log->metrics, &metrics, line->timestamp_ms - log->metrics_ms);
     take_retry_report(log, line);
+    deferred_metrics_read(&log->deferred, line->metadata);
+    log->keeps_trying = log->deferred.is_known;
     log->metrics = metrics;
     log->metrics_ms = line->timestamp_ms;
     if (metrics.lag == 0)
@@ -298,6 +300,7 @@ static void take_run(struct tracker_log *log, const struct log_line *line)
         log->group_changed_ms = line->timestamp_ms;
     if (line->event == EVENT_TRACKER_STARTED) {
         log->started_ms = line->timestamp_ms;
+        log->keeps_trying = json_doc_text(line->metadata, "keep_trying") != NULL;
         log->begin_ms = log->begin_ms ? log->begin_ms : line->timestamp_ms;
         utf8_copy(log->kind, sizeof(log->kind), line->processor);
         utf8_copy(log->topic, sizeof(log->topic), line->topic);

@@ -55,7 +55,7 @@ static const char *list_of(struct concerns *out, int rule, const struct health_f
     if (rule == HEALTH_OVERDUE)
         return LIST_OF_OVERDUE;
     if (!*found->service || !found->waits)
-        return NULL;
+        return found->list;
     strbuf_adds(&names.list, "?orders");
     problem_names_add_filter(&names, "waits_for", found->service);
     list = arena_strdup(&out->arena, names.list.data);

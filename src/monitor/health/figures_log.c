@@ -226,6 +226,9 @@ static void take_handler(struct figures *f, const struct flow_summary *d)
         take_retry_report(f, d);
     else
         take_failing_by_journal(f, d);
+    /* One order may fail all night. Such a tracker says itself when its handler is down. */
+    if (log->keeps_trying)
+        f->failing_ms = -1;
     f->may_be_deployment =
         f->is_handler_down && log->may_be_deployment && f->processor_down_ms < DEPLOYMENT_MS;
     /* The rule `processor` then says why no offset advances, and how bad that is. */

@@ -189,6 +189,7 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
     keep(found.what, &w.what);
     keep(found.cause, &w.cause);
     found.chat = w.chat;
+    found.list = w.list;
     keep(found.chat_redrive, &w.chat_redrive);
     utf8_copy(found.service, sizeof(found.service), w.service ? w.service : "");
     if (!w.is_plain)

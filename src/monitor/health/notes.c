@@ -10,6 +10,7 @@
 #include "history/summary/inbox.h"
 #include "history/summary/overdue.h"
 #include "monitor/health/change_note.h"
+#include "monitor/health/deferred_orders.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/held_back.h"
 #include "monitor/health/incident_alarm.h"
@@ -504,6 +505,21 @@ static bool find_notify_fails(const struct figures *f, struct note *note)
 
 /* ---- what is no alarm yet, or no longer ---- */
 
+static bool find_deferred(const struct figures *f, struct note *note)
+{
+    struct deferred_metrics m = deferred_orders_of(f);
+    LOCAL_STRBUF text = {0}, cause = {0};
+
+    if (m.orders == 0)
+        return false;
+    deferred_orders_add_count(&m, &text);
+    deferred_orders_add_cause(&m, f->now_ms, &cause);
+    if (cause.len > 0)
+        strbuf_addf(&text, ": %s", cause.data);
+    snprintf(note->screen_text, sizeof(note->screen_text), "%s; " KEYS_OF_CAUSE, text.data);
+    return say(note, "%s; " DEFERRED_ORDERS_COMMAND, text.data);
+}
+
 static bool find_retrying(const struct figures *f, struct note *note)
 {
     const struct figures *t;
@@ -518,7 +534,7 @@ static bool find_retrying(const struct figures *f, struct note *note)
         return say(note, "%s record%s being retried; %s", format_count(t->retries->count).text,
                    ONE_OR_MANY(t->retries->count, " is", "s are"), failure.data);
     }
-    return false;
+    return find_deferred(f, note);
 }
 
 static bool say_if_over(const struct health_finding *found, struct note *note)

@@ -130,6 +130,7 @@ static struct worded_problem problem_of_rule(const struct figures *f, int rule)
                                .key = health_rules[rule]->name,
                                .name = subject ? subject : found->what,
                                .end = found->chat.end ? found->chat.end : health_rules[rule]->end,
+                               .list = found->list,
                                .finding = *found};
 
     if (rule == HEALTH_DLQ || rule == HEALTH_SUCCESS)

@@ -6,6 +6,7 @@
 
 #include "base/utf8.h"
 #include "base/version.h"
+#include "monitor/health/deferred_orders.h"
 #include "monitor/health/health.h"
 #include "monitor/health/incident_alarm.h"
 #include "text/format.h"
@@ -243,6 +244,11 @@ static void write_logged(struct writer *w)
         add_labelled(w, "state", "waiting", t->log_metrics->lanes_waiting);
         add_labelled(w, "state", "blocked", t->log_metrics->lanes_blocked);
     }
+    begin(w, "retrying_orders", "gauge",
+          "Orders that are tried again under retry.keep_trying, or wait for such an order. They do "
+          "not count as lag. Labels: tracker.");
+    while ((t = next_tracker(w)))
+        add_int(w, t->log_metrics ? deferred_orders_of(t).orders : -1);
     begin(w, "dlq_pending_records", "gauge",
           "Dead letters that were sent and that Kafka has not acknowledged yet. Labels: tracker.");
     while ((t = next_tracker(w)))

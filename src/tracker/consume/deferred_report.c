@@ -4,63 +4,81 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "base/utf8.h"
+#include "record/deferred_metrics.h"
 #include "record/log_event.h"
 
 #define LOOK_MS 1000 /* no line about a handler that is down for a shorter time */
 
 /* ---- the metrics ---- */
 
-struct totals {
-    int64_t orders;
-    int64_t since_ms; /* of the record that is given up first */
+/* The hashes of the orders that were counted. There may be hundreds of thousands, so this is one
+ * flat table. 0 is a free place. */
+struct counted {
+    uint32_t *hashes;
+    size_t size;
 };
 
-static int64_t count_different(int64_t *numbers, size_t count)
+static struct counted counted_for(size_t records)
 {
-    int64_t different = 0;
+    size_t size = 2 * records + 1;
 
-    array_sort_numbers(numbers, count);
-    for (size_t i = 0; i < count; i++)
-        different += i == 0 || numbers[i] != numbers[i - 1];
-    return different;
+    return (struct counted){mem_alloc_array(size, sizeof(uint32_t)), size};
 }
 
-static struct totals totals_of(const struct consume *c)
+/* Returns true if the order is new. */
+static bool count_order(struct counted *c, uint32_t hash)
 {
-    int64_t *orders = mem_alloc_array(c->env.deferred.count, sizeof(*orders));
-    struct totals t = {.since_ms = INT64_MAX};
-    size_t count = 0;
+    size_t i = (hash * UINT64_C(0x9e3779b1)) % c->size;
+
+    hash = MAX(hash, 1);
+    while (c->hashes[i] != 0 && c->hashes[i] != hash)
+        i = (i + 1) % c->size;
+    if (c->hashes[i] == hash)
+        return false;
+    c->hashes[i] = hash;
+    return true;
+}
+
+static void count_records(const struct consume *c, struct deferred_metrics *m)
+{
+    struct counted orders = counted_for(c->env.deferred.count);
+    struct counted lasting = counted_for(c->env.deferred.count);
 
     for (size_t i = 0; i < c->lane_count; i++) {
         for (const struct deferral *d = c->lanes[i]->deferrals->all.first; d; d = d->link.next) {
-            orders[count++] = d->order_hash;
-            t.since_ms = MIN(t.since_ms, d->schedule.since_ms);
+            int64_t since_ms = d->schedule.since_ms;
+
+            m->records++;
+            m->orders += count_order(&orders, d->order_hash);
+            if (c->env.wall_ms - since_ms >= DEFERRED_LASTING_MS)
+                m->lasting += count_order(&lasting, d->order_hash);
+            if (m->since_ms == 0 || since_ms < m->since_ms)
+                m->since_ms = since_ms;
         }
     }
-    t.orders = count_different(orders, count);
-    free(orders);
-    return t;
+    free(orders.hashes);
+    free(lasting.hashes);
 }
 
 void deferred_report_write(const struct consume *c, struct json_writer *w)
 {
+    const struct lane_policy *policy = &c->policy.lane;
     const struct deferral_sums *sums = &c->env.deferred;
-    struct totals t;
+    const char *error = deferred_causes_top(&sums->causes);
+    struct deferred_metrics m = {
+        .is_known = policy->keep_trying_ms > 0 || sums->count > 0,
+        .is_full = c->is_full_logged,
+        .drops = !policy->dlq_topic,
+    };
 
-    if (c->policy.lane.keep_trying_ms == 0 && sums->count == 0)
+    if (!m.is_known)
         return;
-    t = totals_of(c);
-    json_begin_object(w, "deferred");
-    json_int(w, "orders", t.orders);
-    json_int(w, "records", (int64_t)sums->count);
-    json_bool(w, "full", c->is_full_logged);
-    if (sums->count > 0) {
-        json_time(w, "since", t.since_ms);
-        json_time(w, "until", t.since_ms + c->policy.lane.keep_trying_ms);
-    }
-    if (deferred_causes_top(&sums->causes))
-        json_text(w, "error", deferred_causes_top(&sums->causes));
-    json_end_object(w);
+    count_records(c, &m);
+    if (m.since_ms > 0 && !policy->watches)
+        m.until_ms = m.since_ms + policy->keep_trying_ms;
+    utf8_copy(m.error, sizeof(m.error), error ? error : "");
+    deferred_metrics_write(&m, w);
 }
 
 /* ---- conditions ---- */

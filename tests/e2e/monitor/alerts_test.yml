@@ -263,6 +263,23 @@ tests:
           - labels: '{alertname="OrderTrackerDiskSlow", severity="ticket"}'
             value: 1
 
+  - name: five orders are being retried, and elsewhere four
+    interval: 15s
+    input_series:
+      - series: order_tracker_retrying_orders{job="order-tracker", instance="a"}
+        values: 5x60
+      - series: order_tracker_retrying_orders{job="order-tracker", instance="b"}
+        values: 4x60
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - labels: '{alertname="OrderTrackerOrdersRetrying", severity="ticket", instance="a"}'
+            value: 1
+
   - name: orders are slow
     interval: 15s
     input_series:

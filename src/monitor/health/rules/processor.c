@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/health/deferred_orders.h"
 #include "monitor/health/retried.h"
 #include "text/plural.h"
 
@@ -21,6 +22,8 @@ enum kind {
     UNAVAILABLE,
     ALL_ATTEMPTS_FAIL,
     ORDERS_ARE_RETRIED,
+    ORDERS_ARE_DEFERRED,
+    DEFERRED_MEMORY_FULL,
     TOO_SLOW,
     ONE_ORDER_WAITS,
     WATCHERS_JUDGED_APART,
@@ -28,13 +31,33 @@ enum kind {
     GROUP_IS_NOT,
 };
 
+/* New orders go on beside the deferred ones, until the memory is full. */
+static struct problem judge_deferred(const struct figures *f)
+{
+    struct deferred_metrics m = deferred_orders_of(f);
+    struct problem p;
+
+    if (m.is_full) {
+        p = problem_halt(f, DEFERRED_MEMORY_FULL, LEVEL_CRIT, 0);
+        p.since_ms = 0; /* the metrics do not say since when */
+        p.is_halt = false;
+        return p;
+    }
+    if (m.lasting < DEFERRED_ORDERS_ALARM)
+        return problem_none(WORKS);
+    p = problem_alarm(ORDERS_ARE_DEFERRED, LEVEL_WARN, m.since_ms);
+    p.count = m.orders;
+    p.at_once = LEVEL_WARN; /* it has lasted long enough */
+    return p;
+}
+
 static struct problem judge_watched_group(const struct figures *f, const struct watch_report *r)
 {
     enum level level = r->state == GROUP_STUCK ? LEVEL_CRIT : LEVEL_WARN;
-    struct problem p;
+    struct problem p = judge_deferred(f);
 
     if (r->state == GROUP_KEEPS_UP)
-        return problem_none(GROUP_IS_FINE);
+        return p.level > LEVEL_OK ? p : problem_none(GROUP_IS_FINE);
     p = problem_halt(f, GROUP_IS_NOT, level, f->now_ms - r->since_ms);
     p.at_once = level; /* it has lasted long enough */
     return p;
@@ -69,6 +92,7 @@ static struct problem judge_handler(const struct figures *f)
 {
     const struct retried_order *oldest = retried_oldest(f);
     struct problem retries = oldest ? judge_retries(f, oldest) : problem_none(WORKS);
+    struct problem deferred = judge_deferred(f);
 
     if (f->state == FLOW_GONE)
         return problem_unjudged(TRACKER_GONE);
@@ -79,6 +103,8 @@ static struct problem judge_handler(const struct figures *f)
         return problem_halt(f, ALL_ATTEMPTS_FAIL, LEVEL_CRIT, f->failing_ms);
     if (f->failing_ms >= 0)
         return problem_halt(f, ALL_ATTEMPTS_FAIL, LEVEL_WARN, f->failing_ms);
+    if (deferred.level > LEVEL_OK)
+        return deferred;
     if (retries.level > LEVEL_OK)
         return retries;
     if (f->processor.in_flight < 0)
@@ -126,6 +152,39 @@ static void word_retries(const struct figures *f, struct problem_words *w)
                 format_count(count).text, ONE_OR_MANY(count, " has", "s have"));
     retried_add_failure(retried_oldest(f), &w->cause);
     w->chat.end = "The retried orders have been handled";
+}
+
+static void point_to_deferred(struct problem_words *w)
+{
+    strbuf_adds(&w->remedy, DEFERRED_ORDERS_COMMAND);
+    w->keys = KEYS_OF_CAUSE;
+    w->screen_remedy = w->chat.remedy = "";
+    w->list = LIST_OF_REFUSED;
+}
+
+static void word_deferred(const struct figures *f, struct problem_words *w)
+{
+    struct deferred_metrics m = deferred_orders_of(f);
+
+    deferred_orders_add_count(&m, &w->what);
+    deferred_orders_add_cause(&m, f->now_ms, &w->cause);
+    point_to_deferred(w);
+    /* The others may have succeeded, or may have been given up. */
+    w->chat.end = "Fewer than five orders have been retried for a minute";
+}
+
+#define MORE_MEMORY "repair the cause, or raise tracker.max_buffered_bytes"
+
+static void word_full(const struct figures *f, struct problem_words *w)
+{
+    struct deferred_metrics m = deferred_orders_of(f);
+
+    deferred_orders_add_count(&m, &w->what);
+    strbuf_adds(&w->what, ", and their memory is full");
+    deferred_orders_add_cause(&m, f->now_ms, &w->cause);
+    strbuf_adds(&w->remedy, MORE_MEMORY "; ");
+    point_to_deferred(w);
+    w->screen_remedy = w->chat.remedy = MORE_MEMORY;
 }
 
 static void word_one_order(const struct figures *f, struct problem_words *w)
@@ -198,6 +257,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_adds(&w->cause,
                     *log->processor.why ? log->processor.why : "the handler is unavailable");
         propose_restart(f, &w->remedy);
+        if (w->remedy.len == 0 && deferred_orders_of(f).orders > 0)
+            point_to_deferred(w);
         break;
     case ALL_ATTEMPTS_FAIL:
         strbuf_adds(&w->what, "The handler has processed no order");
@@ -206,6 +267,12 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case ORDERS_ARE_RETRIED:
         word_retries(f, w);
+        break;
+    case ORDERS_ARE_DEFERRED:
+        word_deferred(f, w);
+        break;
+    case DEFERRED_MEMORY_FULL:
+        word_full(f, w);
         break;
     case TOO_SLOW:
         strbuf_adds(&w->what, "The handler has been too slow");

@@ -2,7 +2,9 @@
 #include <string.h>
 
 #include "monitor/health/health.h"
+#include "monitor/health/problems.h"
 #include "monitor/health/retried.h"
+#include "monitor/report/openmetrics.h"
 #include "support/feed_log.h"
 #include "support/flow_world.h"
 #include "support/test.h"
@@ -13,18 +15,24 @@
 static struct world *w;
 static struct flow_summary *summary;
 static struct figures figures;
-static struct fake_answer usual; /* for each order but BAD */
+static struct fake_answer usual; /* for each order whose id does not begin with BAD */
+static bool is_repaired;         /* those get it, too */
 static int placed;
+static size_t followed; /* batches of the journal */
 
-static void follow_journal(void *ctx, const struct record_line *r)
+static void follow_journal(void)
 {
-    LOCAL_STRBUF text = {0};
-    struct journal_line line;
+    for (; followed < w->journal.count; followed++) {
+        const struct fake_batch *b = &w->journal.batches[followed];
 
-    (void)ctx;
-    journal_line_write(r, &text);
-    assert_int_equal(journal_line_parse(&line, text.data, text.len - 1), 0);
-    flow_summary_event(summary, &line, &(struct place){.len = text.len}, w->clock.wall);
+        for (size_t at = 0, len; at < b->len; at += len) {
+            struct journal_line line;
+
+            len = strcspn(b->lines + at, "\n") + 1;
+            assert_int_equal(journal_line_parse(&line, b->lines + at, len - 1), 0);
+            flow_summary_event(summary, &line, &(struct place){.len = len}, w->clock.wall);
+        }
+    }
 }
 
 static void follow_log(void *self, const struct log_entry *entry)
@@ -58,7 +66,9 @@ static struct fake_answer answer(enum result_kind kind, enum result_hint hint, i
 static struct fake_answer decide(void *ctx, const struct attempt *a)
 {
     (void)ctx;
-    return strcmp(a->order->id, "BAD") == 0 ? answer(ATTEMPT_RETRY, HINT_NONE, 1) : usual;
+    return strncmp(a->order->id, "BAD", 3) == 0 && !is_repaired
+               ? answer(ATTEMPT_RETRY, HINT_NONE, 1)
+               : usual;
 }
 
 static int set_up(void **state)
@@ -80,6 +90,8 @@ static int set_up(void **state)
     summary->late_ms = usual_settings.latency_warn_ms;
     usual = answer(ATTEMPT_OK, HINT_NONE, 1);
     placed = 0;
+    followed = 0;
+    is_repaired = false;
     return 0;
 }
 
@@ -96,7 +108,6 @@ static void begin(int partitions)
 {
     feed_log(summary, w->clock.wall, "INFO", "tracker started", "{\"processor\":\"http\"}");
     world_begin(w);
-    w->c.env.observe = follow_journal;
     fake_source_assign(&w->source, 0, partitions - 1);
     world_settle(w);
 }
@@ -118,6 +129,7 @@ static enum level live(int seconds, int orders_per_second)
         for (int k = 0; k < orders_per_second; k++)
             place("GOOD");
         world_run_for(w, 1000);
+        follow_journal();
         figures_take(&figures, summary, &usual_settings, w->clock.wall);
         health_take(&figures);
         worst = figures.health.level > worst ? figures.health.level : worst;
@@ -360,4 +372,145 @@ TEST(records_that_do_not_fit_the_settings_are_not_blamed_on_the_handler)
     feed_log(summary, w->clock.wall, "INFO", "tracker started", "{}");
     live(1, 0);
     assert_null(strstr(finding(HEALTH_PROCESSOR)->text, "The handler"));
+}
+
+/* ---- with retry.keep_trying ---- */
+
+static void begin_keeping(void)
+{
+    w->policy.lane.keep_trying_ms = 6 * HOUR_MS;
+    begin(2);
+    assert_int_equal(live(20, 1), LEVEL_OK);
+}
+
+static void place_bad(int count)
+{
+    for (int i = 0; i < count; i++)
+        place(format_text("BAD-%d", placed).text);
+}
+
+static const char *note_of_retries(void)
+{
+    const struct note *note = notes_find(&figures.health.notes, NOTE_RETRYING);
+
+    return note ? note->text : "";
+}
+
+TEST(four_orders_that_fail_all_night_are_only_a_note)
+{
+    begin_keeping();
+    place_bad(4);
+    assert_int_equal(live(100, 1), LEVEL_OK);
+    assert_int_equal(live(1100, 0), LEVEL_OK);
+    assert_string_equal(note_of_retries(),
+                        "4 orders are being retried: no stock; the first becomes a dead letter in "
+                        "5 h 40 min; monitor refused --by-cause lists them");
+    is_repaired = true;
+    assert_int_equal(live(320, 0), LEVEL_OK); /* the late lines raise no alarm about latency */
+    assert_string_equal(note_of_retries(), "");
+}
+
+TEST(five_events_of_one_failing_order_are_only_a_note)
+{
+    w->policy.lane.ordering = LANE_ORDER_KEY;
+    begin_keeping();
+    for (int i = 0; i < 10; i++)
+        place("BAD");
+    assert_int_equal(live(100, 0), LEVEL_OK);
+    assert_has(note_of_retries(),
+               "1 order is being retried: no stock; it becomes a dead letter in");
+}
+
+TEST(orders_that_wait_behind_a_failing_one_count_for_the_warning)
+{
+    w->policy.lane.ordering = LANE_ORDER_PARTITION;
+    begin_keeping();
+    place_bad(1);
+    for (int i = 0; i < 8; i++)
+        place(format_text("GOOD-%d", i).text);
+    assert_int_equal(live(59, 0), LEVEL_OK);
+    assert_int_equal(live(15, 0), LEVEL_WARN);
+    assert_has(finding(HEALTH_PROCESSOR)->text, "5 orders are being retried since ");
+}
+
+TEST(five_orders_that_fail_for_a_minute_are_a_warning_until_the_repair)
+{
+    struct problems problems = {0};
+    LOCAL_STRBUF metrics = {0};
+
+    begin_keeping();
+    place_bad(5);
+    assert_int_equal(live(59, 1), LEVEL_OK);
+    assert_int_equal(live(15, 1), LEVEL_WARN);
+    assert_has(finding(HEALTH_PROCESSOR)->text,
+               ": no stock; the first becomes a dead letter in 5 h 59 min; monitor refused");
+    assert_has(finding(HEALTH_PROCESSOR)->screen_text,
+               " min; x, then Enter on a cause, lists them");
+    problems_take(&problems, &figures);
+    assert_string_equal(problems_find(&problems, "processor")->list, "?refused");
+    problems_release(&problems);
+    openmetrics_write(&figures, METRICS_CLASSIC, &metrics);
+    assert_has(metrics.data, "\norder_tracker_retrying_orders 5\n");
+    is_repaired = true;
+    live(60, 1);
+    assert_int_equal(live(60, 1), LEVEL_OK);
+}
+
+TEST(orders_that_each_fail_only_briefly_are_no_warning)
+{
+    begin_keeping();
+    for (int i = 0; i < 5; i++) {
+        is_repaired = false;
+        place_bad(10);
+        assert_int_equal(live(30, 1), LEVEL_OK);
+        is_repaired = true;
+        assert_int_equal(live(20, 1), LEVEL_OK);
+    }
+}
+
+TEST(without_dead_letters_the_warning_promises_none)
+{
+    w->policy.lane.dlq_topic = NULL;
+    begin_keeping();
+    place_bad(5);
+    assert_int_equal(live(75, 1), LEVEL_WARN);
+    assert_has(finding(HEALTH_PROCESSOR)->text, "the first is given up in ");
+}
+
+TEST(a_handler_that_counts_as_down_is_critical_until_an_order_succeeds)
+{
+    begin_keeping();
+    usual = answer(ATTEMPT_RETRY, HINT_NONE, 1);
+    assert_int_equal(live(19, 1), LEVEL_OK);
+    assert_int_equal(live(3, 1), LEVEL_CRIT);
+    live(100, 1);
+    assert_int_equal(finding(HEALTH_PROCESSOR)->level, LEVEL_CRIT);
+    assert_has(finding(HEALTH_PROCESSOR)->text, "no stock");
+    usual = answer(ATTEMPT_OK, HINT_NONE, 1);
+    live(12, 1);
+    assert_int_equal(live(60, 1), LEVEL_OK);
+}
+
+TEST(a_full_memory_is_critical_and_names_the_setting)
+{
+    w->policy.max_buffered_bytes = 10000;
+    begin_keeping();
+    for (int i = 0; i < 15; i++) {
+        place_bad(2);
+        live(1, 1);
+    }
+    assert_int_equal(live(10, 0), LEVEL_CRIT);
+    assert_has(finding(HEALTH_PROCESSOR)->text, "are being retried, and their memory is full");
+    assert_has(finding(HEALTH_PROCESSOR)->text, "raise tracker.max_buffered_bytes");
+}
+
+TEST(a_rejection_beside_a_failing_order_does_not_blame_the_handler)
+{
+    begin_keeping();
+    place_bad(1);
+    w->policy.lane.dlq_topic = w->c.policy.lane.dlq_topic = NULL;
+    usual = answer(ATTEMPT_REJECT, HINT_NONE, 1);
+    live(1, 1);
+    live(40, 0);
+    assert_int_equal(finding(HEALTH_PROCESSOR)->level, LEVEL_OK);
 }

@@ -1,0 +1,23 @@
+#pragma once
+
+#include "base/strbuf.h"
+#include "monitor/health/figures.h"
+#include "record/deferred_metrics.h"
+
+/* The orders that trackers try again under retry.keep_trying, by their latest lines of metrics.
+ * Pure. */
+
+/* From so many lasting orders on, their failure is no matter of single orders. */
+#define DEFERRED_ORDERS_ALARM 5
+
+#define DEFERRED_ORDERS_COMMAND "monitor refused --by-cause lists them"
+
+/* Returns the sum of the trackers that run. Its error is that of the tracker with the most orders. */
+struct deferred_metrics deferred_orders_of(const struct figures *f);
+
+/* Appends "12 orders are being retried". */
+void deferred_orders_add_count(const struct deferred_metrics *m, struct strbuf *out);
+
+/* Appends "ERROR; the first becomes a dead letter in 5 h 58 min", as far as that is known. */
+void deferred_orders_add_cause(const struct deferred_metrics *m, int64_t now_ms,
+                               struct strbuf *out);

@@ -1,0 +1,28 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/json_writer.h"
+
+/* The member `deferred` of a line of metrics. Times are wall clock. Pure. */
+
+#define DEFERRED_LASTING_MS 60000
+
+struct cJSON;
+
+struct deferred_metrics {
+    bool is_known; /* the tracker has retry.keep_trying, or has deferred records */
+    bool is_full;  /* their memory */
+    bool drops;    /* an order that is given up becomes no dead letter */
+    int64_t records;
+    int64_t orders;
+    int64_t lasting;  /* the orders that have been deferred for DEFERRED_LASTING_MS */
+    int64_t since_ms; /* of the oldest record; 0: there is none */
+    int64_t until_ms; /* when that one is given up; 0: not known */
+    char error[360];  /* the most frequent one; "": there is none */
+};
+
+/* Writes, or reads, that member of the metadata. */
+void deferred_metrics_write(const struct deferred_metrics *m, struct json_writer *w);
+void deferred_metrics_read(struct deferred_metrics *m, const struct cJSON *metadata);

@@ -1,0 +1,14 @@
+#pragma once
+
+#include <stdint.h>
+
+/* Members of an object in a log line's metadata. Anybody may have written the line, so each
+ * function returns 0 for a member that is missing or makes no sense. `object` may be NULL. Pure. */
+
+struct cJSON;
+
+/* Returns milliseconds since 1970. */
+int64_t log_member_time(const struct cJSON *object, const char *name);
+
+/* Returns a number that is small enough to be added to others. */
+int64_t log_member_count(const struct cJSON *object, const char *name);

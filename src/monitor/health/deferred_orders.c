@@ -1,0 +1,79 @@
+#include "monitor/health/deferred_orders.h"
+
+#include <string.h>
+
+#include "base/utf8.h"
+#include "text/plural.h"
+
+/* The orders of a tracker that has ended move to another one. A watcher has the same orders as the
+ * trackers of its group. */
+static bool counts(const struct figures *tracker, const struct figures *all)
+{
+    if (tracker->state >= FLOW_STOPPED || tracker->lag.is_outdated)
+        return false;
+    return tracker == all || !tracker->flow->is_watched;
+}
+
+/* For times that are 0 while they are unknown. */
+static int64_t earlier(int64_t a_ms, int64_t b_ms)
+{
+    return a_ms == 0 || (b_ms > 0 && b_ms < a_ms) ? b_ms : a_ms;
+}
+
+static void add(struct deferred_metrics *sum, const struct deferred_metrics *m)
+{
+    sum->is_known |= m->is_known;
+    sum->is_full |= m->is_full;
+    sum->drops |= m->drops;
+    sum->records += m->records;
+    sum->orders += m->orders;
+    sum->lasting += m->lasting;
+    sum->since_ms = earlier(sum->since_ms, m->since_ms);
+    sum->until_ms = earlier(sum->until_ms, m->until_ms);
+}
+
+struct deferred_metrics deferred_orders_of(const struct figures *f)
+{
+    struct deferred_metrics sum = {0};
+    const struct figures *tracker;
+    int64_t most = 0;
+
+    for (int i = 0; (tracker = figures_tracker(f, i)); i++) {
+        const struct deferred_metrics *m = &tracker->flow->log.deferred;
+
+        if (!counts(tracker, f))
+            continue;
+        add(&sum, m);
+        if (*m->error && m->orders > most) {
+            most = m->orders;
+            memcpy(sum.error, m->error, sizeof(sum.error));
+        }
+    }
+    return sum;
+}
+
+void deferred_orders_add_count(const struct deferred_metrics *m, struct strbuf *out)
+{
+    strbuf_addf(out, "%s order%s being retried", format_count(m->orders).text,
+                ONE_OR_MANY(m->orders, " is", "s are"));
+}
+
+static void add_end(const struct deferred_metrics *m, int64_t now_ms, struct strbuf *out)
+{
+    strbuf_adds(out, m->orders == 1 ? "it" : "the first");
+    strbuf_adds(out, m->drops ? " is given up" : " becomes a dead letter");
+    if (m->until_ms > now_ms)
+        strbuf_addf(out, " in %s", format_wait(m->until_ms - now_ms).text);
+    else
+        strbuf_adds(out, " if it keeps failing");
+}
+
+void deferred_orders_add_cause(const struct deferred_metrics *m, int64_t now_ms, struct strbuf *out)
+{
+    printable_adds(out, m->error);
+    if (m->until_ms == 0)
+        return;
+    if (*m->error)
+        strbuf_adds(out, "; ");
+    add_end(m, now_ms, out);
+}
