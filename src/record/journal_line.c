@@ -244,7 +244,8 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     line->assumed = found[JOURNAL_KEY_ASSUMED];
     line->is_assumed =
         line->kind == JOURNAL_MESSAGE && !line->is_failed && line->assumed.kind == JSON_STRING;
-    line->is_late = line->kind == JOURNAL_MESSAGE && found[JOURNAL_KEY_LATE].kind == JSON_TRUE;
+    line->is_late = (line->kind == JOURNAL_MESSAGE || line->kind == JOURNAL_REPLAY) &&
+                    found[JOURNAL_KEY_LATE].kind == JSON_TRUE;
     if (read_place(line, found) < 0)
         return -1;
     if (line->kind == JOURNAL_SKIP)

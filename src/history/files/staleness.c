@@ -51,7 +51,8 @@ static void take_journal_line(struct signs *s, const char *text, size_t len)
     struct journal_line line;
     bool has_waited;
 
-    if (journal_line_parse(&line, text, len) < 0 || line.kind != JOURNAL_MESSAGE)
+    if (journal_line_parse(&line, text, len) < 0 ||
+        (line.kind != JOURNAL_MESSAGE && !line.is_deferred))
         return;
     s->event_ms = MAX(s->event_ms, line.timestamp_ms);
     if (line.has_outcome && line.outcome == RECORD_PROCESSED)

@@ -192,7 +192,8 @@ static const char *find_chosen_order(const struct monitor *m, char id[ORDER_ID_S
         return NULL;
     if (has_row)
         return journal_line_parse(&parsed, strbuf_text(&line), line.len) == 0 &&
-                       parsed.kind == JOURNAL_MESSAGE && journal_line_id(&parsed, id)
+                       (parsed.kind == JOURNAL_MESSAGE || parsed.is_deferred) &&
+                       journal_line_id(&parsed, id)
                    ? NULL
                    : "this row is about no order";
     if (m->ui.work)

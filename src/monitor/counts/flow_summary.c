@@ -131,6 +131,18 @@ static void describe_copy(struct row *row, const struct journal_line *line)
     arena_release(&arena);
 }
 
+static void describe_deferred(struct row *row, const struct journal_line *line)
+{
+    char error[160];
+    bool has_failed = scan_text(journal_line_summary(line), error, sizeof(error)) > 0;
+
+    row->kind = ROW_RETRY;
+    row->has_order = false;
+    snprintf(row->text, sizeof(row->text), "%s%s", has_failed ? "retrying: " : "waiting",
+             has_failed ? error : "");
+    utf8_trim(row->text);
+}
+
 static void add_message_row(struct flow_summary *d, const struct journal_line *line,
                             const struct journal_order *order,
                             const struct partition_change *change, const struct place *place)
@@ -158,6 +170,8 @@ static void add_message_row(struct flow_summary *d, const struct journal_line *l
         scan_text(&line->reason, row->text, sizeof(row->text));
     if (line->trace == TRACE_COPY)
         describe_copy(row, line);
+    if (line->is_deferred)
+        describe_deferred(row, line);
     /* When the trace has read a record says nothing about the order. */
     if (line->trace && line->kafka_timestamp_ms > 0 &&
         line->kafka_timestamp_ms < line->timestamp_ms)
@@ -339,11 +353,11 @@ static void add_rows(struct flow_summary *d, const struct journal_line *line,
                      const struct journal_order *order, const struct partition_change *change,
                      const struct place *place)
 {
-    if (line->kind == JOURNAL_GAP || line->kind == JOURNAL_REPLAY)
+    if (line->kind == JOURNAL_GAP || (line->kind == JOURNAL_REPLAY && !line->is_late))
         add_gap_row(d, line, line->gap_from, line->gap_to, place);
     else if (change->gap_to > change->gap_from)
         add_gap_row(d, line, change->gap_from, change->gap_to, place);
-    if (line->kind == JOURNAL_MESSAGE)
+    if (line->kind == JOURNAL_MESSAGE || line->is_deferred)
         add_message_row(d, line, order, change, place);
 }
 
@@ -423,7 +437,7 @@ static void count_placed(struct flow_summary *d, const struct journal_line *line
         q->dups += p->dups - dups;
         count_line(d->whole, line, order, p->topic, place, now_ms);
     }
-    if (d->history.is_skipped && begin < 0)
+    if (d->history.is_skipped && begin < 0 && !line->is_late)
         skip_unread(d, p);
     if (order)
         add_rows(d, line, order, &change, place);

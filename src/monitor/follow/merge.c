@@ -26,6 +26,8 @@ struct merge_entry {
     uint32_t len;        /* without newline */
     uint32_t generation; /* how often the topic had been recreated */
     bool is_message;     /* false: the line is about a gap or skipped offsets */
+    bool is_deferred;
+    bool is_late; /* it does not show that the offsets before it have their lines */
     int64_t from, to;
     int64_t skipped; /* offsets before `from` that hold no record */
     int64_t at;      /* file offset of the first byte */
@@ -63,21 +65,24 @@ static void add_line(void *self, const struct file_line *text)
     struct merge_entry entry = {
         .source = (uint32_t)m->files.at, .len = (uint32_t)text->len, .at = text->offset};
     size_t topic_len;
+    bool is_record;
 
     if (journal_line_parse(&line, text->text, text->len) < 0) {
         m->sources[entry.source].malformed++;
         return;
     }
-    if (line.kind == JOURNAL_STATE ||
-        (line.kind == JOURNAL_MESSAGE && line.timestamp_ms < m->since_ms))
+    is_record = line.kind == JOURNAL_MESSAGE || line.is_deferred;
+    if (line.kind == JOURNAL_STATE || (is_record && line.timestamp_ms < m->since_ms))
         return;
     topic_len = line.topic.kind == JSON_STRING ? line.topic.len : 0;
     entry.partition = partition_get(&m->partitions, line.topic.text, topic_len, line.partition);
     entry.timestamp_ms = line.timestamp_ms;
     entry.is_message = line.kind == JOURNAL_MESSAGE;
-    entry.from = entry.is_message ? line.offset : line.gap_from;
-    entry.to = entry.is_message ? line.offset + 1 : line.gap_to;
-    entry.skipped = line.skipped;
+    entry.is_deferred = line.is_deferred;
+    entry.is_late = line.is_late;
+    entry.from = is_record ? line.offset : line.gap_from;
+    entry.to = is_record ? line.offset + 1 : line.gap_to;
+    entry.skipped = line.is_deferred ? line.offset - line.gap_from : line.skipped;
     if (line.kind == JOURNAL_REPLAY && line.is_recreated) {
         m->recreations =
             mem_realloc_array(m->recreations, m->recreation_count + 1, sizeof(*m->recreations));
@@ -125,7 +130,8 @@ static int compare_numbers(int64_t a, int64_t b)
     return (a > b) - (a < b);
 }
 
-/* Lines about the same offsets come together, the newest first. */
+/* Lines about the same offsets come together, the newest first. But the deferred line that has the
+ * record's place comes before its repeats, since the output would have a gap without it. */
 static int compare_entries(const void *left, const void *right)
 {
     const struct merge_entry *a = left;
@@ -139,6 +145,7 @@ static int compare_entries(const void *left, const void *right)
         compare_numbers(a->from, b->from),
         compare_numbers(a->is_message, b->is_message),
         compare_numbers(a->to, b->to),
+        compare_numbers(a->is_deferred && a->is_late, b->is_deferred && b->is_late),
         compare_numbers(b->timestamp_ms, a->timestamp_ms),
         compare_numbers(b->source, a->source),
         compare_numbers(b->at, a->at),
@@ -161,9 +168,10 @@ static bool has_same_offsets(const struct merge_entry *a, const struct merge_ent
 
 /* How far the report on standard error has come. */
 struct reported {
-    const struct merge_entry *last; /* the entry written last; NULL before the first */
-    int64_t next;                   /* the offset expected next */
-    int64_t twice_from, twice_to;   /* duplicates that are not reported yet; -1: none */
+    const struct merge_entry *last;   /* the entry written last; NULL before the first */
+    const struct merge_entry *placed; /* the last one that is not late; likewise */
+    int64_t next;                     /* the offset expected next */
+    int64_t twice_from, twice_to;     /* duplicates that are not reported yet; -1: none */
 };
 
 static void report_offsets(const char *what, const struct partition *p, int64_t from, int64_t to)
@@ -179,19 +187,37 @@ static void report_duplicates(struct reported *r)
     r->twice_from = r->twice_to = -1;
 }
 
-/* Reports an entry before it is written. `count` lines have its offsets. */
-static void report(struct reported *r, const struct merge_entry *entry, size_t count,
-                   int64_t skipped)
+static bool is_in_same_log(const struct merge_entry *before, const struct merge_entry *entry)
 {
-    bool is_new = !r->last || r->last->partition != entry->partition ||
-                  r->last->generation != entry->generation;
+    return before && before->partition == entry->partition &&
+           before->generation == entry->generation;
+}
 
-    if (is_new || count == 1 || r->twice_to != entry->from)
-        report_duplicates(r);
+static void report_gap(struct reported *r, const struct merge_entry *entry, int64_t skipped)
+{
+    bool is_new = !is_in_same_log(r->placed, entry);
+
     if (!is_new && entry->from - skipped > r->next)
         report_offsets("gap", entry->partition, r->next, entry->from - skipped);
     if (is_new || entry->to > r->next)
         r->next = entry->to;
+    r->placed = entry;
+}
+
+/* Reports an entry before it is written. The `count` entries from it on have its offsets. */
+static void report(struct reported *r, const struct merge_entry *entry, size_t count)
+{
+    int64_t skipped = 0;
+    bool has_place = false;
+
+    for (size_t i = 0; i < count; i++) {
+        skipped = entry[i].skipped > skipped ? entry[i].skipped : skipped;
+        has_place |= !entry[i].is_late;
+    }
+    if (!is_in_same_log(r->last, entry) || count == 1 || r->twice_to != entry->from)
+        report_duplicates(r);
+    if (has_place)
+        report_gap(r, entry, skipped);
     if (count > 1 && entry->is_message) {
         r->twice_from = r->twice_from < 0 ? entry->from : r->twice_from;
         r->twice_to = entry->to;
@@ -223,12 +249,10 @@ static int write_all(const struct merge *m, struct err *e)
     int rc = 0;
 
     for (size_t i = 0, next; rc == 0 && i < m->entry_count && stop_count() == 0; i = next) {
-        int64_t skipped = m->entries[i].skipped;
-
-        for (next = i + 1;
-             next < m->entry_count && has_same_offsets(&m->entries[i], &m->entries[next]); next++)
-            skipped = m->entries[next].skipped > skipped ? m->entries[next].skipped : skipped;
-        report(&reported, &m->entries[i], next - i, skipped);
+        next = i + 1;
+        while (next < m->entry_count && has_same_offsets(&m->entries[i], &m->entries[next]))
+            next++;
+        report(&reported, &m->entries[i], next - i);
         rc = write_line(m, &m->entries[i], &line, e);
     }
     if (rc == 0)

@@ -145,3 +145,14 @@ END
   "$ROOT/bin/monitor" --json a.events | jq -e '.received_total == 2'
   "$ROOT/bin/monitor" --json --events b.events a.events | jq -e '.received_total == 3'
 }
+
+@test "a deferred record keeps one deferred line and its outcome, and late lines neither make a gap nor fill one" {
+  local deferred=',"cause":"deferred"' late=',"late":true'
+  { lines 0 10 10; other journal.skip 0 11 13 "$deferred"; lines 0 13 13; } >a.events
+  { other journal.skip 0 12 13 "$deferred$late"; lines 0 12 12 "$late"; lines 0 2 2 "$late"; } >b.events
+  { lines 0 14 14 "$late"; lines 0 15 15; } >>b.events
+  merge a.events b.events
+  [ "$(offsets)" = "0@2 0@10 0@journal.skip 0@12 0@13 0@14 0@15 " ]
+  [ "$(jq 'select(.cause) | .from' merged)" = 11 ]
+  [ "$(cat errors)" = "gap: topic orders partition 0 offsets 14 to 14" ]
+}

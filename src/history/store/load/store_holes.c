@@ -92,7 +92,7 @@ void store_holes_add_line(struct store *s, const struct store_file *f,
     x->has_gaps |= from > x->next || line->kind == JOURNAL_GAP;
     x->first = MIN(x->first, from);
     x->next = MAX(x->next, to);
-    if (is_record)
+    if (is_record || line->is_deferred)
         x->last_ms = MAX(x->last_ms, record_ms_of(line));
     if (line->kind != JOURNAL_GAP)
         return;

@@ -2207,3 +2207,72 @@ TEST(a_handler_whose_orders_all_become_dead_letters_is_not_called_healthy)
     feed_log(d, NOW - 1000, "INFO", "periodic metrics", "{\"lag\":0,\"last_success\":null}");
     assert_int_equal(take(d).health.findings[HEALTH_PROCESSOR].level, LEVEL_WARN);
 }
+
+/* ---- deferred and late lines ---- */
+
+/* A step is a kind and an offset: "r" a record's line, "d" a deferred one, "D" its repeat, "L" a
+ * late outcome. "|" is a rotation, and ">" goes on in the other tracker. */
+static void feed_steps(struct flow_summary *const parts[2], const char *steps)
+{
+    struct flow_summary *d = parts[0];
+
+    for (const char *at = steps; *at; at++) {
+        struct record_line r = message(0, at[1] - '0', NOW - 1000 + (at - steps));
+        LOCAL_STRBUF text = {0};
+
+        r.is_late = *at == 'D' || *at == 'L';
+        if (*at == 'd' || *at == 'D')
+            journal_line_write_deferred(&r, NOW, NOW + 1000, &text);
+        else if (*at == 'r' || *at == 'L')
+            journal_line_write(&r, &text);
+        else if (*at == '|')
+            flow_summary_end_file(d, false);
+        else if (*at == '>')
+            d = parts[1];
+        if (text.len > 0)
+            feed_text(d, text.data, text.len - 1);
+    }
+}
+
+TEST(late_lines_neither_make_a_gap_nor_fill_one)
+{
+    static const struct {
+        const char *steps;
+        uint64_t missing;
+    } cases[] = {
+        {"r0 d1 r2 D1 L1 r3", 0},   {"r5 L1 r6", 0},
+        {"L1 D2 r5 r6", 0},         {"r0 d1 r2 | L1 r3", 0},
+        {"r0 d1 r2 > D1 L1 r3", 0}, {"r0 r2 L1 r3", 1},
+        {"r0 | D1 L1 r2", 1},       {"r0 > L1 r2", 1},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct flow_summary *whole = flow_summary_new(100, 10);
+        struct flow_summary *const parts[2] = {flow_summary_new(100, 10),
+                                               flow_summary_new(100, 10)};
+
+        flow_summary_join(whole, parts[0]);
+        flow_summary_join(whole, parts[1]);
+        feed_steps(parts, cases[i].steps);
+        assert_int_equal(offset_gaps_missing(&whole->partitions.items[0]->offsets),
+                         cases[i].missing);
+        assert_int_equal(whole->partitions.items[0]->dups, 0);
+        flow_summary_free(parts[0]);
+        flow_summary_free(parts[1]);
+        flow_summary_free(whole);
+    }
+}
+
+TEST(a_deferred_record_has_a_row_but_is_not_counted_and_a_late_replay_has_none)
+{
+    static const char replay[] =
+        "{\"timestamp\":\"2026-11-22T17:04:31.000Z\",\"event_type\":\"journal.replay\","
+        "\"kafka_topic\":\"orders\",\"kafka_partition\":0,\"from\":0,\"to\":9,\"late\":true}";
+    struct flow_summary *d = *state;
+
+    feed_steps((struct flow_summary *const[]){d, NULL}, "d0");
+    feed_text(d, replay, strlen(replay));
+    assert_int_equal(d->events.total, 1);
+    assert_int_equal(event_row(d, 1)->kind, ROW_RETRY);
+    assert_int_equal(d->partitions.items[0]->received, 0);
+}
