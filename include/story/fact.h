@@ -42,8 +42,14 @@ enum fact_flag {
     FACT_IS_BY_HANDLER = 1 << 9,
     FACT_IS_REPLAY = 1 << 10,         /* it was processed again after a reset of the offsets */
     FACT_HAS_TOPICS_STATUS = 1 << 11, /* its status was then the topic's setting `status` */
+    FACT_IS_DEFERRED = 1 << 12,       /* it has no outcome yet: see story_retrying.c */
+    FACT_IS_LATE = 1 << 13,           /* its line is */
+    FACT_IS_LOST = 1 << 14,           /* a refusal of a deferred record that Kafka has deleted */
     FACT_LACKS_TIMESTAMP = 1 << 15,   /* of a trace's record; `record_ms` is the time of the line */
 };
+
+/* The service has not taken the record of an outcome with one of these flags. */
+#define FACT_IS_NOT_TAKEN (FACT_IS_REFUSAL | FACT_IS_DEFERRED)
 
 /* The flags of a failed outcome have its enum record_reason from this bit on. */
 #define FACT_REASON_SHIFT 16
@@ -68,13 +74,15 @@ enum place_evidence {
     PLACE_HAS_RECORD,
 };
 
-/* What the line of a copy, a refusal or an assumed success adds. A missing text is NULL. */
+/* What the line of a copy, a refusal, a deferred record or an assumed success adds. A missing text
+ * is NULL. */
 struct fact_detail {
     const char *error; /* or why the success is assumed */
     const char *error_class;
     const char *summary, *masked; /* see record/explanation.h */
     struct record_place other; /* the original that a copy names; the dead letter of an outcome */
     const char *source, *service; /* of a copy, by the settings */
+    int64_t since_ms, until_ms;   /* in which a deferred record is tried; 0: not known */
 };
 
 /* A journal line that was read again, to be shown. */
@@ -126,6 +134,8 @@ struct fact {
     const char *owner;        /* of a copy: the service that made it; NULL: not known */
     enum service_state state; /* of a copy: resent, refused, retrying, missed or taken */
     struct refusal *refusal;  /* to which a dead letter or a failed outcome belongs */
+    const struct fact *waits_for; /* of a deferred record: the earlier one of its key; or NULL */
+    int64_t deferred_line;        /* of a lost record: the line that has its key and value; or 0 */
 };
 
 static inline bool fact_is(const struct fact *f, enum fact_flag flag)
@@ -168,8 +178,8 @@ static inline const struct status *fact_step(const struct fact *f)
 void fact_read(struct fact *f, char key[ORDER_ID_SIZE], const struct journal_line *line,
                struct catalog *catalog, struct arena *arena);
 
-/* True if the line belongs into a story. A skipped record does so only if it deletes its order, or
- * if it was sent again and so closes a refusal. */
+/* True if the line belongs into a story. A skipped record does so only if it deletes its order, if
+ * it was sent again and so closes a refusal, or if it was deferred. */
 bool fact_is_in_line(const struct journal_line *line);
 
 /* Writes the key for an id. Returns true if that differs from the id. */

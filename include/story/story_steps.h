@@ -6,6 +6,10 @@
 
 /* The steps of story_decide, in their order. Each has a source file of its own. */
 
+/* story_retrying.c: leaves one deferred line for each record that has no outcome yet, and gives a
+ * lost record what its deferred line says. */
+void story_end_deferred(struct story *s);
+
 /* Drops repeated lines, sorts the rest by the time of their records, and sets `first` for the lines
  * about one record. */
 void story_join_lines(struct story *s);
@@ -23,6 +27,9 @@ void story_sort(struct story *s);
 
 /* After story_sort: sets `is_duplicate`. */
 void story_drop_duplicates(struct story *s);
+
+/* story_retrying.c: sets `waits_for`. */
+void story_find_waiting(struct story *s);
 
 void story_find_refusals(struct story *s);
 

@@ -111,6 +111,31 @@ static struct fact_detail *add_detail(struct fact *f, struct arena *arena)
     return d;
 }
 
+static void read_error(struct fact_detail *d, const struct journal_line *line, struct arena *arena)
+{
+    d->error = copy_value(arena, &line->error);
+    d->summary = copy_value(arena, &line->error_summary);
+    d->masked = copy_value(arena, &line->error_masked);
+}
+
+static void read_deferred(struct fact *f, const struct journal_line *line, struct arena *arena)
+{
+    struct fact_detail *d = add_detail(f, arena);
+
+    f->flags |= FACT_IS_DEFERRED;
+    read_error(d, line, arena);
+    d->since_ms = line->since_ms;
+    d->until_ms = MAX(line->until_ms, 0);
+}
+
+/* Such a line has no value, but is no tombstone, which would have a key. */
+static bool is_lost(const struct journal_line *line)
+{
+    if (!line->is_late || !line->has_outcome || line->outcome != RECORD_DROPPED)
+        return false;
+    return line->has_null_value && line->key.kind != JSON_STRING;
+}
+
 static void read_failure(struct fact *f, const struct journal_line *line, struct arena *arena)
 {
     struct fact_detail *d = add_detail(f, arena);
@@ -125,9 +150,7 @@ static void read_failure(struct fact *f, const struct journal_line *line, struct
                     << FACT_REASON_SHIFT;
     if (line->processor.kind != JSON_NONE && scan_is(&line->reason, "PROCESS"))
         f->flags |= FACT_IS_BY_HANDLER;
-    d->error = copy_value(arena, &line->error);
-    d->summary = copy_value(arena, &line->error_summary);
-    d->masked = copy_value(arena, &line->error_masked);
+    read_error(d, line, arena);
     if (!d->error)
         d->error = copy_value(arena, &line->reason);
     if (scan_int(&partition, &letter.partition) == 0 && scan_int(&offset, &letter.offset) == 0)
@@ -161,7 +184,11 @@ static void read_outcome(struct fact *f, const struct journal_line *line, struct
     f->group = copy_value(arena, &line->watched_group);
     f->flags |= line->is_watched ? FACT_IS_WATCHED : 0;
     f->flags |= line->is_replay ? FACT_IS_REPLAY : 0;
-    if (line->is_failed) {
+    f->flags |= line->is_late ? FACT_IS_LATE : 0;
+    f->flags |= is_lost(line) ? FACT_IS_LOST : 0;
+    if (line->is_deferred) {
+        read_deferred(f, line, arena);
+    } else if (line->is_failed) {
         read_failure(f, line, arena);
     } else if (line->is_assumed) {
         f->flags |= FACT_IS_ASSUMED;
@@ -216,8 +243,9 @@ static void read_key(struct fact *f, char key[ORDER_ID_SIZE], const struct journ
 bool fact_is_in_line(const struct journal_line *line)
 {
     if (line->kind != JOURNAL_MESSAGE)
-        return false;
-    return !line->is_skipped || line->has_null_value || line->first_timestamp_ms > 0;
+        return line->is_deferred;
+    return !line->is_skipped || line->has_null_value || line->first_timestamp_ms > 0 ||
+           line->is_late;
 }
 
 void fact_read(struct fact *f, char key[ORDER_ID_SIZE], const struct journal_line *line,
@@ -234,7 +262,7 @@ void fact_read(struct fact *f, char key[ORDER_ID_SIZE], const struct journal_lin
     read_order(f, line, catalog, arena);
     if (line->is_skipped) /* it moves no order on */
         f->status = NULL;
-    if (line->has_null_value && f->kind != FACT_COPY)
+    if (line->has_null_value && f->kind != FACT_COPY && !is_lost(line))
         f->flags |= FACT_IS_TOMBSTONE;
     if (f->kind == FACT_RECORD && f->log->topic->facts.listed_ms &&
         f->line_ms - f->log->topic->facts.listed_ms > STARTING_MS)

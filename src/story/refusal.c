@@ -42,7 +42,8 @@
 struct refusal_draft {
     struct refusal refusal; /* it comes first, so that a pointer to it points to the draft */
     const struct fact *first, *latest;
-    size_t at; /* of the latest failure among the facts */
+    size_t at;           /* of the latest failure among the facts */
+    int64_t deferred_ms; /* since when the service tries the record again; 0: it does not */
 };
 
 const char *refusal_state_name(enum refusal_state state)
@@ -384,7 +385,7 @@ bool story_has_refuser_taken(const struct story *s, const struct fact *failure, 
      * another's. */
     if (failure->kind == FACT_COPY && !(f->group && service))
         return false;
-    return !fact_is(f, FACT_IS_REFUSAL) && may_be_same(f->group, service);
+    return !fact_is(f, FACT_IS_NOT_TAKEN) && may_be_same(f->group, service);
 }
 
 static bool corrects(const struct fact *f, const struct fact *refused,
@@ -431,6 +432,8 @@ static void take_repeat(const struct story *s, struct refusal_draft *d, size_t a
         return;
     if (f->kind == FACT_RECORD)
         keep_earliest(&r->resent_ms, f->record_ms);
+    if (fact_is(f, FACT_IS_DEFERRED) && may_be_same(f->group, r->service))
+        keep_earliest(&d->deferred_ms, f->record_ms > r->refused_ms ? f->record_ms : f->line_ms);
     if (!story_has_refuser_taken(s, d->latest, at))
         return;
     /* A success that is only assumed is a guess, so somebody still has to look at the refusal. */
@@ -457,7 +460,7 @@ static void take_later(const struct story *s, struct refusal_draft *d, size_t at
     if (fact_is_of_other_buyer(f, refused->key, refused->customer))
         return;
     if (story_is_final(s) && fact_step(f) && f->status->is_final &&
-        !fact_is(f, FACT_IS_REFUSAL | FACT_IS_ASSUMED))
+        !fact_is(f, FACT_IS_NOT_TAKEN | FACT_IS_ASSUMED))
         keep_earliest(&r->outdated_ms, f->line_ms);
     if (!story_has_refuser_taken(s, d->latest, at))
         return;
@@ -549,6 +552,8 @@ static void follow(const struct story *s, struct refusal_draft *d)
         r->state = REFUSAL_PROCESSED;
         r->processed_ms = r->resent_ms;
     }
+    if (d->deferred_ms)
+        keep_earliest(&r->resent_ms, d->deferred_ms);
     take_send(s, d);
     r->is_order_closed = closing != NULL;
     if (r->state != REFUSAL_REFUSED) {

@@ -101,6 +101,15 @@ static bool waits_for_owner(const struct story *s, const struct fact *letter, si
     return story_follows_owner(s, letter) && !story_has_taken(s, letter, at);
 }
 
+static bool is_retried_by_refuser(const struct fact *failure, const struct fact *record)
+{
+    const char *service = failure->refusal->service;
+
+    if (!fact_is(record, FACT_IS_DEFERRED))
+        return false;
+    return !service || !record->group || is_same_text(service, record->group);
+}
+
 /* Two records with the status "updated", or with none, are usually two events. Such a record counts
  * only if it was sent again, perhaps in the place of the refused one. */
 static bool was_taken_as_step(const struct story *s, const struct fact *failure, size_t at)
@@ -125,7 +134,7 @@ static void take_record(const struct story *s, const struct fact *failure, size_
     if (record->first == record_of(failure)->first ||
         (is_traced && story_is_resend(record, failure)))
         return;
-    if (is_traced && waits_for_owner(s, failure, at))
+    if (is_traced ? waits_for_owner(s, failure, at) : is_retried_by_refuser(failure, record))
         *twins |= TWIN_IS_ON_ITS_WAY;
     else if (!(*twins & TWIN_WAS_TAKEN) && was_taken_as_step(s, failure, at))
         *twins |= TWIN_WAS_TAKEN;

@@ -1,7 +1,7 @@
 /* Where an order is. The rules, with the events in the order of story_sort:
  *
  *   - The latest event with a status gives the order its status. A record that a tracker has
- *     refused gives none, unless the order has no other.
+ *     refused or deferred gives none, unless the order has no other.
  *   - An event that is published again moves no order back: see story_duplicates.c.
  *   - Once the order is finished, only another final status changes that, or an event on the topic
  *     that finished it.
@@ -240,7 +240,9 @@ static void follow(struct story *s)
         if (!f->is_step)
             continue;
         s->event_count++;
-        if (fact_is(f, FACT_IS_TOMBSTONE)) {
+        if (fact_is(f, FACT_IS_DEFERRED)) {
+            refused = refused || fact_is(f, FACT_IS_TOMBSTONE) ? refused : f;
+        } else if (fact_is(f, FACT_IS_TOMBSTONE)) {
             take_tombstone(s, f);
             refused = s->exists ? refused : NULL;
         } else if (!fact_is(f, FACT_IS_REFUSAL)) {
@@ -335,6 +337,7 @@ void story_decide(struct story *s)
     s->currency = "";
     s->event_count = 0;
     s->furthest = 0;
+    story_end_deferred(s);
     s->id = id_of(s);
     story_join_lines(s);
     s->is_traced = false;
@@ -344,6 +347,7 @@ void story_decide(struct story *s)
     story_match_copies(s);
     story_sort(s);
     story_drop_duplicates(s);
+    story_find_waiting(s);
     if (s->id) {
         follow(s);
         take_details(s, false);
@@ -411,6 +415,8 @@ bool story_is_superseded(const struct story *s, size_t fact)
     const struct fact *f = s->facts.items[fact];
     bool is_unconfirmed = story_is_unconfirmed(s, fact);
 
+    if (fact_is(f, FACT_IS_DEFERRED))
+        return false;
     STORY_EACH_NEAR (i, s, fact) {
         const struct fact *other = s->facts.items[i];
         bool is_later = other->line_ms != f->line_ms ? other->line_ms > f->line_ms : i > fact;

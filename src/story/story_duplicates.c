@@ -7,7 +7,7 @@
 
 static bool moves_order(const struct fact *f)
 {
-    if (!f->is_step || fact_is(f, FACT_IS_REFUSAL))
+    if (!f->is_step || fact_is(f, FACT_IS_NOT_TAKEN))
         return false;
     return fact_step(f) || fact_is(f, FACT_IS_TOMBSTONE);
 }

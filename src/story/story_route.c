@@ -4,12 +4,12 @@
 
 #include "base/stable_hash.h"
 
-/* A refused event does not advance an order, but the order shows it if it has no other. */
+/* A refused or deferred event does not advance an order, which shows it only if it has no other. */
 bool story_route_has(const struct story *s, const struct fact *f)
 {
     if (!f->is_step || !f->status || !status_is_on_routes(f->status))
         return false;
-    return f == s->event || !fact_is(f, FACT_IS_REFUSAL | FACT_IS_TOMBSTONE);
+    return f == s->event || !fact_is(f, FACT_IS_NOT_TAKEN | FACT_IS_TOMBSTONE);
 }
 
 size_t story_route_steps(const struct story *s, const struct status *steps[ROUTE_STEPS_MAX])

@@ -137,14 +137,14 @@ static int weight_of(const struct story *s, size_t at)
 
     if (f->kind == FACT_RECORD)
         return f->send && f->send->is_edited ? 6 : 5;
-    if (!fact_is(f, FACT_IS_REFUSAL))
+    if (!fact_is(f, FACT_IS_NOT_TAKEN))
         return 3;
-    if (!fact_is(f, FACT_IS_WATCHED))
+    if (!fact_is(f, FACT_IS_WATCHED) || fact_is(f, FACT_IS_DEFERRED))
         return f->status ? 2 : 1;
     STORY_EACH_NEAR (i, s, at) {
         const struct fact *other = s->facts.items[i];
 
-        if (other->first == f->first && !fact_is(other, FACT_IS_REFUSAL) &&
+        if (other->first == f->first && !fact_is(other, FACT_IS_NOT_TAKEN) &&
             (!fact_is(other, FACT_IS_WATCHED) || other->offset != f->offset ||
              (f->group && other->group && strcmp(f->group, other->group) == 0)))
             return 1;

@@ -46,6 +46,13 @@ def with_end(line: dict) -> dict:
     return line | {"end": f"{line['kafka_partition']}/{line['kafka_offset']}"}
 
 
+def deferred(line: dict, until_ms: int) -> dict:
+    """The deferred line that stands in the place of a record's line."""
+    kept = {name: value for name, value in line.items() if name not in ("outcome", "dlq", "processor")}
+    return kept | {"event_type": "journal.skip", "cause": "deferred", "from": line["kafka_offset"],
+                   "to": line["kafka_offset"] + 1, "since": line["timestamp"], "until": stamp(until_ms)}
+
+
 def topics_line(ms: int, order_topics: Iterable[str], others: dict[str, dict] | None = None) -> dict:
     """The topics that a trace reads. `others` has the role and the facts of each further topic."""
     topics = {name: {"role": "orders"} for name in order_topics} | (others or {})

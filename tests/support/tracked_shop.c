@@ -53,6 +53,7 @@ static struct stored_journal *journal_at(int number)
 
 void tracked_write(const struct tracked_event *e)
 {
+    static const struct order_facts none = {.kind = ORDER_BYTES, .is_decoded = true};
     const struct order_facts order = {.kind = ORDER_JSON,
                                       .is_decoded = e->id != NULL,
                                       .is_json = e->json != NULL,
@@ -65,29 +66,39 @@ void tracked_write(const struct tracked_event *e)
                                       .currency = e->total && !e->currency ? "EUR" : e->currency,
                                       .part = e->part,
                                       .number = e->number};
-    const struct record_line line = {.timestamp_ms = tracked.now_ms,
-                                     .message = {.topic = e->topic ? e->topic : "orders",
-                                                 .partition = e->partition,
-                                                 .offset = e->offset,
-                                                 .timestamp_ms = e->record_ms,
-                                                 .value = e->is_tombstone ? NULL : ""},
-                                     .order = &order,
-                                     .error = e->error,
-                                     .assumed = e->assumed,
-                                     .processor = "http",
-                                     .processor_ms = -1,
-                                     .first_timestamp_ms = e->first ? e->first->record_ms : 0,
-                                     .first_partition = e->first ? e->first->partition : 0,
-                                     .first_offset = e->first ? e->first->offset : 0,
-                                     .outcome = e->error ? RECORD_DEAD_LETTERED : RECORD_PROCESSED,
-                                     .reason = e->error ? RECORD_PROCESS : RECORD_REASON_NONE,
-                                     .latency_ms = tracked.now_ms - e->own_ms,
-                                     .dlq_topic = e->error ? "orders-dlq" : NULL,
-                                     .dlq_offset = e->offset,
-                                     .with_order = e->json != NULL};
+    struct record_line line = {.timestamp_ms = tracked.now_ms,
+                               .message = {.topic = e->topic ? e->topic : "orders",
+                                           .partition = e->partition,
+                                           .offset = e->offset,
+                                           .timestamp_ms = e->record_ms,
+                                           .value = e->is_tombstone ? NULL : ""},
+                               .order = &order,
+                               .error = e->error,
+                               .assumed = e->assumed,
+                               .processor = "http",
+                               .processor_ms = -1,
+                               .first_timestamp_ms = e->first ? e->first->record_ms : 0,
+                               .first_partition = e->first ? e->first->partition : 0,
+                               .first_offset = e->first ? e->first->offset : 0,
+                               .outcome = e->error ? RECORD_DEAD_LETTERED : RECORD_PROCESSED,
+                               .reason = e->error ? RECORD_PROCESS : RECORD_REASON_NONE,
+                               .latency_ms = tracked.now_ms - e->own_ms,
+                               .dlq_topic = e->error ? "orders-dlq" : NULL,
+                               .dlq_offset = e->offset,
+                               .is_late = e->is_late,
+                               .with_order = e->json != NULL};
     LOCAL_STRBUF text = {0};
 
-    journal_line_write(&line, &text);
+    if (e->is_lost) {
+        line.order = &none;
+        line.message.value = line.dlq_topic = line.processor = NULL;
+        line.message.timestamp_ms = -1;
+        line.outcome = RECORD_DROPPED;
+    }
+    if (e->until_ms)
+        journal_line_write_deferred(&line, e->record_ms, e->until_ms, &text);
+    else
+        journal_line_write(&line, &text);
     stored_journal_add(journal_at(e->journal), text.data);
 }
 

@@ -9,6 +9,7 @@
 #include "history/summary/service_summary.h"
 #include "story/refusal.h"
 #include "text/money.h"
+#include "history/summary/retrying.h"
 
 /* The inbox: the open refusals by service and cause, and the commands that deal with them. The
  * store fills it. Pure. Texts are not safe to print. */
@@ -50,6 +51,7 @@ struct inbox {
     ARRAY(struct refusal *) refusals;     /* see enum store_scope; the latest first */
     ARRAY(struct assumption) assumptions; /* only with all refusals; the latest first */
     int64_t unconfirmed;                  /* their number */
+    struct retrying retrying; /* empty after inbox_select, whose filters are those of refusals */
     int64_t dismissed;
     bool is_complete; /* as completeness_is_whole says */
     bool is_trace;

@@ -8,6 +8,7 @@
 #include "history/summary/inbox.h"
 #include "history/summary/order_summary.h"
 #include "record/action.h"
+#include "story/story_retrying.h"
 
 /* One page of a list of orders or refusals: narrowed, sorted, and counted. The store makes it. */
 
@@ -27,6 +28,7 @@ struct list_spec {
     bool of_refusals;           /* the open ones always come first */
     struct selection selection; /* only with filters that apply to such a list */
     bool only_unconfirmed;      /* of orders: those with a success that is only assumed */
+    const char *retrying; /* of orders: those that retry with this cause, or with "" with any */
     enum list_sort sort;
     bool is_descending;
     size_t skip, max_rows;
@@ -53,8 +55,9 @@ struct list_row {
     int working_days;      /* the limit, if it is set in working days; otherwise 0 */
     bool is_history_short; /* so `usual_ms` is too low */
     bool is_open, is_overdue, lacks_beginning;
-    const struct refusal *refusal; /* in a list of orders the latest open one, or NULL */
-    const struct action *note;     /* the latest note on the order, or NULL */
+    const struct refusal *refusal;         /* in a list of orders the latest open one, or NULL */
+    const struct action *note;             /* the latest note on the order, or NULL */
+    const struct retrying_order *retrying; /* in a list of orders; may be NULL */
 };
 
 /* It owns all that it points to. */

@@ -52,6 +52,7 @@ struct worklist *worklist_close(struct worklist *w);
 /* The lists behind a row, with the filters of the page's links. An incident may have none. */
 struct worklist *worklist_of_status(const struct status_summary *status);
 struct worklist *worklist_of_cause(const struct inbox_cause *cause);
+struct worklist *worklist_of_retrying(const struct retrying_cause *cause);
 struct worklist *worklist_of_service(const struct service *service);
 struct worklist *worklist_of_incident(const struct incident *incident);
 

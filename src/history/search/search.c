@@ -56,7 +56,7 @@ size_t search_latest(const struct story *s)
         const struct fact *f = s->facts.items[i];
 
         if (f->kind != FACT_COPY &&
-            (fact_step(f) || fact_is(f, FACT_IS_REFUSAL | FACT_IS_TOMBSTONE)))
+            (fact_step(f) || fact_is(f, FACT_IS_NOT_TAKEN | FACT_IS_TOMBSTONE)))
             return i;
     }
     return s->facts.count - 1;

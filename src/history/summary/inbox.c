@@ -14,6 +14,7 @@ void inbox_reset(struct inbox *box)
 {
     free(box->refusals.items);
     free(box->assumptions.items);
+    retrying_release(&box->retrying);
     arena_release(&box->arena);
     *box = (struct inbox){.commands = box->commands};
 }

@@ -11,6 +11,7 @@ import { changeLine, indented, itemLines } from './message.js';
 import { badge, card, fold, link, orderLink, soft, table, whole } from './parts.js';
 import { refusalCard } from './refusal.js';
 import { refusalBadges, refusalState } from './refused.js';
+import { retryCard, retryingSince, retryRemark } from './retrying.js';
 import { ticketButton } from './ticket.js';
 import { capital, duration, money, now, roughly, statusLabel, time, withStop } from './words.js';
 
@@ -21,11 +22,11 @@ const VISIT_KINDS = { missed: 'crit', retrying: 'warn', taken: 'ok' };
  * @param {Stay} stay
  * @returns {Child[]}
  */
-export function holdupBadges({ refusal, holdup, is_overdue: isOverdue }) {
+export function holdupBadges({ refusal, retry, holdup, is_overdue: isOverdue }) {
   return [
     ...refusalBadges(refusal),
     (holdup === 'stuck' || holdup === 'missed') && badge('crit', holdup),
-    holdup === 'retrying' && badge('warn', holdup),
+    (retry || holdup === 'retrying') && badge('warn', 'retrying'),
     isOverdue && badge('warn', 'overdue')];
 }
 
@@ -47,6 +48,7 @@ function headline(shop, story) {
   if (story.headline) return story.headline;
   if (story.closed) return `Closed by ${story.closed.by ?? 'hand'} at ${time(story.closed.time)}.`;
   const stay = story.status && story.since && capital(`${statusLabel(shop, story.status)} since ${time(story.since)}`);
+  if (story.retry) return `${retryingSince(story.retry)}${stay ? ` ${stay}.` : ''}`;
   if (story.refusal) return `${withStop(refusedAt(story.refusal))}${stay ? ` ${stay}.` : ''}`;
   if (!stay) return 'It was deleted, or no event of it was accepted.';
   if (story.waits_ms === null) return `${stay}.`;
@@ -96,9 +98,10 @@ function eventItem(story, event, before) {
     ...(event.changes ?? []).map(changeLine),
     refusal && h('p', null, ...refusalBadges(refusal), ' ', refusedAt(refusal),
       refusal.processed && soft(`; ${refusal.exact_state} at ${time(refusal.processed)}`)),
+    event.retry && h('p', null, ...retryRemark(event.retry)),
     ...visits.map(visitLine),
     event.assumed && h('p', null, badge('warn', 'unconfirmed'), ` The success is only assumed: ${event.assumed}`),
-    event.attempts > 1 && h('p.soft', null, `${event.attempts} attempts`),
+    event.attempts > 1 && !event.retry && h('p.soft', null, `${event.attempts} attempts`),
     event.message !== undefined && fold('The message', h('pre', null, indented(event.message))));
 }
 
@@ -237,6 +240,7 @@ export function orderParts(shop, story, place) {
       h('div.buttons', null, ...orderButtons(shop, story), ticketButton(story.id, () => ticketText(shop, story)))),
     h('p.headline', null, headline(shop, story), story.is_unconfirmed && ' Check that your system has this order.',
       story.limit_text && h('br'), story.limit_text && soft(story.limit_text), contact && holdups.some(Boolean) && soft(` Who helps: ${contact}`)),
+    ...story.events.map(retryCard),
     ...story.open_refusals.map(refusalCard),
     h('div.columns.story', { 'data-key': `${story.id} ${place}` }, timeline(shop, story),
       h('div.stack', null, partsCard(story), facts(story), refusalsCard(shop, story)))];

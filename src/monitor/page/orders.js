@@ -12,6 +12,7 @@ import { csvLink, listCard, rowKey, sortBy } from './list.js';
 import { askIncident, askList } from './monitor.js';
 import { badge, card, chip, link, orderCell, orderLink, soft, table } from './parts.js';
 import { refusalBadges } from './refused.js';
+import { retryRemark } from './retrying.js';
 import { countOverdue } from './banner.js';
 import { age, capital, duration, money, number, plural, statusLabel, sum, time } from './words.js';
 
@@ -33,8 +34,19 @@ function limitOf({ limit_ms: limitMs, limit_working_days: days }) {
 function remark(row) {
   const { refusal, is_overdue: isOverdue, lacks_beginning: lacksBeginning } = row;
   if (refusal) return [...refusalBadges(refusal), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.summary)];
+  if (row.retry) return retryRemark(row.retry);
   if (lacksBeginning) return [soft('its beginning is no longer known')];
   return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${limitOf(row)}`)] : [];
+}
+
+/**
+ * @param {Shop} shop
+ * @param {?string} key of a cause
+ * @returns {string}
+ */
+function retryingTitle(shop, key) {
+  const cause = shop.report.retrying_orders.causes.find((c) => c.key === key)?.cause ?? key;
+  return ` that are retrying${cause ? `: ${cause}` : ''}`;
 }
 
 /**
@@ -46,6 +58,7 @@ function titleOf(shop) {
   const statuses = query.getAll('status').map((status) => statusLabel(shop, status)).join(' or ');
   let title = query.has('open') ? 'Open orders' : 'Orders';
   if (query.has('overdue')) title = 'Overdue orders';
+  if (query.has('retrying')) title += retryingTitle(shop, query.get('retrying'));
   if (query.has('incident')) title += ' of an incident';
   if (query.has('customer')) title += ` of ${query.get('customer')}`;
   if (query.has('waits_for')) title += ` that wait for ${query.get('waits_for')}`;
@@ -59,11 +72,13 @@ function titleOf(shop) {
 function chips(shop) {
   const query = asked();
   const chosen = query.getAll('status');
-  const isAll = !['open', 'overdue', 'status', 'waits_for', 'customer', 'incident'].some((name) => query.has(name));
+  const isAll = !['open', 'overdue', 'status', 'waits_for', 'customer', 'incident', 'retrying'].some((name) => query.has(name));
   return [
-    chip('All', isAll, changed({ open: null, overdue: null, status: null, waits_for: null, customer: null, incident: null })),
+    chip('All', isAll, changed({ open: null, overdue: null, status: null, waits_for: null, customer: null, incident: null, retrying: null })),
     chip('Open', query.has('open'), changed({ open: !query.has('open') })),
     chip('Overdue', query.has('overdue'), changed({ overdue: !query.has('overdue') })),
+    (shop.report.retrying_orders.orders || query.has('retrying'))
+      && chip('Retrying', query.has('retrying'), changed({ retrying: !query.has('retrying') })),
     shop.report.orders.statuses.length && h('span.gap'),
     ...shop.report.orders.statuses.map(({ status }) => chip(capital(statusLabel(shop, status)), chosen.includes(status),
       changed({ status: chosen.includes(status) ? chosen.filter((s) => s !== status) : [...chosen, status] })))];

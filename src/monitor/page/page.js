@@ -15,6 +15,7 @@ import { askShop, Declined, NeedsKey, NotYet } from './monitor.js';
 import { failedCard, ordersView, overdueCard } from './orders.js';
 import { badge, empty, link } from './parts.js';
 import { causesCard, refusedView } from './refused.js';
+import { retryingCard } from './retrying.js';
 import { searchView } from './search.js';
 import { servicesCard, servicesView } from './services.js';
 import { showSilence, showState } from './banner.js';
@@ -22,6 +23,7 @@ import { number, setClock, soFar } from './words.js';
 
 const REFRESH_MS = 5000;
 const READING_MS = 500;
+const RETRYING_ROWS = 3; // on the overview
 const HIDDEN_MS = 20000; // A tab in the background shows only its title and its icon.
 
 const searchBox = /** @type {HTMLInputElement} */ (byId('order'));
@@ -39,7 +41,7 @@ let shownAddress = /** @type {?string} */ (null);
 async function overview(known) {
   const [chart, failed, overdue] = await Promise.all([chartCard(known), failedCard(known), overdueCard(known)]);
   return [h('h1.unseen', null, 'Overview'), flowCard(known),
-    h('div.columns', null, chart, h('div.stack', null, failed, causesCard(known), overdue)),
+    h('div.columns', null, chart, h('div.stack', null, failed, retryingCard(known, RETRYING_ROWS), causesCard(known), overdue)),
     servicesCard(known)];
 }
 

@@ -20,6 +20,7 @@
  * @property {{level: 'whole'|'hole'|'reading'|'missing', why: ?string}} coverage
  * @property {Orders} orders
  * @property {{open: number, is_complete: boolean, is_known: boolean}} refusals
+ * @property {{orders: number, expired: number, cause_count: number, causes: RetryingCause[]}} retrying_orders
  * @property {?{services: Service[], former_services: {name: string, remark: string}[]}} trace
  */
 
@@ -110,6 +111,9 @@
 
 /**
  * @typedef {{from: string, to: string, count: number, usual_ms: ?number, is_history_short?: boolean}} Step
+ * @typedef {{cause: string, key: string, orders: number, value: Amount[], until: ?string, example: string,
+ *   common: Common[]}} RetryingCause
+ * @typedef {{record: string, summary: string, since: ?string, until: ?string, waits_for?: ?string, detail?: string}} Retry
  */
 
 /**
@@ -169,6 +173,7 @@
  * @property {boolean} is_open
  * @property {boolean} is_overdue
  * @property {?Refusal} refusal
+ * @property {Retry} [retry]
  * @property {Action} [noted] the latest note on the order
  */
 
@@ -213,6 +218,7 @@
  * @property {boolean} is_unconfirmed
  * @property {?Action} closed
  * @property {?Refusal} refusal the latest open one
+ * @property {Retry} [retry] of its first failing record
  * @property {string} [headline] this and the next two only in a trace
  * @property {?string} [holdup]
  * @property {(Visit & {copy: {time: string}})[]} [dead_letters] those whose original is not known
@@ -239,6 +245,8 @@
  * @property {boolean} is_repeat
  * @property {boolean} [is_duplicate]
  * @property {?Refusal} refusal null in a trace, where each service has its own
+ * @property {Retry} [retry]
+ * @property {?string} error
  * @property {number} attempts
  * @property {string} topic
  * @property {number} partition

@@ -10,6 +10,7 @@
 #include "monitor/report/fields_report.h"
 #include "monitor/report/money_report.h"
 #include "text/format.h"
+#include "monitor/report/retrying_report.h"
 
 /* Programs know a corrected refusal as "processed". */
 static const char *state_of(const struct refusal *r)
@@ -68,6 +69,7 @@ static void put_row(struct json_writer *w, const struct list_row *row,
     json_bool(w, "is_overdue", row->is_overdue);
     json_bool(w, "lacks_beginning", row->lacks_beginning);
     list_report_put_refusal(w, "refusal", row->refusal);
+    retrying_report_put_order(w, row->retrying);
     if (row->note)
         action_report_put(w, "noted", row->note);
     fields_report_put(w, fields, row->names);
@@ -148,7 +150,16 @@ static const char *state_of_row(const struct list_row *row)
         return state_of(row->refusal);
     if (row->is_overdue)
         return "overdue";
+    if (row->retrying)
+        return "retrying";
     return row->is_open ? "open" : "done";
+}
+
+static const char *cause_of_row(const struct list_row *row)
+{
+    if (row->refusal)
+        return refusal_error(row->refusal);
+    return row->retrying ? row->retrying->wording : "";
 }
 
 void list_report_csv(const struct order_list *list, const struct list_spec *q, int offset_s,
@@ -168,7 +179,7 @@ void list_report_csv(const struct order_list *list, const struct list_spec *q, i
         csv_text(c, isfinite(row->total) ? row->currency : "");
         csv_text(c, state_of_row(row));
         csv_text(c, r ? refusal_refuser(r) : "");
-        csv_text(c, r ? refusal_error(r) : "");
+        csv_text(c, cause_of_row(row));
         for (size_t i = 0; i < q->selection.fields->count; i++)
             csv_text(c, order_names_find(row->names, NAME_FIELD + (int)i, value) ? value : "");
         csv_end_row(c);

@@ -133,6 +133,8 @@ static void add_marks(const struct list_row *order, struct strbuf *rows)
 {
     if (order->refusal)
         strbuf_adds(rows, "refused");
+    else if (order->retrying)
+        strbuf_adds(rows, "retrying");
     else if (order->is_overdue)
         strbuf_adds(rows, "overdue");
     strbuf_adds(rows, order->note ? "\tnote" : "");

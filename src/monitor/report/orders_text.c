@@ -257,5 +257,7 @@ void orders_text_add_order(const struct list_row *order, int64_t now_ms, int utc
         strbuf_addf(&line, "   %s", money_text(order->total, order->currency).text);
     strbuf_addf(&line, "%s%s%s", *order->customer ? "   " : "", order->customer,
                 order->refusal ? "   refused" : "");
+    if (order->retrying)
+        strbuf_adds(&line, "   retrying");
     printable_add(out, line.data, line.len, SIZE_MAX);
 }

@@ -36,30 +36,34 @@ static void add_string(struct strbuf *out, const struct scan_value *v)
 }
 
 /* For a trace, that is the line of the dead letter. */
-static const struct journal_line *line_of(const struct story *story, const struct refusal *r)
+static const struct fact *failure_of(const struct story *story, const struct refusal *r)
 {
     ARRAY_EACH (f, &story->facts) {
         if ((*f)->line == r->line && (*f)->text)
-            return &(*f)->text->parsed;
+            return *f;
     }
     return NULL;
 }
 
-static struct evidence gather(const struct search *s, const struct story *story,
-                              const struct refusal *r)
+static void take_line(struct evidence *e, const struct fact *f)
 {
-    const struct journal_line *line = line_of(story, r);
+    const struct journal_line *line = f && f->text ? &f->text->parsed : NULL;
+
+    if (!line)
+        return;
+    e->is_tombstone = line->has_null_value && !fact_is(f, FACT_IS_LOST);
+    add_string(&e->detail, &line->error_detail);
+    if (line->order.kind != JSON_NONE)
+        strbuf_add(&e->record, line->order.text, line->order.len);
+    else
+        add_string(&e->record, &line->raw);
+}
+
+static struct evidence gather_commands(const struct search *s, const struct refusal *r)
+{
     struct evidence e = {0};
 
     inbox_offer_one(&s->answers->inbox, r, &e.send, &e.edit, &e.dismiss);
-    if (!line)
-        return e;
-    e.is_tombstone = line->has_null_value;
-    add_string(&e.detail, &line->error_detail);
-    if (line->order.kind != JSON_NONE)
-        strbuf_add(&e.record, line->order.text, line->order.len);
-    else
-        add_string(&e.record, &line->raw);
     return e;
 }
 
@@ -71,7 +75,7 @@ static const char *whole_error(const struct refusal *r)
 /* ---- as text ---- */
 
 /* Further lines begin with a bar, so that no text of a stranger looks like one of our commands. */
-static void add_row(struct strbuf *out, const char *name, const char *text)
+void refusal_report_row(struct strbuf *out, const char *name, const char *text)
 {
     if (!*text)
         return;
@@ -94,36 +98,47 @@ static void add_record(struct evidence *e, struct strbuf *out)
         strbuf_adds(&e->record, CUT_MARK);
     }
     if (e->record.len > 0)
-        add_row(out, "record", e->record.data);
+        refusal_report_row(out, "record", e->record.data);
     else
-        add_row(out, "record",
-                e->is_tombstone ? "a tombstone" : "not in the journal; see tracker.events_payload");
+        refusal_report_row(out, "record",
+                           e->is_tombstone ? "a tombstone"
+                                           : "not in the journal; see tracker.events_payload");
+}
+
+void refusal_report_evidence(const struct fact *f, const char *summary, const char *error,
+                             struct strbuf *out)
+{
+    struct evidence e = {0};
+
+    take_line(&e, f);
+    add_record(&e, out);
+    if (error && strcmp(error, summary) != 0)
+        refusal_report_row(out, "error", error);
+    refusal_report_row(out, "detail", strbuf_text(&e.detail));
+    evidence_release(&e);
 }
 
 static void add_refusal(const struct search *s, const struct story *story, const struct refusal *r,
                         struct strbuf *out)
 {
-    struct evidence e = gather(s, story, r);
+    struct evidence e = gather_commands(s, r);
 
     strbuf_adds(out, "\nopen refusal of ");
     printable_adds(out, r->place);
     strbuf_adds(out, ": ");
     printable_adds(out, refusal_summary(r));
     strbuf_addc(out, '\n');
-    add_record(&e, out);
-    if (strcmp(whole_error(r), refusal_summary(r)) != 0)
-        add_row(out, "error", whole_error(r));
-    add_row(out, "detail", strbuf_text(&e.detail));
+    refusal_report_evidence(failure_of(story, r), refusal_summary(r), whole_error(r), out);
     if (e.send.len > 0) {
         strbuf_adds(&e.send, FOR_PEOPLE);
         strbuf_adds(&e.edit, FOR_PEOPLE);
     }
-    add_row(out, "send again", strbuf_text(&e.send));
-    add_row(out, "correct", strbuf_text(&e.edit));
-    add_row(out, "dismiss", strbuf_text(&e.dismiss));
+    refusal_report_row(out, "send again", strbuf_text(&e.send));
+    refusal_report_row(out, "correct", strbuf_text(&e.edit));
+    refusal_report_row(out, "dismiss", strbuf_text(&e.dismiss));
     if (refusal_is_outdated(r))
-        add_row(out, "outdated",
-                "the order has moved on, so --skip-outdated leaves this event out");
+        refusal_report_row(out, "outdated",
+                           "the order has moved on, so --skip-outdated leaves this event out");
     evidence_release(&e);
 }
 
@@ -175,7 +190,8 @@ void refusal_report_put(struct json_writer *w, const struct search *s, const str
 
         if (!refusal_is_open(*r) || count++ >= REFUSALS_MAX)
             continue;
-        e = gather(s, story, *r);
+        e = gather_commands(s, *r);
+        take_line(&e, failure_of(story, *r));
         put_refusal(w, &e, *r, shows_messages);
         evidence_release(&e);
     }

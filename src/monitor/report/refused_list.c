@@ -14,6 +14,7 @@
 #include "record/cause.h"
 #include "text/format.h"
 #include "text/plural.h"
+#include "monitor/report/retrying_report.h"
 
 #define CAUSES_IN_JSON 20
 
@@ -160,6 +161,10 @@ static void add_sum(const struct inbox *s, struct strbuf *out)
     if (s->dismissed > 0)
         strbuf_addf(out, "; %" PRId64 " dismissed, %" PRId64 " open", s->dismissed, s->open);
     strbuf_addc(out, '\n');
+    if (s->retrying.sum.orders == 0)
+        return;
+    retrying_report_count(&s->retrying, out);
+    strbuf_adds(out, "; monitor refused --by-cause says why\n");
 }
 
 void refused_list(const struct inbox *s, int64_t closed_since_ms, int (*offset_at)(int64_t ms),
@@ -300,6 +305,9 @@ void refused_list_causes(const struct inbox *s, const struct service_summary *se
         needs_legend |= inbox_cause_varies(&s->entries[i]);
         add_cause_text(s, services, &s->entries[i], offset_at, out);
     }
+    retrying_report_causes(&s->retrying, offset_at, out);
+    ARRAY_EACH (c, &s->retrying.causes)
+        needs_legend |= retrying_cause_varies(c);
     if (needs_legend)
         strbuf_adds(out, "In a cause, " CAUSE_LEGEND ".\n");
     if (s->open == 0 && !is_known)
@@ -315,6 +323,10 @@ void refused_list_causes(const struct inbox *s, const struct service_summary *se
     if (s->dismissed > 0)
         strbuf_addf(out, "; %" PRId64 " dismissed", s->dismissed);
     strbuf_addc(out, '\n');
+    if (s->retrying.sum.orders == 0)
+        return;
+    retrying_report_count(&s->retrying, out);
+    strbuf_adds(out, ", so there is nothing to send; monitor order ID shows the record\n");
 }
 
 void refused_list_put_summary(struct json_writer *w, const char *key, const struct inbox *s,

@@ -16,6 +16,7 @@
 #include "monitor/report/trace_story.h"
 #include "order/status/status_words.h"
 #include "story/story_actions.h"
+#include "monitor/report/retrying_report.h"
 
 void search_report_text(const struct search *s, const char *retried, int width, int64_t now_ms,
                         int (*offset_at)(int64_t ms), struct strbuf *out)
@@ -64,6 +65,16 @@ static void put_value(struct json_writer *w, const char *key, const struct scan_
         json_null(w, key);
 }
 
+static void put_retrying(struct json_writer *w, const struct story *s)
+{
+    struct arena arena = {0};
+    struct retrying_order order;
+
+    if (story_retrying_order(s, &arena, &order))
+        retrying_report_put_order(w, &order);
+    arena_release(&arena);
+}
+
 /* Where the order is, and how long orders usually are there. */
 static void put_status(const struct writing *x)
 {
@@ -89,6 +100,7 @@ static void put_status(const struct writing *x)
     action_report_put(x->w, "closed", story_closing(s));
     json_bool(x->w, "refused", story_open_refusal(s) != NULL);
     list_report_put_refusal(x->w, "refusal", story_open_refusal(s));
+    put_retrying(x->w, s);
     json_bool(x->w, "is_unconfirmed", story_has_unconfirmed(s));
     json_known_time(x->w, "since", s->exists ? s->now.since_ms : 0);
     if (story_is_traced(s))
@@ -174,6 +186,7 @@ static void put_event(const struct writing *x, size_t at)
     if (story_is_unconfirmed(x->order.story, at))
         put_value(w, "assumed", &line->assumed);
     list_report_put_refusal(w, "refusal", story_refusal_of(x->order.story, at));
+    retrying_report_put_event(w, f, x->shows_messages);
     put_value(w, "reason", &line->reason);
     put_value(w, "error", &line->error);
     json_int(w, "attempts", line->attempts);
@@ -217,14 +230,14 @@ static void put_refusals(const struct writing *x)
     json_end_array(x->w);
 }
 
-/* The steps that the order waits for. A refused order does not move. */
+/* The steps that the order waits for. A refused or retrying order does not move. */
 static void put_lacking(const struct writing *x)
 {
     const struct story *s = x->order.story;
     const struct order_summary *orders = &x->search->answers->orders;
     const struct status_summary *now = order_summary_status(orders, s->now.step);
     const struct status_summary *rows[STATUS_ROWS];
-    bool moves = !story_open_refusal(s) && overdue_expects_more(orders, s);
+    bool moves = !story_open_refusal(s) && !story_retrying(s) && overdue_expects_more(orders, s);
     int count = moves ? order_summary_lacking(orders, s, rows) : 0;
 
     json_begin_array(x->w, "lacks");

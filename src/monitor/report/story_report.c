@@ -19,6 +19,7 @@
 #include "text/format.h"
 #include "text/money.h"
 #include "text/screen.h"
+#include "monitor/report/retrying_report.h"
 
 #define CELL_MAX   400 /* bytes of a text from the journal */
 #define COLUMN_MAX 60  /* room for a long topic with partition and offset */
@@ -58,6 +59,8 @@ const char *story_report_outcome(const struct journal_line *line)
                                         [RECORD_DEAD_LETTERED] = "refused",
                                         [RECORD_DROPPED] = "refused"};
 
+    if (line->is_deferred)
+        return "retrying";
     if (line->is_skipped)
         return "skipped";
     if (line->has_outcome && line->outcome == RECORD_PROCESSED && line->processor.kind == JSON_NONE)
@@ -120,6 +123,16 @@ static void add_failure(struct table *t, const struct fact *f)
         strbuf_adds(begin_remark(t), refusal_state_name(f->refusal->state));
 }
 
+static void add_deferred(struct table *t, const struct fact *f)
+{
+    if (!f->waits_for) {
+        add_printable(begin_remark(t), retrying_summary(f));
+        return;
+    }
+    strbuf_adds(begin_remark(t), "waits for ");
+    add_place(&t->rows, fact_place(f->waits_for));
+}
+
 static void add_remarks(struct table *t, const struct fact *f)
 {
     const struct journal_line *line = &f->text->parsed;
@@ -132,7 +145,9 @@ static void add_remarks(struct table *t, const struct fact *f)
         strbuf_adds(begin_remark(t), "group ");
         add_value(&t->rows, &line->watched_group);
     }
-    if (line->attempts > 1)
+    if (line->is_deferred) /* its attempts are those of long ago */
+        add_deferred(t, f);
+    else if (line->attempts > 1)
         strbuf_addf(begin_remark(t), "%" PRId64 " attempts", line->attempts);
     if (line->is_assumed) {
         strbuf_adds(begin_remark(t), "the success is assumed: ");
@@ -175,7 +190,7 @@ static void add_outcome_cells(struct table *t, const struct fact *f)
         add_time(&t->rows, read_ms, read_ms / DAY_MS != t->day);
     }
     strbuf_addf(&t->rows, "%s%s\t", t->is_short ? "" : "\t",
-                story_report_outcome(&f->text->parsed));
+                f->waits_for ? "waiting" : story_report_outcome(&f->text->parsed));
     if (!t->is_short || !t->is_related)
         add_place(&t->rows,
                   (struct record_place){f->log->topic->facts.name, f->log->partition, f->offset});
@@ -282,6 +297,8 @@ static void add_title(const struct table *t, const struct story *s, struct strbu
             &title, GAP "%s since %s",
             status_without_package(order_summary_name(&t->search->answers->orders, s->now.step)),
             format_minute(s->now.since_ms, t->offset_at(s->now.since_ms)).text);
+    if (story_retrying(s))
+        strbuf_adds(&title, GAP "RETRYING");
     if (story_has_unconfirmed(s))
         strbuf_adds(&title, GAP "UNCONFIRMED");
     add_line(out, &title);
@@ -360,6 +377,7 @@ void story_report_text(const struct search *s, int width, int64_t now_ms,
             add_table(t, story, width, out);
         add_limit(&t, story, out);
         action_report_text(story, offset_at, out);
+        retrying_report_story(story, now_ms, offset_at, out);
         refusal_report_text(s, story, out);
     }
     if (s->related.count > 0) {

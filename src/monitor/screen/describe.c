@@ -16,6 +16,7 @@
 #include "record/cause.h"
 #include "text/format.h"
 #include "text/money.h"
+#include "monitor/report/retrying_report.h"
 
 static void add_time(const struct view *v, struct strbuf *out, const char *name, int64_t at_ms)
 {
@@ -147,7 +148,10 @@ const struct place *describe_chosen(const struct view *v, struct strbuf *out)
     ui_table_release(&t);
     if (!row)
         return NULL;
-    if (panel == PANEL_REFUSED) {
+    if (panel == PANEL_REFUSED && retrying_cause_at(&v->figures->inbox->retrying, row)) {
+        retrying_report_cause(&v->figures->inbox->retrying, row, v->figures->settings->offset_at,
+                              out);
+    } else if (panel == PANEL_REFUSED) {
         describe_cause(v, row, out);
     } else if (panel == PANEL_PARTITIONS) {
         describe_partition(v, row, out);

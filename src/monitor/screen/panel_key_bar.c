@@ -162,7 +162,11 @@ static unsigned in_story(const struct ui *ui)
 
 static bool leads_to_refusals(const struct view *v)
 {
-    return v->ui->panel != PANEL_REFUSED && v->figures->inbox && v->figures->inbox->entry_count > 0;
+    const struct inbox *inbox = v->figures->inbox;
+
+    if (v->ui->panel == PANEL_REFUSED || !inbox)
+        return false;
+    return inbox->entry_count > 0 || inbox->retrying.cause_count > 0;
 }
 
 static bool has_incident(const struct figures *f)

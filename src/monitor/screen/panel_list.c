@@ -43,7 +43,7 @@ static void say_none_open(const struct view *v, struct strbuf *out)
 {
     const struct inbox *inbox = v->figures->inbox;
 
-    if (inbox->cause_count)
+    if (inbox->cause_count || inbox->retrying.cause_count)
         strbuf_addf(out, "no cause with \"%s\"   Esc shows all", v->ui->filter);
     else if (!inbox->is_complete)
         strbuf_adds(out, "none so far; not all of the journal is counted");
@@ -126,6 +126,15 @@ static struct text_buffer position(const struct view *v, bool is_log)
                        format_count((int64_t)fresh).text);
 }
 
+static void add_inbox_note(const struct inbox *inbox, struct strbuf *out)
+{
+    if (inbox->open)
+        strbuf_addf(out, "%s open", format_count(inbox->open).text);
+    if (inbox->retrying.sum.orders)
+        strbuf_addf(out, "%s%s retrying", inbox->open ? ", " : "",
+                    format_count(inbox->retrying.sum.orders).text);
+}
+
 static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
 {
     static const char *const sorts[] = {"partition", "waiting", "rate", "refused"};
@@ -137,8 +146,8 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
         strbuf_addf(out, "/%s%s  ", ui->filter, ui->is_typing ? "_" : "");
     if (panel == PANEL_PARTITIONS)
         strbuf_addf(out, "by %s", sorts[ui->sort]);
-    else if (panel == PANEL_REFUSED && v->figures->inbox->open)
-        strbuf_addf(out, "%s open", format_count(v->figures->inbox->open).text);
+    else if (panel == PANEL_REFUSED)
+        add_inbox_note(v->figures->inbox, out);
     else if (panel == PANEL_SERVICES && v->figures->services)
         strbuf_addf(out, "%zu in all", v->figures->services->all.count);
     else if (panel == PANEL_ORDERS && l && *l->lacks)

@@ -15,14 +15,43 @@ static void add_count(struct table *t, enum style style, int64_t count)
 }
 
 /* The first currency, and how many others there are. */
-static struct text_buffer value_of(const struct inbox_cause *c)
+static struct text_buffer value_of(const struct money_sum *value)
 {
-    const struct money *first = money_sum_first(&c->value);
+    const struct money *first = money_sum_first(value);
 
     if (!first)
         return (struct text_buffer){""};
     return orders_text_and_currencies(money_text(money_total(first), first->currency),
-                                      (int)c->value.count - 1);
+                                      (int)value->count - 1);
+}
+
+static void add_ages(struct table *t, int64_t now_ms, int64_t first_ms, int64_t latest_ms)
+{
+    table_add(t, STYLE_DIM, "%s ago", format_age(figures_age(now_ms, first_ms)).text);
+    table_add(t, STYLE_DIM, "%s ago", format_age(figures_age(now_ms, latest_ms)).text);
+}
+
+static void add_retrying(struct table *t, const struct retrying_cause *c, int64_t now_ms)
+{
+    table_add_row(t);
+    table_add(t, STYLE_WARN, "%s", format_count(c->sum.orders).text);
+    table_add(t, STYLE_WARN, "retrying: %s", c->text);
+    table_add(t, STYLE_TEXT, "%s", "");
+    table_add(t, STYLE_TEXT, "%s", value_of(&c->sum.value).text);
+    add_ages(t, now_ms, c->sum.first_ms, c->sum.latest_ms);
+}
+
+static void add_refused(struct table *t, const struct inbox *inbox, const struct inbox_cause *c,
+                        int64_t now_ms)
+{
+    bool names_service = c->service && (inbox->is_trace || inbox->has_several_services);
+
+    table_add_row(t);
+    table_add(t, STYLE_ERROR, "%s", format_count((int64_t)c->open).text);
+    table_add(t, STYLE_TEXT, "%s", c->text);
+    table_add(t, STYLE_TEXT, "%s", names_service ? c->service : "");
+    table_add(t, STYLE_TEXT, "%s", value_of(&c->value).text);
+    add_ages(t, now_ms, c->first_ms, c->latest_ms);
 }
 
 void panel_refused_put(struct screen *s, const struct view *v, struct rect r,
@@ -41,16 +70,10 @@ void panel_refused_put(struct screen *s, const struct view *v, struct rect r,
     int64_t now = v->figures->now_ms;
 
     for (int i = 0; i < rows->count; i++) {
-        const struct inbox_cause *c = rows->items[i];
-        bool names_service = c->service && (inbox->is_trace || inbox->has_several_services);
-
-        table_add_row(&t);
-        table_add(&t, STYLE_ERROR, "%s", format_count((int64_t)c->open).text);
-        table_add(&t, STYLE_TEXT, "%s", c->text);
-        table_add(&t, STYLE_TEXT, "%s", names_service ? c->service : "");
-        table_add(&t, STYLE_TEXT, "%s", value_of(c).text);
-        table_add(&t, STYLE_DIM, "%s ago", format_age(figures_age(now, c->first_ms)).text);
-        table_add(&t, STYLE_DIM, "%s ago", format_age(figures_age(now, c->latest_ms)).text);
+        if (retrying_cause_at(&inbox->retrying, rows->items[i]))
+            add_retrying(&t, rows->items[i], now);
+        else
+            add_refused(&t, inbox, rows->items[i], now);
     }
     table_put(&t, s, r, rows->has_titles, rows->cursor);
     table_release(&t);

@@ -47,6 +47,8 @@ static void add_order(struct table *t, const struct figures *f, const struct lis
     if (row->refusal)
         table_add(t, STYLE_ERROR, "REFUSED%s",
                   refusal_is_refused_again(row->refusal) ? " again" : "");
+    else if (row->retrying)
+        table_add(t, STYLE_WARN, "retrying");
     else
         table_add(t, STYLE_WARN, "%s", row->is_overdue ? "overdue" : "");
     table_add(t, STYLE_NOTE, "%s", row->note ? "note" : "");

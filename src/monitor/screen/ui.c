@@ -651,13 +651,20 @@ static bool entry_has(const struct inbox_cause *entry, const char *text)
     return strcasestr(entry->text, text) || (example->summary && strcasestr(example->error, text));
 }
 
+/* The causes of retrying orders come first: see retrying_cause_at. */
 static void add_causes(struct ui_table *t, const struct inbox *inbox, const char *filter)
 {
+    int retrying;
+
+    ARRAY_EACH (c, &inbox->retrying.causes)
+        if (strcasestr(c->text, filter) || strcasestr("retrying", filter))
+            add_items(t, c, 1, 0);
+    retrying = t->count;
     for (size_t i = 0; i < inbox->entry_count; i++)
         if (entry_has(&inbox->entries[i], filter))
             add_items(t, &inbox->entries[i], 1, 0);
-    if (t->count > 1)
-        qsort(t->rows, (size_t)t->count, sizeof(*t->rows), compare_causes);
+    if (t->count - retrying > 1)
+        qsort(t->rows + retrying, (size_t)(t->count - retrying), sizeof(*t->rows), compare_causes);
 }
 
 struct ui_table ui_table(const struct ui *ui, const struct figures *f, enum panel panel)
@@ -694,13 +701,24 @@ const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t)
     return t->count ? t->rows[MAX(row, 0)] : NULL;
 }
 
-static void name_row(const struct ui *ui, const void *row, char name[ORDER_ID_SIZE])
+/* Returns NULL unless the row of the active table is about retrying orders. */
+static const struct retrying_cause *retrying_of(const struct ui *ui, const struct figures *f,
+                                                const void *row)
 {
+    return ui->panel == PANEL_REFUSED ? retrying_cause_at(&f->inbox->retrying, row) : NULL;
+}
+
+static void name_row(const struct ui *ui, const struct figures *f, const void *row,
+                     char name[ORDER_ID_SIZE])
+{
+    const struct retrying_cause *retrying = retrying_of(ui, f, row);
     const struct figure_partition *p = row;
     const struct inbox_cause *c = row;
 
     if (!row)
         *name = '\0';
+    else if (retrying)
+        snprintf(name, ORDER_ID_SIZE, "retrying\n%.160s", retrying->cause);
     else if (ui->panel == PANEL_PARTITIONS)
         snprintf(name, ORDER_ID_SIZE, "%" PRId64 " %.200s", p->number, p->topic);
     else if (ui->panel == PANEL_REFUSED)
@@ -713,24 +731,37 @@ static void name_row(const struct ui *ui, const void *row, char name[ORDER_ID_SI
         utf8_copy(name, ORDER_ID_SIZE, ((const struct status_summary *)row)->name);
 }
 
-static void keep_example(struct ui *ui, const struct inbox_cause *c)
+static void keep_example(struct ui *ui, const struct figures *f, const void *row)
 {
-    const char *id = ui->panel == PANEL_REFUSED && c ? c->refusals[0]->id : NULL;
+    const struct retrying_cause *retrying = retrying_of(ui, f, row);
+    const char *id = NULL;
 
+    if (retrying)
+        id = retrying_name(retrying->example);
+    else if (ui->panel == PANEL_REFUSED && row)
+        id = ((const struct inbox_cause *)row)->refusals[0]->id;
     utf8_copy(ui->example, sizeof(ui->example), id ? id : "");
 }
 
-/* The alarm names the latest cause, which is the first one of the inbox. So its key leads there. */
-static int row_of_latest_cause(const struct ui_table *t)
+/* The alarm names the latest cause, which is the first one of the inbox. So its key leads there,
+ * unless an order has begun to retry since. */
+static int row_of_latest_cause(const struct ui_table *t, const struct retrying *retrying)
 {
     int best = 0;
 
-    for (int i = 1; i < t->count; i++) {
+    while (best < t->count && retrying_cause_at(retrying, t->rows[best]))
+        best++;
+    if (best == t->count)
+        return 0;
+    for (int i = best + 1; i < t->count; i++) {
         const struct inbox_cause *c = t->rows[i], *latest = t->rows[best];
 
         if (c < latest)
             best = i;
     }
+    if (retrying_cause_at(retrying, t->rows[0]) &&
+        retrying->sum.latest_ms > ((const struct inbox_cause *)t->rows[best])->latest_ms)
+        return 0;
     return best;
 }
 
@@ -746,16 +777,17 @@ void ui_keep_row(struct ui *ui, const struct figures *f)
     for (int i = 0; i < t.count; i++) {
         char *name = array_add(&ui->shown)->text;
 
-        name_row(ui, t.rows[i], name);
+        name_row(ui, f, t.rows[i], name);
         if (was >= 0 && was == ui->chosen_at && strcmp(name, ui->chosen) == 0)
             *cursor = i;
     }
-    if (ui->panel == PANEL_REFUSED && was < 0 && !*ui->chosen && row_of_latest_cause(&t) > 0)
-        *cursor = row_of_latest_cause(&t);
+    if (ui->panel == PANEL_REFUSED && was < 0 && !*ui->chosen &&
+        row_of_latest_cause(&t, &f->inbox->retrying) > 0)
+        *cursor = row_of_latest_cause(&t, &f->inbox->retrying);
     if (has_table(ui) && *cursor >= t.count)
         *cursor = t.count - 1;
-    name_row(ui, ui_table_chosen(ui, &t), ui->chosen);
-    keep_example(ui, ui_table_chosen(ui, &t));
+    name_row(ui, f, ui_table_chosen(ui, &t), ui->chosen);
+    keep_example(ui, f, ui_table_chosen(ui, &t));
     ui->chosen_at = *cursor;
     ui->row_count = t.count;
     ui_table_release(&t);
@@ -769,6 +801,8 @@ static struct worklist *list_of_row(const struct ui *ui, const struct figures *f
     ui_table_release(&t);
     if (!row)
         return NULL;
+    if (retrying_of(ui, f, row))
+        return worklist_of_retrying(row);
     if (ui->panel == PANEL_REFUSED)
         return worklist_of_cause(row);
     return ui->panel == PANEL_SERVICES ? worklist_of_service(row) : worklist_of_status(row);

@@ -98,6 +98,19 @@ struct worklist *worklist_of_cause(const struct inbox_cause *cause)
     return worklist_new(WORKLIST_REFUSALS, cause->text, &s);
 }
 
+struct worklist *worklist_of_retrying(const struct retrying_cause *cause)
+{
+    LOCAL_STRBUF subject = {0};
+    struct worklist *w;
+
+    strbuf_addf(&subject, "retrying: %s", cause->text);
+    w = worklist_new(WORKLIST_ORDERS, subject.data, NULL);
+    w->spec.retrying = arena_strdup(&w->arena, cause->cause);
+    w->hint = "There is nothing to send or dismiss. Enter shows the error and the record.";
+    w->sort_step = OLDEST_FIRST;
+    return w;
+}
+
 /* A few orders wait for any service that works, so its refusals matter more unless it is late. */
 struct worklist *worklist_of_service(const struct service *service)
 {

@@ -77,6 +77,8 @@ static int read_form(struct list_request *out, const struct httpd_arguments *arg
         skips_common |= is(a, "no_common");
         if (is(a, "refused") || (is_csv && is(a, "decimal_comma")))
             rc = check_flag(a, e);
+        else if (is(a, "retrying"))
+            q->retrying = a->value;
         else if (is(a, "sort"))
             rc = read_sort(a->value, q, e);
         else if (is(a, "page"))

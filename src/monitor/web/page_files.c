@@ -23,6 +23,7 @@
     ROW(parts)       \
     ROW(refusal)     \
     ROW(refused)     \
+    ROW(retrying)    \
     ROW(search)      \
     ROW(services)    \
     ROW(banner)      \

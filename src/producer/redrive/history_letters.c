@@ -216,6 +216,15 @@ static struct scan_value read_line(struct history *h, int64_t number, struct are
     return line ? (struct scan_value){JSON_OBJECT, line->text, line->len} : (struct scan_value){0};
 }
 
+/* If Kafka has deleted a deferred record, only the deferred line has its key and value. */
+static int64_t line_with_value(struct history *h, const struct refusal *r)
+{
+    int64_t line = r->line;
+    const struct fact *failure = r->dead_letter.topic ? NULL : find_failure_of(h, r);
+
+    return failure && failure->deferred_line ? failure->deferred_line : line;
+}
+
 static struct journal_copy read_copy(void *self, const struct refusal *r, struct arena *arena)
 {
     struct history *h = self;
@@ -225,7 +234,7 @@ static struct journal_copy read_copy(void *self, const struct refusal *r, struct
     struct journal_copy copy = {.value_hash = original ? original->value : 0};
 
     if (!r->refused_by)
-        return (struct journal_copy){.record = read_line(h, r->line, arena)};
+        return (struct journal_copy){.record = read_line(h, line_with_value(h, r), arena)};
     if (original_line)
         copy.record = read_line(h, original_line, arena);
     copy.letter = read_line(h, r->line, arena);

@@ -179,3 +179,16 @@ gaps_of() { # a report on standard input
     run -1 "$monitor" $question
   done
 }
+
+@test "a late line neither makes a hole nor hides one, also when it is read from the store" {
+  local deferred='del(.outcome) + {event_type: "journal.skip", cause: "deferred", from: .kafka_offset, to: (.kafka_offset + 1)}'
+  { lines 1 7200 | jq -c "$deferred"; lines 2,8 7200; } >tracker.events.2
+  { lines 1 1 | jq -c '. + {late: true}'; lines 11,12 1; } >tracker.events
+  for _ in new kept; do
+    "$monitor" --json | jq -e '.coverage.level == "whole" and .retrying_orders.orders == 0 and .partitions[0].gaps == 0'
+  done
+  rm tracker.events.1
+  "$monitor" --json | jq -e '.coverage.level == "hole"'
+  rm tracker.events.2
+  "$monitor" --json | jq -e '.coverage.level == "whole"'
+}

@@ -46,11 +46,13 @@ struct status_sample store_sample_statuses(void *store, const struct topic *topi
 
 void store_suggest(struct store *s, struct search *out);
 
-/* Sorts `chosen`. The second function is for the inbox, and has its own transaction. */
+/* Sorts `chosen`. The other two are for the inbox, and have their own transactions. */
 void store_compare(struct store *s, struct order_numbers *chosen, struct selection_values filters,
                    struct common_values *out);
 void store_compare_of_refusals(void *self, const struct refusal *const *refusals, size_t count,
                                struct selection_values filters, struct common_values *out);
+void store_compare_of_orders(void *self, const int64_t *numbers, size_t count,
+                             struct common_values *out);
 
 /* ---- store_bad_orders.c ---- */
 

@@ -15,6 +15,7 @@
 #include "record/field_filter.h"
 #include "record/order_names.h"
 #include "story/story_actions.h"
+#include "history/store/tables/retrying_rows.h"
 
 /* ---- statuses in SQL ---- */
 
@@ -310,9 +311,21 @@ static const struct condition {
     [SELECT_INCIDENT] = {.add = add_incidents},
 };
 
+/* A deferred record may have no order id, and then its row has no status. */
+static void select_retrying(struct query *q, const char *cause)
+{
+    strbuf_adds(&q->from, "FROM order_rows o WHERE o.n IN (SELECT order_n FROM retrying_rows");
+    strbuf_adds(&q->from, *cause ? " WHERE cause = ?)" : ")");
+    if (*cause)
+        *array_add(&q->values) = DB_TEXT(cause);
+}
+
 static void select_orders(struct query *q, const struct selection *s)
 {
-    strbuf_adds(&q->from, "FROM order_rows o WHERE +o.status NOTNULL");
+    if (q->list->retrying)
+        select_retrying(q, q->list->retrying);
+    else
+        strbuf_adds(&q->from, "FROM order_rows o WHERE +o.status NOTNULL");
     for (enum selection_key key = 0; key < SELECT_KEYS; key++) {
         if (!selection_uses(s, key))
             continue;
@@ -451,6 +464,9 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
     row->limit_ms = row->is_open && !row->lacks_beginning ? peers->limit_ms : 0;
     row->working_days = row->limit_ms > 0 ? wait_group_working_days(peers) : 0;
     row->note = latest_note(s, order, row->id, &out->arena);
+    row->retrying = retrying_rows_find(s, order, &out->arena);
+    if (row->retrying && !*row->id)
+        row->id = row->retrying->place;
     if (!db_int(rows))
         return;
     refusals = db_select(&s->db,
@@ -512,7 +528,7 @@ static void take_common(const struct query *q, struct order_list *out)
     struct db_rows rows;
 
     if (selection_uses(s, SELECT_CUSTOMER) ||
-        !(list->of_refusals || selection_uses(s, SELECT_OVERDUE) ||
+        !(list->of_refusals || list->retrying || selection_uses(s, SELECT_OVERDUE) ||
           selection_uses(s, SELECT_INCIDENT) || q->has_only_failed))
         return;
     strbuf_addf(&sql, "SELECT o.n %s", q->from.data);

@@ -3,6 +3,7 @@
 #include "history/store/ask/store_asker.h"
 
 #include <string.h>
+#include "history/store/tables/retrying_rows.h"
 
 #define RECENT_MS (ARRIVAL_PERIODS * ARRIVAL_PERIOD_MS) /* the page has a chart of so long */
 
@@ -105,6 +106,22 @@ static void take_unconfirmed(struct store *s, struct inbox *box)
     array_sort(&box->assumptions, latest_first);
 }
 
+static void take_retrying(struct store *s, struct retrying *r)
+{
+    struct db_rows rows =
+        db_select(&s->db, "SELECT order_n, " RETRYING_COLUMNS " FROM retrying_rows", );
+
+    while (db_next(&rows)) {
+        int64_t number = db_int(&rows);
+        const struct retrying_order order = retrying_rows_read(&rows);
+
+        retrying_add(r, number, &order, s->asker->now_ms);
+    }
+    retrying_finish(r);
+    r->find_common = store_compare_of_orders;
+    r->store = s;
+}
+
 void store_take_inbox(struct store *s, enum store_scope scope)
 {
     struct inbox *box = &s->asker->answers.inbox;
@@ -123,6 +140,7 @@ void store_take_inbox(struct store *s, enum store_scope scope)
         read_orders(s, box);
     if (scope >= STORE_ALL_REFUSALS)
         take_unconfirmed(s, box);
+    take_retrying(s, &box->retrying);
     box->fields = s->options.fields;
     box->find_common = store_compare_of_refusals;
     box->store = s;

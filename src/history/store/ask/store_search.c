@@ -53,13 +53,19 @@ static int64_t find_by_other_id(struct store *s, const char *id, int kind)
     return order;
 }
 
-/* A refused record without an order id is known by its position: "orders/0 @17". */
+/* A refused or deferred record without an order id is known by its position: "orders/0 @17". */
 static int64_t find_by_position(struct store *s, const char *position)
 {
+    int64_t order;
+
     if (!strstr(position, " @"))
         return 0;
-    return db_number(&s->db,
-                     "SELECT order_n FROM refusal_rows WHERE place = ? ORDER BY refused_ms DESC",
+    order = db_number(&s->db,
+                      "SELECT order_n FROM refusal_rows WHERE place = ? ORDER BY refused_ms DESC",
+                      DB_TEXT(position));
+    if (order)
+        return order;
+    return db_number(&s->db, "SELECT order_n FROM retrying_rows WHERE place = ?",
                      DB_TEXT(position));
 }
 
@@ -200,6 +206,24 @@ static void want_row(const struct search *search, const struct story *story, str
     *array_add(out) = story->facts.items[latest]; /* last, since a row is shown if it has this */
 }
 
+/* The line of a lost record gets the value that its deferred line has. */
+static const struct fact_line *read_text(struct store *s, const struct fact *f, struct arena *arena)
+{
+    const struct fact_line *own = store_read_line(s, f->line, arena);
+    const struct fact_line *deferred =
+        own && f->deferred_line ? store_read_line(s, f->deferred_line, arena) : NULL;
+    struct fact_line *both;
+
+    if (!deferred)
+        return own;
+    both = arena_alloc(arena, sizeof(*both));
+    *both = *own;
+    both->parsed.order = deferred->parsed.order;
+    both->parsed.raw = deferred->parsed.raw;
+    both->parsed.order_fields = deferred->parsed.order_fields;
+    return both;
+}
+
 /* Reads the lines in the order of the files, so that a compressed one is unpacked once. Returns
  * false, and gives no fact its line, if they do not fit. A line that has gone since the last update
  * is left out; the next update removes its fact. */
@@ -213,7 +237,7 @@ static bool read_batch(struct store *s, struct fact **facts, size_t count, size_
                 facts[i]->text = NULL;
             return false;
         }
-        facts[i]->text = store_read_line(s, facts[i]->line, arena);
+        facts[i]->text = read_text(s, facts[i], arena);
         *bytes += facts[i]->text ? facts[i]->text->len : 0;
     }
     return true;

@@ -10,7 +10,8 @@
 #define TIME(ms) "strftime('%Y-%m-%dT%H:%M:%fZ', (" ms ") / 1000.0, 'unixepoch')"
 #define PLACE(r) r "_topic || '/' || " r "_partition || ' @' || " r "_offset"
 
-_Static_assert(FACT_IS_REFUSAL == 16 && FACT_IS_ASSUMED == 128 && REFUSAL_DISMISSED == 4,
+_Static_assert(FACT_IS_REFUSAL == 16 && FACT_IS_ASSUMED == 128 && FACT_IS_DEFERRED == 4096 &&
+                   FACT_IS_LOST == 16384 && REFUSAL_DISMISSED == 4,
                "the SQL has these numbers");
 
 // clang-format off
@@ -20,13 +21,15 @@ static const char views[] =
     " is_refused, " TIME("since_ms") " AS since, customer, total, nullif(currency, '') AS currency,"
     " status_ending(status) AS ending FROM order_rows o WHERE o.status NOTNULL;"
 
-    /* A journal may be there twice. */
+    /* A journal may be there twice. The deferred line of a lost record stands for it. */
     "CREATE TEMP VIEW events AS SELECT DISTINCT o.id AS order_id, f.part, f.status,"
     " " TIME("record_ms") " AS time, topic, partition_n AS \"partition\", f.offset,"
     " CASE WHEN kind = 1 THEN NULL WHEN flags & 16 THEN 'refused' WHEN flags & 128 THEN 'assumed'"
+    " WHEN d.is_lost THEN 'refused' WHEN flags & 4096 THEN 'retrying'"
     " ELSE 'processed' END AS outcome"
-    " FROM order_rows o CROSS JOIN packs ON order_n = o.n CROSS JOIN facts_in(facts) f"
-    " WHERE kind != 2 AND o.id NOTNULL;"
+    " FROM order_rows o CROSS JOIN packs p ON p.order_n = o.n CROSS JOIN facts_in(facts) f"
+    " LEFT JOIN deferred_lines d ON flags & 4096 AND d.order_n = o.n AND d.line = p.line"
+    " WHERE kind != 2 AND o.id NOTNULL AND (NOT flags & (4096 | 16384) OR d.line NOTNULL);"
 
     "CREATE TEMP VIEW refusals AS SELECT id AS order_id, part, nullif(status, '') AS status,"
     " service, CASE state WHEN 0 THEN 'refused' WHEN 1 THEN 'sent again'"

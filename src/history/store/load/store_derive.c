@@ -9,6 +9,7 @@
 #include "history/summary/overdue.h"
 #include "story/story_names.h"
 #include "story/story_route.h"
+#include "history/store/tables/retrying_rows.h"
 
 #define BATCH            200
 #define LOGS_MAX_BYTES   200
@@ -114,6 +115,8 @@ static void save_failures(struct store *s, int64_t order)
     }
     ARRAY_EACH (r, &story->refusals)
         store_refusal_save(s, order, *r);
+    if (has_any)
+        retrying_rows_save(s, order, story);
 }
 
 /* ---- one order ---- */
@@ -158,6 +161,7 @@ static const char *take_back(struct store *s, int64_t order)
         db_run(&s->db, "DELETE FROM refusal_rows WHERE order_n = ?", DB_INT(order));
         db_run(&s->db, "DELETE FROM unconfirmed WHERE order_n = ?", DB_INT(order));
         db_run(&s->db, "DELETE FROM overruled WHERE order_n = ?", DB_INT(order));
+        retrying_rows_remove(s, order);
     }
     if (exists) {
         store_tally_route(s, db_int(&rows), status, -1);

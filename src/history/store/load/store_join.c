@@ -1,10 +1,11 @@
-/* Most lines name their order. Three kinds may belong to another order than they say, or say none.
+/* Most lines name their order. Four kinds may belong to another order than they say, or say none.
  * They are guests, and the line that tells their order is their host:
  *
  *   guest                                   host
  *   a copy                                  its original
  *   a record with only the id of a part     a record with that part and an order
  *   a failure that could not be read        a later line about the same record
+ *   a record that Kafka has deleted         its deferred line
  *
  * Lines come in any order. So each guest leaves a clue, a hash by which a later host finds it, and
  * is matched again then. */
@@ -31,6 +32,11 @@ static uint64_t clue_of_part(const char *part)
 static uint64_t clue_of_outcome(const struct fact *f)
 {
     return clue_of_numbers(f->value, f->first_ms ? f->first_offset : f->offset);
+}
+
+static uint64_t clue_of_place(const struct fact *f)
+{
+    return clue_of_numbers(stable_hash_number((uint64_t)f->log->number + 1), f->offset);
 }
 
 /* ---- new lines ---- */
@@ -97,6 +103,8 @@ static bool note_guest(struct store *s, const struct fact *f, const char *key)
 {
     if (f->kind == FACT_COPY) {
         note_copy(s, f, key);
+    } else if (fact_is(f, FACT_IS_LOST)) {
+        add_guest(s, clue_of_place(f), f, key);
     } else if (has_only_part(f, key)) {
         add_guest(s, clue_of_part(f->part), f, key);
     } else if (fact_is(f, FACT_IS_REFUSAL) && fact_is(f, FACT_IS_UNREAD)) {
@@ -113,14 +121,19 @@ enum match_role store_join_note(struct store *s, const struct fact *f, const cha
     bool is_guest = note_guest(s, f, key);
     bool hosts_part = f->kind != FACT_COPY && f->part && !has_only_part(f, key);
     bool hosts_failure = f->kind == FACT_OUTCOME && (f->first_ms || fact_is(f, FACT_IS_REPLAY));
+    bool hosts_lost = fact_is(f, FACT_IS_DEFERRED);
 
+    if (hosts_lost)
+        add_host(s, clue_of_place(f), f);
     if (hosts_part)
         add_host(s, clue_of_part(f->part), f);
     if (hosts_failure)
         add_host(s, clue_of_outcome(f), f);
     if (f->kind == FACT_RECORD)
         call_copies(s, f);
-    return is_guest ? MATCH_GUEST : hosts_part || hosts_failure ? MATCH_HOST : MATCH_NONE;
+    if (is_guest)
+        return MATCH_GUEST;
+    return hosts_part || hosts_failure || hosts_lost ? MATCH_HOST : MATCH_NONE;
 }
 
 static void index_values(struct store *s, int64_t first_line, int64_t last_line)
@@ -181,12 +194,21 @@ static bool has_found_value(const struct choice *c)
     return c->fit >= 2 * FITS_VALUE;
 }
 
+static bool is_deferred_before(const struct fact *f, const struct fact *lost)
+{
+    if (!fact_is(f, FACT_IS_DEFERRED) || f->log != lost->log || f->offset != lost->offset)
+        return false;
+    return f->line_ms <= lost->line_ms + FACT_SKEW_MS;
+}
+
 static void offer_fact(struct choice *c, int64_t order, const struct fact *f)
 {
     const struct fact *guest = c->guest;
 
     if (guest->kind == FACT_COPY)
         offer_record(c, order, f);
+    else if (fact_is(guest, FACT_IS_LOST))
+        offer(c, order, is_deferred_before(f, guest), f->line_ms);
     else if (guest->part && f->part && strcmp(guest->part, f->part) == 0)
         offer(c, order, 1 + (f->log->topic == guest->log->topic),
               -llabs(f->record_ms - guest->record_ms));
@@ -294,6 +316,8 @@ static int64_t find_order(struct store *s, const struct fact *guest, const char 
 
     if (guest->kind == FACT_COPY) {
         offer_originals(s, &c);
+    } else if (fact_is(guest, FACT_IS_LOST)) {
+        offer_hosts(s, &c, clue_of_place(guest));
     } else if (has_only_part(guest, key)) {
         offer_hosts(s, &c, clue_of_part(guest->part));
         /* A topic with parts may have the id of the order as its key. */
@@ -328,6 +352,8 @@ static void match(struct store *s, int64_t line)
     db_run(&s->db, "INSERT OR IGNORE INTO stale VALUES (?), (?)", DB_INT(before), DB_INT(order));
     if (guest->kind == FACT_RECORD)
         call_copies(s, guest);
+    if (fact_is(guest, FACT_IS_DEFERRED))
+        call_guests(s, clue_of_place(guest));
 }
 
 /* Records come before copies, since a copy goes where its original has gone. */

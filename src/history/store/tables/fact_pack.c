@@ -51,6 +51,7 @@ static void pack_detail(struct strbuf *out, const struct fact_detail *d)
     PACK_NUMBERS(out, d->other.partition, d->other.offset);
     pack_text(out, d->source);
     pack_text(out, d->service);
+    PACK_NUMBERS(out, d->since_ms, d->until_ms);
 }
 
 static const struct fact_detail *unpack_detail(struct unpacker *u, struct arena *arena)
@@ -66,6 +67,8 @@ static const struct fact_detail *unpack_detail(struct unpacker *u, struct arena 
     d->other.offset = unpack_number(u);
     d->source = unpack_text(u, NULL);
     d->service = unpack_text(u, NULL);
+    d->since_ms = unpack_number(u);
+    d->until_ms = unpack_number(u);
     return d;
 }
 
@@ -115,7 +118,7 @@ static int64_t unpack_after(struct unpacker *u, int64_t base)
 
 static bool makes_sense(const struct fact *f)
 {
-    bool needs_detail = f->kind == FACT_COPY || fact_is(f, FACT_IS_REFUSAL | FACT_IS_ASSUMED);
+    bool needs_detail = f->kind == FACT_COPY || fact_is(f, FACT_IS_NOT_TAKEN | FACT_IS_ASSUMED);
 
     return f->log && f->kind <= FACT_COPY && (f->detail || !needs_detail);
 }

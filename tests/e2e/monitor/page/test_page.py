@@ -20,7 +20,7 @@ from urllib.parse import quote
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "support"))
 import shop  # noqa: E402
 from browser import PATIENCE_S, Browser, Tab  # noqa: E402
-from journal_lines import append, log_line  # noqa: E402
+from journal_lines import append, deferred, log_line, text_of  # noqa: E402
 from shop import DAY, HOUR, MINUTE  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
@@ -206,6 +206,21 @@ class Questions(PageTest):
         self.tab.wait(".title", "the printer is off 1 refusal")
         self.tab.click(".chips a", "Status: packed")
         self.tab.wait(".title", "the printer is off 2 refusals")
+
+    def test_why_is_an_order_retrying(self):
+        self.event(9, "SO-1", "created")
+        self.event(8, "SO-1", "paid", f"{TEXT} is down")
+        self.event(7, "SO-1", "shipped")
+        first, *later = map(json.loads, Path("tracker.events").read_text().splitlines())
+        Path("tracker.events").write_text(text_of(first, *(deferred(line, round(self.now + HOUR) * 1000) for line in later)))
+        self.listen(MONITOR_SHOW_MESSAGE="true")
+        self.open("refused")
+        self.tab.wait(".retrying", f"{TEXT} is down 1", "nothing to send or dismiss")
+        self.tab.click(".retrying td a", "is down")
+        self.tab.wait(".title", "Orders that are retrying", "1 order")
+        self.tab.click(".list a", "SO-1")
+        self.tab.wait(".retry", f"{TEXT} is down", "It is given up at", "The record")
+        self.tab.wait(".timeline", "retrying", "waiting for")
 
     def test_what_is_the_most_frequent_reason_for_refusals_today(self):
         for n in range(5):

@@ -395,6 +395,23 @@ TEST(enter_lists_the_refusals_of_a_cause_and_escape_returns_to_it)
     assert_int_equal(ui_press(&ui, flow, 'd', PAGE), UI_DETAIL);
 }
 
+TEST(the_inbox_leads_to_retrying_orders_with_and_without_refusals)
+{
+    stored_journal_add(
+        &stored, "{\"timestamp\":\"2026-11-22T17:04:31.403Z\",\"event_type\":\"journal.skip\","
+                 "\"kafka_topic\":\"t\",\"kafka_partition\":0,\"from\":0,\"to\":1,"
+                 "\"cause\":\"deferred\",\"error\":\"down\",\"order_id\":\"A\"}\n");
+    for (int count = 0; count <= 30; count += 30) {
+        feed(1, count);
+        press("ex\n");
+        assert_int_equal(ui.work->kind, WORKLIST_ORDERS);
+        assert_int_equal(worklist_count(ui.work), 1);
+        assert_string_equal(worklist_row(ui.work)->retrying->wording, "down");
+    }
+    press("\033j\n");
+    assert_int_equal(ui.work->kind, WORKLIST_REFUSALS);
+}
+
 TEST(marks_stay_on_their_refusals_while_the_list_changes)
 {
     struct hash_table keys = {0};

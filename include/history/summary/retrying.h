@@ -1,0 +1,68 @@
+#pragma once
+
+#include "base/arena.h"
+#include "base/array.h"
+#include "base/hash_table.h"
+#include "history/summary/common_values.h"
+#include "story/story_retrying.h"
+#include "text/money.h"
+
+/* The retrying orders by cause, which the inbox shows beside the refusals. Each order has one cause.
+ * The store fills it. Pure. Texts are not safe to print. */
+
+#define RETRYING_CAUSES_MAX 100 /* the largest ones are kept */
+
+/* Some retrying orders. */
+struct retrying_sum {
+    int64_t orders, records;
+    int64_t expired; /* orders whose time has passed: see retrying_is_expired */
+    struct money_sum value;
+    int64_t first_ms, latest_ms; /* when the first and the latest of them began */
+    int64_t until_ms; /* when the next one will be given up; 0: not known, or all are expired */
+};
+
+struct retrying_cause {
+    const char *cause, *text; /* as in struct inbox_cause */
+    struct retrying_sum sum;
+    const struct retrying_order *example; /* the oldest, and if possible one that is not expired */
+    ARRAY(int64_t) numbers;               /* the store's, of its orders */
+};
+
+/* A zeroed struct is empty. It owns all that it points to. */
+struct retrying {
+    struct retrying_sum sum;
+    ARRAY(struct retrying_cause) causes; /* after retrying_finish, the largest first */
+    size_t cause_count;                  /* with those that were not kept */
+
+    /* Set by the store, or NULL. The function says what some orders have in common. */
+    void (*find_common)(void *store, const int64_t *numbers, size_t count,
+                        struct common_values *out);
+    void *store;
+
+    struct hash_table places; /* from a cause to its place in `causes`, plus 1 */
+    struct arena arena;
+};
+
+/* Counts an order, and copies what it needs. Call retrying_finish after the last one. */
+void retrying_add(struct retrying *r, int64_t number, const struct retrying_order *o,
+                  int64_t now_ms);
+void retrying_finish(struct retrying *r);
+void retrying_release(struct retrying *r);
+
+/* That asks the store, and takes some milliseconds. */
+void retrying_find_common(const struct retrying *r, const struct retrying_cause *c,
+                          struct common_values *out);
+
+/* Returns `row` if it points to one of the causes, and otherwise NULL. */
+const struct retrying_cause *retrying_cause_at(const struct retrying *r, const void *row);
+
+/* True if a # in the text of the cause stands for something. */
+bool retrying_cause_varies(const struct retrying_cause *c);
+
+const struct retrying_order *retrying_copy(const struct retrying_order *o, struct arena *arena);
+
+/* What a search for the order takes: its id, or else the place of its record. */
+static inline const char *retrying_name(const struct retrying_order *o)
+{
+    return o->id ? o->id : o->place;
+}

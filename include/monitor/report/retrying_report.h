@@ -1,0 +1,29 @@
+#pragma once
+
+#include "base/json_writer.h"
+#include "history/summary/retrying.h"
+
+/* What the monitor says about retrying orders, in the inbox and in the story of an order. Pure. */
+
+/* The entries of the inbox, each with an empty line after it. */
+void retrying_report_causes(const struct retrying *r, int (*offset_at)(int64_t ms),
+                            struct strbuf *out);
+void retrying_report_cause(const struct retrying *r, const struct retrying_cause *c,
+                           int (*offset_at)(int64_t ms), struct strbuf *out);
+
+/* Appends "3 orders are retrying". */
+void retrying_report_count(const struct retrying *r, struct strbuf *out);
+
+/* Writes the member `retrying_orders`. */
+void retrying_report_put_causes(struct json_writer *w, const struct retrying *r);
+
+/* Writes the member `retry` of a row, or nothing if `o` is NULL. */
+void retrying_report_put_order(struct json_writer *w, const struct retrying_order *o);
+
+/* All about the deferred records of an order that was searched for: error, record and times. */
+void retrying_report_story(const struct story *s, int64_t now_ms, int (*offset_at)(int64_t ms),
+                           struct strbuf *out);
+
+/* Writes the member `retry` of an event, or nothing if that is not deferred. Its line must have been
+ * read. It has the detail only with `shows_messages`. */
+void retrying_report_put_event(struct json_writer *w, const struct fact *f, bool shows_messages);

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "story/story.h"
+
+/* An order with deferred records, which people know as "retrying". Texts are not safe to print.
+ * Pure. */
+
+/* The cause of a record that has not failed, and whose order has no earlier deferred record. */
+#define RETRYING_WITHOUT_ERROR "waits for an earlier record, or for a slow answer"
+
+/* What lists say about such an order. One of its records stands for all: see story_retrying. */
+struct retrying_order {
+    const char *id;              /* NULL: the record has none */
+    const char *place;           /* of that record */
+    const char *status;          /* in that record; may be "" */
+    const char *cause, *wording; /* of its summary, or else of its error: see cause.h */
+    double total;                /* of the order; NAN: unknown */
+    const char *currency;        /* may be "" */
+    int64_t records;             /* all deferred ones of the order */
+    int64_t since_ms, until_ms;  /* see struct fact_detail */
+};
+
+/* Returns the first deferred record that has failed, or else the first one, or NULL. */
+const struct fact *story_retrying(const struct story *s);
+
+/* Returns false if the order has no deferred record. The texts belong to the story or the arena. */
+bool story_retrying_order(const struct story *s, struct arena *arena, struct retrying_order *out);
+
+/* What people read about a deferred record: its summary, its error, or RETRYING_WITHOUT_ERROR. */
+const char *retrying_summary(const struct fact *deferred);
+
+/* True if the time at which a record would be given up has passed. */
+static inline bool retrying_is_expired(int64_t until_ms, int64_t now_ms)
+{
+    return until_ms > 0 && until_ms < now_ms;
+}

@@ -1,0 +1,138 @@
+#include "history/summary/retrying.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/utf8.h"
+#include "record/cause.h"
+
+const struct retrying_order *retrying_copy(const struct retrying_order *o, struct arena *arena)
+{
+    struct retrying_order *copy = arena_alloc(arena, sizeof(*copy));
+
+    *copy = *o;
+    copy->id = arena_strdup(arena, o->id);
+    copy->place = arena_strdup(arena, o->place);
+    copy->status = arena_strdup(arena, o->status);
+    copy->cause = arena_strdup(arena, o->cause);
+    copy->wording = arena_strdup(arena, o->wording);
+    copy->currency = arena_strdup(arena, o->currency);
+    return copy;
+}
+
+static void add_to_sum(struct retrying_sum *sum, const struct retrying_order *o, int64_t now_ms,
+                       struct arena *arena)
+{
+    sum->first_ms = sum->orders > 0 ? MIN(sum->first_ms, o->since_ms) : o->since_ms;
+    sum->latest_ms = MAX(sum->latest_ms, o->since_ms);
+    sum->orders++;
+    sum->records += o->records;
+    money_sum_add(&sum->value, money_of(o->total, o->currency), arena);
+    if (retrying_is_expired(o->until_ms, now_ms))
+        sum->expired++;
+    else if (o->until_ms && (!sum->until_ms || o->until_ms < sum->until_ms))
+        sum->until_ms = o->until_ms;
+}
+
+static struct retrying_cause *get_cause(struct retrying *r, const char *cause)
+{
+    size_t *place = hash_table_get(&r->places, cause, strlen(cause), sizeof(*place));
+
+    if (!*place) {
+        array_add(&r->causes)->cause = arena_strdup(&r->arena, cause);
+        *place = r->causes.count;
+    }
+    return &r->causes.items[*place - 1];
+}
+
+static void share_wording(struct retrying_cause *c, const char *wording, struct arena *arena)
+{
+    char text[CAUSE_WORDING_SIZE];
+
+    if (c->text && (strcmp(c->text, wording) == 0 || strcmp(c->text, c->cause) == 0))
+        return;
+    utf8_copy(text, sizeof(text), c->text ? c->text : wording);
+    cause_share(text, wording);
+    if (!c->text || strcmp(c->text, text) != 0)
+        c->text = arena_strdup(arena, text);
+}
+
+static bool is_better_example(const struct retrying_order *o, const struct retrying_order *other,
+                              int64_t now_ms)
+{
+    bool is_expired = retrying_is_expired(o->until_ms, now_ms);
+
+    if (is_expired != retrying_is_expired(other->until_ms, now_ms))
+        return !is_expired;
+    if (o->since_ms != other->since_ms)
+        return o->since_ms < other->since_ms;
+    return strverscmp(o->place, other->place) < 0;
+}
+
+void retrying_add(struct retrying *r, int64_t number, const struct retrying_order *o,
+                  int64_t now_ms)
+{
+    struct retrying_cause *c = get_cause(r, o->cause);
+
+    add_to_sum(&r->sum, o, now_ms, &r->arena);
+    add_to_sum(&c->sum, o, now_ms, &r->arena);
+    share_wording(c, o->wording, &r->arena);
+    if (!c->example || is_better_example(o, c->example, now_ms))
+        c->example = retrying_copy(o, &r->arena);
+    *array_add(&c->numbers) = number;
+}
+
+/* The orders that only wait come last, since they do not say what is wrong. */
+static int largest_first(const void *left, const void *right)
+{
+    const struct retrying_cause *a = left;
+    const struct retrying_cause *b = right;
+    int order = COMPARE(strcmp(a->cause, RETRYING_WITHOUT_ERROR) == 0,
+                        strcmp(b->cause, RETRYING_WITHOUT_ERROR) == 0);
+
+    if (!order)
+        order = COMPARE(b->sum.orders, a->sum.orders);
+    return order ? order : strcmp(a->cause, b->cause);
+}
+
+void retrying_finish(struct retrying *r)
+{
+    hash_table_release(&r->places);
+    array_sort(&r->causes, largest_first);
+    r->cause_count = r->causes.count;
+    while (r->causes.count > RETRYING_CAUSES_MAX)
+        free(r->causes.items[--r->causes.count].numbers.items);
+}
+
+void retrying_release(struct retrying *r)
+{
+    ARRAY_EACH (c, &r->causes)
+        free(c->numbers.items);
+    free(r->causes.items);
+    hash_table_release(&r->places);
+    arena_release(&r->arena);
+    *r = (struct retrying){0};
+}
+
+void retrying_find_common(const struct retrying *r, const struct retrying_cause *c,
+                          struct common_values *out)
+{
+    out->count = 0;
+    if (r->find_common)
+        r->find_common(r->store, c->numbers.items, c->numbers.count, out);
+}
+
+const struct retrying_cause *retrying_cause_at(const struct retrying *r, const void *row)
+{
+    ARRAY_EACH (c, &r->causes) {
+        if (c == row)
+            return c;
+    }
+    return NULL;
+}
+
+bool retrying_cause_varies(const struct retrying_cause *c)
+{
+    return strchr(c->text, '#') && !strstr(c->example->wording, c->text);
+}

@@ -1,0 +1,194 @@
+#include "monitor/report/retrying_report.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/utf8.h"
+#include "monitor/report/fields_report.h"
+#include "monitor/report/money_report.h"
+#include "monitor/report/refusal_report.h"
+#include "record/cause.h"
+#include "text/format.h"
+#include "text/plural.h"
+
+#define CAUSES_SHOWN    20
+#define CAUSES_COMPARED 5  /* in the JSON, which programs ask for every few seconds */
+#define RECORDS_SHOWN   20 /* of one order */
+
+#define WHY_NO_OUTCOME \
+    "the tracker may be stopped or still trying, or another journal may have the outcome"
+
+static struct text_buffer minute(int64_t ms, int (*offset_at)(int64_t ms))
+{
+    return format_minute(ms, offset_at(ms));
+}
+
+/* ---- the inbox ---- */
+
+static void add_times(const struct retrying_sum *sum, int (*offset_at)(int64_t ms),
+                      struct strbuf *out)
+{
+    strbuf_addf(out, "    since       first %s, latest %s\n", minute(sum->first_ms, offset_at).text,
+                minute(sum->latest_ms, offset_at).text);
+    if (sum->until_ms)
+        strbuf_addf(out, "    given up    from %s on, if they still fail then\n",
+                    minute(sum->until_ms, offset_at).text);
+    if (sum->expired > 0)
+        strbuf_addf(out,
+                    "    no outcome  for %" PRId64 " whose time has passed; " WHY_NO_OUTCOME "\n",
+                    sum->expired);
+}
+
+void retrying_report_cause(const struct retrying *r, const struct retrying_cause *c,
+                           int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    const struct retrying_order *example = c->example;
+    struct common_values common;
+    LOCAL_STRBUF text = {0};
+
+    strbuf_addf(out, "%" PRId64 " retrying: ", c->sum.orders);
+    printable_adds(out, c->text);
+    strbuf_addc(out, '\n');
+    money_report_text(&c->sum.value, &text);
+    refusal_report_row(out, "value", strbuf_text(&text));
+    add_times(&c->sum, offset_at, out);
+    retrying_find_common(r, c, &common);
+    fields_report_common(&common, "    in common   ", out);
+    strbuf_reset(&text);
+    strbuf_addf(&text, "%s%s%s: %s", retrying_name(example), *example->status ? " " : "",
+                example->status, example->wording);
+    refusal_report_row(out, "example", text.data);
+}
+
+void retrying_report_causes(const struct retrying *r, int (*offset_at)(int64_t ms),
+                            struct strbuf *out)
+{
+    for (size_t i = 0; i < r->causes.count && i < CAUSES_SHOWN; i++) {
+        retrying_report_cause(r, &r->causes.items[i], offset_at, out);
+        strbuf_addc(out, '\n');
+    }
+    if (r->cause_count > CAUSES_SHOWN)
+        strbuf_addf(out, "Retrying orders have %zu more cause%s.\n\n",
+                    r->cause_count - CAUSES_SHOWN, PLURAL_S(r->cause_count - CAUSES_SHOWN));
+}
+
+void retrying_report_count(const struct retrying *r, struct strbuf *out)
+{
+    strbuf_addf(out, "%" PRId64 " order%s retrying", r->sum.orders,
+                ONE_OR_MANY(r->sum.orders, " is", "s are"));
+}
+
+static void put_sum(struct json_writer *w, const struct retrying_sum *sum)
+{
+    json_int(w, "orders", sum->orders);
+    json_int(w, "records", sum->records);
+    json_int(w, "expired", sum->expired);
+    money_report_put_sum(w, "value", &sum->value);
+    json_known_time(w, "since", sum->first_ms);
+    json_known_time(w, "until", sum->until_ms);
+}
+
+static void put_cause(struct json_writer *w, const struct retrying *r,
+                      const struct retrying_cause *c, bool is_compared)
+{
+    struct common_values common = {.count = 0};
+
+    json_begin_object(w, NULL);
+    json_text(w, "cause", c->text);
+    json_text(w, "key", c->cause);
+    put_sum(w, &c->sum);
+    json_text(w, "example", retrying_name(c->example));
+    if (is_compared)
+        retrying_find_common(r, c, &common);
+    fields_report_put_common(w, &common);
+    json_end_object(w);
+}
+
+void retrying_report_put_causes(struct json_writer *w, const struct retrying *r)
+{
+    json_begin_object(w, "retrying_orders");
+    put_sum(w, &r->sum);
+    json_int(w, "cause_count", (int64_t)r->cause_count);
+    json_begin_array(w, "causes");
+    for (size_t i = 0; i < r->causes.count && i < CAUSES_SHOWN; i++)
+        put_cause(w, r, &r->causes.items[i], i < CAUSES_COMPARED);
+    json_end_array(w);
+    json_end_object(w);
+}
+
+/* ---- one order ---- */
+
+static void put_retry(struct json_writer *w, const char *record, const char *summary,
+                      int64_t since_ms, int64_t until_ms)
+{
+    json_text(w, "record", record);
+    json_text(w, "summary", summary);
+    json_known_time(w, "since", since_ms);
+    json_known_time(w, "until", until_ms);
+}
+
+void retrying_report_put_order(struct json_writer *w, const struct retrying_order *o)
+{
+    if (!o)
+        return;
+    json_begin_object(w, "retry");
+    put_retry(w, o->place, o->wording, o->since_ms, o->until_ms);
+    json_end_object(w);
+}
+
+void retrying_report_put_event(struct json_writer *w, const struct fact *f, bool shows_messages)
+{
+    const struct scan_value *detail = &f->text->parsed.error_detail;
+    char place[DISMISSAL_PLACE_SIZE];
+
+    if (!fact_is(f, FACT_IS_DEFERRED))
+        return;
+    json_begin_object(w, "retry");
+    put_retry(w, record_place_text(place, fact_place(f)), retrying_summary(f), f->detail->since_ms,
+              f->detail->until_ms);
+    json_text(w, "waits_for",
+              f->waits_for ? record_place_text(place, fact_place(f->waits_for)) : NULL);
+    if (shows_messages && detail->kind == JSON_STRING)
+        json_raw(w, "detail", detail->text - 1, detail->len + 2);
+    json_end_object(w);
+}
+
+static void add_end(const struct fact_detail *d, int64_t now_ms, int (*offset_at)(int64_t ms),
+                    struct strbuf *out)
+{
+    if (d->since_ms)
+        strbuf_addf(out, "    since       %s\n", minute(d->since_ms, offset_at).text);
+    if (retrying_is_expired(d->until_ms, now_ms))
+        strbuf_addf(out, "    no outcome  although its time ended at %s; " WHY_NO_OUTCOME "\n",
+                    minute(d->until_ms, offset_at).text);
+    else if (d->until_ms)
+        strbuf_addf(out, "    given up    at %s, in %s, if it still fails then\n",
+                    minute(d->until_ms, offset_at).text, format_wait(d->until_ms - now_ms).text);
+}
+
+static void add_deferred(const struct fact *f, int64_t now_ms, int (*offset_at)(int64_t ms),
+                         struct strbuf *out)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+
+    strbuf_adds(out, "\nretrying ");
+    printable_adds(out, record_place_text(place, fact_place(f)));
+    strbuf_adds(out, ": ");
+    printable_adds(out, retrying_summary(f));
+    strbuf_addc(out, '\n');
+    add_end(f->detail, now_ms, offset_at, out);
+    refusal_report_evidence(f, retrying_summary(f), f->detail->error, out);
+}
+
+void retrying_report_story(const struct story *s, int64_t now_ms, int (*offset_at)(int64_t ms),
+                           struct strbuf *out)
+{
+    int count = 0;
+
+    ARRAY_EACH (f, &s->facts) {
+        if (fact_is(*f, FACT_IS_DEFERRED) && !(*f)->waits_for && count++ < RECORDS_SHOWN)
+            add_deferred(*f, now_ms, offset_at, out);
+    }
+    if (count > RECORDS_SHOWN)
+        strbuf_addf(out, "\n%d more records are retrying\n", count - RECORDS_SHOWN);
+}
