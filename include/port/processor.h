@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "order/order_format.h"
 #include "order/outcome.h"
+#include "record/deferred_set.h"
 #include "record/explanation.h"
 #include "record/message.h"
 #include "record/record_id.h"
@@ -36,6 +37,7 @@ enum result_hint {
     HINT_HAS_ORDER,        /* ATTEMPT_RETRY: after HINT_NO_ANSWER, this may count as a success */
     HINT_SAYS_FAILED,      /* ATTEMPT_OK: but the rest of the answer says that the order failed */
     HINT_DOUBTFUL_REFUSAL, /* ATTEMPT_REJECT: the processor may answer this to every order */
+    HINT_DEFERRED,         /* ATTEMPT_RETRY: the watched group has deferred the record */
 };
 
 struct attempt {
@@ -45,6 +47,8 @@ struct attempt {
     const struct record_id *id;      /* likewise; NULL in a simulation */
     int number;                      /* counts from 1 */
     size_t held_before; /* earlier records of the partition that still wait for their keys */
+    bool is_late;       /* the record has a deferred line, so it comes out of order */
+    bool is_gone;       /* Kafka no longer has the record, so this is its last attempt */
 };
 
 struct attempt_result {
@@ -67,6 +71,7 @@ struct attempt_result {
     bool is_taken;         /* ATTEMPT_OK: the group has committed it, and says no more */
     int32_t dlq_partition; /* ATTEMPT_REJECT: where its dead letter is */
     int64_t dlq_offset;    /* -1: it has none */
+    int64_t since_ms;      /* HINT_DEFERRED: since when the group has tried it; 0: not known */
 };
 
 /* Never return an answer of the user's code as ATTEMPT_ANSWERED. Only the answers of next_result
@@ -89,6 +94,9 @@ struct processor_load {
 struct watch_port {
     /* Called in each turn with the last record of a partition that has a durable line. */
     void (*note_journaled)(void *self, int32_t partition, int64_t offset);
+    /* Returns the records that were answered with HINT_DEFERRED, and have another answer now. The
+     * caller releases the set. A record that is not offered again comes again in a later call. */
+    struct deferred_set (*take_finished)(void *self, int32_t partition);
     /* Sets the offsets between which the watched group's lag lies. Returns false and leaves them if
      * the group owes all records that have no line. */
     bool (*group_lag)(void *self, int32_t partition, int64_t *offset, int64_t *end);

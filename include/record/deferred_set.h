@@ -34,6 +34,12 @@ void deferred_set_cut(struct deferred_set *s, int64_t from);
 
 bool deferred_set_has(const struct deferred_set *s, int64_t offset);
 
+/* Returns the time of an offset, or 0 if the set does not have it. */
+int64_t deferred_set_since_ms(const struct deferred_set *s, int64_t offset);
+
+/* True if the lowest offset is `commit`, and all are below `next`, as in a tracker's commit. */
+bool deferred_set_fits(const struct deferred_set *s, int64_t commit, int64_t next);
+
 /* Returns the entry after `d`, the first one for NULL, or NULL after the last one. */
 const struct deferred_offset *deferred_set_next(const struct deferred_set *s,
                                                 const struct deferred_offset *d);

@@ -53,7 +53,8 @@ struct record_line {
 void journal_line_write(const struct record_line *r, struct strbuf *out);
 
 /* Appends the line of a record that has no outcome yet, and is tried from `since_ms` to `until_ms`.
- * It is a JOURNAL_SKIP, since 0.9.0 takes every unknown event_type for a refusal. */
+ * It is a JOURNAL_SKIP, since 0.9.0 takes every unknown event_type for a refusal. `until_ms` is -1
+ * if it is not known. */
 void journal_line_write_deferred(const struct record_line *r, int64_t since_ms, int64_t until_ms,
                                  struct strbuf *out);
 

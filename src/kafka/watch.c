@@ -16,6 +16,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "kafka/commit_position.h"
 #include "kafka/kafka_ask.h"
 #include "kafka/kafka_internal.h"
 #include "kafka/kafka_login.h"
@@ -124,6 +125,24 @@ static bool is_by_tracker(const rd_kafka_topic_partition_t *commit)
     return commit->offset >= 0 && offset_query_read(commit, &here, &text) != COMMIT_BY_OTHERS;
 }
 
+static void take_position(const struct watch *w, const rd_kafka_topic_partition_t *commit,
+                          struct sighted_partition *p)
+{
+    struct commit_text text;
+
+    if (!commit_position_read(w->asker, commit, &text))
+        return;
+    p->commit = text.next;
+    deferred_set_read(&p->deferred, text.deferred, text.deferred_len);
+}
+
+static void release_partitions(struct sighting *s)
+{
+    for (int i = 0; i < s->partition_count; i++)
+        deferred_set_release(&s->partitions[i].deferred);
+    free(s->partitions);
+}
+
 static int ask_commits(struct watch *w)
 {
     const char *topic = w->cfg->kafka.topic;
@@ -142,7 +161,7 @@ static int ask_commits(struct watch *w)
         return -1;
     ends = find_offsets(w, led, RD_KAFKA_OFFSET_END, ASK_MS);
     if (count != w->seen.partition_count) {
-        free(w->seen.partitions);
+        release_partitions(&w->seen);
         w->seen.partitions = mem_alloc_array((size_t)count, sizeof(*w->seen.partitions));
         w->seen.partition_count = count;
         w->must_begin = true;
@@ -154,8 +173,10 @@ static int ask_commits(struct watch *w)
                                         .is_by_tracker = is_by_tracker(&commits->elems[i]),
                                         .end = offset_in(ends, i)};
 
+        take_position(w, &commits->elems[i], &now);
         w->has_new_commit |= now.commit != w->seen.partitions[i].commit;
         w->is_lagging |= MAX(now.commit, now.first) < now.end;
+        deferred_set_release(&w->seen.partitions[i].deferred);
         w->seen.partitions[i] = now;
     }
     return 0;
@@ -355,7 +376,7 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
     struct watch *w = self;
 
     (void)now_ms;
-    if (w->round || !watcher_answer(&w->rules, a->message, w->wall_ms, r))
+    if (w->round || !watcher_answer(&w->rules, a, w->wall_ms, r))
         return ATTEMPT_FULL;
     r->tag = a->tag;
     return ATTEMPT_ANSWERED;
@@ -390,6 +411,13 @@ static void note_journaled(void *self, int32_t partition, int64_t offset)
     watcher_note_journaled(&((struct watch *)self)->rules, partition, offset);
 }
 
+static struct deferred_set take_finished(void *self, int32_t partition)
+{
+    struct watch *w = self;
+
+    return w->round ? (struct deferred_set){0} : watcher_take_finished(&w->rules, partition);
+}
+
 static bool group_lag(void *self, int32_t partition, int64_t *offset, int64_t *end)
 {
     return watcher_lag(&((struct watch *)self)->rules, partition, offset, end);
@@ -405,7 +433,7 @@ static const struct watch_report *report(void *self)
 struct watch *watch_open(const struct config *cfg, int wake_fd, const struct log *log,
                          struct processor *port, struct err *e)
 {
-    static const struct watch_port watches = {note_journaled, group_lag, report};
+    static const struct watch_port watches = {note_journaled, take_finished, group_lag, report};
     struct watch *w = mem_alloc(sizeof(*w));
 
     *w = (struct watch){.cfg = cfg,
@@ -440,6 +468,6 @@ void watch_close(struct watch *w)
     kafka_drop_list(&w->awaited);
     kafka_drop_list(&w->cut);
     watcher_release(&w->rules);
-    free(w->seen.partitions);
+    release_partitions(&w->seen);
     free(w);
 }

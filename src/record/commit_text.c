@@ -105,9 +105,8 @@ void commit_text_defer(struct commit_text *c, const struct deferred_set *deferre
 static bool has_fitting_offsets(const struct commit_text *c)
 {
     struct deferred_set set = {0};
-    bool fits = deferred_set_read(&set, c->deferred, c->deferred_len) == 0 && set.count > 0 &&
-                set.all.items[0].offset == c->offset &&
-                set.all.items[set.count - 1].offset < c->next;
+    bool fits = deferred_set_read(&set, c->deferred, c->deferred_len) == 0 &&
+                deferred_set_fits(&set, c->offset, c->next);
 
     deferred_set_release(&set);
     return fits;

@@ -96,6 +96,13 @@ bool deferred_set_has(const struct deferred_set *s, int64_t offset)
     return is_open(find(s, offset));
 }
 
+int64_t deferred_set_since_ms(const struct deferred_set *s, int64_t offset)
+{
+    const struct deferred_offset *d = find(s, offset);
+
+    return is_open(d) ? d->since_ms : 0;
+}
+
 const struct deferred_offset *deferred_set_next(const struct deferred_set *s,
                                                 const struct deferred_offset *d)
 {
@@ -103,6 +110,16 @@ const struct deferred_offset *deferred_set_next(const struct deferred_set *s,
         if (is_open(&s->all.items[i]))
             return &s->all.items[i];
     return NULL;
+}
+
+bool deferred_set_fits(const struct deferred_set *s, int64_t commit, int64_t next)
+{
+    const struct deferred_offset *first = deferred_set_next(s, NULL);
+
+    for (size_t i = place_of(s, next); i < s->all.count; i++)
+        if (is_open(&s->all.items[i]))
+            return false;
+    return first && first->offset == commit;
 }
 
 struct deferred_set deferred_set_copy(const struct deferred_set *s, size_t max)

@@ -268,7 +268,8 @@ void journal_line_write_deferred(const struct record_line *r, int64_t since_ms, 
     json_int(&w, KEY(TO), r->message.offset + 1);
     json_string(&w, KEY(CAUSE), JOURNAL_CAUSE_DEFERRED);
     json_time(&w, KEY(SINCE), since_ms);
-    json_time(&w, KEY(UNTIL), until_ms);
+    if (until_ms >= 0)
+        json_time(&w, KEY(UNTIL), until_ms);
     write_received(&w, r);
     write_result(&w, &open);
     journal_line_write_payload(&w, r);

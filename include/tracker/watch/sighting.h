@@ -3,6 +3,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "record/deferred_set.h"
+
 /* What one round of questions to Kafka has shown of a watched group and of its dead letter topic.
  * kafka/watch.c fills it, and the rules in this room know Kafka only through it. */
 
@@ -10,8 +12,9 @@
  * records, or to be beyond the end. An offset that is not known is -1. */
 struct sighted_partition {
     int64_t first;
-    int64_t commit;
-    bool is_by_tracker; /* one of our trackers has written the commit */
+    int64_t commit;               /* with deferred records, the position in its metadata */
+    struct deferred_set deferred; /* the records below that position that are not finished */
+    bool is_by_tracker;           /* one of our trackers has written the commit */
     int64_t end;
 };
 

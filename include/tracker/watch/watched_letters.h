@@ -4,8 +4,9 @@
 #include <stdint.h>
 
 #include "base/arena.h"
-#include "order/outcome.h"
 #include "record/message.h"
+#include "tracker/watch/awaited.h"
+#include "tracker/watch/watched_refusal.h"
 
 /* The dead letters of a watched group, by the records that they are about. record/dialect.h reads
  * them. One that names no place is about a record with the same value and key.
@@ -14,18 +15,12 @@
  * whose dead letters are kept. When a record lies outside, the window moves, and the dead letter
  * topic has to be read again. Pure. */
 
-struct watched_refusal {
-    enum record_reason reason;
-    int32_t dlq_partition;
-    int64_t dlq_offset;
-    char error[360];
-    char summary[360]; /* "" if it has none */
-};
-
 struct letter_window {
     int64_t first;
-    int64_t journaled; /* the offset of the last record with a line; -1: none */
-    bool has_moved;    /* since the dead letters were last read */
+    int64_t journaled;                   /* the offset of the last record with a line; -1: none */
+    bool has_moved;                      /* since the dead letters were last read */
+    const struct deferred_set *deferred; /* by the group; borrowed for one round; may be NULL */
+    struct awaited awaited;              /* it stays when the window moves */
 };
 
 /* The caller sets the first two members. */
@@ -51,7 +46,7 @@ struct watched_letters {
 
 void watched_letters_release(struct watched_letters *l);
 
-/* Forgets the dead letters, before they are read again. */
+/* Forgets the dead letters in the windows, before they are read again. */
 void watched_letters_begin(struct watched_letters *l, int partition_count);
 
 /* Takes a dead letter with its headers. `is_new`: it was written while the tracker was running, and
@@ -62,7 +57,10 @@ void watched_letters_add(struct watched_letters *l, const struct message *letter
  * just moved to an earlier record. The partition must be one of watched_letters_begin. */
 bool watched_letters_reach(struct watched_letters *l, const struct message *m);
 
-/* For a record in the window that is about to get its line: returns true and fills `r` if it was
- * refused. `by_value`: dead letters without a place count, too. */
+/* For a record in the window that is deferred: keeps its dead letter wherever the window moves. */
+void watched_letters_await(struct watched_letters *l, const struct message *m, int64_t now_ms);
+
+/* For a record that is awaited or in the window, and is about to get its outcome: returns true and
+ * fills `r` if it was refused. `by_value`: dead letters without a place count, too. */
 bool watched_letters_take(struct watched_letters *l, const struct message *m, bool by_value,
                           struct watched_refusal *r);

@@ -22,6 +22,7 @@
 struct covered_commit {
     int64_t offset;
     bool is_by_tracker;
+    struct deferred_set deferred;
 };
 
 struct watcher_partition {
@@ -31,6 +32,7 @@ struct watcher_partition {
     int64_t answered_to;        /* the offset after that record; 0: there is none */
     int64_t lost_from, lost_to; /* records that Kafka deleted before the group took them */
     int64_t logged_to;          /* the end of those in the log */
+    bool has_news;              /* a round has ended since watcher_take_finished */
 };
 
 /* The caller sets the first part, the names in `letters`, and `must_begin`. */
@@ -71,10 +73,14 @@ void watcher_note(struct watcher *w, const struct sighting *s);
 /* Notes the last record of a partition that has a line from an earlier run. */
 void watcher_note_journaled(struct watcher *w, int32_t partition, int64_t offset);
 
-/* Returns true and fills `r` if the group is done with the record, or with ATTEMPT_UNAVAILABLE if
- * nobody works for the group. Offer a record again until it is answered. */
-bool watcher_answer(struct watcher *w, const struct message *m, int64_t now_ms,
+/* Returns true and fills `r` if the group is done with the record or has deferred it, or with
+ * ATTEMPT_UNAVAILABLE if nobody works for the group. Offer a record again until it is answered. */
+bool watcher_answer(struct watcher *w, const struct attempt *a, int64_t now_ms,
                     struct attempt_result *r);
+
+/* Returns the records that were answered as deferred, and that the group has finished since. Only
+ * the first call after a round has any. The caller releases the set. */
+struct deferred_set watcher_take_finished(struct watcher *w, int32_t partition);
 
 /* Returns true with the offsets between which the group's lag lies, if they are known. */
 bool watcher_lag(const struct watcher *w, int32_t partition, int64_t *offset, int64_t *end);

@@ -14,6 +14,7 @@
 #include "tracker/consume/late.h"
 #include "tracker/consume/parking.h"
 #include "tracker/consume/takeover.h"
+#include "tracker/consume/watching.h"
 #include "tracker/consume/wind_down.h"
 
 #define TURN_MAX_SLEEP_MS 200
@@ -157,9 +158,11 @@ static void take_answers(struct consume *c)
     while (p->next_result(p->self, c->env.now_ms, &result))
         if ((lane = find_lane(c, result.tag)))
             fate_answered(lane, &c->env, &result);
-    for (size_t i = 0; p->watch && i < c->lane_count; i++)
+    for (size_t i = 0; p->watch && i < c->lane_count; i++) {
         p->watch->note_journaled(p->self, c->lanes[i]->partition,
                                  c->lanes[i]->watermark.last.offset);
+        watching_wake(c->lanes[i], &c->env);
+    }
     while (sink && sink->next_report(sink->self, &report))
         if ((lane = find_lane(c, report.tag)))
             give_up_reported(lane, &c->env, &report);

@@ -27,6 +27,8 @@ bool deferring_holds(struct lane *lane, struct slot *newest, const struct lane_e
 {
     uint64_t key = key_at(lane, lane->slots.count - 1, env);
 
+    if (env->policy->watches) /* it asks first whether the group has finished the record */
+        return false;
     if (!newest->schedule.is_inherited && !deferrals_has_key(lane->deferrals, key))
         return false;
     slots_hold_for(&lane->slots, key);
@@ -86,6 +88,8 @@ static bool must_clear_out(const struct lane *lane, const struct slot *slot,
 bool deferring_is_due(const struct lane *lane, const struct slot *oldest,
                       const struct lane_env *env)
 {
+    if (env->policy->watches)
+        return oldest->state == SLOT_WAITING && oldest->schedule.is_deferred;
     if (oldest->state == SLOT_HELD && oldest->schedule.is_inherited)
         return true;
     if (env->policy->keep_trying_ms == 0 || oldest->state > SLOT_WAITING)

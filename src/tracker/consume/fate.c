@@ -7,6 +7,7 @@
 #include "record/log_event.h"
 #include "tracker/consume/give_up.h"
 #include "tracker/consume/retry.h"
+#include "tracker/consume/watching.h"
 #include "tracker/consume/wind_down.h"
 
 #define RETRY_AFTER_MAX_TIMES 10  /* longest retry_after_ms, in multiples of max_delay_ms */
@@ -419,7 +420,9 @@ static void decide(struct lane *lane, struct slot *slot, struct lane_env *env,
         succeed(lane, slot, env, r);
         return;
     case ATTEMPT_RETRY:
-        if (is_scheduled(slot, env))
+        if (r->hint == HINT_DEFERRED)
+            watching_defer(lane, slot, r->since_ms);
+        else if (is_scheduled(slot, env))
             keep_trying(lane, slot, env, r);
         else
             retry_later(lane, slot, env, r);

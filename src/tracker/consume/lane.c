@@ -263,6 +263,8 @@ enum attempt_start lane_begin_attempt(struct lane *lane, struct slot *slot, stru
         .order = &slot->order,
         .number = slot->line.attempts + 1,
         .held_before = slots_held_before(&lane->slots, slot),
+        .is_late = slot->line.is_late,
+        .is_gone = slot->schedule.is_gone,
     };
     enum attempt_start started;
 

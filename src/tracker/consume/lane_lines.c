@@ -163,10 +163,12 @@ void lane_lines_write_deferred(struct lane *lane, struct slot *slot, struct lane
     line = slot->line;
     if (!line.error && slot->error[0])
         line.error = slot->error;
-    journal_line_write_deferred(&line, o->since_ms, schedule_until_ms(&env->schedule, o),
+    journal_line_write_deferred(&line, o->since_ms,
+                                env->policy->watches ? -1 : schedule_until_ms(&env->schedule, o),
                                 &env->lines);
     watermark_defer(&lane->watermark, (struct deferred_offset){slot->message.offset, o->since_ms});
-    lane->watermark.mark.processor = env->policy->processor;
+    if (!env->policy->watches)
+        lane->watermark.mark.processor = env->policy->processor;
     slot->line.is_late = true;
     slot->line.skipped = slot->line.elsewhere = 0;
 }

@@ -174,6 +174,8 @@ static void begin_due(struct lane *lane, struct lane_env *env, struct turn *t)
             refuse_stranded(lane, slot, env);
         else if (!attempt(lane, slot, env, t))
             return;
+        if (slot->state == SLOT_SETTLED) /* so a watcher's lines are in the order of the offsets */
+            finish(lane, slot, env);
     }
 }
 

@@ -3,6 +3,7 @@
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "base/stable_hash.h"
@@ -58,9 +59,16 @@ static void forget(struct watched_letters *l)
     l->by_value_count = 0;
 }
 
+static void release_windows(struct watched_letters *l, int from)
+{
+    for (int i = from; i < l->window_count; i++)
+        awaited_release(&l->windows[i].awaited);
+}
+
 void watched_letters_release(struct watched_letters *l)
 {
     forget(l);
+    release_windows(l, 0);
     free(l->windows);
     free(l->taken);
     arena_release(&l->arena);
@@ -70,6 +78,7 @@ void watched_letters_release(struct watched_letters *l)
 void watched_letters_begin(struct watched_letters *l, int partition_count)
 {
     forget(l);
+    release_windows(l, partition_count);
     l->by_place = mem_alloc_array(KEPT, sizeof(struct watched_refusal *));
     if (!l->taken)
         l->taken = mem_alloc_array(TAKEN_KEPT, sizeof(*l->taken));
@@ -158,12 +167,25 @@ static bool add_by_value(struct watched_letters *l, const struct message *letter
     return false;
 }
 
-/* Returns true if the record has its line already, and was not known to be refused. */
+static bool has_outcome(const struct letter_window *w, int64_t offset)
+{
+    return offset <= w->journaled && !(w->deferred && deferred_set_has(w->deferred, offset));
+}
+
+/* Returns true if the record has its outcome already, and was not known to be refused. */
 static bool add_by_place(struct watched_letters *l, const struct message *letter,
                          const struct copy_facts *facts, bool is_new)
 {
     struct watched_refusal **place = find_place(l, facts->partition, facts->offset);
+    struct letter_window *w =
+        facts->partition < l->window_count ? &l->windows[facts->partition] : NULL;
+    bool is_awaited = w && awaited_has(&w->awaited, facts->offset);
 
+    if (is_awaited) {
+        const struct watched_refusal refusal = refusal_of(letter, facts);
+
+        awaited_refuse(&w->awaited, facts->offset, &refusal);
+    }
     /* A consumer that starts again may write a dead letter twice. But a record that was sent again
      * may also have kept the headers of its first failure. */
     if (place && *place)
@@ -172,8 +194,7 @@ static bool add_by_place(struct watched_letters *l, const struct message *letter
         *place = mem_alloc(sizeof(**place));
         **place = refusal_of(letter, facts);
     }
-    return facts->partition < l->window_count &&
-           facts->offset <= l->windows[facts->partition].journaled;
+    return w && !is_awaited && has_outcome(w, facts->offset);
 }
 
 void watched_letters_add(struct watched_letters *l, const struct message *letter, bool is_new)
@@ -214,6 +235,16 @@ bool watched_letters_reach(struct watched_letters *l, const struct message *m)
     return false;
 }
 
+void watched_letters_await(struct watched_letters *l, const struct message *m, int64_t now_ms)
+{
+    const struct watched_refusal *found = *find_place(l, m->partition, m->offset);
+    struct awaited *awaited = &l->windows[m->partition].awaited;
+
+    awaited_add(awaited, m->offset, MIN(m->timestamp_ms, now_ms));
+    if (found) /* the group has written it, and has not committed yet */
+        awaited_refuse(awaited, m->offset, found);
+}
+
 /* Each dead letter counts once, so that an order which is sent again is not refused again. */
 static bool take_by_value(struct watched_letters *l, const struct message *m,
                           struct watched_refusal *r)
@@ -236,9 +267,13 @@ static bool take_by_value(struct watched_letters *l, const struct message *m,
 bool watched_letters_take(struct watched_letters *l, const struct message *m, bool by_value,
                           struct watched_refusal *r)
 {
-    const struct watched_refusal *found = *find_place(l, m->partition, m->offset);
+    struct letter_window *w = &l->windows[m->partition];
+    const struct watched_refusal *found;
 
-    l->windows[m->partition].journaled = m->offset;
+    if (awaited_has(&w->awaited, m->offset))
+        return awaited_take(&w->awaited, m->offset, r);
+    found = *find_place(l, m->partition, m->offset);
+    w->journaled = m->offset;
     if (found)
         *r = *found;
     return found || (by_value && take_by_value(l, m, r));

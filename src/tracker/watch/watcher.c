@@ -3,7 +3,11 @@
  * knows all that the group refused before that commit. Such a commit is called covered here.
  *
  * Only our own trackers promise to work like that, so only their commits mean "processed". Any
- * other commit means "taken", and so does theirs while the dead letters cannot be known. */
+ * other commit means "taken", and so does theirs while the dead letters cannot be known.
+ *
+ * If a tracker has deferred records, the position in the metadata stands for its commit. A record
+ * that the covered commit defers is answered with HINT_DEFERRED, and is awaited from then on. When
+ * a covered commit finishes it, watcher_take_finished names it, and it is offered again. */
 
 #include "tracker/watch/watcher.h"
 
@@ -25,8 +29,16 @@
 
 #define NO_OFFSETS "share groups and Spark commit no offsets that can be read"
 
+static void release_partition(struct watcher_partition *p)
+{
+    deferred_set_release(&p->covered.deferred);
+    deferred_set_release(&p->held.deferred);
+}
+
 void watcher_release(struct watcher *w)
 {
+    for (int i = 0; i < w->group.partition_count; i++)
+        release_partition(&w->partitions[i]);
     watched_letters_release(&w->letters);
     watched_group_release(&w->group);
     free(w->partitions);
@@ -217,10 +229,14 @@ bool watcher_prepare(struct watcher *w, int64_t now_ms)
     bool must_begin = w->must_begin;
     int64_t oldest_ms = w->has_waiting ? w->oldest_ms : now_ms;
 
+    for (int i = 0; must_begin && i < w->letters.window_count; i++)
+        oldest_ms = MIN(oldest_ms, awaited_since_ms(&w->letters.windows[i].awaited));
     if (must_begin) /* an order may have a time in the future, but its dead letter has not */
         w->since_ms = oldest_ms <= now_ms ? oldest_ms - CLOCKS_MS : -1;
-    for (int i = 0; i < MIN(w->group.partition_count, w->letters.window_count); i++)
+    for (int i = 0; i < MIN(w->group.partition_count, w->letters.window_count); i++) {
         w->letters.windows[i].journaled = w->group.partitions[i].journaled;
+        w->letters.windows[i].deferred = &w->partitions[i].covered.deferred;
+    }
     w->must_begin = w->can_answer = w->has_waiting = w->is_unavailable = false;
     return must_begin;
 }
@@ -235,25 +251,38 @@ static void note_lost(struct watcher_partition *p, const struct sighted_partitio
     }
 }
 
+static void copy_commit(struct covered_commit *to, const struct covered_commit *from)
+{
+    deferred_set_release(&to->deferred);
+    *to = *from;
+    to->deferred = deferred_set_copy(&from->deferred, SIZE_MAX);
+}
+
 static void note_partitions(struct watcher *w, const struct sighting *s)
 {
     bool is_held = s->letters == LETTERS_HELD_BACK || s->letters == LETTERS_ADVANCED;
     bool is_held_anew = is_held && (!w->held_ms || s->letters == LETTERS_ADVANCED);
 
+    for (int i = 0; i < w->letters.window_count; i++)
+        w->letters.windows[i].deferred = NULL;
+    for (int i = s->partition_count; i < w->group.partition_count; i++)
+        release_partition(&w->partitions[i]);
     if (s->partition_count > w->group.partition_count)
         w->partitions =
             mem_realloc_array(w->partitions, (size_t)s->partition_count, sizeof(*w->partitions));
     for (int i = 0; i < s->partition_count; i++) {
         struct watcher_partition *p = &w->partitions[i];
-        struct covered_commit now = {s->partitions[i].commit, s->partitions[i].is_by_tracker};
+        const struct sighted_partition *seen = &s->partitions[i];
+        const struct covered_commit now = {seen->commit, seen->is_by_tracker, seen->deferred};
 
         if (i >= w->group.partition_count)
             *p = (struct watcher_partition){0};
-        note_lost(p, &s->partitions[i]);
+        note_lost(p, seen);
         if (s->letters != LETTERS_HELD_BACK)
-            p->covered = is_held ? p->held : now;
+            copy_commit(&p->covered, is_held ? &p->held : &now);
         if (is_held_anew || !is_held)
-            p->held = now;
+            copy_commit(&p->held, &now);
+        p->has_news = true;
     }
     if (is_held_anew || !is_held)
         w->held_ms = is_held ? s->at_ms : 0;
@@ -325,31 +354,73 @@ static bool is_in_doubt(const struct watcher *w, const struct message *m, int64_
     return m->timestamp_ms < w->deleted_ms + CLOCKS_MS && m->offset < seen->first_end;
 }
 
+static void fill_refusal(struct watcher *w, const struct watched_refusal *refusal,
+                         struct attempt_result *r)
+{
+    *r = (struct attempt_result){.kind = ATTEMPT_REJECT,
+                                 .reason = refusal->reason,
+                                 .dlq_partition = refusal->dlq_partition,
+                                 .dlq_offset = refusal->dlq_offset};
+    utf8_copy(r->text, sizeof(r->text), refusal->error);
+    w->answered = *refusal;
+    r->explanation.summary = *refusal->summary ? w->answered.summary : NULL;
+}
+
+static void fill_loss(const char *why, struct attempt_result *r)
+{
+    *r =
+        (struct attempt_result){.kind = ATTEMPT_REJECT, .reason = RECORD_TIMEOUT, .dlq_offset = -1};
+    utf8_copy(r->text, sizeof(r->text), why);
+}
+
 static void fill_answer(struct watcher *w, const struct message *m, bool is_lost, int64_t now_ms,
                         struct attempt_result *r)
 {
     bool is_by_tracker = w->partitions[m->partition].covered.is_by_tracker;
     struct watched_refusal refusal;
 
-    *r = (struct attempt_result){.kind = ATTEMPT_REJECT};
     if (watched_letters_take(&w->letters, m, !is_by_tracker, &refusal)) {
-        r->reason = refusal.reason;
-        r->dlq_partition = refusal.dlq_partition;
-        r->dlq_offset = refusal.dlq_offset;
-        utf8_copy(r->text, sizeof(r->text), refusal.error);
-        w->answered = refusal;
-        r->explanation.summary = *refusal.summary ? w->answered.summary : NULL;
+        fill_refusal(w, &refusal, r);
     } else if (is_lost) {
-        r->reason = RECORD_TIMEOUT;
-        r->dlq_offset = -1;
-        utf8_copy(r->text, sizeof(r->text), "Kafka deleted it before the group took it");
+        fill_loss("Kafka deleted it before the group took it", r);
     } else {
         bool has_doubt = is_in_doubt(w, m, now_ms);
 
         w->has_doubt |= has_doubt;
-        r->kind = ATTEMPT_OK;
+        *r = (struct attempt_result){.kind = ATTEMPT_OK};
         r->is_taken = !is_by_tracker || has_doubt || w->letters_state >= LETTERS_DISABLED;
     }
+}
+
+static bool has_passed(const struct watcher *w, int32_t partition, int64_t offset)
+{
+    const struct group_commit *commit = &w->group.partitions[partition].commit;
+
+    return offset < MIN(w->partitions[partition].covered.offset, commit->offset) &&
+           !group_commit_is_beyond(commit);
+}
+
+static bool has_finished(const struct watcher *w, int32_t partition, int64_t offset)
+{
+    return has_passed(w, partition, offset) &&
+           !deferred_set_has(&w->partitions[partition].covered.deferred, offset);
+}
+
+/* Returns false if the dead letters have to be read again for the record. */
+static bool reach_letters(struct watcher *w, const struct message *m)
+{
+    w->must_begin |= !watched_letters_reach(&w->letters, m);
+    w->must_begin |= m->timestamp_ms < w->since_ms;
+    return !w->must_begin;
+}
+
+static void fill_deferral(const struct watcher *w, const struct message *m,
+                          struct attempt_result *r)
+{
+    *r = (struct attempt_result){.kind = ATTEMPT_RETRY,
+                                 .hint = HINT_DEFERRED,
+                                 .since_ms = deferred_set_since_ms(
+                                     &w->partitions[m->partition].covered.deferred, m->offset)};
 }
 
 static bool take_answer(struct watcher *w, const struct message *m, int64_t now_ms,
@@ -367,12 +438,7 @@ static bool take_answer(struct watcher *w, const struct message *m, int64_t now_
         return false;
     }
     is_lost = check_loss(w, p, m);
-    if (m->offset >= MIN(p->covered.offset, seen->commit.offset) ||
-        group_commit_is_beyond(&seen->commit))
-        return false;
-    w->must_begin |= !watched_letters_reach(&w->letters, m);
-    w->must_begin |= m->timestamp_ms < w->since_ms;
-    if (w->must_begin)
+    if (!has_passed(w, m->partition, m->offset) || !reach_letters(w, m))
         return false;
     if (p->was_by_tracker && !p->covered.is_by_tracker) /* somebody has moved the group forward */
         log_with(w->log, EVENT_OFFSETS_SKIPPED, NULL, LOG_INT("partition", m->partition),
@@ -380,16 +446,61 @@ static bool take_answer(struct watcher *w, const struct message *m, int64_t now_
     p->was_by_tracker = p->covered.is_by_tracker;
     p->answered_to = m->offset + 1;
     seen->journaled = m->offset;
-    fill_answer(w, m, is_lost, now_ms, r);
+    awaited_cut(&w->letters.windows[m->partition].awaited, m->offset); /* of an earlier reading */
+    if (has_finished(w, m->partition, m->offset)) {
+        fill_answer(w, m, is_lost, now_ms, r);
+        return true;
+    }
+    watched_letters_await(&w->letters, m, now_ms);
+    fill_deferral(w, m, r);
     return true;
 }
 
-bool watcher_answer(struct watcher *w, const struct message *m, int64_t now_ms,
+/* After a restart, the record is not awaited yet. A tracker also finishes a deferred record without
+ * a dead letter if Kafka has deleted that record. */
+static bool take_late_answer(struct watcher *w, const struct message *m, int64_t now_ms,
+                             struct attempt_result *r)
+{
+    if (!awaited_has(&w->letters.windows[m->partition].awaited, m->offset)) {
+        if (!reach_letters(w, m))
+            return false;
+        watched_letters_await(&w->letters, m, now_ms);
+    }
+    if (!has_finished(w, m->partition, m->offset)) {
+        fill_deferral(w, m, r);
+        return true;
+    }
+    fill_answer(w, m, false, now_ms, r);
+    r->is_taken |= r->kind == ATTEMPT_OK && m->offset < w->group.partitions[m->partition].first;
+    return true;
+}
+
+/* The group's commits are about another log now, so none will tell the record's outcome. */
+static void answer_gone(struct watcher *w, const struct message *m, struct attempt_result *r)
+{
+    struct watched_refusal refusal;
+
+    if (m->partition < w->letters.window_count &&
+        awaited_take(&w->letters.windows[m->partition].awaited, m->offset, &refusal))
+        fill_refusal(w, &refusal, r);
+    else
+        fill_loss("Kafka lost it while the group had deferred it", r);
+}
+
+bool watcher_answer(struct watcher *w, const struct attempt *a, int64_t now_ms,
                     struct attempt_result *r)
 {
-    if (w->can_answer && m->partition < w->group.partition_count && take_answer(w, m, now_ms, r))
+    const struct message *m = a->message;
+
+    if (a->is_late && a->is_gone) {
+        answer_gone(w, m, r);
         return true;
-    watched_group_note_record(&w->group, m->partition, m->offset, m->timestamp_ms, now_ms);
+    }
+    if (w->can_answer && m->partition < w->group.partition_count &&
+        (a->is_late ? take_late_answer(w, m, now_ms, r) : take_answer(w, m, now_ms, r)))
+        return true;
+    if (!a->is_late)
+        watched_group_note_record(&w->group, m->partition, m->offset, m->timestamp_ms, now_ms);
     w->oldest_ms = w->has_waiting ? MIN(w->oldest_ms, m->timestamp_ms) : m->timestamp_ms;
     w->has_waiting = true;
     if (!w->is_unavailable)
@@ -397,6 +508,20 @@ bool watcher_answer(struct watcher *w, const struct message *m, int64_t now_ms,
     *r = (struct attempt_result){.kind = ATTEMPT_UNAVAILABLE};
     utf8_copy(r->text, sizeof(r->text), w->report.why);
     return true;
+}
+
+struct deferred_set watcher_take_finished(struct watcher *w, int32_t partition)
+{
+    struct deferred_set finished = {0};
+
+    if (!w->can_answer || partition >= w->group.partition_count ||
+        !w->partitions[partition].has_news)
+        return finished;
+    w->partitions[partition].has_news = false;
+    DEFERRED_EACH (d, &w->letters.windows[partition].awaited.records)
+        if (has_finished(w, partition, d->offset))
+            deferred_set_change(&finished, *d);
+    return finished;
 }
 
 bool watcher_lag(const struct watcher *w, int32_t partition, int64_t *offset, int64_t *end)

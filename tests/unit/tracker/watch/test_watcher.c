@@ -114,7 +114,8 @@ static void offer(struct world *f, int partition)
                                 (size_t)snprintf(value, sizeof(value), "order %d", (int)at)};
         struct attempt_result r;
 
-        if (!watcher_answer(&f->w, &m, f->now_ms, &r) || r.kind == ATTEMPT_UNAVAILABLE)
+        if (!watcher_answer(&f->w, &(struct attempt){.message = &m}, f->now_ms, &r) ||
+            r.kind == ATTEMPT_UNAVAILABLE)
             continue;
         assert_int_equal(at, f->next[partition]++);
         if (partition == 0)
@@ -559,8 +560,8 @@ TEST(a_record_outside_the_window_has_the_dead_letters_read_again)
     LETTER(f, "", OURS("70000"));
     f->next[0] = f->partitions[0].commit = f->partitions[0].end = 70001;
     pass(f, 1);
-    assert_false(watcher_answer(&f->w, &m, f->now_ms, &r));
+    assert_false(watcher_answer(&f->w, &(struct attempt){.message = &m}, f->now_ms, &r));
     pass(f, 1);
-    assert_true(watcher_answer(&f->w, &m, f->now_ms, &r));
+    assert_true(watcher_answer(&f->w, &(struct attempt){.message = &m}, f->now_ms, &r));
     assert_int_equal(r.kind, ATTEMPT_REJECT);
 }

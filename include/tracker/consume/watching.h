@@ -1,0 +1,12 @@
+#pragma once
+
+#include "tracker/consume/lane.h"
+
+/* The deferred records of a watcher. It defers what the watched group has deferred, and has no
+ * schedule: such a record sleeps until the processor says that the group has finished it. */
+
+/* The group has deferred the record, and has tried it since `since_ms`. */
+void watching_defer(struct lane *lane, struct slot *slot, int64_t since_ms);
+
+/* Makes the deferred records due that the group has finished. Call it after each turn's answers. */
+void watching_wake(struct lane *lane, const struct lane_env *env);

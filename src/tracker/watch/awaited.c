@@ -1,0 +1,83 @@
+#include "tracker/watch/awaited.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+
+/* A dead letter stays here only until the group's next commit, so the search is short. */
+static struct awaited_letter *find_letter(const struct awaited *a, int64_t offset)
+{
+    ARRAY_EACH (letter, &a->letters)
+        if (letter->offset == offset)
+            return letter;
+    return NULL;
+}
+
+static void remove_letter(struct awaited *a, struct awaited_letter *letter)
+{
+    free(letter->refusal);
+    *letter = a->letters.items[--a->letters.count];
+}
+
+void awaited_release(struct awaited *a)
+{
+    awaited_cut(a, 0);
+    deferred_set_release(&a->records);
+    free(a->letters.items);
+    *a = (struct awaited){0};
+}
+
+void awaited_add(struct awaited *a, int64_t offset, int64_t since_ms)
+{
+    deferred_set_change(&a->records, (struct deferred_offset){offset, MAX(since_ms, 0)});
+}
+
+bool awaited_has(const struct awaited *a, int64_t offset)
+{
+    return deferred_set_has(&a->records, offset);
+}
+
+void awaited_refuse(struct awaited *a, int64_t offset, const struct watched_refusal *r)
+{
+    struct watched_refusal *copy;
+
+    if (find_letter(a, offset))
+        return;
+    copy = mem_alloc(sizeof(*copy));
+    *copy = *r;
+    *array_add(&a->letters) = (struct awaited_letter){offset, copy};
+}
+
+bool awaited_take(struct awaited *a, int64_t offset, struct watched_refusal *r)
+{
+    struct awaited_letter *letter = find_letter(a, offset);
+
+    deferred_set_change(&a->records, (struct deferred_offset){offset, DEFERRED_FINISHED});
+    if (!letter)
+        return false;
+    *r = *letter->refusal;
+    remove_letter(a, letter);
+    return true;
+}
+
+void awaited_cut(struct awaited *a, int64_t from)
+{
+    size_t before = a->records.count;
+
+    deferred_set_cut(&a->records, from);
+    if (a->records.count == before)
+        return;
+    for (size_t i = a->letters.count; i-- > 0;)
+        if (a->letters.items[i].offset >= from)
+            remove_letter(a, &a->letters.items[i]);
+}
+
+int64_t awaited_since_ms(const struct awaited *a)
+{
+    int64_t since_ms = INT64_MAX;
+
+    DEFERRED_EACH (d, &a->records)
+        since_ms = MIN(since_ms, d->since_ms);
+    return since_ms;
+}
