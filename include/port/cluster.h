@@ -49,7 +49,16 @@ struct cluster_place {
     const char *topic;
     int32_t partition;
     int64_t offset; /* the commit; -1 in an assignment */
+    /* A tracker's commit stays at its oldest deferred record. See record/commit_text.h. */
+    const char *deferred; /* the word of its deferred offsets; NULL: there are none */
+    int64_t next;         /* with `deferred`: the position */
 };
+
+/* Returns the offset below which the group has finished or deferred each record. */
+static inline int64_t cluster_place_position(const struct cluster_place *p)
+{
+    return p->deferred ? p->next : p->offset;
+}
 
 #define CLUSTER_NAMED_MAX 1000
 

@@ -7,6 +7,7 @@
 #include "base/arena.h"
 #include "base/strbuf.h"
 #include "order/order_format.h"
+#include "record/deferred_set.h"
 #include "record/explanation.h"
 #include "record/journal_line.h"
 #include "settings/field_list.h"
@@ -86,7 +87,14 @@ struct trace_position {
     int64_t first;
     int64_t end;
     int32_t epoch;
+    /* Of a tracker whose commit stays at its oldest deferred record. */
+    const char *deferred; /* the word of deferred_set_write; NULL: there are none */
+    int64_t next;         /* with `deferred`: the position */
 };
+
+/* Returns the offset below which the group has finished or deferred each record, and fills the empty
+ * set `deferred`. If the word cannot be read or does not fit, that offset is the commit. */
+int64_t trace_position_read(const struct trace_position *p, struct deferred_set *deferred);
 
 /* A member of a group that read only other topics while another member read this one. */
 struct trace_neighbour {

@@ -6,6 +6,7 @@
 
 #include "record/group_commit.h"
 #include "record/group_pace.h"
+#include "story/group_deferrals.h"
 #include "story/topics.h"
 
 /* The consumer groups of a trace, and how far each has come in each partition. The newest line
@@ -16,7 +17,7 @@
 enum service_state {
     SERVICE_RESENT,   /* it was refused, and later it came again */
     SERVICE_REFUSED,  /* the newest copy is a dead letter */
-    SERVICE_RETRYING, /* the newest copy waits on a retry topic */
+    SERVICE_RETRYING, /* the newest copy waits on a retry topic, or a tracker has deferred it */
     SERVICE_UNKNOWN,  /* several services may have refused it, or no commit tells */
     SERVICE_MISSED,   /* Kafka deleted it before the group had committed it */
     SERVICE_WAITING,
@@ -66,9 +67,9 @@ struct group_topic {
 
 /* Where a group is in one log. */
 struct group_position {
-    struct group_commit commit;
-    int64_t missed_ms; /* when the trace last saw unread records go; 0: before it began */
-    int64_t first;     /* of the log, as the lines about this group say */
+    struct group_commit commit; /* with deferred records, the position in its metadata */
+    int64_t missed_ms;          /* when the trace last saw unread records go; 0: before it began */
+    int64_t first;              /* of the log, as the lines about this group say */
 };
 
 /* Offsets that Kafka deleted before the group had committed them. They are kept, because the commit
@@ -100,7 +101,8 @@ struct group {
     ARRAY(struct group_gap) gaps;
     ARRAY(struct group_jump) jumps; /* the oldest first */
     ARRAY(struct group_move) moves; /* since the last group_learn_waits */
-    bool is_changed;                /* since the store has saved it */
+    struct group_deferrals deferred;
+    bool is_changed; /* since the store has saved it */
     char name[];
 };
 
@@ -157,9 +159,12 @@ struct group_debt {
 };
 struct group_debt group_debt(const struct group *g, const struct partition_log *log);
 
-/* The state of a record as far as the commits tell: unknown, missed, waiting or taken. */
+/* The state of a record as far as the commits tell: unknown, missed, waiting, retrying or taken. */
 enum service_state group_state_of(const struct group *g, const struct partition_log *log,
                                   int64_t offset, int64_t record_ms);
+
+/* Counts the deferred records of a log. They are retrying, or missed if the log is replaced. */
+int64_t group_count_deferred(const struct group *g, const struct partition_log *log);
 
 /* True if the group usually has members, but had none when its commit passed the record. That is
  * how a reset of its offsets looks, but also a run that was too short for the trace to see. */

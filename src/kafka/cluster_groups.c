@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "base/stable_hash.h"
 #include "kafka/cluster_questions.h"
+#include "kafka/commit_position.h"
 #include "kafka/kafka_ask.h"
 
 /* Questions about consumer groups. librdkafka's admin calls for them do not recover from a broker's
@@ -23,7 +24,7 @@
 struct question {
     void (*send)(rd_kafka_t *rk, const char *group, const struct question *question,
                  const rd_kafka_AdminOptions_t *options, rd_kafka_queue_t *answers);
-    enum cluster_answer (*take)(rd_kafka_event_t *answer, struct arena *arena,
+    enum cluster_answer (*take)(rd_kafka_t *rk, rd_kafka_event_t *answer, struct arena *arena,
                                 struct cluster_group *group);
     const rd_kafka_topic_partition_list_t *partitions; /* NULL: all */
 };
@@ -56,8 +57,9 @@ static enum cluster_answer answer_of(rd_kafka_resp_err_t err)
 static struct cluster_place place_of(const rd_kafka_topic_partition_t *p, int64_t offset,
                                      struct arena *arena)
 {
-    return (struct cluster_place){arena_strndup(arena, p->topic, strlen(p->topic)), p->partition,
-                                  offset};
+    return (struct cluster_place){.topic = arena_strndup(arena, p->topic, strlen(p->topic)),
+                                  .partition = p->partition,
+                                  .offset = offset};
 }
 
 /* ---- The list ---- */
@@ -156,8 +158,8 @@ static void ask_each(struct cluster_questions *q, const struct question *questio
         answer = rd_kafka_queue_poll(answers, timeout_ms);
         if (!answer)
             break;
-        answered +=
-            question->take(answer, arena, rd_kafka_event_opaque(answer)) != CLUSTER_NO_ANSWER;
+        answered += question->take(q->rk, answer, arena, rd_kafka_event_opaque(answer)) !=
+                    CLUSTER_NO_ANSWER;
         rd_kafka_event_destroy(answer);
     }
     rd_kafka_queue_destroy(answers);
@@ -177,8 +179,21 @@ static void ask_commits(rd_kafka_t *rk, const char *group, const struct question
     rd_kafka_ListConsumerGroupOffsets_destroy(all);
 }
 
-static enum cluster_answer take_commits(rd_kafka_event_t *answer, struct arena *arena,
-                                        struct cluster_group *group)
+static struct cluster_place commit_of(rd_kafka_t *rk, const rd_kafka_topic_partition_t *p,
+                                      struct arena *arena)
+{
+    struct cluster_place commit = place_of(p, p->offset, arena);
+    struct commit_text text;
+
+    if (commit_position_read(rk, p, &text)) {
+        commit.deferred = arena_strndup(arena, text.deferred, text.deferred_len);
+        commit.next = text.next;
+    }
+    return commit;
+}
+
+static enum cluster_answer take_commits(rd_kafka_t *rk, rd_kafka_event_t *answer,
+                                        struct arena *arena, struct cluster_group *group)
 {
     const rd_kafka_topic_partition_list_t *list;
     const rd_kafka_group_result_t **results;
@@ -200,7 +215,7 @@ static enum cluster_answer take_commits(rd_kafka_event_t *answer, struct arena *
     group->commits = commits = arena_alloc(arena, (size_t)list->cnt * sizeof(*commits));
     for (const rd_kafka_topic_partition_t *p = list->elems; p < list->elems + list->cnt; p++)
         if (!p->err && p->offset >= 0)
-            commits[group->commit_count++] = place_of(p, p->offset, arena);
+            commits[group->commit_count++] = commit_of(rk, p, arena);
     return group->commits_answer;
 }
 
@@ -310,12 +325,13 @@ static void take_assignments(const rd_kafka_ConsumerGroupDescription_t *d, struc
     }
 }
 
-static enum cluster_answer take_members(rd_kafka_event_t *answer, struct arena *arena,
-                                        struct cluster_group *group)
+static enum cluster_answer take_members(rd_kafka_t *rk, rd_kafka_event_t *answer,
+                                        struct arena *arena, struct cluster_group *group)
 {
     const rd_kafka_ConsumerGroupDescription_t **described;
     size_t count = 0;
 
+    (void)rk;
     group->members_answer = answer_of(rd_kafka_event_error(answer));
     if (group->members_answer != CLUSTER_OK)
         return group->members_answer;

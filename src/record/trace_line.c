@@ -192,9 +192,24 @@ static const struct column {
 };
 #define COLUMN_COUNT (sizeof(columns) / sizeof(*columns))
 
+static void write_deferred(struct json_writer *w, const struct trace_group_topic *t)
+{
+    const struct trace_position *end = t->partitions + t->partition_count;
+
+    json_begin_array(w, "positions");
+    for (const struct trace_position *p = t->partitions; p < end; p++)
+        json_known(w, NULL, p->deferred ? p->next : p->commit);
+    json_end_array(w);
+    json_begin_array(w, "deferred");
+    for (const struct trace_position *p = t->partitions; p < end; p++)
+        json_text(w, NULL, p->deferred);
+    json_end_array(w);
+}
+
 static void write_group_topic(struct json_writer *w, const struct trace_group_topic *t)
 {
     bool has_epochs = false;
+    bool has_deferred = false;
 
     json_begin_object(w, NULL);
     json_text(w, "name", t->name);
@@ -209,8 +224,12 @@ static void write_group_topic(struct json_writer *w, const struct trace_group_to
         }
         json_end_array(w);
     }
-    for (size_t i = 0; i < t->partition_count; i++)
+    for (size_t i = 0; i < t->partition_count; i++) {
         has_epochs |= t->partitions[i].epoch > 0;
+        has_deferred |= t->partitions[i].deferred != NULL;
+    }
+    if (has_deferred)
+        write_deferred(w, t);
     if (has_epochs) {
         json_begin_array(w, "epochs");
         for (size_t i = 0; i < t->partition_count; i++)
@@ -446,6 +465,29 @@ static int64_t next_number(const struct json_node **element, int64_t max)
     return number_in(n, max);
 }
 
+static void read_deferred(const struct json_node *v, struct arena *arena,
+                          struct trace_position *partitions, size_t count)
+{
+    const struct json_node *positions = first_of(member_of(v, "positions"));
+    const struct json_node *word = first_of(member_of(v, "deferred"));
+
+    for (size_t i = 0; i < count; i++) {
+        partitions[i].next = next_number(&positions, INT64_MAX - 1);
+        partitions[i].deferred = word ? text_in(word, arena) : NULL;
+        word = word ? word->next : NULL;
+    }
+}
+
+int64_t trace_position_read(const struct trace_position *p, struct deferred_set *deferred)
+{
+    if (!p->deferred || deferred_set_read(deferred, p->deferred, strlen(p->deferred)) < 0)
+        return p->commit;
+    if (deferred_set_fits(deferred, p->commit, p->next))
+        return p->next;
+    deferred_set_release(deferred);
+    return p->commit;
+}
+
 static void read_group_topic(const struct json_node *v, struct arena *arena,
                              struct trace_group_topic *t)
 {
@@ -467,6 +509,7 @@ static void read_group_topic(const struct json_node *v, struct arena *arena,
 
         partitions[i].epoch = (int32_t)MAX(epoch, 0);
     }
+    read_deferred(v, arena, partitions, count);
     *t = (struct trace_group_topic){
         .name = text_of(v, "name", arena),
         .first_seen_ms = number_of(v, "first_seen_ms", INT64_MAX),

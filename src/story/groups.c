@@ -31,6 +31,7 @@ void groups_release(struct groups *g)
         free((*group)->gaps.items);
         free((*group)->jumps.items);
         free((*group)->moves.items);
+        free((*group)->deferred.items);
     }
     free(g->all.items);
     hash_table_release(&g->by_name);
@@ -146,6 +147,32 @@ static void note_commit(struct group *g, struct partition_log *log,
         partition_log_move(log, before.offset, p->commit.offset);
 }
 
+/* The deferred records belong to the newest commit that can be believed. */
+static void note_deferred(struct group *g, struct partition_log *log, int64_t position,
+                          int64_t seen_ms, const struct deferred_set *deferred)
+{
+    const struct group_commit *c = &get_position(g, log)->commit;
+    int64_t changed;
+
+    if (c->offset != position || c->seen_ms != seen_ms)
+        return;
+    changed = group_deferrals_replace(&g->deferred, log->number, deferred);
+    if (changed >= 0)
+        partition_log_move(log, changed, position);
+}
+
+/* The position of a tracker with deferred records stands for its commit. */
+static void note_position(struct group *g, struct partition_log *log, struct trace_position now,
+                          struct group_look *look)
+{
+    struct deferred_set deferred = {0};
+
+    now.commit = trace_position_read(&now, &deferred);
+    note_commit(g, log, &now, look);
+    note_deferred(g, log, now.commit, look->at_ms, &deferred);
+    deferred_set_release(&deferred);
+}
+
 static struct group_topic *note_topic(struct group *g, const struct topic *topic,
                                       struct group_topic seen)
 {
@@ -193,7 +220,7 @@ static void add_topic(struct group *g, struct topics *topics, const struct trace
         if (now->commit < 0)
             continue; /* the last one stays, also when Kafka has expired it */
         t->has_commit = true;
-        note_commit(g, log, now, look);
+        note_position(g, log, *now, look);
     }
 }
 
@@ -254,14 +281,18 @@ static void repeat_looks(struct group_commit *c, int64_t commit, int64_t end, in
     group_commit_note(c, commit, end, -1, &(struct group_look){.at_ms = last_ms});
 }
 
-static void join_position(struct group *g, struct partition_log *log,
-                          const struct group_position *later)
+static void join_position(struct group *g, struct partition_log *log, const struct group *from)
 {
+    const struct group_position *later = group_position(from, log);
+    struct deferred_set deferred = group_deferrals_of(&from->deferred, log->number);
     struct group_position *p = get_position(g, log);
     const struct group_commit *c = &later->commit;
 
     repeat_looks(&p->commit, c->beyond, 0, c->beyond_since_ms, c->beyond_ms);
     repeat_looks(&p->commit, c->offset, c->end, c->since_ms, c->seen_ms);
+    if (c->offset >= 0)
+        note_deferred(g, log, c->offset, c->seen_ms, &deferred);
+    deferred_set_release(&deferred);
     p->missed_ms = MAX(p->missed_ms, later->missed_ms);
     note_first(g, log, later->first);
 }
@@ -310,7 +341,7 @@ void groups_join(struct groups *g, struct topics *topics, const struct group *la
     ARRAY_EACH (t, &later->topics)
         note_topic(group, topics->all.items[t->topic], *t);
     for (size_t i = 0; i < MIN(later->positions.count, topics->logs.count); i++)
-        join_position(group, topics->logs.items[i], &later->positions.items[i]);
+        join_position(group, topics->logs.items[i], later);
     ARRAY_EACH (gap, &later->gaps)
         add_gap(group, *gap);
     ARRAY_EACH (jump, &later->jumps)
@@ -420,6 +451,15 @@ struct group_debt group_debt(const struct group *g, const struct partition_log *
     return debt;
 }
 
+/* No commit will finish a deferred record of a log that Kafka has replaced. */
+static enum service_state state_below_commit(const struct group *g, const struct partition_log *log,
+                                             int64_t offset)
+{
+    if (!group_deferrals_find(&g->deferred, log->number, offset))
+        return SERVICE_TAKEN;
+    return log->is_replaced ? SERVICE_MISSED : SERVICE_RETRYING;
+}
+
 enum service_state group_state_of(const struct group *g, const struct partition_log *log,
                                   int64_t offset, int64_t record_ms)
 {
@@ -430,11 +470,16 @@ enum service_state group_state_of(const struct group *g, const struct partition_
             return SERVICE_MISSED;
     }
     if (offset < group_position(g, log)->commit.offset)
-        return SERVICE_TAKEN;
+        return state_below_commit(g, log, offset);
     debt = group_debt(g, log);
     if (offset < debt.offset || record_ms < debt.since_ms)
         return SERVICE_UNKNOWN;
     return offset < debt.waits_from ? SERVICE_MISSED : SERVICE_WAITING;
+}
+
+int64_t group_count_deferred(const struct group *g, const struct partition_log *log)
+{
+    return group_deferrals_count(&g->deferred, log->number, group_position(g, log)->commit.offset);
 }
 
 bool group_may_have_skipped(const struct group *g, const struct partition_log *log, int64_t offset)

@@ -190,7 +190,7 @@ void shop_group_line(const char *name, int members, const char *topic, const int
     line.is_denied = members == DENIED;
     for (int i = 0; i < SHOP_PARTITIONS; i++)
         at[i] = (struct trace_position){commits[i] == AT_END ? t->end[i] : commits[i], t->first[i],
-                                        t->end[i], t->epoch};
+                                        t->end[i], .epoch = t->epoch};
     trace_line_write_group(&line, &shop.journal);
     read_lines(shop.journal.data + from);
 }

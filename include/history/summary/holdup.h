@@ -19,8 +19,9 @@ struct holdup {
     enum holdup_kind kind;
     const char *service;           /* NULL: none, or not known */
     const struct refusal *refusal; /* of HOLDUP_REFUSED; the other kinds have the next two */
-    size_t record;                 /* the latest one that is held up: its place among the facts */
-    struct service_view view;      /* its state at the service */
+    size_t record; /* its place among the facts: the latest one that is held up, or the first
+ * deferred one, for which the others wait */
+    struct service_view view; /* its state at the service */
 };
 
 struct holdup holdup_find(const struct story *s, const struct service_summary *services);
@@ -28,6 +29,10 @@ struct holdup holdup_find(const struct story *s, const struct service_summary *s
 /* True if the order is finished, and the service has never committed. Such a service may well have
  * had the record, so it does not hold the order up. */
 bool holdup_overlooks(const struct story *s, const struct service_view *v);
+
+/* True if the record is retrying because the service's commit defers it, and not because of a copy
+ * on a retry topic. */
+bool holdup_is_deferred(const struct service_view *v);
 
 /* Returns "waiting", "retrying", "stuck", "missed" or "refused"; NULL for HOLDUP_NONE. */
 const char *holdup_name(enum holdup_kind kind);

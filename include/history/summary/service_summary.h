@@ -29,6 +29,7 @@ struct service_partition {
     struct group_commit commit;
     int64_t first_seen_ms; /* of the service at this topic */
     int64_t waiting;
+    int64_t deferred; /* records below `commit`, which is then the position of a tracker */
     struct waiting_record oldest[2];
     bool has_passed;   /* a record is before the commit */
     int64_t passed_ms; /* the time of the record right before the commit */

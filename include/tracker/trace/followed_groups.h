@@ -12,6 +12,9 @@
  * a line when its commits, its members or the first offsets of its partitions have changed. The
  * journal's state file keeps the groups from one run to the next.
  *
+ * The deferred offsets of a tracker can add kilobytes to each of its lines. The longer they are,
+ * the longer its new commits wait for a line, up to 15 seconds.
+ *
  * A group is retired, and no service any more, if
  *
  *   - Kafka no longer has it. But Kafka also removes the group of a dead service: after a week, or

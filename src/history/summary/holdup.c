@@ -19,11 +19,20 @@ bool holdup_overlooks(const struct story *s, const struct service_view *v)
     return story_is_final(s) && v->group && !group_has_committed(v->group);
 }
 
+bool holdup_is_deferred(const struct service_view *v)
+{
+    bool has_retry_copy = v->copy && v->copy->owner && v->copy->state == SERVICE_RETRYING;
+
+    return v->state == SERVICE_RETRYING && !has_retry_copy;
+}
+
 static enum holdup_kind kind_of(const struct story *s, const struct service_view *v,
                                 const struct fact *record, const struct service_summary *services)
 {
     struct service_wait wait;
 
+    if (holdup_is_deferred(v))
+        return HOLDUP_RETRYING;
     /* The service may only be suspected of the copy, and then has another state. */
     if (v->copy && v->copy->state == SERVICE_RETRYING)
         return HOLDUP_RETRYING;
@@ -52,10 +61,11 @@ struct holdup holdup_find(const struct story *s, const struct service_summary *s
             story_services(s, i, &views);
         ARRAY_EACH (v, &views) {
             enum holdup_kind kind = kind_of(s, v, s->facts.items[i], services);
+            bool is_by_copy = kind == HOLDUP_RETRYING && !holdup_is_deferred(v);
 
-            if (kind > found.kind)
-                found = (struct holdup){kind, kind == HOLDUP_RETRYING ? v->copy->owner : v->name,
-                                        .record = i, .view = *v};
+            if (kind > found.kind || (kind == found.kind && holdup_is_deferred(v)))
+                found = (struct holdup){kind, is_by_copy ? v->copy->owner : v->name, .record = i,
+                                        .view = *v};
         }
     }
     free(views.items);

@@ -51,12 +51,22 @@ static struct service_wait wait_of(const struct trace_story *t, const struct ser
                : (struct service_wait){false};
 }
 
+/* For a record that the service has deferred. */
+static struct text_buffer deferred_age(const struct trace_story *t, const struct service_view *v,
+                                       size_t at)
+{
+    const struct fact *f = t->story->facts.items[at];
+
+    return age_of(t,
+                  group_deferrals_find(&v->group->deferred, f->log->number, f->offset)->since_ms);
+}
+
 /* Returns why a record waits, if the commits show a reason; else NULL. */
 static const char *why_waiting(const struct trace_story *t, const struct service_view *v, size_t at)
 {
     struct service_wait wait = wait_of(t, v, at);
 
-    if (v->state != SERVICE_WAITING)
+    if (v->state != SERVICE_WAITING && !holdup_is_deferred(v))
         return NULL;
     if (wait.is_beyond)
         return "its commit is beyond the end of the partition";
@@ -105,7 +115,10 @@ static void add_state(const struct trace_story *t, const struct service_view *v,
             add_fate(v->copy, out);
         break;
     case SERVICE_RETRYING:
-        strbuf_addf(out, "waiting for retry %d", v->retries);
+        if (holdup_is_deferred(v))
+            strbuf_addf(out, "retrying for %s", deferred_age(t, v, at).text);
+        else
+            strbuf_addf(out, "waiting for retry %d", v->retries);
         break;
     case SERVICE_UNKNOWN:
         if (!v->copy || v->copy->state == SERVICE_TAKEN) {
@@ -226,6 +239,17 @@ static void add_refusal(const struct trace_story *t, const struct refusal *r, st
         strbuf_addf(out, ": %s", refusal_summary(r));
 }
 
+/* A commit does not tell the error. */
+static void add_deferred(const struct trace_story *t, const struct holdup *h, struct strbuf *out)
+{
+    const char *why = why_waiting(t, &h->view, h->record);
+
+    strbuf_addf(out, "Being retried by %s for %s", h->view.name,
+                deferred_age(t, &h->view, h->record).text);
+    if (why)
+        strbuf_addf(out, ", but %s", why);
+}
+
 static void add_holdup(const struct trace_story *t, const struct holdup *h, struct strbuf *out)
 {
     char error[ERROR_SIZE];
@@ -236,6 +260,10 @@ static void add_holdup(const struct trace_story *t, const struct holdup *h, stru
         add_refusal(t, h->refusal, out);
         break;
     case HOLDUP_RETRYING:
+        if (holdup_is_deferred(&h->view)) {
+            add_deferred(t, h, out);
+            break;
+        }
         strbuf_adds(out, "Being retried by ");
         story_add_owner(t->story, h->view.copy, out);
         strbuf_addf(out, ", which failed %s ago", age_of(t, h->view.copy->record_ms).text);

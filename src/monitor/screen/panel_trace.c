@@ -63,10 +63,13 @@ static void describe_partition(const struct view *v, const struct service_partit
     if (group_commit_is_beyond(&p->commit))
         strbuf_addf(out, "commit %" PRId64 " is beyond the end", p->commit.beyond);
     else if (p->commit.offset >= 0)
-        strbuf_addf(out, "commit %" PRId64 " since %s", p->commit.offset,
+        strbuf_addf(out, "%s %" PRId64 " since %s", p->deferred > 0 ? "position" : "commit",
+                    p->commit.offset,
                     figures_moment(v->figures, p->commit.since_ms, TO_SECONDS).text);
     else
         strbuf_adds(out, "no commit");
+    if (p->deferred > 0)
+        strbuf_addf(out, ", %s retrying before it", format_count(p->deferred).text);
     if (p->waiting > 0)
         strbuf_addf(out, ", %s after it, the oldest of %s", format_count(p->waiting).text,
                     figures_moment(v->figures, p->oldest[0].time_ms, TO_SECONDS).text);

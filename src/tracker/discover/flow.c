@@ -60,7 +60,7 @@ static int64_t *find_taken(struct discovery *d, const struct found_topic *t)
             if (strcmp(c->topic, t->name) != 0 || (size_t)c->partition >= t->partition_count ||
                 !discovery_is_service(d, g))
                 continue;
-            taken[c->partition] = MAX(taken[c->partition], c->offset);
+            taken[c->partition] = MAX(taken[c->partition], cluster_place_position(c));
             has_commit = true;
         }
     }

@@ -32,7 +32,8 @@ static int measure_behind(const struct discover_options *o, const struct discove
             (size_t)c->partition >= t->partition_count)
             continue;
         range = &t->ranges[c->partition];
-        from = c->offset < range->high ? c->offset : range->high - 1;
+        from = cluster_place_position(c);
+        from = from < range->high ? from : range->high - 1;
         from = from > range->low ? from : range->low;
         if (from < range->high) /* the first offset may be the marker of a transaction */
             windows_add(&w, (struct window){t, c->partition, from, from + 2});

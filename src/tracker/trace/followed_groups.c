@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "base/time_units.h"
@@ -17,11 +18,17 @@
 #define FOUND_MS INT64_C(3600000)
 #define KEPT_MS  (7 * DAY_MS) /* after Kafka last listed a group */
 
+/* Deferred offsets may add so much to the journal before the lines of their group come less often. */
+#define DEFERRED_BYTES_PER_S 256
+#define COMMITS_MAX_MS       15000 /* between two such lines; half of what the monitor takes for stuck */
+
+static const struct trace_position unknown = {.commit = -1, .first = -1, .end = -1, .epoch = -1};
+
 /* A topic that a group reads. */
 struct membership {
     const struct traced_topic *topic;
     int64_t first_seen_ms;
-    ARRAY(struct trace_position) partitions;
+    ARRAY(struct trace_position) partitions; /* each owns its `deferred` */
     struct topic_use use;
 };
 
@@ -34,10 +41,11 @@ struct followed_group {
     const char *retired; /* as in struct trace_group */
     char *replaced_by;
     bool is_denied;
-    bool is_running;      /* Kafka says that it has members, even if it does not count them */
-    bool was_asked;       /* in this run */
-    bool has_changed;     /* since its last line */
-    bool have_ends_grown; /* likewise */
+    bool is_running;         /* Kafka says that it has members, even if it does not count them */
+    bool was_asked;          /* in this run */
+    bool has_changed;        /* since its last line */
+    bool have_ends_grown;    /* likewise */
+    bool have_commits_moved; /* likewise */
     int64_t written_ms;
     int64_t listed_wall_ms; /* when Kafka last listed it */
     int64_t active_wall_ms; /* when it last had members or committed, or was found */
@@ -75,8 +83,22 @@ static void add_line(const struct followed_group *g, int64_t timestamp_ms, struc
 static void write_group(struct followed_group *g, struct trace_env *env)
 {
     add_line(g, env->wall_ms, &env->lines);
-    g->has_changed = g->have_ends_grown = false;
+    g->has_changed = g->have_ends_grown = g->have_commits_moved = false;
     g->written_ms = env->now_ms;
+}
+
+static bool are_commits_due(const struct followed_group *g, const struct trace_env *env)
+{
+    int64_t bytes = 0;
+    int64_t pause_s;
+
+    if (!g->have_commits_moved)
+        return false;
+    ARRAY_EACH (m, &g->topics)
+        ARRAY_EACH (p, &m->partitions)
+            bytes += p->deferred ? (int64_t)strlen(p->deferred) : 0;
+    pause_s = bytes / DEFERRED_BYTES_PER_S;
+    return env->now_ms - g->written_ms >= MIN(1000 * pause_s, COMMITS_MAX_MS);
 }
 
 void followed_groups_write(struct followed_groups *all, struct trace_env *env)
@@ -107,10 +129,19 @@ static struct followed_group *follow(struct followed_groups *all, const char *na
     return added;
 }
 
+static void set_deferred(struct trace_position *p, const char *word)
+{
+    free((char *)p->deferred);
+    p->deferred = word ? mem_strdup(word) : NULL;
+}
+
 static void forget_topics(struct followed_group *g)
 {
-    ARRAY_EACH (m, &g->topics)
+    ARRAY_EACH (m, &g->topics) {
+        ARRAY_EACH (p, &m->partitions)
+            set_deferred(p, NULL);
         free(m->partitions.items);
+    }
     g->topics.count = 0;
 }
 
@@ -174,7 +205,7 @@ static void take_ranges(struct followed_group *g, struct membership *m,
                         const struct traced_topic *t, const struct survey_topic *found)
 {
     while (m->partitions.count < t->partition_count) {
-        *array_add(&m->partitions) = (struct trace_position){-1, -1, -1, -1};
+        *array_add(&m->partitions) = unknown;
         g->has_changed = true;
     }
     for (size_t i = 0; i < t->partition_count; i++) {
@@ -183,7 +214,9 @@ static void take_ranges(struct followed_group *g, struct membership *m,
         int64_t first = found->earlier_lows[i] < range->low ? found->earlier_lows[i] : range->low;
 
         if (p->epoch != t->partitions[i].epoch) { /* the commit was about other records */
-            *p = (struct trace_position){-1, -1, -1, t->partitions[i].epoch};
+            set_deferred(p, NULL);
+            *p = unknown;
+            p->epoch = t->partitions[i].epoch;
             g->has_changed = true;
         }
         g->has_changed |= first >= 0 && first != p->first;
@@ -193,7 +226,16 @@ static void take_ranges(struct followed_group *g, struct membership *m,
     }
 }
 
-/* Returns true if a commit has moved. */
+static bool is_same_commit(const struct trace_position *p, const struct cluster_place *c)
+{
+    if (p->commit != c->offset)
+        return false;
+    if (!p->deferred || !c->deferred)
+        return p->deferred == c->deferred;
+    return p->next == c->next && strcmp(p->deferred, c->deferred) == 0;
+}
+
+/* Returns true if a commit or its deferred offsets have changed. */
 static bool take_commits(struct followed_group *g, const struct cluster_group *asked)
 {
     bool has_moved = false;
@@ -201,15 +243,20 @@ static bool take_commits(struct followed_group *g, const struct cluster_group *a
     for (size_t i = 0; i < asked->commit_count; i++) {
         const struct cluster_place *c = &asked->commits[i];
         struct membership *m = find_membership(g, c->topic);
+        struct trace_position *p;
 
-        if (!m || c->partition < 0 || (size_t)c->partition >= m->partitions.count ||
-            m->partitions.items[c->partition].commit == c->offset)
+        if (!m || c->partition < 0 || (size_t)c->partition >= m->partitions.count)
             continue;
-        m->partitions.items[c->partition].commit = c->offset;
+        p = &m->partitions.items[c->partition];
+        if (is_same_commit(p, c))
+            continue;
+        p->commit = c->offset;
+        p->next = c->next;
+        set_deferred(p, c->deferred);
         m->use.has_committed |= g->was_asked;
         has_moved = true;
     }
-    g->has_changed |= has_moved;
+    g->have_commits_moved |= has_moved;
     return has_moved;
 }
 
@@ -410,6 +457,7 @@ void followed_groups_take_survey(struct followed_groups *all, struct survey *sur
         if (!g->was_asked && !g->retired)
             continue;
         judge_generated_name(g, all, topics->settings);
+        g->has_changed |= are_commits_due(g, env); /* always sooner than ENDS_MS */
         all->is_unnoted |= g->has_changed;
         if (g->has_changed ||
             (g->have_ends_grown && !g->retired && env->now_ms - g->written_ms >= ENDS_MS))
@@ -433,8 +481,12 @@ static void restore_topics(struct followed_group *g, const struct trace_group *n
         m = add_membership(g, t, from->first_seen_ms);
         if (!trace_names_has(&topics->settings->groups, g->name))
             m->use = (struct topic_use){.is_left = from->is_left, .neighbour = from->neighbour};
-        for (size_t k = 0; k < from->partition_count; k++)
-            *array_add(&m->partitions) = from->partitions[k];
+        for (size_t k = 0; k < from->partition_count; k++) {
+            struct trace_position *p = array_add(&m->partitions);
+
+            *p = from->partitions[k];
+            p->deferred = p->deferred ? mem_strdup(p->deferred) : NULL;
+        }
     }
 }
 

@@ -101,7 +101,7 @@ TEST(a_copy_is_read_as_it_was_written_but_a_long_error_is_cut_between_characters
 
 TEST(a_group_is_read_as_it_was_written)
 {
-    const struct trace_position partitions[] = {{5, 0, 9, 0}, {-1, 2, 4, 3}};
+    const struct trace_position partitions[] = {{5, 0, 9, .epoch = 0}, {-1, 2, 4, .epoch = 3}};
     const struct trace_group_topic topic = {"orders", NOON_MS - 1, partitions, 2, false, {0}};
     struct trace_group group = {
         .timestamp_ms = NOON_MS, .name = "mail", .members = -1, .topics = &topic, .topic_count = 1};

@@ -175,6 +175,8 @@ static void take_partition(struct store *s, struct service *v, const struct grou
     if (passed && passed->offset == p->commit.offset - 1)
         p->passed_ms = passed->record_ms;
     take_waiting(s, v, g, log, orders);
+    p->deferred = group_count_deferred(g, log);
+    *(log->is_replaced ? &v->missed : &v->retrying) += p->deferred;
     v->missed_ms = MAX(v->missed_ms, position->missed_ms);
     v->missed += count_records(s, log, debt.offset, debt.waits_from, debt.since_ms);
     ARRAY_EACH (gap, &g->gaps) {
@@ -293,6 +295,7 @@ static void take_overruled(struct store *s)
         if (!v)
             continue;
         v->missed -= by_commit == SERVICE_MISSED ? MIN(count, v->missed) : 0;
+        v->retrying -= by_commit == SERVICE_RETRYING ? MIN(count, v->retrying) : 0;
         v->retrying += state == SERVICE_RETRYING ? count : 0;
         v->missed += state == SERVICE_MISSED ? count : 0;
     }

@@ -40,7 +40,7 @@ static const char facts[] =
     "CREATE TABLE topics (n INTEGER PRIMARY KEY, name TEXT, facts BLOB);"
     "CREATE TABLE logs (n INTEGER PRIMARY KEY, topic INT, part INT, epoch INT, first INT);"
     "CREATE TABLE groups (file INT, name TEXT, facts BLOB, topics BLOB, positions BLOB, gaps BLOB,"
-    " jumps BLOB, moves BLOB, PRIMARY KEY (file, name));"
+    " jumps BLOB, moves BLOB, deferred BLOB, PRIMARY KEY (file, name));"
     /* `meaning` is what the status meant when the orders were derived: see store_changes.c. */
     "CREATE TABLE statuses (n INTEGER PRIMARY KEY, topic INT, name TEXT, meaning INT);"
 

@@ -68,7 +68,7 @@ static void save_copy(struct store *s, int64_t order, size_t at)
     if (g && original && topic_is_traced(copy->source) && group_reads(g, copy->source))
         by_commit = group_state_of(g, original->log, original->offset, original->record_ms);
     if (!fact_is(copy, FACT_IS_REFUSAL) || by_commit == SERVICE_WAITING ||
-        by_commit == SERVICE_MISSED)
+        by_commit == SERVICE_MISSED || by_commit == SERVICE_RETRYING)
         db_run(&s->db, "INSERT INTO overruled VALUES (?, ?, ?, ?, ?, ?)", DB_INT(order),
                DB_TEXT(copy->owner), DB_INT(copy->state), DB_INT(by_commit),
                DB_INT(original ? original->log->number : 0),

@@ -128,10 +128,11 @@ static void load_topics(struct store *s)
 
 void store_catalog_load_groups(struct store *s, int64_t file, struct groups *out)
 {
-    struct db_rows rows = db_select(
-        &s->db,
-        "SELECT name, facts, topics, positions, gaps, jumps, moves FROM groups WHERE file = ?",
-        DB_INT(file));
+    struct db_rows rows =
+        db_select(&s->db,
+                  "SELECT name, facts, topics, positions, gaps, jumps, moves, deferred FROM groups"
+                  " WHERE file = ?",
+                  DB_INT(file));
 
     while (db_next(&rows)) {
         const char *name = db_text(&rows);
@@ -145,6 +146,7 @@ void store_catalog_load_groups(struct store *s, int64_t file, struct groups *out
         UNPACK_ARRAY(&rows, &g->gaps);
         UNPACK_ARRAY(&rows, &g->jumps);
         UNPACK_ARRAY(&rows, &g->moves);
+        UNPACK_ARRAY(&rows, &g->deferred);
         ARRAY_EACH (t, &g->topics)
             expect(s, topic_at(s, t->topic));
     }
@@ -213,7 +215,7 @@ void store_catalog_save_groups(struct store *s, int64_t file, const struct group
 {
     ARRAY_EACH (each, &groups->all) {
         LOCAL_STRBUF facts = {0}, topics = {0}, positions = {0}, gaps = {0}, jumps = {0},
-                     moves = {0};
+                     moves = {0}, deferred = {0};
         struct group *g = *each;
 
         if (!g->is_changed)
@@ -222,11 +224,11 @@ void store_catalog_save_groups(struct store *s, int64_t file, const struct group
             group_learn_waits(g, find_waiting_since, s);
         else
             group_thin_moves(g, find_waiting_since, s);
-        db_run(&s->db, "REPLACE INTO groups VALUES (?, ?, ?, ?, ?, ?, ?, ?)", DB_INT(file),
+        db_run(&s->db, "REPLACE INTO groups VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", DB_INT(file),
                DB_TEXT(g->name), pack(&facts, &g->facts, sizeof(g->facts)),
                PACK_ARRAY(&topics, &g->topics), PACK_ARRAY(&positions, &g->positions),
                PACK_ARRAY(&gaps, &g->gaps), PACK_ARRAY(&jumps, &g->jumps),
-               PACK_ARRAY(&moves, &g->moves));
+               PACK_ARRAY(&moves, &g->moves), PACK_ARRAY(&deferred, &g->deferred));
         g->is_changed = false;
     }
 }

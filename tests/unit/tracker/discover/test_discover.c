@@ -233,7 +233,7 @@ static void add_orders(int count)
 static void add_group(const char *name, const char *read, int64_t offset,
                       enum cluster_group_state state)
 {
-    w.commits[w.group_count] = (struct cluster_place){read, 0, offset};
+    w.commits[w.group_count] = (struct cluster_place){read, 0, .offset = offset};
     w.groups[w.group_count] = (struct cluster_group){
         .name = name, .state = state, .commits = &w.commits[w.group_count], .commit_count = 1};
     w.group_count++;
@@ -553,6 +553,16 @@ TEST(a_group_without_members_that_is_days_behind_is_ignored)
     assert_says("- \"old\\\\*test\"  # it has no members and is 2 days behind");
     assert_says("Read by down, slow.");
     assert_says("1 topic with orders, 2 services, 0 dead letter topics");
+}
+
+TEST(a_stopped_tracker_with_an_old_deferred_order_is_not_behind)
+{
+    add_orders(3000);
+    add_group("billing", "orders", 5, CLUSTER_GROUP_EMPTY);
+    w.commits[0].deferred = "F";
+    w.commits[0].next = 2900;
+    run_from(NULL);
+    assert_says("Read by billing.");
 }
 
 TEST(a_topic_that_may_not_be_read_is_named_and_left_out)

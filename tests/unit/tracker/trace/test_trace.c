@@ -161,7 +161,7 @@ static struct fake_group *service(const char *name, int64_t commit)
 {
     struct fake_group *g = fake_cluster_group(&w.kafka, name);
 
-    g->commit = (struct cluster_place){"orders", 0, commit};
+    g->commit = (struct cluster_place){"orders", 0, .offset = commit};
     return g;
 }
 
@@ -541,13 +541,14 @@ TEST(a_new_topic_is_listed_if_it_is_named_like_a_traced_one_or_a_service_reads_i
     struct fake_topic *second;
 
     fake_cluster_topic(&w.kafka, "orders.old", 1);
-    mail->other_commit = (struct cluster_place){"orders.old", 0, 0};
+    mail->other_commit = (struct cluster_place){"orders.old", 0, .offset = 0};
     run(SOON_MS);
     assert_null(strstr(last_line("trace.topics"), "new_topics"));
     second = fake_cluster_topic(&w.kafka, "orders.v2", 1);
     fake_cluster_topic(&w.kafka, "parcels", 1);
     fake_cluster_topic(&w.kafka, "weather", 1);
-    fake_cluster_group(&w.kafka, "other")->commit = (struct cluster_place){"weather", 0, 0};
+    fake_cluster_group(&w.kafka, "other")->commit =
+        (struct cluster_place){"weather", 0, .offset = 0};
     run(LIST_MS);
     assert_last_has("trace.topics", "\"new_topics\":[{\"name\":\"orders.v2\"}]");
     mail->other_commit.topic = "parcels";
@@ -564,7 +565,7 @@ TEST(a_topic_that_was_empty_at_discovery_is_listed_when_it_fills_and_a_service_r
 
     trace_names_split(&w.settings.empty_topics, "returns, orders.v2");
     returns->partitions[0].low = returns->partitions[0].high = 2; /* by retention */
-    mail->other_commit = (struct cluster_place){"returns", 0, 2};
+    mail->other_commit = (struct cluster_place){"returns", 0, .offset = 2};
     fake_cluster_send(&w.kafka, unread, 0, ORDER("a"));
     run(LIST_MS);
     assert_null(strstr(last_line("trace.topics"), "new_topics"));
@@ -585,7 +586,8 @@ TEST(a_topic_that_was_empty_is_also_listed_if_its_reader_reads_nothing_else)
     struct fake_topic *parcels = fake_cluster_topic(&w.kafka, "parcels", 1);
 
     trace_names_split(&w.settings.empty_topics, "parcels");
-    fake_cluster_group(&w.kafka, "mail")->commit = (struct cluster_place){"parcels", 0, 0};
+    fake_cluster_group(&w.kafka, "mail")->commit =
+        (struct cluster_place){"parcels", 0, .offset = 0};
     run(LIST_MS);
     assert_null(strstr(last_line("trace.topics"), "new_topics"));
     fake_cluster_send(&w.kafka, parcels, 0, ORDER("a"));
@@ -687,6 +689,54 @@ TEST(a_group_gets_a_line_when_it_changes_and_in_each_new_file)
     assert_int_equal(lines("trace.topics"), 2);
 }
 
+TEST(a_line_has_the_position_and_the_deferred_offsets_only_while_there_are_some)
+{
+    struct fake_group *billing = service("billing", 0);
+
+    send(ORDER("a"));
+    send(ORDER("b"));
+    billing->commit.deferred = "AA";
+    billing->commit.next = 2;
+    run(LIST_MS);
+    billing->commit.deferred = "A";
+    run(SOON_MS);
+    assert_last_has("trace.group", "\"commits\":[0],\"first\":[0],\"end\":[2],"
+                                   "\"positions\":[2],\"deferred\":[\"A\"]}");
+    billing->is_denied = true; /* so the next run knows them only from the state file */
+    start(false);
+    run(LIST_MS);
+    assert_last_has("trace.group", "\"denied\":true");
+    assert_last_has("trace.group", "\"positions\":[2],\"deferred\":[\"A\"]}");
+    billing->is_denied = false;
+    billing->commit = (struct cluster_place){"orders", 0, .offset = 2};
+    run(SURVEY_OTHER_MS + SOON_MS);
+    assert_last_has("trace.group", "\"commits\":[2],\"first\":[0],\"end\":[2]}");
+}
+
+TEST(with_thousands_of_deferred_offsets_only_new_commits_wait_for_their_line)
+{
+    static char word[4000];
+    struct fake_group *billing = service("billing", 0);
+    size_t before;
+
+    memset(word, 'A', sizeof(word) - 1);
+    billing->commit.deferred = word;
+    billing->commit.next = 5000;
+    run(LIST_MS);
+    before = lines("trace.group");
+    for (int s = 0; s < 60; s++) {
+        billing->commit.next++;
+        run(1000);
+    }
+    assert_in_range(lines("trace.group") - before, 3, 4);
+    run(15000 + SOON_MS);
+    assert_last_has("trace.group", "\"positions\":[5060]");
+    billing->commit.next++;
+    billing->member_count = 2;
+    run(SOON_MS);
+    assert_last_has("trace.group", "\"members\":2");
+}
+
 TEST(only_services_are_asked_often_and_ignored_groups_never)
 {
     struct fake_group *console = service("console-1", 0);
@@ -714,7 +764,7 @@ TEST(a_new_group_is_a_service_as_soon_as_it_has_partitions)
     g = fake_cluster_group(&w.kafka, "new");
     g->member_count = 1;
     run(2 * SOON_MS);
-    g->assigned = (struct cluster_place){"orders", 0, -1};
+    g->assigned = (struct cluster_place){"orders", 0, .offset = -1};
     run(SOON_MS);
     assert_last_has("trace.group", "\"commits\":[null]");
 }
@@ -852,7 +902,7 @@ TEST(a_service_that_dies_before_its_first_commit_is_not_retired_for_a_week)
     struct fake_group *g = fake_cluster_group(&w.kafka, "billing");
 
     g->member_count = 1;
-    g->assigned = (struct cluster_place){"orders", 0, -1};
+    g->assigned = (struct cluster_place){"orders", 0, .offset = -1};
     run(LIST_MS);
     *g = (struct fake_group){.name = "billing", .is_unlisted = true};
     run(2 * SURVEY_OTHER_MS);
@@ -998,8 +1048,8 @@ static struct fake_group *two_listeners(void)
     struct fake_group *g = service("shop", 0);
 
     g->member_count = 2;
-    g->assigned = (struct cluster_place){"orders", 0, -1};
-    g->other_assigned = (struct cluster_place){"logs", 0, -1};
+    g->assigned = (struct cluster_place){"orders", 0, .offset = -1};
+    g->other_assigned = (struct cluster_place){"logs", 0, .offset = -1};
     g->other_member = 2;
     run(11 * SURVEY_OTHER_MS);
     return g;
@@ -1047,8 +1097,8 @@ TEST(a_listener_that_fails_between_two_short_runs_leaves_no_topic)
     struct fake_group *g = service("shop", 0);
 
     g->member_count = 2;
-    g->assigned = (struct cluster_place){"orders", 0, -1};
-    g->other_assigned = (struct cluster_place){"logs", 0, -1};
+    g->assigned = (struct cluster_place){"orders", 0, .offset = -1};
+    g->other_assigned = (struct cluster_place){"logs", 0, .offset = -1};
     g->other_member = 2;
     for (int i = 0; i < 5; i++) {
         g->assigned.topic = i < 3 ? "orders" : NULL;
@@ -1067,7 +1117,7 @@ TEST(a_group_that_the_settings_name_leaves_no_topic)
     struct fake_group *g = service("shop", 0);
 
     g->member_count = 1;
-    g->assigned = (struct cluster_place){"logs", 0, -1};
+    g->assigned = (struct cluster_place){"logs", 0, .offset = -1};
     run(SOON_MS);
     assert_last_has("trace.group", "\"left\":true");
     trace_names_add(&w.settings.groups, "shop", 4);
@@ -1081,7 +1131,7 @@ TEST(what_waits_on_a_repartition_topic_is_counted_without_reading_it)
     struct fake_topic *inner = fake_cluster_topic(&w.kafka, "pricing-by-customer-repartition", 1);
     struct fake_group *g = service("pricing", 0);
 
-    g->other_commit = (struct cluster_place){inner->name, 0, 4};
+    g->other_commit = (struct cluster_place){inner->name, 0, .offset = 4};
     inner->partitions[0].high = 5; /* the marker of a transaction */
     run(SOON_MS);
     assert_int_equal(lines("internal"), 0);
