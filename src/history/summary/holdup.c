@@ -62,8 +62,9 @@ struct holdup holdup_find(const struct story *s, const struct service_summary *s
         ARRAY_EACH (v, &views) {
             enum holdup_kind kind = kind_of(s, v, s->facts.items[i], services);
             bool is_by_copy = kind == HOLDUP_RETRYING && !holdup_is_deferred(v);
+            bool is_earlier_deferred = holdup_is_deferred(v) && i < found.record;
 
-            if (kind > found.kind || (kind == found.kind && holdup_is_deferred(v)))
+            if (kind > found.kind || (kind == found.kind && is_earlier_deferred))
                 found = (struct holdup){kind, is_by_copy ? v->copy->owner : v->name, .record = i,
                                         .view = *v};
         }

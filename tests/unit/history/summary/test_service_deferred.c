@@ -102,6 +102,25 @@ TEST(a_tracker_whose_position_moves_is_not_stuck_until_that_stands_still)
     assert_int_equal(shop_service("billing")->state, GROUP_STUCK);
 }
 
+TEST(the_headline_names_the_trackers_and_not_the_group_of_their_watcher)
+{
+    const struct trace_position at = {.end = 1, .deferred = "A", .next = 1};
+    const struct trace_group_topic topic = {
+        .name = "orders", .partitions = &at, .partition_count = 1};
+    LOCAL_STRBUF line = {0};
+
+    order("1");
+    DEFERS(1, 1, 0);
+    trace_line_write_group(&(struct trace_group){.timestamp_ms = shop.now_ms,
+                                                 .name = "billing-watch-tracker-1",
+                                                 .members = 1,
+                                                 .topics = &topic,
+                                                 .topic_count = 1},
+                           &line);
+    stored_journal_add(&shop.stored, line.data);
+    assert_string_equal(shop_headline("1"), "Being retried by billing for 2 s");
+}
+
 TEST(the_headline_says_if_nobody_is_left_to_retry)
 {
     order("1");
