@@ -69,6 +69,56 @@ places() {
   WAIT_SECONDS=20 ends_with 0 "$watcher"
 }
 
+story_of() { # OFFSET: the lines of the watcher about that record
+  jq -r "select(.kafka_offset == $1) | .outcome // .cause" desk/tracker.events | uniq | xargs
+}
+
+story_is() { # OFFSET TEXT
+  [ "$(story_of "$1")" = "$2" ]
+}
+
+# Runs a command with the settings of trace.yaml, and without those of the tracker.
+TRACED=(env -u TRACKER_EVENTS_FILE -u TRACKER_LOG_FILE -u ORDER_FORMAT -u ORDER_ID_PATH CONFIG_FILE=trace.yaml)
+
+traced_as() { # ORDER STATE
+  "${TRACED[@]}" "$ROOT/bin/monitor" order "$1" | grep -E " $KAFKA_CONSUMER_GROUP:? +$2"
+}
+
+@test "a watcher and a trace go on behind a deferred order, and see how it ends, also after a restart of the watcher" {
+  make_topics 1 1
+  printf '%s\n' '{"id":"repaired"}' '{"id":"rejected"}' '{"id":"healthy"}' | kcat -b "$KAFKA_BROKER" -P -t "$KAFKA_TOPIC"
+  printf 'trace:\n  topics:\n    %s: {id_path: id}\n  dead_letter_topics: {%s: {}}\n' "$KAFKA_TOPIC" "$DLQ_TOPIC" >trace.yaml
+  cat >handler <<'END'
+#!/bin/sh
+while read -r line; do
+  echo "$line" | jq -c --slurpfile results results '{id, result: ($results[0][.order.id] // "ok")}'
+done
+END
+  chmod +x handler
+  echo '{"repaired": "retry", "rejected": "retry"}' >results
+  export ORDER_FORMAT=json ORDER_ID_PATH=id
+  start_tracker -s processor.kind=command -s processor.command=./handler -s retry.keep_trying=1h -s retry.max_attempts=1
+  start_watcher
+  wait_for has_lines desk/tracker.events 3
+  start_in_background trace.out "${TRACED[@]}" "$ROOT/bin/tracker" -q
+  wait_for traced_as healthy taken
+  traced_as repaired retrying
+  [ "$(story_of 0), $(story_of 1), $(story_of 2)" = "deferred, deferred, processed" ]
+  kill -TERM "$watcher"
+  ends_with 0 "$watcher"
+  start_watcher
+  echo '{"rejected": "reject"}' >results.new
+  mv results.new results
+  wait_for story_is 0 "deferred processed"
+  wait_for story_is 1 "deferred dead_lettered"
+  wait_for traced_as repaired taken
+  wait_for traced_as rejected refused
+  [ "$(grep -c '"outcome"' desk/tracker.events)" -eq 3 ]
+  log=desk/tracker.log
+  run ! has_logged dead_letter.late
+  cat desk/tracker.events trace.events | /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/journal.schema.json"
+}
+
 @test "a consumer of somebody else's: its orders are taken, its dead letters refused; without members it is an alarm" {
   make_topics 1 1
   produce -n 20
