@@ -48,8 +48,9 @@ struct commit_text {
 
 #define COMMIT_TEXT_ROOM 4096 /* the default of the broker's offset.metadata.max.bytes */
 
-/* Adds the deferred offsets to `c`, whose `offset` is the position. If the text would be longer than
- * `room`, the position goes back to the first offset that does not fit. `c` borrows from `word`. */
+/* Adds the deferred offsets to `c`, whose `offset` is the position. If the text would be longer
+ * than `room`, the position goes back to the first offset that does not fit. `c` borrows from
+ * `word`. */
 void commit_text_defer(struct commit_text *c, const struct deferred_set *deferred, size_t room,
                        struct strbuf *word);
 

@@ -173,6 +173,7 @@ struct range_line {
     /* JOURNAL_REPLAY: offsets from `from` on mean other records, because the topic was recreated or
      * truncated, or is in another cluster. Else the group's offset was reset. */
     bool is_recreated;
+    bool is_late; /* JOURNAL_REPLAY: only deferred records are repeated, and the position stays */
 };
 
 /* Appends the line and its newline. */

@@ -17,8 +17,8 @@
 #define LOG_EVENTS(ROW) \
     /* The tracker has reached Kafka and begins to read.
      * Metadata: `broker`, `topic`, `group`, `cluster`, `librdkafka`, `processor` (the value of
-     * `processor.kind`, or `trace`), and `keep_trying` if that setting applies. A trace has `topics`
-     * (their number) instead of `topic` and `group`. */ \
+     * `processor.kind`, or `trace`), and `keep_trying` if that setting applies. A trace has
+     * `topics` (their number) instead of `topic` and `group`. */ \
     ROW(EVENT_TRACKER_STARTED, "tracker.started", LOG_INFO, "tracker started") \
     /* The tracker writes its counters and its lag every `tracker.metrics_interval_seconds`. A
      * trace also writes this line as soon as it has caught up.
@@ -310,15 +310,15 @@
      * Metadata: `order_id`, `partition`, `offset`, `attempt` (the number of the failed attempt),
      * `delay_ms` (the time until the next attempt). */ \
     ROW(EVENT_RECORD_RETRIED, "record.retried", LOG_WARN, "attempt failed, retrying") \
-    /* The order [is tried again](handlers.md#when-an-order-fails) until `retry.keep_trying` is over.
-     * In a flood, [one line stands for many](formats.md#the-log).
-     * Metadata: `order_id`, `partition`, `offset`, `attempts`, `left_ms` (the time until the order
-     * is given up). */ \
+    /* The order [is tried again](handlers.md#when-an-order-fails) until `retry.keep_trying` is
+     * over. In a flood, [one line stands for many](formats.md#the-log).
+     * Metadata: `order_id`, `partition`, `offset`, `attempts`,
+     * `left_ms` (the time until the order is given up). */ \
     ROW(EVENT_RECORD_DEFERRED, "record.deferred", LOG_WARN, \
         "order deferred, other orders go on") \
     /* The deferred records take half of `tracker.max_buffered_bytes`. Partitions with such records
-     * are not read until some have ended, so new orders wait in Kafka. `error` has the most frequent
-     * error.
+     * are not read until some have ended, so new orders wait in Kafka. `error` has the most
+     * frequent error.
      * Remedy: Repair the cause, or raise `tracker.max_buffered_bytes`. With a lower
      * `retry.keep_trying`, the orders become dead letters instead.
      * Metadata: `records`, `bytes`, `remedy`. */ \

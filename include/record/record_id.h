@@ -34,7 +34,8 @@ struct record_id {
 /* The headers of the record must have been read. Pure. */
 struct record_id record_id_of(const struct message *m);
 
-/* A redrive adds this header to a record that gets a new id. Its value is that of record_id_content. */
+/* A redrive adds this header to a record that gets a new id. Its value is that of
+ * record_id_content. */
 #define RECORD_REPAIR_HEADER "dlq.repair"
 
 #define RECORD_CONTENT_SIZE 9

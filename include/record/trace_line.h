@@ -92,8 +92,8 @@ struct trace_position {
     int64_t next;         /* with `deferred`: the position */
 };
 
-/* Returns the offset below which the group has finished or deferred each record, and fills the empty
- * set `deferred`. If the word cannot be read or does not fit, that offset is the commit. */
+/* Returns the offset below which the group has finished or deferred each record, and fills the
+ * empty set `deferred`. If the word cannot be read or does not fit, that offset is the commit. */
 int64_t trace_position_read(const struct trace_position *p, struct deferred_set *deferred);
 
 /* A member of a group that read only other topics while another member read this one. */

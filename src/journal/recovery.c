@@ -45,7 +45,7 @@ static void note_missing_lines(struct checkpoint_entry *p, const struct journal_
  * start that did not know this would give their records a second outcome without a warning. */
 static void note_missing_takeover(struct checkpoint_entry *p, const struct journal_line *line)
 {
-    if (!line->is_late || line->offset < p->next)
+    if (!line->is_late || line->kind == JOURNAL_REPLAY || line->offset < p->next)
         return;
     p->next = p->known_from = line->offset + 1;
     p->timestamp_ms = line->kafka_timestamp_ms;
@@ -63,6 +63,9 @@ static void apply_to_entry(const struct recovery *r, const struct journal_line *
         note_missing_lines(p, line);
         note_missing_takeover(p, line);
     }
+    /* A start that skips offsets may have taken over deferred ones, of which no line tells yet. */
+    if (line->kind == JOURNAL_GAP)
+        p->known_from = line->gap_to;
     checkpoint_apply(p, line);
 }
 

@@ -462,7 +462,11 @@ static void reduce_room(struct kafka_member *m, const rd_kafka_topic_partition_l
                         rd_kafka_resp_err_t err)
 {
     for (int i = 0; i < list->cnt; i++) {
+        struct kafka_partition *p = kafka_consumer_find(&m->consumer, list->elems[i].partition);
+
         if (error_of(&list->elems[i], err) != RD_KAFKA_RESP_ERR_OFFSET_METADATA_TOO_LARGE)
+            continue;
+        if (!p || !p->asked_deferred || m->commits.room == 0) /* the text cannot be shorter */
             continue;
         m->commits.room /= 2;
         m->commits.is_urgent = true;

@@ -67,10 +67,10 @@ static void apply_to_deferred(struct checkpoint_entry *p, const struct journal_l
 {
     if (line->is_deferred)
         deferred_set_change(&p->deferred, (struct deferred_offset){line->offset, line->since_ms});
-    else if (line->is_late)
+    else if (line->kind == JOURNAL_MESSAGE && line->is_late)
         deferred_set_change(&p->deferred,
                             (struct deferred_offset){line->offset, DEFERRED_FINISHED});
-    else if (line->kind == JOURNAL_REPLAY)
+    else if (line->kind == JOURNAL_REPLAY && !line->is_late)
         deferred_set_cut(&p->deferred, line->gap_from);
 }
 

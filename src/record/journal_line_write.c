@@ -294,6 +294,8 @@ void journal_line_write_range(const struct range_line *r, struct strbuf *out)
         json_string(&w, KEY(CAUSE), r->cause);
     if (r->is_recreated)
         json_bool(&w, KEY(RECREATED), true);
+    if (r->is_late)
+        json_bool(&w, KEY(LATE), true);
     if (r->elsewhere > 0)
         json_int(&w, KEY(ELSEWHERE), r->elsewhere);
     json_end_object(&w);

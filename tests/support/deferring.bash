@@ -15,6 +15,7 @@ begin_deferring() {
 }
 
 # answer [OFFSET STATUS]...: from now on, the endpoint answers so, and with 200 for all other offsets.
+# shellcheck disable=SC2120 # the tests pass the arguments
 answer() {
   jq -n '[$ARGS.positional | range(0; length; 2) as $i | {offset: .[$i], status: .[$i + 1]}]' --jsonargs "$@" >rules.new
   mv rules.new rules

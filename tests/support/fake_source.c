@@ -381,6 +381,10 @@ static int next_event(void *self, struct source_event *ev, struct err *e)
     s->current = s->events[s->event_first++];
     if (--s->event_count == 0)
         s->event_first = 0;
+    if (s->current.is_check && !partition_of(s, s->current.partitions[0])->is_ours) {
+        s->is_served = s->has_reported = false;
+        return 0; /* the partition was released before the answer */
+    }
     if (s->current.is_assign)
         report_assigned(s, &s->current, ev);
     else

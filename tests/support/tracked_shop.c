@@ -86,6 +86,7 @@ void tracked_write(const struct tracked_event *e)
                                .dlq_topic = e->error ? "orders-dlq" : NULL,
                                .dlq_offset = e->offset,
                                .is_late = e->is_late,
+                               .watched_group = e->watched_group,
                                .with_order = e->json != NULL};
     LOCAL_STRBUF text = {0};
 

@@ -41,8 +41,9 @@ struct tracked_event {
     int32_t partition;
     bool is_tombstone;
     bool is_late;
-    int64_t until_ms; /* not 0: it is deferred until then, also with an error */
-    bool is_lost;     /* the line has only its place */
+    const char *watched_group; /* a watcher has written the line */
+    int64_t until_ms;          /* not 0: it is deferred until then, also with an error */
+    bool is_lost;              /* the line has only its place */
     int journal;
     const struct tracked_event *first; /* it is a redrive of this one */
     int64_t offset;                    /* set by tracked_event */

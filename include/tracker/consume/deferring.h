@@ -17,7 +17,8 @@ bool deferring_is_due(const struct lane *lane, const struct slot *oldest,
 /* The oldest slot leaves the window. */
 void deferring_leave(struct lane *lane, struct lane_env *env);
 
-/* Notes the error of a record that has left, if it has one. Its first error gets a deferred line. */
+/* Notes the error of a record that has left, if it has one. Its first error gets a deferred
+ * line. */
 void deferring_note_error(struct lane *lane, struct slot *slot, struct deferral *d,
                           struct lane_env *env);
 

@@ -243,8 +243,8 @@ void lane_cancel(const struct lane *lane, const struct slot *slot, struct lane_e
 int64_t lane_due_ms(const struct lane *lane);
 
 /* Writes the lines of the oldest records, up to the first one that is neither settled nor to
- * be deferred, and releases them. Call it after each turn's answers, reports and lane_run: a settled record without a line is
- * processed again if the lane is abandoned. */
+ * be deferred, and releases them. Call it after each turn's answers, reports and lane_run: a
+ * settled record without a line is processed again if the lane is abandoned. */
 void lane_write_lines(struct lane *lane, struct lane_env *env);
 
 /* Does everything that is due, and starts attempts as far as there is room. */

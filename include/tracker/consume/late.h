@@ -24,6 +24,10 @@ int64_t late_due_ms(const struct lane *lane, const struct lane_env *env);
  * becomes a dead letter at its next failure. */
 void late_mark_gone(struct lane *lane, struct lane_env *env, int64_t from);
 
+/* Call it before the lane loses its copies, at a stop or a revocation. If Kafka may no longer have
+ * the records, they get their last attempt now. */
+void late_end_if_in_doubt(struct lane *lane, struct lane_env *env);
+
 /* Forgets the deferred records whose offsets are not in `kept`, and abandons their attempts. */
 void late_keep_only(struct lane *lane, struct lane_env *env, const struct deferred_set *kept);
 

@@ -3,8 +3,8 @@
 #include "tracker/consume/lane.h"
 
 /* A lane takes over the deferred records of its partition. Their offsets come from the journal and
- * the commit (inheritance.h), and their bytes from Kafka: the lane reads from the oldest one on, and
- * passes over the finished records up to its start. Each gets a line on the way, before any new
+ * the commit (inheritance.h), and their bytes from Kafka: the lane reads from the oldest one on,
+ * and passes over the finished records up to its start. Each gets a line on the way, before any new
  * record does. So a journal never has a line that lies beyond a deferred record which it lacks. */
 
 /* True if the lane has to care about deferred records at this start. */

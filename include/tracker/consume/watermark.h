@@ -37,7 +37,8 @@ struct watermark {
 void watermark_init(struct watermark *w);
 void watermark_release(struct watermark *w);
 
-/* The partition starts at this offset. Nothing may be stored because of earlier batches any more. */
+/* The partition starts at this offset. Nothing may be stored because of earlier batches any
+ * more. */
 void watermark_begin(struct watermark *w, int64_t start);
 
 /* A line defers a record, or gives a deferred record its outcome. */

@@ -116,7 +116,8 @@ static void warn_of_down(struct consume *c)
                  LOG_INT("partition", c->down_partition));
 }
 
-/* Each record that ends makes room for one more, so the condition ends only well below the limit. */
+/* Each record that ends makes room for one more, so the condition ends only well below the
+ * limit. */
 static void warn_of_full(struct consume *c)
 {
     const struct deferral_sums *sums = &c->env.deferred;

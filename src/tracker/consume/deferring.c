@@ -74,7 +74,8 @@ static bool has_much_to_lose(const struct slots *s)
     return s->counts[SLOT_SETTLED] > 0;
 }
 
-/* An answer that is on its way gets some time, since it would spare the record its deferred line. */
+/* An answer that is on its way gets some time, since it would spare the record its deferred
+ * line. */
 static bool must_clear_out(const struct lane *lane, const struct slot *slot,
                            const struct lane_env *env)
 {
@@ -93,6 +94,8 @@ bool deferring_is_due(const struct lane *lane, const struct slot *oldest,
     if (oldest->state == SLOT_HELD && oldest->schedule.is_inherited)
         return true;
     if (env->policy->keep_trying_ms == 0 || oldest->state > SLOT_WAITING)
+        return false;
+    if (oldest->is_forgotten) /* it was parked, and has to be decoded again first */
         return false;
     if (oldest->state == SLOT_HELD)
         return true;

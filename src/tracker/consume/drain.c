@@ -49,8 +49,7 @@ void consume_stop(struct consume *c)
             c->lanes[i]->end = high;
     }
     for (size_t i = 0; i < c->lane_count; i++)
-        if (c->lanes[i]->is_ending) /* the next start may not find its deferred records */
-            late_mark_gone(c->lanes[i], &c->env, 0);
+        late_end_if_in_doubt(c->lanes[i], &c->env);
 }
 
 void consume_note_topic_gone(struct consume *c)

@@ -218,7 +218,8 @@ static bool is_scheduled(const struct slot *slot, const struct lane_env *env)
 }
 
 /* The schedule need not guess whose fault a failure is. So refused credentials, a crash and a
- * doubtful refusal are failures like any other. Returns `r`, or `plain` filled with such a failure. */
+ * doubtful refusal are failures like any other. Returns `r`, or `plain` filled with such a
+ * failure. */
 static const struct attempt_result *simplify(const struct slot *slot, const struct lane_env *env,
                                              const struct attempt_result *r,
                                              struct attempt_result *plain)
@@ -281,7 +282,8 @@ static void keep_trying(struct lane *lane, struct slot *slot, struct lane_env *e
     }
 }
 
-/* The first answer after an outage always counts, because it tells the pace that the outage is over. */
+/* The first answer after an outage always counts, because it tells the pace that the outage is
+ * over. */
 static bool is_about_order_only(const struct slot *slot, const struct lane_env *env,
                                 const struct attempt_result *r)
 {

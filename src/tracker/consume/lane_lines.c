@@ -4,7 +4,7 @@
 
 #include "record/log_event.h"
 
-#define LOST "Kafka has deleted the record while it was deferred, so the order may be lost"
+#define LOST "Kafka has deleted the record while it was retrying, so the order may be lost"
 
 /* ---- the last record ---- */
 
@@ -60,7 +60,8 @@ static void complete_line(struct slot *slot, const struct lane_env *env, bool is
     r->fields = env->policy->fields;
 }
 
-/* The line is the next one in the order of the offsets, which is invariant 2 of docs/internals.md. */
+/* The line is the next one in the order of the offsets, which is invariant 2 of
+ * docs/internals.md. */
 static void take_place(struct lane *lane, struct slot *slot, const struct lane_env *env)
 {
     struct record_line *r = &slot->line;

@@ -107,6 +107,14 @@ void late_mark_gone(struct lane *lane, struct lane_env *env, int64_t from)
     env->has_news = true;
 }
 
+void late_end_if_in_doubt(struct lane *lane, struct lane_env *env)
+{
+    if (lane->placement.is_doubtful && lane->deferrals->count > 0)
+        lane_end(lane, env);
+    if (lane->is_ending)
+        late_mark_gone(lane, env, 0);
+}
+
 /* ---- attempts ---- */
 
 /* What the lanes share in one turn. */

@@ -155,10 +155,13 @@ static int64_t processed_elsewhere(const struct placement_facts *f, const struct
     return start->offset - from;
 }
 
-/* Adds those that an earlier start has taken over, if no line has followed. */
+/* Adds those that an earlier start has taken over, if no line has followed. A journal.skip line
+ * moves only the commit. */
 static int64_t all_elsewhere(const struct placement_facts *f, const struct start *start)
 {
-    return processed_elsewhere(f, start) + (start->kind == START_NORMAL ? f->journal.elsewhere : 0);
+    bool is_untold = start->kind == START_NORMAL && f->journal.committed <= f->journal.next;
+
+    return processed_elsewhere(f, start) + (is_untold ? f->journal.elsewhere : 0);
 }
 
 /* Records that were in progress on a tracker of 0.1.0 keep their short ids, or they would be

@@ -79,7 +79,8 @@ static void announce_repeats(const struct lane *lane, struct lane_env *env,
                                                   .topic = env->topic,
                                                   .partition = lane->partition,
                                                   .from = from,
-                                                  .to = f->journal.next},
+                                                  .to = f->journal.next,
+                                                  .is_late = true},
                              &env->lines);
 }
 
@@ -111,6 +112,7 @@ int64_t takeover_begin(struct lane *lane, struct lane_env *env, const struct pla
         move_journal(lane, f);
     lane->unread = without_copies(lane, &kept);
     lane->next_unread = deferred_set_next(&lane->unread, NULL);
+    deferred_set_release(&lane->watermark.deferred);
     lane->watermark.deferred = kept;
     takeover_reach(lane, env, f->kafka->low);
     return lane->next_unread ? lane->next_unread->offset : lane->placement.start.offset;

@@ -189,8 +189,7 @@ void wind_down_revoke(struct lane *lane, struct lane_env *env, bool is_lost)
     bool has_read_on = env->policy->reads_on && counts[SLOT_SETTLED] > env->policy->window;
 
     lane->is_revoked = true;
-    if (lane->is_ending)
-        late_mark_gone(lane, env, 0);
+    late_end_if_in_doubt(lane, env);
     if (env->policy->keep_trying_ms > 0) {
         if (!is_lost && !lane->is_ending)
             clear_window(lane, env, env->now_ms + CLEAR_MS);

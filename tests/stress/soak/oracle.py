@@ -862,7 +862,7 @@ class Judge:
             self.report.add("replay lines")
             self.begun_again.add((journal.name, p))
             return
-        if line["event_type"] == "journal.replay" and self.options.deferred and not self.options.resets:
+        if line["event_type"] == "journal.replay" and "late" in line:
             # Two trackers have begun the partition before either had committed. Neither can vouch for the other's work.
             self.report.add("replay lines")
             journal.repeats[p] = (low, high)

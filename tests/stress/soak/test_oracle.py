@@ -1032,14 +1032,20 @@ class Deferred(Judged):
         self.case.a.append(self.late)
         self.objects("doubled")
 
+    @staticmethod
+    def repeats(low, high):
+        line = OracleTest.begins_again(low, high) | {"late": True}
+        del line["recreated"]
+        return line
+
     def test_a_record_that_is_taken_over_after_its_outcome_needs_a_replay_line(self):
         self.case.a += [self.deferral | {"late": True}, self.late]
         self.objects("doubled")
-        self.case.a.insert(-2, OracleTest.begins_again(2, 8))
+        self.case.a.insert(-2, self.repeats(2, 8))
         self.accepts()
 
     def test_a_replay_line_that_no_commit_explains(self):
-        self.case.a.append(OracleTest.begins_again(3, 8))
+        self.case.a.append(self.repeats(3, 8))
         self.objects("replay")
 
     def test_a_late_outcome_without_a_deferred_line(self):

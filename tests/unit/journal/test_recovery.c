@@ -1020,7 +1020,8 @@ TEST(a_state_file_that_is_a_pipe_is_not_waited_for)
           "\"since\":\"1970-01-01T00:00:09.000Z\"" more)
 #define DEFERRED(from, to)   DEFERRED_WITH(from, to, "")
 #define TAKEN_OVER(from, to) DEFERRED_WITH(from, to, ",\"late\":true")
-#define LATE(offset)         ABOUT("message.received", offset, ",\"outcome\":\"processed\",\"late\":true")
+
+#define LATE(offset) ABOUT("message.received", offset, ",\"outcome\":\"processed\",\"late\":true")
 
 TEST(the_lines_say_which_records_are_deferred)
 {
@@ -1039,6 +1040,8 @@ TEST(the_lines_say_which_records_are_deferred)
         /* The tracker has taken over, and no new record has come. */
         {TAKEN_OVER(5, 6) TAKEN_OVER(6, 7) LATE(5), 7, 6, 7},
         {LINE(0, 0) TAKEN_OVER(5, 6) LATE(5), 6, -1, 6},
+        /* The commit at the end of a gap may defer records in it. */
+        {LINE(0, 0) SPAN("gap", 0, 1, 70), 70, -1, 70},
     };
     struct fixture *f = *state;
 

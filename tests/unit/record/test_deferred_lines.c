@@ -90,6 +90,26 @@ TEST(both_kinds_of_lines_can_be_late)
     assert_false(parse(&outcome).is_deferred);
 }
 
+TEST(a_late_replay_line_leaves_the_position_as_it_is)
+{
+    const struct range_line replay = {
+        .kind = JOURNAL_REPLAY, .topic = "orders", .from = 7, .to = 50, .is_late = true};
+    struct checkpoint s = {0};
+    struct checkpoint_entry *p = checkpoint_find(&s, "orders", 0);
+    struct journal_line line;
+    LOCAL_STRBUF text = {0};
+
+    p->next = 50;
+    deferred_set_change(&p->deferred, (struct deferred_offset){7, SINCE_MS});
+    deferred_set_change(&p->deferred, (struct deferred_offset){9, SINCE_MS});
+    journal_line_write_range(&replay, &text);
+    line = parse(&text);
+    checkpoint_apply(p, &line);
+    assert_int_equal(p->next, 50);
+    assert_int_equal(p->deferred.count, 2);
+    checkpoint_release(&s);
+}
+
 /* ---- the state file ---- */
 
 static void encode(struct checkpoint *s, struct strbuf *text)

@@ -238,11 +238,11 @@ TEST(reasons_are_found_by_their_whole_name)
 TEST(gaps_and_replays_have_lines_of_their_own)
 {
     static const struct range_line lines[] = {
-        {JOURNAL_GAP, INT64_C(1795367071402), "orders", 2, 100, 250, NULL, 0, false},
-        {JOURNAL_SKIP, INT64_C(1795367071402), "orders", 2, 250, 252, NULL, 7, false},
+        {JOURNAL_GAP, INT64_C(1795367071402), "orders", 2, 100, 250, NULL, 0, false, false},
+        {JOURNAL_SKIP, INT64_C(1795367071402), "orders", 2, 250, 252, NULL, 7, false, false},
         {JOURNAL_REPLAY, INT64_C(1795367071402), "orders", 0, INT64_MAX - 1, INT64_MAX, NULL, 0,
-         false},
-        {JOURNAL_REPLAY, INT64_C(1795367071402), "orders", 1, 0, 7, NULL, 0, true},
+         false, false},
+        {JOURNAL_REPLAY, INT64_C(1795367071402), "orders", 1, 0, 7, NULL, 0, true, false},
     };
     struct strbuf sb = {0};
 

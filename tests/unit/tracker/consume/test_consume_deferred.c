@@ -100,10 +100,10 @@ static void inherit(const char *keys, int64_t ago_ms)
     struct deferred_set set = {0};
 
     add(keys);
-    for (int64_t i = 0; keys[i]; i++)
+    for (int64_t i = 0; i < w->source.partitions[0].end; i++)
         if (answers[i].kind == ATTEMPT_RETRY)
             deferred_set_change(&set, (struct deferred_offset){i, w->clock.wall - ago_ms});
-    world_inherit(w, 0, (int64_t)strlen(keys), &set);
+    world_inherit(w, 0, w->source.partitions[0].end, &set);
     deferred_set_release(&set);
 }
 
@@ -437,6 +437,20 @@ TEST(a_takeover_is_in_the_journal_even_if_no_new_record_comes)
     assert_int_equal(lines_with("journal.replay"), 0);
 }
 
+TEST(the_offsets_that_a_takeover_passes_are_told_once)
+{
+    run("a", SECOND);
+    stop();
+    inherit("bCd", 0);
+    run("", SECOND);
+    fake_source_skip(&w->source, 0, 1);
+    world_run_for(w, MINUTE);
+    restart_for(SECOND);
+    add("e");
+    world_run_for(w, SECOND);
+    assert_int_equal(lines_with("offsets_elsewhere"), 1);
+}
+
 TEST(a_stop_or_a_revocation_repeats_no_order_behind_one_that_is_not_finished)
 {
     const struct fake_answer cases[] = {failure, silence};
@@ -597,6 +611,25 @@ TEST(a_recreated_topic_gives_the_copies_in_memory_a_last_attempt)
     assert_commit(1, 1);
 }
 
+TEST(leaving_a_partition_that_may_be_recreated_gives_the_copies_a_last_attempt)
+{
+    for (int is_stop = 0; is_stop <= 1; is_stop++, next_case(state)) {
+        run("AaBc", 5 * SECOND);
+        fake_source_recreate(&w->source, 0);
+        world_run_for(w, PLACEMENT_CONFIRM_MS - SECOND);
+        if (!is_stop) {
+            fake_source_revoke(&w->source, 0, 0, false);
+            world_run_for(w, SECOND);
+        }
+        stop();
+        assert_int_equal(w->dead_lettered, 2);
+        assert_int_equal(w->processed, 2);
+        run("z", PLACEMENT_CONFIRM_MS + 5 * SECOND);
+        assert_lost(0);
+        assert_commit(1, 1);
+    }
+}
+
 TEST(the_deferred_offsets_of_a_recreated_topic_are_not_taken_for_its_new_records)
 {
     run("aBcD", 5 * SECOND);
@@ -710,13 +743,15 @@ TEST(twenty_thousand_orders_of_a_kilobyte_fit_into_the_default_memory)
 TEST(the_metrics_count_deferred_records_apart_from_the_lag)
 {
     run("a", 598);
-    assert_true(metrics_have("\"deferred\":{\"orders\":0,\"records\":0,\"full\":false}"));
+    assert_true(
+        metrics_have("\"deferred\":{\"orders\":0,\"records\":0,\"lasting\":0,\"full\":false}"));
     add("Bbc");
     answers[1].text = "answered 503";
     world_run_for(w, 30 * SECOND);
-    assert_true(metrics_have("\"deferred\":{\"orders\":1,\"records\":2,\"full\":false,"
-                             "\"since\":\"2026-11-22T17:04:32.000Z\","
-                             "\"until\":\"2026-11-22T17:07:32.000Z\",\"error\":\"answered 503\"}"));
+    assert_true(
+        metrics_have("\"deferred\":{\"orders\":1,\"records\":2,\"lasting\":0,\"full\":false,"
+                     "\"since\":\"2026-11-22T17:04:32.000Z\","
+                     "\"until\":\"2026-11-22T17:07:32.000Z\",\"error\":\"answered 503\"}"));
     assert_true(metrics_have("\"lag\":0"));
     assert_true(metrics_have("\"lanes_waiting\":0"));
     assert_true(metrics_have("\"lanes_blocked\":0"));

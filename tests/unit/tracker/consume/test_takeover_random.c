@@ -39,6 +39,7 @@ struct scene {
         bool has_ended;   /* the handler has taken or rejected it, or it was given up */
     } records[PARTITIONS][OFFSETS];
     size_t taken_over;
+    size_t late_replays;
 };
 
 static bool one_in(struct scene *s, int n)
@@ -59,6 +60,7 @@ static void judge_line(struct scene *s, const struct journal_line *line)
 
     if (line->kind == JOURNAL_REPLAY)
         memset(has_outcome + line->gap_from, 0, (size_t)(line->gap_to - line->gap_from));
+    s->late_replays += line->kind == JOURNAL_REPLAY && line->is_late;
     if (!line->has_outcome && !line->is_deferred)
         return;
     if (has_outcome[line->offset])
@@ -345,6 +347,7 @@ static void set_scene(struct scene *s)
 static size_t run_scenes(void **state, uint64_t count, bool is_gentle)
 {
     size_t taken_over = 0;
+    size_t late_replays = 0;
 
     for (uint64_t seed = 1; seed <= count; seed++) {
         struct scene s = {.w = *state, .seed = seed, .is_gentle = is_gentle};
@@ -354,11 +357,13 @@ static size_t run_scenes(void **state, uint64_t count, bool is_gentle)
             run_shift(&s);
         run_last_shift(&s);
         taken_over += s.taken_over;
+        late_replays += s.late_replays;
         fake_journal_release(&s.trackers[0].journal);
         fake_journal_release(&s.trackers[1].journal);
         world_tear_down(state);
         world_set_up(state);
     }
+    assert_true(is_gentle || late_replays > 0);
     return taken_over;
 }
 
