@@ -122,7 +122,7 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $value | humanize }} orders on {{ $labels.instance }} are being retried"
-          description: "Other orders go on. `monitor refused --by-cause` says why these fail, and when they are given up."
+          description: "Other orders go on. Beside the tracker that processes them, `monitor refused --by-cause` says why they fail."
           runbook: "/usr/share/doc/order-monitor/alarms.md#processor"
 
       - alert: OrderTrackerSlow

@@ -11,6 +11,9 @@
 /* The cause of a record that has not failed, and whose order has no earlier deferred record. */
 #define RETRYING_WITHOUT_ERROR "waits for an earlier record, or for a slow answer"
 
+/* The cause of each record that a watcher has deferred. */
+#define RETRYING_WATCHED "the watched tracker has the error in its own journal"
+
 /* What lists say about such an order. One of its records stands for all: see story_retrying. */
 struct retrying_order {
     const char *id;              /* NULL: the record has none */
@@ -29,7 +32,8 @@ const struct fact *story_retrying(const struct story *s);
 /* Returns false if the order has no deferred record. The texts belong to the story or the arena. */
 bool story_retrying_order(const struct story *s, struct arena *arena, struct retrying_order *out);
 
-/* What people read about a deferred record: its summary, its error, or RETRYING_WITHOUT_ERROR. */
+/* What people read about a deferred record: its summary, its error, or one of the two texts
+ * above. */
 const char *retrying_summary(const struct fact *deferred);
 
 /* True if the time at which a record would be given up has passed. */

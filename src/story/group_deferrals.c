@@ -20,7 +20,8 @@ static size_t index_of(const struct group_deferrals *all, int log, int64_t offse
     return from;
 }
 
-/* Compares the records from the index `from` to `to` with a set. Returns -1 if they are the same. */
+/* Compares the records from the index `from` to `to` with a set. Returns -1 if they are the
+ * same. */
 static int64_t first_difference(const struct group_deferrals *all, size_t from, size_t to,
                                 const struct deferred_set *now)
 {

@@ -6,9 +6,10 @@
 #include "record/cause.h"
 #include "story/story_steps.h"
 
-/* A deferred line says that a record has no outcome yet. Any later outcome of that record at the same
- * service ends it, whether that line is late, or follows a reset, or is in another tracker's journal.
- * The story then loses the deferred line, and looks as if the record had never been deferred.
+/* A deferred line says that a record has no outcome yet. Any later outcome of that record at the
+ * same service ends it, whether that line is late, or follows a reset, or is in another tracker's
+ * journal. The story then loses the deferred line, and looks as if the record had never been
+ * deferred.
  *
  * Of the lines that have not ended, one remains for each record. So each FACT_IS_DEFERRED in a
  * decided story is a record that is retrying, as far as these journals know. */
@@ -102,6 +103,8 @@ static struct fact *join_repeat(struct story *s, struct fact *before, struct fac
 {
     struct fact_detail *detail;
 
+    if (fact_is(repeat, FACT_IS_WATCHED) && !fact_is(before, FACT_IS_WATCHED))
+        return before; /* a watcher knows neither */
     if (repeat->detail->error || !before->detail->error)
         return repeat;
     detail = arena_alloc(&s->arena, sizeof(*detail));
@@ -199,7 +202,9 @@ const char *retrying_summary(const struct fact *deferred)
 
     if (d->summary)
         return d->summary;
-    return d->error ? d->error : RETRYING_WITHOUT_ERROR;
+    if (d->error)
+        return d->error;
+    return fact_is(deferred, FACT_IS_WATCHED) ? RETRYING_WATCHED : RETRYING_WITHOUT_ERROR;
 }
 
 static void take_cause(struct retrying_order *o, const struct fact *f, struct arena *arena)

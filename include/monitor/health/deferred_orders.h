@@ -12,7 +12,8 @@
 
 #define DEFERRED_ORDERS_COMMAND "monitor refused --by-cause lists them"
 
-/* Returns the sum of the trackers that run. Its error is that of the tracker with the most orders. */
+/* Returns the sum of the trackers that run. Its error is that of the tracker with the most
+ * orders. */
 struct deferred_metrics deferred_orders_of(const struct figures *f);
 
 /* Appends "12 orders are being retried". */

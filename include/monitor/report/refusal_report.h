@@ -12,8 +12,8 @@ void refusal_report_text(const struct search *s, const struct story *story, stru
 void refusal_report_put(struct json_writer *w, const struct search *s, const struct story *story,
                         bool shows_messages);
 
-/* Two parts of that text, which a retrying record has too: a row with a name, which is left out if the
- * text is empty, and the rows of record, error and detail. `f` and `error` may be NULL. */
+/* Two parts of that text, which a retrying record has too: a row with a name, which is left out if
+ * the text is empty, and the rows of record, error and detail. `f` and `error` may be NULL. */
 void refusal_report_row(struct strbuf *out, const char *name, const char *text);
 void refusal_report_evidence(const struct fact *f, const char *summary, const char *error,
                              struct strbuf *out);

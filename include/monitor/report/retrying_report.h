@@ -24,6 +24,6 @@ void retrying_report_put_order(struct json_writer *w, const struct retrying_orde
 void retrying_report_story(const struct story *s, int64_t now_ms, int (*offset_at)(int64_t ms),
                            struct strbuf *out);
 
-/* Writes the member `retry` of an event, or nothing if that is not deferred. Its line must have been
- * read. It has the detail only with `shows_messages`. */
+/* Writes the member `retry` of an event, or nothing if that is not deferred. Its line must have
+ * been read. It has the detail only with `shows_messages`. */
 void retrying_report_put_event(struct json_writer *w, const struct fact *f, bool shows_messages);

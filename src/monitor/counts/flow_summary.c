@@ -138,8 +138,10 @@ static void describe_deferred(struct row *row, const struct journal_line *line)
 
     row->kind = ROW_RETRY;
     row->has_order = false;
-    snprintf(row->text, sizeof(row->text), "%s%s", has_failed ? "retrying: " : "waiting",
-             has_failed ? error : "");
+    if (has_failed)
+        snprintf(row->text, sizeof(row->text), "retrying: %s", error);
+    else
+        snprintf(row->text, sizeof(row->text), "%s", line->is_watched ? "retrying" : "waiting");
     utf8_trim(row->text);
 }
 

@@ -59,6 +59,15 @@ static int read_sort(const char *value, struct list_spec *q, struct err *e)
     return err_set(e, ERR_USAGE, "sort must be id, status, customer, since or total");
 }
 
+/* The value is the key of a cause, unless it only says yes or no, as that of a flag may. */
+static int read_retrying(const struct httpd_pair *a, struct list_spec *q, struct err *e)
+{
+    bool is_on;
+
+    q->retrying = value_read_bool(a->value, &is_on, NULL) < 0 ? a->value : "";
+    return check_flag(a, e);
+}
+
 static int read_form(struct list_request *out, const struct httpd_arguments *arguments, bool is_csv,
                      struct err *e)
 {
@@ -78,7 +87,7 @@ static int read_form(struct list_request *out, const struct httpd_arguments *arg
         if (is(a, "refused") || (is_csv && is(a, "decimal_comma")))
             rc = check_flag(a, e);
         else if (is(a, "retrying"))
-            q->retrying = a->value;
+            rc = read_retrying(a, q, e);
         else if (is(a, "sort"))
             rc = read_sort(a->value, q, e);
         else if (is(a, "page"))
@@ -164,8 +173,13 @@ static int read_filter(struct list_request *out, const struct httpd_pair *a, boo
 }
 
 /* An empty list would look like good news if the journals cannot answer a filter. */
-static int check_journals(const struct site *site, const struct selection *s, struct err *e)
+static int check_journals(const struct site *site, const struct list_spec *q, struct err *e)
 {
+    const struct selection *s = &q->selection;
+
+    if (q->retrying && site->trace->topic_count > 0)
+        return err_set(e, ERR_USAGE,
+                       "retrying: a trace has no such list; ask the tracker's monitor");
     if (selection_uses(s, SELECT_REASON) && site->trace->topic_count > 0)
         return err_set(e, ERR_USAGE, "reason: the journal of a trace has no reasons; use cause");
     if (!completeness_is_read(&store_status(site->store)->completeness) ||
@@ -197,7 +211,7 @@ int list_request_read(struct list_request *out, const struct site *site,
     *s = out->reader.selection;
     if (!is_action)
         store_find_ids(site->store, s, &out->reader.arena);
-    return check_journals(site, s, e);
+    return check_journals(site, &out->spec, e);
 }
 
 void list_request_name_ignored(const struct web_route *route, const struct httpd_request *r,

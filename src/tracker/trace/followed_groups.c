@@ -18,9 +18,12 @@
 #define FOUND_MS INT64_C(3600000)
 #define KEPT_MS  (7 * DAY_MS) /* after Kafka last listed a group */
 
-/* Deferred offsets may add so much to the journal before the lines of their group come less often. */
+/* Deferred offsets may add so much to the journal before the lines of their group come less
+ * often. */
 #define DEFERRED_BYTES_PER_S 256
-#define COMMITS_MAX_MS       15000 /* between two such lines; half of what the monitor takes for stuck */
+
+/* The longest time between two such lines: half of what the monitor takes for stuck. */
+#define COMMITS_MAX_MS 15000
 
 static const struct trace_position unknown = {.commit = -1, .first = -1, .end = -1, .epoch = -1};
 

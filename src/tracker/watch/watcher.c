@@ -484,7 +484,7 @@ static void answer_gone(struct watcher *w, const struct message *m, struct attem
         awaited_take(&w->letters.windows[m->partition].awaited, m->offset, &refusal))
         fill_refusal(w, &refusal, r);
     else
-        fill_loss("Kafka lost it while the group had deferred it", r);
+        fill_loss("Kafka lost it while the group was retrying it", r);
 }
 
 bool watcher_answer(struct watcher *w, const struct attempt *a, int64_t now_ms,

@@ -137,6 +137,22 @@ TEST(only_an_outcome_of_the_same_record_at_the_same_service_ends_the_retrying)
     }
 }
 
+TEST(a_watcher_does_not_claim_that_a_failing_order_only_waits)
+{
+    DEFERRED("A", "paid", .watched_group = "billing");
+    assert_has(inbox_text(), RETRYING_WATCHED);
+}
+
+TEST(the_line_of_a_watcher_leaves_the_error_and_the_limit_of_its_tracker)
+{
+    struct tracked_event e = DEFERRED("A", "paid", .error = DOWN);
+
+    e.watched_group = "billing";
+    again(e, NULL, -1);
+    assert_int_equal(retrying()->sum.orders, 1);
+    assert_has(tracked_text("A", 0), "given up    at 2026-11-22 16:00");
+}
+
 TEST(repeated_lines_are_one_event_with_the_known_error_and_the_latest_limit)
 {
     const struct tracked_event e = DEFERRED("A", "paid");

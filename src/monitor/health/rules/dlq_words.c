@@ -85,8 +85,9 @@ static void advise_on_screen(const struct figures *f, const struct inbox_cause *
                              struct problem_words *w)
 {
     const struct refusal *example = c->refusals[0];
+    bool is_only_entry = f->inbox->entry_count <= 1 && f->inbox->retrying.cause_count == 0;
 
-    w->keys = f->inbox->entry_count > 1 ? KEYS_OF_CAUSE : KEYS_OF_ONLY_CAUSE;
+    w->keys = is_only_entry ? KEYS_OF_ONLY_CAUSE : KEYS_OF_CAUSE;
     w->screen_remedy = "";
     if (example->is_by_handler && strcmp(f->flow->log.kind, "command") == 0)
         w->screen_remedy = "restart the tracker for new code";

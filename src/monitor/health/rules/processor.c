@@ -170,7 +170,7 @@ static void word_deferred(const struct figures *f, struct problem_words *w)
     deferred_orders_add_cause(&m, f->now_ms, &w->cause);
     point_to_deferred(w);
     /* The others may have succeeded, or may have been given up. */
-    w->chat.end = "Fewer than five orders have been retried for a minute";
+    w->chat.end = "The orders are no longer retrying, or only a few are";
 }
 
 #define MORE_MEMORY "repair the cause, or raise tracker.max_buffered_bytes"

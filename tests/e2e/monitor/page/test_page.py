@@ -221,6 +221,8 @@ class Questions(PageTest):
         self.tab.click(".list a", "SO-1")
         self.tab.wait(".retry", f"{TEXT} is down", "It is given up at", "The record")
         self.tab.wait(".timeline", "retrying", "waiting for")
+        self.open("orders&retrying=true")
+        self.tab.wait(".title", "1 order")
 
     def test_what_is_the_most_frequent_reason_for_refusals_today(self):
         for n in range(5):

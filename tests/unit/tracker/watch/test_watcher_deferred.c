@@ -160,6 +160,7 @@ static void begin(void)
                                .letters = {.topic = "orders", .group = "billing"},
                                .must_begin = true};
     world_begin(w);
+    w->c.env.observe = NULL; /* the witness knows only low offsets */
     fake_source_assign(&w->source, 0, PARTITIONS - 1);
     run(SETTLE_MS);
 }
@@ -260,8 +261,8 @@ TEST(a_watcher_defers_what_the_group_has_deferred_with_its_time_and_without_a_li
     assert_string_equal(story(), FIRST_LINES);
     assert_int_equal(lines(DEFERRED "," SINCE), 1);
     assert_int_equal(lines("\"until\""), 0);
-    assert_non_null(
-        strstr(metrics(), "\"deferred\":{\"orders\":1,\"records\":1,\"full\":false," SINCE "}"));
+    assert_non_null(strstr(metrics(), "\"deferred\":{\"orders\":1,\"records\":1,"));
+    assert_non_null(strstr(metrics(), "\"full\":false," SINCE "}"));
 }
 
 TEST(a_deferred_record_is_never_given_up_is_no_lag_and_makes_no_group_stuck)
