@@ -87,11 +87,13 @@ class Report:
     answered: float
     verdict: str
     alarms: list
+    notes: list
 
     @classmethod
     def parse(cls, at, text):
         report = json.loads(text)
-        return cls(at, time.time(), report["health"], [r for r in report["reasons"] if r["level"] in ("warn", "crit")])
+        alarms = [reason for reason in report["reasons"] if reason["level"] in ("warn", "crit")]
+        return cls(at, time.time(), report["health"], alarms, report["notes"])
 
     def __str__(self):
         alarms = "".join(f" [{a['rule']} {a['level']}] {a['text']}" for a in self.alarms)

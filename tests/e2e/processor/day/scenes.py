@@ -59,9 +59,8 @@ TRYING_SCENES = {
         (do.stop_database_for_a_while, []),
     ],
     "provider": [
-        # The checks of this row run while the provider is down. What the monitor must say then belongs here.
-        (do.stop_provider, [see.other_providers_are_served]),
-        (do.start_provider, []),
+        (do.stop_provider, [see.verdict_names_failing_provider, see.other_providers_are_served]),
+        (do.start_provider, [see.verdict_becomes_ok]),
     ],
     "rolling": [
         (do.deploy_one_instance_after_the_other, []),
