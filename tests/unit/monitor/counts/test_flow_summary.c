@@ -721,9 +721,12 @@ TEST(a_gap_that_the_tracker_journaled_is_counted_once)
     struct figures f;
 
     feed(d, message(0, 10, NOW - 5000));
-    journal_line_write_range(
-        &(struct range_line){JOURNAL_GAP, NOW - 4000, "orders", 0, 11, 2011, NULL, 0, false},
-        &line);
+    journal_line_write_range(&(struct range_line){.kind = JOURNAL_GAP,
+                                                  .timestamp_ms = NOW - 4000,
+                                                  .topic = "orders",
+                                                  .from = 11,
+                                                  .to = 2011},
+                             &line);
     feed_text(d, line.data, line.len - 1);
     feed(d, message(0, 2011, NOW - 3000));
     f = take(d);
