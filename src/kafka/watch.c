@@ -415,7 +415,9 @@ static struct deferred_set take_finished(void *self, int32_t partition)
 {
     struct watch *w = self;
 
-    return w->round ? (struct deferred_set){0} : watcher_take_finished(&w->rules, partition);
+    if (w->round)
+        return (struct deferred_set){0};
+    return watcher_take_finished(&w->rules, partition);
 }
 
 static bool group_lag(void *self, int32_t partition, int64_t *offset, int64_t *end)
