@@ -136,11 +136,12 @@ def alarm(rule, level=None, text=""):
     return alarm_is_raised
 
 
-def verdict_names_failing_provider(shop: Shop) -> None:
-    """A note does so first. It becomes an alarm when five orders have failed for a minute."""
+def verdict_names_error_of_provider(shop: Shop) -> None:
+    """A note does so first. It becomes an alarm when five orders have failed for a minute. Both mask the provider's name,
+    which is a value of the order."""
     def is_named() -> bool:
         report = shop.reports[-1]
-        return any(f"{FAILING_PROVIDER} does not answer" in reason["text"] for reason in report.alarms + report.notes)
+        return any("# does not answer" in reason["text"] for reason in report.alarms + report.notes)
 
     shop.wait_for("the verdict names the provider's error", is_named, shop.scene_began + 90 - time.time())
 

@@ -50,6 +50,11 @@ TRYING_SCENES = {
     "deployment": [
         (do.deploy_for_ten_seconds, []),
     ],
+    # This comes before the refusals of the poison orders, with which the verdict is not OK.
+    "provider": [
+        (do.stop_provider, [see.verdict_names_error_of_provider, see.other_providers_are_served]),
+        (do.start_provider, [see.verdict_becomes_ok]),
+    ],
     "poison": [
         (do.place_poison_orders_until_they_fail, [see.only_rejected_poison_is_dead_letter]),
         (do.let_application_check_quantity, [see.inbox_explains_poison_orders]),
@@ -57,10 +62,6 @@ TRYING_SCENES = {
     "stop": SCENES["stop"],
     "database": [
         (do.stop_database_for_a_while, []),
-    ],
-    "provider": [
-        (do.stop_provider, [see.verdict_names_failing_provider, see.other_providers_are_served]),
-        (do.start_provider, [see.verdict_becomes_ok]),
     ],
     "rolling": [
         (do.deploy_one_instance_after_the_other, []),
