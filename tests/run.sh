@@ -113,9 +113,9 @@ has_selected_tests() { # FILE
 # e2e_items: prints the selected files, the slowest first, so that none of them runs alone at the end. The two files with
 # three brokers each do not start together.
 e2e_items() {
-  local name file item longest=(faults brokers day accidents tracker redrive scripts lifecycle topics http start_failures manual_follow
-    soak page model running selection originals acting
-    connect security trace released dead_letters watch membership package producer restarts monitor
+  local name file item longest=(faults brokers day model selection released accidents tracker redrive scripts lifecycle topics http
+    start_failures manual_follow soak page package running originals acting
+    connect security trace dead_letters watch membership producer restarts monitor
     processing demonstration avro discover spring protobuf archive monitor_live manual_operate manual_start manual_process
     manual_observe image orders unavailable versions formats leader settings listen prometheus retry)
   for name in "${longest[@]}" '*'; do

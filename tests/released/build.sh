@@ -16,5 +16,6 @@ if [ ! -f "$folder/unpacked" ]; then
   git -C "$root" archive "$1" | tar -x -C "$folder"
   touch "$folder/unpacked"
 fi
-MAKEFLAGS='' make -s -C "$folder" SAN= CFLAGS=-O0 "bin/$2" >&2
+# Other tests run meanwhile, and a single job would get so little time that its test ends long after all others.
+MAKEFLAGS='' make -s -j "$((2 * $(nproc)))" -C "$folder" SAN= CFLAGS=-O0 "bin/$2" >&2
 echo "$folder/bin/$2"
