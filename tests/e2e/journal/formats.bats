@@ -71,7 +71,7 @@ names_in() {
 @test "the keys of a journal line come in the order of the table" {
   local table
   table=$(names_in 'Members of a line' | jq -Rn '[inputs]')
-  [ "$(jq length <<<"$table")" -eq 44 ]
+  [ "$(jq length <<<"$table")" -eq 45 ]
   cat ./*.events | jq -e -s --argjson table "$table" 'all(.[]; keys_unsorted as $k | $k == ($table | map(select(IN($k[])))))' >/dev/null
 }
 
@@ -125,7 +125,7 @@ names_in() {
 
 @test "the commit metadata has as many fields as its table and its example" {
   local rows
-  rows=$(sed -n '/^### Commit metadata$/,/^## /p' "$ROOT/docs/internals.md" | grep -c '^| [0-9]')
+  rows=$(sed -n '/^### Commit metadata$/,/^With .deferred records/p' "$ROOT/docs/internals.md" | grep -c '^| [0-9]')
   [ "$(grep '^order-tracker [0-9]' "$ROOT/docs/internals.md" | wc -w)" -eq "$rows" ]
   kcat -b "$KAFKA_BROKER" -t __consumer_offsets -C -e -q -o beginning >commits
   grep -aoE "order-tracker [0-9][ -~]* $(jq -r .instance_id tracker.events.state)[ -~]*" commits | tail -n 1 >text

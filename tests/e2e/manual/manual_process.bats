@@ -51,7 +51,7 @@ drain() {
 
 @test "the recipe for trying a handler gives each event of an order an id of its own" {
   echo 'import sys; open("requests", "w").write(sys.stdin.read())' >handler.py
-  jq -nc 'range(3) | {kafka_topic: "t", kafka_partition: 0, kafka_offset: ., order_id: "A", order_full: {}}' >tracker.events
+  jq -nc 'range(3) | {kafka_topic: "t", kafka_partition: 0, kafka_offset: ., outcome: "processed", order_id: "A", order_full: {}}' >tracker.events
   follow docs/handlers.md 'Try a new handler on old orders'
   [ "$(jq -r .id requests | sort -u | wc -l)" -eq 3 ]
 }

@@ -288,12 +288,15 @@ screen_shows() { # TEXT
 @test "--json has the members that its schema names, no more and no fewer" {
   journal 2000 3 | sed '1~2s/pending/paid/' >tracker.events
   journal 2000 3 | sed 's/"kafka_offset":/&1/; s/pending/paid/' >>tracker.events
+  journal 1 1 | jq -c 'del(.outcome) + {event_type: "journal.skip", cause: "deferred", kafka_partition: 7,
+    from: .kafka_offset, to: (.kafka_offset + 1), since: .timestamp, until: .timestamp, error: "down"}' >>tracker.events
   metrics_line 37 >tracker.log
   run -0 --separate-stderr "$monitor" --json
-  diff <(jq -S 'paths(type != "object" and type != "array") | map(if type == "number" then "*" else . end) | join(".") | sub("value[.].*"; "value")' <<<"$output" | sort -u) \
+  diff <(jq -S 'paths(type != "object" and type != "array") | map(if type == "number" then "*" else . end) | join(".") | select(test("retrying_orders.*value") | not) | sub("value[.].*"; "value")' <<<"$output" | sort -u) \
     <(jq -S 'def names: if .properties then .properties | to_entries[] | .key as $k | .value | names | [$k] + .
         elif .items then .items | names | ["*"] + . else [] end;
-      names | join(".")' "$ROOT/docs/monitor.schema.json" | grep -v 'causes.*value' | sort -u) # no refusal has a total
+      names | join(".")' "$ROOT/docs/monitor.schema.json" |
+      grep -vE '(causes|retrying_orders).*value|retrying_orders.*common' | sort -u) # lists that depend on the orders' fields
 }
 
 @test "--since reads what rotation has moved out of the journal, compressed files too" {
