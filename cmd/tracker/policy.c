@@ -1,11 +1,27 @@
 #include "policy.h"
 
+#include <stdlib.h>
+#include <sys/param.h>
+
 #include "config/key.h"
+
+#define HANDOVER_MAX_MS 30000
 
 /* This retired setting has one meaning left: its largest value turns the circuit breaker off. */
 static bool never_waits(const struct config *cfg)
 {
     return cfg->dlq.breaker_consecutive == BREAKER_OFF;
+}
+
+/* The group waits for a member for max.poll.interval.ms, which is five minutes unless it is set. */
+int64_t policy_handover_ms(const struct config *cfg)
+{
+    LOCAL_STRBUF value = {0};
+    int64_t limit_ms = HANDOVER_MAX_MS;
+
+    if (config_named_property(cfg, "max.poll.interval.ms", &value, NULL) == 0 && value.len > 0)
+        limit_ms = MIN(limit_ms, strtoll(value.data, NULL, 0) / 2);
+    return MIN(cfg->tracker.drain_timeout_ms, limit_ms);
 }
 
 struct consume_policy policy_of(const struct config *cfg, bool had_order)
@@ -40,6 +56,7 @@ struct consume_policy policy_of(const struct config *cfg, bool had_order)
         .topic = cfg->kafka.topic,
         .broker = cfg->kafka.broker,
         .max_buffered_bytes = (size_t)cfg->tracker.max_buffered_bytes,
+        .handover_ms = kind == PROCESSOR_SIMULATE ? 0 : policy_handover_ms(cfg),
         .metrics_interval_ms = cfg->tracker.metrics_interval_seconds * 1000,
     };
 }

@@ -22,6 +22,7 @@ struct consume_policy {
     const char *broker;        /* for the commands in the log */
     size_t max_buffered_bytes; /* half of it for the source; a further half for deferred records */
     int64_t metrics_interval_ms;
+    int64_t handover_ms;   /* for the records of revoked partitions; at least 2 s are allowed */
     bool is_first_contact; /* no record of the topic ever fitted the settings */
 };
 
@@ -63,7 +64,8 @@ struct consume {
     bool is_revoking;          /* revoked partitions finish the records in progress */
     bool is_lost;              /* while is_revoking: they belong to another member already */
     int64_t revoke_deadline_ms;
-    bool may_take_over; /* a lane that has started in this turn may have deferred records */
+    int64_t ending_deadline_ms; /* likewise, for records that nobody can read again */
+    bool may_take_over;         /* a lane that has started in this turn may have deferred records */
     bool is_journal_blocked;
     bool is_full_logged;    /* the memory for deferred records is full, as logged */
     bool is_down_logged;    /* the schedule takes the handler for down, as logged */

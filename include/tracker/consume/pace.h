@@ -5,57 +5,84 @@
 #include <stdint.h>
 
 #include "base/clock.h"
+#include "tracker/consume/credit.h"
 #include "tracker/consume/overload.h"
+#include "tracker/consume/speed.h"
 
-/* How many orders an endpoint gets at once. It begins with a few, and gets more as long as the
- * answers take no longer for it: one that works on one order at a time would only let them wait,
- * until they are too late. TCP Vegas finds the speed of a network in the same way.
- *
- * One that is unavailable for two orders in a row gets none for a while, and longer each time,
- * until an order is answered. One that fails under load gets fewer, too: see overload.h. */
+/* How many orders the handler gets at once, and when it gets none. The top of pace.c tells the
+ * whole rule. A "repeat" is an attempt of an order that has had one. Times are monotonic. Pure. */
 
 struct pace {
-    size_t max;            /* the user's, 0: any number */
-    int64_t timeout_ms;    /* of an attempt; 0: always `max` */
-    double limit;          /* now */
-    int64_t shortest_ms;   /* that an answer took, 0: unknown */
-    int64_t answered_ms;   /* when the last answer came, 0: none has */
-    double gap_ms;         /* between two answers, while the endpoint has orders */
-    int64_t lowered_ms;    /* attempts that began before it say nothing about the limit */
-    int64_t slow_ms;       /* attempts that began before it do not raise the limit */
-    int refused;           /* answers in a row that wanted no order now */
-    int64_t paused_to_ms;  /* no attempt begins before */
-    int64_t down_ms;       /* since when the endpoint is unavailable, 0: it is available */
-    bool is_silent;        /* the last attempt had no answer in time */
-    int64_t lost_ms;       /* how long it was unavailable before that */
-    bool is_alone;         /* the last refusal may be about its one order only */
-    struct backoff delay;  /* the last pause for that */
-    bool is_pause_in_vain; /* a busy endpoint has accepted no order since its last pause began */
-    int64_t untried_to_ms; /* see pace_prefers_untried */
+    size_t max; /* attempts in progress that the user allows; 0: any number */
+    struct speed speed;
     struct overload overload;
+    struct credit first_attempts;
+    struct credit repeats;
+    int64_t loaded_to_ms;  /* a repeat was accepted lately, so the load has made orders fail */
+    bool do_repeats_fail;  /* the last one did */
+    int64_t hanging_to_ms; /* an attempt has timed out lately */
+    bool is_silent;        /* the last attempt had no answer in time */
+
+    /* While the handler is unavailable. */
+    int refused;          /* attempts in a row that did not reach it */
+    int64_t paused_to_ms; /* no attempt begins before */
+    int64_t down_ms;      /* since when it is unavailable, 0: it is available */
+    int64_t lost_ms;      /* how long it was unavailable before that */
+    bool is_alone;        /* the last refusal may be about its one order only */
+    struct backoff delay; /* the last pause for that */
 };
 
+/* `timeout_ms` is that of an attempt. With 0, the times of the answers do not count. */
 void pace_init(struct pace *p, size_t max, int64_t timeout_ms);
+
+/* Call it in each turn, before attempts begin. `in_flight` are in progress. */
+void pace_serve(struct pace *p, size_t in_flight, int64_t now_ms);
+
+/* Returns when an attempt that has to wait may begin without a further answer, or INT64_MAX. */
+int64_t pace_due_ms(const struct pace *p, int64_t now_ms);
+
+/* ---- attempts ---- */
 
 /* Returns how many attempts may be in progress, 0 for any number. */
 size_t pace_limit(const struct pace *p);
 
-/* An attempt that was answered, or had no answer in time. */
+/* True if one more attempt may begin beside `in_flight` others, provided that it has credit. */
+bool pace_has_room(const struct pace *p, size_t in_flight, int64_t now_ms);
+
+bool pace_has_credit(const struct pace *p, bool is_repeat, int64_t now_ms);
+
+/* Which orders go first. */
+enum pace_turn {
+    PACE_OLDEST,           /* usually, so that none starves */
+    PACE_UNTRIED,          /* orders that hang would take all places */
+    PACE_LEAST_SUSPICIOUS, /* the oldest ones may be why the endpoint is unavailable or refuses */
+};
+
+enum pace_turn pace_turn(const struct pace *p, size_t in_flight, int64_t now_ms);
+
+void pace_begin(struct pace *p, bool is_repeat, int64_t now_ms);
+
+/* An attempt has ended without an answer, so it costs no credit. */
+void pace_refund(struct pace *p);
+
+/* ---- answers ---- */
+
+enum pace_answer_kind {
+    PACE_SERVED,  /* the order was processed or rejected */
+    PACE_FAILED,  /* with an error that does not say why: the load may be the cause */
+    PACE_BUSY,    /* the endpoint does not want the order now, as with 429 or 503 */
+    PACE_TIMEOUT, /* no answer came in time */
+    PACE_OTHER,   /* the answer is about the order */
+};
+
 struct pace_answer {
-    size_t in_flight; /* attempts in progress when it began, with itself */
-    int64_t started_ms;
-    bool is_late;      /* no answer came in time */
-    bool is_served;    /* the order was processed or rejected */
-    bool has_failed;   /* with an error that does not say why: the load may be the cause */
-    int64_t busy_ms;   /* how long a busy endpoint wants no orders, else 0 */
-    bool is_pause_cut; /* it wanted more than that, so it will refuse the next order, too */
+    enum pace_answer_kind kind;
+    bool is_repeat;
+    struct speed_attempt attempt;
+    int64_t wait_ms; /* that a busy endpoint has asked for, or 0 */
 };
 
 void pace_answered(struct pace *p, const struct pace_answer *a, int64_t now_ms);
-
-/* True if orders that have not failed go first. Usually the oldest ones do, so that none starves.
- * But if the endpoint is unavailable, or a whole pause was in vain, these may be the cause. */
-bool pace_prefers_untried(const struct pace *p, int64_t now_ms);
 
 /* The endpoint was unavailable for an attempt. `is_alone`: this may be about the one order only.
  * Returns how long it waits: then longer than the others, so that another one is tried first. */

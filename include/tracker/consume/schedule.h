@@ -15,13 +15,12 @@ struct schedule {
     const struct retry_policy *retry; /* borrowed */
     int64_t keep_ms;                  /* retry.keep_trying; 0: it is not set */
     bool is_drain;
-    int failed_in_a_row;     /* first attempts of new orders */
-    int64_t down_ms;         /* since when the handler counts as down; 0: it does not */
-    int64_t blamed_until_ms; /* see schedule_blames_handler */
-    int64_t request_ms;      /* while it is down, the next request is not before */
-    int64_t resumed_ms;      /* when a long time ended in which it could not be reached */
-    bool was_last_late;      /* the last request was that of a deferred order */
-    size_t to_try_at_once;   /* so many deferred orders need not wait any longer */
+    int failed_in_a_row;   /* first attempts of new orders */
+    int64_t down_ms;       /* since when the handler counts as down; 0: it does not */
+    int64_t request_ms;    /* while it is down, the next request is not before */
+    int64_t resumed_ms;    /* when a long time ended in which it could not be reached */
+    bool was_last_late;    /* the last request was that of a deferred order */
+    size_t to_try_at_once; /* so many deferred orders need not wait any longer */
 };
 
 /* What is known of one order. Begins zeroed. */
@@ -68,9 +67,6 @@ void schedule_note_outage(struct schedule *s, int64_t since_ms, int64_t now_ms);
 
 /* No order is failing any more, since all were given up or have moved to another tracker. */
 void schedule_note_calm(struct schedule *s);
-
-/* True if a timeout or an answer such as 503 says something about the handler as a whole. */
-bool schedule_blames_handler(const struct schedule *s, int64_t now_ms);
 
 struct schedule_failure {
     int attempt;         /* its number, from 1 */

@@ -48,14 +48,14 @@ struct slot {
     int sends;                 /* of the dead letter */
     int64_t sending_since_ms;  /* monotonic, when it was first sent */
     bool must_wait;            /* the processor has asked for this delay */
-    bool had_last_chance;      /* a stop ended its backoff: it had one more attempt at once */
-    bool is_forgotten;         /* its order has to be read again */
-    bool had_conflict;         /* it has got a 409 that followed no timeout */
-    bool has_late_serial;      /* it was never in the window, and `serial` counts only such slots */
-    char *parked_id;           /* a copy of the id of its order, once it was parked; or NULL */
-    int failures;              /* of all its rounds */
-    int free_attempts;         /* those that do not count */
-    int64_t unanswered_ms;     /* when an attempt last had no answer, or 0 */
+    bool had_last_chance;  /* a stop or a handover ended its backoff: it had an attempt at once */
+    bool is_forgotten;     /* its order has to be read again */
+    bool had_conflict;     /* it has got a 409 that followed no timeout */
+    bool has_late_serial;  /* it was never in the window, and `serial` counts only such slots */
+    char *parked_id;       /* a copy of the id of its order, once it was parked; or NULL */
+    int failures;          /* of all its rounds */
+    int free_attempts;     /* those that do not count */
+    int64_t unanswered_ms; /* when an attempt last had no answer, or 0 */
     const char *may_be_booked; /* why the processor may have done the work; static, or NULL */
     struct breaker_order evidence;
     struct schedule_order schedule;

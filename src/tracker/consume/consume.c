@@ -191,14 +191,17 @@ static void run_lanes(struct consume *c)
     size_t first = rng_next(&c->env.rng) >> 32;
 
     check_calm(c);
+    pace_serve(&c->env.pace, c->env.in_flight, c->env.now_ms);
     parking_release(c->lanes, c->lane_count, &c->env);
     late_run(c->lanes, c->phase <= CONSUME_DRAINING ? c->lane_count : 0, first, &c->env);
     if (c->lane_count > 0)
-        c->env.share = (pace_limit(&c->env.pace) + c->lane_count - 1) / c->lane_count;
+        c->env.share = (c->env.pace.max + c->lane_count - 1) / c->lane_count;
     for (size_t i = 0; i < c->lane_count; i++) {
         struct lane *lane = c->lanes[(first + i) % c->lane_count];
 
-        if (c->phase == CONSUME_DRAINING && !lane->is_revoked)
+        if (lane->is_catching_up)
+            wind_down_catch_up(lane, &c->env);
+        else if (c->phase == CONSUME_DRAINING && !lane->is_revoked)
             wind_down_stop(lane, &c->env);
         lane_run(lane, &c->env);
     }
@@ -432,8 +435,7 @@ static int sleep_ms(const struct consume *c)
         if (c->lanes[i]->same_log.is_asking && !c->lanes[i]->is_revoked)
             due = MIN(due, c->env.now_ms + ASKING_SLEEP_MS);
     }
-    if (c->env.pace.paused_to_ms > c->env.now_ms)
-        due = MIN(due, c->env.pace.paused_to_ms);
+    due = MIN(due, pace_due_ms(&c->env.pace, c->env.now_ms));
     if (c->env.schedule.request_ms > c->env.now_ms)
         due = MIN(due, c->env.schedule.request_ms);
     if (c->env.breaker.probe_ms > c->env.now_ms)

@@ -12,7 +12,6 @@
 
 #define RETRY_AFTER_MAX_TIMES 10  /* longest retry_after_ms, in multiples of max_delay_ms */
 #define UNFIT_MS              100 /* until a record is compared with the settings again */
-#define BUSY_MS               100 /* the pause if a busy processor names none */
 
 #define NO_ANSWER      "; an earlier attempt had no answer, so the order may be booked"
 #define NO_LAST_ANSWER "; the order may be booked"
@@ -173,9 +172,12 @@ static void retry_later(struct lane *lane, struct slot *slot, struct lane_env *e
     delay = retry_delay_ms(&p, slot->line.attempts, elapsed, slot->previous_delay_ms, &env->rng);
     if (p.max_elapsed_ms > 0 && asked > p.max_elapsed_ms - elapsed)
         delay = -1;
-    /* Invariant 5: the attempt came early because of a stop, so it must not make a dead letter. */
-    if (delay < 0 && slot->had_last_chance)
-        delay = 1; /* it is abandoned while it waits */
+    /* Invariant 5: an attempt came early because of a stop, so there must be no dead letter. */
+    if (delay < 0 && slot->had_last_chance && !lane->is_ending) {
+        sleep_until_retry(lane, slot, env, 0);
+        slot->deadline_ms = INT64_MAX; /* it is abandoned while it waits */
+        return;
+    }
     if (delay < 0) {
         end_attempts(lane, slot, env, r);
         return;
@@ -282,18 +284,6 @@ static void keep_trying(struct lane *lane, struct slot *slot, struct lane_env *e
     }
 }
 
-/* The first answer after an outage always counts, because it tells the pace that the outage is
- * over. */
-static bool is_about_order_only(const struct slot *slot, const struct lane_env *env,
-                                const struct attempt_result *r)
-{
-    if (r->hint != HINT_BUSY && r->reason != RECORD_TIMEOUT)
-        return false;
-    if (!is_scheduled(slot, env) || env->pace.down_ms > 0)
-        return false;
-    return !schedule_blames_handler(&env->schedule, env->now_ms);
-}
-
 /* ---- answers ---- */
 
 static void succeed(struct lane *lane, struct slot *slot, struct lane_env *env,
@@ -368,32 +358,37 @@ static void note_request(struct slot *slot, const struct lane_env *env,
     breaker_note_running(&slot->evidence, false, env->now_ms);
 }
 
-static bool may_be_overload(const struct attempt_result *r)
+static enum pace_answer_kind pace_kind_of(const struct lane_env *env,
+                                          const struct attempt_result *r)
 {
-    if (r->kind != ATTEMPT_RETRY || r->retry_after_ms > 0)
-        return false;
-    return r->hint == HINT_NONE || r->hint == HINT_NO_SERVICE || r->hint == HINT_NO_ANSWER;
+    bool has_no_reason =
+        r->hint == HINT_NONE || r->hint == HINT_NO_SERVICE || r->hint == HINT_NO_ANSWER;
+
+    if (r->reason == RECORD_TIMEOUT)
+        return PACE_TIMEOUT;
+    if (r->hint == HINT_BUSY)
+        return PACE_BUSY;
+    if (r->kind == ATTEMPT_OK || r->kind == ATTEMPT_REJECT)
+        return PACE_SERVED;
+    if (env->policy->processor && has_no_reason && r->retry_after_ms == 0)
+        return PACE_FAILED;
+    return PACE_OTHER;
 }
 
 static void adjust_pace(const struct slot *slot, struct lane_env *env,
                         const struct attempt_result *r)
 {
-    bool is_busy = r->hint == HINT_BUSY;
-    struct pace_answer answer = {
-        .in_flight = slot->in_flight,
-        .started_ms = slot->started_ms,
-        .is_late = r->reason == RECORD_TIMEOUT,
-        .is_served = r->kind == ATTEMPT_OK || r->kind == ATTEMPT_REJECT,
-        .has_failed = env->policy->processor && may_be_overload(r),
-        .is_pause_cut = asked_ms(env, r) < r->retry_after_ms,
+    const struct pace_answer answer = {
+        .kind = pace_kind_of(env, r),
+        .is_repeat = slot->line.attempts > 1,
+        .attempt.started_ms = slot->started_ms,
+        .attempt.open_at_start = slot->in_flight,
+        .attempt.open_at_end = env->in_flight + 1,
+        .wait_ms = asked_ms(env, r),
     };
 
-    if (is_about_order_only(slot, env, r))
-        return;
     if (env->pace.down_ms > 0)
         schedule_note_outage(&env->schedule, env->pace.down_ms, env->now_ms);
-    if (is_busy)
-        answer.busy_ms = r->retry_after_ms > 0 ? asked_ms(env, r) : BUSY_MS;
     pace_answered(&env->pace, &answer, env->now_ms);
 }
 
@@ -436,6 +431,7 @@ static void decide(struct lane *lane, struct slot *slot, struct lane_env *env,
         wait_for_processor(lane, slot, env, r);
         return;
     case ATTEMPT_AGAIN:
+        pace_refund(&env->pace);
         slot->line.attempts--;
         slots_set(&lane->slots, slot, SLOT_READY);
         return;

@@ -262,22 +262,26 @@ enum attempt_start lane_begin_attempt(struct lane *lane, struct slot *slot, stru
         .message = &slot->message,
         .order = &slot->order,
         .number = slot->line.attempts + 1,
-        .held_before = slots_held_before(&lane->slots, slot),
         .is_late = slot->line.is_late,
         .is_gone = slot->schedule.is_gone,
     };
+    bool is_repeat = slot->line.attempts > 0;
     enum attempt_start started;
 
     if (!schedule_allows(&env->schedule, &slot->schedule, env->deferred.count, env->now_ms))
         return ATTEMPT_FULL;
+    if (!pace_has_credit(&env->pace, is_repeat, env->now_ms))
+        return ATTEMPT_FULL;
     if (slot->is_forgotten && !lane_read_order(lane, slot, env))
         return ATTEMPT_ANSWERED;
     attempt.id = slot->id;
+    attempt.held_before = slots_held_before(&lane->slots, slot);
     slot->started_ms = env->now_ms;
     started = env->processor->start(env->processor->self, &attempt, env->now_ms, &result);
     if (started >= ATTEMPT_FULL)
         return started;
     slot->line.attempts++;
+    pace_begin(&env->pace, is_repeat, env->now_ms);
     breaker_note_attempt(&env->breaker, &slot->evidence);
     schedule_note_request(&env->schedule, &slot->schedule, slot->deferral != NULL,
                           env->deferred.count, env->now_ms);
@@ -294,14 +298,12 @@ enum attempt_start lane_begin_attempt(struct lane *lane, struct slot *slot, stru
  * answers would leave nothing for the others (invariant 8). */
 static bool has_attempts_left(const struct lane *lane, const struct lane_env *env)
 {
-    size_t max = pace_limit(&env->pace);
+    size_t max = env->pace.max;
 
-    if (lane_is_leaving(lane) || env->now_ms < env->pace.paused_to_ms)
+    if (lane_is_leaving(lane) || !pace_has_room(&env->pace, env->in_flight, env->now_ms))
         return false;
     if (max == 0)
         return true;
-    if (env->in_flight >= max)
-        return false;
     return lane->slots.counts[SLOT_ATTEMPTING] < env->share ||
            max - env->in_flight > (env->share + 1) / 2;
 }
@@ -328,21 +330,34 @@ static struct slot *least_suspicious(const struct slots *s)
     return found;
 }
 
-static void begin_ready(struct lane *lane, struct lane_env *env)
+static void begin_least_suspicious(struct lane *lane, struct lane_env *env)
 {
-    struct slots *s = &lane->slots;
-    size_t i, still_ready;
-
-    /* The processor may have refused some orders for themselves: they must not hold up others that
-     * would show that it is available. */
-    while (pace_prefers_untried(&env->pace, env->now_ms) && has_attempts_left(lane, env)) {
-        struct slot *slot = least_suspicious(s);
+    while (has_attempts_left(lane, env)) {
+        struct slot *slot = least_suspicious(&lane->slots);
 
         if (!slot || lane_begin_attempt(lane, slot, env) >= ATTEMPT_FULL)
             return;
     }
-    i = s->ready_from;
-    still_ready = s->count;
+}
+
+static void begin_untried(struct lane *lane, struct lane_env *env)
+{
+    const struct slots *s = &lane->slots;
+
+    for (size_t i = s->ready_from; i < s->count && has_attempts_left(lane, env); i++) {
+        struct slot *slot = slots_at(s, i);
+
+        if (slot->state == SLOT_READY && slot->line.attempts == 0)
+            lane_begin_attempt(lane, slot, env);
+    }
+}
+
+static void begin_oldest(struct lane *lane, struct lane_env *env)
+{
+    struct slots *s = &lane->slots;
+    size_t i = s->ready_from;
+    size_t still_ready = s->count;
+
     for (; s->counts[SLOT_READY] > 0 && i < s->count && has_attempts_left(lane, env); i++) {
         struct slot *slot = slots_at(s, i);
 
@@ -352,6 +367,17 @@ static void begin_ready(struct lane *lane, struct lane_env *env)
             still_ready = i;
     }
     s->ready_from = i < still_ready ? i : still_ready;
+}
+
+static void begin_ready(struct lane *lane, struct lane_env *env)
+{
+    enum pace_turn turn = pace_turn(&env->pace, env->in_flight, env->now_ms);
+
+    if (turn == PACE_LEAST_SUSPICIOUS)
+        begin_least_suspicious(lane, env);
+    if (turn == PACE_UNTRIED)
+        begin_untried(lane, env);
+    begin_oldest(lane, env);
 }
 
 /* ---- new records ---- */
@@ -373,7 +399,8 @@ void lane_take(struct lane *lane, struct lane_env *env, const struct message *m)
     lane->position = m->offset + 1;
     if (m->offset < lane->expected)
         takeover_accept(lane, slot);
-    if (lane_read_order(lane, slot, env) && !hold(lane, slot, env))
+    if (lane_read_order(lane, slot, env) && !hold(lane, slot, env) &&
+        pace_has_credit(&env->pace, false, env->now_ms))
         begin_ready(lane, env);
     lane_write_lines(lane, env);
 }
@@ -434,6 +461,7 @@ void lane_cancel(const struct lane *lane, const struct slot *slot, struct lane_e
     if (slot->state != SLOT_ATTEMPTING)
         return;
     env->in_flight--;
+    pace_refund(&env->pace);
     if (env->processor->cancel)
         env->processor->cancel(env->processor->self, lane_tag(lane, slot));
 }

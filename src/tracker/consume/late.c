@@ -49,7 +49,7 @@ static void put_back(struct lane *lane, struct slot *slot, struct lane_env *env,
  * longer has, and a tracker without the setting, whose new records may be waiting for them. */
 static bool may_attempt(const struct lane *lane, const struct lane_env *env)
 {
-    if (lane_is_leaving(lane))
+    if (lane->is_revoked && !lane->is_ending)
         return false;
     if (lane->deferrals->gone > 0)
         return true;
@@ -70,6 +70,8 @@ void late_collect(struct lane *lane, struct lane_env *env)
             put_back(lane, slot, env, slot->deadline_ms);
         } else if (slot->state == SLOT_READY && !may_attempt(lane, env)) {
             put_back(lane, slot, env, 0);
+        } else if (slot->state == SLOT_BLOCKED && lane->is_revoked && !lane->is_ending) {
+            put_back(lane, slot, env, 0); /* the group does not wait for its dead letter */
         }
     }
 }
@@ -139,7 +141,7 @@ static bool has_attempts_left(const struct turn *t, const struct lane_env *env)
 {
     size_t limit = pace_limit(&env->pace);
 
-    if (env->now_ms < env->pace.paused_to_ms || (limit > 0 && env->in_flight >= limit))
+    if (!pace_has_room(&env->pace, env->in_flight, env->now_ms))
         return false;
     return !t->has_new_orders || limit == 0 ||
            schedule_has_share(&env->schedule, t->in_progress, limit);
@@ -162,6 +164,12 @@ static void refuse_stranded(struct lane *lane, struct slot *slot, struct lane_en
     fate_refuse(lane, slot, env, RECORD_PROCESS, STRANDED);
 }
 
+static bool is_allowed(const struct deferral *d, const struct lane_env *env)
+{
+    return schedule_allows(&env->schedule, &d->schedule, env->deferred.count, env->now_ms) &&
+           pace_has_credit(&env->pace, d->attempts > 0, env->now_ms);
+}
+
 static void begin_due(struct lane *lane, struct lane_env *env, struct turn *t)
 {
     while (lane->slots.late.count < SLOTS_MAX && has_attempts_left(t, env)) {
@@ -170,7 +178,7 @@ static void begin_due(struct lane *lane, struct lane_env *env, struct turn *t)
 
         if (!d)
             return;
-        if (!schedule_allows(&env->schedule, &d->schedule, env->deferred.count, env->now_ms)) {
+        if (!is_allowed(d, env)) {
             deferrals_give_back(lane->deferrals, d, d->due_ms);
             return;
         }

@@ -1,130 +1,184 @@
+/* The whole rule:
+ *
+ * speed.c     An endpoint gets four orders at once, and more after each round of answers, as long
+ *             as their mean time shows no queue. A queue shows when the mean is twice the time
+ *             without one, or a quarter of the way to the timeout, and the limit then falls to
+ *             what the endpoint does at once. If the answers stay slow with that, the endpoint is
+ *             simply slower, and if none comes, the open orders hang; both times the limit rises
+ *             again. A timeout lets untried orders go first, and halves the limit only if it was
+ *             in a queue or if the endpoint answers nothing.
+ *
+ * credit.c    A request costs one of 64 credits, and first attempts have an account of their own,
+ *             whose surplus goes to the repeats, so that refused orders cannot stop the others.
+ *             Each answer but 429 and 503 earns two, and that to a first attempt earns 16 while no
+ *             repeat is accepted, because the refusals are then about their orders. Without credit,
+ *             one order is tried every 200 ms, or after the pause that the endpoint asks for.
+ *
+ * overload.c  If many attempts fail and the load may be the cause, the limit is halved until the
+ *             failures end, or until an order fails even alone.
+ *
+ * here        A handler that is unavailable for two orders in a row gets none for a while, and
+ *             longer each time, until an order is answered. */
+
 #include "tracker/consume/pace.h"
 
 #include <sys/param.h>
 
-#define FIRST      4
-#define SMALL_STEP (1.0 / 256) /* if one more may be too late */
-#define ASIDE_MS   200         /* so much later than others is a refused order tried again */
-#define ALONE_MS   5000        /* the longest pause because of one that may be to blame */
+#define CREDITS     64
+#define EARNED      2
+#define EARNED_MORE 16
+#define LOADED_MS   10000
+#define ASIDE_MS    200  /* so much later than others is a refused order tried again */
+#define ALONE_MS    5000 /* the longest pause because of one that may be to blame */
+
+/* The credit must be enough for all attempts that may be in progress. */
+static void fit_credit(struct pace *p)
+{
+    size_t credits = p->max == 0 ? 0 : MAX(speed_limit(&p->speed), CREDITS);
+
+    credit_set_most(&p->first_attempts, credits);
+    credit_set_most(&p->repeats, credits);
+}
 
 void pace_init(struct pace *p, size_t max, int64_t timeout_ms)
 {
-    *p = (struct pace){.max = max, .timeout_ms = timeout_ms, .limit = FIRST};
+    *p = (struct pace){.max = max};
+    speed_init(&p->speed, max, timeout_ms);
+    fit_credit(p);
 }
 
-static size_t limit_by_speed(const struct pace *p)
+void pace_serve(struct pace *p, size_t in_flight, int64_t now_ms)
 {
-    return p->timeout_ms == 0 || (size_t)p->limit >= p->max ? p->max : (size_t)p->limit;
+    speed_serve(&p->speed, in_flight, now_ms);
+    fit_credit(p);
 }
+
+int64_t pace_due_ms(const struct pace *p, int64_t now_ms)
+{
+    const int64_t times[] = {p->paused_to_ms, p->speed.stalled_ms,
+                             credit_due_ms(&p->first_attempts), credit_due_ms(&p->repeats)};
+    int64_t due_ms = INT64_MAX;
+
+    for (size_t i = 0; i < sizeof(times) / sizeof(*times); i++)
+        if (times[i] > now_ms)
+            due_ms = MIN(due_ms, times[i]);
+    return due_ms;
+}
+
+/* ---- attempts ---- */
 
 size_t pace_limit(const struct pace *p)
 {
-    size_t limit = limit_by_speed(p);
+    size_t limit = speed_limit(&p->speed);
     size_t ceiling = p->overload.ceiling;
 
     return ceiling > 0 && (limit == 0 || ceiling < limit) ? ceiling : limit;
 }
 
-bool pace_prefers_untried(const struct pace *p, int64_t now_ms)
+bool pace_has_room(const struct pace *p, size_t in_flight, int64_t now_ms)
 {
-    return p->down_ms > 0 || now_ms < p->untried_to_ms;
+    size_t limit = pace_limit(p);
+
+    return now_ms >= p->paused_to_ms && (limit == 0 || in_flight < limit);
 }
 
-static void lower(struct pace *p, double share, int64_t now_ms)
+bool pace_has_credit(const struct pace *p, bool is_repeat, int64_t now_ms)
 {
-    p->limit = MAX(p->limit * share, 1);
-    p->lowered_ms = now_ms;
+    return now_ms >= credit_due_ms(is_repeat ? &p->repeats : &p->first_attempts);
 }
 
-/* One order that is not wanted now may be a matter of that order. */
-static void pause_if_busy(struct pace *p, const struct pace_answer *a, int64_t now_ms)
+enum pace_turn pace_turn(const struct pace *p, size_t in_flight, int64_t now_ms)
 {
-    if (a->busy_ms == 0) {
-        p->refused = 0;
-        p->is_pause_in_vain = false;
-        return;
-    }
-    if (++p->refused == 1)
-        return;
-    if (now_ms >= p->paused_to_ms) { /* a new pause begins */
-        p->untried_to_ms = p->is_pause_in_vain ? now_ms + 2 * a->busy_ms : 0;
-        p->is_pause_in_vain = !a->is_pause_cut;
-    }
-    p->paused_to_ms = MAX(p->paused_to_ms, now_ms + a->busy_ms);
+    if (p->down_ms > 0 || p->first_attempts.spent > in_flight + CREDITS / 2)
+        return PACE_LEAST_SUSPICIOUS;
+    return now_ms < p->hanging_to_ms ? PACE_UNTRIED : PACE_OLDEST;
 }
 
-/* Raises the limit up to twofold, if answers are in time even if the orders wait for each other. */
-static void raise_limit(struct pace *p, int64_t took_ms)
+void pace_begin(struct pace *p, bool is_repeat, int64_t now_ms)
 {
-    double times = took_ms > 0 ? 0.8 * (double)p->timeout_ms / (double)took_ms : 2;
-    double limit = p->limit * MIN(times, 2);
-
-    p->limit = limit >= p->limit + 1 ? limit : p->limit + SMALL_STEP;
+    credit_spend(is_repeat ? &p->repeats : &p->first_attempts, now_ms);
 }
 
-/* A short gap proves that the endpoint can answer so often, but a long one may be chance. */
-static void note_gap(struct pace *p, int64_t took_ms, int64_t now_ms)
+void pace_refund(struct pace *p)
 {
-    double gap_ms = (double)MIN(now_ms - p->answered_ms, took_ms);
-
-    if (p->answered_ms == 0 || gap_ms < p->gap_ms)
-        p->gap_ms = gap_ms;
-    else
-        p->gap_ms += (gap_ms - p->gap_ms) / 8;
-    p->answered_ms = now_ms;
+    credit_earn(&p->first_attempts, 1);
+    credit_earn(&p->repeats, 1);
 }
 
-static bool is_slow(const struct pace *p, int64_t ms)
+/* ---- answers ---- */
+
+static bool is_loaded(const struct pace *p, int64_t now_ms)
 {
-    return ms > MAX(2 * p->shortest_ms, p->timeout_ms / 8);
+    return now_ms < p->loaded_to_ms;
 }
 
-/* One quick answer is not enough. Where threads share a lock, the newest request often gets it
- * first, while the others wait. The gaps show how long all of them take. */
-static bool may_raise_limit(const struct pace *p, const struct pace_answer *a)
+static void note_repeat(struct pace *p, const struct pace_answer *a, int64_t now_ms)
 {
-    if (a->started_ms < p->slow_ms || a->in_flight < (size_t)p->limit)
-        return false;
-    return p->limit < (double)p->max && !is_slow(p, (int64_t)(p->limit * p->gap_ms));
+    p->do_repeats_fail = a->kind != PACE_SERVED;
+    if (a->kind == PACE_SERVED)
+        p->loaded_to_ms = now_ms + LOADED_MS;
+}
+
+static void earn_credit(struct pace *p, const struct pace_answer *a, int64_t now_ms)
+{
+    size_t earned = EARNED;
+
+    if (!a->is_repeat)
+        earned = credit_earn(&p->first_attempts, is_loaded(p, now_ms) ? EARNED : EARNED_MORE);
+    credit_earn(&p->repeats, earned);
+}
+
+/* A failure costs its order an attempt, so it counts at once, unless repeats fail just the same.
+ * A refusal costs none, and can wait for the proof of an accepted repeat. */
+static void check_overload(struct pace *p, const struct pace_answer *a, int64_t now_ms)
+{
+    size_t open = a->attempt.open_at_start;
+    size_t limit = speed_limit(&p->speed);
+    bool is_about_orders = p->do_repeats_fail && !is_loaded(p, now_ms) && p->overload.ceiling == 0;
+
+    if (a->kind == PACE_SERVED)
+        overload_note(&p->overload, OVERLOAD_SUCCESS, open, limit, now_ms);
+    else if (a->kind == PACE_FAILED && !is_about_orders)
+        overload_note(&p->overload, OVERLOAD_FAILURE, open, limit, now_ms);
+    else if (a->kind == PACE_BUSY && is_loaded(p, now_ms))
+        overload_note(&p->overload, OVERLOAD_REFUSAL, open, limit, now_ms);
+}
+
+static void end_outage(struct pace *p, int64_t now_ms)
+{
+    p->lost_ms = now_ms - pace_clock(p, now_ms);
+    p->down_ms = 0;
+    p->delay.ms = 0;
 }
 
 void pace_answered(struct pace *p, const struct pace_answer *a, int64_t now_ms)
 {
-    int64_t took_ms = now_ms - a->started_ms;
-
-    if (p->timeout_ms > 0 && !a->is_late)
-        note_gap(p, took_ms, now_ms);
-    p->is_silent = a->is_late;
-    pause_if_busy(p, a, now_ms);
-    if (a->is_served || (a->has_failed && !a->is_late))
-        overload_note(&p->overload, a->has_failed, a->in_flight, limit_by_speed(p), now_ms);
-    if (a->started_ms < p->lowered_ms)
-        return;
-    p->lost_ms = now_ms - pace_clock(p, now_ms);
-    p->down_ms = p->delay.ms = 0;
-    if (p->timeout_ms == 0)
-        return;
-    if (a->is_late || a->busy_ms > 0) {
-        lower(p, a->is_late ? 0.5 : 0.8, now_ms);
-        return;
+    p->is_silent = a->kind == PACE_TIMEOUT;
+    p->refused = 0;
+    if (a->attempt.started_ms >= p->speed.lowered_ms) /* each pause lowers the limit, too */
+        end_outage(p, now_ms);
+    if (a->is_repeat)
+        note_repeat(p, a, now_ms);
+    if (a->kind != PACE_BUSY)
+        earn_credit(p, a, now_ms);
+    else if (!a->is_repeat) /* each repeat waits for the time that was asked of it */
+        credit_pause(&p->first_attempts, now_ms + a->wait_ms);
+    check_overload(p, a, now_ms);
+    if (a->kind == PACE_TIMEOUT) {
+        p->hanging_to_ms = now_ms + p->speed.timeout_ms;
+        speed_note_timeout(&p->speed, &a->attempt, now_ms);
+    } else if (a->kind != PACE_BUSY) {
+        speed_note_answer(&p->speed, &a->attempt, now_ms);
     }
-    if (p->shortest_ms == 0 || took_ms < p->shortest_ms || p->limit < 2)
-        p->shortest_ms = took_ms;
-    /* If it took twice as long, half as many are sent. */
-    if (took_ms > MAX(4 * p->shortest_ms, p->timeout_ms / 4))
-        lower(p, 0.2 * (double)p->timeout_ms / (double)took_ms, now_ms);
-    if (is_slow(p, took_ms))
-        p->slow_ms = now_ms;
-    else if (may_raise_limit(p, a))
-        raise_limit(p, took_ms);
 }
 
 int64_t pace_unavailable(struct pace *p, int64_t started_ms, int64_t now_ms, bool is_alone)
 {
+    pace_refund(p);
     p->is_alone = is_alone;
     p->delay.max_ms = is_alone ? ALONE_MS : 0;
-    if (started_ms > p->lowered_ms && ++p->refused > 1) {
-        lower(p, 0, now_ms);
+    if (started_ms > p->speed.lowered_ms && ++p->refused > 1) {
+        speed_restart(&p->speed, now_ms);
         p->down_ms = p->down_ms ? p->down_ms : now_ms;
         backoff_next(&p->delay);
         p->paused_to_ms = MAX(p->paused_to_ms, now_ms + p->delay.ms);

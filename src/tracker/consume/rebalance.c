@@ -15,7 +15,7 @@
 #include "tracker/consume/takeover.h"
 #include "tracker/consume/wind_down.h"
 
-#define REVOKE_MS       2000  /* max. time for the records in progress of revoked partitions */
+#define REVOKE_MS       2000 /* the least time for a handover, and the most for its journal lines */
 #define ENDING_MS       30000 /* more, for those that nobody can read again */
 #define DOUBT_REPORT_MS 60000 /* between two log lines about the same doubt */
 
@@ -356,17 +356,18 @@ void rebalance_answer(struct consume *c, const struct assigned_partition *a)
 
 void rebalance_revoke(struct consume *c, const struct source_event *ev)
 {
+    c->revoke_deadline_ms = c->env.now_ms + MAX(c->policy.handover_ms, REVOKE_MS);
+    c->ending_deadline_ms = c->env.now_ms + REVOKE_MS + ENDING_MS;
     for (size_t i = 0; i < ev->count; i++) {
         struct lane *lane = lane_of(c, ev->revoked[i]);
 
         if (lane && ev->is_deleted)
             lane_end(lane, &c->env);
         if (lane)
-            wind_down_revoke(lane, &c->env, ev->is_lost);
+            wind_down_revoke(lane, &c->env, ev->is_lost, c->revoke_deadline_ms);
     }
     c->is_revoking = true;
     c->is_lost = ev->is_lost;
-    c->revoke_deadline_ms = c->env.now_ms + REVOKE_MS;
     log_with(c->ports.log, ev->is_lost ? EVENT_PARTITION_LOST : EVENT_PARTITION_REVOKED, NULL,
              LOG_INT("count", (int64_t)ev->count));
 }
@@ -374,7 +375,8 @@ void rebalance_revoke(struct consume *c, const struct source_event *ev)
 void rebalance_release(struct consume *c)
 {
     bool is_late = c->is_lost || c->env.now_ms >= c->revoke_deadline_ms;
-    bool is_waiting = false;
+    bool has_records = false;
+    bool has_lines = false;
 
     if (!c->is_revoking)
         return;
@@ -385,12 +387,14 @@ void rebalance_release(struct consume *c)
             continue;
         if (lane_is_leaving(lane))
             wind_down_leave(lane, &c->env);
-        if (lane->is_ending && !lane_is_idle(lane) &&
-            c->env.now_ms < c->revoke_deadline_ms + ENDING_MS)
+        if (lane->is_ending && !lane_is_idle(lane) && c->env.now_ms < c->ending_deadline_ms)
             return;
-        is_waiting |= !lane_is_idle(lane) || !watermark_is_durable(&lane->watermark);
+        has_records |= !lane_is_idle(lane);
+        has_lines |= !watermark_is_durable(&lane->watermark);
     }
-    if (!is_late && is_waiting) {
+    if (!has_records) /* the group does not wait long for a disk */
+        c->revoke_deadline_ms = MIN(c->revoke_deadline_ms, c->env.now_ms + REVOKE_MS);
+    if (!is_late && (has_records || has_lines)) {
         c->ports.journal->flush_soon(c->ports.journal->self);
         return;
     }

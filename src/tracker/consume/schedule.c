@@ -15,9 +15,7 @@
  *    until the next success. It then gets ten requests a second, and each failure defers at once.
  *    New orders keep their first attempt until 1,000 records are deferred, so that a healthy order
  *    is not stuck behind an import of bad ones.
- * 6. Timeouts and answers such as 503 slow the pace only while the handler counts as down, and for
- *    ten seconds afterwards. Otherwise they are taken to be about their order.
- * 7. With --drain, a deferred order has one attempt in each run. */
+ * 6. With --drain, a deferred order has one attempt in each run. */
 
 #include "tracker/consume/schedule.h"
 
@@ -30,7 +28,6 @@
 #define OWN_TRY_MS    600000
 #define DOWN_AFTER    20   /* orders */
 #define DEFERRED_FREE 1000 /* records */
-#define BLAMED_MS     10000
 
 /* Commits keep whole seconds. Rounding up never shortens an order's time. */
 void schedule_start_clock(struct schedule_order *o, int64_t wall_ms)
@@ -104,13 +101,6 @@ static void note_handler_failure(struct schedule *s, const struct schedule_order
 {
     if (s->down_ms == 0 && is_new(o) && ++s->failed_in_a_row >= DOWN_AFTER)
         s->down_ms = now_ms;
-    if (s->down_ms > 0)
-        s->blamed_until_ms = now_ms + BLAMED_MS;
-}
-
-bool schedule_blames_handler(const struct schedule *s, int64_t now_ms)
-{
-    return s->down_ms > 0 || now_ms < s->blamed_until_ms;
 }
 
 /* ---- a failure ---- */

@@ -6,7 +6,8 @@
  *             \------------- begun -----------------/   \- abandoned -/
  *
  * A stop works through the backlog for as long as it can. When the remaining time is only just
- * enough for the records that are begun, the lane abandons the others and reads no more.
+ * enough for the records that are begun, the lane abandons the others and reads no more. A revoked
+ * lane does that at once, because the whole group may be waiting.
  *
  * With retry.keep_trying, no finished order comes again. The records before it are deferred. */
 
@@ -19,7 +20,8 @@
 
 #define SLOWEST_KEPT_MS 60000
 #define MARGIN_MS       1000 /* for an answer that is slower than all before it */
-#define CLEAR_MS        1000 /* of the time for a revocation; the rest is for the journal */
+#define JOURNAL_MS      1000 /* of the time for a handover */
+#define SHORT_WAIT_MS   1000 /* a handover waits for no longer backoff */
 
 /* ---- what is begun ---- */
 
@@ -39,15 +41,18 @@ static size_t count_begun(const struct slots *s)
     return count;
 }
 
-/* Returns the index of the first slot from `i` on that is neither settled nor in progress. */
+/* True if the record is neither settled nor in progress. */
+static bool is_waiting(const struct slot *slot)
+{
+    return slot->state != SLOT_ATTEMPTING && slot->state != SLOT_SENDING &&
+           slot->state != SLOT_SETTLED;
+}
+
+/* Returns the index of the first slot from `i` on that waits. */
 static size_t first_waiting(const struct slots *s, size_t i)
 {
-    for (; i < s->count; i++) {
-        enum slot_state state = slots_at(s, i)->state;
-
-        if (state != SLOT_ATTEMPTING && state != SLOT_SENDING && state != SLOT_SETTLED)
-            break;
-    }
+    while (i < s->count && !is_waiting(slots_at(s, i)))
+        i++;
     return i;
 }
 
@@ -109,26 +114,33 @@ static int64_t reserve_ms(const struct slots *s, const struct lane_env *env)
     return (turns + 1) * answer_ms;
 }
 
-/* ---- a stop ---- */
-
-static bool is_time_short(const struct lane *lane, const struct lane_env *env)
+/* A simulation and a watcher repeat no work, and the records of a lost log cannot return. */
+static bool would_repeat_work(const struct lane *lane, const struct lane_env *env)
 {
-    int64_t margin_ms = MIN(MARGIN_MS, env->policy->drain_timeout_ms / 10);
-
-    /* A simulation and a watcher repeat no work, and the records of a lost log cannot return. */
-    if (!env->policy->processor || env->policy->watches || lane->is_ending)
-        return false;
-    return env->now_ms + reserve_ms(&lane->slots, env) + margin_ms >= env->stop_at_ms;
+    return env->policy->processor && !env->policy->watches && !lane->is_ending;
 }
 
-static void end_backoffs(struct slots *s, const struct lane_env *env)
+static int64_t margin_ms(const struct lane_env *env)
+{
+    return MIN(MARGIN_MS, env->policy->drain_timeout_ms / 10);
+}
+
+/* ---- orders that fail meanwhile ---- */
+
+static bool is_handler_paused(const struct lane_env *env)
+{
+    return env->pace.down_ms > 0 && env->now_ms < env->pace.paused_to_ms;
+}
+
+/* Each waiting order gets one attempt at once, unless the handler has asked for the wait. */
+static void end_backoffs(struct slots *s, const struct lane_env *env, int64_t end_ms)
 {
     for (size_t i = 0; s->counts[SLOT_WAITING] > 0 && i < s->count; i++) {
         struct slot *slot = slots_at(s, i);
 
         if (slot->state != SLOT_WAITING || slot->had_last_chance)
             continue;
-        if (slot->must_wait && slot->deadline_ms < env->stop_at_ms)
+        if (slot->must_wait && slot->deadline_ms < end_ms)
             continue;
         slot->had_last_chance = true;
         if (!slot->must_wait)
@@ -136,19 +148,52 @@ static void end_backoffs(struct slots *s, const struct lane_env *env)
     }
 }
 
-/* True if the record cannot be settled before the stop. */
-static bool is_too_late(const struct lane_env *env, const struct slot *slot)
+/* True if the record cannot have its next attempt before `end_ms`. */
+static bool is_too_late(const struct lane_env *env, const struct slot *slot, int64_t end_ms)
 {
     if (slot->state == SLOT_READY)
-        return env->pace.down_ms > 0 && env->now_ms < env->pace.paused_to_ms;
-    return (slot->state == SLOT_WAITING && slot->had_last_chance) || slot->state == SLOT_PARKED;
+        return is_handler_paused(env) ||
+               !pace_has_credit(&env->pace, slot->line.attempts > 0, end_ms);
+    if (slot->state == SLOT_WAITING && slot->had_last_chance)
+        return slot->deadline_ms >= end_ms;
+    return slot->state == SLOT_PARKED;
+}
+
+/* Runs the lane, and abandons its records from the first one on that would wait beyond `end_ms`. */
+static void run_until(struct lane *lane, struct lane_env *env, int64_t end_ms)
+{
+    struct slots *s = &lane->slots;
+    size_t first = 0;
+
+    end_backoffs(s, env, end_ms);
+    lane_run(lane, env);
+    while (first < s->count && !is_too_late(env, slots_at(s, first), end_ms))
+        first++;
+    if (first < s->count)
+        stop_at(lane, env, first);
+}
+
+/* ---- a stop ---- */
+
+static bool is_time_short(const struct lane *lane, const struct lane_env *env)
+{
+    if (!would_repeat_work(lane, env))
+        return false;
+    return env->now_ms + reserve_ms(&lane->slots, env) + margin_ms(env) >= env->stop_at_ms;
+}
+
+/* True if an order has failed again after its attempt at once. */
+static bool keeps_failing(const struct slots *s)
+{
+    for (size_t i = 0; s->counts[SLOT_WAITING] > 0 && i < s->count; i++)
+        if (slots_at(s, i)->state == SLOT_WAITING && slots_at(s, i)->had_last_chance)
+            return true;
+    return false;
 }
 
 static bool is_handler_away(const struct lane_env *env)
 {
-    if (env->pace.down_ms > 0 && env->now_ms < env->pace.paused_to_ms)
-        return true;
-    return schedule_holds_new_orders(&env->schedule, env->deferred.count);
+    return is_handler_paused(env) || schedule_holds_new_orders(&env->schedule, env->deferred.count);
 }
 
 /* A failing order needs no last attempt, because it keeps its place. */
@@ -162,47 +207,70 @@ static void stop_deferring(struct lane *lane, struct lane_env *env)
 
 void wind_down_stop(struct lane *lane, struct lane_env *env)
 {
-    struct slots *s = &lane->slots;
-    size_t first = 0;
-
     if (env->policy->keep_trying_ms > 0) {
         stop_deferring(lane, env);
         return;
     }
     if (is_time_short(lane, env))
         keep_only_begun(lane, env);
-    end_backoffs(s, env);
-    lane_run(lane, env);
-    while (first < s->count && !is_too_late(env, slots_at(s, first)))
-        first++;
-    if (first < s->count)
-        stop_at(lane, env, first);
+    run_until(lane, env, env->stop_at_ms);
+    if (keeps_failing(&lane->slots)) /* each order that began now might come again */
+        keep_only_begun(lane, env);
 }
 
 /* ---- a revoked partition ---- */
 
-/* Usually a revoked lane begins no attempt, so that the group does not wait for it. But behind a
- * slow answer, more than a window of finished orders would then come again. */
-void wind_down_revoke(struct lane *lane, struct lane_env *env, bool is_lost)
+void wind_down_revoke(struct lane *lane, struct lane_env *env, bool is_lost, int64_t end_ms)
 {
-    const size_t *counts = lane->slots.counts;
-    bool has_read_on = env->policy->reads_on && counts[SLOT_SETTLED] > env->policy->window;
-
     lane->is_revoked = true;
+    lane->is_catching_up = false;
     late_end_if_in_doubt(lane, env);
-    if (env->policy->keep_trying_ms > 0) {
-        if (!is_lost && !lane->is_ending)
-            clear_window(lane, env, env->now_ms + CLEAR_MS);
+    if (is_lost || lane->is_ending)
         return;
+    if (env->policy->keep_trying_ms > 0)
+        clear_window(lane, env, end_ms - JOURNAL_MS);
+    else
+        lane->is_catching_up = would_repeat_work(lane, env);
+}
+
+/* A record whose dead letter cannot be written may wait for long, and so may a parked one. */
+static void abandon_from_stuck(struct lane *lane, struct lane_env *env)
+{
+    for (size_t i = 0; i < lane->slots.count; i++) {
+        enum slot_state state = slots_at(&lane->slots, i)->state;
+
+        if (state == SLOT_BLOCKED || state == SLOT_HALTED || state == SLOT_PARKED)
+            stop_at(lane, env, i);
     }
-    lane->is_catching_up = has_read_on && counts[SLOT_PARKED] == 0 && !is_lost && !lane->is_ending;
-    if (lane->is_catching_up)
-        keep_only_begun(lane, env);
+}
+
+/* Failing orders are worth the group's time only if later ones would otherwise come again. */
+static void abandon_failing_end(struct lane *lane, struct lane_env *env)
+{
+    const struct slots *s = &lane->slots;
+    size_t count = s->count;
+
+    while (count > 0 && (is_waiting(slots_at(s, count - 1)) || !is_begun(slots_at(s, count - 1))))
+        count--;
+    stop_at(lane, env, first_waiting(s, count));
+}
+
+void wind_down_catch_up(struct lane *lane, struct lane_env *env)
+{
+    bool waits_for_deferred =
+        lane->slots.count > 0 && slots_at(&lane->slots, 0)->state == SLOT_HELD;
+
+    if (waits_for_deferred)
+        stop_at(lane, env, 0);
+    abandon_from_stuck(lane, env);
+    abandon_failing_end(lane, env);
+    run_until(lane, env, env->now_ms + SHORT_WAIT_MS + 1);
 }
 
 /* No record behind one that waits can have its line, unless that one is deferred. */
 void wind_down_leave(struct lane *lane, struct lane_env *env)
 {
+    abandon_from_stuck(lane, env);
     if (lane->clear_by_ms > 0)
         keep_only_begun(lane, env);
     else

@@ -71,9 +71,10 @@ TEST(a_stop_does_not_wait_forever_for_the_disk)
 }
 
 /* Invariant 5. */
-TEST(at_a_stop_a_retry_has_one_more_attempt_at_once_and_is_abandoned)
+TEST(at_a_stop_a_retry_has_one_attempt_at_once_and_is_abandoned_after_its_last)
 {
     static const int max_attempts[] = {2, 3, 10};
+    static const size_t starts[] = {2, 3, 2};
 
     for (size_t i = 0; i < 3; i++) {
         struct world *w = *state;
@@ -86,8 +87,8 @@ TEST(at_a_stop_a_retry_has_one_more_attempt_at_once_and_is_abandoned)
         fake_source_assign(&w->source, 0, 0);
         world_settle(w);
         consume_stop(&w->c);
-        assert_int_equal(world_run_to_end(w, 1000), 0);
-        assert_int_equal(w->processor.starts, 2);
+        assert_int_equal(world_run_to_end(w, 10000) > 0, starts[i] > 2);
+        assert_int_equal(w->processor.starts, starts[i]);
         assert_int_equal(w->sink.count, 0);
         assert_int_equal(w->lines, 0);
         assert_int_equal(w->c.remaining, 5);

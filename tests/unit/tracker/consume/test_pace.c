@@ -32,6 +32,7 @@ static struct run send_orders(struct pace *p, struct endpoint *e, int count)
 
     while (count > 0 || n > 0) {
         size_t next = 0;
+        bool is_late;
 
         while (count > 0 && n < pace_limit(p)) {
             size_t worker = 0;
@@ -53,11 +54,13 @@ static struct run send_orders(struct pace *p, struct endpoint *e, int count)
             if (ends[i] < ends[next])
                 next = i;
         r.ms = ends[next];
-        r.late += r.ms - began[next] > TIMEOUT_MS;
+        is_late = r.ms - began[next] > TIMEOUT_MS;
+        r.late += is_late;
         pace_answered(p,
-                      &(struct pace_answer){.in_flight = in_flight[next],
-                                            .started_ms = began[next],
-                                            .is_late = r.ms - began[next] > TIMEOUT_MS},
+                      &(struct pace_answer){.attempt.open_at_start = in_flight[next],
+                                            .attempt.open_at_end = n,
+                                            .attempt.started_ms = began[next],
+                                            .kind = is_late ? PACE_TIMEOUT : PACE_SERVED},
                       r.ms);
         n--;
         in_flight[next] = in_flight[n];
@@ -118,9 +121,11 @@ TEST(an_endpoint_whose_threads_share_a_lock_gets_few_orders_at_once)
         size_t next;
 
         for (; n < pace_limit(&p); n++)
-            waiting[n] = (struct pace_answer){.in_flight = n + 1, .started_ms = ms};
+            waiting[n] =
+                (struct pace_answer){.attempt.open_at_start = n + 1, .attempt.started_ms = ms};
         assert_in_range(n, 1, 6);
         next = rng_mix((uint64_t)ms) % n;
+        waiting[next].attempt.open_at_end = n;
         pace_answered(&p, &waiting[next], ms + 200);
         waiting[next] = waiting[--n];
     }
@@ -136,22 +141,122 @@ TEST(an_endpoint_that_works_on_many_orders_soon_gets_all_that_the_user_allows)
         struct run r = send_orders(&p, &e, 1000);
 
         assert_int_equal(r.at_end, MAX);
-        assert_true(r.ms <= (1000 / MAX + 5) * work_ms[i]);
+        assert_true(r.ms <= (1000 / MAX + 12) * work_ms[i]);
     }
 }
 
-TEST(a_pause_begins_when_the_endpoint_has_too_much_to_do_for_two_orders_in_a_row)
+/* ---- refusals ---- */
+
+/* One attempt, which is answered at once. */
+static void attempt(struct pace *p, enum pace_answer_kind kind, bool is_repeat, int64_t now_ms)
+{
+    const struct pace_answer answer = {.kind = kind,
+                                       .is_repeat = is_repeat,
+                                       .attempt.started_ms = now_ms,
+                                       .attempt.open_at_start = 1,
+                                       .attempt.open_at_end = 1,
+                                       .wait_ms = 3000};
+
+    pace_begin(p, is_repeat, now_ms);
+    pace_answered(p, &answer, now_ms);
+}
+
+/* Returns how many first attempts there is credit for, up to 1,000, if `refused` of ten are. */
+static int count_first_attempts(struct pace *p, int refused)
+{
+    int count = 0;
+
+    for (; count < 1000 && pace_has_credit(p, false, 10); count++)
+        attempt(p, count % 10 < refused ? PACE_BUSY : PACE_SERVED, false, 10);
+    return count;
+}
+
+TEST(an_endpoint_that_refuses_all_orders_gets_the_pause_that_it_asks_for)
+{
+    struct pace p;
+
+    pace_init(&p, 100000, TIMEOUT_MS);
+    assert_int_equal(count_first_attempts(&p, 10), 64);
+    assert_false(pace_has_credit(&p, false, 3009));
+    assert_true(pace_has_credit(&p, false, 3010));
+    assert_int_equal(pace_due_ms(&p, 10), 3010);
+}
+
+TEST(refusals_of_most_orders_stop_the_others_only_if_a_repeat_shows_a_limit)
 {
     struct pace p = new_pace();
 
-    pace_answered(&p, &(struct pace_answer){.in_flight = 2, .busy_ms = 3000}, 10);
-    assert_int_equal(p.paused_to_ms, 0);
-    pace_answered(&p, &(struct pace_answer){.in_flight = 2, .busy_ms = 0}, 20);
-    pace_answered(&p, &(struct pace_answer){.in_flight = 2, .busy_ms = 3000}, 30);
-    assert_int_equal(p.paused_to_ms, 0);
-    pace_answered(&p, &(struct pace_answer){.in_flight = 2, .busy_ms = 3000}, 40);
-    assert_int_equal(p.paused_to_ms, 3040);
+    assert_int_equal(count_first_attempts(&p, 9), 1000);
+    attempt(&p, PACE_SERVED, true, 10);
+    assert_int_equal(count_first_attempts(&p, 4), 1000);
+    assert_in_range(count_first_attempts(&p, 9), 64, 100);
 }
+
+TEST(refused_repeats_stop_no_new_order_and_get_credit_from_those)
+{
+    struct pace p = new_pace();
+
+    for (int i = 0; i < 64; i++)
+        attempt(&p, PACE_BUSY, true, 10);
+    assert_false(pace_has_credit(&p, true, 10));
+    assert_true(pace_has_credit(&p, false, 10));
+    attempt(&p, PACE_SERVED, false, 10);
+    assert_true(pace_has_credit(&p, true, 10));
+}
+
+/* ---- timeouts ---- */
+
+static void time_out(struct pace *p, int64_t started_ms)
+{
+    const struct pace_answer answer = {.kind = PACE_TIMEOUT,
+                                       .attempt.started_ms = started_ms,
+                                       .attempt.open_at_start = 4,
+                                       .attempt.open_at_end = 4};
+
+    pace_answered(p, &answer, started_ms + TIMEOUT_MS);
+}
+
+TEST(an_order_that_hangs_while_later_ones_are_answered_lowers_no_limit)
+{
+    struct pace p = new_pace();
+
+    attempt(&p, PACE_SERVED, false, 4000);
+    time_out(&p, 10);
+    assert_int_equal(pace_limit(&p), 4);
+    assert_int_equal(pace_turn(&p, 0, 6000), PACE_UNTRIED);
+}
+
+TEST(nor_does_one_order_that_hangs_again_and_again_in_a_quiet_shop)
+{
+    struct pace p = new_pace();
+
+    for (int64_t ms = 10; ms < 60000; ms += 10000) {
+        const struct pace_answer answer = {.kind = PACE_TIMEOUT, .attempt = {ms, 1, 1}};
+
+        pace_answered(&p, &answer, ms + TIMEOUT_MS);
+    }
+    assert_int_equal(pace_limit(&p), 4);
+}
+
+TEST(nor_does_the_first_of_several_slow_orders_that_began_together)
+{
+    struct pace p = new_pace();
+
+    pace_answered(&p, &(struct pace_answer){.attempt = {10, 2, 4}}, 3010);
+    pace_answered(&p, &(struct pace_answer){.kind = PACE_TIMEOUT, .attempt = {10, 1, 4}}, 5010);
+    assert_int_equal(pace_limit(&p), 4);
+}
+
+TEST(an_endpoint_that_answers_nothing_gets_half_as_many_orders)
+{
+    struct pace p = new_pace();
+
+    for (int i = 0; i < 4; i++)
+        time_out(&p, 10);
+    assert_int_equal(pace_limit(&p), 2);
+}
+
+/* ---- an unavailable handler ---- */
 
 /* A worker that crashes at once leaves all orders that it has. */
 TEST(many_refusals_at_the_same_time_make_one_short_pause)
@@ -180,7 +285,8 @@ TEST(a_processor_without_a_queue_of_its_own_gets_what_the_user_allows)
     struct pace p;
 
     pace_init(&p, 7, 0);
-    pace_answered(&p, &(struct pace_answer){.in_flight = 7, .is_late = true}, 9000);
+    pace_answered(&p, &(struct pace_answer){.attempt.open_at_start = 7, .kind = PACE_TIMEOUT},
+                  9000);
     assert_int_equal(pace_limit(&p), 7);
     pace_init(&p, 1, TIMEOUT_MS);
     assert_int_equal(pace_limit(&p), 1);

@@ -268,21 +268,6 @@ TEST(a_handler_that_is_down_gets_ten_requests_a_second_besides_first_attempts)
 
 /* ---- 6 ---- */
 
-TEST(the_handler_is_blamed_while_it_is_down_and_for_ten_seconds_afterwards)
-{
-    struct schedule s = keeping(HOUR);
-
-    fail_new_orders(&s, 19);
-    assert_false(schedule_blames_handler(&s, START));
-    fail_new_orders(&s, 1);
-    assert_true(schedule_blames_handler(&s, START + HOUR));
-    schedule_note_calm(&s);
-    assert_true(schedule_blames_handler(&s, START + 10 * SECOND - 1));
-    assert_false(schedule_blames_handler(&s, START + 10 * SECOND));
-}
-
-/* ---- 7 ---- */
-
 TEST(a_drain_leaves_a_deferred_order_to_the_next_run_until_its_time_is_over)
 {
     struct schedule s = keeping(HOUR);

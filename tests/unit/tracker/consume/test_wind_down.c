@@ -20,6 +20,8 @@ static int set_up(void **state)
     w->policy.lane.window = 256;
     w->policy.lane.reads_on = true;
     w->policy.lane.max_in_flight = 64;
+    w->policy.lane.processor = "http";
+    w->policy.handover_ms = 10000;
     w->policy.max_buffered_bytes = 64 << 20;
     return 0;
 }
@@ -187,4 +189,172 @@ TEST(a_stop_still_clears_a_backlog_that_fits_into_its_time)
     consume_stop(&w->c);
     assert_in_range(world_run_to_end(w, 10000), 6000, 8000);
     assert_true(consume_is_drained(&w->c));
+}
+
+/* ---- an order that fails meanwhile ---- */
+
+static int failures; /* of the first order */
+
+static struct fake_answer fail_first_often(void *world, const struct attempt *a)
+{
+    bool fails = a->message->offset == 0 && a->number <= failures;
+
+    (void)world;
+    return (struct fake_answer){.kind = fails ? ATTEMPT_RETRY : ATTEMPT_OK,
+                                .later = true,
+                                .after_ms = a->message->offset == 0 ? 300 : 20};
+}
+
+/* The first of 20 orders has not yet had its first answer, and the others are finished. */
+static void begin_with_failures(struct world *w, int count, int64_t backoff_ms)
+{
+    failures = count;
+    w->policy.lane.retry.initial_delay_ms = backoff_ms;
+    w->policy.lane.retry.max_delay_ms = backoff_ms;
+    begin(w, 20, 1, fail_first_often);
+    world_run_for(w, 100);
+}
+
+TEST(a_stop_gives_an_order_all_its_attempts)
+{
+    struct world *w = *state;
+
+    begin_with_failures(w, 2, 2000);
+    consume_stop(&w->c);
+    assert_in_range(world_run_to_end(w, 10000), 2500, 3000);
+    assert_int_equal(w->processed, 20);
+}
+
+TEST(the_last_of_them_makes_no_dead_letter)
+{
+    struct world *w = *state;
+
+    begin_with_failures(w, 3, 200);
+    consume_stop(&w->c);
+    assert_in_range(world_run_to_end(w, 10000), 900, 1200);
+    assert_int_equal(w->processor.starts, 19 + 3);
+    assert_int_equal(w->sink.count, 0);
+}
+
+TEST(a_stop_waits_for_no_backoff_that_outlasts_it)
+{
+    struct world *w = *state;
+
+    begin_with_failures(w, 2, 20000);
+    consume_stop(&w->c);
+    assert_in_range(world_run_to_end(w, 10000), 400, 700);
+}
+
+/* ---- a handover ---- */
+
+/* Returns how long it has taken. */
+static int64_t hand_over(struct world *w, bool is_lost)
+{
+    int64_t began_ms = w->clock.mono;
+
+    fake_source_revoke(&w->source, 0, 0, is_lost);
+    world_settle(w);
+    while (w->source.releases == 0)
+        world_run_for(w, 10);
+    return w->clock.mono - began_ms;
+}
+
+TEST(a_handover_finishes_the_events_that_wait_for_each_other_and_begins_no_others)
+{
+    struct world *w = *state;
+
+    begin(w, 4000, 8, take_half_a_second);
+    world_run_for(w, 3000);
+    assert_in_range(hand_over(w, false), 2000, 6000);
+    assert_in_range(w->processed, 1, 600);
+    assert_nothing_comes_again(w);
+}
+
+static void hand_over_slow_answers(struct world *w)
+{
+    w->policy.lane.ordering = LANE_ORDER_NONE;
+    w->processor.otherwise = (struct fake_answer){.later = true, .after_ms = 4000};
+    begin(w, 200, 1, NULL);
+    world_run_for(w, 100);
+    assert_in_range(hand_over(w, false), 3900, 4000);
+    assert_nothing_comes_again(w);
+}
+
+TEST(a_handover_waits_for_slow_answers)
+{
+    hand_over_slow_answers(*state);
+}
+
+TEST(so_it_does_with_keep_trying)
+{
+    world_keep_trying(*state, 3600000);
+    hand_over_slow_answers(*state);
+}
+
+TEST(a_handover_ends_in_its_time)
+{
+    struct world *w = *state;
+
+    w->processor.otherwise = (struct fake_answer){.later = true, .after_ms = 60000};
+    begin(w, 20, 1, NULL);
+    world_run_for(w, 100);
+    assert_int_equal(hand_over(w, false), 10000);
+}
+
+TEST(a_handover_waits_for_a_short_backoff)
+{
+    struct world *w = *state;
+
+    begin_with_failures(w, 2, 200);
+    hand_over(w, false);
+    assert_int_equal(world_committed(w, 0), 20);
+}
+
+TEST(a_handover_waits_for_no_long_backoff)
+{
+    struct world *w = *state;
+
+    begin_with_failures(w, 2, 2000);
+    assert_in_range(hand_over(w, false), 400, 700);
+    assert_int_equal(w->processor.starts, 19 + 2);
+}
+
+TEST(a_handover_makes_no_dead_letter)
+{
+    struct world *w = *state;
+
+    begin_with_failures(w, 3, 200);
+    hand_over(w, false);
+    assert_int_equal(w->processor.starts, 19 + 3);
+    assert_int_equal(w->sink.count, 0);
+}
+
+static struct fake_answer reject_first(void *world, const struct attempt *a)
+{
+    (void)world;
+    return (struct fake_answer){.kind = a->message->offset == 0 ? ATTEMPT_REJECT : ATTEMPT_OK};
+}
+
+TEST(a_handover_waits_for_no_dead_letter_that_cannot_be_written)
+{
+    struct world *w = *state;
+
+    world_keep_trying(w, 3600000);
+    w->policy.lane.ordering = LANE_ORDER_NONE;
+    w->sink.otherwise.status = SINK_ERROR;
+    begin(w, 20, 1, reject_first);
+    world_run_for(w, 100);
+    assert_int_equal(hand_over(w, false), 0);
+}
+
+TEST(a_lost_partition_begins_nothing)
+{
+    struct world *w = *state;
+    size_t starts;
+
+    begin(w, 4000, 8, take_half_a_second);
+    world_run_for(w, 3000);
+    starts = w->processor.starts;
+    assert_int_equal(hand_over(w, true), 0);
+    assert_int_equal(w->processor.starts, starts);
 }
