@@ -26,6 +26,7 @@
 #include "base/mem.h"
 #include "config/reference.h"
 #include "config/value.h"
+#include "policy.h"
 
 static int resolve(const char *key, char **value, struct err *e)
 {
@@ -96,12 +97,12 @@ int processors_check(const struct config *cfg, struct err *e)
     return http_check(&options, e);
 }
 
-/* A stop must have the time to finish the queue of a worker. */
+/* A stop or a handover must have the time to finish the queue of a worker. */
 static int64_t queue_ms(const struct config *cfg)
 {
     if (config_is_set(cfg, "processor.max_in_flight"))
         return 0;
-    return cfg->tracker.drain_timeout_ms / 2;
+    return policy_handover_ms(cfg) / 2;
 }
 
 int processors_open(struct processors *p, const struct config *cfg, int wake_fd,

@@ -129,5 +129,5 @@ struct processor_options {
     const struct clock *clock;
     const struct log *log;
     int wake_fd;      /* not for a command: an eventfd, written to when there are answers */
-    int64_t queue_ms; /* for a command: a worker gets requests for so long; 0: no limit */
+    int64_t queue_ms; /* half of a stop: a worker gets requests for so long; 0: no limit */
 };

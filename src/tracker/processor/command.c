@@ -59,6 +59,7 @@ struct worker_queue {
     struct queue_time time;
     int64_t head_since_ms; /* when the oldest request became the oldest: its time limit starts */
     int64_t answered_ms;   /* the last answer; or when a request came while there was none */
+    int64_t withheld_ms;   /* it gets so much more time, since it may have waited for a batch */
     int late_reads;        /* reads since that time limit was over */
     struct crash_cause cause;
     bool has_answered; /* one of its processes */
@@ -166,6 +167,7 @@ static void log_end(struct command *c, size_t i)
 static void begin_head(struct worker_queue *q, int64_t now_ms)
 {
     q->head_since_ms = now_ms;
+    q->withheld_ms = 0;
     q->late_reads = 0;
 }
 
@@ -198,11 +200,15 @@ static bool has_enough_to_do(const struct command *c, const struct worker_queue 
                              const struct attempt *a, int64_t now_ms)
 {
     size_t count = pending_count(&q->pending);
+    int64_t most_of_stop_ms = 2 * c->o.queue_ms * 95 / 100;
 
     if (c->o.queue_ms == 0 || count == 0 ||
         now_ms - q->head_since_ms >= c->o.settings->timeout_ms / 2)
         return false;
     count += a->held_before / c->workers; /* a stop would have to finish these, too */
+    /* While one queue is full, the other workers get nothing. So it may use most of a stop. */
+    if (c->workers > 1 && queue_time_surely_fits(&q->time, count + 1, most_of_stop_ms))
+        return false;
     return !queue_time_has_room(&q->time, count, c->o.queue_ms, c->o.settings->timeout_ms);
 }
 
@@ -220,8 +226,11 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
     }
     if (!worker_has_room(&q->worker))
         return ATTEMPT_FULL;
-    if (has_enough_to_do(c, q, a, now_ms))
+    if (has_enough_to_do(c, q, a, now_ms)) {
+        if (q->time.answers == 0)
+            q->withheld_ms = c->o.settings->timeout_ms / 2;
         return ATTEMPT_NOT_YET;
+    }
     exchange_write(a, c->o.settings->timeout_ms, &q->worker.out);
     add_request(q, a, now_ms);
     return ATTEMPT_TAKEN;
@@ -333,7 +342,9 @@ static int64_t due_ms(const struct command *c, const struct worker_queue *q)
 
     if (q->worker.state != WORKER_RUNNING || !p)
         return INT64_MAX;
-    return (p->error_ms ? p->error_ms : q->head_since_ms) + time_limit_ms(c, q);
+    if (p->error_ms)
+        return p->error_ms + time_limit_ms(c, q);
+    return q->head_since_ms + q->withheld_ms + time_limit_ms(c, q);
 }
 
 /* The oldest request has no answer. Only an order that timed out has failed; for the others the

@@ -1122,3 +1122,32 @@ TEST(a_new_worker_gets_a_few_requests_and_more_if_it_waits_for_a_batch)
     ahead_ms += PATIENCE_MS / 2;
     assert_int_equal(fill_queue(f, 8), 64);
 }
+
+TEST(the_time_in_which_a_new_worker_has_waited_for_its_batch_does_not_count)
+{
+    struct fixture *f = *state;
+    int64_t due_ms;
+
+    f->options.queue_ms = 5000;
+    open_command(f, "cat >/dev/null");
+    ask(f, 0);
+    due_ms = f->port.deadline_ms(f->port.self);
+    assert_int_equal(fill_queue(f, 1), 7);
+    assert_int_equal(f->port.deadline_ms(f->port.self), due_ms + PATIENCE_MS / 2);
+}
+
+TEST(each_of_several_steady_workers_gets_a_longer_queue)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    f->options.queue_ms = 3500000;
+    f->settings.workers = 2;
+    open_command(f, EACH OK DONE);
+    for (int offset = 0; offset < 4; offset++) {
+        assert_int_equal(start_keyed(f, offset, "key", &r), ATTEMPT_TAKEN);
+        ahead_ms += 1000000;
+        assert_answer(f, offset, ATTEMPT_OK);
+    }
+    assert_int_equal(fill_queue(f, 4), 6);
+}

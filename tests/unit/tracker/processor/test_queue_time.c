@@ -24,3 +24,18 @@ TEST(a_very_slow_worker_can_show_that_it_works_in_parallel)
     assert_int_equal(room_after(8000, true, 30000), 4);
     assert_int_equal(room_after(8000, false, 30000), 64);
 }
+
+TEST(a_long_queue_surely_fits_only_if_the_answers_are_steady)
+{
+    struct queue_time steady = {0};
+    struct queue_time varying = {0};
+
+    for (int i = 0; i < 8; i++) {
+        assert_int_equal(queue_time_surely_fits(&steady, 9, 9500), i >= 3);
+        queue_time_note(&steady, 1000, true);
+        queue_time_note(&varying, i % 2 ? 500 : 1500, true);
+    }
+    assert_false(queue_time_surely_fits(&steady, 10, 9500));
+    assert_true(queue_time_surely_fits(&varying, 4, 9500));
+    assert_false(queue_time_surely_fits(&varying, 6, 9500));
+}
