@@ -350,6 +350,12 @@ $(OUT)/tests/perf/way.o: EXTRA_CFLAGS = -Itests -Icmd
 $(OUT)/tests/perf/way: $(OUT)/tests/perf/way.o $(PARTS) $(CORE)
 	$(CC) $(ALL_LDFLAGS) -o $@ $^ $(CORE_LIBS)
 
+# For tests: prints how fast the tracker serves model endpoints.
+PACE_OBJECTS := $(patsubst %.c,$(OUT)/%.o,$(wildcard tests/stress/pace/*.c))
+$(PACE_OBJECTS): EXTRA_CFLAGS = -Itests
+$(OUT)/pace-table: $(PACE_OBJECTS) $(addprefix $(OUT)/tests/support/fake_,clock.o source.o sink.o journal.o) $(CORE)
+	$(CC) $(ALL_LDFLAGS) -o $@ $^ $(TEST_LIBS) $(CORE_LIBS)
+
 # For the bench: preloaded into the tracker, it records when lines become durable.
 $(OUT)/durable.so: bench/durable.c
 	@mkdir -p $(@D)

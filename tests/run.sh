@@ -36,7 +36,7 @@ TEST_PROGRAM_SECONDS=900
 # .ci/run gives the sanitizers only the time that the other tests leave.
 [ -z "$SAN" ] || TEST_PROGRAM_SECONDS=2400
 E2E_FILE_SECONDS=2400 # a file that hangs must fail, and not hold up the summary
-E2E_TOOLS=(man build/embedded-broker build/faults.so build/kafka-topic build/kafka-transact build/kafka-fill)
+E2E_TOOLS=(man build/embedded-broker build/faults.so build/kafka-topic build/kafka-transact build/kafka-fill build/pace-table)
 passed=0
 failed=0
 skipped=0

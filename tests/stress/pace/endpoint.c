@@ -1,0 +1,300 @@
+#include "endpoint.h"
+
+#include <math.h>
+#include <string.h>
+#include <sys/param.h>
+
+#define REFUSAL_MS 2
+#define HANGING_MS 9000
+
+/* ---- the orders ---- */
+
+/* Returns a number between 0 and 1 that belongs to an order, and another one for each `use`. */
+static double chance_of(const struct endpoint *e, int32_t partition, int64_t offset, uint64_t use)
+{
+    uint64_t n = rng_mix(rng_mix(e->seed * 8 + use) + (uint64_t)(offset * 8 + partition));
+
+    return ((double)(n >> 11) + 0.5) / 0x1p53;
+}
+
+bool endpoint_is_bad(const struct endpoint *e, int32_t partition, int64_t offset)
+{
+    const struct model *m = e->model;
+
+    if (m->refusal == REFUSES_RUN)
+        return partition == 0 && offset >= 1 && offset <= (int64_t)m->n;
+    if (m->refusal == REFUSES_SHARE || m->refusal == REFUSES_HANGING)
+        return chance_of(e, partition, offset, 1) < m->n;
+    return false;
+}
+
+int64_t endpoint_arrival_ms(const struct endpoint *e, int32_t partition, int64_t offset)
+{
+    const struct model *m = e->model;
+    int64_t number = offset;
+
+    if (e->load == LOAD_BUSY && partition > 0)
+        return START_MS + offset * 30000 + partition * 6000;
+    if (m->per_second == 0)
+        return START_MS;
+    if (m->refusal == REFUSES_RUN && partition == 0 && offset > 0)
+        number = MAX(offset - (int64_t)m->n + 1, 1);
+    if (e->load == LOAD_SIX)
+        number = number * PARTITIONS + partition;
+    return START_MS + number * 1000 / m->per_second;
+}
+
+static double work_ms(const struct endpoint *e, const struct request *r)
+{
+    const struct model *m = e->model;
+    int64_t elapsed_ms = e->now_ms - START_MS;
+    double u = chance_of(e, r->partition, r->offset, 2);
+    double v = chance_of(e, r->partition, r->offset, 3);
+
+    switch (m->times) {
+    case TIMES_CONSTANT:
+        break;
+    case TIMES_UNIFORM:
+        return m->ms + u * (m->slow_ms - m->ms);
+    case TIMES_LOGNORMAL:
+        return fmin(m->ms * exp(0.6 * sqrt(-2 * log(u)) * cos(2 * M_PI * v)), m->slow_ms);
+    case TIMES_EXPONENTIAL:
+        return fmin(-m->ms * log(u), 6 * m->ms);
+    case TIMES_SOME_SLOW:
+        return u < m->slow_share ? m->slow_ms : m->ms;
+    case TIMES_SLOWDOWN:
+        return elapsed_ms / (m->seconds * 1000 / 3) == 1 ? m->slow_ms : m->ms;
+    case TIMES_COLD:
+        return elapsed_ms < 1000 ? m->slow_ms : m->ms;
+    case TIMES_FIRST_SLOW:
+        return r->partition == 0 ? m->slow_ms : m->ms;
+    }
+    return m->ms;
+}
+
+/* ---- the workers ---- */
+
+static int count_working(const struct endpoint *e)
+{
+    int count = 0;
+
+    for (const struct request *r = e->requests; r < e->requests + e->count; r++)
+        count += r->is_running && !r->is_refused && r->left_ms > 0;
+    return count;
+}
+
+static bool has_queue(const struct model *m)
+{
+    return m->workers > 0 && m->turn != TURN_SHARED;
+}
+
+/* The times are whole milliseconds, so that the figures do not depend on the library's last bit. */
+static void run(const struct endpoint *e, struct request *r)
+{
+    r->is_running = true;
+    if (!r->is_refused)
+        r->left_ms = ceil(work_ms(e, r));
+    else
+        r->left_ms = e->model->refusal == REFUSES_HANGING ? HANGING_MS : REFUSAL_MS;
+}
+
+static struct request *next_waiting(struct endpoint *e)
+{
+    struct request *next = NULL;
+    int seen = 0;
+
+    for (struct request *r = e->requests; r < e->requests + e->count; r++) {
+        if (r->is_running)
+            continue;
+        seen++;
+        if (!next || e->model->turn == TURN_NEWEST)
+            next = r;
+        else if (e->model->turn == TURN_ANY && rng_unit(&e->rng) * seen < 1)
+            next = r;
+    }
+    return next;
+}
+
+static void give_out_workers(struct endpoint *e)
+{
+    if (!has_queue(e->model))
+        return;
+    for (int idle = e->model->workers - count_working(e); idle > 0; idle--) {
+        struct request *next = next_waiting(e);
+
+        if (next)
+            run(e, next);
+    }
+}
+
+/* Returns how much of its work a request does in a millisecond. */
+static double speed_of(const struct endpoint *e)
+{
+    if (e->model->turn != TURN_SHARED)
+        return 1;
+    return fmin(1, (double)e->model->workers / MAX(count_working(e), 1));
+}
+
+static void book(struct endpoint *e, const struct request *r)
+{
+    struct figures *f = &e->figures;
+
+    if (e->is_booked[r->partition][r->offset]) {
+        f->twice++;
+        return;
+    }
+    e->is_booked[r->partition][r->offset] = true;
+    f->booked++;
+    f->delay_ms = MAX(f->delay_ms, e->now_ms - endpoint_arrival_ms(e, r->partition, r->offset));
+}
+
+void endpoint_work_until(struct endpoint *e, int64_t now_ms)
+{
+    double passed_ms = (double)(now_ms - e->now_ms);
+    double done_ms = passed_ms * speed_of(e);
+
+    e->now_ms = now_ms;
+    if (e->model->refusal == REFUSES_BEYOND_RATE)
+        e->tokens = fmin(e->tokens + passed_ms * e->model->n / 1000, e->model->n);
+    for (struct request *r = e->requests; r < e->requests + e->count; r++) {
+        if (!r->is_running || r->left_ms <= 0)
+            continue;
+        r->left_ms -= done_ms;
+        if (r->left_ms > 1e-6)
+            continue;
+        r->left_ms = 0;
+        if (!r->is_refused)
+            book(e, r);
+    }
+    give_out_workers(e);
+}
+
+/* ---- refusals ---- */
+
+static bool take_token(struct endpoint *e)
+{
+    if (e->tokens < 1)
+        return false;
+    e->tokens--;
+    return true;
+}
+
+static bool refuses(struct endpoint *e, struct request *r)
+{
+    const struct model *m = e->model;
+    int64_t elapsed_ms = e->now_ms - START_MS;
+
+    r->retry_after_ms = m->after_s * 1000;
+    switch (m->refusal) {
+    case REFUSES_BEYOND_PLACES:
+        return count_working(e) >= m->n;
+    case REFUSES_BEYOND_RATE:
+        return !take_token(e);
+    case REFUSES_BEYOND_MINUTE:
+        if (elapsed_ms / 60000 != e->minute)
+            e->tokens = m->n;
+        e->minute = elapsed_ms / 60000;
+        r->retry_after_ms *= (60000 - elapsed_ms % 60000) / 1000 + 1;
+        return !take_token(e);
+    case REFUSES_OUTAGE:
+        return elapsed_ms >= 5000 && elapsed_ms < 45000;
+    case REFUSES_BY_CHANCE:
+        return rng_unit(&e->rng) < m->n;
+    default:
+        return endpoint_is_bad(e, r->partition, r->offset);
+    }
+}
+
+/* ---- the port ---- */
+
+static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
+                                struct attempt_result *result)
+{
+    struct endpoint *e = self;
+    struct request r = {.tag = a->tag,
+                        .partition = a->message->partition,
+                        .offset = a->message->offset,
+                        .sent_ms = now_ms};
+
+    (void)result;
+    if (e->count == MAX_REQUESTS)
+        return ATTEMPT_FULL;
+    r.is_refused = refuses(e, &r);
+    e->figures.refused += r.is_refused;
+    if (r.is_refused || !has_queue(e->model))
+        run(e, &r);
+    e->requests[e->count++] = r;
+    give_out_workers(e);
+    return ATTEMPT_TAKEN;
+}
+
+static struct attempt_result answer_to(const struct endpoint *e, const struct request *r)
+{
+    if (!r->is_refused)
+        return (struct attempt_result){.tag = r->tag, .kind = ATTEMPT_OK, .status = 200};
+    return (struct attempt_result){.tag = r->tag,
+                                   .kind = ATTEMPT_RETRY,
+                                   .status = e->model->status,
+                                   .hint = e->model->status == 500 ? HINT_NONE : HINT_BUSY,
+                                   .reason = RECORD_PROCESS,
+                                   .retry_after_ms = r->retry_after_ms,
+                                   .text = "refused"};
+}
+
+static struct attempt_result timeout_of(const struct request *r)
+{
+    return (struct attempt_result){.tag = r->tag,
+                                   .kind = ATTEMPT_RETRY,
+                                   .hint = HINT_NO_ANSWER,
+                                   .reason = RECORD_TIMEOUT,
+                                   .text = "no answer"};
+}
+
+static int next_result(void *self, int64_t now_ms, struct attempt_result *result)
+{
+    struct endpoint *e = self;
+    size_t i = 0;
+
+    while (i < e->count) {
+        const struct request r = e->requests[i];
+
+        if (r.is_running && r.left_ms <= 0) {
+            memmove(&e->requests[i], &e->requests[i + 1], (--e->count - i) * sizeof(r));
+            if (r.is_given_up)
+                continue;
+            *result = answer_to(e, &r);
+            return 1;
+        }
+        if (!r.is_given_up && now_ms - r.sent_ms >= TIMEOUT_MS) {
+            e->requests[i].is_given_up = true;
+            *result = timeout_of(&r);
+            return 1;
+        }
+        i++;
+    }
+    return 0;
+}
+
+static int64_t deadline_ms(void *self)
+{
+    const struct endpoint *e = self;
+    double speed = speed_of(e);
+    int64_t due_ms = INT64_MAX;
+
+    for (const struct request *r = e->requests; r < e->requests + e->count; r++) {
+        if (r->is_running)
+            due_ms = MIN(due_ms, e->now_ms + (int64_t)ceil(r->left_ms / speed - 1e-7));
+        if (!r->is_given_up)
+            due_ms = MIN(due_ms, r->sent_ms + TIMEOUT_MS);
+    }
+    return due_ms;
+}
+
+struct processor endpoint_port(struct endpoint *e)
+{
+    rng_seed(&e->rng, e->seed);
+    e->now_ms = START_MS;
+    e->tokens = e->model->n;
+    return (struct processor){
+        .self = e, .start = start, .next_result = next_result, .deadline_ms = deadline_ms};
+}

@@ -1,0 +1,57 @@
+#pragma once
+
+#include <stddef.h>
+#include <stdint.h>
+
+/* An endpoint as the table imagines it, and the orders that it gets. */
+
+enum model_times {
+    TIMES_CONSTANT,    /* `ms` */
+    TIMES_UNIFORM,     /* from `ms` to `slow_ms` */
+    TIMES_LOGNORMAL,   /* around `ms`, and at most `slow_ms` */
+    TIMES_EXPONENTIAL, /* with the mean `ms` */
+    TIMES_SOME_SLOW,   /* `slow_share` of the orders take `slow_ms` */
+    TIMES_SLOWDOWN,    /* `slow_ms` in the second third of the run */
+    TIMES_COLD,        /* `slow_ms` in the first second */
+    TIMES_FIRST_SLOW,  /* `slow_ms` in partition 0 */
+};
+
+/* Which waiting request a free worker takes. */
+enum model_turn {
+    TURN_OLDEST,
+    TURN_NEWEST,
+    TURN_ANY,
+    TURN_SHARED, /* all run at once, and share the workers as processes share cores */
+};
+
+enum model_refusal {
+    REFUSES_NEVER,
+    REFUSES_BEYOND_PLACES, /* while it works on `n` orders */
+    REFUSES_BEYOND_RATE,   /* `n` orders per second */
+    REFUSES_BEYOND_MINUTE, /* `n` orders in each minute of the clock */
+    REFUSES_OUTAGE,        /* all orders from second 5 to 45 */
+    REFUSES_BY_CHANCE,     /* the share `n` of the requests */
+    REFUSES_SHARE,         /* the share `n` of the orders, each time */
+    REFUSES_RUN,           /* `n` orders that come together, each time */
+    REFUSES_HANGING,       /* it never answers the share `n` of the orders */
+};
+
+struct model {
+    const char *name;
+    int seconds; /* of a run */
+    enum model_times times;
+    double ms;
+    double slow_ms;
+    double slow_share;
+    int workers; /* 0: any number */
+    enum model_turn turn;
+    enum model_refusal refusal;
+    double n;
+    int status;     /* of a refusal */
+    int after_s;    /* its retry-after, or 0 */
+    int per_second; /* orders that come; 0: an endless backlog */
+    size_t window;  /* processor.window; 0: it is not set */
+};
+
+extern const struct model models[];
+extern const size_t model_count;

@@ -1,0 +1,234 @@
+/* Runs the tracker's loop with its default settings against each model endpoint, on a fake clock,
+ * and prints what the endpoints have got:
+ *
+ *     pace-table [SEEDS [TEXT]]     the sums of so many runs, for the models with TEXT in the name
+ *
+ * The file `figures` has the output without arguments. */
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "endpoint.h"
+#include "support/fake_clock.h"
+#include "support/fake_journal.h"
+#include "support/fake_sink.h"
+#include "support/fake_source.h"
+#include "tracker/consume/consume.h"
+
+static const char legend[] =
+    "per s: orders booked per second.  2x: booked again.  DL: dead letters of good orders.\n"
+    "ref: refused requests for each booked order.  late: the longest delay in seconds.\n";
+
+static struct endpoint endpoint;
+static int64_t fetched[PARTITIONS];
+static uint64_t batches;
+
+/* ---- the usual fakes keep everything, which is too slow for so many orders ---- */
+
+static enum fetch_result fetch(void *self, int32_t partition, struct message *m)
+{
+    static char value[] = "{\"id\":1}";
+    int64_t offset = fetched[partition];
+
+    (void)self;
+    if (offset == MAX_ORDERS || endpoint_arrival_ms(&endpoint, partition, offset) > endpoint.now_ms)
+        return FETCH_NOTHING;
+    fetched[partition]++;
+    *m = (struct message){.topic = "orders",
+                          .partition = partition,
+                          .offset = offset,
+                          .timestamp_ms = FAKE_SOURCE_TIME_MS,
+                          .value = value,
+                          .value_len = sizeof(value) - 1};
+    return FETCH_MESSAGE;
+}
+
+static void release(void *self, struct message *m)
+{
+    (void)self, (void)m;
+}
+
+static void read_no_headers(void *self, struct message *m, struct arena *arena)
+{
+    (void)self, (void)m, (void)arena;
+}
+
+static void store(void *self, int32_t partition, int64_t next, const struct record_mark *last,
+                  const struct deferred_set *deferred)
+{
+    (void)self, (void)partition, (void)next, (void)last, (void)deferred;
+}
+
+static uint64_t submit(void *self, struct strbuf *lines, const struct journal_mark *marks,
+                       size_t count)
+{
+    (void)self, (void)marks, (void)count;
+    strbuf_reset(lines);
+    return ++batches;
+}
+
+static uint64_t all_durable(void *self)
+{
+    (void)self;
+    return batches;
+}
+
+static size_t no_bytes(void *self)
+{
+    (void)self;
+    return 0;
+}
+
+static void write_nothing(void *self, const struct log_entry *entry)
+{
+    (void)self, (void)entry;
+}
+
+static void count_dead_letter(void *ctx, const struct record_line *line)
+{
+    const struct message *m = &line->message;
+
+    (void)ctx;
+    if (line->outcome == RECORD_DEAD_LETTERED)
+        endpoint.figures.dead += !endpoint_is_bad(&endpoint, m->partition, m->offset);
+}
+
+/* ---- a run ---- */
+
+static struct consume_policy policy_for(const struct model *m, int64_t keep_trying_ms)
+{
+    static const char *const paths[ORDER_PATH_COUNT] = {"id", "", "", "", "", ""};
+
+    return (struct consume_policy){
+        .lane.ordering = LANE_ORDER_NONE, /* as if each order had a key of its own */
+        .lane.window = m->window > 0 ? m->window : 256,
+        .lane.reads_on = m->window == 0,
+        .lane.max_in_flight = 64,
+        .lane.timeout_ms = TIMEOUT_MS,
+        .lane.retry = {.max_attempts = 3,
+                       .initial_delay_ms = 100,
+                       .max_delay_ms = 5000,
+                       .multiplier = 2,
+                       .jitter = RETRY_JITTER_EQUAL},
+        .lane.keep_trying_ms = keep_trying_ms,
+        .lane.breaker = {.max_in_a_row = 10, .pause_ms = 30000, .max_ms = 86400000},
+        .lane.format = order_format_make(ORDER_JSON, paths),
+        .lane.max_message_bytes = 1 << 20,
+        .lane.processor = "http",
+        .lane.group = "group",
+        .lane.dlq_topic = "orders-dlq",
+        .topic = "orders",
+        .max_buffered_bytes = 64 << 20,
+        .metrics_interval_ms = 10000,
+    };
+}
+
+/* Runs the endpoint that is set up. */
+static void play(int64_t keep_trying_ms)
+{
+    const struct consume_policy policy = policy_for(endpoint.model, keep_trying_ms);
+    struct fake_clock clock = {.wall = FAKE_SOURCE_TIME_MS, .mono = START_MS};
+    struct fake_source source = {0};
+    struct fake_journal journal = {0};
+    struct fake_sink sink = {0};
+    struct source source_port = fake_source_port(&source);
+    struct journal_port journal_port = fake_journal_port(&journal);
+    const struct clock clock_port = fake_clock_port(&clock);
+    const struct sink sink_port = fake_sink_port(&sink);
+    const struct log log_port = {.write = write_nothing};
+    const struct processor processor = endpoint_port(&endpoint);
+    const struct consume_ports ports = {.source = &source_port,
+                                        .sink = &sink_port,
+                                        .processor = &processor,
+                                        .journal = &journal_port,
+                                        .clock = &clock_port,
+                                        .log = &log_port,
+                                        .observe = count_dead_letter};
+    struct consume c;
+
+    source_port.fetch = fetch;
+    source_port.release = release;
+    source_port.store = store;
+    source_port.read_headers = read_no_headers;
+    journal_port.submit = submit;
+    journal_port.durable = all_durable;
+    journal_port.buffered_bytes = no_bytes;
+    memset(fetched, 0, sizeof(fetched));
+    batches = 0;
+
+    consume_init(&c, &policy, &ports, endpoint.seed);
+    fake_source_assign(&source, 0, endpoint.load == LOAD_ONE ? 0 : PARTITIONS - 1);
+    while (clock.mono < START_MS + endpoint.model->seconds * 1000) {
+        struct err e = {0};
+        int sleep_ms = consume_turn(&c, &e);
+
+        if (e.kind != ERR_NONE) {
+            fprintf(stderr, "%s: %s\n", endpoint.model->name, e.text);
+            exit(1);
+        }
+        fake_clock_advance(&clock, sleep_ms);
+        endpoint_work_until(&endpoint, clock.mono);
+    }
+    consume_release(&c);
+    fake_source_release(&source);
+    fake_sink_release(&sink);
+    fake_journal_release(&journal);
+}
+
+/* ---- the table ---- */
+
+static void print_cell(const struct model *m, enum load load, int64_t keep_trying_ms, int seeds)
+{
+    struct figures sum = {0};
+
+    for (int seed = 1; seed <= seeds; seed++) {
+        memset(&endpoint, 0, sizeof(endpoint));
+        endpoint.model = m;
+        endpoint.load = load;
+        endpoint.seed = (uint64_t)seed;
+        endpoint.figures = sum;
+        play(keep_trying_ms);
+        sum = endpoint.figures;
+    }
+    printf(" | %8.2f %3ld %3ld %5.2f", (double)sum.booked / seeds / m->seconds, sum.twice, sum.dead,
+           (double)sum.refused / (double)MAX(sum.booked, 1));
+    if (m->per_second > 0)
+        printf(" %5.1f", (double)sum.delay_ms / 1000);
+    else
+        printf(" %5s", "-");
+}
+
+static void print_table(const char *title, int64_t keep_trying_ms, int seeds, const char *text)
+{
+    const char *head = "   per s  2x  DL   ref  late";
+
+    printf("\n%-25s | %-28s | %-28s | %s\n", title, "one partition", "six partitions",
+           "one busy of six");
+    printf("%25s | %s | %s | %s\n", "", head, head, head);
+    for (const struct model *m = models; m < models + model_count; m++) {
+        if (!strstr(m->name, text))
+            continue;
+        printf("%-25s", m->name);
+        print_cell(m, LOAD_ONE, keep_trying_ms, seeds);
+        print_cell(m, LOAD_SIX, keep_trying_ms, seeds);
+        print_cell(m, LOAD_BUSY, keep_trying_ms, seeds);
+        putchar('\n');
+    }
+}
+
+int main(int argc, char **argv)
+{
+    int seeds = argc > 1 ? atoi(argv[1]) : 1;
+    const char *text = argc > 2 ? argv[2] : "";
+
+    if (seeds < 1 || argc > 3) {
+        fputs("usage: pace-table [SEEDS [TEXT]]\n", stderr);
+        return 2;
+    }
+    fputs(legend, stdout);
+    print_table("default settings", 0, seeds, text);
+    print_table("retry.keep_trying: 6h", 6 * 3600000, seeds, text);
+    return 0;
+}
