@@ -30,7 +30,8 @@ BUILD_SECONDS = 600  # the first build downloads the client of Kafka
 class Endpoint(NamedTuple):
     name: str
     path: str
-    orders: int  # enough for about 15 s at the pace of the endpoint, so that the start hardly counts
+    orders: int  # so many that the start hardly counts: for 15 s at the pace of a quick endpoint, and two minutes of a slow one
+    partitions: int = 1  # all orders are in the first
 
     def row(self, contender: str) -> str:
         return f"{contender}, {self.name}"
@@ -43,7 +44,9 @@ class Endpoint(NamedTuple):
 INSTANT = Endpoint("instant", "instant", 250_000)
 STEADY = Endpoint("20 ms", "steady", 45_000)
 TAIL = Endpoint("20 ms, 1 in 100 after 1 s", "tail", 30_000)
-ENDPOINTS = (INSTANT, STEADY, TAIL)
+BUSY = Endpoint("200 ms, backlog in 1 of 6 partitions", "slow", 38_000, partitions=6)
+VARYING = Endpoint("0.3 to 3 s", "varying", 4_600)
+ENDPOINTS = (INSTANT, STEADY, TAIL, BUSY, VARYING)
 
 Contender = Callable[["Bench", str, Endpoint, str], Job]
 
@@ -115,6 +118,21 @@ def run_row(bench: "Bench", contender: Contender, endpoint: Endpoint) -> dict:
     return figures
 
 
+def fill(bench: "Bench", endpoint: Endpoint) -> None:
+    """The producer spreads its orders over all partitions, so a backlog in one of several is a copy."""
+    source = endpoint.topic if endpoint.partitions == 1 else f"{endpoint.topic}-source"
+    bench.fill(source, 1, orders_for(bench, endpoint))
+    if source == endpoint.topic or endpoint.topic in bench.broker.filled:
+        return
+    bench.broker.create(endpoint.topic, endpoint.partitions)
+    kcat = ["kcat", "-b", bench.broker.address, "-K", "\t"]
+    path = os.path.join(bench.folder, source)
+    with open(path, "w") as f:
+        f.write(run([*kcat, "-C", "-t", source, "-o", "beginning", "-e", "-q"], RUN_SECONDS))
+    run([*kcat, "-P", "-t", endpoint.topic, "-p", "0", "-l", path], RUN_SECONDS)
+    bench.broker.filled.add(endpoint.topic)
+
+
 def endpoints(bench: "Bench") -> None:
     contenders: dict[str, Contender] = {TRACKER: tracker, TRYING: trying_tracker, GO: go_consumer}
     if os.environ.get("RELEASED"):
@@ -122,7 +140,7 @@ def endpoints(bench: "Bench") -> None:
     rows = []
     for endpoint in ENDPOINTS:
         orders = orders_for(bench, endpoint)
-        bench.fill(endpoint.topic, 1, orders)
+        fill(bench, endpoint)
         for name, contender in contenders.items():
             bench.result(GROUP, endpoint.row(name))["orders"] = orders
             rows.append((endpoint.row(name), functools.partial(run_row, bench, contender, endpoint)))

@@ -133,6 +133,8 @@ GOALS = [
     ("endpoint with 20 ms, peak MB", peak_with(endpoints.STEADY), -1, 150, "{:.0f}"),
     ("endpoint with 1 in 100 after 1 s, of the Go consumer", against_go_consumer(endpoints.TAIL), +1, 0.9, "{:.2f}"),
     ("endpoint with 1 in 100 after 1 s, peak MB", peak_with(endpoints.TAIL), -1, 150, "{:.0f}"),
+    ("backlog in 1 of 6 partitions, of the Go consumer", against_go_consumer(endpoints.BUSY), +1, 0.8, "{:.2f}"),
+    ("endpoint with 0.3 to 3 s, of the Go consumer", against_go_consumer(endpoints.VARYING), +1, 0.8, "{:.2f}"),
     *((f"retry.keep_trying, endpoint {endpoint.name}, of the rate without it", against_default_settings(endpoint), +1, 0.95,
        "{:.2f}") for endpoint in endpoints.ENDPOINTS),
     ("p99 to durable line at 1,000 a second, ms", value("latency", "1,000 a second", "p99_ms"), -1,
