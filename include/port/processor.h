@@ -46,7 +46,7 @@ struct attempt {
     const struct order_facts *order; /* likewise */
     const struct record_id *id;      /* likewise; NULL in a simulation */
     int number;                      /* counts from 1 */
-    size_t held_before; /* earlier records of the partition that still wait for their keys */
+    size_t held_before; /* records that wait for their keys, and that a stop must finish */
     bool is_late;       /* the record has a deferred line, so it comes out of order */
     bool is_gone;       /* Kafka no longer has the record, so this is its last attempt */
 };

@@ -170,6 +170,7 @@ struct lane_env {
     int64_t slowest_ms;        /* the longest time for an answer, of about the last minute */
     int64_t slowest_at_ms;     /* when that answer came */
     size_t share;              /* of processor.max_in_flight, see has_attempts_left */
+    size_t holding_lanes;      /* that have a record in SLOT_HELD */
     struct strbuf lines;       /* journal lines that are not handed over yet */
     /* As in struct consume_ports. */
     void (*observe)(void *ctx, const struct record_line *r);

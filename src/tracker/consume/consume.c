@@ -190,6 +190,9 @@ static void run_lanes(struct consume *c)
 {
     size_t first = rng_next(&c->env.rng) >> 32;
 
+    c->env.holding_lanes = 0;
+    for (size_t i = 0; i < c->lane_count; i++)
+        c->env.holding_lanes += c->lanes[i]->slots.counts[SLOT_HELD] > 0;
     check_calm(c);
     pace_serve(&c->env.pace, c->env.in_flight, c->env.now_ms);
     parking_release(c->lanes, c->lane_count, &c->env);

@@ -254,6 +254,18 @@ bool lane_read_order(struct lane *lane, struct slot *slot, struct lane_env *env)
 
 /* ---- attempts ---- */
 
+/* A stop has to finish the held records of all lanes. Each lane gets the same part of its time, so
+ * the others count as if they were a little ahead of this one. */
+static size_t count_held(const struct lane *lane, const struct slot *slot,
+                         const struct lane_env *env)
+{
+    size_t own = slots_held_before(&lane->slots, slot);
+    size_t others =
+        env->holding_lanes - (env->holding_lanes > 0 && lane->slots.counts[SLOT_HELD] > 0);
+
+    return own + others * (own + 1);
+}
+
 enum attempt_start lane_begin_attempt(struct lane *lane, struct slot *slot, struct lane_env *env)
 {
     struct attempt_result result;
@@ -275,7 +287,7 @@ enum attempt_start lane_begin_attempt(struct lane *lane, struct slot *slot, stru
     if (slot->is_forgotten && !lane_read_order(lane, slot, env))
         return ATTEMPT_ANSWERED;
     attempt.id = slot->id;
-    attempt.held_before = slots_held_before(&lane->slots, slot);
+    attempt.held_before = count_held(lane, slot, env);
     slot->started_ms = env->now_ms;
     started = env->processor->start(env->processor->self, &attempt, env->now_ms, &result);
     if (started >= ATTEMPT_FULL)

@@ -55,12 +55,19 @@ static double mean_ms(const struct speed_round *r)
     return (double)MAX(sum_ms, 1) / (double)r->answers;
 }
 
-/* The first orders begin together. If their answers come at even intervals, the endpoint takes one
- * after the other, and already this round has a queue. */
-static double first_base_ms(const struct speed_round *r)
+/* True if an order that has to wait for one other is too late. */
+static bool is_any_wait_too_long(const struct speed *s, double mean)
 {
+    return 2 * mean > (double)s->timeout_ms;
+}
+
+/* The first orders begin together. If their answers come at even intervals, the endpoint takes one
+ * after the other, and already this round has a queue. Near the timeout, a suspicion is enough. */
+static double first_base_ms(const struct speed *s, const struct speed_round *r)
+{
+    double evenness = is_any_wait_too_long(s, mean_ms(r)) ? 0.25 : 0.67;
     double gap_ms = (double)r->busy_ms / (double)r->answers;
-    bool is_one_by_one = r->shortest_gap_ms > 0 && (double)r->shortest_gap_ms >= gap_ms * 2 / 3;
+    bool is_one_by_one = r->shortest_gap_ms > 0 && (double)r->shortest_gap_ms >= gap_ms * evenness;
 
     return is_one_by_one ? gap_ms : mean_ms(r);
 }
@@ -94,11 +101,10 @@ static void raise_limit(struct speed *s, const struct speed_round *r, double mea
 {
     double times = (s->base_ms + BEYOND * tolerance_ms(s)) / mean;
     double limit = (double)r->most_open * MIN(times, GROWTH_MAX);
-    bool is_any_wait_too_long = 2 * mean > (double)s->timeout_ms;
 
     limit = MAX(limit, (double)r->most_open + 1);
     s->too_many += (double)r->answers / FORGET_AFTER;
-    if (is_any_wait_too_long)
+    if (is_any_wait_too_long(s, mean))
         limit = MIN(limit, s->too_many - 1);
     s->limit = MAX(s->limit, (size_t)limit);
 }
@@ -109,7 +115,7 @@ static void end_round(struct speed *s, int64_t now_ms)
     double mean = mean_ms(&r);
 
     if (s->base_ms == 0)
-        s->base_ms = first_base_ms(&r);
+        s->base_ms = first_base_ms(s, &r);
     /* After a queue was emptied, an endpoint that is still slow has simply become slower. */
     if (mean < s->base_ms || s->queued_limit > 0)
         s->base_ms = mean;

@@ -206,8 +206,10 @@ static bool has_enough_to_do(const struct command *c, const struct worker_queue 
         now_ms - q->head_since_ms >= c->o.settings->timeout_ms / 2)
         return false;
     count += a->held_before / c->workers; /* a stop would have to finish these, too */
-    /* While one queue is full, the other workers get nothing. So it may use most of a stop. */
-    if (c->workers > 1 && queue_time_surely_fits(&q->time, count + 1, most_of_stop_ms))
+    /* While one queue is full, the other workers get nothing. So it may use most of a stop,
+     * unless further records wait, of which this worker may get more than its share. */
+    if (c->workers > 1 && a->held_before == 0 &&
+        queue_time_surely_fits(&q->time, count + 1, most_of_stop_ms))
         return false;
     return !queue_time_has_room(&q->time, count, c->o.queue_ms, c->o.settings->timeout_ms);
 }

@@ -191,6 +191,27 @@ TEST(a_stop_still_clears_a_backlog_that_fits_into_its_time)
     assert_true(consume_is_drained(&w->c));
 }
 
+static size_t most_held;
+
+static struct fake_answer note_held(void *world, const struct attempt *a)
+{
+    most_held = MAX(most_held, a->held_before);
+    return take_half_a_second(world, a);
+}
+
+TEST(a_command_learns_of_the_events_that_wait_in_other_partitions)
+{
+    struct world *w = *state;
+
+    w->policy.lane.max_in_flight = 4;
+    for (int i = 0; i < 40; i++)
+        fake_source_add_bytes(&w->source, 1, "key", 3, "{\"id\":1}", 8);
+    begin(w, 40, 1, note_held);
+    fake_source_assign(&w->source, 1, 1);
+    world_run_for(w, 3000);
+    assert_true(most_held > 0);
+}
+
 /* ---- an order that fails meanwhile ---- */
 
 static int failures; /* of the first order */

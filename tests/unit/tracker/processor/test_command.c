@@ -1149,5 +1149,8 @@ TEST(each_of_several_steady_workers_gets_a_longer_queue)
         ahead_ms += 1000000;
         assert_answer(f, offset, ATTEMPT_OK);
     }
-    assert_int_equal(fill_queue(f, 4), 6);
+    f->held_before = 1;
+    assert_int_equal(fill_queue(f, 4), 4);
+    f->held_before = 0;
+    assert_int_equal(fill_queue(f, 8), 2);
 }
