@@ -52,3 +52,8 @@ teardown() {
     sort -n -c -u "offsets.$partition"
   done
 }
+
+# By default, systemd also signals the workers of a command, in the middle of their orders.
+@test "the unit of the tracker lets systemd signal only the tracker at a stop" {
+  grep -qx KillMode=mixed "$ROOT/deploy/systemd/order-tracker@.service"
+}
