@@ -378,4 +378,6 @@ $(OUT)/faults.so: tests/stress/faults/faults.c
 	@mkdir -p $(@D)
 	$(CC) -std=c11 -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) $(CORE_CFLAGS) -fPIC -shared -o $@ $<
 
--include $(shell [ -d $(OUT) ] && find $(OUT) -name '*.d')
+# Tests build released versions below build/, and their dependency files name the same targets with other headers.
+OBJECT_FOLDERS := $(wildcard $(addprefix $(OUT)/,src cmd scripts tests fuzz))
+-include $(if $(OBJECT_FOLDERS),$(shell find $(OBJECT_FOLDERS) -name '*.d'))

@@ -248,6 +248,13 @@ called_by() {
   run -1 made CFLAGS=-O1 WITH_MICROHTTPD= other/src/base/err.o
 }
 
+@test "the build of another version below the build folder makes no object out of date" {
+  make -C "$checkout" OUT=other CFLAGS=-O0 other/src/base/err.o
+  mkdir -p "$checkout/other/released/old"
+  printf 'other/src/base/err.o: include/gone.h\ninclude/gone.h:\n' >"$checkout/other/released/old/err.d"
+  make -C "$checkout" -q OUT=other CFLAGS=-O0 other/src/base/err.o
+}
+
 @test "a build without a library names its package" {
   fake pkg-config '[[ $* != *zlib* ]] && PATH=${PATH#*:} exec pkg-config "$@"'
   run -2 make -C "$checkout" OUT=without CC=false without/src/history/files/line_file.o
