@@ -260,9 +260,10 @@ static size_t count_held(const struct lane *lane, const struct slot *slot,
                          const struct lane_env *env)
 {
     size_t own = slots_held_before(&lane->slots, slot);
-    size_t others =
-        env->holding_lanes - (env->holding_lanes > 0 && lane->slots.counts[SLOT_HELD] > 0);
+    size_t others = env->holding_lanes;
 
+    if (others > 0 && lane->slots.counts[SLOT_HELD] > 0)
+        others--;
     return own + others * (own + 1);
 }
 

@@ -45,11 +45,17 @@ static void put_back(struct lane *lane, struct slot *slot, struct lane_env *env,
     deferrals_give_back(lane->deferrals, d, due_ms);
 }
 
+/* True if another tracker will continue with the lane's deferred records. */
+static bool is_handed_over(const struct lane *lane)
+{
+    return lane->is_revoked && !lane->is_ending;
+}
+
 /* A stop leaves the deferred records to the next start. The exceptions are records that Kafka no
  * longer has, and a tracker without the setting, whose new records may be waiting for them. */
 static bool may_attempt(const struct lane *lane, const struct lane_env *env)
 {
-    if (lane->is_revoked && !lane->is_ending)
+    if (is_handed_over(lane))
         return false;
     if (lane->deferrals->gone > 0)
         return true;
@@ -70,7 +76,7 @@ void late_collect(struct lane *lane, struct lane_env *env)
             put_back(lane, slot, env, slot->deadline_ms);
         } else if (slot->state == SLOT_READY && !may_attempt(lane, env)) {
             put_back(lane, slot, env, 0);
-        } else if (slot->state == SLOT_BLOCKED && lane->is_revoked && !lane->is_ending) {
+        } else if (slot->state == SLOT_BLOCKED && is_handed_over(lane)) {
             put_back(lane, slot, env, 0); /* the group does not wait for its dead letter */
         }
     }

@@ -120,11 +120,6 @@ static bool would_repeat_work(const struct lane *lane, const struct lane_env *en
     return env->policy->processor && !env->policy->watches && !lane->is_ending;
 }
 
-static int64_t margin_ms(const struct lane_env *env)
-{
-    return MIN(MARGIN_MS, env->policy->drain_timeout_ms / 10);
-}
-
 /* ---- orders that fail meanwhile ---- */
 
 static bool is_handler_paused(const struct lane_env *env)
@@ -177,9 +172,11 @@ static void run_until(struct lane *lane, struct lane_env *env, int64_t end_ms)
 
 static bool is_time_short(const struct lane *lane, const struct lane_env *env)
 {
+    int64_t margin_ms = MIN(MARGIN_MS, env->policy->drain_timeout_ms / 10);
+
     if (!would_repeat_work(lane, env))
         return false;
-    return env->now_ms + reserve_ms(&lane->slots, env) + margin_ms(env) >= env->stop_at_ms;
+    return env->now_ms + reserve_ms(&lane->slots, env) + margin_ms >= env->stop_at_ms;
 }
 
 /* True if an order has failed again after its attempt at once. */
