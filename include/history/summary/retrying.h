@@ -7,7 +7,7 @@
 #include "story/story_retrying.h"
 #include "text/money.h"
 
-/* The retrying orders by cause, which the inbox shows beside the refusals. Each order has one
+/* The retrying orders by cause, which the inbox shows with the refusals. Each order has one
  * cause. The store fills it. Pure. Texts are not safe to print. */
 
 #define RETRYING_CAUSES_MAX 100 /* the largest ones are kept */

@@ -46,7 +46,7 @@ int64_t pace_due_ms(const struct pace *p, int64_t now_ms);
 /* Returns how many attempts may be in progress, 0 for any number. */
 size_t pace_limit(const struct pace *p);
 
-/* True if one more attempt may begin beside `in_flight` others, provided that it has credit. */
+/* True if one more attempt may begin while `in_flight` are in progress. It also needs credit. */
 bool pace_has_room(const struct pace *p, size_t in_flight, int64_t now_ms);
 
 bool pace_has_credit(const struct pace *p, bool is_repeat, int64_t now_ms);

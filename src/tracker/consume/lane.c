@@ -254,8 +254,8 @@ bool lane_read_order(struct lane *lane, struct slot *slot, struct lane_env *env)
 
 /* ---- attempts ---- */
 
-/* A stop has to finish the held records of all lanes. Each lane gets the same part of its time, so
- * the others count as if they were a little ahead of this one. */
+/* A stop has to finish the held records of all lanes. The lanes share the stop's time equally, so
+ * each other lane with such records counts as if it had one more than this lane. */
 static size_t count_held(const struct lane *lane, const struct slot *slot,
                          const struct lane_env *env)
 {

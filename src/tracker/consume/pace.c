@@ -5,12 +5,12 @@
  *             without one, or a quarter of the way to the timeout, and the limit then falls to
  *             what the endpoint does at once. If the answers stay slow with that, the endpoint is
  *             simply slower, and if none comes, the open orders hang; both times the limit rises
- *             again. A timeout lets untried orders go first, and halves the limit only if it was
- *             in a queue or if the endpoint answers nothing.
+ *             again. A timeout lets untried orders go first, and halves the limit only if the
+ *             attempt was in a queue or if the endpoint answers nothing.
  *
  * credit.c    A request costs one of 64 credits, and first attempts have an account of their own,
  *             whose surplus goes to the repeats, so that refused orders cannot stop the others.
- *             Each answer but 429 and 503 earns two, and that to a first attempt earns 16 while no
+ *             Each answer but 429 and 503 earns two credits, or 16 for a first attempt while no
  *             repeat is accepted, because the refusals are then about their orders. Without credit,
  *             one order is tried every 200 ms, or after the pause that the endpoint asks for.
  *

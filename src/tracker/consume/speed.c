@@ -163,7 +163,8 @@ void speed_note_answer(struct speed *s, const struct speed_attempt *a, int64_t n
         end_round(s, now_ms);
 }
 
-/* True if earlier attempts were answered late in its time, and no later one has overtaken it. */
+/* True if no later attempt has overtaken `a`, and an earlier attempt was answered in the second
+ * half of the time for `a`. */
 static bool was_queued(const struct speed *s, const struct speed_attempt *a)
 {
     return !is_newer(&s->newest, a) && s->answered_ms > a->started_ms + s->timeout_ms / 2;
@@ -189,7 +190,7 @@ void speed_note_timeout(struct speed *s, const struct speed_attempt *a, int64_t 
 }
 
 /* A queue empties answer by answer. If none comes, the open attempts hang, and the other orders
- * need room beside them. */
+ * need a higher limit. */
 void speed_serve(struct speed *s, size_t open, int64_t now_ms)
 {
     if (open < s->limit)

@@ -20,8 +20,8 @@
 
 #define SLOWEST_KEPT_MS 60000
 #define MARGIN_MS       1000 /* for an answer that is slower than all before it */
-#define JOURNAL_MS      1000 /* of the time for a handover */
-#define SHORT_WAIT_MS   1000 /* a handover waits for no longer backoff */
+#define JOURNAL_MS      1000 /* the end of a handover is kept for the journal */
+#define SHORT_WAIT_MS   1000 /* the longest backoff for which a handover waits */
 
 /* ---- what is begun ---- */
 
