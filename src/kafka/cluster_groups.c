@@ -1,8 +1,10 @@
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "base/stable_hash.h"
+#include "base/stop.h"
 #include "kafka/cluster_questions.h"
 #include "kafka/commit_position.h"
 #include "kafka/kafka_ask.h"
@@ -12,10 +14,12 @@
  *
  * - If a question times out while its coordinator is unavailable, librdkafka aborts the process
  *   when the coordinator is back (confluentinc/librdkafka#3663). So its timeout is never reached.
- * - It remembers a coordinator that has moved, and lists groups at brokers that are gone. */
+ * - It remembers a coordinator that has moved, and lists groups at brokers that are gone.
+ * - If a coordinator is not ready, it looks again only when one of its connections changes. */
 
 #define NEVER_MS    3600000 /* the longest timeout that librdkafka accepts */
 #define GRACE_MS    2000    /* for librdkafka to report that the time is over */
+#define LOST_MS     10000   /* without an answer, until a new client asks for the first time */
 #define AT_ONCE_MAX 50      /* groups that are asked for at the same time */
 #define HIDDEN_MS \
     30000 /* between two searches for hidden groups, since each describes all groups */
@@ -138,15 +142,15 @@ int cluster_list_groups(void *self, struct arena *arena, struct cluster_group **
 
 /* ---- A question for each group ---- */
 
-/* Keeps AT_ONCE_MAX questions in progress, and gives up after `timeout_ms` without an answer. */
-static void ask_each(struct cluster_questions *q, const struct question *question,
-                     struct arena *arena, struct cluster_group *groups, size_t count,
-                     int timeout_ms)
+/* Keeps AT_ONCE_MAX questions in progress. Returns false after `timeout_ms` without an answer. */
+static bool ask_each_once(struct cluster_questions *q, const struct question *question,
+                          struct arena *arena, struct cluster_group *groups, size_t count,
+                          int timeout_ms)
 {
     rd_kafka_queue_t *answers = rd_kafka_queue_new(q->rk);
-    size_t sent = 0, answered = 0;
+    size_t sent = 0, taken = 0, answered = 0;
 
-    for (size_t taken = 0; taken < count; taken++) {
+    for (; taken < count; taken++) {
         rd_kafka_event_t *answer;
 
         for (; sent < count && sent - taken < AT_ONCE_MAX; sent++) {
@@ -165,6 +169,22 @@ static void ask_each(struct cluster_questions *q, const struct question *questio
     rd_kafka_queue_destroy(answers);
     if (answered < count)
         cluster_questions_renew(q);
+    return taken == count;
+}
+
+/* Gives up after `timeout_ms` without an answer. Each new client gets twice the time of the last
+ * one, because the question may not be lost, but the broker slow. */
+static void ask_each(struct cluster_questions *q, const struct question *question,
+                     struct arena *arena, struct cluster_group *groups, size_t count,
+                     int timeout_ms)
+{
+    for (int left_ms = timeout_ms, wait_ms = LOST_MS; left_ms > 0; wait_ms *= 2) {
+        if (ask_each_once(q, question, arena, groups, count, MIN(left_ms, wait_ms)))
+            return;
+        if (stop_count() > 0)
+            return;
+        left_ms -= wait_ms;
+    }
 }
 
 /* ---- Commits ---- */
@@ -200,6 +220,7 @@ static enum cluster_answer take_commits(rd_kafka_t *rk, rd_kafka_event_t *answer
     struct cluster_place *commits;
     size_t count = 0;
 
+    group->commit_count = 0;
     group->commits_answer = answer_of(rd_kafka_event_error(answer));
     if (group->commits_answer != CLUSTER_OK)
         return group->commits_answer;
@@ -332,6 +353,7 @@ static enum cluster_answer take_members(rd_kafka_t *rk, rd_kafka_event_t *answer
     size_t count = 0;
 
     (void)rk;
+    group->assigned_count = 0;
     group->members_answer = answer_of(rd_kafka_event_error(answer));
     if (group->members_answer != CLUSTER_OK)
         return group->members_answer;

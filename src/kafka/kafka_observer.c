@@ -72,20 +72,32 @@ static void connect_early(struct cluster_questions *q)
         rd_kafka_metadata_destroy(brokers);
 }
 
+/* A broker that has been frozen for some seconds answers again before its controller lets it back
+ * into the cluster. Until then it knows no broker, no leader and no group. */
+static bool has_brokers(rd_kafka_t *rk)
+{
+    const struct rd_kafka_metadata *brokers;
+    int count;
+
+    if (rd_kafka_metadata(rk, 0, NULL, &brokers, TRY_MS))
+        return false;
+    count = brokers->broker_cnt;
+    rd_kafka_metadata_destroy(brokers);
+    return count > 0;
+}
+
 /* The reader asks, since its callbacks learn why a connection fails. */
 int kafka_observer_reach(struct kafka_observer *o, int64_t timeout_ms, struct err *e)
 {
     struct kafka_client *client = &o->reader.client;
     int64_t deadline = clock_now_ms() + timeout_ms;
-    const struct rd_kafka_metadata *brokers;
 
-    while (rd_kafka_metadata(client->rk, 0, NULL, &brokers, TRY_MS)) {
+    while (!has_brokers(client->rk)) {
         rd_kafka_poll(client->rk, PAUSE_MS);
         kafka_client_delayed(client);
         if (clock_now_ms() >= deadline || stop_count() > 0)
             return kafka_client_explain(client, "no answer from Kafka", e);
     }
-    rd_kafka_metadata_destroy(brokers);
     rd_kafka_poll(client->rk, 0); /* errors from before the answer are out of date */
     kafka_client_good(client);
     connect_early(&o->questions);

@@ -79,6 +79,14 @@ TEST(a_coordinator_may_come_back_after_a_question_was_given_up)
     MOCK_WAIT(ask_commits(10 * SHORT_MS) == CLUSTER_OK, );
 }
 
+TEST(a_question_that_librdkafka_drops_is_asked_again)
+{
+    for (int i = 0; i < 3; i++) /* as many as it tries */
+        mock_kafka_delay(&f.kafka, MOCK_FIND_COORDINATOR, 0,
+                         RD_KAFKA_RESP_ERR_COORDINATOR_NOT_AVAILABLE);
+    assert_int_equal(ask_commits(MOCK_PATIENCE_MS), CLUSTER_OK);
+}
+
 TEST(the_error_of_one_partition_does_not_hide_the_offsets_of_others)
 {
     struct cluster_range ranges[] = {{.topic = "other"}, {.topic = "orders"}};

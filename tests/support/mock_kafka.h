@@ -19,16 +19,17 @@ struct mock_kafka {
     struct config cfg;
 };
 
-#define MOCK_PRODUCE       0
-#define MOCK_FETCH         1
-#define MOCK_LIST_OFFSETS  2
-#define MOCK_METADATA      3
-#define MOCK_OFFSET_COMMIT 8
-#define MOCK_OFFSET_FETCH  9
-#define MOCK_JOIN_GROUP    11
-#define MOCK_HEARTBEAT     12
-#define MOCK_CREATE_TOPICS 19
-#define MOCK_INIT_PRODUCER 22
+#define MOCK_PRODUCE          0
+#define MOCK_FETCH            1
+#define MOCK_LIST_OFFSETS     2
+#define MOCK_METADATA         3
+#define MOCK_OFFSET_COMMIT    8
+#define MOCK_OFFSET_FETCH     9
+#define MOCK_FIND_COORDINATOR 10
+#define MOCK_JOIN_GROUP       11
+#define MOCK_HEARTBEAT        12
+#define MOCK_CREATE_TOPICS    19
+#define MOCK_INIT_PRODUCER    22
 
 #define MOCK_TURN_MS     1000   /* limit for one turn of a loop; ten times the expected time */
 #define MOCK_PATIENCE_MS 120000 /* limit for what happens soon, even on the slowest machine */
