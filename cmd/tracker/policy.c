@@ -39,6 +39,7 @@ struct consume_policy policy_of(const struct config *cfg, bool had_order)
         .lane.timeout_ms = kind == PROCESSOR_HTTP ? cfg->processor.timeout_ms : 0,
         .lane.retry = cfg->retry,
         .lane.keep_trying_ms = config_deferring_ms(cfg),
+        .lane.trusts_any_conflict = cfg->processor.assume_success == ASSUME_ANY_409,
         .lane.breaker.max_in_a_row =
             cfg->dlq.breaker_enabled && !never_waits(cfg) ? cfg->dlq.max_in_a_row : BREAKER_OFF,
         .lane.breaker.pause_ms = cfg->dlq.breaker_pause_ms,

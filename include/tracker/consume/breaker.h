@@ -119,6 +119,9 @@ struct breaker_failure {
 bool breaker_may_be_deployment(const struct breaker *b, const struct breaker_order *o,
                                int64_t up_ms);
 
+/* True if the order must not count as stuck yet, although its partition is. */
+bool breaker_needs_evidence(const struct breaker_order *o, int64_t now_ms);
+
 /* Decides about the order. After BREAKER_PARK, call breaker_park. */
 enum breaker_decision breaker_decide(struct breaker *b, const struct breaker_order *o,
                                      const struct breaker_failure *f);

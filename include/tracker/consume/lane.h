@@ -34,7 +34,8 @@ struct lane_policy {
     int64_t timeout_ms;   /* of an attempt, if they wait for each other in the processor, else 0 */
     int64_t drain_timeout_ms; /* for a stop in order */
     struct retry_policy retry;
-    int64_t keep_trying_ms; /* retry.keep_trying; 0: the circuit breaker decides instead */
+    int64_t keep_trying_ms;   /* retry.keep_trying; 0: the circuit breaker decides instead */
+    bool trusts_any_conflict; /* processor.assume_success is any_409 */
     struct breaker_policy breaker;
     struct order_format format; /* of the records */
     bool is_drain; /* stop at the ends that the partitions have at the start, and wait for nobody */
@@ -208,8 +209,9 @@ bool lane_window_has_room(const struct lane *lane, const struct lane_env *env);
 /* Returns the offset of the next record that has no line yet, or -1 if that is not known. */
 int64_t lane_next_new(const struct lane *lane);
 
-/* True if the window has used up its memory, so that the lane can read no further. */
-bool lane_is_stuck(const struct lane *lane, const struct lane_env *env);
+/* True if the window has used up its memory, so that the lane can read no further, and this order
+ * cannot wait for better evidence. */
+bool lane_is_stuck(const struct lane *lane, const struct slot *slot, const struct lane_env *env);
 
 /* The records of the window can perhaps not be read again: see `is_ending`. */
 void lane_end(struct lane *lane, struct lane_env *env);

@@ -56,7 +56,8 @@
  *     time, and only when another suspect or 10 new orders have succeeded.
  *
  * A partition is stuck when its memory is full. It cannot read on to find more evidence, so its
- * orders are in their last round after a single success, and none of them is held as a suspect. */
+ * orders are in their last round after a single success, and none of them is held as a suspect.
+ * That holds for an order with 429, 502 or 503 only when it has failed for five minutes. */
 
 #include "tracker/consume/breaker.h"
 
@@ -225,6 +226,12 @@ bool breaker_may_be_deployment(const struct breaker *b, const struct breaker_ord
     if (!o->met_absence || o->was_released || b->policy->max_in_a_row == BREAKER_OFF)
         return false;
     return up_ms - o->failing_since_up_ms < DEPLOYMENT_MS && !is_open_too_long(b, up_ms);
+}
+
+/* During a deployment, one request may reach an instance that then ends. */
+bool breaker_needs_evidence(const struct breaker_order *o, int64_t now_ms)
+{
+    return o->met_absence && now_ms - o->first_failure_ms < DEPLOYMENT_MS;
 }
 
 enum breaker_decision breaker_decide(struct breaker *b, const struct breaker_order *o,

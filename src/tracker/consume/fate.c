@@ -87,7 +87,7 @@ static void end_attempts(struct lane *lane, struct slot *slot, struct lane_env *
 {
     struct slot *next = slots_follower(&lane->slots, slot);
     struct breaker_failure failure = {.is_doubtful_refusal = r->kind == ATTEMPT_REJECT,
-                                      .is_stuck = lane_is_stuck(lane, env),
+                                      .is_stuck = lane_is_stuck(lane, slot, env),
                                       .up_ms = lane_up_ms(env)};
 
     if (may_park(lane, env->policy) &&
@@ -109,10 +109,11 @@ static int64_t asked_ms(const struct lane_env *env, const struct attempt_result 
     return MIN(r->retry_after_ms, RETRY_AFTER_MAX_TIMES * env->policy->retry.max_delay_ms);
 }
 
-/* An attempt had no answer, and now the endpoint says that it has the order. */
+/* An attempt had no answer, and now the endpoint says that it has the order. If it said the same
+ * before, it means something else, such as "not paid yet". */
 static bool has_order(const struct slot *slot, const struct attempt_result *r)
 {
-    return r->hint == HINT_HAS_ORDER && slot->unanswered_ms > 0;
+    return r->hint == HINT_HAS_ORDER && slot->unanswered_ms > 0 && !slot->had_conflict;
 }
 
 /* Does the answer come from a limit on the rate, or is it only about this order? A busy processor
@@ -236,15 +237,14 @@ static const struct attempt_result *simplify(const struct slot *slot, const stru
     return plain;
 }
 
-/* In hours of attempts, one is likely to time out. So a 409 may stand for a success only if it came
- * first after that timeout, and no other answer came since. Of an order that was taken over, the
- * earlier answers are not known. */
+/* In hours of attempts, one is likely to time out. So a 409 may stand for a success only if no
+ * other answer came since that timeout. Of an order that was taken over, the earlier answers are
+ * not known. */
 static void doubt_conflicts(struct slot *slot, const struct attempt_result *r)
 {
     bool is_other_answer = r->hint != HINT_HAS_ORDER && r->hint != HINT_NO_ANSWER;
 
-    slot->had_conflict |= r->hint == HINT_HAS_ORDER && slot->unanswered_ms == 0;
-    if (is_other_answer || slot->had_conflict || slot->schedule.is_inherited)
+    if (is_other_answer || slot->schedule.is_inherited)
         slot->unanswered_ms = 0;
 }
 
@@ -339,6 +339,15 @@ static enum result_kind kind_of(const struct slot *slot, const struct lane_env *
     return r->kind;
 }
 
+static void note_conflict(struct slot *slot, const struct lane_env *env,
+                          const struct attempt_result *r)
+{
+    if (env->policy->trusts_any_conflict && !is_scheduled(slot, env))
+        return;
+    if (r->hint == HINT_HAS_ORDER || r->hint == HINT_STILL_RUNNING)
+        slot->had_conflict |= slot->unanswered_ms == 0;
+}
+
 /* Notes what the attempt may have done at the processor, whatever its answer is. */
 static void note_request(struct slot *slot, const struct lane_env *env,
                          const struct attempt_result *r)
@@ -410,6 +419,7 @@ static void decide(struct lane *lane, struct slot *slot, struct lane_env *env,
         slot->line.processor = env->policy->processor;
         slot->line.processor_ms = -1;
     } else if (env->policy->processor) {
+        note_conflict(slot, env, r);
         note_request(slot, env, r);
     }
     switch (kind) {

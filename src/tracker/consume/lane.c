@@ -101,8 +101,10 @@ int64_t lane_next_new(const struct lane *lane)
 }
 
 /* If its oldest record is settled, the line follows in this turn and makes room. */
-bool lane_is_stuck(const struct lane *lane, const struct lane_env *env)
+bool lane_is_stuck(const struct lane *lane, const struct slot *slot, const struct lane_env *env)
 {
+    if (breaker_needs_evidence(&slot->evidence, env->now_ms))
+        return false;
     return env->window_bytes > 0 && lane->slots.held_bytes >= env->window_bytes &&
            slots_at(&lane->slots, 0)->state != SLOT_SETTLED;
 }

@@ -45,7 +45,7 @@ static void consider(struct survey *s, struct parked p, const struct lane_env *e
 {
     const struct breaker *b = &env->breaker;
     const struct breaker_order *o = &p.slot->evidence;
-    uint64_t width = breaker_width(b, o, lane_is_stuck(p.lane, env));
+    uint64_t width = breaker_width(b, o, lane_is_stuck(p.lane, p.slot, env));
 
     if (p.lane->is_ending || breaker_has_waited_too_long(b, o, lane_up_ms(env))) {
         repeat_last_attempt(p);

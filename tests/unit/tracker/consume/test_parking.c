@@ -630,3 +630,88 @@ TEST(a_drain_waits_for_no_deployment)
     world_run_to_end(w, 2000);
     assert_int_equal(w->dead_lettered, 1);
 }
+
+/* ---- one success in a deployment ---- */
+
+struct deployment {
+    int new_orders; /* that the endpoint has seen */
+    int lucky;      /* the number of the one that gets through */
+    bool is_over;
+    bool is_seen[3000];
+};
+
+static struct fake_answer let_one_through(void *ctx, const struct attempt *a)
+{
+    struct deployment *d = ctx;
+    bool is_new = !d->is_seen[a->message->offset];
+
+    d->is_seen[a->message->offset] = true;
+    d->new_orders += is_new;
+    if (d->is_over || (is_new && d->new_orders == d->lucky))
+        return answer_after(1, ATTEMPT_OK, HINT_NONE);
+    return answer_after(1, ATTEMPT_RETRY, HINT_NO_SERVICE);
+}
+
+/* Returns how many orders the endpoint has seen before it was back. */
+static int deploy_with_backlog(struct world *w, int lucky)
+{
+    struct deployment d = {.lucky = lucky};
+    int seen;
+
+    w->policy.max_buffered_bytes = 2 << 20;
+    add(w, 0, 3000, GOOD);
+    begin(w, 1, let_one_through, &d);
+    world_run_for(w, 150000);
+    seen = d.new_orders;
+    d.is_over = true;
+    world_run_for(w, 90000);
+    assert_int_equal(w->lines, 3000);
+    return seen;
+}
+
+TEST(one_success_in_a_deployment_does_not_turn_a_full_memory_into_dead_letters)
+{
+    int room = deploy_with_backlog(*state, 0);
+
+    assert_in_range(room, 100, 2999);
+    for (int before_end = 0; before_end <= 90; before_end += 45) {
+        struct world *w = new_world(state);
+
+        deploy_with_backlog(w, room - before_end);
+        assert_in_range(w->dead_lettered, 0, 10);
+    }
+}
+
+/* ---- a conflict before the timeout ---- */
+
+static struct fake_answer be_late_second(void *ctx, const struct attempt *a)
+{
+    if (a->number == 2)
+        return answer_after(5000, ATTEMPT_RETRY, HINT_NO_ANSWER);
+    return answer_after(1, ATTEMPT_RETRY,
+                        a->number == 1 ? *(enum result_hint *)ctx : HINT_HAS_ORDER);
+}
+
+TEST(a_conflict_that_came_before_the_timeout_is_no_success_unless_any_is_trusted)
+{
+    static const struct {
+        enum result_hint first;
+        bool trusts_any;
+        int processed;
+    } cases[] = {{HINT_HAS_ORDER, false, 0},
+                 {HINT_STILL_RUNNING, false, 0},
+                 {HINT_NONE, false, 1},
+                 {HINT_HAS_ORDER, true, 1}};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct world *w = new_world(state);
+        enum result_hint first = cases[i].first;
+
+        w->policy.lane.trusts_any_conflict = cases[i].trusts_any;
+        add(w, 0, 1, GOOD);
+        begin(w, 1, be_late_second, &first);
+        world_run_for(w, 30000);
+        assert_int_equal(w->lines, 1);
+        assert_int_equal(w->processed, cases[i].processed);
+    }
+}
