@@ -351,12 +351,19 @@
         "order dropped, dead letters are disabled") \
     /* `error` has the answer, such as a 2xx response with an error message or a whole web page, or
      * a [409 that is assumed to mean success](protocol.md#409-conflict). If your system did not
-     * process the order, the order is lost.
+     * process the order, the order is lost. An empty 200 from Caddy itself is logged once for each
+     * start.
      * Remedy: Look the order up in your system. Make the endpoint [answer
      * unambiguously](protocol.md#what-each-answer-causes).
      * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_RECORD_ASSUMED, "record.assumed", LOG_WARN, \
         "the order counts as processed, but the endpoint's answer is ambiguous") \
+    /* `error` names the headers that [do not fit](protocol.md#requests-to-an-endpoint), or
+     * says that the endpoint has refused them.
+     * Remedy: If your endpoint needs these values, put them into the order itself.
+     * Metadata: `partition`, `offset`. */ \
+    ROW(EVENT_RECORD_HEADERS_OMITTED, "record.headers_omitted", LOG_WARN, \
+        "the endpoint does not get all headers of the record") \
     /* The tracker cannot connect to the endpoint, or cannot run the command. All orders wait
      * and use up no attempts. The line is written again when the reason changes.
      * Remedy: Repair the handler, or correct the settings in the section `processor`. The

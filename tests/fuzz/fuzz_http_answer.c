@@ -22,7 +22,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const char *p = (const char *)data;
     const char *end = p + size;
     const char *line_end;
-    const struct http_context context = {.headers = "authorization: Bearer a/b+c=d"};
+    const struct http_context context = {.secrets = {"authorization: Bearer a/b+c=d", "", ""},
+                                         .order = "{\"status\":\"failed\"}",
+                                         .order_len = 19};
     struct http_answer answer = {0};
     struct attempt_result result = {0};
 

@@ -40,11 +40,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
     strbuf_add(&answer.body, (const char *)data + order_len, size - order_len);
     order_echo_read(&order, (const char *)data, order_len);
-    http_answer_judge(&answer, &(struct http_context){.headers = secrets.headers}, &r);
+    http_answer_judge(&answer, &(struct http_context){.secrets = secrets}, &r);
     http_explain(&answer, &secrets, &order, &r);
     check_line(r.explanation.summary);
     check_line(r.explanation.masked);
     check_line(r.logged);
+    EXPECT(!strstr(r.text, SECRET));
     detail = r.explanation.detail ? r.explanation.detail : "";
     EXPECT(strlen(detail) <= EXPLANATION_DETAIL_BYTES && utf8_valid(detail, strlen(detail), NULL));
     EXPECT(!strstr(detail, SECRET));

@@ -30,3 +30,7 @@ enum answer_escape {
 
 /* Replaces the escapes of these kinds by their characters. */
 void answer_text_unescape(struct strbuf *text, unsigned kinds);
+
+/* The same with a number for each byte of the text, and one for its end. Each byte of the result
+ * gets the number of the byte, or of the escape, that it comes from. */
+void answer_text_unescape_with(struct strbuf *text, unsigned kinds, size_t *places);

@@ -5,6 +5,7 @@
 
 #include "base/strbuf.h"
 #include "port/processor.h"
+#include "tracker/processor/http_secrets.h"
 
 /* What the answer of an endpoint means. This is the only place that knows HTTP statuses: the flow
  * gets a kind of result and a hint (port/processor.h). Needs no libcurl. Pure. */
@@ -28,14 +29,17 @@ struct http_answer {
     struct strbuf body;     /* its beginning, which the result depends on */
     struct strbuf more;     /* what follows that, for the explanation */
     bool is_cut;            /* the body is longer than both */
+    bool lacked_others;     /* the last request had no lines that begin with HTTP_OTHERS */
     char why[256];          /* the error, unless HTTP_ANSWERED */
 };
 
 /* What else the result depends on. */
 struct http_context {
-    enum assume_success assume; /* processor.assume_success */
-    const char *headers;        /* processor.headers, whose values no error may repeat */
-    bool has_accepted;          /* the endpoint has accepted an order since the start */
+    enum assume_success assume;  /* processor.assume_success */
+    struct http_secrets secrets; /* of the request; no error may repeat them */
+    const char *order;           /* the body of the request; may be NULL */
+    size_t order_len;
+    bool has_accepted; /* the endpoint has accepted an order since the start */
 };
 
 /* Fills all of `r` except the tag. r->receipt borrows from `a`. */
@@ -43,4 +47,8 @@ void http_answer_judge(const struct http_answer *a, const struct http_context *c
                        struct attempt_result *r);
 
 /* Appends what the error says before the body: "answered 422". */
-void http_answer_add_head(const struct http_answer *a, const char *headers, struct strbuf *out);
+void http_answer_add_head(const struct http_answer *a, const struct http_secrets *secrets,
+                          struct strbuf *out);
+
+/* Returns a warning if the answer is a success that may have come from no service; or NULL. */
+const char *http_answer_doubt_route(const struct http_answer *a);

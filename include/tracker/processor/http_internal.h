@@ -17,6 +17,8 @@
 
 /* Shared by http.c (the flow thread) and http_client.c (the thread of libcurl). */
 
+#define HTTP_RETIRED_PER_S 10 /* connections; opening one costs a busy endpoint much time */
+
 /* The user's endpoint, and what earlier calls have shown about it. */
 struct http_endpoint {
     const struct processor_options *o;
@@ -29,6 +31,9 @@ struct http_endpoint {
     int64_t timed_out_ms; /* when one timed out last, and no other was answered meanwhile */
     int connecting;       /* calls without a connection yet */
     size_t free;          /* connections over which a call was answered, and no other began since */
+    int64_t retired_ms[HTTP_RETIRED_PER_S]; /* a ring: when the last connections were retired */
+    size_t retired;                         /* all of them so far */
+    int unreplaced; /* of the last ones, those for which no retry has opened a new connection */
 };
 
 /* One attempt. A call can be used for one after another. */
@@ -36,6 +41,9 @@ struct http_call {
     struct http_call *next;  /* in the same queue */
     struct http_call *older; /* allocated before this one */
     uint64_t tag;
+    int32_t partition; /* of its record */
+    int64_t offset;
+    bool is_retry;
     atomic_bool is_cancelled; /* it is not sent any more, and an answer is dropped */
     struct strbuf headers;    /* of the request; as http_request.h writes them */
     struct strbuf body;       /* of the request */
@@ -51,11 +59,11 @@ struct http_call {
     bool is_cut;                                         /* the body was longer than allowed */
     int64_t begun_ms;
     bool without_http2;
-    bool is_literal;     /* which URL of the endpoint it uses */
-    bool tried_both;     /* of these URLs */
-    bool without_others; /* the request is sent without the lines that begin with HTTP_OTHERS */
+    bool is_literal; /* which URL of the endpoint it uses */
+    bool tried_both; /* of these URLs */
     bool is_connecting;
-    int alert; /* the fatal TLS alert that the endpoint sent, 0 if none */
+    bool is_retired; /* its connection is closed after the answer */
+    int alert;       /* the fatal TLS alert that the endpoint sent, 0 if none */
     char error[CURL_ERROR_SIZE];
 };
 
@@ -108,8 +116,9 @@ struct http {
     /* Used by the flow thread only. */
     struct strbuf common_headers; /* the lines with which each request begins */
     bool has_secret_url;
-    struct order_echo echo; /* of the last failure; it has the texts of that result */
-    struct http_context context;
+    struct order_echo echo;   /* of the last failure; it has the texts of that result */
+    bool has_accepted;        /* the endpoint has accepted an order */
+    bool has_doubted_route;   /* see http_answer_doubt_route */
     bool has_asked;           /* a call was queued since the last flush */
     struct http_call *judged; /* has the receipt of the last result */
     struct http_call *newest; /* start of the list of all calls */

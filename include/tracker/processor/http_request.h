@@ -16,5 +16,6 @@
 /* Appends the lines of `headers`, which is processor.headers, and those that it could replace. */
 void http_request_common_headers(const char *headers, struct strbuf *out);
 
-/* Appends the lines that belong to the protocol. */
-void http_request_headers(const struct attempt *a, struct strbuf *out);
+/* Appends the lines that belong to the protocol. `left_out` begins empty, and gets the first names
+ * of the record's headers that are too large, with commas between them. */
+void http_request_headers(const struct attempt *a, struct strbuf *out, struct strbuf *left_out);

@@ -4,15 +4,22 @@
 
 #include "base/arena.h"
 #include "base/array.h"
+#include "base/hash_table.h"
 #include "base/strbuf.h"
 
 /* Many endpoints repeat the order in a refusal. This finds the order's strings in such a text, so
  * that refusals group by their fault, and no customer reaches a log or a chat. Pure. */
 
+struct echo_string {
+    const char *text;   /* as one line */
+    const char *folded; /* see line_search.h */
+};
+
 /* The caller sets the id and the status, which may be "". The rest begins zeroed. */
 struct order_echo {
     const char *id, *status;
-    ARRAY(const char *) strings; /* each as one line, without the status */
+    ARRAY(struct echo_string) strings; /* each once, without the status */
+    struct hash_table texts;           /* of the strings */
     struct arena arena;
 };
 

@@ -6,6 +6,9 @@
 #include <strings.h>
 
 #include "base/utf8.h"
+#include "tracker/processor/html_entity.h"
+
+#define ENTITY_MAX 10 /* bytes after the & */
 
 const char *answer_text_begin(const char *text)
 {
@@ -118,41 +121,20 @@ static size_t read_json_escape(const char *text, uint32_t *code)
     return 12;
 }
 
-/* Returns the place of a name among words that each end with a semicolon, or -1. */
-static int find_name(const char *names, const char *name, size_t len)
-{
-    for (int i = 0; *names; i++, names = strchr(names, ';') + 1)
-        if (strncmp(names, name, len) == 0 && names[len] == ';')
-            return i;
-    return -1;
-}
-
 static size_t read_entity(const char *text, uint32_t *code)
 {
-    static const char signs[] = "amp;lt;gt;quot;apos;nbsp;";
-    static const char letters[] = /* U+00C0 to U+00FF */
-        "Agrave;Aacute;Acirc;Atilde;Auml;Aring;AElig;Ccedil;Egrave;Eacute;Ecirc;Euml;Igrave;Iacute;"
-        "Icirc;Iuml;ETH;Ntilde;Ograve;Oacute;Ocirc;Otilde;Ouml;times;Oslash;Ugrave;Uacute;Ucirc;"
-        "Uuml;Yacute;THORN;szlig;agrave;aacute;acirc;atilde;auml;aring;aelig;ccedil;egrave;eacute;"
-        "ecirc;euml;igrave;iacute;icirc;iuml;eth;ntilde;ograve;oacute;ocirc;otilde;ouml;divide;"
-        "oslash;ugrave;uacute;ucirc;uuml;yacute;thorn;yuml;";
     const char *name = text + 1;
-    const char *end = memchr(name, ';', strnlen(name, 10));
+    const char *end = memchr(name, ';', strnlen(name, ENTITY_MAX));
     size_t len = end ? (size_t)(end - name) : 0;
-    int at;
 
     if (len == 0)
         return 0;
-    if (name[0] == '#' && tolower((unsigned char)name[1]) == 'x')
+    if (name[0] != '#')
+        *code = html_entity_find(name, len);
+    else if (tolower((unsigned char)name[1]) == 'x')
         *code = (uint32_t)strtoul(name + 2, NULL, 16);
-    else if (name[0] == '#')
-        *code = (uint32_t)strtoul(name + 1, NULL, 10);
-    else if ((at = find_name(signs, name, len)) >= 0)
-        *code = (uint32_t) "&<>\"' "[at];
-    else if ((at = find_name(letters, name, len)) >= 0)
-        *code = 0xc0 + (uint32_t)at;
     else
-        return 0;
+        *code = (uint32_t)strtoul(name + 1, NULL, 10);
     return len + 2;
 }
 
@@ -161,31 +143,54 @@ static bool is_character(uint32_t code)
     return code > 0 && code <= 0x10ffff && (code & ~0x7ffU) != 0xd800;
 }
 
+/* Writes the bytes for which the beginning of the text stands, and returns how many it has read. */
+static size_t read_piece(const char *text, unsigned kinds, char out[4], size_t *out_len)
+{
+    uint32_t code = 0;
+    size_t len = 0;
+
+    if (*text == '&' && (kinds & ESCAPES_OF_HTML))
+        len = read_entity(text, &code);
+    if (*text == '\\' && (kinds & ESCAPES_OF_JSON))
+        len = read_json_escape(text, &code);
+    if (*text == '%' && (kinds & ESCAPES_OF_URL) && read_hex(text + 1, 2, &code))
+        len = 3;
+    *out_len = 1;
+    if (len == 0 || !is_character(code)) {
+        *out = *text;
+        return 1;
+    }
+    if (*text == '%') /* a byte of a character */
+        *out = (char)code;
+    else
+        *out_len = utf8_encode(code, out);
+    return len;
+}
+
 /* No character is longer than its escape, so the text is changed in place. */
-void answer_text_unescape(struct strbuf *text, unsigned kinds)
+void answer_text_unescape_with(struct strbuf *text, unsigned kinds, size_t *places)
 {
     size_t to = 0;
 
     for (size_t from = 0; from < text->len;) {
-        const char *at = text->data + from;
-        uint32_t code = 0;
-        size_t len = 0;
+        char bytes[4];
+        size_t count;
+        size_t len = read_piece(text->data + from, kinds, bytes, &count);
+        size_t place = places ? places[from] : 0;
 
-        if (*at == '&' && (kinds & ESCAPES_OF_HTML))
-            len = read_entity(at, &code);
-        if (*at == '\\' && (kinds & ESCAPES_OF_JSON))
-            len = read_json_escape(at, &code);
-        if (*at == '%' && (kinds & ESCAPES_OF_URL) && read_hex(at + 1, 2, &code))
-            len = 3;
-        if (len == 0 || !is_character(code)) {
-            text->data[to++] = text->data[from++];
-            continue;
+        for (size_t i = 0; i < count; i++, to++) {
+            text->data[to] = bytes[i];
+            if (places)
+                places[to] = place;
         }
-        if (*at == '%') /* a byte of a character */
-            text->data[to++] = (char)code;
-        else
-            to += utf8_encode(code, text->data + to);
         from += len;
     }
+    if (places)
+        places[to] = places[text->len];
     strbuf_cut(text, to);
+}
+
+void answer_text_unescape(struct strbuf *text, unsigned kinds)
+{
+    answer_text_unescape_with(text, kinds, NULL);
 }

@@ -35,6 +35,8 @@ static const char *const codes[] = {"code", "error", NULL};
 struct word {
     const char *text;
     size_t len;
+    const char *whole; /* the name or the path of which it is a part */
+    size_t whole_len;
 };
 
 /* A string, and where it is. */
@@ -98,7 +100,7 @@ static void take_last_name(const char *text, size_t len, struct word *last)
         while (at < len &&
                (is_letter(text[at]) || isdigit((unsigned char)text[at]) || text[at] == '-'))
             at++;
-        *last = (struct word){text + from, at - from};
+        *last = (struct word){text + from, at - from, text, len};
     }
 }
 
@@ -234,6 +236,28 @@ static struct word label_of(const struct candidate *c, const struct order_echo *
     return label.len > 0 ? label : find_code(c->object);
 }
 
+static void add_masked(struct strbuf *out, const char *text, size_t len,
+                       const struct order_echo *order)
+{
+    LOCAL_STRBUF line = {0};
+
+    answer_text_add_line(&line, text, len, false);
+    answer_text_unescape(&line, ESCAPES_OF_ALL);
+    order_echo_mask(order, MASK_FOR_ANYONE, line.data, false, out);
+}
+
+/* In "/guests/Anna Quenzel", the last word alone could no longer be recognized as the order's. */
+static bool is_piece_of_order(struct word word, const struct order_echo *order)
+{
+    LOCAL_STRBUF alone = {0}, whole = {0};
+
+    if (word.len == word.whole_len)
+        return false;
+    add_masked(&alone, word.text, word.len, order);
+    add_masked(&whole, word.whole, word.whole_len, order);
+    return strchr(strbuf_text(&whole), '#') && !strstr(whole.data, strbuf_text(&alone));
+}
+
 /* ---- the kinds of bodies ---- */
 
 static void add_labelled(const struct candidate *c, const struct order_echo *order,
@@ -244,7 +268,7 @@ static void add_labelled(const struct candidate *c, const struct order_echo *ord
     const char *text = arena_strndup(arena, c->string->text, c->string->text_len);
 
     if (!strcasestr(text, label))
-        strbuf_addf(out, "%s: ", label);
+        strbuf_addf(out, "%s: ", is_piece_of_order(word, order) ? "#" : label);
     strbuf_adds(out, text);
 }
 

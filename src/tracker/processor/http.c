@@ -8,7 +8,9 @@
 
 #include "base/mem.h"
 #include "base/url.h"
+#include "base/utf8.h"
 #include "base/wake.h"
+#include "record/log_event.h"
 #include "tracker/processor/http_answer.h"
 #include "tracker/processor/http_explain.h"
 #include "tracker/processor/http_internal.h"
@@ -46,19 +48,31 @@ static void keep_text(struct strbuf *copy, const char *text)
     strbuf_adds(copy, text ? text : "");
 }
 
+static void log_omitted(const struct http *h, const struct http_call *c, const char *which)
+{
+    log_with(h->o.log, EVENT_RECORD_HEADERS_OMITTED, which, LOG_INT("partition", c->partition),
+             LOG_INT("offset", c->offset));
+}
+
 static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
                                 struct attempt_result *r)
 {
     struct http *h = self;
     struct http_call *c = take_spare(h);
+    LOCAL_STRBUF left_out = {0};
 
     (void)now_ms;
     (void)r;
     c->tag = a->tag;
+    c->partition = a->message->partition;
+    c->offset = a->message->offset;
+    c->is_retry = a->number > 1;
     c->is_cancelled = false;
     strbuf_reset(&c->headers);
     strbuf_add(&c->headers, h->common_headers.data, h->common_headers.len);
-    http_request_headers(a, &c->headers);
+    http_request_headers(a, &c->headers, &left_out);
+    if (left_out.len > 0)
+        log_omitted(h, c, left_out.data);
     strbuf_reset(&c->body);
     strbuf_add(&c->body, a->order->body, a->order->body_len);
     keep_text(&c->id, a->order->id);
@@ -77,16 +91,48 @@ static void flush(void *self)
     h->has_asked = false;
 }
 
-static void explain(struct http *h, const struct http_call *c, struct attempt_result *r)
+static void explain(struct http *h, const struct http_call *c, const struct http_secrets *secrets,
+                    struct attempt_result *r)
 {
-    const struct http_secrets secrets = {.headers = h->context.headers,
-                                         .url = h->has_secret_url ? h->o.settings->url : "",
-                                         .token = strbuf_text(&c->token)};
-
     h->echo.id = strbuf_text(&c->id);
     h->echo.status = strbuf_text(&c->status);
     order_echo_read(&h->echo, strbuf_text(&c->body), c->body.len);
-    http_explain(&c->answer, &secrets, &h->echo, r);
+    http_explain(&c->answer, secrets, &h->echo, r);
+}
+
+/* A service behind Caddy may give the same answer to each order, so one warning must do. */
+static void doubt_route(struct http *h, const struct http_call *c, struct attempt_result *r)
+{
+    const char *warning = h->has_doubted_route ? NULL : http_answer_doubt_route(&c->answer);
+
+    if (!warning)
+        return;
+    utf8_copy(r->text, sizeof(r->text), warning);
+    h->has_doubted_route = true;
+}
+
+static void judge(struct http *h, const struct http_call *c, struct attempt_result *r)
+{
+    const struct http_context context = {
+        .assume = h->o.settings->assume_success,
+        .secrets.headers = h->o.settings->headers,
+        .secrets.url = h->has_secret_url ? h->o.settings->url : "",
+        .secrets.token = strbuf_text(&c->token),
+        .order = strbuf_text(&c->body),
+        .order_len = c->body.len,
+        .has_accepted = h->has_accepted,
+    };
+
+    r->tag = c->tag;
+    http_answer_judge(&c->answer, &context, r);
+    h->has_accepted |= r->kind == ATTEMPT_OK;
+    if (c->answer.end == HTTP_ANSWERED && *r->text)
+        explain(h, c, &context.secrets, r);
+    else
+        doubt_route(h, c, r);
+    if (c->answer.lacked_others)
+        log_omitted(h, c,
+                    "the endpoint has answered 431, so the request has none of " HTTP_OTHERS "*");
 }
 
 static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
@@ -102,11 +148,7 @@ static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
     h->judged = c;
     if (!c)
         return 0;
-    r->tag = c->tag;
-    http_answer_judge(&c->answer, &h->context, r);
-    if (c->answer.end == HTTP_ANSWERED && *r->text)
-        explain(h, c, r);
-    h->context.has_accepted |= r->kind == ATTEMPT_OK;
+    judge(h, c, r);
     return 1;
 }
 
@@ -237,8 +279,6 @@ struct http *http_open(const struct processor_options *options, struct processor
     };
     h->o = *options;
     h->has_secret_url = has_secret(options->settings->url);
-    h->context.assume = options->settings->assume_success;
-    h->context.headers = options->settings->headers;
     http_request_common_headers(options->settings->headers, &h->common_headers);
     pthread_mutex_init(&h->asked.lock, NULL);
     pthread_mutex_init(&h->answered.lock, NULL);

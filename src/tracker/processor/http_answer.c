@@ -7,11 +7,10 @@
 #include <strings.h>
 #include <sys/param.h>
 
-#include "base/scan.h"
 #include "base/url.h"
 #include "base/utf8.h"
 #include "tracker/processor/answer_text.h"
-#include "tracker/processor/http_secrets.h"
+#include "tracker/processor/failure_words.h"
 
 #define BODY_SHOWN    256 /* in the error text */
 #define VALUE_MAX     64  /* longest order-result */
@@ -118,26 +117,10 @@ static bool is_login(const struct strbuf *body)
 /* An API that answers 200 whatever happens says in the body that it refused the order. PHP warns if
  * a script looks for the order in $_POST, where it is not. This guess only makes the order
  * unconfirmed. */
-static bool tells_failure(const struct http_answer *a)
+static bool tells_failure(const struct http_answer *a, const struct http_context *context)
 {
-    const struct strbuf *body = &a->body;
-    struct scan s;
-    struct scan_value key, v;
-
-    if (has_html(a, "<b>Warning</b>:"))
-        return true;
-    if (scan_begin(&s, strbuf_text(body), body->len) < 0)
-        return false;
-    while (scan_next(&s, &key, &v) == 1) {
-        if (v.kind == JSON_FALSE && (scan_is(&key, "success") || scan_is(&key, "ok")))
-            return true;
-        if (scan_is(&key, "status") && (scan_is(&v, "error") || scan_is(&v, "fail")))
-            return true;
-        if (v.kind > JSON_FALSE && (scan_is(&key, "error") || scan_is(&key, "errors")) &&
-            strspn(v.text, "[{ \r\n\t}]0") < v.len) /* not "" or [] */
-            return true;
-    }
-    return false;
+    return has_html(a, "<b>Warning</b>:") ||
+           failure_words_found(&a->body, context->order, context->order_len);
 }
 
 /* nginx, Apache and Go answer 400 if TLS or a client certificate is missing. */
@@ -247,14 +230,15 @@ static void add_body(const struct strbuf *body, struct strbuf *out)
 }
 
 /* The secrets go first: they could not be recognized in a text that is cut or joined. */
-void http_answer_add_head(const struct http_answer *a, const char *headers, struct strbuf *out)
+void http_answer_add_head(const struct http_answer *a, const struct http_secrets *secrets,
+                          struct strbuf *out)
 {
     const struct header verdict = find_answered(a, "order-result");
     const struct header address = find_answered(a, "location");
     LOCAL_STRBUF result = {0}, location = {0};
 
-    http_secrets_mask(&result, verdict.value, verdict.value_len, headers);
-    http_secrets_mask(&location, address.value, address.value_len, headers);
+    http_secrets_mask(&result, verdict.value, verdict.value_len, secrets);
+    http_secrets_mask(&location, address.value, address.value_len, secrets);
     strbuf_addf(out, "answered %d", a->status);
     if (result.len > 0) {
         strbuf_adds(out, " (header order-result: ");
@@ -267,12 +251,13 @@ void http_answer_add_head(const struct http_answer *a, const char *headers, stru
     }
 }
 
-static void describe(const struct http_answer *a, const char *headers, char *out, size_t size)
+static void describe(const struct http_answer *a, const struct http_secrets *secrets, char *out,
+                     size_t size)
 {
     LOCAL_STRBUF body = {0}, text = {0};
 
-    http_answer_add_head(a, headers, &text);
-    http_secrets_mask(&body, strbuf_text(&a->body), a->body.len, headers);
+    http_answer_add_head(a, secrets, &text);
+    http_secrets_mask(&body, strbuf_text(&a->body), a->body.len, secrets);
     add_body(&body, &text);
     utf8_copy(out, size, text.data);
 }
@@ -297,11 +282,11 @@ static void judge_answer(const struct http_answer *a, const struct http_context 
     }
     if (r->kind == ATTEMPT_OK && result.value_len > 0)
         return;
-    if (r->kind == ATTEMPT_OK && tells_failure(a))
+    if (r->kind == ATTEMPT_OK && tells_failure(a, context))
         r->hint = HINT_SAYS_FAILED;
     else if (r->kind == ATTEMPT_OK && !is_page(&a->body))
         return;
-    describe(a, context->headers, r->text, sizeof(r->text));
+    describe(a, &context->secrets, r->text, sizeof(r->text));
     if (r->kind == ATTEMPT_RETRY)
         r->retry_after_ms = a->retry_after_ms;
 }
@@ -327,4 +312,23 @@ void http_answer_judge(const struct http_answer *a, const struct http_context *c
     }
     if (r->kind != ATTEMPT_OK && a->end != HTTP_UNREACHABLE)
         r->reason = a->end == HTTP_TIMED_OUT ? RECORD_TIMEOUT : RECORD_PROCESS;
+}
+
+/* What Caddy passes on from a service has the header Via, or in old versions that service's own
+ * header Server after Caddy's. */
+const char *http_answer_doubt_route(const struct http_answer *a)
+{
+    static const char *const of_services[] = {"via", "order-result", "order-receipt"};
+    struct header server;
+
+    if (a->end != HTTP_ANSWERED || a->status != 200 || a->body.len > 0)
+        return NULL;
+    server = find_answered(a, "server");
+    if (!header_is(&server, "Caddy"))
+        return NULL;
+    for (size_t i = 0; i < sizeof(of_services) / sizeof(*of_services); i++)
+        if (find_answered(a, of_services[i]).value_len > 0)
+            return NULL;
+    return "answered 200 with no body, as Caddy does for a host or a path that it does not serve; "
+           "check that the orders arrive, because this is logged only once";
 }

@@ -25,6 +25,7 @@
 
 #define ALERT_FATAL 2    /* RFC 8446, section 6 */
 #define LIFE_S      60   /* of a connection: later ones reach replicas that were added */
+#define ADDRESS_S   5    /* for which an address is kept: a new container may have another */
 #define CONNECT_MAX 8    /* connections that are being opened at the same time */
 #define TURN_MS     1000 /* longest sleep of the thread */
 #define EVENTS_MAX  64   /* handled in one turn */
@@ -32,6 +33,42 @@
 static bool is_https(const struct http_endpoint *ep)
 {
     return strncasecmp(ep->o->settings->url, "https:", 6) == 0;
+}
+
+/* ---- retiring connections ---- */
+
+/* A balancer of connections leaves an open one at an instance that has failed, and gives only new
+ * ones to the healthy instances. libcurl closes the connection when this answer has ended. */
+static void retire(struct http_call *c)
+{
+    struct http_endpoint *ep = c->endpoint;
+    int64_t *oldest_ms = &ep->retired_ms[ep->retired % HTTP_RETIRED_PER_S];
+    int64_t now_ms = clock_mono_ms(ep->o->clock);
+
+    if (ep->retired >= HTTP_RETIRED_PER_S && now_ms - *oldest_ms < 1000)
+        return;
+    *oldest_ms = now_ms;
+    ep->retired++;
+    ep->unreplaced = MIN(ep->unreplaced + 1, HTTP_RETIRED_PER_S);
+    c->is_retired = true;
+    curl_easy_setopt(c->easy, CURLOPT_FORBID_REUSE, 1L);
+}
+
+/* The other open connections may lead to the same instance, so a retry opens the replacement. */
+static bool replaces_retired(const struct http_call *c, struct http_endpoint *ep)
+{
+    if (!c->is_retry || ep->unreplaced == 0)
+        return false;
+    ep->unreplaced--;
+    return true;
+}
+
+static bool is_status_5xx(const char *line, size_t len)
+{
+    const char *blank =
+        len > 5 && memcmp(line, "HTTP/", 5) == 0 ? memchr(line, ' ', len - 1) : NULL;
+
+    return blank && blank[1] == '5';
 }
 
 /* ---- callbacks of libcurl ---- */
@@ -44,6 +81,8 @@ static size_t on_head(char *line, size_t size, size_t count, void *ctx)
     if (c->answer.head.len + len > HEAD_MAX)
         return 0;
     strbuf_add(&c->answer.head, line, len);
+    if (is_status_5xx(line, len))
+        retire(c);
     return len;
 }
 
@@ -122,6 +161,7 @@ static void open_easy(struct http_call *c, struct http_endpoint *ep)
     curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore http_proxy and the like */
     curl_easy_setopt(easy, CURLOPT_POST, 1L);
     curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
+    curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, (long)ADDRESS_S);
     curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_head);
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, c);
     /* The endpoint should not compress its answers. But if one is compressed, it is decoded. */
@@ -149,7 +189,7 @@ static void make_list(struct http_call *c, bool without_others)
     char *end = c->headers.data + c->headers.len;
     size_t count = 0;
 
-    c->without_others = without_others;
+    c->answer.lacked_others = without_others;
     for (char *line = c->headers.data; line < end; line += strlen(line) + 1) {
         if (without_others && strncmp(line, HTTP_OTHERS, strlen(HTTP_OTHERS)) == 0)
             continue;
@@ -176,6 +216,8 @@ static void begin(struct http_call *c, bool needs_new_connection)
                      needs_new_connection || timed_out_s == 0 ? 1L : 0L);
     curl_easy_setopt(c->easy, CURLOPT_MAXLIFETIME_CONN,
                      timed_out_s < LIFE_S ? timed_out_s : LIFE_S);
+    curl_easy_setopt(c->easy, CURLOPT_FORBID_REUSE, 0L);
+    c->is_retired = false;
     set_connecting(c, true);
     strbuf_reset(&c->answer.head);
     strbuf_reset(&c->answer.body);
@@ -209,7 +251,7 @@ static void prepare(struct http_call *c, struct http_endpoint *ep)
     c->tried_both = false;
     c->answer.requests = c->answer.answers = 0;
     c->without_http2 = ep->without_http2;
-    begin(c, false);
+    begin(c, replaces_retired(c, ep));
 }
 
 /* ---- the answer ---- */
@@ -304,7 +346,7 @@ static void note_end(struct http_endpoint *ep, const struct http_call *c)
     if (c->answer.end != HTTP_ANSWERED)
         return;
     ep->answered_ms = clock_mono_ms(ep->o->clock);
-    ep->free++;
+    ep->free += !c->is_retired;
     ep->without_http2 |= c->without_http2;
     if (status == 401 || status == 403 || status == 407)
         strbuf_reset(&ep->token.text); /* the file may have a new one */
@@ -339,7 +381,7 @@ static bool begin_again(struct http_call *c, CURLcode code, long status)
     else if (status == 401 && ep->urls[1] && !c->tried_both) {
         c->is_literal = !c->is_literal;
         is_repeated = c->tried_both = true;
-    } else if (status == 431 && !c->without_others) {
+    } else if (status == 431 && !c->answer.lacked_others) {
         make_list(c, true);
         is_repeated = true;
     }
@@ -476,6 +518,7 @@ static bool begin_asked(struct http *h)
             send_call(h, c);
         } else {
             c->answer.end = HTTP_UNREACHABLE;
+            c->answer.lacked_others = false;
             utf8_copy(c->answer.why, sizeof(c->answer.why), e.text);
             answer(h, c);
         }

@@ -29,7 +29,7 @@ static void hide_secrets(const struct explaining *x, const struct strbuf *text, 
 {
     LOCAL_STRBUF masked = {0};
 
-    http_secrets_mask_all(&masked, strbuf_text(text), text->len, x->secrets);
+    http_secrets_mask(&masked, strbuf_text(text), text->len, x->secrets);
     url_mask_in_text(out, strbuf_text(&masked));
 }
 
@@ -173,29 +173,11 @@ static void explain_error(const struct explaining *x, const char *head, const st
 
 /* ---- the detail ---- */
 
-/* True if the text has a secret behind escapes. `decoded` is then the text without them. */
-static bool has_escaped_secret(const struct explaining *x, const struct strbuf *text,
-                               struct strbuf *decoded)
-{
-    LOCAL_STRBUF masked = {0};
-
-    if (!strpbrk(strbuf_text(text), "\\&"))
-        return false;
-    strbuf_adds(decoded, text->data);
-    answer_text_unescape(decoded, ESCAPES_OF_HTML | ESCAPES_OF_JSON);
-    http_secrets_mask_all(&masked, decoded->data, decoded->len, x->secrets);
-    return strcmp(strbuf_text(&masked), decoded->data) != 0;
-}
-
 static const char *detail_of(const struct explaining *x, const struct strbuf *text, bool is_cut)
 {
-    LOCAL_STRBUF safe = {0}, decoded = {0}, detail = {0};
+    LOCAL_STRBUF safe = {0}, detail = {0};
 
     hide_secrets(x, text, &safe);
-    if (has_escaped_secret(x, &safe, &decoded)) {
-        strbuf_reset(&safe);
-        hide_secrets(x, &decoded, &safe);
-    }
     strbuf_adds(&safe, is_cut ? CUT_MARK : "");
     explanation_add_detail(&detail, strbuf_text(&safe), safe.len);
     return arena_strdup(&x->order->arena, strbuf_text(&detail));
@@ -219,7 +201,7 @@ void http_explain(const struct http_answer *a, const struct http_secrets *secret
     struct explaining x = {.secrets = secrets, .order = order};
     bool is_page = answer_text_is_page(strbuf_text(&a->body));
 
-    http_answer_add_head(a, secrets->headers, &head);
+    http_answer_add_head(a, secrets, &head);
     add_body(a, &body);
     answer_text_add_line(&line, strbuf_text(&body), body.len, is_page);
     if (!a->is_cut && a->status / 100 != 3) /* the reason of a redirect is its address */

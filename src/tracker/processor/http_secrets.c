@@ -1,24 +1,28 @@
 #include "tracker/processor/http_secrets.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "base/base64.h"
+#include "base/mem.h"
 #include "base/url.h"
 #include "settings/header_list.h"
 #include "tracker/processor/answer_text.h"
 
 #define SECRET_MIN_BYTES 6
+#define ESCAPED_TIMES    2        /* as JSON in a string of JSON is */
 #define BETWEEN_PARTS    " ,;=\"" /* as in Bearer abc, session=abc; and token="abc" */
 
 /* Returns with how many bytes the text spells `c`: as it is, with the backslash of JSON, or with
- * the code of a URL. Returns 0 if it begins with something else. */
+ * the code of a URL. Returns 0 if it begins with something else. An endpoint reads a + in a query
+ * as a blank, and a form has it for one. */
 static size_t spelling_len(const char *text, size_t len, char c)
 {
     char code[sizeof("%2F")];
 
-    if (*text == c)
+    if (*text == c || (*text == ' ' && c == '+') || (*text == '+' && c == ' '))
         return 1;
     if (*text == '\\' && len >= 2 && text[1] == c)
         return 2;
@@ -107,28 +111,56 @@ static void mark_url(const char *text, struct strbuf *marks, const char *url)
     }
 }
 
-void http_secrets_mask(struct strbuf *out, const char *text, size_t len, const char *headers)
-{
-    http_secrets_mask_all(out, text, len, &(struct http_secrets){headers, "", ""});
-}
-
-void http_secrets_mask_all(struct strbuf *out, const char *text, size_t len,
-                           const struct http_secrets *secrets)
+/* Begins `marks` with a byte for each byte of the text. */
+static void mark_all(const struct strbuf *text, const struct http_secrets *secrets,
+                     struct strbuf *marks)
 {
     const char *headers = secrets->headers;
     LOCAL_LISTED_HEADER h = {0};
-    LOCAL_STRBUF marks = {0};
 
-    if (len == 0 || (!*headers && !*secrets->url && !*secrets->token)) {
+    strbuf_add(marks, text->data, text->len);
+    memset(marks->data, 0, text->len);
+    while (header_list_next(&headers, &h))
+        mark_value(text->data, marks, strbuf_text(&h.value));
+    mark_url(text->data, marks, secrets->url);
+    if (*secrets->token)
+        mark(text->data, marks, secrets->token, strlen(secrets->token));
+}
+
+/* Adds the marks of the secrets that show only when the escapes of the text are replaced. */
+static void mark_escaped(struct strbuf *text, const struct http_secrets *secrets,
+                         struct strbuf *marks)
+{
+    size_t *places = mem_alloc_array(text->len + 1, sizeof(*places));
+
+    for (size_t i = 0; i <= text->len; i++)
+        places[i] = i;
+    for (int round = 0; round < ESCAPED_TIMES; round++) {
+        LOCAL_STRBUF found = {0};
+        size_t len = text->len;
+
+        answer_text_unescape_with(text, ESCAPES_OF_ALL, places);
+        if (text->len == len)
+            break;
+        mark_all(text, secrets, &found);
+        for (size_t i = 0; i < found.len; i++)
+            if (found.data[i])
+                memset(marks->data + places[i], 1, places[i + 1] - places[i]);
+    }
+    free(places);
+}
+
+void http_secrets_mask(struct strbuf *out, const char *text, size_t len,
+                       const struct http_secrets *secrets)
+{
+    LOCAL_STRBUF copy = {0}, marks = {0};
+
+    if (len == 0 || (!*secrets->headers && !*secrets->url && !*secrets->token)) {
         strbuf_add(out, text, len);
         return;
     }
-    strbuf_add(&marks, text, len);
-    memset(marks.data, 0, len);
-    while (header_list_next(&headers, &h))
-        mark_value(text, &marks, strbuf_text(&h.value));
-    mark_url(text, &marks, secrets->url);
-    if (*secrets->token)
-        mark(text, &marks, secrets->token, strlen(secrets->token));
+    strbuf_add(&copy, text, len);
+    mark_all(&copy, secrets, &marks);
+    mark_escaped(&copy, secrets, &marks);
     answer_text_add_masked(out, text, &marks, SECRET_MASK);
 }

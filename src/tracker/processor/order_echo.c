@@ -1,12 +1,12 @@
 #include "tracker/processor/order_echo.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/json_embedded.h"
 #include "base/utf8.h"
 #include "tracker/processor/answer_text.h"
+#include "tracker/processor/line_search.h"
 
 #define ORDER_MAX_DEPTH 200
 #define MASKED_MIN      3  /* characters; a shorter string is too often a word of the answer */
@@ -14,16 +14,40 @@
 
 /* ---- the strings of an order ---- */
 
+/* A form has a + for each blank. */
+static void replace_pluses(char *text)
+{
+    while ((text = strchr(text, '+')))
+        *text = ' ';
+}
+
+static void add_once(struct order_echo *e, const struct strbuf *line)
+{
+    bool *is_known = hash_table_get(&e->texts, line->data, strlen(line->data), sizeof(bool));
+    LOCAL_STRBUF folded = {0};
+
+    if (*is_known)
+        return;
+    *is_known = true;
+    line_search_fold(&folded, line->data);
+    *array_add(&e->strings) = (struct echo_string){arena_strdup(&e->arena, line->data),
+                                                   arena_strdup(&e->arena, strbuf_text(&folded))};
+}
+
 /* An answer is also searched without its escapes, and a string may only seem to have some. */
 static void add_spellings(struct order_echo *e, struct strbuf *line)
 {
-    *array_add(&e->strings) = arena_strdup(&e->arena, line->data);
+    add_once(e, line);
     for (int round = 0; round < 2 && strpbrk(line->data, "\\&%"); round++) {
         size_t len = line->len;
 
         answer_text_unescape(line, ESCAPES_OF_ALL);
         if (line->len < len)
-            *array_add(&e->strings) = arena_strdup(&e->arena, line->data);
+            add_once(e, line);
+    }
+    if (strchr(line->data, '+') && strchr(line->data, ' ')) { /* "+49 30 1234" in a form */
+        replace_pluses(line->data);
+        add_once(e, line);
     }
 }
 
@@ -45,6 +69,7 @@ void order_echo_read(struct order_echo *e, const char *order, size_t len)
     struct json_tree tree;
 
     e->strings.count = 0;
+    hash_table_release(&e->texts);
     arena_reset(&e->arena);
     if (!json_tree_read(&tree, order, len, JSON_ANY, ORDER_MAX_DEPTH, &e->arena, NULL))
         return;
@@ -55,6 +80,7 @@ void order_echo_read(struct order_echo *e, const char *order, size_t len)
 void order_echo_release(struct order_echo *e)
 {
     free(e->strings.items);
+    hash_table_release(&e->texts);
     arena_release(&e->arena);
     *e = (struct order_echo){0};
 }
@@ -64,11 +90,7 @@ bool order_echo_is(const struct order_echo *e, const char *text, size_t len)
     LOCAL_STRBUF line = {0};
 
     answer_text_add_line(&line, text, len, false);
-    ARRAY_EACH (string, &e->strings) {
-        if (strcmp(*string, strbuf_text(&line)) == 0)
-            return true;
-    }
-    return false;
+    return hash_table_find(&e->texts, strbuf_text(&line), strlen(strbuf_text(&line))) != NULL;
 }
 
 /* ---- masking ---- */
@@ -82,59 +104,18 @@ static bool is_masked(const struct order_echo *e, enum echo_mask mask, const cha
     return !strpbrk(string, "0123456789") || strpbrk(string, " @()[]{}<>\"'`=;");
 }
 
-/* Only ASCII counts, because other scripts may have no spaces between their words. */
-static bool is_within_word(const char *line, const char *at)
+/* Sets the bytes of `marks` at which the line has the string. Marks let strings overlap. An
+ * endpoint may tidy a value before it complains: an IBAN without blanks, a name in capitals. */
+static void mark_each(struct line_search *search, const struct echo_string *string,
+                      struct strbuf *marks)
 {
-    return at > line && isalnum((unsigned char)at[-1]) && isalnum((unsigned char)at[0]);
-}
+    bool is_loose = strlen(string->text) >= LOOSE_MIN;
+    struct line_span match;
 
-/* Sets the bytes of `marks` at which the line has the string. Marks let strings overlap. */
-static void mark_each(const char *line, const char *string, struct strbuf *marks)
-{
-    size_t len = strlen(string);
-
-    for (const char *at = line; (at = strstr(at, string)); at++)
-        if (!is_within_word(line, at) && !is_within_word(line, at + len))
-            memset(marks->data + (at - line), 1, len);
-}
-
-static uint32_t next_lower(const char **text)
-{
-    uint32_t code = (unsigned char)**text;
-    size_t len = code < 0x80 ? 1 : utf8_decode(*text, strnlen(*text, 4), &code);
-
-    *text += len ? len : 1;
-    return code < 0x80 ? (uint32_t)tolower((int)code) : utf8_lower(code);
-}
-
-/* Returns the end of the string if the text begins with it, apart from case and blanks; or NULL. */
-static const char *skip_loosely(const char *text, const char *string)
-{
-    while (*string) {
-        if (*string == ' ')
-            string++;
-        else if (*text == ' ')
-            text++;
-        else if (!*text || next_lower(&text) != next_lower(&string))
-            return NULL;
-    }
-    return text;
-}
-
-/* An endpoint may tidy a value before it complains: an IBAN without blanks, a name in capitals. */
-static void mark_each_loosely(const char *line, const char *string, struct strbuf *marks)
-{
-    unsigned char first = (unsigned char)*string;
-    /* The first byte of a Greek or Cyrillic letter may differ by one between its cases. */
-    int other = first < 0x80 ? first ^ 0x20 : first ^ 1;
-    const char firsts[] = {(char)first, (char)other, '\0'};
-
-    for (const char *at = line; (at = strpbrk(at, firsts)); at++) {
-        const char *end = is_within_word(line, at) ? NULL : skip_loosely(at, string);
-
-        if (end && !is_within_word(line, end))
-            memset(marks->data + (at - line), 1, (size_t)(end - at));
-    }
+    line_search_find(search, string->folded);
+    while (line_search_next(search, &match))
+        if (is_loose || line_search_is_exact(search, match, string->text))
+            memset(marks->data + match.from, 1, match.to - match.from);
 }
 
 static void mark_beginning_at_end(const char *line, const char *string, struct strbuf *marks)
@@ -142,11 +123,38 @@ static void mark_beginning_at_end(const char *line, const char *string, struct s
     for (size_t len = strnlen(string, marks->len); len >= MASKED_MIN; len--) {
         const char *at = line + marks->len - len;
 
-        if (*at == *string && memcmp(at, string, len) == 0 && !is_within_word(line, at)) {
+        if (*at == *string && memcmp(at, string, len) == 0 &&
+            !line_search_is_within_word(line, at)) {
             memset(marks->data + marks->len - len, 1, len);
             return;
         }
     }
+}
+
+static void mark_all(const struct order_echo *e, enum echo_mask mask, const char *line, bool is_cut,
+                     struct strbuf *marks)
+{
+    struct line_search search = {0};
+
+    line_search_open(&search, line);
+    ARRAY_EACH (string, &e->strings) {
+        if (!is_masked(e, mask, string->text))
+            continue;
+        mark_each(&search, string, marks);
+        if (is_cut)
+            mark_beginning_at_end(line, string->text, marks);
+    }
+    line_search_release(&search);
+}
+
+static void mark_as_form(const struct order_echo *e, enum echo_mask mask, const char *line,
+                         bool is_cut, struct strbuf *marks)
+{
+    LOCAL_STRBUF plain = {0};
+
+    strbuf_adds(&plain, line);
+    replace_pluses(plain.data);
+    mark_all(e, mask, plain.data, is_cut, marks);
 }
 
 void order_echo_mask(const struct order_echo *e, enum echo_mask mask, const char *line, bool is_cut,
@@ -158,15 +166,8 @@ void order_echo_mask(const struct order_echo *e, enum echo_mask mask, const char
         return;
     strbuf_adds(&marks, line);
     memset(marks.data, 0, marks.len);
-    ARRAY_EACH (string, &e->strings) {
-        if (!is_masked(e, mask, *string))
-            continue;
-        if (strlen(*string) >= LOOSE_MIN)
-            mark_each_loosely(line, *string, &marks);
-        else
-            mark_each(line, *string, &marks);
-        if (is_cut)
-            mark_beginning_at_end(line, *string, &marks);
-    }
+    mark_all(e, mask, line, is_cut, &marks);
+    if (strchr(line, '+'))
+        mark_as_form(e, mask, line, is_cut, &marks);
     answer_text_add_masked(out, line, &marks, "#");
 }

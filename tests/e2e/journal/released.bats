@@ -210,7 +210,7 @@ keeps_ids() {
     wait_for test -f posted.port
     KAFKA_CONSUMER_GROUP=$release-http PROCESSOR_KIND=http \
       PROCESSOR_URL=http://127.0.0.1:$(<posted.port)/orders drain
-    sed 's|accept: .*|accept: */*;q=0.1, application/json|' posts >expected
+    sed 's|accept: .*|accept: */*;q=0.1,application/json|' posts >expected
     lost=$(jq -r -f "$ROOT/tests/released/posted_parts.jq" posted | LC_ALL=C sort | LC_ALL=C comm -13 - expected)
     [ -z "$lost" ] || fail "$release: $lost"
     unset PROCESSOR_SHORT_ID

@@ -6,6 +6,7 @@
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <sys/socket.h>
@@ -18,6 +19,7 @@
 #include "base/version.h"
 #include "base/wake.h"
 #include "record/record_id.h"
+#include "support/fake_log.h"
 #include "support/test.h"
 #include "tracker/processor/http.h"
 
@@ -45,6 +47,10 @@ struct fixture {
     int port_number;
     struct processor_settings settings;
     struct processor_options options;
+    struct fake_log log;
+    struct log log_port;
+    struct clock clock;
+    int attempt; /* the number of the next ones */
     struct http *http;
     struct processor port;
 };
@@ -165,10 +171,13 @@ static int set_up(void **state)
         .max_in_flight = 64,
         .max_answer_bytes = 1000,
     };
+    f->attempt = 1;
+    f->log_port = fake_log_port(&f->log);
     f->options = (struct processor_options){
         .settings = &f->settings,
         .wake_fd = wake_open(),
         .clock = clock_system(),
+        .log = &f->log_port,
     };
     *state = f;
     return 0;
@@ -181,6 +190,7 @@ static int tear_down(void **state)
     http_close(f->http);
     close_endpoint(f);
     close(f->options.wake_fd);
+    fake_log_release(&f->log);
     test_free(f);
     return 0;
 }
@@ -206,7 +216,8 @@ static void ask(struct fixture *f, uint64_t tag)
                               .header_count = one_header.name ? 1 : 0};
     const struct order_facts order = {.is_json = true, .body = "{}", .body_len = 2};
     const struct record_id id = record_id_of(&m);
-    const struct attempt a = {.tag = tag, .message = &m, .order = &order, .id = &id, .number = 1};
+    const struct attempt a = {
+        .tag = tag, .message = &m, .order = &order, .id = &id, .number = f->attempt};
     struct attempt_result r;
 
     assert_int_equal(f->port.start(f->port.self, &a, 0, &r), ATTEMPT_TAKEN);
@@ -397,6 +408,7 @@ TEST(a_request_with_too_many_headers_is_sent_again_without_those_of_the_record)
     assert_int_equal(f->endpoint.connections, 2);
     assert_non_null(strstr(f->endpoint.request, "ce-id: "));
     assert_null(strstr(f->endpoint.request, "order-header-"));
+    assert_int_equal(fake_log_count(&f->log, EVENT_RECORD_HEADERS_OMITTED), 1);
 }
 
 TEST(no_answer_in_time_is_a_timeout)
@@ -649,7 +661,7 @@ TEST(a_request_asks_for_json)
     open_http(f);
     ask(f, 1);
     assert_answer(f, 1, ATTEMPT_OK, RECORD_REASON_NONE);
-    assert_non_null(strstr(f->endpoint.request, "\nAccept: */*;q=0.1, application/json\r"));
+    assert_non_null(strstr(f->endpoint.request, "\nAccept: */*;q=0.1,application/json\r"));
     assert_non_null(strstr(f->endpoint.request, "\nUser-Agent: order-tracker/" SUITE_VERSION "\r"));
     assert_null(strstr(f->endpoint.request, "Accept: */*\r"));
 }
@@ -695,4 +707,126 @@ TEST(only_an_accepted_order_ends_the_doubt_about_a_400_with_a_web_page)
         wait_result(f, &r);
         assert_int_equal(r.hint, steps[i].hint);
     }
+}
+
+TEST(the_log_names_a_header_that_does_not_fit)
+{
+    static const char value[5000] = "a";
+    struct fixture *f = *state;
+
+    one_header = (struct header){"on-behalf-of", value, sizeof(value)};
+    open_endpoint(f, OK_ANSWER);
+    open_http(f);
+    ask(f, 7);
+    assert_answer(f, 7, ATTEMPT_OK, RECORD_REASON_NONE);
+    assert_string_equal(fake_log_last(&f->log, EVENT_RECORD_HEADERS_OMITTED)->error,
+                        "on-behalf-of");
+}
+
+static void answer_with(struct fixture *f, const char *answer)
+{
+    f->endpoint.answer = answer;
+    f->endpoint.answer_len = strlen(answer);
+}
+
+static _Atomic int64_t own_ms;
+
+static int64_t read_own_clock(void *self)
+{
+    (void)self;
+    return own_ms;
+}
+
+TEST(a_5xx_retires_its_connection_but_at_most_ten_in_a_second)
+{
+    struct fixture *f = *state;
+    uint64_t tag = 0;
+
+    own_ms = 5000;
+    f->clock = *clock_system();
+    f->clock.mono_ms = read_own_clock;
+    f->options.clock = &f->clock;
+    f->endpoint.keeps_open = true;
+    open_endpoint(f, "HTTP/1.1 404 No\r\ncontent-length: 0\r\n\r\n");
+    open_http(f);
+    for (int i = 0; i < 2; i++) {
+        ask(f, ++tag);
+        assert_answer(f, tag, ATTEMPT_RETRY, RECORD_PROCESS);
+    }
+    assert_int_equal(f->endpoint.connections, 1);
+    answer_with(f, "HTTP/1.1 500 No\r\ncontent-length: 2\r\n\r\nno");
+    for (int i = 0; i < 30; i++) {
+        own_ms += i == 15 ? 1000 : 0;
+        ask(f, ++tag);
+        assert_string_equal(assert_answer(f, tag, ATTEMPT_RETRY, RECORD_PROCESS),
+                            "answered 500: no");
+    }
+    assert_int_equal(f->endpoint.connections, 21);
+}
+
+TEST(the_first_empty_200_of_caddy_itself_is_a_warning)
+{
+    static const char own[] = "HTTP/1.1 200 OK\r\nServer: Caddy\r\ncontent-length: 0\r\n\r\n";
+    static const struct {
+        const char *answer;
+        bool warns;
+    } steps[] = {
+        {"HTTP/1.1 200 OK\r\nServer: Caddy\r\nVia: 1.1 Caddy\r\ncontent-length: 0\r\n\r\n", false},
+        {"HTTP/1.1 200 OK\r\nServer: Caddy\r\nServer: puma\r\ncontent-length: 0\r\n\r\n", false},
+        {"HTTP/1.1 200 OK\r\nServer: Caddy\r\norder-result: ok\r\ncontent-length: 0\r\n\r\n",
+         false},
+        {"HTTP/1.1 200 OK\r\nServer: Caddy\r\ncontent-length: 2\r\n\r\nok", false},
+        {"HTTP/1.1 204 OK\r\nServer: Caddy\r\n\r\n", false},
+        {own, true},
+        {own, false},
+    };
+    struct fixture *f = *state;
+
+    open_endpoint(f, own);
+    open_http(f);
+    for (size_t i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
+        answer_with(f, steps[i].answer);
+        ask(f, i + 1);
+        assert_int_equal(*assert_answer(f, i + 1, ATTEMPT_OK, RECORD_REASON_NONE) != '\0',
+                         steps[i].warns);
+    }
+}
+
+/* Answers the request of the next new connection, and returns that connection. */
+static int answer_new_connection(struct fixture *f, const char *answer)
+{
+    int fd;
+
+    f->port.flush(f->port.self);
+    assert_int_equal(poll(&(struct pollfd){.fd = f->endpoint.fd, .events = POLLIN}, 1, PATIENCE_MS),
+                     1);
+    fd = accept(f->endpoint.fd, NULL, NULL);
+    assert_true(read_request(&f->endpoint, fd));
+    assert_int_equal(write(fd, answer, strlen(answer)), strlen(answer));
+    return fd;
+}
+
+TEST(a_retry_after_a_5xx_takes_none_of_the_other_open_connections)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+    int fds[3];
+
+    open_endpoint(f, NULL);
+    open_http(f);
+    ask(f, 1);
+    ask(f, 2);
+    f->port.flush(f->port.self);
+    fds[0] = accept(f->endpoint.fd, NULL, NULL); /* it is busy, so the other call cannot use it */
+    fds[1] = answer_new_connection(f, "HTTP/1.1 500 No\r\ncontent-length: 0\r\n\r\n");
+    assert_true(read_request(&f->endpoint, fds[0]));
+    assert_int_equal(write(fds[0], OK_ANSWER, strlen(OK_ANSWER)), strlen(OK_ANSWER));
+    wait_result(f, &r);
+    wait_result(f, &r);
+    f->attempt = 2;
+    ask(f, 3);
+    fds[2] = answer_new_connection(f, OK_ANSWER);
+    assert_answer(f, 3, ATTEMPT_OK, RECORD_REASON_NONE);
+    for (int i = 0; i < 3; i++)
+        close(fds[i]);
 }

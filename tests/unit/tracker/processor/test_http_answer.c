@@ -8,7 +8,7 @@
 #include "tracker/processor/http.h"
 #include "tracker/processor/http_answer.h"
 
-static const struct http_context usual = {.assume = ASSUME_BARE_409, .headers = ""};
+static const struct http_context usual = {.assume = ASSUME_BARE_409, .secrets = {"", "", ""}};
 
 static void add_head(struct http_answer *a, const char *line)
 {
@@ -227,7 +227,8 @@ TEST(the_hint_says_what_else_a_status_means)
         struct attempt_result r = {0};
 
         add_head(&a, cases[i].head);
-        http_answer_judge(&a, &(struct http_context){.assume = cases[i].assume, .headers = ""}, &r);
+        http_answer_judge(
+            &a, &(struct http_context){.assume = cases[i].assume, .secrets = {"", "", ""}}, &r);
         assert_int_equal(r.hint, cases[i].hint);
         release(&a);
     }
@@ -429,7 +430,8 @@ TEST(a_400_with_a_web_page_is_doubtful_until_an_order_is_accepted)
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        const struct http_context context = {.headers = "", .has_accepted = cases[i].has_accepted};
+        const struct http_context context = {.secrets = {"", "", ""},
+                                             .has_accepted = cases[i].has_accepted};
         struct http_answer a = {.status = cases[i].status};
         struct attempt_result r = {0};
 
@@ -444,7 +446,7 @@ TEST(a_400_with_a_web_page_is_doubtful_until_an_order_is_accepted)
 
 TEST(an_error_has_no_value_of_a_header_not_even_where_it_is_cut)
 {
-    const struct http_context context = {.headers = "x-api-key: s3cret-s3cret"};
+    const struct http_context context = {.secrets = {"x-api-key: s3cret-s3cret", "", ""}};
     struct http_answer a = {.status = 302};
     struct attempt_result r = {0};
 
@@ -455,4 +457,47 @@ TEST(an_error_has_no_value_of_a_header_not_even_where_it_is_cut)
     assert_non_null(strstr(r.text, "order-result: ********), the address is login-********: 000"));
     assert_null(strstr(r.text, "s3"));
     release(&a);
+}
+
+TEST(a_failure_in_a_200_counts_in_any_case_unless_it_repeats_the_order)
+{
+    static const struct {
+        const char *order, *body;
+        bool is_doubted;
+    } cases[] = {
+        {"{}", "{\"Success\":false}", true},
+        {"{}", "{\"OK\":false}", true},
+        {"{}", "{\"STATUS\":\"Error\"}", true},
+        {"{}", "{\"status\":\"FAIL\"}", true},
+        {"{}", "{\"Errors\":[\"no stock\"]}", true},
+        {"{\"status\":\"paid\"}", "{\"status\":\"failed\"}", true},
+        {"{}", "{\"errorMessage\":\"no stock\",\"errorType\":\"KeyError\"}", true},
+        {"not JSON", "{\"status\":\"failed\"}", true},
+        {"{\"card\":{\"ok\":false}}", "{\"ok\":false}", true},
+        {"{\"status\":\"failed\"}", "{\"status\":\"failed\",\"success\":false}", true},
+        {"{\"errors\":[1]}", "{\"errors\":[1,2]}", true},
+        {"{}", "{\"errorMessage\":\"\"}", false},
+        {"{}", "{\"errorMessage\":null}", false},
+        {"{}", "{\"status\":\"failed_over\"}", false},
+        {"{\"status\":\"failed\"}", "{\"id\":1,\"status\":\"failed\"}", false},
+        {"{\"payment\":{\"state\":\"FAILED\"}}", "{\"status\":\"failed\"}", false},
+        {"{\"why\":\"f\xc3\xbcr nichts\"}", "{\"errorMessage\":\"f\\u00fcr nichts\"}", false},
+        {"{\"success\":false}", "{\"Success\": false}", false},
+        {"{\"errors\":[{\"a\":1}]}", "{\"errors\": [ {\"a\": 1} ]}", false},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct http_answer a = {.status = 200};
+        struct http_context context = usual;
+        struct attempt_result r = {0};
+
+        context.order = cases[i].order;
+        context.order_len = strlen(cases[i].order);
+        strbuf_adds(&a.body, cases[i].body);
+        http_answer_judge(&a, &context, &r);
+        assert_int_equal(r.kind, ATTEMPT_OK);
+        if ((r.hint == HINT_SAYS_FAILED) != cases[i].is_doubted)
+            fail_msg("%s for %s", cases[i].body, cases[i].order);
+        release(&a);
+    }
 }

@@ -9,6 +9,8 @@
 
 #define ORDER                                                                                      \
     "{\"id\":\"A-17\",\"status\":\"paid\",\"city\":\"Mühlheim\",\"street\":\"Quay & Dock 3\","    \
+    "\"guests\":[\"Sean O\u2019Amberley\",\"Xenia\u00a0Brambach\",\"Kai Ott\","                    \
+    "\"\u0141ucja Nowak\",\"+49 30 5550\"],"                                                       \
     "\"wish\":\"Grün or red\","                                                                   \
     "\"iban\":\"DE00123456\",\"country\":\"DE\",\"size\":\"red\",\"more\":\"{\\\"mail\\\":\\\"x1@" \
     "shop.example\\\"}\"}"
@@ -37,7 +39,7 @@ static struct attempt_result explain_as(struct http_answer answer, const char *b
     order.id = "A-17";
     order.status = "paid";
     order_echo_read(&order, ORDER, strlen(ORDER));
-    http_answer_judge(&answer, &(struct http_context){.headers = secrets.headers}, &r);
+    http_answer_judge(&answer, &(struct http_context){.secrets = secrets}, &r);
     http_explain(&answer, &secrets, &order, &r);
     strbuf_release(&answer.body);
     return r;
@@ -110,6 +112,14 @@ TEST(the_log_has_no_string_of_the_order_but_its_id_and_status)
         {"{'got':'M\\u00fchlheim','n':1}", "answered 422: {\"got\":\"#\",\"n\":1}"},
         {"{'got':'Quay & Do", "answered 422: {\"got\":\"#"},
         {"no Quay &amp; Dock 3 in M%C3%BChlheim", "answered 422: no # in #"},
+        {"{'errors':{'Kai Ott':['is blocked']}}", "answered 422: #: is blocked"},
+        {"{'errors':{'x1@shop.example':['is blocked']}}", "answered 422: #: is blocked"},
+        {"{'e':[{'pointer':'/guests/Kai%20Ott','detail':'is out'}]}", "answered 422: #: is out"},
+        {"{'e':[{'pointer':'/Kai Ott/age','detail':'is low'}]}", "answered 422: age: is low"},
+        {"<html>no Sean O&rsquo;Amberley", "answered 422: no #"},
+        {"<html>no Xenia&nbsp;Brambach, &Lstrok;ucja&#160;Nowak", "answered 422: no #, #"},
+        {"name=Kai+Ott&phone=%2B49+30+5550&n=1+1", "answered 422: name=#&phone=+#&n=1+1"},
+        {"kai ott and Kai Otto, shred", "answered 422: kai ott and Kai Otto, shred"},
     };
 
     (void)state;
@@ -171,6 +181,7 @@ TEST(whatever_the_body_is_no_text_has_a_secret_and_no_public_one_the_order)
         r = explain(body.data);
         summary = or_none(r.explanation.summary);
         assert_int_equal(utf8_prefix_len(summary, HTTP_SUMMARY_CHARACTERS), strlen(summary));
+        assert_lacks(r.text, keys); /* the error of the journal and of the dead letter */
         assert_lacks(summary, keys);
         assert_lacks(r.explanation.detail, keys);
         assert_lacks(r.logged ? r.logged : r.text, keys);

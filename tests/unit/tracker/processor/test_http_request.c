@@ -1,5 +1,6 @@
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -16,6 +17,16 @@
 #define TAIL(time)             TAIL_WITH(time, "")
 #define TAIL_WITH(time, lines) "idempotency-key: " ID(time) "|" lines "order-attempt: 2|"
 
+static char left_out[500];
+
+static void add_headers(const struct attempt *a, struct strbuf *lines)
+{
+    LOCAL_STRBUF names = {0};
+
+    http_request_headers(a, lines, &names);
+    snprintf(left_out, sizeof(left_out), "%s", strbuf_text(&names));
+}
+
 static void assert_lines(const struct order_facts *order, int64_t timestamp_ms,
                          const struct header *headers, size_t count, const char *expected)
 {
@@ -29,7 +40,7 @@ static void assert_lines(const struct order_facts *order, int64_t timestamp_ms,
     const struct attempt a = {.message = &m, .order = order, .id = &id, .number = 2};
     struct strbuf lines = {0};
 
-    http_request_headers(&a, &lines);
+    add_headers(&a, &lines);
     for (size_t i = 0; i < lines.len; i++)
         if (lines.data[i] == '\0')
             lines.data[i] = '|';
@@ -96,7 +107,7 @@ TEST(a_record_has_its_own_content_type)
         const char *line;
 
         m.headers = &own;
-        http_request_headers(&a, &lines);
+        add_headers(&a, &lines);
         line = memmem(lines.data, lines.len, "content-type: ", strlen("content-type: "));
         assert_non_null(line);
         assert_string_equal(line + strlen("content-type: "), types[i][1]);
@@ -152,7 +163,7 @@ TEST(key_and_headers_of_the_record_arrive_and_replace_no_other)
     size_t begin;
 
     (void)state;
-    http_request_headers(&a, &lines);
+    add_headers(&a, &lines);
     for (size_t i = 0; i < lines.len; i++)
         if (lines.data[i] == '\0')
             lines.data[i] = '|';
@@ -192,7 +203,7 @@ TEST(a_request_has_no_more_lines_than_there_is_room_for)
             names[i][k] = (char)('A' + n % 60);
         headers[6 + i] = (struct header){names[i], "1", 1};
     }
-    http_request_headers(&a, &lines);
+    add_headers(&a, &lines);
     for (size_t i = 0; i < lines.len; i++)
         count += lines.data[i] == '\0';
     assert_in_range(count, 100, HTTP_REQUEST_MAX_LINES);
@@ -202,7 +213,7 @@ TEST(a_request_has_no_more_lines_than_there_is_room_for)
     for (int i = 0; i < HEADER_LIST_MAX; i++)
         strbuf_addf(&settings, "%sh%d: 1", i ? "," : "", i);
     http_request_common_headers(settings.data, &lines);
-    http_request_headers(&a, &lines);
+    add_headers(&a, &lines);
     for (size_t i = 0; i < lines.len; i++)
         count += lines.data[i] == '\0';
     assert_int_equal(count, HTTP_REQUEST_MAX_LINES - HTTP_OTHERS_MAX_BYTES / 16);
@@ -217,4 +228,33 @@ TEST(the_time_of_an_event_is_passed_like_other_headers)
     assert_lines(&order, -1, &time, 1,
                  HEAD("-1") "ce-source: kafka:orders|ce-type: order|" TAIL(
                      "-1") "order-header-ce-time: 2026-05-04T12:00:00Z|");
+}
+
+TEST(headers_arrive_up_to_4_kib_the_short_ones_first_and_the_others_are_named)
+{
+    static const struct {
+        size_t size;
+        char letter;
+        const char *name, *left_out;
+    } cases[] = {
+        {1500, 'a', "token", ""},      {4040, 'a', "token", ""},
+        {4070, 'a', "token", "token"}, {1340, '%', "token", ""},
+        {1400, '%', "token", "token"}, {1025, 'a', "ce_subject", "ce_subject"},
+    };
+    static char value[5000];
+    const struct order_facts order = {.is_json = true};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        const struct header headers[] = {{"tenant", "eu", 2},
+                                         {cases[i].name, value, cases[i].size}};
+        const struct message m = {.topic = "orders", .headers = headers, .header_count = 2};
+        const struct record_id id = record_id_of(&m);
+        LOCAL_STRBUF lines = {0};
+
+        memset(value, cases[i].letter, sizeof(value));
+        add_headers(&(struct attempt){.message = &m, .order = &order, .id = &id}, &lines);
+        assert_string_equal(left_out, cases[i].left_out);
+        assert_non_null(memmem(lines.data, lines.len, "order-header-tenant: eu", 23));
+        assert_int_equal(lines.len > cases[i].size, !*left_out);
+    }
 }

@@ -1,0 +1,112 @@
+#include "tracker/processor/failure_words.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "base/json_embedded.h"
+#include "base/scan.h"
+
+#define MAX_DEPTH 200
+
+/* ---- the words ---- */
+
+static bool is_word(const struct scan_value *v, const char *word)
+{
+    return v->kind == JSON_STRING && v->len == strlen(word) &&
+           strncasecmp(v->text, word, v->len) == 0;
+}
+
+/* False for "", [], {} and 0. */
+static bool has_content(const struct scan_value *v)
+{
+    return v->kind > JSON_FALSE && strspn(v->text, "[{ \r\n\t}]0") < v->len;
+}
+
+static bool tells_failure(const struct scan_value *name, const struct scan_value *v)
+{
+    if (is_word(name, "success") || is_word(name, "ok"))
+        return v->kind == JSON_FALSE;
+    if (is_word(name, "status"))
+        return is_word(v, "error") || is_word(v, "fail") || is_word(v, "failed");
+    if (is_word(name, "errorMessage")) /* AWS Lambda */
+        return v->kind == JSON_STRING && has_content(v);
+    return (is_word(name, "error") || is_word(name, "errors")) && has_content(v);
+}
+
+/* ---- what comes from the order ---- */
+
+static bool is_same_text(const char *a, size_t a_len, const char *b, size_t b_len)
+{
+    return a_len == b_len && (a_len == 0 || strncasecmp(a, b, a_len) == 0);
+}
+
+static bool has_string(const struct json_node *n, const struct json_node *string)
+{
+    for (const struct json_node *child = n->child; child; child = child->next)
+        if (has_string(child, string))
+            return true;
+    return n->kind == JSON_STRING &&
+           is_same_text(n->text, n->text_len, string->text, string->text_len);
+}
+
+static bool is_same_member(const struct json_node *a, const struct json_node *b)
+{
+    if (a->kind != b->kind || !is_same_text(a->name, a->name_len, b->name, b->name_len))
+        return false;
+    if (a->kind != JSON_ARRAY && a->kind != JSON_OBJECT)
+        return is_same_text(a->text, a->text_len, b->text, b->text_len);
+    for (a = a->child, b = b->child; a && b; a = a->next, b = b->next)
+        if (!is_same_member(a, b))
+            return false;
+    return !a && !b;
+}
+
+/* A string may come from any place of the order. But most orders have a false somewhere, so other
+ * values count only under the same name. */
+static bool is_from_order(const struct json_node *member, const struct json_node *order)
+{
+    if (member->kind == JSON_STRING)
+        return has_string(order, member);
+    for (const struct json_node *own = order->child; own; own = own->next)
+        if (is_same_member(own, member))
+            return true;
+    return false;
+}
+
+/* Compares the member of the body that has this position. */
+static bool repeats_order(const struct strbuf *body, size_t position, const char *order,
+                          size_t order_len)
+{
+    struct arena arena = {.block_bytes = 4096};
+    struct json_tree answer, sent;
+    bool repeats = false;
+
+    if (json_tree_read(&answer, body->data, body->len, JSON_ANY, MAX_DEPTH, &arena, NULL) &&
+        json_tree_read(&sent, order, order_len, JSON_ANY, MAX_DEPTH, &arena, NULL)) {
+        const struct json_node *member = answer.root->child;
+
+        while (position-- > 0)
+            member = member->next;
+        json_embedded_open_all(sent.root, &arena);
+        repeats = is_from_order(member, sent.root);
+    }
+    arena_release(&arena);
+    return repeats;
+}
+
+/* Nearly all answers have no such word, so they are only scanned. */
+bool failure_words_found(const struct strbuf *body, const char *order, size_t order_len)
+{
+    struct scan s;
+    struct scan_value name, value;
+
+    if (scan_begin(&s, strbuf_text(body), body->len) < 0)
+        return false;
+    for (size_t position = 0; scan_next(&s, &name, &value) == 1; position++) {
+        if (!tells_failure(&name, &value))
+            continue;
+        if (!order || !repeats_order(body, position, order, order_len))
+            return true;
+    }
+    return false;
+}
