@@ -3,7 +3,8 @@
 #   docker exec kafka kafka-topics --bootstrap-server localhost:9092 --create --if-not-exists \
 #     --topic orders --partitions 3 --replication-factor 1
 #
-# The demonstration of ./start.sh, in the image that deploy/Dockerfile builds:
+# The three programs with made-up orders, in the image that deploy/Dockerfile builds. examples/demonstration.compose.yaml
+# adds the retries and the details of ./start.sh.
 #   docker compose --profile suite up -d
 #   docker compose logs exporter            # has the address of the page, with this run's key
 #   docker compose exec tracker monitor     # the screen
@@ -64,16 +65,10 @@ services:
       tmpfs: ["/var/tmp:mode=1777"]
       cap_drop: [ALL]
       security_opt: ["no-new-privileges:true"]
-      environment:
+      # A variable overrules a settings file, so these say only where things are.
+      environment: &places
         KAFKA_BROKER: kafka:29092
         TRACKER_LOG_FILE: /var/lib/order-tracker/tracker.log
-        # The rest is only for made-up orders, as in start.sh and examples/demonstration.yaml.
-        PRODUCER_LIFE_CYCLE: "true"
-        SIMULATE_TRANSIENT_RATE: "0.1"
-        RETRY_MAX_ATTEMPTS: "10"
-        RETRY_MAX_DELAY_MS: "200"
-        MONITOR_FIELDS: "E-mail=customer_info.email, Name=customer_info.name, Items=items"
-        MONITOR_SHOW_MESSAGE: "true"
     command: [producer, --init]
     depends_on:
       kafka:
@@ -98,6 +93,9 @@ services:
   producer:
     <<: *suite
     command: [producer, --quiet]
+    environment:
+      <<: *places
+      PRODUCER_LIFE_CYCLE: "true" # the made-up orders are paid and shipped
     depends_on: *topics
 
   exporter:

@@ -347,7 +347,7 @@ static int check_group_name(struct tracker *t, struct err *e)
 {
     int ready = 1;
 
-    if (!group_has_placeholder(t->cfg))
+    if (!preflight_doubts_group_name(t->cfg))
         return ready;
     if (preflight_check_properties(t->cfg, e) < 0)
         return -1;

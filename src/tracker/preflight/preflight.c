@@ -17,6 +17,7 @@
 #include "tracker/preflight/demo_guard.h"
 #include "tracker/format.h"
 #include "journal/log_file.h"
+#include "journal/state_file.h"
 #include "kafka/group_guard.h"
 #include "kafka/kafka_admin.h"
 #include "kafka/kafka_conf.h"
@@ -203,6 +204,30 @@ int preflight_check_properties(const struct config *cfg, struct err *e)
     return cfg->dlq.enabled ? kafka_sink_check(cfg, e) : 0;
 }
 
+static bool has_journaled_with_group(const struct config *cfg, const struct checkpoint *state)
+{
+    if (!state->group || strcmp(state->group, cfg->kafka.consumer_group) != 0)
+        return false;
+    for (size_t i = 0; i < state->entry_count; i++)
+        if (state->entries[i].next > 0 && strcmp(state->entries[i].topic, cfg->kafka.topic) == 0)
+            return true;
+    return false;
+}
+
+/* Kafka forgets the commits of a group after a week without a member. */
+bool preflight_doubts_group_name(const struct config *cfg)
+{
+    struct checkpoint state = {0};
+    bool has_worked;
+
+    if (!group_has_placeholder(cfg))
+        return false;
+    has_worked = state_file_read(cfg->tracker.events_file, &state, NULL) > 0 &&
+                 has_journaled_with_group(cfg, &state);
+    checkpoint_release(&state);
+    return !has_worked;
+}
+
 static void check_group_name(struct preflight_report *r, const struct config *cfg)
 {
     struct err why;
@@ -227,7 +252,7 @@ static int check_kafka(struct preflight_report *r, const struct config *cfg, con
     rc = kafka_preflight_run(cfg, log, r, e);
     if (rc == 0 && cfg->watched)
         rc = watch_preflight_run(cfg, log, r, e);
-    if (group_has_placeholder(cfg))
+    if (preflight_doubts_group_name(cfg))
         check_group_name(r, cfg);
     if (group_check(cfg, "", log, &why) < 0)
         preflight_say(r, PREFLIGHT_WRONG, "processor", "processor", "%s", why.text);

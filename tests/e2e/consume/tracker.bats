@@ -518,7 +518,7 @@ END
   resume_kafka
 }
 
-@test "a placeholder in the name of the group is refused, unless that group has commits" {
+@test "a placeholder in the name of the group is refused, unless that group has commits or the journal has worked with it" {
   produce -n 3
   drain
   cp "$journal.state" before
@@ -527,6 +527,12 @@ END
   [[ $output == *"is not replaced"* ]]
   cmp before "$journal.state"
   kcat -b "$KAFKA_BROKER" -G "$KAFKA_CONSUMER_GROUP" -X auto.offset.reset=earliest -e -q "$KAFKA_TOPIC"
+  produce -n 1
+  drain
+  sed -i 's/env:GROUP/env:EXPIRED/' "$journal.state" # as if Kafka had forgotten the commits
+  export KAFKA_CONSUMER_GROUP="$KAFKA_TOPIC-\${env:EXPIRED}"
+  run "$ROOT/bin/tracker" --preflight
+  [[ $output != *"is not replaced"* ]]
   drain
 }
 

@@ -156,16 +156,19 @@ for name, s in suite.items():
 END
 }
 
-@test "the profile suite has the settings of the demonstration, and a page without a fixed key" {
+@test "the profile suite overrules no setting of a shop, and a second file adds those of the demonstration" {
   /usr/bin/python3 - "$ROOT" <<'END'
 import pathlib, re, sys, yaml
 root = pathlib.Path(sys.argv[1])
-exporter = yaml.safe_load((root / "docker-compose.yaml").read_text())["services"]["exporter"]
+services = yaml.safe_load((root / "docker-compose.yaml").read_text())["services"]
+added = yaml.safe_load((root / "examples/demonstration.compose.yaml").read_text())["services"]
 of_start = dict(re.findall(r"\b((?:SIMULATE|RETRY|PRODUCER)_\w+)=(\S+)", (root / "start.sh").read_text()))
 of_page = yaml.safe_load((root / "examples/demonstration.yaml").read_text())["monitor"]
-assert len(of_start) == 4 and of_start.items() <= exporter["environment"].items(), of_start
-assert exporter["environment"]["MONITOR_FIELDS"] == of_page["fields"]
-assert exporter["tty"] and "MONITOR_PAGE_KEY" not in exporter["environment"]
+for name in "tracker", "exporter":
+    assert set(services[name]["environment"]) == {"KAFKA_BROKER", "TRACKER_LOG_FILE"}, name
+    assert added[name]["environment"]["MONITOR_FIELDS"] == of_page["fields"]
+assert len(of_start) == 4 and of_start.items() <= (services["producer"]["environment"] | added["tracker"]["environment"]).items()
+assert services["exporter"]["tty"]
 END
 }
 
