@@ -9,6 +9,7 @@
 #include "base/standard.h"
 #include "base/utf8.h"
 #include "journal/action_file.h"
+#include "actions/action_write.h"
 #include "actions/plan.h"
 #include "text/plural.h"
 
@@ -27,14 +28,46 @@ static enum action_kind kind_of(const struct options *o)
     return o->reopen ? ACTION_REOPENED : ACTION_DISMISSED;
 }
 
-static int change_all(const struct monitor *m, const struct inbox *box, struct plan_result *result,
-                      struct err *e)
+/* ---- unconfirmed orders ---- */
+
+/* Each of them has to be looked up in the user's system, so only its id selects it. */
+static bool names_only_orders(const struct options *o)
 {
-    const struct options *o = m->options;
-    LOCAL_STRBUF user = {0};
-    const struct action what = {
-        .at_ms = m->figures.now_ms, .by = action_file_user(&user), .note = o->note};
-    LOCAL_PLAN plan = {.kind = kind_of(o), .takes_long_note = true};
+    size_t typed = (size_t)o->selecting.values[SELECT_ORDER].count;
+
+    for (enum selection_key key = 0; key < SELECT_KEYS; key++)
+        if (o->selection.values[key].count != (key == SELECT_ORDER ? typed : 0))
+            return false;
+    return typed > 0;
+}
+
+/* Returns how many assumptions the command changes, and notes their orders. */
+static int64_t match_assumptions(const struct options *o, const struct inbox *box,
+                                 struct selection_matches *matches)
+{
+    int64_t count = 0;
+
+    if (!names_only_orders(o))
+        return 0;
+    ARRAY_EACH (a, &box->assumptions) {
+        char place[DISMISSAL_PLACE_SIZE];
+        const struct selectable view = inbox_selectable(a, place);
+
+        if (a->is_open == o->reopen)
+            continue;
+        selection_match(matches, &o->selection, &view);
+        count++;
+    }
+    return count;
+}
+
+/* ---- refusals ---- */
+
+/* `has_others`: the command has something else to do, so it needs no refusal. */
+static int change_refusals(const struct monitor *m, const struct inbox *box, struct action what,
+                           bool has_others, struct plan_result *result, struct err *e)
+{
+    LOCAL_PLAN plan = {.kind = what.kind, .takes_long_note = true};
     LOCAL_PLAN_PREVIEW preview = {0};
 
     plan_refusals(&plan, m->store, (const struct refusal *const *)box->refusals.items,
@@ -44,27 +77,44 @@ static int change_all(const struct monitor *m, const struct inbox *box, struct p
                 "monitor: %" PRId64
                 " left dismissed, because the order is closed; use --unclose --order ID\n",
                 preview.of_closed_orders);
-    if (preview.refusals == 0)
-        return err_set(e, ERR_RUNTIME, "no %s refusal matches; monitor refused lists them",
-                       o->reopen ? "dismissed" : "open");
-    return plan_carry_out(&plan, m->store, NULL, what, result, e);
+    if (preview.refusals > 0)
+        return plan_carry_out(&plan, m->store, NULL, what, result, e);
+    if (has_others)
+        return 0;
+    return err_set(e, ERR_RUNTIME, "no %s refusal matches; monitor refused lists them",
+                   m->options->reopen ? "dismissed" : "open");
 }
 
-static void name_unmatched(const struct options *o, const struct inbox *box)
+/* `matches` has those of the assumptions already, and is released. */
+static void name_unmatched(const struct options *o, const struct inbox *box,
+                           struct selection_matches *matches)
 {
-    struct selection_matches matches = {0};
     LOCAL_STRBUF text = {0};
 
     ARRAY_EACH (r, &box->refusals) {
         if (plan_applies(kind_of(o), *r))
-            refusal_match(*r, &o->selection, &matches);
+            refusal_match(*r, &o->selection, matches);
     }
-    selection_write_unmatched(&matches, &o->selection, "monitor: ",
+    selection_write_unmatched(matches, &o->selection, "monitor: ",
                               o->reopen ? "has no dismissed refusal that matches"
                                         : "has no open refusal that matches",
                               &text);
     fputs(strbuf_text(&text), stderr);
-    hash_table_release(&matches.values);
+    hash_table_release(&matches->values);
+}
+
+/* ---- both ---- */
+
+static void add_result(const struct options *o, const char *noun, int64_t count,
+                       int64_t open_before, struct strbuf *out)
+{
+    int64_t open = open_before + (o->reopen ? count : -count);
+
+    if (count == 0)
+        return;
+    strbuf_addf(out, "%s %s%s %s, %s open%s\n", format_count(count).text, noun, PLURAL_S(count),
+                o->reopen ? "reopened" : "dismissed", open ? format_count(open).text : "none",
+                o->reopen ? "" : "; --reopen instead of --dismiss takes this back");
 }
 
 int dismiss_run(struct monitor *m, struct err *e)
@@ -73,24 +123,28 @@ int dismiss_run(struct monitor *m, struct err *e)
     const struct inbox *all = &store_answers(m->store)->inbox;
     LOCAL_INBOX_PART part = {0};
     const struct inbox *box = inbox_select(all, &o->selection, &part);
-    int64_t open = all->open;
-    LOCAL_STRBUF out = {0}, warning = {0};
+    struct selection_matches matches = {0};
+    int64_t assumed = match_assumptions(o, box, &matches);
+    LOCAL_STRBUF user = {0}, out = {0}, warning = {0};
+    const struct action what = {.kind = kind_of(o),
+                                .at_ms = m->figures.now_ms,
+                                .by = action_file_user(&user),
+                                .note = o->note};
     LOCAL_PLAN_RESULT result = {0};
-    int64_t count;
     int rc;
 
-    name_unmatched(o, box);
-    rc = change_all(m, box, &result, e);
+    name_unmatched(o, box, &matches);
+    rc = change_refusals(m, box, what, assumed > 0, &result, e);
     already_sent_write(&result.late, "monitor: ", &warning);
     fputs(strbuf_text(&warning), stderr);
     if (rc < 0)
         return -1;
-    count = result.refusals;
-    open += o->reopen ? count : -count;
     if (!o->reopen)
         add_causes(box, &out);
-    strbuf_addf(&out, "%s refusal%s %s, %s open%s\n", format_count(count).text, PLURAL_S(count),
-                o->reopen ? "reopened" : "dismissed", open ? format_count(open).text : "none",
-                o->reopen ? "" : "; --reopen instead of --dismiss takes this back");
-    return standard_print(&out, e);
+    add_result(o, "refusal", result.refusals, all->open, &out);
+    if (assumed > 0)
+        rc = action_write_assumptions(m->store, box, what, e);
+    if (rc == 0)
+        add_result(o, "unconfirmed event", assumed, all->unconfirmed, &out);
+    return standard_print(&out, rc == 0 ? e : NULL) < 0 ? -1 : rc;
 }

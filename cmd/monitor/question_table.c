@@ -239,7 +239,8 @@ const struct question questions[] = {
     /* ---- actions: these have no name, so no word that people search for changes anything ---- */
     {
         .option = "dismiss",
-        .help = "Close the selected refusals without sending them. `--dismiss ID` is short for "
+        .help = "Close the selected refusals without sending them. If --order is the only filter, "
+                "it also closes the order's unconfirmed events. `--dismiss ID` is short for "
                 "`--dismiss --order ID`, and so for --reopen, --close and --unclose.",
         .examples = {{"--dismiss --order 1007 --note 'test order'", "Dismiss those of one order."}},
         .options = READING ", note",

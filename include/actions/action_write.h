@@ -16,6 +16,10 @@ int action_write_prepare(const char *journal, struct err *e);
 int action_write_refusals(struct store *s, const struct refusal *const *refusals, size_t count,
                           struct action what, struct already_sent *late, struct err *e);
 
+/* Dismisses or reopens those assumptions of the inbox that are not so already. */
+int action_write_assumptions(struct store *s, const struct inbox *box, struct action what,
+                             struct err *e);
+
 /* Returns the one order that a search has found, if it can be closed, unclosed or noted as `kind`
  * says. Otherwise it returns NULL with `e`. */
 const struct story *action_write_check(const struct search *found, enum action_kind kind,

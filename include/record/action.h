@@ -19,6 +19,8 @@ enum action_kind {
     ACTION_CLOSED,    /* an order was settled by hand */
     ACTION_UNCLOSED,  /* takes that back */
     ACTION_NOTED,
+    ACTION_ASSUMED_DISMISSED, /* a person has looked after a success that is only assumed */
+    ACTION_ASSUMED_REOPENED,  /* takes that back */
 };
 
 /* Released programs refuse a file of dismissals that has any other line, so there are two files. */

@@ -77,9 +77,13 @@ bool story_has_bypassed(const struct story *s, const struct topic *topic);
 /* Returns the open refusal that has failed last, or NULL. */
 const struct refusal *story_open_refusal(const struct story *s);
 
-/* True if the fact assumes a success, and no other line about its record confirms that. */
-bool story_is_unconfirmed(const struct story *s, size_t fact);
-bool story_has_unconfirmed(const struct story *s);
+/* True if the line of the fact at `at` was written after that of the fact at `other`. */
+static inline bool story_has_later_line(const struct story *s, size_t at, size_t other)
+{
+    int64_t ms = s->facts.items[at]->line_ms, other_ms = s->facts.items[other]->line_ms;
+
+    return ms != other_ms ? ms > other_ms : at > other;
+}
 
 /* True if the fact is an outcome, and its service has had the same record again. An unconfirmed
  * success gives way only to another one. */
@@ -91,6 +95,16 @@ const struct refusal *story_refusal_of(const struct story *s, size_t fact);
 
 /* True if a trace has written one of its lines. */
 bool story_is_traced(const struct story *s);
+
+/* ---- Successes that the handler has never stated: story_unconfirmed.c ---- */
+
+/* True if the fact assumes a success, and the handler has confirmed neither its record nor a later
+ * event with its part and status. */
+bool story_is_only_assumed(const struct story *s, size_t fact);
+
+/* The same, unless a person has dismissed it. */
+bool story_is_unconfirmed(const struct story *s, size_t fact);
+bool story_has_unconfirmed(const struct story *s);
 
 /* ---- The state of a traced record at a service: story_copies.c ---- */
 

@@ -71,6 +71,40 @@ int action_write_refusals(struct store *s, const struct refusal *const *refusals
     return 0;
 }
 
+/* ---- successes that are only assumed ---- */
+
+static void add_assumption_line(const struct assumption *of, struct action a, struct strbuf *out)
+{
+    char record[DISMISSAL_PLACE_SIZE];
+
+    a.kind = of->is_open ? ACTION_ASSUMED_DISMISSED : ACTION_ASSUMED_REOPENED;
+    a.id = of->id;
+    a.status = of->status;
+    a.record = record_place_text(record, of->record);
+    a.failed_ms = of->assumed_ms;
+    action_write(&a, out);
+}
+
+int action_write_assumptions(struct store *s, const struct inbox *box, struct action what,
+                             struct err *e)
+{
+    if (action_check(&what, SIZE_MAX, e) < 0)
+        return -1;
+    what.at_ms = actions_next_ms(store_actions(s), what.at_ms);
+    for (size_t journal = 0; journal < store_journal_count(s); journal++) {
+        LOCAL_STRBUF lines = {0};
+
+        ARRAY_EACH (a, &box->assumptions)
+            if ((size_t)a->journal == journal && a->is_open == (what.kind == ACTION_DISMISSED))
+                add_assumption_line(a, what, &lines);
+        if (lines.len == 0)
+            continue;
+        if (action_file_append(store_journal_path(s, journal), FILE_OF_ACTIONS, &lines, e) < 0)
+            return -1;
+    }
+    return 0;
+}
+
 /* ---- a whole order ---- */
 
 const struct story *action_write_check(const struct search *found, enum action_kind kind,

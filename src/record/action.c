@@ -23,6 +23,8 @@ static const struct {
     [ACTION_CLOSED] = {"order.closed", "closed", FILE_OF_ACTIONS, false},
     [ACTION_UNCLOSED] = {"order.unclosed", "unclosed", FILE_OF_ACTIONS, false},
     [ACTION_NOTED] = {"order.noted", "noted", FILE_OF_ACTIONS, false},
+    [ACTION_ASSUMED_DISMISSED] = {"unconfirmed.dismissed", "dismissed", FILE_OF_ACTIONS, true},
+    [ACTION_ASSUMED_REOPENED] = {"unconfirmed.reopened", "reopened", FILE_OF_ACTIONS, true},
 };
 
 const char *action_kind_name(enum action_kind kind)

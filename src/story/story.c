@@ -382,27 +382,6 @@ const struct refusal *story_open_refusal(const struct story *s)
     return latest;
 }
 
-bool story_is_unconfirmed(const struct story *s, size_t fact)
-{
-    const struct fact *f = s->facts.items[fact];
-
-    if (!fact_is(f, FACT_IS_ASSUMED))
-        return false;
-    STORY_EACH_NEAR (i, s, fact) {
-        if (s->facts.items[i]->first == f->first && fact_is(s->facts.items[i], FACT_IS_CONFIRMED))
-            return false;
-    }
-    return true;
-}
-
-bool story_has_unconfirmed(const struct story *s)
-{
-    for (size_t i = 0; i < s->facts.count; i++)
-        if (story_is_unconfirmed(s, i))
-            return true;
-    return false;
-}
-
 /* True if both are outcomes of one record at one service. */
 static bool is_same_task(const struct fact *a, const struct fact *b)
 {
@@ -413,15 +392,14 @@ static bool is_same_task(const struct fact *a, const struct fact *b)
 bool story_is_superseded(const struct story *s, size_t fact)
 {
     const struct fact *f = s->facts.items[fact];
-    bool is_unconfirmed = story_is_unconfirmed(s, fact);
+    bool is_unconfirmed = story_is_only_assumed(s, fact);
 
     if (fact_is(f, FACT_IS_DEFERRED))
         return false;
     STORY_EACH_NEAR (i, s, fact) {
         const struct fact *other = s->facts.items[i];
-        bool is_later = other->line_ms != f->line_ms ? other->line_ms > f->line_ms : i > fact;
 
-        if (is_later && is_same_task(f, other) &&
+        if (story_has_later_line(s, i, fact) && is_same_task(f, other) &&
             (!is_unconfirmed || fact_is(other, FACT_IS_ASSUMED)))
             return true;
     }

@@ -42,15 +42,20 @@ struct assumption {
     const char *names; /* of its order: see order_names.h */
     double total;      /* NAN: unknown */
     struct record_place record;
+    int journal;
+    bool is_open; /* otherwise a person has dismissed it */
     int64_t assumed_ms;
     const char *why;
 };
 
+/* An inbox that lacks old refusals has only so many assumptions, and only open ones. */
+#define INBOX_LATEST_ASSUMPTIONS 5
+
 /* A zeroed struct is empty. It owns all that it points to. */
 struct inbox {
     ARRAY(struct refusal *) refusals;     /* see enum store_scope; the latest first */
-    ARRAY(struct assumption) assumptions; /* only with all refusals; the latest first */
-    int64_t unconfirmed;                  /* their number */
+    ARRAY(struct assumption) assumptions; /* the latest first */
+    int64_t unconfirmed;                  /* the number of all open ones */
     struct retrying retrying; /* empty after inbox_select, whose filters are those of refusals */
     int64_t dismissed;
     bool is_complete; /* as completeness_is_whole says */
@@ -95,6 +100,9 @@ void inbox_sum_up(struct inbox *s);
 const struct inbox *inbox_select(const struct inbox *all, const struct selection *selection,
                                  struct inbox *part);
 #define LOCAL_INBOX_PART __attribute__((cleanup(inbox_reset))) struct inbox
+
+/* Returns an assumption as a selection sees it. The result borrows `place`. */
+struct selectable inbox_selectable(const struct assumption *a, char place[DISMISSAL_PLACE_SIZE]);
 
 /* What the orders of a cause have in common, or with NULL those of all refusals. That asks the
  * store, and takes some milliseconds. */

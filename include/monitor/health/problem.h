@@ -63,7 +63,7 @@ struct problem problem_halt(const struct figures *f, int kind, enum level level,
  * returns a problem of this kind with LEVEL_UNKNOWN. */
 struct problem problem_despite_hole(struct problem found, int kind);
 
-/* The rule is not for this kind of tracker. */
+/* The rule is not for this kind of tracker, or has nothing to be judged. */
 #define PROBLEM_ABSENT ((struct problem){.is_absent = true})
 
 static inline bool period_is_recent(const struct period *p, int64_t now_ms)

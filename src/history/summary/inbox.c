@@ -279,19 +279,16 @@ void inbox_sum_up(struct inbox *s)
         s->entries = group(s, &for_people, &s->entry_count);
 }
 
-static bool is_selected(const struct assumption *a, const struct selection *selection)
+struct selectable inbox_selectable(const struct assumption *a, char place[DISMISSAL_PLACE_SIZE])
 {
-    char place[DISMISSAL_PLACE_SIZE];
-
-    return selection_has(selection,
-                         &(struct selectable){.id = a->id,
-                                              .record = record_place_text(place, a->record),
-                                              .wording = a->why,
-                                              .status = a->status,
-                                              .names = a->names,
-                                              .total = a->total,
-                                              .has_total = isfinite(a->total),
-                                              .refused_ms = a->assumed_ms});
+    return (struct selectable){.id = a->id,
+                               .record = record_place_text(place, a->record),
+                               .wording = a->why,
+                               .status = a->status,
+                               .names = a->names,
+                               .total = a->total,
+                               .has_total = isfinite(a->total),
+                               .refused_ms = a->assumed_ms};
 }
 
 /* The refusals are copied, since similar causes are found again among those of the part. */
@@ -317,10 +314,14 @@ const struct inbox *inbox_select(const struct inbox *all, const struct selection
             memcpy(arena_alloc(&part->arena, sizeof(**r)), *r, sizeof(**r));
     }
     ARRAY_EACH (a, &all->assumptions) {
-        if (is_selected(a, selection))
-            *array_add(&part->assumptions) = *a;
+        char place[DISMISSAL_PLACE_SIZE];
+        const struct selectable view = inbox_selectable(a, place);
+
+        if (!selection_has(selection, &view))
+            continue;
+        *array_add(&part->assumptions) = *a;
+        part->unconfirmed += a->is_open;
     }
-    part->unconfirmed = (int64_t)part->assumptions.count;
     inbox_sum_up(part);
     return part;
 }

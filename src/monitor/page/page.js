@@ -19,6 +19,7 @@ import { retryingCard } from './retrying.js';
 import { searchView } from './search.js';
 import { servicesCard, servicesView } from './services.js';
 import { showSilence, showState } from './banner.js';
+import { unconfirmedCard } from './unconfirmed.js';
 import { number, setClock, soFar } from './words.js';
 
 const REFRESH_MS = 5000;
@@ -41,7 +42,8 @@ let shownAddress = /** @type {?string} */ (null);
 async function overview(known) {
   const [chart, failed, overdue] = await Promise.all([chartCard(known), failedCard(known), overdueCard(known)]);
   return [h('h1.unseen', null, 'Overview'), flowCard(known),
-    h('div.columns', null, chart, h('div.stack', null, failed, retryingCard(known, RETRYING_ROWS), causesCard(known), overdue)),
+    h('div.columns', null, chart, h('div.stack', null, failed, unconfirmedCard(known), retryingCard(known, RETRYING_ROWS),
+      causesCard(known), overdue)),
     servicesCard(known)];
 }
 

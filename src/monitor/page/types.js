@@ -104,6 +104,7 @@
  * @property {Step[]} steps
  * @property {{from: string, period_ms: number, orders: number[], refused: number[]}} arrivals
  * @property {{ongoing: string[], blind: ?string}} incidents
+ * @property {{open: number, latest: {id: ?string, status: string, record: string, time: string, why: string}[]}} unconfirmed
  * @property {Problem[]} concerns all that speaks against "All is well", the worst first
  * @property {Cause[]} causes
  * @property {number} cause_count

@@ -67,6 +67,30 @@ static void put_incidents(struct json_writer *w, const struct incidents *all)
     json_end_object(w);
 }
 
+static void put_unconfirmed(struct json_writer *w, const struct inbox *inbox)
+{
+    int shown = 0;
+
+    json_begin_object(w, "unconfirmed");
+    json_int(w, "open", inbox->unconfirmed);
+    json_begin_array(w, "latest");
+    ARRAY_EACH (a, &inbox->assumptions) {
+        char place[DISMISSAL_PLACE_SIZE];
+
+        if (!a->is_open || shown++ >= INBOX_LATEST_ASSUMPTIONS)
+            continue;
+        json_begin_object(w, NULL);
+        json_text(w, "id", a->id);
+        json_text(w, "status", a->status);
+        json_text(w, "record", record_place_text(place, a->record));
+        json_time(w, "time", a->assumed_ms);
+        json_text(w, "why", a->why);
+        json_end_object(w);
+    }
+    json_end_array(w);
+    json_end_object(w);
+}
+
 /* ---- causes ---- */
 
 /* A cause that has open refusals, or had refusals today. One that was repaired at noon may still be
@@ -201,6 +225,7 @@ void overview_report(const struct answers *a, const struct figures *f,
     report_put_steps(&w, r, true);
     put_arrivals(&w, r, &a->inbox);
     put_incidents(&w, &a->incidents);
+    put_unconfirmed(&w, &a->inbox);
     report_put_problems(&w, f);
     put_causes(&w, &a->inbox, r->midnight_ms);
     json_end_object(&w);

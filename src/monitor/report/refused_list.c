@@ -351,7 +351,7 @@ void refused_list_put_summary(struct json_writer *w, const char *key, const stru
 void refused_list_unconfirmed(const struct inbox *s, int (*offset_at)(int64_t ms),
                               struct strbuf *out)
 {
-    size_t count = s->assumptions.count;
+    size_t count = (size_t)s->unconfirmed;
     LOCAL_STRBUF line = {0};
 
     if (count == 0)
@@ -360,6 +360,8 @@ void refused_list_unconfirmed(const struct inbox *s, int (*offset_at)(int64_t ms
     ARRAY_EACH (a, &s->assumptions) {
         char place[DISMISSAL_PLACE_SIZE] = "";
 
+        if (!a->is_open)
+            continue;
         record_place_text(place, a->record);
         if (a->id)
             strbuf_addf(&line, "%s  %s  ", a->id, a->status);
@@ -368,6 +370,7 @@ void refused_list_unconfirmed(const struct inbox *s, int (*offset_at)(int64_t ms
         add_line(out, &line);
     }
     strbuf_addf(out,
-                "%zu unconfirmed: the success is only assumed; check that your system has %s\n",
+                "%zu unconfirmed: the success is only assumed; check that your system has %s, "
+                "then use --dismiss --order ID\n",
                 count, ONE_OR_MANY(count, "this order", "these orders"));
 }

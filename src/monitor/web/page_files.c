@@ -29,6 +29,7 @@
     ROW(banner)      \
     ROW(steady)      \
     ROW(ticket)      \
+    ROW(unconfirmed) \
     ROW(words)
 
 /* NOLINTBEGIN(bugprone-macro-parentheses): a name cannot have them */

@@ -242,6 +242,31 @@ END
   [[ $output != *unconfirmed* ]]
 }
 
+@test "a new unconfirmed order is a WARN until a dismissal names it by its id alone" {
+  local both=(--events tracker.events --events other.events)
+  alarm() {
+    "$ROOT/bin/monitor" --json "${both[@]}" | jq -r '.reasons[] | select(.rule == "assumed") | .level + " " + .what'
+  }
+  event 5 SO-1 paid
+  event 4 SO-2 paid
+  sed 's/"attempts":1/&,"processor":{"kind":"http"},"assumed":"status 409"/; s/"kafka_partition":0/"kafka_partition":1/
+    s/SO-/TO-/g' tracker.events >other.events
+  [ "$(alarm)" = "warn 2 orders are unconfirmed" ]
+  run -1 "$ROOT/bin/monitor" "${both[@]}" --dismiss --order TO-1 --status paid
+  run -1 "$ROOT/bin/monitor" "${both[@]}" --reopen --order TO-1
+  run -0 "$ROOT/bin/monitor" "${both[@]}" --dismiss --order TO-1 --order TO-2 --note 'both are booked'
+  [[ $output == "2 unconfirmed events dismissed, none open;"* ]]
+  [ -z "$(alarm)" ]
+  [[ -s other.events.actions && ! -e other.events.dismissed && ! -e tracker.events.actions ]]
+  run -0 "$ROOT/bin/monitor" "${both[@]}" --order TO-1
+  [[ $output != *UNCONFIRMED* && $output == *"dismissed by "*"both are booked"* ]]
+  run -1 "$ROOT/bin/monitor" "${both[@]}" --dismiss --order TO-1
+  run -0 "$ROOT/bin/monitor" "${both[@]}" --reopen --order TO-1
+  [ "$(alarm)" = "warn 1 order is unconfirmed" ]
+  run -0 "$ROOT/bin/monitor" "${both[@]}" --refused
+  [[ $output == *"TO-1 "*UNCONFIRMED* && $output != *TO-2* ]]
+}
+
 @test "an order whose success is only assumed is unconfirmed until the handler confirms the same record" {
   local journal
   again() { # FILTER: the first record has one more line
@@ -252,8 +277,8 @@ END
   sed -i 's/"attempts":1/&,"processor":{"kind":"http"},"assumed":"status 409 <b>"/' tracker.events
   event 4 SO-2 paid "no stock"
   again 'del(.processor)'           # a simulation
-  again '.kafka_offset = 9'         # another record of the order
-  again '.kafka_timestamp_ms += 1' # a record of a recreated topic
+  again '.kafka_offset = 9 | .order_status = "packed"'
+  again '.kafka_timestamp_ms += 1 | .order_status = "shipped"' # a record of a recreated topic
   run -0 "$ROOT/bin/monitor" --refused
   [[ $output == *"1 order refused"*"SO-1  paid  shop/0 @0  UNCONFIRMED "*": status 409 <b>"*"1 unconfirmed"* ]]
   [ "$("$ROOT/bin/monitor" --refused --json | jq -r .id)" = SO-2 ]

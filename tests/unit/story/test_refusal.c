@@ -127,6 +127,21 @@ TEST(a_success_that_is_only_assumed_closes_nothing_and_outdates_nothing)
     assert_int_equal(tracked_take()->inbox.unconfirmed, 2);
 }
 
+TEST(only_a_later_confirmed_event_with_the_same_part_and_status_confirms_an_assumption)
+{
+    EVENT("A", "paid", .part = "P1");
+    EVENT("A", "paid", .part = "P1", .assumed = "status 409");
+    EVENT("A", "paid", .part = "P2");
+    EVENT("A", "paid");
+    EVENT("A", "shipped", .part = "P1");
+    EVENT("A", "paid", .part = "P1", .error = "no stock");
+    assert_int_equal(tracked_take()->inbox.unconfirmed, 1);
+    assert_true(story_has_unconfirmed(tracked_story("A")));
+    EVENT("A", "PAID", .part = "P1");
+    assert_int_equal(tracked_take()->inbox.unconfirmed, 0);
+    assert_false(story_has_unconfirmed(tracked_story("A")));
+}
+
 static void dismiss(bool is_taken_back)
 {
     stored_journal_dismiss(&tracked.stored, tracked_take()->inbox.refusals.items[0],

@@ -5,7 +5,7 @@
 /* What several rules have in common. */
 
 extern const struct health_rule rule_disk, rule_freshness, rule_processor, rule_progress,
-    rule_services, rule_success, rule_errors, rule_dlq, rule_latency, rule_integrity,
+    rule_services, rule_success, rule_errors, rule_dlq, rule_assumed, rule_latency, rule_integrity,
     rule_incidents, rule_overdue, rule_reader;
 
 /* ---- judging ---- */

@@ -333,7 +333,7 @@ static void select_orders(struct query *q, const struct selection *s)
         conditions[key].add(q, s);
     }
     if (q->list->only_unconfirmed)
-        strbuf_adds(&q->from, " AND o.n IN (SELECT order_n FROM unconfirmed)");
+        strbuf_adds(&q->from, " AND o.n IN (SELECT order_n FROM unconfirmed WHERE is_open)");
 }
 
 /* Most refusals are closed, so those are not even loaded if only the open ones are wanted. */

@@ -78,12 +78,15 @@ static int latest_first(const void *left, const void *right)
                                           : COMPARE(b->record.offset, a->record.offset);
 }
 
-static void take_unconfirmed(struct store *s, struct inbox *box)
+/* Takes the latest ones that are open, or dismissed; with a `limit` of -1 all of them. */
+static void take_assumptions(struct store *s, bool is_open, int limit, struct inbox *box)
 {
     struct db_rows rows =
         db_select(&s->db,
-                  "SELECT id, names, total, facts FROM unconfirmed u JOIN packs USING (line)"
-                  " JOIN order_rows ON n = u.order_n", );
+                  "SELECT id, names, total, facts FROM unconfirmed u CROSS JOIN packs USING (line)"
+                  " CROSS JOIN order_rows ON n = u.order_n WHERE u.is_open = ?"
+                  " ORDER BY assumed_ms DESC LIMIT ?",
+                  DB_INT(is_open), DB_INT(limit));
     struct arena *arena = &box->arena;
 
     while (db_next(&rows)) {
@@ -100,10 +103,20 @@ static void take_unconfirmed(struct store *s, struct inbox *box)
                                     .total = total,
                                     .record = {arena_strdup(arena, f->log->topic->facts.name),
                                                f->log->partition, f->offset},
+                                    .journal = store_journal_of_row(s, f->journal),
+                                    .is_open = is_open,
                                     .assumed_ms = f->line_ms,
                                     .why = f->detail->error ? f->detail->error : ""};
     }
+}
+
+static void take_unconfirmed(struct store *s, bool takes_all, struct inbox *box)
+{
+    take_assumptions(s, true, takes_all ? -1 : INBOX_LATEST_ASSUMPTIONS, box);
+    if (takes_all)
+        take_assumptions(s, false, -1, box);
     array_sort(&box->assumptions, latest_first);
+    box->unconfirmed = db_number(&s->db, "SELECT count(*) FROM unconfirmed WHERE is_open = 1", );
 }
 
 static void take_retrying(struct store *s, struct retrying *r)
@@ -138,14 +151,12 @@ void store_take_inbox(struct store *s, enum store_scope scope)
         *array_add(&box->refusals) = store_refusal_load(s, &rows, &box->arena);
     if (scope == STORE_WHOLE_REFUSALS)
         read_orders(s, box);
-    if (scope >= STORE_ALL_REFUSALS)
-        take_unconfirmed(s, box);
+    take_unconfirmed(s, scope >= STORE_ALL_REFUSALS, box);
     take_retrying(s, &box->retrying);
     box->fields = s->options.fields;
     box->find_common = store_compare_of_refusals;
     box->store = s;
     box->is_trace = s->asker->answers.is_traced;
-    box->unconfirmed = db_number(&s->db, "SELECT count(*) FROM unconfirmed", );
     box->dismissed = db_number(&s->db, "SELECT count(*) FROM refusal_rows WHERE state = ?",
                                DB_INT(REFUSAL_DISMISSED));
     inbox_sum_up(box);

@@ -6,7 +6,7 @@
 #include "history/store/tables/store_tables.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 31
+#define SCHEMA_VERSION 32
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -103,7 +103,9 @@ static const char derived[] =
     " summary TEXT, summary_key TEXT, masked TEXT, other_refusers TEXT);"
     "CREATE INDEX refusals_by_order ON refusal_rows (order_n);"
     "CREATE INDEX refusals_by_time ON refusal_rows (refused_ms);"
-    "CREATE TABLE unconfirmed (order_n INT, line INT, PRIMARY KEY (order_n, line)) WITHOUT ROWID;"
+    "CREATE TABLE unconfirmed (order_n INT, line INT, is_open INT, assumed_ms INT,"
+    " PRIMARY KEY (order_n, line)) WITHOUT ROWID;"
+    "CREATE INDEX unconfirmed_by_time ON unconfirmed (is_open, assumed_ms);"
 
     /* See retrying_rows.c. */
     "CREATE TABLE retrying_rows (order_n INTEGER PRIMARY KEY, id TEXT, place TEXT, status TEXT,"

@@ -148,6 +148,7 @@ void store_changes_find(struct store *s)
     if (store_set_state(&s->db, "services", hash_of_services(s)) || has_other_actions)
         db_script(&s->db, "INSERT OR IGNORE INTO stale SELECT order_n FROM watched;"
                           "INSERT OR IGNORE INTO stale SELECT order_n FROM refusal_rows;"
+                          "INSERT OR IGNORE INTO stale SELECT order_n FROM unconfirmed;"
                           "INSERT OR IGNORE INTO stale SELECT order_n FROM guests"
                           " CROSS JOIN packs USING (line) WHERE kind = 2");
 }

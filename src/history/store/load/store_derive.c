@@ -110,8 +110,9 @@ static void save_failures(struct store *s, int64_t order)
                    DB_INT(f->offset), DB_INT(order));
         if (f->kind == FACT_COPY)
             save_copy(s, order, i);
-        if (story_is_unconfirmed(story, i) && is_last_assumption(story, i))
-            db_run(&s->db, "INSERT INTO unconfirmed VALUES (?, ?)", DB_INT(order), DB_INT(f->line));
+        if (story_is_only_assumed(story, i) && is_last_assumption(story, i))
+            db_run(&s->db, "INSERT INTO unconfirmed VALUES (?, ?, ?, ?)", DB_INT(order),
+                   DB_INT(f->line), DB_INT(story_is_unconfirmed(story, i)), DB_INT(f->line_ms));
     }
     ARRAY_EACH (r, &story->refusals)
         store_refusal_save(s, order, *r);

@@ -656,6 +656,9 @@ class Search(PageTest):
         self.assertEqual(self.tab.text(".timeline strong"), "Created Paid")
         self.journal.event(time.time(), {"id": "SO-2", "status": "packed"}, assumed="status 409 <b>")
         self.tab.wait("#view", "Check that your system has this order", "The success is only assumed: status 409 <b>")
+        self.open("")
+        self.tab.wait(".unconfirmed", "1 event", "SO-2", "status 409 <b>")
+        self.tab.wait("#state", "1 order is unconfirmed")
 
 
 class State(PageTest):

@@ -78,7 +78,7 @@ TEST(all_checks_pass_when_nothing_is_wrong)
 
     (void)state;
     health_judge(&h, &f);
-    assert_int_equal(h.passed, HEALTH_RULES - 2); /* without services and incidents */
+    assert_int_equal(h.passed, HEALTH_RULES - 3); /* without services, incidents and assumed */
     assert_int_equal(h.level, LEVEL_OK);
 }
 
@@ -762,6 +762,34 @@ TEST(a_file_that_cannot_be_read_makes_the_verdict_unknown)
     }
 }
 
+TEST(an_open_unconfirmed_order_is_a_warning_for_15_minutes)
+{
+    static const struct {
+        int64_t age_ms;
+        bool is_open;
+        enum level level;
+    } cases[] = {{0, true, LEVEL_WARN},
+                 {15 * MINUTE_MS - 1, true, LEVEL_WARN},
+                 {15 * MINUTE_MS, true, LEVEL_OK},
+                 {0, false, LEVEL_OK}};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct figures f = healthy();
+        struct inbox box = *f.inbox;
+        struct health h;
+        struct assumption assumption = {.is_open = cases[i].is_open,
+                                        .assumed_ms = f.now_ms - cases[i].age_ms};
+
+        box.assumptions.items = &assumption;
+        box.assumptions.count = 1;
+        box.unconfirmed = cases[i].is_open;
+        f.inbox = &box;
+        health_judge(&h, &f);
+        assert_int_equal(h.level, cases[i].level);
+        assert_int_equal(h.findings[HEALTH_ASSUMED].level, cases[i].level);
+    }
+}
+
 TEST(the_worst_rule_decides_and_leads)
 {
     struct figures f = healthy();
@@ -773,7 +801,7 @@ TEST(the_worst_rule_decides_and_leads)
     f.lag.messages = -1;
     health_judge(&h, &f);
     assert_int_equal(h.level, LEVEL_CRIT);
-    assert_int_equal(h.passed, HEALTH_RULES - 5);
+    assert_int_equal(h.passed, HEALTH_RULES - 6);
     assert_int_equal(h.ranking[0], HEALTH_LATENCY);
     assert_int_equal(h.ranking[1], HEALTH_INTEGRITY);
     assert_int_equal(h.ranking[2], HEALTH_PROGRESS);

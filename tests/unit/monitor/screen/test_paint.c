@@ -1018,7 +1018,7 @@ TEST(the_tile_of_the_verdict_has_room_for_all_rules_of_a_tracker)
     s.settings.incidents = INCIDENTS_WARN;
     feed_traffic(&s, 0, 0);
     for (int rule = 0; rule < HEALTH_RULES; rule++)
-        if (rule != HEALTH_SERVICES) /* only a trace has it */
+        if (rule != HEALTH_SERVICES && rule != HEALTH_ASSUMED) /* of a trace; only as an alarm */
             assert_shows(&s, 180, 50, format_text(" %-9s  ", health_rules[rule]->name).text);
     stage_release(&s);
 }
