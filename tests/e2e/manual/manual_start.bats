@@ -36,14 +36,15 @@ has_status() { # STATUS
   cd "$checkout"
   use_demonstration "readme-$$"
   not_run 'make test *' 'it would run this test; tests/fresh_machine.sh types it'
-  not_run '*trace.yaml*' 'it searches all topics, so it needs a Kafka of its own; archive.bats types it'
-  not_run '*shop*' 'the test of docs/trace.md starts the shop, and archive.bats opens its page'
-  before './stop.sh  *' 'wait_for has_status paid'
-  before './bin/monitor refused *' 'wait_for grep -q dead_lettered tracker.events'
-  prints './bin/monitor refused *' 'items is missing'
-  prints '* --dismiss *' 'dismissed 1|1 .*dismissed'
-  prints 'tail tracker.events *' '"outcome":'
-  prints 'tail tracker.log | jq  *' '"event": '
+  not_run 'docker *' 'it needs Docker; start_failures.bats checks the names in docker-compose.yaml'
+  not_run 'scripts/local_kafka.sh *' 'it needs port 9092; the Kafka of this test was started with this script'
+  before './stop.sh  *' 'wait_for has_status paid && wait_for grep -q "items is missing" tracker.events'
+  endless '* ./bin/tracker *'
+  endless 'PRODUCER_* ./bin/producer *'
+  prints '* ./bin/tracker *' 'processed'
+  endless 'tail -f *'
+  prints 'tail -f tracker.events *' '"outcome":'
+  prints 'tail -f tracker.log *' '"event": '
   follow README.md
   blocks python "$ROOT/README.md" | grep -v '^```' >handler.py
   [ "$(echo '{"id":"a","order":{}}' | python3 handler.py)" = '{"id": "a", "result": "ok"}' ]
