@@ -81,8 +81,11 @@ static int change_refusals(const struct monitor *m, const struct inbox *box, str
         return plan_carry_out(&plan, m->store, NULL, what, result, e);
     if (has_others)
         return 0;
-    return err_set(e, ERR_RUNTIME, "no %s refusal matches; monitor refused lists them",
-                   m->options->reopen ? "dismissed" : "open");
+    return err_set(e, ERR_RUNTIME, "no %s refusal matches; %s",
+                   m->options->reopen ? "dismissed" : "open",
+                   box->assumptions.count > 0 && !names_only_orders(m->options)
+                       ? "an unconfirmed order needs --order ID, and no other filter"
+                       : "monitor refused lists them");
 }
 
 /* `matches` has those of the assumptions already, and is released. */

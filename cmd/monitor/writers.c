@@ -257,6 +257,13 @@ static const struct inbox *select_refusals(struct monitor *m, const struct reque
                     "monitor refused --by-cause prints the filter of each entry\n");
     ARRAY_EACH (refusal, &box->refusals)
         refusal_match(*refusal, &r->selection, &matches);
+    ARRAY_EACH (a, &box->assumptions) {
+        char place[DISMISSAL_PLACE_SIZE];
+        const struct selectable view = inbox_selectable(a, place);
+
+        if (a->is_open)
+            selection_match(&matches, &r->selection, &view);
+    }
     selection_write_unmatched(&matches, &r->selection, "monitor: ", "has no refusal that matches",
                               &out->remarks);
     hash_table_release(&matches.values);

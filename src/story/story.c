@@ -392,7 +392,7 @@ static bool is_same_task(const struct fact *a, const struct fact *b)
 bool story_is_superseded(const struct story *s, size_t fact)
 {
     const struct fact *f = s->facts.items[fact];
-    bool is_unconfirmed = story_is_only_assumed(s, fact);
+    bool is_assumed = story_is_only_assumed(s, fact);
 
     if (fact_is(f, FACT_IS_DEFERRED))
         return false;
@@ -400,7 +400,7 @@ bool story_is_superseded(const struct story *s, size_t fact)
         const struct fact *other = s->facts.items[i];
 
         if (story_has_later_line(s, i, fact) && is_same_task(f, other) &&
-            (!is_unconfirmed || fact_is(other, FACT_IS_ASSUMED)))
+            (!is_assumed || fact_is(other, FACT_IS_ASSUMED)))
             return true;
     }
     return false;

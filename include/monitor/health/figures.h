@@ -81,7 +81,7 @@ struct health_finding {
     bool is_symptom;    /* it has a cause, which another rule may find */
     bool is_repeat;     /* another finding says it better: screen and page leave this one out */
     bool is_unjudged;   /* it is OK only because there was nothing to judge by */
-    bool is_absent;     /* the rule is not for this kind of tracker; then it is a repeat, too */
+    bool is_absent;     /* the rule does not apply; then it is a repeat, too */
     bool is_blind;      /* a file cannot be read: the verdict is at least UNKNOWN */
     const struct figures *tracker; /* of several: the one that `text` names; else NULL */
     char text[720];                /* room for the reason of an outage and its remedy */
@@ -104,7 +104,7 @@ struct health_finding {
 struct health {
     enum level level;       /* the worst finding that counts */
     enum level at_once;     /* the highest one of the findings */
-    int absent;             /* rules that are not for this kind of tracker */
+    int absent;             /* rules that do not apply */
     int passed;             /* rules that were judged and found OK */
     int64_t stale_since_ms; /* what happened to orders since then may be unknown; 0: all is known */
     struct health_finding findings[HEALTH_RULES];

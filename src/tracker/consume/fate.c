@@ -339,6 +339,7 @@ static enum result_kind kind_of(const struct slot *slot, const struct lane_env *
     return r->kind;
 }
 
+/* Whoever trusts any 409 has not meant one among hours of attempts, of which some will time out. */
 static void note_conflict(struct slot *slot, const struct lane_env *env,
                           const struct attempt_result *r)
 {

@@ -21,6 +21,7 @@
 #include "tracker/processor/answer_text.h"
 
 #define ANSWER_MAX_DEPTH 200
+#define PATH_MAX_BYTES   1024 /* a longer name or path is not searched, and gives no label */
 
 /* Parts of a member's name, the best first. */
 static const char *const telling[] = {"message", "msg",   "detail", "description",
@@ -253,6 +254,8 @@ static bool is_piece_of_order(struct word word, const struct order_echo *order)
 
     if (word.len == word.whole_len)
         return false;
+    if (word.whole_len > PATH_MAX_BYTES)
+        return true;
     add_masked(&alone, word.text, word.len, order);
     add_masked(&whole, word.whole, word.whole_len, order);
     return strchr(strbuf_text(&whole), '#') && !strstr(whole.data, strbuf_text(&alone));

@@ -5,6 +5,7 @@
 
 #include "base/json_embedded.h"
 #include "base/scan.h"
+#include "tracker/processor/answer_text.h"
 
 #define MAX_DEPTH 200
 
@@ -74,14 +75,13 @@ static bool is_from_order(const struct json_node *member, const struct json_node
 }
 
 /* Compares the member of the body that has this position. */
-static bool repeats_order(const struct strbuf *body, size_t position, const char *order,
-                          size_t order_len)
+static bool repeats_order(const char *body, size_t position, const char *order, size_t order_len)
 {
     struct arena arena = {.block_bytes = 4096};
     struct json_tree answer, sent;
     bool repeats = false;
 
-    if (json_tree_read(&answer, body->data, body->len, JSON_ANY, MAX_DEPTH, &arena, NULL) &&
+    if (json_tree_read(&answer, body, strlen(body), JSON_ANY, MAX_DEPTH, &arena, NULL) &&
         json_tree_read(&sent, order, order_len, JSON_ANY, MAX_DEPTH, &arena, NULL)) {
         const struct json_node *member = answer.root->child;
 
@@ -97,15 +97,16 @@ static bool repeats_order(const struct strbuf *body, size_t position, const char
 /* Nearly all answers have no such word, so they are only scanned. */
 bool failure_words_found(const struct strbuf *body, const char *order, size_t order_len)
 {
+    const char *text = answer_text_begin(strbuf_text(body));
     struct scan s;
     struct scan_value name, value;
 
-    if (scan_begin(&s, strbuf_text(body), body->len) < 0)
+    if (scan_begin(&s, text, strlen(text)) < 0)
         return false;
     for (size_t position = 0; scan_next(&s, &name, &value) == 1; position++) {
         if (!tells_failure(&name, &value))
             continue;
-        if (!order || !repeats_order(body, position, order, order_len))
+        if (!order || !repeats_order(text, position, order, order_len))
             return true;
     }
     return false;

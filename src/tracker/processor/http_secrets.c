@@ -12,6 +12,7 @@
 #include "tracker/processor/answer_text.h"
 
 #define SECRET_MIN_BYTES 6
+#define SHORTENED_BYTES  20       /* a shorter beginning may be harmless, as "application/" is */
 #define ESCAPED_TIMES    2        /* as JSON in a string of JSON is */
 #define BETWEEN_PARTS    " ,;=\"" /* as in Bearer abc, session=abc; and token="abc" */
 
@@ -41,8 +42,8 @@ static size_t match_len(const char *text, size_t len, const char *secret, size_t
     for (; matched < secret_len && at < len; matched++) {
         size_t step = spelling_len(text + at, len - at, secret[matched]);
 
-        if (step == 0)
-            return 0;
+        if (step == 0) /* an endpoint may quote only the beginning of a token */
+            return matched >= SHORTENED_BYTES ? at : 0;
         at += step;
     }
     return matched >= SECRET_MIN_BYTES ? at : 0;

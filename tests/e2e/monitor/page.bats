@@ -253,6 +253,7 @@ END
     s/SO-/TO-/g' tracker.events >other.events
   [ "$(alarm)" = "warn 2 orders are unconfirmed" ]
   run -1 "$ROOT/bin/monitor" "${both[@]}" --dismiss --order TO-1 --status paid
+  [[ $output == *"needs --order ID, and no other filter"* ]]
   run -1 "$ROOT/bin/monitor" "${both[@]}" --reopen --order TO-1
   run -0 "$ROOT/bin/monitor" "${both[@]}" --dismiss --order TO-1 --order TO-2 --note 'both are booked'
   [[ $output == "2 unconfirmed events dismissed, none open;"* ]]
@@ -265,6 +266,8 @@ END
   [ "$(alarm)" = "warn 1 order is unconfirmed" ]
   run -0 "$ROOT/bin/monitor" "${both[@]}" --refused
   [[ $output == *"TO-1 "*UNCONFIRMED* && $output != *TO-2* ]]
+  run -0 "$ROOT/bin/monitor" "${both[@]}" --refused --order TO-1
+  [[ $output != *"that matches"* ]]
 }
 
 @test "an order whose success is only assumed is unconfirmed until the handler confirms the same record" {

@@ -466,7 +466,7 @@ TEST(a_failure_in_a_200_counts_in_any_case_unless_it_repeats_the_order)
         bool is_doubted;
     } cases[] = {
         {"{}", "{\"Success\":false}", true},
-        {"{}", "{\"OK\":false}", true},
+        {"{}", "\xef\xbb\xbf{\"OK\":false}", true},
         {"{}", "{\"STATUS\":\"Error\"}", true},
         {"{}", "{\"status\":\"FAIL\"}", true},
         {"{}", "{\"Errors\":[\"no stock\"]}", true},

@@ -8,7 +8,7 @@ TEST(a_value_is_hidden_however_the_endpoint_repeats_it)
 {
     static const char headers[] =
         "x-api-key: k3y/with+signs==, authorization: Bearer t0ken-1, cookie: session=c00kie-1; "
-        "theme=dark, x-version: 2, x-old-key: k3y/with";
+        "theme=dark, x-version: 2, x-old-key: k3y/with, x-long: abcdefghij-0123456789-klmnop";
     static const char *const cases[][2] = {
         {"wrong key k3y/with+signs==.", "wrong key ********."},
         {"{\"key\":\"k3y\\/with+signs==\"}", "{\"key\":\"********\"}"},
@@ -19,6 +19,8 @@ TEST(a_value_is_hidden_however_the_endpoint_repeats_it)
         {"key k3y/with signs== is wrong", "key ******** is wrong"},
         {"Bearer t0ken-1 has expired", "******** has expired"},
         {"the Bearer token t0ken-1 has expired", "the Bearer token ******** has expired"},
+        {"abcdefghij-0123456789... or abcdefghij-01", "********... or ********"},
+        {"abcdefghij-01 is bad", "abcdefghij-01 is bad"},
         {"no session c00kie-1", "no session ********"},
         {"the body ends in k3y/wi", "the body ends in ********"},
         {"2 items are dark, k3y", "2 items are dark, k3y"},
