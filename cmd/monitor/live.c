@@ -47,7 +47,7 @@ static struct operator_desk *open_desk(struct monitor *m, struct err *e)
 
     if (options_check_acting(o, e) < 0)
         return NULL;
-    return operate_open(m, &o->settings, &o->sources[0], e);
+    return operate_open(m, &o->settings, (struct tracker_sources){o->sources, o->source_count}, e);
 }
 
 int live_run(struct monitor *m, struct err *e)

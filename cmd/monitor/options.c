@@ -9,7 +9,6 @@
 #include "base/list.h"
 #include "choose_question.h"
 #include "help.h"
-#include "journal/tracker_paths.h"
 #include "kafka/kafka_conf.h"
 #include "sources.h"
 
@@ -289,12 +288,8 @@ static int read_values(struct options *o, struct err *e)
     return 0;
 }
 
-/* The producer gets one set of settings, so a monitor can act for only one journal. */
 int options_check_acting(const struct options *o, struct err *e)
 {
-    if (o->source_count != 1 || tracker_path_is_pattern(o->sources[0].events))
-        return err_set(e, ERR_USAGE,
-                       "start this monitor for one journal, with the settings of its tracker");
     if (o->since)
         return err_set(e, ERR_USAGE, "a preview needs the whole history, so leave out --since");
     return 0;

@@ -123,10 +123,11 @@ static int choose_key(struct login *login, const char *setting, const struct end
 static int begin_acting(const struct monitor *m, struct site *site, struct httpd *h, struct err *e)
 {
     const struct options *o = m->options;
+    const struct tracker_sources sources = {o->sources, o->source_count};
 
     if (options_check_acting(o, e) < 0)
         return err_wrap(e, "monitor.operator_key");
-    site->acting = acting_open(site, m->cfg, &o->settings, &o->sources[0], m->clock, e);
+    site->acting = acting_open(site, m->cfg, &o->settings, sources, m->clock, e);
     if (!site->acting)
         return -1;
     httpd_take_posts(h, ACTING_POSTS);

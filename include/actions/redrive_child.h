@@ -14,14 +14,20 @@
 
 #define REDRIVE_CHILD_RATE_MAX 1000000 /* as for producer --rate */
 
+/* The journals as the user has named them; borrowed. */
+struct tracker_sources {
+    const struct tracker_source *items;
+    int count;
+};
+
 struct redrive_child {
     struct store *store; /* borrowed; the caller sets it and the clock before redrive_child_open */
     const struct clock *clock;
     char *program;
     struct invocation invocation;
     char *broker; /* as the producer has it in its settings */
-    const char *journal;
-    struct found_journals journals; /* that one with its log, for staleness_read */
+    struct tracker_sources sources;
+    struct found_journals journals; /* of these sources, at the latest redrive_child_check */
     int64_t stale_ms;
 
     /* Of the latest redrive. */
@@ -37,13 +43,18 @@ struct redrive_child {
     struct arena arena;
 };
 
-/* Checks that the producer runs and accepts its settings. These are
- * monitor.producer_settings, or else the monitor's own, whose options are `own_settings`. Returns
- * 0, or -1 with `e`. Close it in any case; that stops a running redrive and waits for it. */
+/* Checks the journals, that their files of actions can be written, and that the producer runs and
+ * accepts its settings. These are monitor.producer_settings, or else the monitor's own, whose
+ * options are `own_settings`. Returns 0, or -1 with `e`. Close it in any case; that stops a running
+ * redrive and waits for it. */
 int redrive_child_open(struct redrive_child *s, const struct config *cfg,
-                       const struct arg_list *own_settings, const struct tracker_source *source,
+                       const struct arg_list *own_settings, struct tracker_sources sources,
                        struct err *e);
 void redrive_child_close(struct redrive_child *s);
+
+/* Looks for the journals again, since a tracker may have been added. Returns 0, or -1 with `e` if
+ * one redrive cannot serve them all: see one_group.h. */
+int redrive_child_check(struct redrive_child *s, struct err *e);
 
 struct redrive_task {
     const struct refusal *const *refusals; /* each has a dead letter */

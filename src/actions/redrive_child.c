@@ -13,6 +13,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "actions/action_write.h"
+#include "actions/one_group.h"
 #include "base/disk.h"
 #include "base/mem.h"
 #include "journal/redrive_lock.h"
@@ -140,13 +142,31 @@ static int read_broker(struct redrive_child *s, struct err *e)
     return 0;
 }
 
+int redrive_child_check(struct redrive_child *s, struct err *e)
+{
+    found_journals_release(&s->journals);
+    journal_search(&s->journals, s->sources.items, s->sources.count);
+    return one_group_check(&s->journals, e);
+}
+
+/* A journal that appears later gets its files with its first action. */
+static int prepare_journals(const struct redrive_child *s, struct err *e)
+{
+    ARRAY_EACH (j, &s->journals) {
+        if (action_write_prepare(j->path, e) < 0)
+            return -1;
+    }
+    return 0;
+}
+
 int redrive_child_open(struct redrive_child *s, const struct config *cfg,
-                       const struct arg_list *own_settings, const struct tracker_source *source,
+                       const struct arg_list *own_settings, struct tracker_sources sources,
                        struct err *e)
 {
-    s->journal = source->events;
+    s->sources = sources;
     s->stale_ms = cfg->monitor.stale_seconds * 1000;
-    journal_search(&s->journals, source, 1);
+    if (redrive_child_check(s, e) < 0)
+        return -1;
     if (*cfg->monitor.producer_settings)
         invocation_add(&s->invocation, "-c", cfg->monitor.producer_settings);
     else if (cfg->is_read_once)
@@ -156,9 +176,12 @@ int redrive_child_open(struct redrive_child *s, const struct config *cfg,
     else
         invocation_add_settings(&s->invocation, cfg, own_settings);
     signal(SIGCHLD, SIG_DFL); /* if our parent has it ignored, the exit status would be lost */
-    if (find_program(s, e) < 0)
+    if (find_program(s, e) < 0 || read_broker(s, e) < 0)
         return -1;
-    return read_broker(s, e);
+    /* As they were given, so that the child finds the monitor's store. */
+    for (int i = 0; i < sources.count; i++)
+        invocation_add(&s->invocation, "--events", sources.items[i].events);
+    return prepare_journals(s, e);
 }
 
 void redrive_child_close(struct redrive_child *s)
@@ -196,7 +219,6 @@ static int start_redrive(struct redrive_child *s, const struct redrive_task *tas
         "--redrive",
         "--refusals=/dev/stdin",
         "--max-replays=1000000", /* that limit ends the loop of a job, but a person has confirmed */
-        option(s, "--events", s->journal),
         option(s, "--set=dlq.topic", watched),
         option(s, "--note", task->request->note),
         option(s, "--by", task->request->by),
@@ -209,18 +231,24 @@ static int start_redrive(struct redrive_child *s, const struct redrive_task *tas
 }
 
 /* The child takes the lock itself, and would wait for it. But the operator is to know at once. */
-static bool is_other_running(const char *journal)
+static bool is_other_running(const struct found_journals *journals)
 {
-    LOCAL_FD lock = -1;
+    ARRAY_EACH (j, journals) {
+        LOCAL_FD lock = -1;
 
-    return !redrive_lock_take(journal, &lock);
+        if (!redrive_lock_take(j->path, &lock))
+            return true;
+    }
+    return false;
 }
 
 int redrive_child_start(struct redrive_child *s, const struct redrive_task *task, struct err *e)
 {
     LOCAL_STRBUF list = {0};
 
-    if (is_other_running(s->journal))
+    if (redrive_child_check(s, e) < 0)
+        return -1;
+    if (is_other_running(&s->journals))
         return err_set(e, ERR_IN_USE, "another redrive is still running; wait for its end");
     arena_reset(&s->arena);
     s->request = NULL;

@@ -1,15 +1,16 @@
 #pragma once
 
+#include "actions/redrive_child.h"
 #include "monitor/monitor.h"
 
 /* --act: joins the screen's dialog to the plans, and to the redrive that a plan starts. */
 
 struct operator_desk;
 
-/* Checks that actions and redrives can be written for `source`. `settings` are those of the command
- * line, which a redrive gets too. Returns NULL with `e` on failure. */
+/* Checks that actions and redrives can be written for `sources`. `settings` are those of the
+ * command line, which a redrive gets too. Returns NULL with `e` on failure. */
 struct operator_desk *operate_open(struct monitor *m, const struct arg_list *settings,
-                                   const struct tracker_source *source, struct err *e);
+                                   struct tracker_sources sources, struct err *e);
 
 /* Stops a running redrive, and waits for it. Accepts NULL. */
 void operate_close(struct operator_desk *d);

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "actions/redrive_child.h"
 #include "config/args.h"
-#include "history/files/journal_search.h"
 #include "monitor/web/routes.h"
 
 /* Acting from the page, with monitor.operator_key. Each action takes two requests:
@@ -14,10 +14,10 @@
 
 #define ACTING_POSTS "/acting/"
 
-/* Checks the settings, the producer, and that the two files of actions can be written. All
- * arguments are borrowed. Returns NULL with `e` on failure. */
+/* Checks the settings, the producer, the journals, and that their files of actions can be written.
+ * All arguments are borrowed. Returns NULL with `e` on failure. */
 struct acting *acting_open(struct site *site, const struct config *cfg,
-                           const struct arg_list *own_settings, const struct tracker_source *source,
+                           const struct arg_list *own_settings, struct tracker_sources sources,
                            const struct clock *clock, struct err *e);
 
 /* These four accept NULL, for a page that is read-only. */

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "actions/action_write.h"
 #include "actions/plan.h"
 #include "base/mem.h"
 #include "base/utf8.h"
@@ -29,15 +28,14 @@ struct operator_desk {
 };
 
 struct operator_desk *operate_open(struct monitor *m, const struct arg_list *settings,
-                                   const struct tracker_source *source, struct err *e)
+                                   struct tracker_sources sources, struct err *e)
 {
     struct operator_desk *d = mem_alloc(sizeof(*d));
 
     d->m = m;
     d->child.clock = m->clock;
     d->child.store = m->store;
-    if (redrive_child_open(&d->child, m->cfg, settings, source, e) == 0 &&
-        action_write_prepare(source->events, e) == 0)
+    if (redrive_child_open(&d->child, m->cfg, settings, sources, e) == 0)
         return d;
     operate_close(d);
     return NULL;
@@ -126,6 +124,8 @@ static int preview(struct operator_desk *d, enum action_kind kind, struct err *e
     int rc;
 
     if (plan_catch_up(m->store, m->clock, e) < 0)
+        return -1;
+    if (kind == ACTION_SENT && redrive_child_check(&d->child, e) < 0)
         return -1;
     monitor_take(m);
     plan_release(&d->plan);

@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "actions/one_group.h"
 #include "base/disk.h"
 #include "base/shell_word.h"
 #include "base/stop.h"
@@ -262,12 +263,19 @@ static void say_how_to_act(struct monitor *m)
 {
     const char *id = browse_chosen_id(m);
     LOCAL_STRBUF options = {0};
+    struct err e = {0};
 
+    if (one_group_check(&m->trackers.found, &e) < 0) {
+        ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS, "read-only: %s", e.text);
+        return;
+    }
     strbuf_adds(&options, "--act");
     if (*id && strlen(id) <= HINT_ID_MAX) {
         strbuf_adds(&options, " --order ");
         shell_word_add(&options, id);
     }
+    if (m->trackers.since_ms)
+        strbuf_adds(&options, " and without --since");
     ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS,
               "read-only: quit, and start the monitor with %s", options.data);
 }

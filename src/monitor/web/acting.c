@@ -5,7 +5,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "actions/action_write.h"
 #include "actions/plan.h"
 #include "base/json_doc.h"
 #include "base/mem.h"
@@ -25,7 +24,7 @@ struct acting {
 };
 
 struct acting *acting_open(struct site *site, const struct config *cfg,
-                           const struct arg_list *own_settings, const struct tracker_source *source,
+                           const struct arg_list *own_settings, struct tracker_sources sources,
                            const struct clock *clock, struct err *e)
 {
     struct acting *a = mem_alloc(sizeof(*a));
@@ -34,8 +33,7 @@ struct acting *acting_open(struct site *site, const struct config *cfg,
     a->clock = a->child.clock = clock;
     a->child.store = site->store;
     if (operators_init(&a->operators, cfg, &site->login, e) == 0) {
-        if (redrive_child_open(&a->child, cfg, own_settings, source, e) == 0 &&
-            action_write_prepare(source->events, e) == 0)
+        if (redrive_child_open(&a->child, cfg, own_settings, sources, e) == 0)
             return a;
         err_wrap(e, "monitor.operator_key is set, but the page cannot act");
     }
@@ -220,6 +218,8 @@ static int preview(struct acting *a, const struct httpd_request *r, const struct
         p = a->plans[i].made_ms < p->made_ms ? &a->plans[i] : p;
     plan_release(p);
     if (read_kind(json_doc_text(body, "action"), &p->kind, e) < 0)
+        return -1;
+    if (p->kind == ACTION_SENT && redrive_child_check(&a->child, e) < 0)
         return -1;
     if (p->kind == ACTION_SENT || p->kind == ACTION_DISMISSED)
         rc = preview_refusals(a, p, r, body, w, e);

@@ -156,6 +156,23 @@ send_to_both() {
   wait_for has_all_orders
 }
 
+# send_all_from_page: one monitor sends the refusals of all journals again.
+send_all_from_page() {
+  PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=$ROOT/tests/e2e/monitor/page python3 - <<'END'
+import os
+from test_acting_routes import KEYS, READER, Routes, free_port, wait_for
+page = Routes()
+page.port, page.broker, page.settings = free_port(), "kafka.broker=" + os.environ["KAFKA_BROKER"], os.environ | KEYS
+try:
+    page.listen("?.events")
+    page.assertEqual(page.post("confirm", **page.preview("send"))[0], 200)
+    wait_for(lambda: page.redrive()["state"] != "running")
+    page.assertEqual(page.redrive()["state"], "done", page.redrive())
+finally:
+    page.doCleanups()
+END
+}
+
 @test "operations.md: several trackers, and a watcher that has the orders of both" {
   rm bin
   copy_checkout "$checkout"
@@ -168,9 +185,12 @@ send_to_both() {
   replaces order-tracker-group "$KAFKA_CONSUMER_GROUP"
   before '* refused' 'wait_for has_lines "watch-$KAFKA_CONSUMER_GROUP.events" 100'
   prints '* refused' "refused by $KAFKA_CONSUMER_GROUP .* orders refused"
+  not_run '*--act' 'it needs a terminal; the page acts for both trackers below'
   follow docs/operations.md 'Several trackers'
   outcomes() { jq -c 'select(.outcome) | [.kafka_partition, .kafka_offset, .outcome]' "$@" | sort; }
   diff <(outcomes all.jsonl) <(outcomes watch-*.events)
+  send_all_from_page
+  [ "$(cat ./*.events.actions | wc -l)" -eq "$(grep -c '"outcome":"dead_lettered"' all.jsonl)" ]
 }
 
 @test "upgrading.md" {

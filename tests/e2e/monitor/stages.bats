@@ -155,13 +155,18 @@ log_line() {
   shop
   run -2 "$monitor" --waits-for mail --cause stock
   [[ $output == *'select only orders'* ]]
-  run -2 "$monitor" --act eu/tracker.events us/tracker.events
-  [[ $output == *'--act: start this monitor for one journal'* ]]
   tmux -L "$terminal" -f /dev/null new-session -d -x 80 -y 24 "$monitor --customer C7 eu/tracker.events us/tracker.events"
   wait_for screen_shows '12.50 EUR C7'
   screen_shows 'Orders: --customer'
   tmux -L "$terminal" send-keys Enter S
   wait_for screen_shows 'start the monitor with --act --order '
+  for group in eu us; do
+    jq -c --arg group $group '.group = $group' "$ROOT"/tests/released/0.9.0-*/inbox/tracker.events.state >$group/tracker.events.state
+  done
+  tmux -L "$terminal" send-keys S
+  wait_for screen_shows 'read-only: a monitor acts for only one consumer group'
+  run -2 "$monitor" --act eu/tracker.events us/tracker.events
+  [[ $output == *'--act: a monitor acts for only one consumer group, but eu/tracker.events belongs to eu,'* ]]
 }
 
 @test "with --act, an id or overdue opens its orders on the screen" {

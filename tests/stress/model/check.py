@@ -176,7 +176,7 @@ class Trial:
                                                if any(r.states == states for r in after.orders[id].refusals)])
 
     def filters(self) -> None:
-        """A page can act only for one journal."""
+        """A page acts only for the journals of one group, which several need not be."""
         self.files.write_all()
         self.monitor.command += SETTINGS
         if len(self.files.journals) == 1:

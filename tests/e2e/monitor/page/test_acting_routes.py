@@ -84,8 +84,8 @@ class Routes(unittest.TestCase):
         self.addCleanup(self.monitor.terminate)
         return self.monitor.stderr.readline()
 
-    def listen(self, **settings):
-        self.assertIn("serving", self.start(**settings))
+    def listen(self, *options, **settings):
+        self.assertIn("serving", self.start(*options, **settings))
         wait_for(lambda: self.request("GET", f"/list?key={READER}")[0] == 200)
 
     def request(self, method, path, body=None, headers=None, source="127.0.0.1"):
@@ -392,12 +392,30 @@ class Routes(unittest.TestCase):
             Path("tracker.events.actions").write_text('{"event_type":"other"}\r\n', encoding)
             self.check_refused(self.post("confirm", **body), 503, "save it as UTF-8")
 
+    def test_a_tracker_that_appears_later_is_acted_for_unless_it_has_another_group(self):
+        state = json.loads(next(BIN.parent.glob("tests/released/0.9.0-*/inbox/tracker.events.state")).read_text())
+        Path("tracker.events.state").write_text(json.dumps(state))
+        self.listen("*.events")
+        Path("b.events.state").write_text(json.dumps(state))
+        later = shop.Journal("b.events")
+        self.addCleanup(later.file.close)
+        later.ends["shop"] = 3
+        later.event(time.time(), {"id": "SO-4", "status": "paid"}, "no stock")
+        wait_for(lambda: self.request("GET", f"/list?refused&key={READER}")[1].get("count") == 4)
+        self.assertEqual(self.post("confirm", **self.preview("dismiss", "?id=SO-4"))[0], 200)
+        self.assertEqual(([a["id"] for a in recorded("b.events")], recorded()), (["SO-4"], []))
+        body = self.preview("send")
+        Path("b.events.state").write_text(json.dumps(state | {"group": "mail"}))
+        self.check_refused(self.post("confirm", **body), 400, "only one consumer group")
+        self.check_refused(self.post("preview", action="send", refusals="all"), 400, "tracker.events to")
+        self.port = free_port()
+        self.assertIn("only one consumer group", self.start("*.events"))
+
     def test_a_monitor_that_could_not_act_does_not_start(self):
         self.assertIn("must differ", self.start(MONITOR_OPERATOR_KEY=READER))
         for text, options, settings in (
                 ("monitor.operator_key: needs 16", [], {"MONITOR_OPERATOR_KEY": "short"}),
-                ("set monitor.page_key", [], {"MONITOR_PAGE_KEY": ""}), ("one journal", ["*.events"], {}),
-                ("one journal", ["a.events", "b.events"], {}), ("--since", ["--since", "1h"], {}),
+                ("set monitor.page_key", [], {"MONITOR_PAGE_KEY": ""}), ("--since", ["--since", "1h"], {}),
                 ("missing.yaml", [], {"MONITOR_PRODUCER_SETTINGS": "missing.yaml"}),
                 ("proxy.example is no address", [], {"MONITOR_TRUSTED_PROXIES": "proxy.example"}),
                 ("install the producer", [], {"program": shutil.copy(BIN / "monitor", "./monitor")}),
