@@ -99,6 +99,7 @@ struct health_finding {
     const char *list; /* a constant, or NULL */
     int64_t until_ms, count;
     bool waits, is_minimum;
+    uint64_t fault; /* see fault.h; 0: it is no outage */
 };
 
 struct health {

@@ -27,6 +27,7 @@ struct problem_words {
     bool is_command_in_guide; /* the screen names the rule's entry in the manual instead */
     const char *list;         /* the page's address of its orders, if only the kind knows it */
     const char *service;      /* of a trace; or NULL */
+    uint64_t fault;           /* fault_of_error, if an error explains the outage; else 0 */
     bool is_plain;            /* `what` is the whole text */
 };
 

@@ -59,6 +59,13 @@ struct episode {
     int64_t announced_count;
     bool is_widening_announced;
     enum news news; /* announced, but not yet delivered */
+
+    /* An open episode can span several outages, if the end of one was held back. */
+    uint64_t announced_fault;     /* of its last message that had one; else 0 */
+    bool has_paused;              /* since that message, it has been gone for `hold_ms` */
+    int64_t other_fault_ms;       /* for how long it has been back with another fault */
+    ARRAY(uint64_t) other_faults; /* those that have had a message for this reason */
+    bool has_other_fault;         /* that is the reason for its latest beginning */
 };
 
 /* The verdict as a message has it. */

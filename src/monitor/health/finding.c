@@ -6,6 +6,7 @@
 
 #include "base/strbuf.h"
 #include "base/utf8.h"
+#include "monitor/health/fault.h"
 #include "monitor/health/health.h"
 #include "text/plural.h"
 
@@ -190,6 +191,7 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
     keep(found.cause, &w.cause);
     found.chat = w.chat;
     found.list = w.list;
+    found.fault = !w.fault && p->level == LEVEL_CRIT ? fault_of_kind(p->kind) : w.fault;
     keep(found.chat_redrive, &w.chat_redrive);
     utf8_copy(found.service, sizeof(found.service), w.service ? w.service : "");
     if (!w.is_plain)

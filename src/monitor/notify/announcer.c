@@ -6,7 +6,8 @@
  *                                     +--hidden for a day, or lapsed--> ended, but not "over"
  *
  * An open episode is announced again when its level has risen, when it has widened, or when its
- * count has grown tenfold.
+ * count has grown tenfold. If its end is held back and the next outage has another cause, it begins
+ * again. Each cause can bring that about once, since a fault may keep switching between two.
  *
  * Three things keep the chat quiet:
  *
@@ -16,7 +17,8 @@
  *   Together:  news waits up to 15 seconds (GATHER_MS) for other news that is about to be due.
  *   Busy:      after eight messages within an hour, a source gets one only every ten minutes
  *              (ANNOUNCER_BUSY_WAIT_MS), unless its news is worse than all its open problems. A
- *              fault may have a new cause in each order.
+ *              fault may have a new cause in each order. The first eight outages that begin
+ *              again with another cause do not wait.
  *
  * Scripts act on the verdict in a message. So each message has the verdict that has lasted, and
  * each change of it gets a message even if no problem has news. None of the three rules holds that
@@ -56,6 +58,7 @@ static void episode_release(struct episode *e)
     free(e->end);
     free(e->tracker);
     free(e->list);
+    free(e->other_faults.items);
 }
 
 /* ---- observing ---- */
@@ -74,6 +77,20 @@ static struct episode *episode_of(struct announcer *h, const struct worded_probl
     return added;
 }
 
+/* True if it is back after a pause, and the chat would take it for the outage before. */
+static bool has_other_fault(const struct episode *e)
+{
+    uint64_t fault = e->finding.fault;
+
+    if (!e->is_open || !e->has_paused || !fault || fault == e->announced_fault)
+        return false;
+    ARRAY_EACH (known, &e->other_faults) {
+        if (*known == fault)
+            return false;
+    }
+    return true;
+}
+
 static void count_time(struct announcer *h, struct episode *e, int64_t passed_ms)
 {
     if (e->sighting == SEEN_PRESENT) {
@@ -86,6 +103,12 @@ static void count_time(struct announcer *h, struct episode *e, int64_t passed_ms
     }
     if (e->gone_ms >= h->hold_ms && e->sighting != SEEN_PRESENT)
         e->present_ms = 0;
+    if (e->gone_ms >= h->hold_ms && e->sighting == SEEN_GONE)
+        e->has_paused = true;
+    if (e->present_ms == 0 || !has_other_fault(e))
+        e->other_fault_ms = 0;
+    else if (e->sighting == SEEN_PRESENT)
+        e->other_fault_ms += passed_ms;
 }
 
 static void see_listed(struct announcer *h, const struct worded_problem *p, int rank)
@@ -221,6 +244,8 @@ static struct outlook outlook_of_present(const struct announcer *h, const struct
 {
     if (!e->is_open)
         return (struct outlook){NEWS_BEGAN, h->hold_ms - e->present_ms};
+    if (has_other_fault(e) && e->finding.level <= e->announced_level)
+        return (struct outlook){NEWS_BEGAN, h->hold_ms - e->other_fault_ms};
     if (e->has_widened && !e->is_widening_announced)
         return (struct outlook){NEWS_WIDENED, 0};
     if (e->finding.count / GROWTH >= MAX(e->announced_count, 1))
@@ -263,6 +288,9 @@ static int64_t wait_of(const struct announcer *h, const struct episode *e)
     int64_t wait_ms = outlook_of(h, e).wait_ms;
 
     if (!oldest_ms || h->now_ms - oldest_ms >= HOUR_MS || is_worst_of_source(h, e))
+        return wait_ms;
+    if (e->sighting == SEEN_PRESENT && has_other_fault(e) &&
+        e->other_faults.count < ANNOUNCER_BUSY_COUNT)
         return wait_ms;
     return MAX(wait_ms, sent_ms[0] + ANNOUNCER_BUSY_WAIT_MS - h->now_ms);
 }
@@ -343,8 +371,21 @@ static bool expects_news(const struct announcer *h, int64_t within_ms)
 
 /* ---- announcing ---- */
 
+static void announce_fault(struct episode *e, enum news news)
+{
+    if (news == NEWS_BEGAN)
+        e->has_other_fault = has_other_fault(e);
+    if (has_other_fault(e))
+        *array_add(&e->other_faults) = e->finding.fault;
+    if (e->finding.fault || !e->is_open)
+        e->announced_fault = e->finding.fault;
+    e->has_paused = false;
+}
+
 static void announce_episode(struct episode *e, enum news news)
 {
+    if (news < NEWS_OVER)
+        announce_fault(e, news);
     e->is_open = news < NEWS_OVER;
     e->has_ended = e->has_ended || news == NEWS_OVER;
     if (!e->is_open || e->news != NEWS_BEGAN) /* a beginning that is not delivered remains one */

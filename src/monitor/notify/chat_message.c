@@ -1,7 +1,8 @@
 /* A phone shows the first line of a message, so that line says what has happened:
  *
  *   title    the most important news, and the verdict's word
- *   lines    the details of that news, the other news, what is still open, notes, who helps
+ *   lines    the details of that news, open refusals, other news, what is still open, notes, who
+ *            helps
  *   footer   whose verdict it is, and how it has changed */
 
 #include "monitor/notify/chat_message.h"
@@ -168,6 +169,8 @@ static const struct episode *find_lead(const struct draft *d)
 
     if (!top)
         return cause;
+    if (a->level == LEVEL_CRIT && top->news == NEWS_OVER) /* it would read like a recovery */
+        return cause;
     if (!cause || a->level <= a->previous)
         return top;
     return is_bad_news(top) && top->finding.level >= a->level ? top : cause;
@@ -187,6 +190,8 @@ static bool has_open(const struct announcer *h)
 /* For a change of the verdict without any problem to name. The lines have those that are open. */
 static const char *title_of_verdict(const struct announcer *h)
 {
+    if (h->last.level == LEVEL_CRIT && h->last.previous == LEVEL_CRIT)
+        return "A critical problem remains";
     if (h->last.level != LEVEL_OK)
         return "The verdict has changed";
     return has_open(h) ? "The alarms have ended, but a problem is still open" : "Things work again";
@@ -242,14 +247,43 @@ static void add_lead(const struct draft *d)
 
 /* ---- the lines ---- */
 
-static struct text_buffer label_of(const struct episode *e)
+/* The alarm about refusals ends when no new ones come. That has not repaired their orders. */
+static bool leaves_refusals(const struct figures *f, const struct episode *e)
+{
+    return e->news == NEWS_OVER && e->source == HEALTH_DLQ && f->inbox->open > 0;
+}
+
+static void add_refusals(const struct draft *d)
+{
+    const struct inbox *box = d->figures->inbox;
+    struct chat_message *m = d->message;
+    bool sounds_settled = m->verdict == LEVEL_OK;
+    LOCAL_STRBUF text = {0};
+    LOCAL_STRBUF link = {0};
+    struct chat_line *line;
+
+    ARRAY_EACH (e, &d->episodes)
+        sounds_settled |= leaves_refusals(d->figures, *e);
+    if (!sounds_settled || box->open == 0)
+        return;
+    strbuf_addf(&text, "%s refusal%s, which somebody has to send again or dismiss",
+                format_count(box->open).text, PLURAL_S(box->open));
+    line = add_line(m, box->is_complete ? "Still open" : "Possibly still open", text.data);
+    if (!m->page_url)
+        return;
+    strbuf_addf(&link, "%s" LIST_OF_REFUSED "&open", m->page_url);
+    line->link = arena_strdup(&m->arena, link.data);
+    line->link_label = "Open the list";
+}
+
+static struct text_buffer label_of(const struct figures *f, const struct episode *e)
 {
     const char *level = e->finding.level == LEVEL_OK ? "Problem" : level_names[e->finding.level];
 
+    if (e->news == NEWS_UNREPORTED || leaves_refusals(f, e))
+        return (struct text_buffer){""};
     if (e->news == NEWS_OVER)
         return format_text("Resolved");
-    if (e->news == NEWS_UNREPORTED)
-        return (struct text_buffer){""};
     return format_text("%s%s", e->news == NEWS_WORSE ? "Now " : "", level);
 }
 
@@ -262,7 +296,7 @@ static void add_episode(const struct draft *d, const struct episode *e)
     word_episode(d->figures, e, &text, &details);
     if (details.len > 0)
         strbuf_addf(&text, ". %s", details.data);
-    line = add_line(d->message, label_of(e).text, strbuf_text(&text));
+    line = add_line(d->message, label_of(d->figures, e).text, strbuf_text(&text));
     line->is_news = true;
     add_link(d->message, e, line);
 }
@@ -321,6 +355,7 @@ void chat_message_of_news(struct chat_message *m, const struct announcer *h,
     begin(m, f, from);
     say_verdict(m, h);
     add_lead(&d);
+    add_refusals(&d);
     add_episodes(&d);
     add_notes(m, f);
     if (f->settings->contact && (has_open(h) || m->verdict != LEVEL_OK))

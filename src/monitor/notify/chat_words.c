@@ -63,8 +63,10 @@ static void add_tracker(const struct episode *e, struct strbuf *out)
 /* Says why a problem that the chat knows has a message again. */
 static const char *remark_of(const struct episode *e)
 {
+    if (e->news == NEWS_BEGAN && e->has_other_fault)
+        return "this is a new outage, with another cause";
     if (e->news == NEWS_BEGAN && e->calm_ms)
-        return "it has come back";
+        return "this has gone wrong again";
     if (e->news == NEWS_WIDENED)
         return "it has spread";
     return e->news == NEWS_GREW ? "it has grown tenfold" : "";

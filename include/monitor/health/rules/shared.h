@@ -44,3 +44,6 @@ bool rule_hole_hides_overdue(const struct figures *f);
  * worker. The second says, after `before`, who else is in the consumer group. */
 void rule_add_workers_remedy(const struct figures *f, struct strbuf *out);
 void rule_add_members(const struct figures *f, const char *before, struct strbuf *out);
+
+/* Gives an error of the tracker as the cause of an outage. */
+void rule_blame(const char *error, struct problem_words *w);

@@ -40,7 +40,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     case JOURNAL_BLOCKED:
         strbuf_adds(&w->what,
                     f->services ? "The trace can record nothing" : "No order can be handled");
-        strbuf_adds(&w->cause, f->flow->log.journal.why);
+        rule_blame(f->flow->log.journal.why, w);
         break;
     }
 }

@@ -59,7 +59,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case ERRORS_IN_A_ROW:
         strbuf_adds(&w->what, "The tracker reports errors");
-        strbuf_adds(&w->cause, f->flow->log.error);
+        rule_blame(f->flow->log.error, w);
         break;
     case FATAL:
         strbuf_adds(&w->what, "FATAL in the log");

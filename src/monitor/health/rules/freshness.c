@@ -289,9 +289,9 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     if (kind == REPLACED_BY_ANOTHER)
         strbuf_adds(&w->cause, log->others);
     if (kind == STUCK_WITH_ERROR)
-        strbuf_adds(&w->cause, log->error);
+        rule_blame(log->error, w);
     if (kind == STOPPED)
-        strbuf_adds(&w->cause, log->failure);
+        rule_blame(log->failure, w);
 
     if (kind == REPLACED_BY_ANOTHER)
         w->screen_remedy = "if it should not run, end it";

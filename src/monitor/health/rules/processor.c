@@ -9,6 +9,7 @@
 #include <sys/param.h>
 
 #include "monitor/health/deferred_orders.h"
+#include "monitor/health/fault.h"
 #include "monitor/health/retried.h"
 #include "text/plural.h"
 
@@ -168,6 +169,7 @@ static void word_deferred(const struct figures *f, struct problem_words *w)
 
     deferred_orders_add_count(&m, &w->what);
     deferred_orders_add_cause(&m, f->now_ms, &w->cause);
+    w->fault = fault_of_error(m.error);
     point_to_deferred(w);
     /* The others may have succeeded, or may have been given up. */
     w->chat.end = "The orders are no longer retrying, or only a few are";
@@ -182,6 +184,7 @@ static void word_full(const struct figures *f, struct problem_words *w)
     deferred_orders_add_count(&m, &w->what);
     strbuf_adds(&w->what, ", and their memory is full");
     deferred_orders_add_cause(&m, f->now_ms, &w->cause);
+    w->fault = fault_of_error(m.error);
     strbuf_adds(&w->remedy, MORE_MEMORY "; ");
     point_to_deferred(w);
     w->screen_remedy = w->chat.remedy = MORE_MEMORY;
@@ -254,15 +257,14 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case UNAVAILABLE:
         strbuf_adds(&w->what, "Orders cannot be processed");
-        strbuf_adds(&w->cause,
-                    *log->processor.why ? log->processor.why : "the handler is unavailable");
+        rule_blame(*log->processor.why ? log->processor.why : "the handler is unavailable", w);
         propose_restart(f, &w->remedy);
         if (w->remedy.len == 0 && deferred_orders_of(f).orders > 0)
             point_to_deferred(w);
         break;
     case ALL_ATTEMPTS_FAIL:
         strbuf_adds(&w->what, "The handler has processed no order");
-        strbuf_adds(&w->cause, log->retries.why);
+        rule_blame(log->retries.why, w);
         propose_restart(f, &w->remedy);
         break;
     case ORDERS_ARE_RETRIED:

@@ -184,7 +184,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     case KAFKA_UNAVAILABLE:
         strbuf_adds(&w->what, log->is_unassigned ? "Kafka does not allow the tracker to read"
                                                  : "Kafka is unavailable");
-        strbuf_adds(&w->cause, log->kafka.why);
+        rule_blame(log->kafka.why, w);
         break;
     case OFFSETS_RESET:
         word_reset(f, p, w);
@@ -212,7 +212,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case TRACE_CANNOT_DECODE:
         strbuf_adds(&w->what, "The trace cannot read records");
-        strbuf_adds(&w->cause, log->processor.why);
+        rule_blame(log->processor.why, w);
         break;
     case TRACE_LACKS_ALL_ORDERS:
         word_blind_trace(f, "The trace has been unable to read any topic with orders", w);

@@ -3,6 +3,8 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "monitor/health/fault.h"
+
 #define BURST_SIGMAS 3.0
 
 /* The last minute reacts late: when 5 % begin to fail, they stay below 1 % of its orders for 12 s.
@@ -128,4 +130,10 @@ void rule_add_members(const struct figures *f, const char *before, struct strbuf
         strbuf_addf(out, "also in the group, without orders: %s", log->others);
     else
         strbuf_addf(out, "also in the group: %s", log->others);
+}
+
+void rule_blame(const char *error, struct problem_words *w)
+{
+    strbuf_adds(&w->cause, error);
+    w->fault = fault_of_error(error);
 }

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "monitor/health/fault.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
 #include "support/test.h"
@@ -285,6 +286,20 @@ TEST(orders_that_wait_in_the_queue_do_not_mean_that_the_handler_hangs)
                         "The handler has been too slow since 17:03, 602 records wait: it takes "
                         "1.5 s per order; it needs about 30 workers and has 1: set "
                         "processor.workers, restart");
+}
+
+TEST(an_outage_has_the_fault_of_its_error)
+{
+    struct figures f = healthy();
+    struct health h;
+
+    (void)state;
+    health_judge(&h, &f);
+    assert_int_equal(h.findings[HEALTH_PROCESSOR].fault, 0);
+    f.is_handler_down = true;
+    strcpy(flow.log.processor.why, "answered 401");
+    health_judge(&h, &f);
+    assert_int_equal(h.findings[HEALTH_PROCESSOR].fault, fault_of_error("answered 401"));
 }
 
 /* The cause is ranked first, however long the outage lasts. */

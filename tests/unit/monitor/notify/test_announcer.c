@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/utf8.h"
 #include "monitor/health/health.h"
 #include "support/test.h"
 #include "support/traced_shop.h"
@@ -480,4 +481,69 @@ TEST(a_chat_that_is_down_for_days_gets_the_ends_of_the_problems_that_it_knows)
     pass(25 * HOUR);
     run.is_chat_down = false;
     assert_string_equal(pass(1), "[WARN>OK parcel over]");
+}
+
+/* ---- outages with another cause ---- */
+
+/* Returns the messages about an outage of so many seconds, and lets two calm minutes follow. */
+static const char *outage(uint64_t fault, int seconds)
+{
+    static char said[200];
+
+    begin(HEALTH_PROCESSOR, "down", LEVEL_CRIT)->finding.fault = fault;
+    utf8_copy(said, sizeof(said), pass(seconds));
+    end("down");
+    pass(2 * MINUTE);
+    return said;
+}
+
+static void flap_until_quiet(void)
+{
+    for (int i = 0; i < 3; i++)
+        assert_has(outage(1, MINUTE), "began");
+    assert_string_equal(outage(1, MINUTE), "");
+}
+
+TEST(an_episode_that_stays_open_hides_no_lasting_outage_with_another_cause)
+{
+    flap_until_quiet();
+    assert_string_equal(outage(2, HOLD - 1), "");
+    assert_string_equal(outage(2, HOLD + 1), "[CRIT>CRIT down began]");
+    assert_string_equal(outage(2, MINUTE), "");
+    assert_string_equal(pass(HOUR), "[CRIT>OK down over]");
+}
+
+TEST(the_cause_of_an_unannounced_outage_may_change_later)
+{
+    flap_until_quiet();
+    begin(HEALTH_PROCESSOR, "down", LEVEL_CRIT)->finding.fault = 1;
+    assert_string_equal(pass(5 * MINUTE), "");
+    find("down")->finding.fault = 2;
+    assert_string_equal(pass(HOLD - 1), "");
+    assert_string_equal(pass(2), "[CRIT>CRIT down began]");
+}
+
+TEST(an_announced_outage_stays_one_outage_whatever_its_errors_are)
+{
+    begin(HEALTH_PROCESSOR, "down", LEVEL_CRIT)->finding.fault = 1;
+    assert_has(pass(MINUTE), "began");
+    find("down")->finding.fault = 2;
+    assert_string_equal(pass(HOUR), "");
+}
+
+TEST(a_fault_that_switches_between_two_causes_all_day_has_one_more_message_for_each)
+{
+    flap_until_quiet();
+    run.messages = 0;
+    for (uint64_t i = 1; i < 480; i++)
+        outage(1 + i % 2, MINUTE);
+    assert_int_equal(run.messages, 2);
+}
+
+TEST(eight_other_causes_do_not_wait_for_a_busy_source_but_further_ones_do)
+{
+    flap_until_quiet();
+    for (uint64_t i = 0; i < ANNOUNCER_BUSY_COUNT; i++)
+        assert_has(outage(2 + i, MINUTE), "began");
+    assert_string_equal(outage(100, MINUTE), "");
 }
