@@ -20,6 +20,8 @@ struct retrying_order {
     const char *place;           /* of that record */
     const char *status;          /* in that record; may be "" */
     const char *cause, *wording; /* of its summary, or else of its error: see cause.h */
+    const char *answer;          /* its error, if it has a summary; else NULL */
+    const char *customer;        /* may be NULL */
     double total;                /* of the order; NAN: unknown */
     const char *currency;        /* may be "" */
     int64_t records;             /* all deferred ones of the order */

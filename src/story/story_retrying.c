@@ -214,6 +214,7 @@ static void take_cause(struct retrying_order *o, const struct fact *f, struct ar
     o->wording = retrying_summary(f);
     if (f->detail->summary) {
         cause_of_summary(text, o->wording);
+        o->answer = f->detail->error;
     } else {
         cause_word(text, NULL, o->wording);
         o->wording = arena_strdup(arena, text);
@@ -233,6 +234,7 @@ bool story_retrying_order(const struct story *s, struct arena *arena, struct ret
                                    .place =
                                        arena_strdup(arena, record_place_text(place, fact_place(f))),
                                    .status = f->status ? f->status->name : "",
+                                   .customer = s->customer,
                                    .total = s->total,
                                    .currency = s->currency,
                                    .since_ms = f->detail->since_ms,

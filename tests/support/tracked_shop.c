@@ -74,6 +74,7 @@ void tracked_write(const struct tracked_event *e)
                                            .value = e->is_tombstone ? NULL : ""},
                                .order = &order,
                                .error = e->error,
+                               .explanation.summary = e->summary,
                                .assumed = e->assumed,
                                .processor = "http",
                                .processor_ms = -1,

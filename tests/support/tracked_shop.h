@@ -33,6 +33,7 @@ struct tracked_event {
     int64_t own_ms;     /* default: the time of the record */
     int64_t record_ms;  /* default: own_ms, or else now */
     const char *error;  /* NULL: it is processed */
+    const char *summary;
     const char *assumed;
     const char *total, *currency; /* default: EUR */
     const char *customer, *part, *number;

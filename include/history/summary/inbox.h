@@ -22,6 +22,7 @@
  * summary of a refusal takes the place of its error, except in `error_causes`. */
 struct inbox_cause {
     const char *text;          /* for people: a word with digits that all refusals share is kept */
+    const char *title;         /* of an entry that has a culprit, else NULL: see inbox_title */
     const char *cause;         /* as cause_make writes it; it does not change while refusals come */
     const char *masked;        /* `text` for a chat, or for a route that needs no key */
     bool is_private;           /* `cause` may quote an order */
@@ -111,6 +112,16 @@ void inbox_find_common(const struct inbox *box, const struct inbox_cause *c,
 
 /* True if a # in the text of the cause stands for something, and is not just part of the error. */
 bool inbox_cause_varies(const struct inbox_cause *c);
+
+/* What heads an entry in the inbox, on the screen and on the page: see culprit.h. It may quote an
+ * order, so it is not for alarms. */
+static inline const char *inbox_title(const struct inbox_cause *c)
+{
+    return c->title ? c->title : c->text;
+}
+
+/* As inbox_cause_varies, for the title. */
+bool inbox_title_varies(const struct inbox_cause *c);
 
 /* Returns CUT_MARK if the text of the cause is only its beginning, and otherwise "". */
 const char *inbox_cut_mark(const struct inbox_cause *c);

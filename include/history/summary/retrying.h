@@ -4,6 +4,7 @@
 #include "base/array.h"
 #include "base/hash_table.h"
 #include "history/summary/common_values.h"
+#include "history/summary/culprit.h"
 #include "story/story_retrying.h"
 #include "text/money.h"
 
@@ -21,11 +22,18 @@ struct retrying_sum {
     int64_t until_ms; /* when the next one will be given up; 0: not known, or all are expired */
 };
 
+struct retrying_sample {
+    struct culprit_sample failure;
+    const char *customer;
+};
+
 struct retrying_cause {
     const char *cause, *text; /* as in struct inbox_cause */
+    const char *title;        /* likewise; set by retrying_finish */
     struct retrying_sum sum;
-    const struct retrying_order *example; /* the oldest, and if possible one that is not expired */
-    ARRAY(int64_t) numbers;               /* the store's, of its orders */
+    const struct retrying_order *example;  /* the oldest, and if possible one that is not expired */
+    ARRAY(int64_t) numbers;                /* the store's, of its orders */
+    ARRAY(struct retrying_sample) samples; /* for its title */
 };
 
 /* A zeroed struct is empty. It owns all that it points to. */
@@ -56,8 +64,13 @@ void retrying_find_common(const struct retrying *r, const struct retrying_cause 
 /* Returns `row` if it points to one of the causes, and otherwise NULL. */
 const struct retrying_cause *retrying_cause_at(const struct retrying *r, const void *row);
 
-/* True if a # in the text of the cause stands for something. */
-bool retrying_cause_varies(const struct retrying_cause *c);
+static inline const char *retrying_title(const struct retrying_cause *c)
+{
+    return c->title ? c->title : c->text;
+}
+
+/* True if a # in the title stands for something. */
+bool retrying_title_varies(const struct retrying_cause *c);
 
 const struct retrying_order *retrying_copy(const struct retrying_order *o, struct arena *arena);
 

@@ -7,8 +7,10 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
+#include "history/summary/culprit.h"
 #include "record/cause_shape.h"
 #include "record/explanation.h"
+#include "record/order_names.h"
 
 void inbox_reset(struct inbox *box)
 {
@@ -150,6 +152,24 @@ static void name_for_people(struct inbox_cause *c, struct inbox *s)
     c->is_private = is_masked && !c->refusals[0]->summary;
 }
 
+static const char *find_title(const struct inbox_cause *c, struct arena *arena)
+{
+    struct culprit culprit = {.text = c->text};
+    char customer[ORDER_ID_SIZE];
+
+    for (size_t i = 0; i < c->open; i++) {
+        const struct refusal *r = c->refusals[i];
+        const struct culprit_sample sample = {.quote = r->summary ? r->error : r->wording,
+                                              .is_answer = r->summary != NULL};
+
+        if (!culprit_add(&culprit, sample))
+            break;
+        if (culprit_needs_customers(&culprit))
+            culprit_add_customer(&culprit, order_names_find(r->names, NAME_CUSTOMER, customer));
+    }
+    return culprit_finish(&culprit, arena);
+}
+
 static void sum_up_cause(struct inbox_cause *c, struct arena *arena)
 {
     count_orders(c, arena);
@@ -167,6 +187,11 @@ bool inbox_cause_varies(const struct inbox_cause *c)
     if (error && strstr(error, c->text)) /* the sign is the endpoint's own */
         return false;
     return strchr(c->text, '#') && strncmp(c->text, c->refusals[0]->wording, strlen(c->text)) != 0;
+}
+
+bool inbox_title_varies(const struct inbox_cause *c)
+{
+    return inbox_cause_varies(c) && strchr(inbox_title(c), '#');
 }
 
 const char *inbox_cut_mark(const struct inbox_cause *c)
@@ -231,8 +256,7 @@ static const struct grouping for_people = {compare_causes, by_cause_and_id, name
 static const struct grouping for_scripts = {compare_errors, by_error_and_id, name_by_error};
 
 /* Groups the open refusals, and returns `*group_count` groups. */
-static const struct inbox_cause *group(struct inbox *s, const struct grouping *g,
-                                       size_t *group_count)
+static struct inbox_cause *group(struct inbox *s, const struct grouping *g, size_t *group_count)
 {
     struct arena *arena = &s->arena;
     const struct refusal **open =
@@ -265,18 +289,24 @@ static const struct inbox_cause *group(struct inbox *s, const struct grouping *g
 
 void inbox_sum_up(struct inbox *s)
 {
+    struct inbox_cause *entries;
+
     array_sort(&s->refusals, latest_first);
     ARRAY_EACH (r, &s->refusals) {
         (*r)->shape = NULL;
         s->has_summaries |= (*r)->summary != NULL;
     }
-    s->causes = group(s, &for_people, &s->cause_count);
-    s->entries = s->error_causes = s->causes;
+    entries = group(s, &for_people, &s->cause_count);
+    s->causes = s->error_causes = entries;
     s->entry_count = s->error_cause_count = s->cause_count;
     if (s->has_summaries)
         s->error_causes = group(s, &for_scripts, &s->error_cause_count);
     if (find_similar(s))
-        s->entries = group(s, &for_people, &s->entry_count);
+        entries = group(s, &for_people, &s->entry_count);
+    for (size_t i = 0; i < s->entry_count; i++)
+        if (entries[i].open >= CULPRIT_CUSTOMERS_MIN)
+            entries[i].title = find_title(&entries[i], &s->arena);
+    s->entries = entries;
 }
 
 struct selectable inbox_selectable(const struct assumption *a, char place[DISMISSAL_PLACE_SIZE])

@@ -17,6 +17,8 @@ const struct retrying_order *retrying_copy(const struct retrying_order *o, struc
     copy->status = arena_strdup(arena, o->status);
     copy->cause = arena_strdup(arena, o->cause);
     copy->wording = arena_strdup(arena, o->wording);
+    copy->answer = arena_strdup(arena, o->answer);
+    copy->customer = arena_strdup(arena, o->customer);
     copy->currency = arena_strdup(arena, o->currency);
     return copy;
 }
@@ -70,6 +72,38 @@ static bool is_better_example(const struct retrying_order *o, const struct retry
     return strverscmp(o->place, other->place) < 0;
 }
 
+/* Only a masked value or an e-mail address can be hidden although all orders have it. */
+static void keep_sample(struct retrying_cause *c, const struct retrying_order *o,
+                        struct arena *arena)
+{
+    const char *quote = o->answer ? o->answer : o->wording;
+
+    if (strpbrk(o->wording, "#@"))
+        *array_add(&c->samples) =
+            (struct retrying_sample){.failure = {arena_strdup(arena, quote), o->answer != NULL},
+                                     .customer = arena_strdup(arena, o->customer)};
+}
+
+static void find_title(struct retrying_cause *c, struct arena *arena)
+{
+    struct culprit culprit = {.text = c->text};
+
+    if (c->samples.count < c->numbers.count)
+        return;
+    ARRAY_EACH (sample, &c->samples) {
+        if (!culprit_add(&culprit, sample->failure))
+            break;
+        culprit_add_customer(&culprit, sample->customer);
+    }
+    c->title = culprit_finish(&culprit, arena);
+}
+
+static void release_cause(struct retrying_cause *c)
+{
+    free(c->numbers.items);
+    free(c->samples.items);
+}
+
 void retrying_add(struct retrying *r, int64_t number, const struct retrying_order *o,
                   int64_t now_ms)
 {
@@ -81,6 +115,7 @@ void retrying_add(struct retrying *r, int64_t number, const struct retrying_orde
     if (!c->example || is_better_example(o, c->example, now_ms))
         c->example = retrying_copy(o, &r->arena);
     *array_add(&c->numbers) = number;
+    keep_sample(c, o, &r->arena);
 }
 
 /* The orders that only wait come last, since they do not say what is wrong. */
@@ -102,13 +137,15 @@ void retrying_finish(struct retrying *r)
     array_sort(&r->causes, largest_first);
     r->cause_count = r->causes.count;
     while (r->causes.count > RETRYING_CAUSES_MAX)
-        free(r->causes.items[--r->causes.count].numbers.items);
+        release_cause(&r->causes.items[--r->causes.count]);
+    ARRAY_EACH (c, &r->causes)
+        find_title(c, &r->arena);
 }
 
 void retrying_release(struct retrying *r)
 {
     ARRAY_EACH (c, &r->causes)
-        free(c->numbers.items);
+        release_cause(c);
     free(r->causes.items);
     hash_table_release(&r->places);
     arena_release(&r->arena);
@@ -132,7 +169,7 @@ const struct retrying_cause *retrying_cause_at(const struct retrying *r, const v
     return NULL;
 }
 
-bool retrying_cause_varies(const struct retrying_cause *c)
+bool retrying_title_varies(const struct retrying_cause *c)
 {
-    return strchr(c->text, '#') && !strstr(c->example->wording, c->text);
+    return strchr(retrying_title(c), '#') && !strstr(c->example->wording, c->text);
 }

@@ -45,7 +45,8 @@ function remark(row) {
  * @returns {string}
  */
 function retryingTitle(shop, key) {
-  const cause = shop.report.retrying_orders.causes.find((c) => c.key === key)?.cause ?? key;
+  const found = shop.report.retrying_orders.causes.find((c) => c.key === key);
+  const cause = found?.title ?? found?.cause ?? key;
   return ` that are retrying${cause ? `: ${cause}` : ''}`;
 }
 

@@ -48,7 +48,7 @@ function causesTable(shop, { causes, cause_count: count }, list = new URLSearchP
       {
         title: 'Cause',
         kind: 'long',
-        cell: (c) => [link(c.open ? open(c) : today(c), c.cause || 'no reason is known', c.is_shape && soft(' (similar causes)')),
+        cell: (c) => [link(c.open ? open(c) : today(c), c.title || c.cause || 'no reason is known', c.is_shape && soft(' (similar causes)')),
           ...commonLines(c.common ?? [], open(c))],
       },
       { title: 'Service', cell: (c) => whole(c.service) },
@@ -116,7 +116,8 @@ export async function refusedView(shop) {
   const isNarrowed = key !== null || query.has('service');
   const [list, causes] = await Promise.all([askList(location.search), isNarrowed ? null : askCauses(location.search)]);
   const controls = listControls(shop, list, query);
-  const title = `Refused${service ? ` by ${service}` : ''}${key ? `: ${cause?.cause ?? key}` : ''}`;
+  const culprit = query.has('open') ? cause?.title : null; // closed refusals may have another one
+  const title = `Refused${service ? ` by ${service}` : ''}${key ? `: ${culprit ?? cause?.cause ?? key}` : ''}`;
   return [
     h('div.title', null, h('h1', null, title),
       h('p', null, (list.count || shop.report.refusals.is_known) && plural(list.count, 'refusal')), csvLink(list)),

@@ -69,7 +69,7 @@ export function retryingCard(shop, rows = Infinity) {
   const list = (/** @type {RetryingCause} */ c) => address({ orders: true, retrying: c.key });
   return card('retrying', 'Retrying', link(address({ orders: true, retrying: true }), soFar(shop, plural(all.orders, 'order'))),
     table([
-      { title: 'Cause', kind: 'long', cell: (c) => [link(list(c), c.cause), ...commonLines(c.common, list(c))] },
+      { title: 'Cause', kind: 'long', cell: (c) => [link(list(c), c.title ?? c.cause), ...commonLines(c.common, list(c))] },
       { title: 'Orders', kind: 'number.named', cell: (c) => countLink(list(c), c.orders) },
       { title: 'Value', kind: 'number.named', cell: (c) => roughSum(c.value) },
       { title: 'Given up from', kind: 'time.named', cell: (c) => c.until && time(c.until) },

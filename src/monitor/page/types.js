@@ -112,7 +112,7 @@
 
 /**
  * @typedef {{from: string, to: string, count: number, usual_ms: ?number, is_history_short?: boolean}} Step
- * @typedef {{cause: string, key: string, orders: number, value: Amount[], until: ?string, example: string,
+ * @typedef {{cause: string, title?: string, key: string, orders: number, value: Amount[], until: ?string, example: string,
  *   common: Common[]}} RetryingCause
  * @typedef {{record: string, summary: string, since: ?string, until: ?string, waits_for?: ?string, detail?: string}} Retry
  */
@@ -120,7 +120,8 @@
 /**
  * @typedef {object} Cause
  * @property {string} cause for people
- * @property {boolean} varies a # in it stands for something
+ * @property {string} [title] the same with a value that all its open refusals have
+ * @property {boolean} varies a # in the title, or else in the cause, stands for something
  * @property {string} key
  * @property {boolean} is_shape the key stands for several similar causes
  * @property {?string} service

@@ -168,7 +168,9 @@ static void put_cause(struct json_writer *w, const struct cause_tally *t)
         if (t->has_other_wordings && !inbox_cause_varies(&shown))
             shown.text = shown.cause;
         refused_list_put_cause(w, &shown);
-        json_bool(w, "varies", inbox_cause_varies(&shown));
+        if (shown.title)
+            json_text(w, "title", shown.title);
+        json_bool(w, "varies", inbox_title_varies(&shown));
     } else {
         const char *wording = refusal_summary_wording(t->latest);
 

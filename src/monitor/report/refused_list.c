@@ -262,7 +262,7 @@ static void add_cause_text(const struct inbox *s, const struct service_summary *
     LOCAL_STRBUF command = {0};
 
     strbuf_addf(&line, "%zu open%s%s: %s%s", c->open, service ? " at " : "", service ? service : "",
-                c->text, c->is_shape ? " (similar causes)" : inbox_cut_mark(c));
+                inbox_title(c), c->is_shape ? " (similar causes)" : inbox_cut_mark(c));
     add_line(out, &line);
     if (c->value.count > 0) {
         strbuf_adds(&line, "    value       ");
@@ -302,12 +302,12 @@ void refused_list_causes(const struct inbox *s, const struct service_summary *se
     if (as_json)
         return;
     for (size_t i = 0; i < s->entry_count; i++) {
-        needs_legend |= inbox_cause_varies(&s->entries[i]);
+        needs_legend |= inbox_title_varies(&s->entries[i]);
         add_cause_text(s, services, &s->entries[i], offset_at, out);
     }
     retrying_report_causes(&s->retrying, offset_at, out);
     ARRAY_EACH (c, &s->retrying.causes)
-        needs_legend |= retrying_cause_varies(c);
+        needs_legend |= retrying_title_varies(c);
     if (needs_legend)
         strbuf_adds(out, "In a cause, " CAUSE_LEGEND ".\n");
     if (s->open == 0 && !is_known)

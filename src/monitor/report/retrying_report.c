@@ -47,7 +47,7 @@ void retrying_report_cause(const struct retrying *r, const struct retrying_cause
     LOCAL_STRBUF text = {0};
 
     strbuf_addf(out, "%" PRId64 " retrying: ", c->sum.orders);
-    printable_adds(out, c->text);
+    printable_adds(out, retrying_title(c));
     strbuf_addc(out, '\n');
     money_report_text(&c->sum.value, &text);
     refusal_report_row(out, "value", strbuf_text(&text));
@@ -95,6 +95,8 @@ static void put_cause(struct json_writer *w, const struct retrying *r,
 
     json_begin_object(w, NULL);
     json_text(w, "cause", c->text);
+    if (c->title)
+        json_text(w, "title", c->title);
     json_text(w, "key", c->cause);
     put_sum(w, &c->sum);
     json_text(w, "example", retrying_name(c->example));

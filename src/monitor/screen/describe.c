@@ -46,8 +46,8 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
     const struct figures *f = v->figures;
     LOCAL_STRBUF command = {0};
 
-    add_line(out, "cause: ", c->text);
-    if (inbox_cause_varies(c))
+    add_line(out, "cause: ", inbox_title(c));
+    if (inbox_title_varies(c))
         strbuf_adds(out, "(" CAUSE_LEGEND ")\n");
     if (c->service)
         add_line(out, "service: ", c->service);

@@ -35,7 +35,7 @@ static void add_retrying(struct table *t, const struct retrying_cause *c, int64_
 {
     table_add_row(t);
     table_add(t, STYLE_WARN, "%s", format_count(c->sum.orders).text);
-    table_add(t, STYLE_WARN, "retrying: %s", c->text);
+    table_add(t, STYLE_WARN, "retrying: %s", retrying_title(c));
     table_add(t, STYLE_TEXT, "%s", "");
     table_add(t, STYLE_TEXT, "%s", value_of(&c->sum.value).text);
     add_ages(t, now_ms, c->sum.first_ms, c->sum.latest_ms);
@@ -48,7 +48,7 @@ static void add_refused(struct table *t, const struct inbox *inbox, const struct
 
     table_add_row(t);
     table_add(t, STYLE_ERROR, "%s", format_count((int64_t)c->open).text);
-    table_add(t, STYLE_TEXT, "%s", c->text);
+    table_add(t, STYLE_TEXT, "%s", inbox_title(c));
     table_add(t, STYLE_TEXT, "%s", names_service ? c->service : "");
     table_add(t, STYLE_TEXT, "%s", value_of(&c->value).text);
     add_ages(t, now_ms, c->first_ms, c->latest_ms);

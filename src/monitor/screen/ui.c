@@ -648,6 +648,8 @@ static bool entry_has(const struct inbox_cause *entry, const char *text)
 {
     const struct refusal *example = entry->refusals[0];
 
+    if (entry->title && strcasestr(entry->title, text))
+        return true;
     return strcasestr(entry->text, text) || (example->summary && strcasestr(example->error, text));
 }
 
@@ -657,7 +659,7 @@ static void add_causes(struct ui_table *t, const struct inbox *inbox, const char
     int retrying;
 
     ARRAY_EACH (c, &inbox->retrying.causes)
-        if (strcasestr(c->text, filter) || strcasestr("retrying", filter))
+        if (strcasestr(retrying_title(c), filter) || strcasestr("retrying", filter))
             add_items(t, c, 1, 0);
     retrying = t->count;
     for (size_t i = 0; i < inbox->entry_count; i++)

@@ -95,7 +95,7 @@ struct worklist *worklist_of_cause(const struct inbox_cause *cause)
                               SELECTION_OF(cause->service ? cause->service : "")};
 
     s.values[cause->filter] = SELECTION_OF(cause->cause);
-    return worklist_new(WORKLIST_REFUSALS, cause->text, &s);
+    return worklist_new(WORKLIST_REFUSALS, inbox_title(cause), &s);
 }
 
 struct worklist *worklist_of_retrying(const struct retrying_cause *cause)
@@ -103,7 +103,7 @@ struct worklist *worklist_of_retrying(const struct retrying_cause *cause)
     LOCAL_STRBUF subject = {0};
     struct worklist *w;
 
-    strbuf_addf(&subject, "retrying: %s", cause->text);
+    strbuf_addf(&subject, "retrying: %s", retrying_title(cause));
     w = worklist_new(WORKLIST_ORDERS, subject.data, NULL);
     w->spec.retrying = arena_strdup(&w->arena, cause->cause);
     w->hint = "There is nothing to send or dismiss. Enter shows the error and the record.";

@@ -10,8 +10,9 @@ void retrying_rows_save(struct store *s, int64_t order, const struct story *stor
 void retrying_rows_remove(struct store *s, int64_t order);
 
 /* Reads these columns of the table `retrying_rows`. The texts last until the next row. */
-#define RETRYING_COLUMNS \
-    "id, place, status, cause, wording, total, currency, records, since_ms, until_ms"
+#define RETRYING_COLUMNS                                                                        \
+    "id, place, status, cause, wording, total, currency, records, since_ms, until_ms, answer, " \
+    "customer"
 struct retrying_order retrying_rows_read(struct db_rows *rows);
 
 /* Returns a copy in the arena, or NULL if the order is not retrying. */

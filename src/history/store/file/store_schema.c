@@ -109,8 +109,8 @@ static const char derived[] =
 
     /* See retrying_rows.c. */
     "CREATE TABLE retrying_rows (order_n INTEGER PRIMARY KEY, id TEXT, place TEXT, status TEXT,"
-    " cause TEXT, wording TEXT, total REAL, currency TEXT, records INT, since_ms INT, until_ms "
-    "INT);"
+    " cause TEXT, wording TEXT, total REAL, currency TEXT, records INT, since_ms INT,"
+    " until_ms INT, answer TEXT, customer TEXT);"
     "CREATE TABLE deferred_lines (order_n INT, line INT, is_lost INT, PRIMARY KEY (order_n, line))"
     " WITHOUT ROWID;"
     /* Where a copy gives a record another state at a service than the commit does. */

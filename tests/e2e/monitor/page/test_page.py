@@ -552,6 +552,16 @@ class Refusals(PageTest):
             self.assertEqual(["Cedar" in card, "monitor.show_message" in card], [shows_values, not shows_values])
             self.stop()
 
+    def test_a_cause_and_its_list_name_the_value_that_three_customers_share(self):
+        for name in ("anna", "ben", "carl"):
+            self.journal.event(self.now, {"id": f"SO-{name}", "status": "paid", "customer": name},
+                               'answered 422: {"message":"no rate for <b>CHF"}', error_summary="no rate for #")
+        self.listen(TZ=AT_NOON)
+        self.open()
+        self.assertNotIn("stands for", self.tab.wait(".causes", "no rate for <b>CHF"))
+        self.tab.click(".causes a", "no rate for")
+        self.tab.wait("h1", "no rate for <b>CHF")
+
     def test_a_number_sign_is_explained_only_if_it_stands_for_something(self):
         self.event(9, "SO-1", "paid", "the # key is broken")
         self.listen(TZ=AT_NOON)
