@@ -62,6 +62,8 @@ static size_t dropped_len(struct span s)
 /* Returns the end of the words if `s` begins with them, and otherwise NULL. */
 static const char *skip_words(struct span s, struct span words)
 {
+    if (span_len(s) >= span_len(words) && memcmp(s.at, words.at, span_len(words)) == 0)
+        return s.at + span_len(words);
     for (const char *word = words.at; word < words.end;) {
         size_t dropped;
 
@@ -89,9 +91,14 @@ static bool is_end(struct span rest)
 /* Returns the first place of the words in `s`; its `at` is NULL if there is none. */
 static struct span find_words(struct span s, struct span words, bool must_end)
 {
-    for (; s.at <= s.end; s.at++) {
-        const char *end = skip_words(s, words);
+    bool can_jump = span_len(words) > 0 && *words.at != ' ';
 
+    for (; s.at <= s.end; s.at++) {
+        const char *end;
+
+        if (can_jump && !(s.at = memchr(s.at, *words.at, span_len(s))))
+            break;
+        end = skip_words(s, words);
         if (end && (!must_end || is_end((struct span){end, s.end})))
             return (struct span){s.at, end};
     }
@@ -160,22 +167,31 @@ static bool keep_shared(struct culprit_values *shared, const struct culprit_valu
 
 /* ---- the body of an answer ---- */
 
+/* The quote is within a string, whose opening quote ends the search. */
+static bool is_escaped(const char *quote)
+{
+    const char *at = quote;
+
+    while (at[-1] == '\\')
+        at--;
+    return (quote - at) % 2 == 1;
+}
+
 /* Finds the next whole string of JSON that may be cut off, and moves `*rest` past it. */
 static bool next_string(const char **rest, struct arena *arena, struct span *out)
 {
     const char *open = strchr(*rest, '"');
-    const char *at = open ? open + 1 : "";
-    bool has_escape = false;
+    const char *close = open ? strchr(open + 1, '"') : NULL;
+    bool has_escape;
     struct json_tree tree;
 
-    for (; *at != '"'; at++) {
-        has_escape |= *at == '\\';
-        at += *at == '\\';
-        if (!*at)
-            return false;
-    }
-    *rest = at + 1;
-    *out = (struct span){open + 1, at};
+    while (close && is_escaped(close))
+        close = strchr(close + 1, '"');
+    if (!close)
+        return false;
+    *rest = close + 1;
+    *out = (struct span){open + 1, close};
+    has_escape = memchr(out->at, '\\', span_len(*out)) != NULL;
     if (has_escape &&
         json_tree_read(&tree, open, (size_t)(*rest - open), JSON_STRICT, 1, arena, NULL))
         *out = (struct span){tree.root->text, tree.root->text + tree.root->text_len};
@@ -191,6 +207,8 @@ static bool lay_over_body(const struct pattern *p, const char *body, struct aren
     bool fits = false;
 
     for (struct span string; may_be_json && next_string(&rest, arena, &string);) {
+        if (span_len(string) < span_len(p->text)) /* most are, and 100,000 errors have many */
+            continue;
         if (!fits)
             fits = lay_over(p, string, out);
         else if (lay_over(p, string, &other))
@@ -219,19 +237,26 @@ static bool drop_label(struct pattern *p)
     return has_word(p->text);
 }
 
+/* An error begins with "answered 422: " or "answered 200 (header order-result: reject): ". */
+static const char *body_of(const char *error)
+{
+    const char *colon = strchr(error, ':');
+
+    if (colon && memchr(error, '(', (size_t)(colon - error)))
+        colon = strchr(colon + 1, ':');
+    return colon && colon[1] == ' ' ? colon + 2 : NULL;
+}
+
 static bool lay_over_answer(struct pattern p, const char *error, struct arena *arena,
                             struct culprit_values *out)
 {
-    const char *after_header = strstr(error, "): ");
-    const char *body = strstr(error, ": ");
+    const char *body = body_of(error);
 
     if (!body || !has_word(p.text))
         return false;
-    if (after_header && memchr(error, '(', (size_t)(body - error)))
-        body = after_header + 1; /* "answered 200 (header order-result: reject): ..." */
-    if (lay_over_body(&p, body + 2, arena, out))
+    if (lay_over_body(&p, body, arena, out))
         return true;
-    return drop_label(&p) && lay_over_body(&p, body + 2, arena, out);
+    return drop_label(&p) && lay_over_body(&p, body, arena, out);
 }
 
 /* ---- all failures ---- */

@@ -44,6 +44,8 @@ TEST(a_value_is_found_in_each_kind_of_answer)
         {"no zone #", MESSAGE("no\\n  zone Bern\\u001b"), "no zone Bern?"},
         {"no zone #", "answered 422: <error><text>no zone Bern</text></error>", "no zone Bern"},
         {"no zone #", "answered 422: [E1] no zone Bern", "no zone Bern"},
+        {"no zone #", "answered 422: {\"path\":\"C:\\\\\",\"msg\":\"no zone Bern\"}",
+         "no zone Bern"},
         {"items has no #", MESSAGE("items[2] has no Lamp"), "items has no Lamp"},
         {"#: no zone #", "answered 422: {\"field\":\"city\",\"msg\":\"no zone Bern\",\"input\":\"B",
          "#: no zone Bern"},
