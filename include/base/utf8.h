@@ -63,10 +63,18 @@ void utf8_add_marked(struct strbuf *out, const struct strbuf *text, const struct
 /* False for a character that controls a terminal, changes the order of others, or is invisible. */
 bool printable_is(uint32_t code);
 
-/* Appends an untrusted text so that terminals, logs and headers can show it: '?' replaces each
- * unprintable character and each byte that is not valid UTF-8. Appends at most `max` bytes and cuts
- * no character. Returns how many bytes of `text` that covers: `len` unless `max` was too small. */
+/* True for a tab and for each kind of line break. A text on one line has a blank instead. */
+bool printable_is_spacing(uint32_t code);
+
+/* Appends an untrusted text so that terminals and logs can show it on one line: a blank replaces
+ * each run of tabs and line breaks, and '?' each other unprintable character and each byte that is
+ * not valid UTF-8. Appends at most `max` bytes and cuts no character. Returns how many bytes of
+ * `text` that covers: `len` unless `max` was too small. */
 size_t printable_add(struct strbuf *out, const char *text, size_t len, size_t max);
 
 /* The same for a whole string. */
 void printable_adds(struct strbuf *out, const char *text);
+
+/* Like printable_add, but '?' also replaces each tab and line break. It is for texts that are
+ * stored, or by which commands select, and that therefore must not change. */
+size_t printable_add_marked(struct strbuf *out, const char *text, size_t len, size_t max);

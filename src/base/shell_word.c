@@ -17,7 +17,7 @@ void shell_word_add(struct strbuf *out, const char *text)
     strbuf_addc(out, '\'');
     for (size_t len; *text; text += len + (text[len] == '\'')) {
         len = strcspn(text, "'");
-        printable_add(out, text, len, SIZE_MAX);
+        printable_add_marked(out, text, len, SIZE_MAX);
         strbuf_adds(out, text[len] ? "'\\''" : "");
     }
     strbuf_addc(out, '\'');

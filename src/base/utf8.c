@@ -343,31 +343,50 @@ bool printable_is(uint32_t code)
     return true;
 }
 
-size_t printable_add(struct strbuf *out, const char *text, size_t len, size_t max)
+bool printable_is_spacing(uint32_t code)
+{
+    return (code >= '\t' && code <= '\r') || code == 0x85 || code == 0x2028 || code == 0x2029;
+}
+
+static size_t add_replacing(struct strbuf *out, const char *text, size_t len, size_t max,
+                            bool has_blanks)
 {
     size_t copied = 0; /* what is printable is copied in one piece */
     size_t i = 0;
+    bool was_blank = false;
 
     while (i < len) {
         uint32_t code = (unsigned char)text[i];
         size_t n = code < 0x80 ? 1 : utf8_decode(text + i, len - i, &code);
         bool shown = n > 0 && printable_is(code);
+        bool is_blank = !shown && has_blanks && n > 0 && printable_is_spacing(code);
         size_t next = i + (n ? n : 1);
-        size_t needed = shown ? n : 1;
+        size_t needed = shown ? n : !(is_blank && was_blank);
 
         if (needed > max)
             break;
         max -= needed;
         if (!shown) {
             strbuf_add(out, text + copied, i - copied);
-            strbuf_addc(out, '?');
+            strbuf_add(out, is_blank ? " " : "?", needed);
             copied = next;
         }
+        was_blank = is_blank;
         i = next;
     }
     if (i > copied)
         strbuf_add(out, text + copied, i - copied);
     return i;
+}
+
+size_t printable_add(struct strbuf *out, const char *text, size_t len, size_t max)
+{
+    return add_replacing(out, text, len, max, true);
+}
+
+size_t printable_add_marked(struct strbuf *out, const char *text, size_t len, size_t max)
+{
+    return add_replacing(out, text, len, max, false);
 }
 
 void printable_adds(struct strbuf *out, const char *text)

@@ -32,15 +32,29 @@ enum {
 
 /* ---- For messages ---- */
 
+/* A blank would hide what is wrong with the text, so these are written as in YAML. */
+static void escape_spacing(const struct strbuf *text, struct strbuf *out)
+{
+    for (const char *at = strbuf_text(text); *at; at++) {
+        if (*at >= '\t' && *at <= '\r')
+            strbuf_addf(out, "\\%c", "tnvfr"[*at - '\t']);
+        else
+            strbuf_addc(out, *at);
+    }
+}
+
 struct value_quoted value_quote(const char *text)
 {
     struct value_quoted q;
     LOCAL_STRBUF masked = {0};
+    LOCAL_STRBUF escaped = {0};
     LOCAL_STRBUF shown = {0};
     bool is_whole;
 
     url_mask(&masked, text);
-    is_whole = printable_add(&shown, masked.data, masked.len, QUOTED_LONGEST) == masked.len;
+    escape_spacing(&masked, &escaped);
+    is_whole =
+        printable_add_marked(&shown, escaped.data, escaped.len, QUOTED_LONGEST) == escaped.len;
     snprintf(q.text, sizeof(q.text), "\"%s%s\"", strbuf_text(&shown), is_whole ? "" : "...");
     return q;
 }

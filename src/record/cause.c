@@ -4,6 +4,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/strbuf.h"
 #include "base/utf8.h"
@@ -137,14 +138,14 @@ static void make(char *out, size_t size, const char *exception, const char *erro
     }
     while (len > 0 && strchr(" \t:", message[len - 1]))
         len--;
-    printable_add(&text, name, strlen(name), CAUSE_SIZE / 2);
+    printable_add_marked(&text, name, strlen(name), CAUSE_SIZE / 2);
     strbuf_adds(&text, *name && len > 0 ? ": " : "");
     for (size_t at = 0, word; at < len && text.len < size; at += word) {
         word = word_len(message + at, len - at);
         if (hides && is_variable(message + at, word))
             strbuf_addc(&text, '#');
         else
-            printable_add(&text, message + at, word, size);
+            printable_add_marked(&text, message + at, word, size);
     }
     utf8_copy(out, size, text.len > 0 ? text.data : "no error text");
 }
@@ -183,6 +184,14 @@ void cause_word_first_line(char out[CAUSE_WORDING_SIZE], const char *exception, 
 }
 
 /* The result is never longer than `shared` was, so it is written in place. */
+/* True if both words are the same, as far as they have room after `len` bytes of a cause. */
+static bool is_same_word(const char *own, size_t a, const char *other, size_t b, size_t len)
+{
+    size_t room = len < CAUSE_SIZE ? CAUSE_SIZE - len : 1;
+
+    return MIN(a, room) == MIN(b, room) && memcmp(own, other, MIN(a, room)) == 0;
+}
+
 void cause_share(char shared[CAUSE_WORDING_SIZE], const char *wording)
 {
     const char *own = shared;
@@ -191,8 +200,9 @@ void cause_share(char shared[CAUSE_WORDING_SIZE], const char *wording)
     for (size_t a, b; *own && *wording; own += a, wording += b) {
         a = word_len(own, SIZE_MAX);
         b = word_len(wording, SIZE_MAX);
-        if (a == b && memcmp(own, wording, a) == 0 && !memchr(own, '@', a)) {
-            if (len > 0 && len + a >= CAUSE_SIZE)
+        if (is_same_word(own, a, wording, b, len) && !memchr(own, '@', a)) {
+            /* A word is cut only if little would be left without it. */
+            if (len >= CAUSE_SIZE / 2 && len + a >= CAUSE_SIZE)
                 break;
             memmove(shared + len, own, a);
             len += a;

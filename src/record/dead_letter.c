@@ -75,8 +75,9 @@ static void add_facts(struct header_list *list, const struct message *m,
     LOCAL_STRBUF error = {0};
     LOCAL_STRBUF id = {0};
 
-    printable_add(&error, f->error, strlen(f->error),
-                  f->form < DEAD_LETTER_WITHOUT_HEADERS ? ERROR_MAX_BYTES : ERROR_SHORT_BYTES);
+    printable_add_marked(&error, f->error, strlen(f->error),
+                         f->form < DEAD_LETTER_WITHOUT_HEADERS ? ERROR_MAX_BYTES
+                                                               : ERROR_SHORT_BYTES);
     strbuf_addf(&id, "%s/%" PRId32 "/%" PRId64 "/%s", m->topic, m->partition, m->offset, f->group);
     add_text(list, "__dlq.errors.topic", m->topic);
     add_int(list, "__dlq.errors.partition", m->partition);

@@ -5,6 +5,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <stdint.h>
 #include <string.h>
 #include <sys/param.h>
 #include <time.h>
@@ -175,7 +176,7 @@ static bool is_of_service(const struct selection *s, const char *value, const st
 
     (void)s;
     if (strchr(value, '?'))
-        printable_adds(&printed, name);
+        printable_add_marked(&printed, name, strlen(name), SIZE_MAX);
     return is_same(name, value) || is_same(printed.data, value);
 }
 

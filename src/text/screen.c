@@ -179,7 +179,7 @@ static int make_safe(uint32_t *code, bool ascii)
 {
     int width;
 
-    if (*code == '\t')
+    if (printable_is_spacing(*code))
         *code = ' ';
     if (*code >= 0x20 && *code < 0x7f)
         return 1;

@@ -324,12 +324,9 @@ struct table {
 static void add_cell(struct table *table, const char *text, char end)
 {
     struct strbuf *out = &table->rows;
-    size_t from = out->len;
 
     if (printable_add(out, text, strlen(text), CELL_MAX) < strlen(text))
         strbuf_adds(out, CUT_MARK);
-    for (size_t i = from; i < out->len; i++)
-        out->data[i] = out->data[i] == '\t' || out->data[i] == '\n' ? ' ' : out->data[i];
     strbuf_addc(out, end);
 }
 

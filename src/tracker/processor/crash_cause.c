@@ -35,7 +35,7 @@ void crash_cause_note(struct crash_cause *c, const char *line, size_t len, bool 
 {
     LOCAL_STRBUF text = {0};
 
-    printable_add(&text, line, len, sizeof(c->text) - 1);
+    printable_add_marked(&text, line, len, sizeof(c->text) - 1);
     if (names_error(strbuf_text(&text)))
         c->error_ms = now_ms;
     else if (is_output || now_ms - c->error_ms < DETAILS_MS)

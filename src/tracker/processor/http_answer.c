@@ -210,7 +210,7 @@ static void add_masked(struct strbuf *out, const char *text, size_t len, size_t 
 {
     LOCAL_STRBUF shown = {0};
 
-    printable_add(&shown, text, len, max);
+    printable_add_marked(&shown, text, len, max);
     url_mask_in_text(out, strbuf_text(&shown));
 }
 
@@ -242,7 +242,7 @@ void http_answer_add_head(const struct http_answer *a, const struct http_secrets
     strbuf_addf(out, "answered %d", a->status);
     if (result.len > 0) {
         strbuf_adds(out, " (header order-result: ");
-        printable_add(out, result.data, result.len, VALUE_MAX);
+        printable_add_marked(out, result.data, result.len, VALUE_MAX);
         strbuf_addc(out, ')');
     }
     if (a->status / 100 == 3 && location.len > 0) {

@@ -173,7 +173,7 @@ TEST(what_a_terminal_acts_upon_or_hides_becomes_a_question_mark)
         const char *shown;
     } cases[] = {
         {"a caf\xc3\xa9", "a caf\xc3\xa9"},
-        {"\x1b[31m\x7f\t", "?[31m??"},
+        {"\x1b[31m\x7f\t", "?[31m? "},
         {"\xc2\x9b", "?"},         /* C1 control character */
         {"\xc2\xad", "?"},         /* soft hyphen */
         {"\xe2\x80\xae", "?"},     /* right-to-left override */
@@ -193,6 +193,18 @@ TEST(what_a_terminal_acts_upon_or_hides_becomes_a_question_mark)
         assert_string_equal(strbuf_text(&out), cases[i].shown);
         strbuf_release(&out);
     }
+}
+
+TEST(a_run_of_line_breaks_is_shown_as_a_blank_but_stays_marked_in_a_stored_text)
+{
+    static const char text[] = "no rate\r\n\tat Tax\xe2\x80\xa8gone\x1b";
+    LOCAL_STRBUF shown = {0};
+    LOCAL_STRBUF stored = {0};
+
+    printable_adds(&shown, text);
+    assert_string_equal(shown.data, "no rate at Tax gone?");
+    printable_add_marked(&stored, text, strlen(text), 100);
+    assert_string_equal(stored.data, "no rate???at Tax?gone?");
 }
 
 TEST(a_text_to_show_is_cut_between_two_characters)

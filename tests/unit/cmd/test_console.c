@@ -108,7 +108,7 @@ TEST(a_dead_letter_says_why_and_where_it_is)
     assert_string_equal(
         shown(f),
         "17:04:31.402  partition 3 offset 42  dead-lettered after 3 attempts, latency 12 ms\n"
-        "  PROCESS: no?answer ?[2J -> orders-dlq/1 offset 7\n");
+        "  PROCESS: no answer ?[2J -> orders-dlq/1 offset 7\n");
 }
 
 TEST(many_orders_become_one_line_a_second)
@@ -154,7 +154,7 @@ TEST(what_is_said_is_printable)
     struct fixture *f = *state;
 
     console_say(&f->console, "waiting for %s", "a\nb\x1b[0m");
-    assert_string_equal(shown(f), "waiting for a?b?[0m\n");
+    assert_string_equal(shown(f), "waiting for a b?[0m\n");
 }
 
 /* The pipe has room for a little, but not for the whole text, so a plain write would block. If it

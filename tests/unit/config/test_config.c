@@ -171,7 +171,7 @@ TEST(a_wrong_setting_is_refused_with_what_is_allowed)
         {"kafka.brokers", "x", "kafka.brokers: unknown key (did you mean kafka.broker?)"},
         {"foo.bar", "3", "foo.bar: unknown key"},
         {"", "3", "\"\": unknown key"},
-        {"a\nb", "3", "\"a?b\": unknown key"},
+        {"a\nb", "3", "\"a\\nb\": unknown key"},
         {"kafka.properties", "3", "kafka.properties: cannot be set with -s; use -X name=value"},
         {"retry.max_attempts", "three",
          "retry.max_attempts: \"three\" is not a whole number (allowed: 1 to 100)"},
@@ -208,7 +208,7 @@ TEST(a_wrong_setting_is_refused_with_what_is_allowed)
         {"tracker.events_file", "",
          "tracker.events_file: \"\" is too short (allowed: 1 to 4095 bytes)"},
         {"app.env", "a\nb",
-         "app.env: \"a?b\" has control characters in it (allowed: text on one line)"},
+         "app.env: \"a\\nb\" has control characters in it (allowed: text on one line)"},
     };
     struct config cfg;
     struct strbuf before = {0}, after = {0};

@@ -297,7 +297,7 @@ TEST(a_wrong_file_is_refused_with_line_and_key)
          "config.yaml:2: kafka: a single value is expected here, not a mapping"},
         {"app: &a {env: x}\nkafka:\n  <<: *a\n",
          "config.yaml:3: kafka: merge keys (<<) are not supported"},
-        {"a\tb: {}\n", "config.yaml:1: \"a?b\": unknown section"},
+        {"a\tb: {}\n", "config.yaml:1: \"a\\tb\": unknown section"},
 
         /* values */
         {"retry:\n  max_attempts: three\n", "config.yaml:2: retry.max_attempts: \"three\" is not a "
@@ -412,7 +412,7 @@ TEST(a_file_that_cannot_be_read_is_an_error)
         {"missing.yaml", "missing.yaml: No such file or directory"},
         {".", ".: Is a directory"},
         {"", ": No such file or directory"},
-        {"a\nb\x1b", "a?b?: No such file or directory"},
+        {"a\nb\x1b", "a b?: No such file or directory"},
     };
     char path[3000];
 

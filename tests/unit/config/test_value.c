@@ -287,7 +287,7 @@ TEST(a_quoted_value_is_one_short_line_without_escapes)
     assert_string_equal(value_quote("a\n\x1b[0m\xff\xc2\x85"
                                     "b")
                             .text,
-                        "\"a??[0m??b\"");
+                        "\"a\\n?[0m??b\"");
     memset(text, 'x', sizeof(text));
     text[999] = '\0';
     assert_in_range(strlen(value_quote(text).text), 90, 99);

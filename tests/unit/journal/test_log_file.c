@@ -617,7 +617,7 @@ TEST(lines_for_people_are_plain)
 
     read_plain(*state, false, text, sizeof(text));
     assert_string_equal(text, "producer: plain\n"
-                              "producer: failure?[31m: why (n=3, t=x?y)\n"
+                              "producer: failure?[31m: why (n=3, t=x y)\n"
                               "producer: summed (n=1)\n");
 }
 
@@ -627,7 +627,7 @@ TEST(on_a_terminal_they_replace_a_progress_line)
 
     read_plain(*state, true, text, sizeof(text));
     assert_string_equal(text, "\r\033[Kproducer: plain\n"
-                              "\r\033[Kproducer: failure?[31m: why (n=3, t=x?y)\n"
+                              "\r\033[Kproducer: failure?[31m: why (n=3, t=x y)\n"
                               "\r\033[Kproducer: summed (n=1)\n");
 }
 

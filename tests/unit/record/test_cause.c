@@ -114,6 +114,24 @@ TEST(the_text_for_people_keeps_what_all_failures_share_and_is_found_in_each)
     assert_true(cause_contains("no stock", "no stock\n\tat Stock", "at Stock"));
 }
 
+TEST(a_long_word_is_cut_and_not_left_out)
+{
+    static const char *const leads[] = {"", "error: "};
+
+    for (size_t i = 0; i < sizeof(leads) / sizeof(*leads); i++) {
+        char shared[CAUSE_WORDING_SIZE];
+        LOCAL_STRBUF wording = {0};
+
+        strbuf_adds(&wording, leads[i]);
+        while (wording.len < 2 * CAUSE_WORDING_SIZE)
+            strbuf_adds(&wording, "注文");
+        utf8_copy(shared, sizeof(shared), wording.data);
+        cause_share(shared, wording.data);
+        assert_in_range(strlen(shared), CAUSE_SIZE - 3, CAUSE_SIZE - 1);
+        assert_memory_equal(shared, wording.data, strlen(shared));
+    }
+}
+
 TEST(a_summary_keeps_the_digit_in_the_name_of_a_field)
 {
     char key[CAUSE_SIZE];

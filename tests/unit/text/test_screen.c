@@ -28,12 +28,24 @@ static const char *put_into(struct screen *s, struct strbuf *out, int room, cons
     return strbuf_text(out);
 }
 
+TEST(a_line_break_is_a_blank)
+{
+    static const char *const breaks[] = {"\n", "\r", "\xc2\x85", "\xe2\x80\xa8", "\xe2\x80\xa9"};
+    struct cell c;
+
+    for (size_t i = 0; i < 2 * sizeof(breaks) / sizeof(*breaks); i++) {
+        assert_int_equal(text_next(breaks[i / 2], strlen(breaks[i / 2]), i % 2, &c),
+                         strlen(breaks[i / 2]));
+        assert_int_equal(c.codes[0], ' ');
+    }
+}
+
 TEST(what_a_terminal_would_act_upon_is_shown_instead)
 {
     static const uint32_t hostile[] = {
-        0x01,   0x07,   0x08,   0x0a,   0x0d,   0x1b,   0x7f,   0x80,    0x85,    0x9b,    0x9d,
-        0x9f,   0xad,   0x61c,  0x180e, 0x200b, 0x200c, 0x200d, 0x200e,  0x200f,  0x2028,  0x2029,
-        0x202a, 0x202e, 0x2060, 0x2066, 0x2069, 0xfe0f, 0xfeff, 0xe0001, 0xe0100, 0xf0000, 0x10ffff,
+        0x01,   0x07,   0x08,   0x1b,   0x7f,    0x80,    0x9b,    0x9d,     0x9f,   0xad,
+        0x61c,  0x180e, 0x200b, 0x200c, 0x200d,  0x200e,  0x200f,  0x202a,   0x202e, 0x2060,
+        0x2066, 0x2069, 0xfe0f, 0xfeff, 0xe0001, 0xe0100, 0xf0000, 0x10ffff,
     };
 
     (void)state;

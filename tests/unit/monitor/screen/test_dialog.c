@@ -49,7 +49,7 @@ EACH_TEST(set_up, tear_down)
 TEST(only_a_y_after_the_armed_question_confirms)
 {
     show(ACTION_SENT, THREE);
-    assert_string_equal(ui.dialog.text.data, "3 records would go to a\n\nOrders: A, B?\n");
+    assert_string_equal(ui.dialog.text.data, "3 records would go to a\n\nOrders: A, B \n");
     dialog_arm(&ui.dialog);
     type("why\nyyy");
     assert_string_equal(ui.dialog.question.data, "Send 3 records again?");

@@ -297,7 +297,7 @@ TEST(a_copied_id_has_no_control_character)
     take();
     press("v\n");
     worklist_copy(ui.work, NULL, &text);
-    assert_string_equal(strbuf_text(&text), "SO-1?[201~?ls");
+    assert_string_equal(strbuf_text(&text), "SO-1?[201~ ls");
 }
 
 TEST(the_cursor_stays_on_its_order_while_others_leave_the_list)
