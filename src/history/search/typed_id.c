@@ -9,6 +9,8 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 
+#define LAST_GROUP_LEN 12 /* of a UUID */
+
 static const char digits[] = "0123456789";
 
 /* Reads one character in lower case, and returns how many bytes it has. */
@@ -73,6 +75,23 @@ static bool simple_id_next_ending(struct simple_id *out, const char **rest)
     return true;
 }
 
+/* The last groups of a UUID are an ending, too, whether or not they begin with a number. */
+static bool ends_in_groups(const char *id, const struct simple_id *typed)
+{
+    struct simple_id groups;
+
+    for (const char *dash = id; (dash = strchr(dash, '-')); dash++) {
+        size_t len = strlen(dash + 1);
+
+        if (len < LAST_GROUP_LEN || strspn(dash + 1, "0123456789abcdefABCDEF-") < len)
+            continue;
+        simple_id_make(&groups, dash + 1, len);
+        if (strcmp(groups.text, typed->text) == 0)
+            return true;
+    }
+    return false;
+}
+
 static void add_reading(struct typed_id *t, const char *text, size_t len, bool may_be_ending)
 {
     struct id_reading reading = {.may_be_ending = may_be_ending};
@@ -111,6 +130,8 @@ static bool is_meant(const struct id_reading *r, const struct simple_id *whole, 
     if (r->id.len > whole->len || strcmp(whole->text + whole->len - r->id.len, r->id.text) != 0)
         return false;
     if (r->id.len == whole->len)
+        return true;
+    if (r->may_be_ending && ends_in_groups(id, &r->id))
         return true;
     while (r->may_be_ending && simple_id_next_ending(&ending, &id))
         if (strcmp(ending.text, r->id.text) == 0)

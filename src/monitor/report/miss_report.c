@@ -65,7 +65,8 @@ void miss_report_text(const struct search *s, int (*offset_at)(int64_t ms), stru
 {
     const struct field_list *fields = s->fields;
     bool has_example = !s->similar.count && *s->similar.example;
-    bool is_name = has_example && (strchr(s->id, '@') || !strpbrk(s->id, "0123456789"));
+    bool looks_like_name = strchr(s->id, '@') || !strpbrk(s->id, "0123456789");
+    bool is_name = has_example && looks_like_name;
 
     if (s->is_older) {
         add_older(s, offset_at, out);
@@ -88,6 +89,9 @@ void miss_report_text(const struct search *s, int (*offset_at)(int64_t ms), stru
         add_searched_fields(s, out);
     add_similar_ids(s, out);
     add_limits(s, out);
+    if (looks_like_name && s->similar.count == 0 && s->matches.count == 0)
+        strbuf_addf(out, "%s The setting monitor.fields says which names are searched.",
+                    out->data[out->len - 1] == '.' ? "" : ".");
 }
 
 void miss_report_error(const struct search *s, const char *paths, int (*offset_at)(int64_t ms),
@@ -104,14 +108,13 @@ void miss_report_error(const struct search *s, const char *paths, int (*offset_a
         add_similar_ids(s, out);
         add_limits(s, out);
     } else {
-        strbuf_addf(out, "order %s: no journal has a line about it, nor about such a customer",
-                    s->id);
+        strbuf_addf(out, "order %s: no order and no customer has this id", s->id);
         add_limits(s, out); /* before the paths, which may be too many for an error */
         strbuf_addf(out, "%s: %s", out->data[out->len - 1] == '.' ? " Searched" : "; searched",
                     paths);
         add_similar_ids(s, out);
-        if (s->fields->count == 0)
-            strbuf_adds(out, "; to search for a name or another value, set monitor.fields");
+        strbuf_addf(out, "; to search for a name or another value, %s monitor.fields",
+                    s->fields->count == 0 ? "set" : "add its path to");
     }
 }
 

@@ -124,7 +124,7 @@ END
     order "$id"
     [ "$status" -eq 1 ]
     [ -z "$output" ]
-    [[ $stderr == "monitor: order $id: no journal has a line about it, nor about such a customer; searched: "*tracker.events* ]]
+    [[ $stderr == "monitor: order $id: no order and no customer has this id; searched: "*tracker.events* ]]
   done
 }
 

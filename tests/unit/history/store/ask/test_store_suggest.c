@@ -29,6 +29,24 @@ static const char *matches_of(const char *typed)
     return strbuf_text(&tracked.answer);
 }
 
+TEST(the_last_group_of_a_uuid_lists_its_order_among_the_similar_ids)
+{
+    static const char *const groups[] = {"cd16aec0ed5c", "00a6aec0ed5d", "0016aec0ed5e",
+                                         "0a0016000c5f", "abcdefabcdef"};
+
+    for (size_t i = 0; i < 2 * sizeof(groups) / sizeof(*groups); i++) {
+        struct text_buffer id =
+            format_text("60c7755f-c465-46f7-874%c-%s", i % 2 ? 'b' : '3', groups[i / 2]);
+        const struct search *s;
+
+        EVENT(id.text, "paid");
+        s = tracked_search(groups[i / 2]);
+        assert_int_equal(s->orders.count, 0);
+        assert_int_equal(s->similar.count, 1 + i % 2);
+        assert_string_equal(s->similar.items[i % 2].id, id.text);
+    }
+}
+
 TEST(a_part_of_a_value_finds_its_order_and_names_the_field)
 {
     static const char *const cases[][2] = {
