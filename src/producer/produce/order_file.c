@@ -247,6 +247,27 @@ static bool find_list(struct order_file *f, const struct scan_value *v, int dept
     return false;
 }
 
+/* Without order.id_path, no id shows where the orders are. But an object that has nothing except a
+ * list of objects is no order. Appends the path of such a list as jq writes it. */
+static void find_only_list(const char *object, size_t len, struct strbuf *path)
+{
+    struct scan members, elements;
+    struct scan_value name, list, other_name, other;
+    int count = 0;
+
+    if (scan_begin(&members, object, len) < 0 || scan_next(&members, &name, &list) != 1 ||
+        list.kind != JSON_ARRAY)
+        return;
+    if (scan_next(&members, &other_name, &other) != 0 ||
+        scan_begin(&elements, list.text, list.len) < 0)
+        return;
+    for (; scan_next(&elements, &other_name, &other) == 1; count++)
+        if (other.kind != JSON_OBJECT)
+            return;
+    if (count > 0)
+        strbuf_addf(path, ".\"%.*s\"[]", (int)name.len, name.text);
+}
+
 /* Elasticsearch's bulk form has a line such as {"index":{"_id":"1"}} before each document. */
 static bool is_bulk_action(const struct scan_value *object)
 {
@@ -269,6 +290,14 @@ static bool is_bulk_action(const struct scan_value *object)
     return true;
 }
 
+static int refuse_list(const struct order_file *f, const struct strbuf *path, struct err *e)
+{
+    return err_set(e, ERR_RUNTIME,
+                   "%s: the orders are in a list inside of an object: take them out, as with jq "
+                   "-c '%s' FILE | producer --input -",
+                   f->path, path->data);
+}
+
 /* Exports and answers of APIs often have all orders in a list within one object. As one record it
  * would be no order. Returns 0, or -1 with `e` if the first object of the text is such a one, or
  * an action of the bulk form. */
@@ -289,11 +318,7 @@ static int check_first(struct order_file *f, const char *order, size_t len, stru
     if (f->format->kind != ORDER_BYTES && utf8_valid(order, len, NULL) && !has_id(f, &whole) &&
         (f->format->kind != ORDER_BUILTIN || scan_find(&whole, "order_id").kind == JSON_NONE) &&
         find_list(f, &whole, LIST_DEPTH, false, &path))
-        return err_set(
-            e, ERR_RUNTIME,
-            "%s: the orders are in a list inside of an object: take them out, as with jq "
-            "-c '%s' FILE | producer --input -",
-            f->path, path.data);
+        return refuse_list(f, &path, e);
     return 0;
 }
 
@@ -373,13 +398,18 @@ static int check_all(struct order_file *f, bool has_lines, struct err *e)
     struct produce_item item;
     const char *order;
     size_t len;
+    LOCAL_STRBUF only_list = {0};
 
     f->has_lines = has_lines;
     while (rc >= 0 && (rc = next_order(f, &order, &len, e)) > 0) {
         if (f->items == 0 && check_first(f, order, len, e) < 0)
             return -1;
+        if (f->items == 0 && f->format->is_key_the_id && f->open_arrays == 0)
+            find_only_list(order, len, &only_list);
         fill_item(f, order, len, 0, &item);
     }
+    if (rc == 0 && f->items == 1 && only_list.len > 0)
+        return refuse_list(f, &only_list, e);
     if (rc == 0 && f->is_at_end && f->without_id > 0 && f->not_orders == f->items)
         return err_set(e, ERR_RUNTIME,
                        "%s: no order has an id, nothing was sent: line %" PRId64 ": %s (see "

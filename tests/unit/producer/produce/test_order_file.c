@@ -306,6 +306,33 @@ TEST(a_text_with_an_error_is_refused_before_the_first_order)
     }
 }
 
+TEST(without_a_path_of_the_id_only_a_file_that_is_nothing_but_a_list_is_refused)
+{
+    static const char *const refused[] = {"{\"orders\":[{\"a\":1},{\"a\":2}]}\n",
+                                          "{\n \"orders\": [\n  {\"a\": 1}\n ]\n}\n"};
+    static const char *const sent[] = {
+        "{\"id\":1,\"items\":[{\"a\":1}]}\n",
+        "{\"items\":[{\"a\":1}],\"id\":1}\n",
+        "{\"items\":[{\"a\":1}]}\n{\"items\":[{\"a\":2}]}\n",
+        "[{\"items\":[{\"a\":1}]}]\n",
+        "{\"items\":[{\"a\":1},2]}\n",
+        "{\"items\":[]}\n",
+        "{\"order\":{\"a\":1}}\n",
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < COUNT(refused); i++) {
+        write_text(f, refused[i], strlen(refused[i]));
+        assert_null(order_file_open(f->path, &any, 1000, &f->e));
+        assert_non_null(strstr(f->e.text, "take them out, as with jq -c '.\"orders\"[]'"));
+    }
+    for (size_t i = 0; i < COUNT(sent); i++) {
+        open_text(f, sent[i], strlen(sent[i]), 1000);
+        assert_int_equal(next(f), PRODUCE_ITEM);
+        close_file(f);
+    }
+}
+
 /* People test consumers with such files. */
 TEST(broken_lines_among_orders_are_sent_as_they_are)
 {
