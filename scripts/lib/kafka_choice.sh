@@ -123,7 +123,7 @@ climb() { # RUNG...: takes the first one that holds
   for candidate; do
     [ -z "$watch" ] || [ "$candidate" != docker ] || break
     "try_$candidate" && return
-    [ -z "$why_not" ] || note "not $candidate: $why_not"
+    [ -z "$why_not" ] || note "not ${candidate/configured/the configured broker}: $why_not"
   done
   return 1
 }

@@ -248,7 +248,7 @@ first_build() {
   no_java
   KAFKA_BROKER=localhost:1 TRACKER_LOG_FILE=- start
   succeeded
-  says "not configured: localhost:1"
+  says "not the configured broker: localhost:1"
   says "embedded, at "
 }
 
