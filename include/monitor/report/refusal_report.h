@@ -6,7 +6,9 @@
 /* All about the open refusals of an order that was searched for: summary, whole error, detail,
  * record, and the commands that deal with each. Pure. */
 
-void refusal_report_text(const struct search *s, const struct story *story, struct strbuf *out);
+/* On the screen, a JSON record is laid out on several lines. Elsewhere it is one line to copy. */
+void refusal_report_text(const struct search *s, const struct story *story, bool is_on_screen,
+                         struct strbuf *out);
 
 /* Writes the member `open_refusals`. It has details and records only with `shows_messages`. */
 void refusal_report_put(struct json_writer *w, const struct search *s, const struct story *story,
@@ -16,4 +18,4 @@ void refusal_report_put(struct json_writer *w, const struct search *s, const str
  * the text is empty, and the rows of record, error and detail. `f` and `error` may be NULL. */
 void refusal_report_row(struct strbuf *out, const char *name, const char *text);
 void refusal_report_evidence(const struct fact *f, const char *summary, const char *error,
-                             struct strbuf *out);
+                             bool is_on_screen, struct strbuf *out);

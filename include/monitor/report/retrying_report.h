@@ -22,7 +22,7 @@ void retrying_report_put_order(struct json_writer *w, const struct retrying_orde
 
 /* All about the deferred records of an order that was searched for: error, record and times. */
 void retrying_report_story(const struct story *s, int64_t now_ms, int (*offset_at)(int64_t ms),
-                           struct strbuf *out);
+                           bool is_on_screen, struct strbuf *out);
 
 /* Writes the member `retry` of an event, or nothing if that is not deferred. Its line must have
  * been read. It has the detail only with `shows_messages`. */

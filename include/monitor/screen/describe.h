@@ -14,6 +14,7 @@
 const struct place *describe_chosen(const struct view *v, struct strbuf *out);
 
 /* Appends a line of JSON in a form for people: one member per row as "name: value", nested members
- * indented. Strings are unescaped, with spaces for line breaks; numbers keep their digits. Appends
- * the line unchanged if json_tree_read does not accept it, or it is longer than 4 MiB. Pure. */
+ * indented. Strings are unescaped, with spaces for line breaks, and JSON in a string is laid out.
+ * Numbers keep their digits. Appends the line unchanged if json_tree_read does not accept it, or it
+ * is longer than 4 MiB. Pure. */
 void detail_lines(const char *json, size_t len, struct strbuf *out);

@@ -79,7 +79,7 @@ void browse_add_refusal(struct monitor *m, struct strbuf *lines)
         return;
     store_search(m->store, r->place, m->trackers.since_ms, &found);
     ARRAY_EACH (story, &found.orders)
-        refusal_report_text(&found, story, lines);
+        refusal_report_text(&found, story, true, lines);
     search_release(&found);
 }
 

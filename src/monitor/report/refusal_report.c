@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "record/explanation.h"
+#include "text/json_layout.h"
 
 #define REFUSALS_MAX 20    /* of one order */
 #define RECORD_MAX   16384 /* bytes in the text; --json has all */
@@ -105,21 +106,36 @@ static void add_record(struct evidence *e, struct strbuf *out)
                                            : "not in the journal; see tracker.events_payload");
 }
 
+static void lay_out_record(struct evidence *e)
+{
+    LOCAL_STRBUF lines = {0};
+
+    if (!json_layout_add(&lines, strbuf_text(&e->record), e->record.len, 0))
+        return;
+    strbuf_reset(&e->record);
+    strbuf_add(&e->record, lines.data, lines.len);
+}
+
 void refusal_report_evidence(const struct fact *f, const char *summary, const char *error,
-                             struct strbuf *out)
+                             bool is_on_screen, struct strbuf *out)
 {
     struct evidence e = {0};
 
     take_line(&e, f);
-    add_record(&e, out);
+    if (!is_on_screen)
+        add_record(&e, out);
     if (error && strcmp(error, summary) != 0)
         refusal_report_row(out, "error", error);
     refusal_report_row(out, "detail", strbuf_text(&e.detail));
+    if (is_on_screen) { /* its many lines would push the error out of sight */
+        lay_out_record(&e);
+        add_record(&e, out);
+    }
     evidence_release(&e);
 }
 
 static void add_refusal(const struct search *s, const struct story *story, const struct refusal *r,
-                        struct strbuf *out)
+                        bool is_on_screen, struct strbuf *out)
 {
     struct evidence e = gather_commands(s, r);
 
@@ -128,7 +144,8 @@ static void add_refusal(const struct search *s, const struct story *story, const
     strbuf_adds(out, ": ");
     printable_adds(out, refusal_summary(r));
     strbuf_addc(out, '\n');
-    refusal_report_evidence(failure_of(story, r), refusal_summary(r), whole_error(r), out);
+    refusal_report_evidence(failure_of(story, r), refusal_summary(r), whole_error(r), is_on_screen,
+                            out);
     if (e.send.len > 0) {
         strbuf_adds(&e.send, FOR_PEOPLE);
         strbuf_adds(&e.edit, FOR_PEOPLE);
@@ -142,13 +159,14 @@ static void add_refusal(const struct search *s, const struct story *story, const
     evidence_release(&e);
 }
 
-void refusal_report_text(const struct search *s, const struct story *story, struct strbuf *out)
+void refusal_report_text(const struct search *s, const struct story *story, bool is_on_screen,
+                         struct strbuf *out)
 {
     int count = 0;
 
     ARRAY_EACH (r, &story->refusals) {
         if (refusal_is_open(*r) && count++ < REFUSALS_MAX)
-            add_refusal(s, story, *r, out);
+            add_refusal(s, story, *r, is_on_screen, out);
     }
     if (count > REFUSALS_MAX)
         strbuf_addf(out, "\n%d more are open; monitor refused lists them\n", count - REFUSALS_MAX);

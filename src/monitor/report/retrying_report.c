@@ -169,7 +169,7 @@ static void add_end(const struct fact_detail *d, int64_t now_ms, int (*offset_at
 }
 
 static void add_deferred(const struct fact *f, int64_t now_ms, int (*offset_at)(int64_t ms),
-                         struct strbuf *out)
+                         bool is_on_screen, struct strbuf *out)
 {
     char place[DISMISSAL_PLACE_SIZE];
 
@@ -179,17 +179,17 @@ static void add_deferred(const struct fact *f, int64_t now_ms, int (*offset_at)(
     printable_adds(out, retrying_summary(f));
     strbuf_addc(out, '\n');
     add_end(f->detail, now_ms, offset_at, out);
-    refusal_report_evidence(f, retrying_summary(f), f->detail->error, out);
+    refusal_report_evidence(f, retrying_summary(f), f->detail->error, is_on_screen, out);
 }
 
 void retrying_report_story(const struct story *s, int64_t now_ms, int (*offset_at)(int64_t ms),
-                           struct strbuf *out)
+                           bool is_on_screen, struct strbuf *out)
 {
     int count = 0;
 
     ARRAY_EACH (f, &s->facts) {
         if (fact_is(*f, FACT_IS_DEFERRED) && !(*f)->waits_for && count++ < RECORDS_SHOWN)
-            add_deferred(*f, now_ms, offset_at, out);
+            add_deferred(*f, now_ms, offset_at, is_on_screen, out);
     }
     if (count > RECORDS_SHOWN)
         strbuf_addf(out, "\n%d more records are retrying\n", count - RECORDS_SHOWN);

@@ -47,8 +47,6 @@ static void add_value(struct strbuf *out, const struct scan_value *v)
     char text[2 * CELL_MAX];
     size_t len = scan_text(v, text, sizeof(text));
 
-    for (char *p = text; (p = strpbrk(p, "\t\n\r"));)
-        *p = ' ';
     if (printable_add(out, text, len, CELL_MAX) < len)
         strbuf_adds(out, CUT_MARK);
 }
@@ -377,8 +375,8 @@ void story_report_text(const struct search *s, int width, int64_t now_ms,
             add_table(t, story, width, out);
         add_limit(&t, story, out);
         action_report_text(story, offset_at, out);
-        retrying_report_story(story, now_ms, offset_at, out);
-        refusal_report_text(s, story, out);
+        retrying_report_story(story, now_ms, offset_at, width > 0, out);
+        refusal_report_text(s, story, width > 0, out);
     }
     if (s->related.count > 0) {
         strbuf_addf(&title, "%s %s", s->field ? s->field : "customer", s->id);

@@ -15,6 +15,7 @@
 #include "monitor/screen/panel_trace.h"
 #include "record/cause.h"
 #include "text/format.h"
+#include "text/json_layout.h"
 #include "text/money.h"
 #include "monitor/report/retrying_report.h"
 
@@ -183,21 +184,25 @@ static void add_text(struct strbuf *out, const char *text, size_t len)
         strbuf_adds(out, "…");
 }
 
+/* The journal has a record as it came in a string, which is mostly JSON again. */
+static void add_value(struct strbuf *out, const struct json_node *n, int indent)
+{
+    strbuf_addc(out, ' ');
+    if (n->kind != JSON_STRING || !json_layout_add(out, n->text, n->text_len, indent))
+        add_text(out, n->text, n->text_len);
+}
+
 static void add_members(struct strbuf *out, const struct json_node *parent, int depth)
 {
     int indent = depth * INDENT < MAX_INDENT ? depth * INDENT : MAX_INDENT;
 
     for (const struct json_node *n = parent->child; n; n = n->next) {
-        bool is_nested = n->kind == JSON_OBJECT || n->kind == JSON_ARRAY;
-
         strbuf_addf(out, "%*s", indent, "");
         if (n->name)
             add_text(out, n->name, n->name_len);
         strbuf_addc(out, n->name ? ':' : '-');
-        if (!is_nested) {
-            strbuf_addc(out, ' ');
-            add_text(out, n->text, n->text_len);
-        }
+        if (!n->child)
+            add_value(out, n, indent);
         strbuf_addc(out, '\n');
         add_members(out, n, depth + 1);
     }

@@ -80,6 +80,7 @@ TEST(a_deferred_event_is_neither_processed_nor_refused_and_later_ones_wait_for_i
     assert_has(text, "given up    at 2026-11-22 16:00, in 6 h 0 min");
     assert_has(text, "record      {\"provider\":\"b\"}\n");
     assert_lacks(text, "retrying orders/0 @2");
+    assert_has(tracked_text("A", 76), "record      {\n                |   \"provider\": \"b\"\n");
 }
 
 TEST(an_order_that_has_only_deferred_events_has_the_status_of_the_first)
