@@ -26,3 +26,7 @@ void concerns_release(struct concerns *c);
 
 /* True if the cause of this rule's alarms is for everybody, and not only for operators. */
 bool concerns_are_about_orders(int rule);
+
+/* Fills `rules` with those that have an alarm to show, the leading one first, and returns their
+ * number. The screen and the page both follow this order. */
+int concerns_rank_rules(const struct figures *f, int rules[HEALTH_RULES]);

@@ -63,20 +63,43 @@ static const char *list_of(struct concerns *out, int rule, const struct health_f
     return list;
 }
 
-/* The finding of a rule names its newest cause or its worst service, which may be another one each
- * time. So a rule with several problems shows each of them. */
+/* The finding of a rule has the cause of one of its problems, and may go on about the others. Of
+ * refusals it may say that they are over or old, which the problem does not. */
+static bool is_named_by(const struct concern *part, const struct health_finding *found)
+{
+    const struct health_finding *own = &part->finding;
+    size_t len = strlen(own->cause);
+
+    if (strcmp(own->service, found->service) != 0 || strncmp(own->cause, found->cause, len) != 0)
+        return false;
+    if (part->rule != HEALTH_DLQ)
+        return strcmp(own->what, found->what) == 0;
+    return found->cause[len] == '\0' || found->cause[len] == ';';
+}
+
+/* The finding of a rule names only its newest cause or its worst service. It comes first, as on the
+ * screen, with the key of that problem. The other problems of the rule follow. */
 static void add_alarm(struct concerns *out, const struct figures *f,
                       const struct problems *problems, int rule)
 {
     const struct health_finding *found = &f->health.findings[rule];
+    struct concern leading = {found->level, rule, *found, health_rules[rule]->name,
+                              list_of(out, rule, found)};
+    size_t first = out->count;
     size_t parts = concerns_are_about_orders(rule) ? add_parts(out, problems, rule) : 0;
-    const char *key = health_rules[rule]->name;
+    size_t named = first;
 
-    if (parts > 1 || (parts == 1 && rule == HEALTH_INCIDENTS))
-        return;
-    if (parts == 1)
-        key = out->items[--out->count].key;
-    *array_add(out) = (struct concern){found->level, rule, *found, key, list_of(out, rule, found)};
+    while (parts > 1 && named < out->count && !is_named_by(&out->items[named], found))
+        named++;
+    if (named == out->count) {
+        (void)array_add(out);
+    } else {
+        leading.key = out->items[named].key;
+        if (parts > 1 || rule == HEALTH_INCIDENTS)
+            leading.list = out->items[named].list;
+    }
+    memmove(&out->items[first + 1], &out->items[first], (named - first) * sizeof(leading));
+    out->items[first] = leading;
 }
 
 static bool is_shown(const struct health *h, int rule)
@@ -93,19 +116,29 @@ static bool is_shown(const struct health *h, int rule)
 
 /* What the handler did before the tracker ended matters less than the end, even if the end only
  * repeats that orders wait. */
+int concerns_rank_rules(const struct figures *f, int rules[HEALTH_RULES])
+{
+    const struct health *h = &f->health;
+    bool has_ended = f->state == FLOW_STOPPED || f->state == FLOW_GONE;
+    int leading = has_ended ? HEALTH_FRESHNESS : h->reason;
+    int count = 0;
+
+    if (has_ended || is_shown(h, leading))
+        rules[count++] = leading;
+    for (int i = 0; i < HEALTH_RULES; i++)
+        if (h->ranking[i] != leading && is_shown(h, h->ranking[i]))
+            rules[count++] = h->ranking[i];
+    return count;
+}
+
 static void add_alarms(struct concerns *out, const struct figures *f,
                        const struct problems *problems)
 {
-    bool has_ended = f->state == FLOW_STOPPED || f->state == FLOW_GONE;
+    int rules[HEALTH_RULES];
+    int count = concerns_rank_rules(f, rules);
 
-    if (has_ended)
-        add_alarm(out, f, problems, HEALTH_FRESHNESS);
-    for (int i = 0; i < HEALTH_RULES; i++) {
-        int rule = f->health.ranking[i];
-
-        if (is_shown(&f->health, rule) && !(has_ended && rule == HEALTH_FRESHNESS))
-            add_alarm(out, f, problems, rule);
-    }
+    for (int i = 0; i < count; i++)
+        add_alarm(out, f, problems, rules[i]);
 }
 
 /* ---- what does not count for the verdict ---- */

@@ -287,7 +287,10 @@ export function flowCard(shop) {
     return card('flow', link(address({ orders: true }), soFar(shop, plural(orders, 'order'))), caveats(shop),
       empty('These orders have no life cycle: all have the same status, or none.'));
   }
-  const stages = connect(shop).flatMap(mainWay);
+  // Each way begins a row, so that a stray status cannot push the end of the main way into the next one.
+  const ways = connect(shop).map(mainWay);
+  const rows = [...ways.filter((way) => way.length > 1), ways.filter((way) => way.length === 1).flat()].filter((row) => row.length);
   return card('flow', link(address({ orders: true, open: true }), soFar(shop, plural(open, 'open order'))), caveats(shop),
-    h(`ol.stages.${roomFor(shop)}`, null, ...stages.map((box) => stageOf(shop, box))), endingsLine(shop), guessedLine(shop));
+    ...rows.map((row) => h(`ol.stages.${roomFor(shop)}`, null, ...row.map((box) => stageOf(shop, box)))),
+    endingsLine(shop), guessedLine(shop));
 }

@@ -14,6 +14,7 @@ import { retryingCard } from './retrying.js';
 import { money, now, number, plural, roughly, roughSum, soFar, statusLabel, time } from './words.js';
 
 const ON_OVERVIEW = 5;
+const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 /** @type {Record<Refusal['exact_state'], 'ok'|'warn'|'crit'|'plain'>} */
 const KINDS = { refused: 'crit', 'sent again': 'warn', processed: 'ok', corrected: 'ok', dismissed: 'plain' };
@@ -49,9 +50,8 @@ function causesTable(shop, { causes, cause_count: count }, list = new URLSearchP
         title: 'Cause',
         kind: 'long',
         cell: (c) => [link(c.open ? open(c) : today(c), c.title || c.cause || 'no reason is known', c.is_shape && soft(' (similar causes)')),
-          ...commonLines(c.common ?? [], open(c))],
+          c.service && h('p.soft.refuser', null, whole(c.service)), ...commonLines(c.common ?? [], open(c))],
       },
-      { title: 'Service', cell: (c) => whole(c.service) },
       { title: 'Today', kind: 'number.named', cell: (c) => countLink(today(c), c.today) },
       { title: 'Open', kind: 'number.named', cell: (c) => countLink(open(c), c.open) },
       { title: 'Open value', kind: 'number.named', cell: (c) => roughSum(c.value ?? []) },
@@ -105,6 +105,14 @@ export function refusalState(refusal) {
 }
 
 /**
+ * @param {List['rows'][number]} row
+ * @returns {Child[]} the beginning of a UUID tells it from the others, so the page may cut it
+ */
+function refusedOrder(row) {
+  return UUID.test(row.id ?? '') ? [h('span.uuid', { title: row.id }, ...orderCell(row))] : orderCell(row);
+}
+
+/**
  * @param {Shop} shop
  * @returns {Promise<Child[]>}
  */
@@ -116,6 +124,7 @@ export async function refusedView(shop) {
   const isNarrowed = key !== null || query.has('service');
   const [list, causes] = await Promise.all([askList(location.search), isNarrowed ? null : askCauses(location.search)]);
   const controls = listControls(shop, list, query);
+  const namesServices = Boolean(shop.report.trace) || new Set(list.rows.map((r) => r.refusal?.service)).size > 1;
   const culprit = query.has('open') ? cause?.title : null; // closed refusals may have another one
   const title = `Refused${service ? ` by ${service}` : ''}${key ? `: ${culprit ?? cause?.cause ?? key}` : ''}`;
   return [
@@ -129,10 +138,10 @@ export async function refusedView(shop) {
       toolbar: controls.toolbar,
       columns: [
         ...controls.columns,
-        { title: 'Order', sort: sortBy('id'), cell: (r) => (r.id ? orderCell(r) : r.refusal && orderLink(r.refusal.record)) },
+        { title: 'Order', sort: sortBy('id'), cell: (r) => (r.id ? refusedOrder(r) : r.refusal && orderLink(r.refusal.record)) },
         { title: 'Cause', kind: 'long.why', cell: (r) => r.refusal?.summary },
         { title: 'State', cell: (r) => r.refusal && refusalState(r.refusal) },
-        { title: 'Service', kind: 'named', cell: (r) => whole(r.refusal?.service) || r.refusal?.refused_by },
+        { title: 'Service', kind: 'named', cell: (r) => namesServices && (whole(r.refusal?.service) || r.refusal?.refused_by) },
         {
           title: 'Step',
           kind: 'status',

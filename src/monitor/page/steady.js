@@ -1,5 +1,6 @@
 // Keeps the banner still while a fault comes and goes. An alarm leaves at once the first time, because somebody may just
-// have repaired it. If it comes back soon, it then stays through pauses of twice that length. The level CRIT does the same.
+// have repaired it. If it comes back soon, it then stays through pauses of twice that length. The level CRIT does the same,
+// and so does the first place, for which two causes may compete.
 
 /** @import {Concern} from './banner.js' */
 
@@ -22,6 +23,10 @@ const HOLD_MAX_MS = 2 * RETURN_MS;
 const alarms = new Map();
 /** @type {Map<string, Memory>} */
 const criticals = new Map();
+/** @type {Map<string, Memory>} */
+const leaders = new Map();
+/** @type {string|undefined} */
+let shownFirst;
 
 /**
  * @param {Map<string, Memory>} memories by key
@@ -46,12 +51,28 @@ function remember(memories, concerns, at) {
 }
 
 /**
+ * The monitor leads with the newest cause of refusals, as on its screen. While causes take turns, one of them stays.
+ * @param {Concern[]} concerns
+ * @param {string} at
+ * @returns {Concern[]}
+ */
+function keepFirst(concerns, at) {
+  const [first] = concerns;
+  const onlyPauses = remember(leaders, concerns.slice(0, 1), at).some(({ concern }) => concern.key === shownFirst);
+  const isSameRule = (/** @type {Concern} */ c) => c.guide === first.guide;
+  const kept = onlyPauses && concerns.find((c) => c.key === shownFirst && isSameRule(c));
+  const shown = kept ? [kept, ...concerns.filter((c) => c !== kept)] : concerns;
+  shownFirst = shown.at(0)?.key;
+  return shown;
+}
+
+/**
  * @param {Concern[]} concerns as the monitor has them now
  * @param {string} at the time of the monitor
  * @returns {Concern[]} also those that only pause, and with the level that they keep returning to
  */
 export function steady(concerns, at) {
-  const shown = [...concerns];
+  const shown = [...keepFirst(concerns, at)];
   const paused = remember(alarms, concerns, at).filter(({ concern }) => !concern.endsByHand);
   for (const { concern, place, at: seen } of paused.sort((a, b) => a.place - b.place)) {
     shown.splice(place, 0, { ...concern, rest: ` (this comes and goes, and was last seen at ${time(seen)})` });

@@ -284,6 +284,22 @@ class Questions(PageTest):
         self.assertEqual(self.tab.value("""[...document.querySelector('.reader').childNodes].filter((n) => n.data)
             .map((n) => { const r = new Range(); r.selectNode(n); return r.getClientRects().length; })"""), [1, 1])
 
+    def test_at_1280_pixels_each_arrow_has_a_box_and_a_cause_has_the_widest_column(self):
+        for k, status in enumerate(("created", "paid", "packed", "shipped", "delivered")):
+            self.event(9 - k, "SO-1", status)
+        self.event(3, "0f8fad5b-d9cb-469f-a165-70867728950e", "pending", "items is missing or empty", email="lukasz.wojcik@post.example")
+        self.listen(**shop.SETTINGS)
+        self.tab.look(1280)
+        self.open()
+        self.tab.wait(".stage > .box .name", "Created Paid Packed Shipped Delivered Pending")
+        self.assertEqual(self.tab.value("""[...document.querySelectorAll('.stage:has(.arrow)')]
+            .map((stage) => stage.nextElementSibling.offsetTop - stage.offsetTop)"""), [0] * 4)
+        for query, card in (("", ".causes"), ("refused", ".list")):
+            self.open(query)
+            self.tab.wait(f"{card} td", "items is missing")
+            self.assertEqual(self.tab.value(f"""[...document.querySelectorAll('{card} th')]
+                .sort((a, b) => b.offsetWidth - a.offsetWidth)[0].textContent"""), "Cause")
+
     def test_a_long_german_word_stays_whole_in_the_flow(self):
         for k, status in enumerate(("bestellt", "zahlungsbestätigungsanforderung", "delivered")):
             self.event(9 - k, "SO-1", status)
@@ -636,7 +652,7 @@ class Search(PageTest):
                               ("SO-1\u200b", "Order SO-1"),
                               ("1001", "Order 1001"),
                               ("\u202aSO-2\u202c", "Order SO-2"),
-                              ("anna", "Nothing found", "No order anna is known"),
+                              ("anna", "Nothing found", "No order anna is known", "monitor.fields says which names"),
                               ("7", "This is the only similar id", "Customer C7 3 orders", "refused outdated no VAT number")):
             self.search(typed)
             self.tab.wait("#view", *shown)
@@ -728,15 +744,18 @@ class State(PageTest):
         self.log("tracker.stopped")
         self.tab.wait("#state .line", "The tracker was stopped")
 
-    def test_two_causes_do_not_take_turns_in_the_banner(self):
+    def test_the_banner_leads_with_the_newest_cause_until_two_take_turns(self):
         self.event(5, "SO-1", "paid", "no stock")
         self.listen()
         self.open()
         self.tab.wait("#state .line", "no stock")
         self.event(4, "SO-2", "paid", "no postcode")
-        self.event(3, "SO-3", "paid", "no postcode")
-        self.tab.wait("#state .line", "no stock")
+        self.tab.wait("#state .line", "no postcode")
+        self.event(3, "SO-3", "paid", "no stock")
+        self.tab.wait("#state .line", "2 orders", "no stock")
+        self.event(2, "SO-4", "paid", "no postcode")
         self.tab.click("#state summary", "1 more")
+        self.tab.wait("#state li:nth-child(2)", "2 orders", "no postcode")
         self.tab.click("#state li:nth-child(2) a")
         self.tab.wait(".title", "no postcode", "2 refusals")
         self.assertIn("no stock", self.tab.text("#state .line"))
@@ -1026,7 +1045,7 @@ class Acting(PageTest):
             self.tab.wait("h1", title)
             self.assertEqual(self.tab.value("""[...document.querySelectorAll('td, td *')].flatMap((e) => [...e.childNodes])
                 .filter((n) => %s.includes(n.data?.trim())).filter((n) => { const r = new Range(); r.selectNode(n);
-                  return r.getClientRects().length > 1; }).map((n) => n.data)""" % json.dumps(names)), [], query)
+                  return new Set([...r.getClientRects()].map((box) => box.top)).size > 1; }).map((n) => n.data)""" % json.dumps(names)), [], query)
             self.assertLessEqual(self.tab.value("document.documentElement.scrollWidth"), 1366)
 
 

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "monitor/health/concerns.h"
 #include "support/feed_log.h"
 #include "support/test.h"
 #include "support/traced_shop.h"
@@ -53,6 +54,26 @@ TEST(a_healthy_shop_has_no_problem)
     RECORD("orders", "1");
     GROUP("mail", 1, "orders", AT_END);
     assert_string_equal(take(), "");
+}
+
+TEST(the_page_leads_with_the_cause_that_the_alarm_names)
+{
+    static const char *const causes[] = {"no stock", "no stock left", "no postcode", "no stock"};
+    struct concerns all = {0};
+
+    for (size_t i = 0; i < sizeof(causes) / sizeof(*causes); i++) {
+        const struct figures *f;
+
+        refuse("shipping", causes[i]);
+        shop.now_ms += SECONDS(5);
+        f = shop_take();
+        problems_take(&list, f);
+        concerns_take(&all, f, &list);
+        assert_int_equal(all.count, list.all.count);
+        assert_string_equal(all.items[0].key, format_text("dlq/shipping/%s", causes[i]).text);
+        assert_has(f->health.findings[HEALTH_DLQ].screen_text, all.items[0].finding.what);
+    }
+    concerns_release(&all);
 }
 
 TEST(each_stuck_service_is_a_problem_and_ends_by_itself)
