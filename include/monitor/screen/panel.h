@@ -30,6 +30,15 @@ void panel_flow(struct screen *s, const struct view *v, struct rect r);
 void panel_chart(struct screen *s, const struct view *v, struct rect r);
 void panel_health(struct screen *s, const struct view *v, struct rect r);
 
+/* How many rows a panel has content for, without its frame. */
+int panel_orders_rows(const struct view *v);
+int panel_flow_rows(const struct view *v);
+int panel_health_rows(const struct view *v);
+int panel_list_rows(const struct view *v, enum panel panel);
+
+/* Puts a small chart on the lower edge of a frame, for a screen without room for the chart. */
+void panel_chart_edge(struct screen *s, const struct view *v, struct rect r);
+
 /* Puts the rate and the success rate on the lower edge of a frame that covers the tiles. */
 void panel_flow_edge(struct screen *s, const struct view *v, struct rect r);
 
@@ -63,8 +72,8 @@ void panel_verdict_text(const struct view *v, struct strbuf *out);
 /* The keys that have an effect now, in the last row. */
 void panel_key_bar(struct screen *s, const struct view *v);
 
-/* Appends a line for each key, with what it does. */
-void panel_key_bar_add_help(const struct ui *ui, struct strbuf *out);
+/* Puts the text of the help, as panel_text does: all keys, and then the words of the screen. */
+int panel_help(struct screen *s, const struct ui *ui, struct rect r, int skip);
 
 /* ---- parts of panels ---- */
 
@@ -89,7 +98,10 @@ typedef struct line_look panel_look(const char *line, size_t len);
  * all rows. */
 int panel_text(struct screen *s, struct rect r, const char *lines, int skip, panel_look *look_of);
 
-/* The same for one paragraph, without an indent. */
+/* Returns the bytes of a line up to its first two blanks, or all if there are none. */
+size_t panel_first_column(const char *line, size_t len);
+
+/* The same as panel_text for one paragraph, without an indent. */
 int panel_sentences(struct screen *s, struct rect r, enum style style, const char *text);
 
 /* How the screen shows a level of a tracker, or of all: never by the colour alone. Who stopped a

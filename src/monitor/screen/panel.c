@@ -108,6 +108,13 @@ static int put_line(struct screen *s, struct rect r, int row, int indent, enum s
     return rows;
 }
 
+size_t panel_first_column(const char *line, size_t len)
+{
+    const char *gap = memmem(line, len, "  ", 2);
+
+    return gap ? (size_t)(gap - line) : len;
+}
+
 int panel_sentences(struct screen *s, struct rect r, enum style style, const char *text)
 {
     return put_line(s, r, 0, 0, style, text, strlen(text));

@@ -22,6 +22,8 @@
 #define SCALE_WIDTH  6  /* "1.5k ┤" */
 #define TICK_ROOM    14 /* columns between two times, at least */
 
+#define EDGE_LABEL_WIDTH 14 /* " rate, 15 min " */
+
 /* The rates of one column of dots; NAN where they are not known. */
 struct sample {
     double events, refused;
@@ -286,5 +288,20 @@ void panel_chart(struct screen *s, const struct view *v, struct rect r)
     put_times(s, plot, &c, is_frozen ? "stop" : "now");
     put_events(s, plot, &c);
     put_refused(s, plot, &c);
+    free(c.samples);
+}
+
+void panel_chart_edge(struct screen *s, const struct view *v, struct rect r)
+{
+    const struct rect plot = {r.x + 2 + EDGE_LABEL_WIDTH, r.y + r.height - 1,
+                              r.width - 4 - EDGE_LABEL_WIDTH, 1};
+    struct chart c;
+
+    if (panel_inside(s, r).x == r.x + 1 || plot.width < 1) /* it has no frame, or no room */
+        return;
+    c = chart_take(&v->figures->flow->window, chart_time(v->tiles), plot.width * DOT_COLUMNS);
+    screen_putf(s, r.x + 2, plot.y, EDGE_LABEL_WIDTH, STYLE_DIM, " rate, %d min ",
+                (c.count * c.step_s + MINUTE_S / 2) / MINUTE_S);
+    put_events(s, plot, &c);
     free(c.samples);
 }

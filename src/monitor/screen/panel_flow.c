@@ -27,9 +27,6 @@ static void add_rates(struct fields *t, const struct view *v)
     field_add(row, "%s/s", format_rate(f->rate_10s).text);
     if (isfinite(f->rate_before_silence))
         field_add(row, "%s/s before", format_rate(f->rate_before_silence).text);
-    if (f->lag.messages >= 0)
-        field_add(row, f->services ? "%s unread" : "%s waiting",
-                  f->lag.messages ? format_count(f->lag.messages).text : "none");
     if (isfinite(f->arriving))
         field_add(row, "%s/s arriving", format_rate(f->arriving).text);
     field_add(row, "%s/s in 15 min", format_rate(f->rate_15m).text);
@@ -43,7 +40,7 @@ static struct text_buffer success_rate(const struct figures *f)
 
 static void add_success(struct fields *t, const struct view *v)
 {
-    struct field *row = fields_add(t, 9, "success rate");
+    struct field *row = fields_add(t, 10, "success rate");
 
     row->style = judged(v, HEALTH_SUCCESS);
     field_add(row, "%s", success_rate(v->tiles).text);
@@ -60,6 +57,9 @@ void panel_flow_edge(struct screen *s, const struct view *v, struct rect r)
     strbuf_addf(&text, " %s messages/s", format_rate(v->figures->rate_10s).text);
     if (!v->figures->services)
         strbuf_addf(&text, ", success rate %s", success_rate(v->figures).text);
+    else if (v->figures->order_summary)
+        strbuf_addf(&text, ", %s open order%s", format_count(v->figures->order_summary->open).text,
+                    PLURAL_S(v->figures->order_summary->open));
     strbuf_addc(&text, ' ');
     screen_put_right(s, r.x + r.width - 2, r.y + r.height - 1, r.width - 4, STYLE_DIM, text.data);
 }
@@ -67,7 +67,8 @@ void panel_flow_edge(struct screen *s, const struct view *v, struct rect r)
 static void add_handler(struct fields *t, const struct view *v)
 {
     const struct figures *f = v->tiles;
-    struct field *row = fields_add(t, 8, "handler");
+    /* The header says that the processing is simulated. */
+    struct field *row = fields_add(t, f->is_simulated ? 5 : 8, "handler");
 
     row->style = f->needs_workers ? STYLE_WARN : judged(v, HEALTH_PROCESSOR);
     if (f->is_handler_down && !f->flow->log.is_unfit)
@@ -88,13 +89,10 @@ static void add_handler(struct fields *t, const struct view *v)
 static void add_latency(struct fields *t, const struct view *v)
 {
     const struct figure_latency *l = &v->tiles->latency;
-    struct field *row;
+    struct field *row = fields_add(t, l->p50 < 0 ? 2 : 7, "done after");
 
-    if (l->p50 < 0)
-        return;
-    row = fields_add(t, 7, "done after");
     row->style = judged(v, HEALTH_LATENCY);
-    field_add(row, "%s", format_latency(l->p50).text);
+    field_add(row, "%s", l->p50 < 0 ? "-" : format_latency(l->p50).text);
     if (l->p99 >= 0)
         field_add(row, "99 %% in %s", format_latency(l->p99).text);
 }
@@ -109,16 +107,34 @@ static void add_outcomes(struct field *row, const struct figures *f, const struc
         field_add(row, "%s retried", format_count(w->retried).text);
 }
 
+static void add_refused(struct fields *t, const struct view *v)
+{
+    const struct figure_window *w = &v->tiles->quarter;
+    struct field *row = fields_add(t, 9, "refused (DLQ)");
+
+    row->style = w->failed > 0 ? STYLE_WARN : STYLE_TEXT;
+    field_add(row, "%s in 15 min", format_count(w->failed).text);
+    if (w->failed > w->dlq)
+        field_add(row, "%s not in the DLQ", format_count(w->failed - w->dlq).text);
+    if (w->retried > 0)
+        field_add(row, "%s %s", format_count(w->retried).text,
+                  ONE_OR_MANY(w->retried, "retry", "retries"));
+}
+
+/* The row stays while nothing waits, or the rows below it would jump. */
 static void add_lag(struct fields *t, const struct view *v)
 {
     const struct figure_lag *lag = &v->tiles->lag;
     bool is_backlog = !((double)lag->messages < v->tiles->rate_10s); /* a few orders always wait */
     bool has_end = is_backlog && isfinite(lag->clear_seconds);
-    struct field *row;
+    struct field *row = fields_add(t, 9, v->figures->services ? "unread (lag)" : "waiting (lag)");
 
-    if (lag->messages <= 0)
+    row->style = judged(v, HEALTH_PROGRESS);
+    if (lag->messages <= 0) {
+        field_add(row, "%s", lag->messages == 0 ? "none" : "unknown");
         return;
-    row = fields_add(t, has_end ? 10 : 4, "waiting");
+    }
+    field_add(row, "%s", format_count(lag->messages).text);
     if (has_end)
         field_add(row, "gone in %s", format_duration((int64_t)(lag->clear_seconds * 1000)).text);
     field_add(row, "%s", trend_texts[lag->trend]);
@@ -127,14 +143,19 @@ static void add_lag(struct fields *t, const struct view *v)
                   lag->max_partition);
 }
 
+static struct text_buffer all_events(const struct figures *f)
+{
+    return format_text("%s%s event%s",
+                       f->totals_complete ? "" : ">= ", format_count(f->total.received).text,
+                       PLURAL_S(f->total.received));
+}
+
 static void add_totals(struct fields *t, const struct view *v)
 {
     const struct figures *f = v->figures;
-    struct field *row = fields_add(t, 8, "in all");
+    struct field *row = fields_add(t, 4, "in all");
 
-    field_add(row, "%s%s event%s",
-              f->totals_complete ? "" : ">= ", format_count(f->total.received).text,
-              PLURAL_S(f->total.received));
+    field_add(row, "%s", all_events(f).text);
     if (!f->services)
         add_outcomes(row, v->tiles, &f->total);
     field_add(row, f->services ? "read in %s" : "in %s", format_duration(f->span_ms).text);
@@ -146,26 +167,13 @@ static void add_journal(struct fields *t, const struct view *v)
     const struct reader *e = &f->events_reader;
     uint64_t bad = e->malformed + e->torn + e->oversized + f->log_reader.malformed +
                    f->log_reader.torn + f->log_reader.oversized;
-    struct field *row = fields_add(t, bad ? 5 : 1, "journal");
+    struct field *row = fields_add(t, bad ? 6 : 1, "journal");
 
     if (bad)
         field_add(row, "%" PRIu64 " bad line%s", bad, PLURAL_S(bad));
     field_add(row, "%s", format_bytes((double)f->journal_bytes).text);
     if (f->disk_free >= 0)
         field_add(row, "%s free", format_bytes((double)f->disk_free).text);
-}
-
-static void add_processing(struct fields *t, const struct view *v)
-{
-    struct field *row;
-
-    add_success(t, v);
-    add_handler(t, v);
-    add_latency(t, v);
-    row = fields_add(t, 6, "15 min");
-    row->style = v->tiles->quarter.failed > 0 ? STYLE_WARN : STYLE_TEXT;
-    add_outcomes(row, v->tiles, &v->tiles->quarter);
-    add_lag(t, v);
 }
 
 static void add_services(struct fields *t, const struct view *v)
@@ -184,7 +192,7 @@ static void add_services(struct fields *t, const struct view *v)
     field_add(row, "%s stuck", stuck ? format_count(stuck).text : "none");
     if (behind)
         field_add(row, "%s behind", format_count(behind).text);
-    row = fields_add(t, 7, "refused");
+    row = fields_add(t, 7, "refused (DLQ)");
     row->style = s->refused ? STYLE_WARN : STYLE_TEXT;
     field_add(row, "%s",
               v->figures->health.findings[HEALTH_DLQ].is_unjudged ? "unknown"
@@ -193,19 +201,40 @@ static void add_services(struct fields *t, const struct view *v)
         field_add(row, "%s by no known service", format_count(s->refused_by_nobody).text);
 }
 
-void panel_flow(struct screen *s, const struct view *v, struct rect r)
+static void take_flow(struct fields *t, const struct view *v)
+{
+    add_rates(t, v);
+    if (v->figures->services) {
+        add_lag(t, v);
+        add_services(t, v);
+    } else {
+        add_success(t, v);
+        add_lag(t, v);
+        add_refused(t, v);
+        add_handler(t, v);
+        add_latency(t, v);
+    }
+    add_totals(t, v);
+    add_journal(t, v);
+}
+
+int panel_flow_rows(const struct view *v)
 {
     struct fields t = {.count = 0};
 
-    r = panel_frame(s, r, STYLE_FRAME, v->tiles == v->figures ? "Flow" : "Flow at stop",
-                    v->tiles == v->figures ? "" : "frozen");
-    add_rates(&t, v);
-    if (v->figures->services)
-        add_services(&t, v);
-    else
-        add_processing(&t, v);
-    add_totals(&t, v);
-    add_journal(&t, v);
+    take_flow(&t, v);
+    return t.count;
+}
+
+void panel_flow(struct screen *s, const struct view *v, struct rect r)
+{
+    bool is_frozen = v->tiles != v->figures;
+    struct fields t = {.count = 0};
+
+    take_flow(&t, v);
+    r = panel_frame(
+        s, r, STYLE_FRAME, is_frozen ? "Flow at stop" : "Flow",
+        format_text("%s%s", is_frozen ? "frozen, " : "", all_events(v->figures).text).text);
     fields_put(&t, s, r);
 }
 
@@ -221,16 +250,13 @@ static struct field *add_marked(struct fields *t, enum level level, struct panel
     return row;
 }
 
-void panel_health(struct screen *s, const struct view *v, struct rect r)
+static void take_health(struct fields *t, const struct view *v)
 {
     const struct figures *f = v->figures;
-    struct fields t = {.count = 0};
-    struct text_buffer note = format_text(
-        "%s, %s since %s", health_passed(&f->health).text, panel_mark_verdict(v).name,
-        format_time(v->verdict->shown_ms, figures_offset(v->figures, v->verdict->shown_ms)).text);
+
     for (int i = 0; i < f->tracker_count; i++) {
         const struct figures *of = &f->trackers[i];
-        struct field *row = add_marked(&t, of->health.level, panel_mark(of, of->health.level),
+        struct field *row = add_marked(t, of->health.level, panel_mark(of, of->health.level),
                                        panel_name(of->name, 14).text);
 
         field_add(row, "%s", flow_state_names[of->state]);
@@ -243,8 +269,27 @@ void panel_health(struct screen *s, const struct view *v, struct rect r)
 
         if (!found->is_repeat)
             field_add(
-                add_marked(&t, found->level, panel_mark_finding(v, rule), health_rules[rule]->name),
+                add_marked(t, found->level, panel_mark_finding(v, rule), health_rules[rule]->name),
                 "%s", found->screen_text);
     }
+}
+
+int panel_health_rows(const struct view *v)
+{
+    struct fields t = {.count = 0};
+
+    take_health(&t, v);
+    return t.count;
+}
+
+void panel_health(struct screen *s, const struct view *v, struct rect r)
+{
+    const struct figures *f = v->figures;
+    struct fields t = {.count = 0};
+    struct text_buffer note = format_text(
+        "%s, %s since %s", health_passed(&f->health).text, panel_mark_verdict(v).name,
+        format_time(v->verdict->shown_ms, figures_offset(f, v->verdict->shown_ms)).text);
+
+    take_health(&t, v);
     fields_put(&t, s, panel_frame(s, r, STYLE_FRAME, "Verdict", note.text));
 }

@@ -104,9 +104,12 @@ static void put_source(struct screen *s, const struct figures *f, int end)
 {
     const char *topic = *f->flow->topic ? f->flow->topic : f->settings->topic;
     const char *group = *f->flow->log.group ? f->flow->log.group : f->settings->group;
-    int x = 1 + screen_put_cut(s, 1, 0, end - 1, STYLE_TITLE, f->services ? "trace" : topic);
     char text[600];
+    int x;
 
+    if (end - 1 < (int)strlen("trace")) /* little but "…" would be left */
+        return;
+    x = 1 + screen_put_cut(s, 1, 0, end - 1, STYLE_TITLE, f->services ? "trace" : topic);
     if (f->is_simulated && x + 11 <= end)
         x += screen_put(s, x, 0, end - x, STYLE_NOTE, "  SIMULATED");
     snprintf(text, sizeof(text), "  group %s%s%s  %s  %s", group,

@@ -1,5 +1,5 @@
 /* The bar of keys in the last row. Each key has a row in key_bar, which says when the bar shows it.
- * What a key does is in ui.c. */
+ * What a key does is in ui.c, and panel_help.c explains it. */
 
 #include "monitor/screen/panel.h"
 
@@ -55,61 +55,54 @@ enum {
 static const struct {
     const char *key;
     const char *label;
-    unsigned when;    /* any of the values above; 0: only in the help */
-    const char *help; /* NULL: another row has it */
+    unsigned when; /* any of the values above */
 } key_bar[] = {
-    {"Ctrl+C", "Quit", ON_FILTER, NULL},
-    {"Enter", "Find orders, and keep the filter", FILTER_SEARCHES, NULL},
-    {"Enter", "Keep the filter", ONLY_FILTER, NULL},
-    {"Esc", "Clear it", ON_FILTER, NULL},
-    {"y", "Yes", AWAITS_YES, NULL},
-    {"Enter", "Go on", CAN_GO_ON, NULL},
-    {"Esc", "Cancel", IN_DIALOG, NULL},
-    {"Shift+Tab", "Doubtful in or out", DOUBTFUL, NULL},
-    {"Tab", "With or without the outdated records", OUTDATED, NULL},
-    {"q", "Quit", ON_ROWS | ON_WAITING | ON_PAGE, "quit, as does Ctrl+C"},
-    {"Esc", "Back", ON_PAGE, NULL},
-    {"Esc", "Back", ON_WORKLIST, "back to the row from which you came; or clear the filter"},
-    {"r", "Retry now", ON_WAITING, NULL},
-    {"?", "Help", ON_ROWS | ON_WAITING | ON_PAGE, "this page"},
-    {"Space", "Mark", MARKS, NULL},
-    {"S", "Send again", ACTS, NULL},
-    {"D", "Dismiss", ACTS, NULL},
-    {"C", "Close order", ONE_ORDER, NULL},
-    {"+", "Note", ONE_ORDER, NULL},
-    {"S", "Send (needs --act)", READ_ONLY, NULL},
-    {"j k", "Scroll", ON_PAGE, NULL},
-    {"b", "Skip history", READING, "stop reading older lines: totals stay minimums (>=)"},
-    {"Space", "Resume", PAUSED, NULL},
-    {"G", "Follow", HELD, NULL},
-    {"/", "Search", ON_LISTS, "show only rows with this text; Enter finds orders in all history"},
-    {"Enter", "Open", ON_ROWS, "the orders of this row, the story of this order, or the details"},
-    {"d", "Details", DETAILS, "the details of a cause, with its commands, or of a service"},
-    {"o", "Sort", SORTS, "sort the orders, the refusals or the partitions in another way"},
-    {"/", "Search", ON_WORKLIST,
-     "in a list of refusals: show only rows with this text; marks stay"},
-    {"x", "Refused", REFUSALS, NULL},
-    {"h", "This order", ON_LISTS | ON_DETAIL, "the story of this row's order"},
-    {"i", "Incidents", INCIDENT, NULL},
-    {"s", "Services", TRACE, "the services; Enter lists the orders that one holds up"},
-    {"v", "Orders", HAS_STATUSES, "orders by status; Enter lists those of one, the oldest first"},
-    {"x", "Refused", NO_REFUSALS | ON_WORKLIST,
-     "the open refusals by cause; Enter lists those of one"},
-    {"a", "Verdict", ON_LISTS, "all alarms and notes in full, and what each rule has found"},
-    {"i", "Incidents", NO_INCIDENT, "when orders stopped coming, failed or were refused"},
-    {"f", "Only refused", ON_LISTS, "only refused events (log: WARN and ERROR); again: all"},
-    {"Space", "Pause", RUNNING, "pause the lists; again: resume"},
-    {"Tab", "List", ON_LISTS, "the next list; Shift+Tab: the previous one"},
-    {"t", "Trackers", SEVERAL, "the trackers, each with its health"},
-    {"u U", "", 0, "the overdue orders; the orders whose success is only assumed"},
-    {"j k", "", 0, "move down and up (also arrows, PgDn, PgUp)"},
-    {"g G", "", 0, "the oldest row, and the newest; of orders the first and the last"},
-    {"n N", "Next", ON_DETAIL | ON_STORY, "next and previous row, within the details too"},
-    {"z", "Zoom", ON_LISTS, "show the list on the whole screen"},
-    {"w", "Write", ON_LISTS | ON_PAGE, "write the screen into a file"},
-    {"y", "Copy", ON_ROWS | ON_DETAIL | ON_STORY, "copy the row to the clipboard"},
-    {"r", "Redraw", ON_LISTS, "look for the files again and redraw (also Ctrl+L)"},
-    {"m", "Mouse", ON_LISTS, "turn the mouse wheel on or off"},
+    {"Ctrl+C", "Quit", ON_FILTER},
+    {"Enter", "Find orders, and keep the filter", FILTER_SEARCHES},
+    {"Enter", "Keep the filter", ONLY_FILTER},
+    {"Esc", "Clear it", ON_FILTER},
+    {"y", "Yes", AWAITS_YES},
+    {"Enter", "Go on", CAN_GO_ON},
+    {"Esc", "Cancel", IN_DIALOG},
+    {"Shift+Tab", "Doubtful in or out", DOUBTFUL},
+    {"Tab", "With or without the outdated records", OUTDATED},
+    {"q", "Quit", ON_ROWS | ON_WAITING | ON_PAGE},
+    {"Esc", "Back", ON_PAGE | ON_WORKLIST},
+    {"r", "Retry now", ON_WAITING},
+    {"?", "Help", ON_ROWS | ON_WAITING | ON_PAGE},
+    {"Space", "Mark", MARKS},
+    {"S", "Send again", ACTS},
+    {"D", "Dismiss", ACTS},
+    {"C", "Close order", ONE_ORDER},
+    {"+", "Note", ONE_ORDER},
+    {"S", "Send (needs --act)", READ_ONLY},
+    {"j k", "Scroll", ON_PAGE},
+    {"b", "Skip history", READING},
+    {"Space", "Resume", PAUSED},
+    {"G", "Follow", HELD},
+    {"/", "Search", ON_LISTS},
+    {"Enter", "Open", ON_ROWS},
+    {"d", "Details", DETAILS},
+    {"o", "Sort", SORTS},
+    {"/", "Search", ON_WORKLIST},
+    {"x", "Refused", REFUSALS},
+    {"h", "This order", ON_LISTS | ON_DETAIL},
+    {"i", "Incidents", INCIDENT},
+    {"s", "Services", TRACE},
+    {"v", "Orders", HAS_STATUSES},
+    {"x", "Refused", NO_REFUSALS | ON_WORKLIST},
+    {"a", "Verdict", ON_LISTS},
+    {"i", "Incidents", NO_INCIDENT},
+    {"f", "Only refused", ON_LISTS},
+    {"Space", "Pause", RUNNING},
+    {"Tab", "List", ON_LISTS},
+    {"t", "Trackers", SEVERAL},
+    {"n N", "Next", ON_DETAIL | ON_STORY},
+    {"z", "Zoom", ON_LISTS},
+    {"w", "Write", ON_LISTS | ON_PAGE},
+    {"y", "Copy", ON_ROWS | ON_DETAIL | ON_STORY},
+    {"r", "Redraw", ON_LISTS},
+    {"m", "Mouse", ON_LISTS},
 };
 
 #define KEYS (sizeof(key_bar) / sizeof(key_bar[0]))
@@ -255,14 +248,4 @@ void panel_key_bar(struct screen *s, const struct view *v)
     }
     if (x == 1) /* not even the first key fits */
         screen_put(s, 0, y, s->width, STYLE_KEY, "q");
-}
-
-void panel_key_bar_add_help(const struct ui *ui, struct strbuf *out)
-{
-    for (size_t i = 0; i < KEYS; i++) {
-        if (key_bar[i].when == TRACE && !ui->is_trace)
-            continue;
-        if (key_bar[i].help)
-            strbuf_addf(out, "%-11s  %s\n", key_bar[i].key, key_bar[i].help);
-    }
 }

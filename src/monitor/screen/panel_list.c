@@ -32,7 +32,8 @@ static void say_hidden(const struct ui *ui, bool is_log, size_t rows, struct str
                 : is_log           ? "WARN or ERROR"
                                    : "refused event");
     if (ui->filter[0])
-        strbuf_addf(out, " with \"%s\"%s", ui->filter,
+        strbuf_addf(out, " with \"%s\" among the latest %s%s", ui->filter,
+                    format_count((int64_t)rows).text,
                     ui->is_typing && !is_log ? "   Enter searches all orders" : "");
     else
         strbuf_addf(out, " among %s %s%s", format_count((int64_t)rows).text, name, PLURAL_S(rows));
@@ -101,9 +102,34 @@ static int put_table(struct screen *s, const struct view *v, struct rect r, enum
     return count;
 }
 
+#define LOG_UNTITLED 4 /* so few lines of the log need no titles: its columns explain themselves */
+
+int panel_list_rows(const struct view *v, enum panel panel)
+{
+    struct ui_table t;
+    int count;
+
+    if (panel <= PANEL_LOGS) { /* a filter does not count, or each letter would move the rows */
+        count = (int)recent_lines_ring(v->figures->flow, panel == PANEL_LOGS)->count;
+        return MAX(count + (panel == PANEL_EVENTS || count > LOG_UNTITLED), 1);
+    }
+    t = ui_table(v->ui, v->figures, panel);
+    count = t.count;
+    ui_table_release(&t);
+    return count + 1;
+}
+
+/* Of two rows, the titles get one only if the list does not need it. */
+static bool shows_titles(const struct view *v, enum panel panel, int rows)
+{
+    if (panel == PANEL_LOGS)
+        return rows > LOG_UNTITLED;
+    return rows > 2 || (rows == 2 && panel_list_rows(v, panel) == 2);
+}
+
 static void put_rows(struct screen *s, const struct view *v, struct rect r, enum panel panel)
 {
-    bool has_titles = r.height > 2;
+    bool has_titles = shows_titles(v, panel, r.height);
     int count = panel <= PANEL_LOGS ? panel_lines_put(s, v, r, panel == PANEL_LOGS, has_titles)
                                     : put_table(s, v, r, panel, has_titles);
 
@@ -162,7 +188,7 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
                     position(v, panel == PANEL_LOGS).text);
 }
 
-static const char *const names[] = {"e Events",   "l Log",    "x Refused", "p Partitions",
+static const char *const names[] = {"e Events",   "l Log",    "x Refused (DLQ)", "p Partitions",
                                     "t Trackers", "v Orders", "s Services"};
 
 /* The lists in this place, each with its key; brackets mark the active one. */

@@ -1,6 +1,6 @@
-/* What the screen says in sentences: the rows below the header, and the page of the verdict. A
- * notice is shown whole or not at all, and a last row says that there are more. Only the first one
- * is cut if it must be, at the end of a clause. */
+/* What the screen says in sentences: the rows below the header, and the page of the verdict. The
+ * last notice that has room is cut if it must be, at the end of a clause, and says that there are
+ * more. */
 
 #include "monitor/screen/panel.h"
 
@@ -11,13 +11,14 @@
 
 #include "base/utf8.h"
 #include "history/summary/overdue.h"
+#include "monitor/health/concerns.h"
 #include "monitor/health/rule.h"
 #include "record/explanation.h"
 
 #define NOTICES_MAX (HEALTH_RULES + NOTE_KINDS + 5)
 #define TEXT_X      3 /* after the symbol */
 #define ALARM_ROWS  2
-#define MORE        " … a shows all"
+#define KEPT_MIN    16 /* bytes of a notice, before a hint */
 
 struct notice {
     const char *symbol;
@@ -74,12 +75,14 @@ static void add_verdict(struct notices *all, const struct view *v)
 {
     const struct figures *f = v->figures;
     int before = all->count;
+    int rules[HEALTH_RULES];
+    int count = concerns_rank_rules(f, rules);
 
-    for (int i = 0; i < HEALTH_RULES; i++) {
-        int rule = f->health.ranking[i];
+    for (int i = 0; i < count; i++) {
+        int rule = rules[i];
         struct panel_mark mark = panel_mark_finding(v, rule);
 
-        if (!is_reason(v, rule) || f->health.findings[rule].is_repeat)
+        if (!is_reason(v, rule))
             continue;
         add(all, mark.symbol, mark.style, "%s", f->health.findings[rule].screen_text);
         all->items[all->count - 1].alarm = &f->health.findings[rule];
@@ -126,7 +129,7 @@ static int rows_of(struct screen *s, const char *text)
     return panel_sentences(s, (struct rect){.width = s->width - TEXT_X - 1}, STYLE_TEXT, text);
 }
 
-/* The first clause says what is wrong. Only that has the colour, so that five rows stay calm. */
+/* The first clause says what is wrong. Only that has the colour, so that the rows stay calm. */
 static size_t first_clause(const char *text)
 {
     size_t len = 0;
@@ -149,29 +152,47 @@ static int put_notice(struct screen *s, int y, int rows, const struct notice *n)
     return rows;
 }
 
-/* True at the end of the text, and at one of the `stops` that ends a word. */
+/* True at the end of the text, and at one of the `stops` that ends a word. Without `stops`, true
+ * between any two characters. */
 static bool is_stop(const char *at, const char *stops)
 {
+    if (!*stops)
+        return (*at & 0xc0) != 0x80;
     return !*at || (strchr(stops, *at) && (at[0] == ' ' || at[1] == ' '));
 }
 
-/* Cuts the text after one of the `stops` so that it fits with the hint. Returns false, and leaves
- * the text as it is, if it has no such place. */
-static bool cut_at(struct screen *s, struct notice *n, int rows, const char *stops)
+/* Returns how much of the text fits into the rows with the hint, if it is cut at one of `stops`. */
+static size_t fitting_len(struct screen *s, const char *text, size_t len, int rows,
+                          const char *stops, const char *hint)
 {
-    char cut[sizeof(n->text)];
+    LOCAL_STRBUF cut = {0};
 
-    for (size_t len = MIN(strlen(n->text), sizeof(cut) - sizeof(MORE)); len > 0; len--) {
-        if (!is_stop(n->text + len, stops))
+    for (; len > 0; len--) {
+        if (!is_stop(text + len, stops))
             continue;
-        memcpy(cut, n->text, len);
-        memcpy(cut + len, MORE, sizeof(MORE));
-        if (rows_of(s, cut) <= rows) {
-            memcpy(n->text, cut, sizeof(cut));
-            return true;
-        }
+        strbuf_reset(&cut);
+        strbuf_addf(&cut, "%.*s%s", (int)len, text, hint);
+        if (rows_of(s, cut.data) <= rows)
+            break;
     }
-    return false;
+    return len;
+}
+
+/* Ends the text with a hint at all that is left out. It is cut after a clause or a word, unless
+ * that would lose half of what has room. A window that has no room for the hint gets none. */
+static void cut_with_hint(struct screen *s, struct notice *n, int rows, int more)
+{
+    struct text_buffer hint =
+        more > 0 ? format_text(" … %d more: a shows all", more) : format_text(" … a shows all");
+    size_t len = strnlen(n->text, sizeof(n->text) - strlen(hint.text) - 1);
+    size_t max = fitting_len(s, n->text, len, rows, "", hint.text);
+    size_t clause = fitting_len(s, n->text, max, rows, ".;:,", hint.text);
+    size_t word = fitting_len(s, n->text, max, rows, " ", hint.text);
+
+    if (max < MIN(len, KEPT_MIN))
+        return;
+    len = clause > max / 2 ? clause : word > max / 2 ? word : max;
+    memcpy(n->text + len, hint.text, strlen(hint.text) + 1);
 }
 
 /* Keeps what has happened, as much of the reason as fits, and the key. */
@@ -203,33 +224,21 @@ int panel_notices(struct screen *s, const struct view *v, int max, bool only_ans
 {
     struct notices all;
     int rows = 0;
-    int shown = 0;
 
     collect(&all, v, only_answer);
-    if (max <= 0 || all.count == 0)
-        return 0;
-    for (int i = 0; i < all.count; i++)
-        if (all.items[i].alarm && max > ALARM_ROWS) /* otherwise it is cut below */
-            shorten_alarm(s, &all.items[i]);
-    for (; shown < all.count; shown++) {
-        int needed = rows_of(s, all.items[shown].text);
-        int for_hint = shown + 1 < all.count;
+    for (int i = 0; i < all.count && rows < max; i++) {
+        struct notice *n = &all.items[i];
+        int more = max > 1 ? all.count - 1 - i : 0; /* a single row has no room to count them */
+        int room = max - rows;
 
-        if (rows + needed + for_hint > max)
-            break;
-        rows += put_notice(s, 1 + rows, needed, &all.items[shown]);
+        if (n->alarm && room >= ALARM_ROWS && max > ALARM_ROWS) /* otherwise it is cut below */
+            shorten_alarm(s, n);
+        if (rows_of(s, n->text) + (more > 0) > room) {
+            cut_with_hint(s, n, room, more);
+            return rows + put_notice(s, 1 + rows, room, n);
+        }
+        rows += put_notice(s, 1 + rows, room, n);
     }
-    if (shown == 0) {
-        struct notice *first = &all.items[0];
-        bool needs_hint = rows_of(s, first->text) > max || (all.count > 1 && max > 1);
-
-        if (needs_hint && !cut_at(s, first, max, ".;:,"))
-            cut_at(s, first, max, " ");
-        return put_notice(s, 1, max, first);
-    }
-    if (shown < all.count)
-        screen_putf(s, TEXT_X, 1 + rows++, s->width - TEXT_X, STYLE_DIM, "%d more: a shows all",
-                    all.count - shown);
     return rows;
 }
 

@@ -218,35 +218,58 @@ static struct text_buffer average_of(const struct money *m)
 }
 
 /* Without a life cycle, the tile says what was sold in the last minute. */
-static void put_sales(struct screen *s, const struct view *v, struct rect r)
+static void take_sales(struct fields *t, const struct view *v)
 {
     const struct order_report *o = &v->tiles->orders;
     const struct order_summary *all = v->figures->order_summary;
-    bool is_frozen = v->tiles != v->figures && o->orders > 0;
-    struct fields fields = {.count = 0};
 
-    field_add(fields_add(&fields, 9, "last 60 s"), "%s order%s",
+    field_add(fields_add(t, 9, "last 60 s"), "%s order%s",
               o->orders ? format_count(o->orders).text : "no", PLURAL_S(o->orders));
     for (int i = 0; i < o->currency_count; i++)
-        field_add(fields_add(&fields, i ? 1 : 8, i ? "" : "value"), "%s %.7s",
+        field_add(fields_add(t, i ? 1 : 8, i ? "" : "value"), "%s %.7s",
                   format_count((int64_t)money_total(&o->currencies[i])).text,
                   o->currencies[i].currency);
     if (o->orders && o->currency_count == 1)
-        field_add(fields_add(&fields, 3, "average"), "%s", average_of(&o->currencies[0]).text);
+        field_add(fields_add(t, 3, "average"), "%s", average_of(&o->currencies[0]).text);
     if (o->top_item)
-        field_add(fields_add(&fields, 2, "best seller"), "%s", o->top_item);
+        field_add(fields_add(t, 2, "best seller"), "%s", o->top_item);
     if (all && all->orders)
-        field_add(fields_add(&fields, 7, "known"), "%s order%s", format_count(all->orders).text,
+        field_add(fields_add(t, 7, "known"), "%s order%s", format_count(all->orders).text,
                   PLURAL_S(all->orders));
-    r = panel_frame(s, r, STYLE_FRAME, is_frozen ? "Orders at stop" : "Orders", "");
-    fields_put(&fields, s, r);
+}
+
+static void put_sales(struct screen *s, const struct view *v, struct rect r)
+{
+    bool is_frozen = v->tiles != v->figures && v->tiles->orders.orders > 0;
+    struct fields t = {.count = 0};
+
+    take_sales(&t, v);
+    fields_put(&t, s, panel_frame(s, r, STYLE_FRAME, is_frozen ? "Orders at stop" : "Orders", ""));
+}
+
+static bool has_life_cycle(const struct order_summary *all)
+{
+    return all && all->shown_count > 1;
+}
+
+int panel_orders_rows(const struct view *v)
+{
+    const struct order_summary *all = v->figures->order_summary;
+    struct fields t = {.count = 0};
+    int statuses = 0;
+
+    if (!has_life_cycle(all)) {
+        take_sales(&t, v);
+        return t.count;
+    }
+    for (int i = 0; i < all->shown_count; i++)
+        statuses += !all->statuses[all->shown[i]].is_final;
+    return 1 + MAX(statuses, 1) + all->has_guessed_endings;
 }
 
 void panel_orders(struct screen *s, const struct view *v, struct rect r)
 {
-    const struct order_summary *all = v->figures->order_summary;
-
-    if (all && all->shown_count > 1)
+    if (has_life_cycle(v->figures->order_summary))
         put_life_cycle(s, v, r);
     else
         put_sales(s, v, r);

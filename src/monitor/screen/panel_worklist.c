@@ -209,6 +209,8 @@ static struct rect put_frame(struct screen *s, const struct view *v, struct rect
     }
     strbuf_addf(&title, "%s%.*s%s", names[v->ui->work->kind], (int)len, subject,
                 subject[len] ? "…" : "");
+    if (*subject && len == 0) /* the note has taken all the room */
+        strbuf_cut(&title, strcspn(title.data, ":"));
     return panel_frame(s, r, STYLE_TITLE, title.data, strbuf_text(&note));
 }
 

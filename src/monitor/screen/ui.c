@@ -208,8 +208,8 @@ static void pause_or_resume(struct ui *ui, const struct flow_summary *d)
     }
 }
 
-/* Escape undoes one thing at a time and never quits. */
-static void escape(struct ui *ui)
+/* Escape undoes one thing at a time, down to the first screen, and never quits. */
+static void escape(struct ui *ui, const struct flow_summary *d)
 {
     if (ui->notice_until_ms)
         ui->notice_until_ms = 0;
@@ -221,8 +221,10 @@ static void escape(struct ui *ui)
         ui->filter[0] = '\0', ui->only_failures = false;
     else if (ui->is_zoomed)
         ui->is_zoomed = false;
-    else
+    else if (ui->lists[ui->panel].cursor > 0 || (ui->lists[ui->panel].held && !ui->is_paused))
         follow(ui);
+    else
+        choose_panel(ui, d, PANEL_EVENTS);
 }
 
 static void edit(char filter[UI_FILTER_MAX], int key)
@@ -460,7 +462,7 @@ static void press_in_lists(struct ui *ui, const struct flow_summary *d, int key,
         ui->sort = (ui->sort + 1) % UI_SORT_COUNT;
         break;
     case UI_KEY_ESCAPE:
-        escape(ui);
+        escape(ui, d);
         break;
     default:
         if (step_of(key, page))

@@ -155,13 +155,13 @@ screen_shows() { # TEXT
   metrics_line 41 >tracker.log
   open_terminal 80 24
   keys "stty -g >before; '$monitor'; echo status=\$?; stty -g >after" Enter
-  wait_for screen_shows "41 waiting"
+  wait_for screen_shows "waiting (lag)  41"
   wait_for screen_shows " 2 000 events"
   screen_shows "following"
   journal 50 3 >>tracker.events
   wait_for screen_shows " 2 050 events"
   metrics_line 77 >>tracker.log
-  wait_for screen_shows "77 waiting"
+  wait_for screen_shows "waiting (lag)  77"
   tmux -L "$terminal" resize-window -x 130 -y 40
   wait_for screen_shows "CAUSE"
   tmux -L "$terminal" resize-window -x 20 -y 3

@@ -101,7 +101,7 @@ class ExampleShop(unittest.TestCase):
         press("/", "kowalczyk", "Enter", until=r"501 .*REFUSED.*Irena Kowalczyk")
         press("Enter", until="Refused by shipping .* has no postcode")
         press("Escape", until="Search: kowalczyk")
-        press("x", until=r"\[Refused\]")
+        press("x", until=r"\[Refused \(DLQ\)\]")
         press("Enter", until=r"\[ \] +503 ")
         press("Home", "Space", "Space", "Space", until="3 marked")
         chosen = marked()

@@ -10,6 +10,7 @@
 #include "base/rng.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
+#include "monitor/health/concerns.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
 #include "monitor/screen/describe.h"
@@ -581,6 +582,133 @@ TEST(one_of_several_trackers_that_somebody_stopped_is_no_alarm)
     two_trackers(&s, is_calm, NULL);
 }
 
+/* Returns the row of the screen, from 0 on, in which the text first appears. */
+static int row_with(struct stage *s, int width, int height, const char *text)
+{
+    LOCAL_STRBUF out = {0};
+    int row = 0;
+
+    assert_shows(s, width, height, text);
+    paint_text(s, width, height, false, &out);
+    for (const char *at = strstr(out.data, text); at > out.data; at--)
+        row += at[-1] == '\n';
+    return row;
+}
+
+static void has_the_essentials(struct stage *s, const char *name)
+{
+    (void)name;
+    strcpy(s->ui.outcome, "an outcome");
+    s->ui.outcome_until_ms = NOW + 30000;
+    ui_notice(&s->ui, NOW + 30000, "a notice");
+    assert_says(s, 80, 24, "messages 19/s");
+    assert_says(s, 80, 24, "success rate 99.90 %");
+    assert_says(s, 80, 24, "waiting (lag) 37");
+    assert_says(s, 80, 24, "refused (DLQ) ");
+    assert_says(s, 80, 24, "0883…83");
+    assert_says(s, 80, 24, "WARN broker 2 disconnected");
+    assert_says(s, 80, 24, " more: a shows all");
+    assert_int_equal(row_with(s, 80, 24, "╭─ Orders"), 4);
+    assert_int_equal(row_with(s, 200, 60, "╭─ Orders"), 4);
+}
+
+TEST(alarms_take_three_rows_and_leave_rates_events_and_log_on_the_first_screen)
+{
+    struct stage s;
+
+    two_trackers(&s, has_the_essentials, NULL);
+}
+
+TEST(a_panel_leaves_the_rows_that_it_does_not_fill_to_the_events)
+{
+    struct rng rng;
+    struct stage s;
+
+    stage_init(&s);
+    open_files(&s);
+    feed_log(s.flow, NOW - 900, "INFO", "tracker started", "{}");
+    rng_seed(&rng, 1);
+    feed_message(&s, &rng, NOW - 500, 1, 0);
+    assert_int_equal(row_with(&s, 80, 24, "l Log"), 24 - 1 - 3);
+    assert_int_equal(row_with(&s, 120, 40, "x Refused (DLQ)"), 40 - 1 - 3 - 4);
+    ui_press(&s.ui, s.flow, 'p', 8);
+    assert_int_equal(row_with(&s, 80, 24, "e Events"), row_with(&s, 80, 24, "[Partitions]") + 4);
+    ui_press(&s.ui, s.flow, UI_KEY_ESCAPE, 8);
+    assert_shows(&s, 80, 24, "[Events]");
+    stage_release(&s);
+}
+
+TEST(the_log_gets_more_rows_while_it_is_active)
+{
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 0, 0);
+    for (int i = 1; i <= 12; i++)
+        feed_log(s.flow, NOW - 100, "INFO", format_text("line %d.", i).text, "{}");
+    ui_press(&s.ui, s.flow, 'l', 8);
+    assert_shows(&s, 80, 24, "line 1.");
+    assert_shows(&s, 120, 50, "line 1.");
+    stage_release(&s);
+}
+
+TEST(the_screen_leads_with_the_same_alarm_as_the_page)
+{
+    struct problems problems = {0};
+    struct concerns page = {0};
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 3000, 2);
+    feed_log(s.flow, NOW - 1000, "INFO", "tracker stopped", "{\"drained\":true}");
+    assert_int_equal(row_with(&s, 120, 40, "The tracker was stopped"), 1);
+    problems_take(&problems, &s.figures);
+    concerns_take(&page, &s.figures, &problems);
+    assert_true(page.count > 1);
+    assert_int_equal(row_with(&s, 120, 40, page.items[0].finding.what), 1);
+    concerns_release(&page);
+    problems_release(&problems);
+    stage_release(&s);
+}
+
+/* True if the key has an effect on the first screen. */
+static bool has_effect(struct stage *s, int key)
+{
+    struct ui ui, before;
+    bool has_changed;
+
+    ui_init(&ui);
+    ui.panel = key == 'e' ? PANEL_LOGS : PANEL_EVENTS;
+    before = ui;
+    has_changed = ui_press(&ui, s->flow, key, 8) != UI_NOTHING;
+    has_changed |= ui.panel != before.panel || ui.sheet || ui.work || ui.is_typing;
+    has_changed |= ui.is_zoomed || ui.only_failures || ui.sort != before.sort;
+    has_changed |= ui.lists[PANEL_EVENTS].held != NULL;
+    ui_release(&ui);
+    return has_changed;
+}
+
+TEST(the_first_page_of_the_help_has_every_key_and_the_everyday_ones_first)
+{
+    LOCAL_STRBUF help = {0};
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 0, 0);
+    ui_press(&s.ui, s.flow, '?', 8);
+    assert_int_equal(row_with(&s, 80, 24, "│ Everyday keys"), 2);
+    paint_text(&s, 80, 24, false, &help);
+    strbuf_cut(&help, (size_t)(strstr(help.data, "╰") - help.data));
+    for (int key = '!'; key <= '~'; key++) {
+        bool is_digit = key >= '1' && key <= '7';
+
+        if (has_effect(&s, key) || strchr("stG*", key)) /* these need another situation */
+            assert_has(help.data, is_digit ? "1-7" : format_text(" %c ", key).text);
+    }
+    assert_shows(&s, 60, 40, "More lists");
+    stage_release(&s);
+}
+
 TEST(an_empty_list_says_why)
 {
     const struct place place = {0};
@@ -604,7 +732,7 @@ TEST(an_empty_list_says_why)
     assert_shows(&s, 80, 24, "no WARN or ERROR among 1 line   Esc shows all");
     for (const char *k = "/xyz\n"; *k; k++)
         ui_press(&s.ui, s.flow, *k, 8);
-    assert_shows(&s, 80, 24, "no WARN or ERROR with \"xyz\"   Esc shows all");
+    assert_shows(&s, 80, 24, "no WARN or ERROR with \"xyz\" among the latest 1   Esc shows all");
     stage_release(&s);
 }
 
@@ -895,13 +1023,24 @@ TEST(an_alarm_takes_two_rows_and_says_where_the_rest_is)
              "{}");
     assert_says(&s, 80, 24, "[X CRIT]");
     assert_says(&s, 80, 24, "an error: the warehouse cannot be reached");
-    assert_says(&s, 80, 24, "…; a shows all");
-    assert_says(&s, 160, 45, s.figures.health.findings[HEALTH_ERRORS].screen_text);
+    assert_says(&s, 80, 24, "be reached … a shows all");
+    assert_says(&s, 200, 45, s.figures.health.findings[HEALTH_ERRORS].screen_text);
     assert_says(&s, 50, 18, " a shows all ");
     assert_says(&s, 50, 8, " … a shows all ");
     ui_press(&s.ui, s.flow, 'a', 8);
     assert_says(&s, 80, 24, " door ");
     assert_says(&s, 160, 45, " docs/alarms.md#");
+    stage_release(&s);
+}
+
+TEST(a_notice_is_never_cut_to_its_first_word)
+{
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 0, 0);
+    ui_notice(&s.ui, NOW + 30000, "us: /a/very/long/path/without/any/blank/in/it/at/all");
+    assert_shows(&s, 40, 8, "us: /a/very/long/path/ … a shows all");
     stage_release(&s);
 }
 
@@ -1029,8 +1168,8 @@ TEST(a_page_is_no_longer_than_what_is_seen_of_the_list)
 
     (void)state;
     ui_init(&ui);
-    assert_int_equal(paint_page(80, 24, &ui), 3); /* the list has 3 rows with long notices */
-    assert_int_equal(paint_page(120, 40, &ui), 4);
+    assert_int_equal(paint_page(80, 24, &ui), 4); /* the list has 4 rows with long notices */
+    assert_int_equal(paint_page(120, 40, &ui), 5);
     ui.panel = PANEL_REFUSED;
     assert_int_equal(paint_page(120, 40, &ui), 4);
     ui.is_zoomed = true;
