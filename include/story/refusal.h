@@ -38,6 +38,7 @@ enum objection {
     OBJECTION_OTHER_RECORD,
     OBJECTION_REPLACES_LATER,
     OBJECTION_CUT_BY_MAX,
+    OBJECTION_EARLIER_REFUSAL, /* see actions/earlier.h */
     /* With --ask: see producer/redrive/consent.h. */
     OBJECTION_DOUBT,
     OBJECTION_NEW_DOUBT,
@@ -96,6 +97,13 @@ struct refusal {
     int repeats;                /* how often the record was sent again; set in a story */
     enum objection objection;   /* set by a redrive or a plan, in a copy of the refusal */
     const char *order;          /* order_full of the line; NULL: not read, or none */
+    int replays;                /* how often it has failed again at a new place */
+
+    /* Among the open refusals of its order at its service: see refusal_turns.c. */
+    int turn;                      /* how many are about earlier events */
+    const struct refusal *earlier; /* the last of these; set in a story and by refusals_link */
+    /* It is outdated only by a final event which its service has refused, too. */
+    bool is_end_refused;
 
     /* A time of 0 means never. */
     int64_t first_ms;               /* the first failure */
@@ -178,6 +186,10 @@ static inline const char *refusal_entry(const struct refusal *r)
 {
     return r->shape ? r->shape : refusal_summary_key(r);
 }
+
+/* Sets `earlier` of refusals from the store, among which must be all open ones. Returns true if any
+ * has an earlier one. */
+bool refusals_link(struct refusal *const *refusals, size_t count);
 
 /* ---- what people have done about it: refusal_actions.c ---- */
 

@@ -61,3 +61,6 @@ bool story_follows_owner(const struct story *s, const struct fact *letter);
 
 /* refusal_twins.c: sets `twins` and `other_refusers`, once all refusals have their state. */
 void story_find_twins(struct story *s);
+
+/* refusal_turns.c: sets `turn` and `earlier`, likewise. */
+void story_find_turns(struct story *s);

@@ -258,6 +258,7 @@ static void add_failure(struct story *s, size_t at)
     d->refusal.first_ms = MIN(d->refusal.first_ms, fact_failed_ms(failure));
     if (is_before(failure, d->latest))
         return;
+    d->refusal.replays += failure->log != d->latest->log || failure->offset != d->latest->offset;
     d->latest = failure;
     d->at = at;
 }
@@ -446,6 +447,27 @@ static void take_repeat(const struct story *s, struct refusal_draft *d, size_t a
     r->state = REFUSAL_PROCESSED;
 }
 
+static bool is_refused_too(const struct story *s, const struct refusal_draft *d, size_t at)
+{
+    STORY_EACH_NEAR (i, s, at) {
+        const struct fact *copy = s->facts.items[i];
+
+        if (!copy->refusal || !copy->original || copy->original->first != s->facts.items[at]->first)
+            continue;
+        if (!copy->owner && !d->latest->owner && copy->log->topic == d->latest->log->topic)
+            return true;
+        if (copy->owner && d->latest->owner && strcmp(copy->owner, d->latest->owner) == 0)
+            return true;
+    }
+    return false;
+}
+
+static void outdate(struct refusal *r, int64_t at_ms, bool is_by_refused_end)
+{
+    r->is_end_refused = is_by_refused_end && (r->is_end_refused || !r->outdated_ms);
+    keep_earliest(&r->outdated_ms, at_ms);
+}
+
 /* Takes an event that came after the refused one. */
 static void take_later(const struct story *s, struct refusal_draft *d, size_t at)
 {
@@ -461,7 +483,7 @@ static void take_later(const struct story *s, struct refusal_draft *d, size_t at
         return;
     if (story_is_final(s) && fact_step(f) && f->status->is_final &&
         !fact_is(f, FACT_IS_NOT_TAKEN | FACT_IS_ASSUMED))
-        keep_earliest(&r->outdated_ms, f->line_ms);
+        outdate(r, f->line_ms, is_refused_too(s, d, at));
     if (!story_has_refuser_taken(s, d->latest, at))
         return;
     if (fact_is(f, FACT_IS_ASSUMED)) {
@@ -469,7 +491,7 @@ static void take_later(const struct story *s, struct refusal_draft *d, size_t at
             r->assumed_ms = MAX(r->assumed_ms, f->line_ms);
         return;
     }
-    keep_earliest(&r->outdated_ms, f->line_ms);
+    outdate(r, f->line_ms, false);
     if (r->state != REFUSAL_REFUSED || !corrects(f, refused, d))
         return;
     r->state = REFUSAL_CORRECTED;
@@ -582,4 +604,5 @@ void story_find_refusals(struct story *s)
         follow(s, (struct refusal_draft *)*r);
     }
     story_find_twins(s);
+    story_find_turns(s);
 }

@@ -264,7 +264,8 @@ void store_oldest_note(struct store *s, int64_t status, int64_t since_ms, const 
     "r.letter_topic, r.letter_partition, r.letter_offset, r.line, r.journal, r.flags, "        \
     "r.first_ms, r.refused_ms, r.resent_ms, r.processed_ms, r.assumed_ms, r.outdated_ms, "     \
     "r.whole_error, r.reason, r.topic, r.origin, r.names, r.order_n, r.summary, "              \
-    "r.summary_key, r.masked, r.other_refusers, r.dismissed_ms, r.dismissed_by, r.dismissal_note"
+    "r.summary_key, r.masked, r.other_refusers, r.turn, r.replays, "                           \
+    "r.dismissed_ms, r.dismissed_by, r.dismissal_note"
 
 #define REFUSAL_ROW_WAS_SENT_ASTRAY 32 /* a bit of the column `flags` */
 

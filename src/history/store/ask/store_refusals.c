@@ -149,6 +149,7 @@ void store_take_inbox(struct store *s, enum store_scope scope)
         DB_INT(scope == STORE_RECENT_REFUSALS ? s->asker->now_ms - RECENT_MS : INT64_MIN));
     while (db_next(&rows))
         *array_add(&box->refusals) = store_refusal_load(s, &rows, &box->arena);
+    refusals_link(box->refusals.items, box->refusals.count);
     if (scope == STORE_WHOLE_REFUSALS)
         read_orders(s, box);
     take_unconfirmed(s, scope >= STORE_ALL_REFUSALS, box);

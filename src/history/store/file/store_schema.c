@@ -100,7 +100,7 @@ static const char derived[] =
     " first_ms INT, refused_ms INT, resent_ms INT, processed_ms INT, assumed_ms INT,"
     " outdated_ms INT, whole_error TEXT, reason INT, topic TEXT, origin TEXT, names TEXT,"
     " dismissed_ms INT, dismissed_by TEXT, dismissal_note TEXT,"
-    " summary TEXT, summary_key TEXT, masked TEXT, other_refusers TEXT);"
+    " summary TEXT, summary_key TEXT, masked TEXT, other_refusers TEXT, turn INT, replays INT);"
     "CREATE INDEX refusals_by_order ON refusal_rows (order_n);"
     "CREATE INDEX refusals_by_time ON refusal_rows (refused_ms);"
     "CREATE TABLE unconfirmed (order_n INT, line INT, is_open INT, assumed_ms INT,"

@@ -9,6 +9,7 @@ enum {
     IS_BY_HANDLER = 2,
     IS_UNREAD = 4,
     LACKS_ORIGINAL = 8,
+    IS_END_REFUSED = 16,
     WAS_SENT_ASTRAY = REFUSAL_ROW_WAS_SENT_ASTRAY,
     IS_ORDER_CLOSED = 64,
     LIKENESS = 128,       /* times the enum, which is below 4 */
@@ -18,8 +19,9 @@ enum {
 
 static int flags_of(const struct refusal *r)
 {
-    return r->is_foreign * IS_FOREIGN + r->is_by_handler * IS_BY_HANDLER +
-           r->is_unread * IS_UNREAD + r->lacks_original * LACKS_ORIGINAL + (int)r->twins * TWINS +
+    return r->is_foreign * IS_FOREIGN + r->is_end_refused * IS_END_REFUSED +
+           r->is_by_handler * IS_BY_HANDLER + r->is_unread * IS_UNREAD +
+           r->lacks_original * LACKS_ORIGINAL + (int)r->twins * TWINS +
            r->was_sent_astray * WAS_SENT_ASTRAY + r->is_order_closed * IS_ORDER_CLOSED +
            (int)r->likeness * LIKENESS + (int)r->topic_evidence * TOPIC_EVIDENCE;
 }
@@ -30,6 +32,7 @@ static void take_flags(struct refusal *r, uint64_t flags)
     r->is_by_handler = flags & IS_BY_HANDLER;
     r->is_unread = flags & IS_UNREAD;
     r->lacks_original = flags & LACKS_ORIGINAL;
+    r->is_end_refused = flags & IS_END_REFUSED;
     r->twins = (unsigned)(flags / TWINS);
     r->was_sent_astray = flags & WAS_SENT_ASTRAY;
     r->is_order_closed = flags & IS_ORDER_CLOSED;
@@ -45,7 +48,7 @@ void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
     db_run(
         &s->db,
         "INSERT INTO refusal_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?,"
-        " ?, ?, ?, ?,"
+        " ?, ?, ?, ?, ?, ?,"
         " ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
         DB_INT(order), DB_INT(r->state), DB_TEXT(r->id), DB_TEXT(r->part), DB_TEXT(r->status),
         DB_TEXT(r->place), DB_TEXT(r->service), DB_TEXT(r->refused_by), DB_REAL(r->total),
@@ -57,7 +60,8 @@ void store_refusal_save(struct store *s, int64_t order, const struct refusal *r)
         DB_INT(r->assumed_ms), DB_INT(r->outdated_ms), DB_TEXT(r->whole_error), DB_INT(r->reason),
         DB_TEXT(r->topic), DB_TEXT(r->origin), DB_TEXT(r->names), DB_INT(dismissal.at_ms),
         DB_TEXT(dismissal.by), DB_TEXT(dismissal.note), DB_TEXT(r->summary),
-        DB_TEXT(r->summary_key), DB_TEXT(r->masked), DB_TEXT(r->other_refusers));
+        DB_TEXT(r->summary_key), DB_TEXT(r->masked), DB_TEXT(r->other_refusers), DB_INT(r->turn),
+        DB_INT(r->replays));
 }
 
 static const char *keep_or_empty(struct db_rows *rows, struct arena *arena)
@@ -126,6 +130,8 @@ struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct
     r->summary_key = db_keep(rows, arena);
     r->masked = db_keep(rows, arena);
     r->other_refusers = db_keep(rows, arena);
+    r->turn = (int)db_int(rows);
+    r->replays = (int)db_int(rows);
     if (r->state == REFUSAL_DISMISSED)
         r->dismissal = load_dismissal(rows, arena);
     return r;
