@@ -45,6 +45,7 @@ static int check_options(const struct options *o, const struct config *cfg, stru
         {"--by-typed", o->by_typed, o->by ? REDRIVE : 0, "--by"},
         {"--to", o->to != NULL, REDRIVE, "--redrive"},
         {"--skip-outdated", o->skip_outdated, REDRIVE, "--redrive"},
+        {"--with-earlier", o->with_earlier, REDRIVE, "--redrive"},
         {"--events", o->events.count > 0, REDRIVE, "--redrive"},
         {"--all-groups", o->all_groups, REDRIVE, "--redrive"},
         {"--max", o->max > 0, REDRIVE, "--redrive"},
@@ -131,6 +132,10 @@ static void add_last_args(struct options *o, struct arg_table *table)
         arg_flag(0, "all-groups", &o->all_groups,
                  "Also send those of trackers in other groups. For the dead letters of other "
                  "programs, use --service."),
+        arg_flag(0, "with-earlier", &o->with_earlier,
+                 "First send the earlier refusals of these orders. If one of them cannot be sent, "
+                 "the later events are held back. This needs the journal: see "
+                 "docs/redrive.md#earlier-refusals."),
         arg_flag(0, "skip-outdated", &o->skip_outdated,
                  "Skip an event if its order has moved on. That is so if the service has taken a "
                  "later event of the same order, or the order has reached a final status. A dead "

@@ -28,7 +28,7 @@ struct options {
     const char *note, *by; /* may be NULL */
     bool by_typed;
     const char *to; /* NULL: to the original topics */
-    bool skip_outdated;
+    bool skip_outdated, with_earlier;
     struct arg_list events; /* journals; none: monitor.events_file. The caller frees the array. */
     int64_t max;            /* dead letters to send; 0: no limit */
     int64_t rate;           /* dead letters per second; 0: no limit */

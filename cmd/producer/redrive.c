@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "actions/offer.h"
 #include "base/stop.h"
 #include "base/wake.h"
 #include "config/value.h"
@@ -13,8 +14,6 @@
 #include "questions.h"
 #include "record/cause.h"
 #include "redrive_result.h"
-
-#define DEFAULT_MAX_REPLAYS 3
 
 /* ---- the options ---- */
 
@@ -51,7 +50,7 @@ static struct redrive_policy policy_of(const struct config *cfg, const struct op
     const struct selection_values *services = &o->selection.values[SELECT_SERVICE];
     bool is_trace = config_is_trace(cfg);
     bool takes_any = is_trace || services->count > 0 || selection_uses(&o->selection, SELECT_PLACE);
-    int64_t usual_replays = o->edit ? INT64_MAX : DEFAULT_MAX_REPLAYS;
+    int64_t usual_replays = o->edit ? INT64_MAX : OFFER_MAX_REPLAYS;
 
     return (struct redrive_policy){
         .letter = {.dlq_topic = cfg->dlq.topic,
@@ -72,6 +71,7 @@ static struct redrive_policy policy_of(const struct config *cfg, const struct op
         .who = {.by = o->by, .is_name_typed = o->by_typed, .note = o->note},
         .must_save = o->note || o->by || o->from_journal,
         .skips_outdated = o->skip_outdated,
+        .with_earlier = o->with_earlier && !o->edit,
         .max = o->edit ? 0 : o->max,
         .rate = o->rate,
         .is_dry = o->dry_run,
@@ -134,6 +134,8 @@ static int ask(struct redrive_job search, struct redrive_policy *policy,
 
     dry.is_dry = true;
     rc = redrive_job_run(&search, dry, e);
+    if (!search.options->quiet)
+        fputs(strbuf_text(&search.redrive.earlier.remarks), stderr);
     if (rc == 0)
         questions_take(questions, &search.redrive);
     redrive_job_release(&search);

@@ -170,6 +170,7 @@ static void warn_of_doubts(const struct redrive_job *job)
     if (r->policy.is_dry || job->options->ask || job->options->quiet)
         return;
     doubts_write(&r->doubts, &r->facts, "", &text);
+    strbuf_adds(&text, strbuf_text(&r->earlier.remarks));
     fputs(strbuf_text(&text), stderr);
 }
 

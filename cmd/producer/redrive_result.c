@@ -43,8 +43,10 @@ void redrive_result_add_preview(struct redrive_job *job, struct strbuf *out)
     struct preview *p = &r->outlook.preview;
     bool is_dry = r->policy.is_dry;
 
-    if (is_dry && p->records > 0 && !options_will_ask(job->options))
+    if (is_dry && p->records > 0 && !options_will_ask(job->options)) {
         doubts_write(&r->doubts, &r->facts, "", out);
+        strbuf_adds(out, strbuf_text(&r->earlier.remarks));
+    }
     p->knows_readers = r->facts.knows_readers;
     p->broker = r->policy.broker;
     (is_dry ? preview_write : preview_write_done)(p, clock_wall_ms(clock_system()), out);

@@ -5,9 +5,10 @@
 
 /* The commands that the inbox prints. Each has the options of the selection that was listed. */
 
-/* Follows a redrive that is printed for people. A script runs those in the JSON, and cannot
- * answer. */
-#define FOR_PEOPLE " --ask"
+/* Follow a redrive that is printed for people. A script runs those in the JSON: it cannot answer,
+ * and relies on what they select. An edit is about one record. */
+#define FOR_PEOPLE      " --with-earlier --ask"
+#define EDIT_FOR_PEOPLE " --ask"
 
 /* Append the commands for a cause, quoted for a shell and safe to print:
  *
@@ -27,8 +28,8 @@ bool inbox_add_redrive_by_places(const struct inbox *s, const struct inbox_cause
 void inbox_offer_one(const struct inbox *s, const struct refusal *r, struct strbuf *redrive,
                      struct strbuf *edit, struct strbuf *dismiss);
 
-/* Appends both commands for any selection, and lines about the doubts of the redrive. It appends
- * nothing if no selected refusal is open. */
+/* Appends both commands for any selection, and lines about the doubts of the redrive and about the
+ * earlier refusals. It appends nothing if no selected refusal is open. */
 void inbox_offer(const struct inbox *s, const struct selection *selection,
                  const struct service_summary *services, struct strbuf *redrive,
-                 struct strbuf *dismiss, struct strbuf *doubts);
+                 struct strbuf *dismiss, struct strbuf *doubts, struct strbuf *earlier);

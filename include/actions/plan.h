@@ -15,11 +15,12 @@
 
 #define PLAN_REFUSALS_MAX 10000
 
-/* A zeroed struct is no plan. The caller sets `kind`, and for a send the next four. */
+/* A zeroed struct is no plan. The caller sets `kind`, and for a send the next five. */
 struct plan {
     enum action_kind kind;
     bool skips_outdated;
-    unsigned without; /* it leaves out the records with one of these doubts */
+    bool with_earlier; /* see actions/earlier.h */
+    unsigned without;  /* it leaves out the records with one of these doubts */
     enum preview_reader reader;
     const struct redrive_child *sender; /* borrowed; may be NULL */
     int64_t rate;                       /* of a send; the confirmation gives it */
@@ -41,6 +42,7 @@ struct plan_preview {
     int64_t records;  /* of a send: fewer if several services have refused one record */
     int64_t gone;     /* ticked refusals that are no longer open */
     int64_t outdated;
+    int64_t earlier;             /* refusals that `with_earlier` adds, or would add */
     int64_t doubts[DOUBTS];      /* records, whether they are left out or not */
     int64_t of_closed_orders;    /* which cannot be reopened one by one */
     struct trace_names examples; /* the first orders */

@@ -47,3 +47,8 @@ struct letter_marks {
 
 /* `failure` is a failed outcome, or a dead letter in a trace. */
 bool proof_is_same_letter(const struct fact *failure, const struct letter_marks *found);
+
+/* True if the line says that the handler of this group has confirmed the very record of a dead
+ * letter, after that was written. `group` may be NULL, which proves nothing. */
+bool proof_is_confirmed_since(const struct fact *line, const char *group,
+                              const struct letter_marks *found);

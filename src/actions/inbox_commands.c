@@ -5,6 +5,7 @@
 
 #include "base/shell_word.h"
 #include "base/utf8.h"
+#include "actions/offer.h"
 #include "actions/preview.h"
 
 #define PLAIN_NAME "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
@@ -189,7 +190,7 @@ void inbox_offer_one(const struct inbox *s, const struct refusal *r, struct strb
 
 void inbox_offer(const struct inbox *s, const struct selection *selection,
                  const struct service_summary *services, struct strbuf *redrive,
-                 struct strbuf *dismiss, struct strbuf *doubts)
+                 struct strbuf *dismiss, struct strbuf *doubts, struct strbuf *earlier)
 {
     struct choice c = {.selection = *selection};
 
@@ -202,5 +203,6 @@ void inbox_offer(const struct inbox *s, const struct selection *selection,
     add_redrive(s, &c, redrive);
     add_dismiss(s, &c, dismiss);
     preview_write_doubts(c.items, c.count, services, "", doubts);
+    offer_write_earlier(c.items, c.count, "", earlier);
     free(c.items);
 }

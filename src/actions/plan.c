@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "actions/action_write.h"
+#include "actions/earlier.h"
 #include "base/utf8.h"
 #include "history/files/staleness.h"
 #include "history/store/ask/store_failures.h"
@@ -68,13 +69,17 @@ struct chosen {
     const struct refusal **items;
     size_t count, capacity;
     struct order_list list;   /* owns them, unless the caller of the plan does */
-    struct doubt_facts facts; /* of a send */
+    struct doubt_facts facts; /* of a send, as are the next two */
+    struct earlier_index index;
+    struct refusal_list earlier; /* which were not chosen at first */
 };
 
 static void chosen_release(struct chosen *c)
 {
     order_list_release(&c->list);
     doubt_facts_release(&c->facts);
+    earlier_index_release(&c->index);
+    refusal_list_release(&c->earlier);
     free(c->items);
 }
 #define LOCAL_CHOSEN __attribute__((cleanup(chosen_release))) struct chosen
@@ -238,6 +243,107 @@ static void weigh_doubts(struct chosen *c, const struct plan *p, struct store *s
                     PLURAL_S(dropped));
 }
 
+/* ---- earlier refusals ---- */
+
+/* Replaces the chosen refusals by linked ones, and sets `earlier`. */
+static void find_earlier(struct chosen *c, const struct plan *p, struct store *store)
+{
+    const struct answers *a = store_answers(store);
+    bool has_earlier = false;
+
+    ARRAY_EACH (r, c)
+        has_earlier |= (*r)->turn > 0;
+    if (!has_earlier)
+        return;
+    a->list(a->self, LIST_OLDEST(SIZE_MAX, .of_refusals = true, LIST_WHERE(SELECT_OPEN, "")),
+            &c->index.open);
+    earlier_index_build(&c->index);
+    ARRAY_EACH (r, c) {
+        const struct refusal *linked = earlier_index_find(&c->index, *r);
+
+        if (linked)
+            *r = linked;
+    }
+    earlier_find(c->items, c->count, p->skips_outdated, &c->earlier);
+}
+
+static void add_earlier(struct chosen *c)
+{
+    struct hash_table chosen = {0};
+
+    ARRAY_EACH (r, c)
+        add_key(&chosen, *r);
+    ARRAY_EACH (r, &c->earlier) {
+        if (!has_key(&chosen, *r))
+            *array_add(c) = *r;
+    }
+    hash_table_release(&chosen);
+}
+
+static struct refusal *copy_chosen(struct chosen *c, const struct refusal **r)
+{
+    struct refusal *copy = arena_alloc(&c->list.arena, sizeof(*copy));
+
+    *copy = **r;
+    *r = copy;
+    return copy;
+}
+
+/* An earlier refusal that counts is sent even if it is outdated. */
+static void keep_earlier_due(struct chosen *c)
+{
+    struct hash_table earlier = {0};
+
+    ARRAY_EACH (r, &c->earlier)
+        add_key(&earlier, *r);
+    ARRAY_EACH (r, c) {
+        if ((*r)->is_end_refused && has_key(&earlier, *r))
+            copy_chosen(c, r)->outdated_ms = 0;
+    }
+    hash_table_release(&earlier);
+}
+
+static void write_earlier(const struct chosen *c, const struct plan *p, struct strbuf *out)
+{
+    size_t count = c->earlier.count;
+
+    if (count == 0)
+        return;
+    strbuf_addf(out, "%s%zu earlier refusal%s of the same order%s ",
+                p->with_earlier ? "" : "warning: ", count, PLURAL_S(count), PLURAL_S(count));
+    if (p->with_earlier)
+        strbuf_addf(out, "%s included, to keep the sequence", ONE_OR_MANY(count, "is", "are"));
+    else
+        strbuf_adds(out, "would be overtaken");
+    if (p->reader == PREVIEW_FOR_SCREEN)
+        strbuf_adds(out, p->with_earlier ? " (Ctrl+E: without)" : " (Ctrl+E: include)");
+    strbuf_adds(out, ":\n");
+    earlier_write(&c->earlier, "", out);
+}
+
+static bool is_among(const void *keys, const struct refusal *r)
+{
+    return has_key(keys, r);
+}
+
+/* An event waits if an earlier one cannot be sent, is left out, or has come since the preview. */
+static void hold_later_events(struct chosen *c, const struct plan *p)
+{
+    struct hash_table sent = {0};
+    LOCAL_EARLIER_CHECK check = {
+        .skips_outdated = p->skips_outdated, .is_sent = is_among, .ctx = &sent};
+
+    ARRAY_EACH (r, c) {
+        if (preview_fate_of(*r, p->skips_outdated) == PREVIEW_SEND)
+            add_key(&sent, *r);
+    }
+    ARRAY_EACH (r, c) {
+        if (has_key(&sent, *r) && earlier_find_unsent(&check, *r))
+            copy_chosen(c, r)->objection = OBJECTION_EARLIER_REFUSAL;
+    }
+    hash_table_release(&sent);
+}
+
 /* ---- what would be sent ---- */
 
 /* Leaves only the refusals that a redrive would send, and returns how many records they are. */
@@ -249,11 +355,16 @@ static int64_t keep_sendable(struct chosen *c, const struct plan *p, struct stor
     size_t kept = 0;
     int64_t records;
 
+    if (p->with_earlier)
+        keep_earlier_due(c);
     ARRAY_EACH (r, c)
         *r = prove(*r, &failures, &c->list.arena);
     store_failures_release(&failures);
 
     weigh_doubts(c, p, store, now_ms, out);
+    write_earlier(c, p, &out->text);
+    if (p->with_earlier)
+        hold_later_events(c, p);
     preview.knows_readers = c->facts.knows_readers;
     ARRAY_EACH (r, c)
         preview_add(&preview, *r, preview_fate_of(*r, p->skips_outdated));
@@ -310,8 +421,13 @@ void plan_refusals(struct plan *p, struct store *store, const struct refusal *co
         out->outdated += refusal_is_outdated(r);
         *array_add(&c) = r;
     }
-    if (p->kind == ACTION_SENT)
+    if (p->kind == ACTION_SENT) {
+        find_earlier(&c, p, store);
+        out->earlier = (int64_t)c.earlier.count;
+        if (p->with_earlier)
+            add_earlier(&c);
         out->records = keep_sendable(&c, p, store, now_ms, out);
+    }
     out->refusals = (int64_t)c.count;
     name_examples(&c, out);
     ARRAY_EACH (r, &c)
@@ -329,6 +445,13 @@ static void name_unmatched(const struct order_list *open, const struct selection
     hash_table_release(&matches.values);
 }
 
+static int fail_too_many(int max, struct err *e)
+{
+    return err_set(e, ERR_USAGE,
+                   "one action takes at most %d refusals; narrow the list, or use the command line",
+                   max);
+}
+
 int plan_list(struct plan *p, struct store *store, const struct selection *selection,
               const struct hash_table *ticked, int64_t now_ms, struct plan_preview *out,
               struct err *e)
@@ -339,14 +462,13 @@ int plan_list(struct plan *p, struct store *store, const struct selection *selec
     if (choose(store, p->kind, spec, ticked, &c, e) < 0)
         return -1;
     if ((ticked ? ticked->count : c.count) > PLAN_REFUSALS_MAX)
-        return err_set(
-            e, ERR_USAGE,
-            "one action takes at most %d refusals; narrow the list, or use the command line",
-            PLAN_REFUSALS_MAX);
+        return fail_too_many(PLAN_REFUSALS_MAX, e);
     if (ticked && ticked->count > c.count)
         out->gone = (int64_t)(ticked->count - c.count);
     name_unmatched(&c.list, selection, &out->unmatched);
     plan_refusals(p, store, c.items, c.count, now_ms, out);
+    if (out->refusals > SELECTION_PLACES_MAX) /* with the earlier ones */
+        return fail_too_many(SELECTION_PLACES_MAX, e);
     return check_store(store, e);
 }
 
@@ -388,8 +510,10 @@ int plan_order(struct plan *p, struct store *store, const char *id, struct plan_
 static int act_on_refusals(const struct plan *p, struct store *store, struct redrive_child *child,
                            const struct action *what, struct plan_result *out, struct err *e)
 {
-    struct redrive_task task = {
-        .skips_outdated = p->skips_outdated, .rate = p->rate, .request = what};
+    struct redrive_task task = {.skips_outdated = p->skips_outdated,
+                                .with_earlier = p->with_earlier,
+                                .rate = p->rate,
+                                .request = what};
     LOCAL_CHOSEN c = {0};
     LOCAL_PLAN_PREVIEW unused = {0};
 
@@ -398,12 +522,14 @@ static int act_on_refusals(const struct plan *p, struct store *store, struct red
                        child->request->by);
     if (choose(store, p->kind, (struct list_spec){.sort = SORT_SINCE}, &p->refusals, &c, e) < 0)
         return -1;
-    if (p->kind == ACTION_SENT)
+    if (p->kind == ACTION_SENT) {
+        find_earlier(&c, p, store);
         task.records = keep_sendable(&c, p, store, what->at_ms, &unused);
+    }
     if (c.count == 0)
         return err_set(e, ERR_IN_USE,
                        "nothing was done: these refusals have been sent or closed since the "
-                       "preview, or have a new doubt");
+                       "preview, or have a new doubt or earlier refusal");
     out->refusals = (int64_t)c.count;
     if (p->refusals.count > c.count)
         out->gone = (int64_t)(p->refusals.count - c.count);

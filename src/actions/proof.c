@@ -74,6 +74,10 @@ static const struct {
     [OBJECTION_CUT_BY_MAX] = {"the topic is compacted, and --max leaves out a later record with "
                               "the same key, which this one would replace",
                               "raise --max, or choose whole orders with --order"},
+    [OBJECTION_EARLIER_REFUSAL] = {"an earlier refusal of the order stays open, and the events "
+                                   "would change places",
+                                   "monitor order ID shows the earlier refusal; send or dismiss it "
+                                   "first"},
     [OBJECTION_DOUBT] = {"you have not agreed to send such records", ANSWER_OR_DISMISS},
     [OBJECTION_NEW_DOUBT] = {"there is a doubt that no question has covered", ANSWER_OR_DISMISS},
     [OBJECTION_NOT_NEWEST] =
@@ -160,4 +164,19 @@ bool proof_is_same_letter(const struct fact *failure, const struct letter_marks 
     if (fact_is(failure, FACT_IS_WATCHED))
         return is_watched_letter(failure, found);
     return is_own_letter(failure, found);
+}
+
+bool proof_is_confirmed_since(const struct fact *line, const char *group,
+                              const struct letter_marks *found)
+{
+    if (!fact_is(line, FACT_IS_CONFIRMED) || fact_is(line, FACT_IS_WATCHED))
+        return false;
+    if (!group || !line->group || strcmp(line->group, group) != 0)
+        return false;
+    if (!found->original_place || found->written_ms <= 0 || line->line_ms < found->written_ms)
+        return false;
+    /* A record that is younger than the dead letter belongs to a later topic of the same name. */
+    if (!found->original_ms && line->record_ms > found->written_ms)
+        return false;
+    return is_own_letter(line, found);
 }

@@ -18,7 +18,7 @@ enum dialog_step { DIALOG_CLOSED, DIALOG_NOTE, DIALOG_QUESTION, DIALOG_ARMED };
 
 enum dialog_result {
     DIALOG_NOTHING,
-    DIALOG_PREVIEW, /* `with_outdated` or `without` has changed: call dialog_show again */
+    DIALOG_PREVIEW, /* one of the choices has changed: call dialog_show again */
     DIALOG_CONFIRM,
 };
 
@@ -31,6 +31,7 @@ struct dialog {
     struct strbuf note;
     struct strbuf error;
     bool has_outdated, with_outdated;
+    bool has_earlier, without_earlier;
     unsigned doubts, without; /* sets: whose records can be left out, and whose are */
     int scroll;
 };

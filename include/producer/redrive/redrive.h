@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "actions/earlier.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "port/cluster_facts.h"
@@ -29,6 +30,7 @@ struct redrive_policy {
     const struct consent *consent; /* the answers of --ask; NULL: a doubt holds nothing back */
     bool marks_repairs;            /* the tracker defers records: see RECORD_REPAIR_HEADER */
     bool skips_outdated;
+    bool with_earlier;   /* see redrive_earlier.c */
     bool sends_diverted; /* see REDRIVE_DIVERTED */
     struct action who;   /* the name and the note for the file of actions */
     bool must_save;      /* stop if the sends cannot be recorded there */
@@ -68,6 +70,13 @@ struct redrive_source {
     struct redrive_partition *held_in;
 };
 
+/* See redrive_earlier.c. */
+struct redrive_earlier {
+    struct earlier_index index;
+    struct hash_table added; /* the keys of the refusals that are sent only as earlier ones */
+    struct strbuf remarks;   /* for people; complete when the doubts are */
+};
+
 enum redrive_stage {
     REDRIVE_PLANNING,
     REDRIVE_SENDING,
@@ -99,6 +108,7 @@ struct redrive {
 
     /* Planning. */
     struct redrive_plan plan;
+    struct redrive_earlier earlier;
     size_t next_source;
     char cluster_id[CHECKPOINT_CLUSTER_SIZE]; /* of the Kafka that is written to; may be "" */
     bool knows_cluster;                       /* it has been asked for */

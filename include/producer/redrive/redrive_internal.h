@@ -54,7 +54,29 @@ void redrive_copies_take_letter(struct redrive *r, const struct redrive_source *
 /* Adds the refusals without a dead letter to the plan. Returns 0, or -1 with `e`. */
 int redrive_copies_plan(struct redrive *r, struct err *e);
 
+/* ---- plan: redrive_earlier.c ---- */
+
+/* Finds the refusals that --with-earlier adds to the selection, before anything is read. */
+void redrive_earlier_begin(struct redrive *r);
+
+/* True if it has added this refusal of the journal, which may be NULL. */
+bool redrive_earlier_adds(const struct redrive *r, const struct refusal *refusal);
+
+/* Returns since when a refusal is outdated for this run, or 0. */
+int64_t redrive_earlier_outdated_ms(const struct redrive *r, const struct redrive_history *h);
+
+/* Holds back the entries that come after a refusal which the sorted plan lacks. */
+void redrive_earlier_hold(struct redrive *r);
+
+/* Writes the remarks, once it is known what is sent. */
+void redrive_earlier_end(struct redrive *r);
+
+void redrive_earlier_release(struct redrive_earlier *e);
+
 /* ---- doubt: redrive_doubts.c, before and after the fetch ---- */
+
+/* Holds back the record of an entry, for all services that have refused it. */
+void redrive_doubts_object(struct redrive_entry *entry, enum objection objection);
 
 void redrive_doubts_apply(struct redrive *r);
 void redrive_doubts_count(struct redrive *r);

@@ -8,6 +8,7 @@
 #include "producer/redrive/journal_copy.h"
 #include "producer/redrive/redrive_condition.h"
 #include "story/copy_match.h"
+#include "story/sequence.h"
 
 /* What a redrive asks the journal, and what it writes beside it. history.h implements this. */
 
@@ -21,20 +22,9 @@ struct redrive_original {
     uint64_t key_hash; /* see fact_key_hash; 0: it has no key, or that is not known */
 };
 
-/* When and where an event was first written. */
-struct redrive_sequence {
-    uint64_t order;     /* a hash of its order's id; 0: not known */
-    uint64_t partition; /* see redrive_partition_hash; 0: not known */
-    int32_t epoch;      /* -1: not known */
-    int rank;           /* of the topic in the settings */
-    int64_t offset, ms;
-};
-
-uint64_t redrive_partition_hash(const char *topic, int64_t partition);
-
 /* A record of a compacted topic. */
 struct redrive_keyed {
-    struct redrive_sequence sequence;
+    struct sequence sequence;
     bool is_traced;
     uint64_t key, value; /* their hashes; that of the value is 0 if it is not known */
 };
@@ -55,7 +45,7 @@ struct redrive_history {
     bool is_resent;                /* the journal has seen the record come again */
     bool is_closed;                /* the service has since taken the record, or a correction */
     bool is_refused;               /* nothing has happened since, and nobody has dismissed it */
-    struct redrive_sequence sequence;
+    struct sequence sequence;
     struct redrive_original original;
     const char *topic;        /* of the record; NULL: not known */
     struct evidence evidence; /* as far as the journal alone has it */
@@ -90,6 +80,10 @@ struct redrive_journal {
      * for it, and `sequence`. If the clues name a topic, it sets only `original`. */
     bool (*is_order_closed)(void *self, const char *id);
     void (*match)(void *self, const struct redrive_clues *clues, struct redrive_history *known);
+
+    /* For such a dead letter, too: see proof_is_confirmed_since. `id` is that of its order. */
+    bool (*is_confirmed)(void *self, const char *id, const char *group,
+                         const struct letter_marks *marks);
 
     /* Visits the records of a topic that have a key, but not those that a redrive has repeated. It
      * may visit one twice. */

@@ -11,7 +11,7 @@
 
 enum entry_state {
     ENTRY_WAITS,
-    ENTRY_DOUBTED, /* --ask holds it back, and it is not counted yet */
+    ENTRY_DOUBTED, /* --ask or --with-earlier holds it back, and it is not counted yet */
     ENTRY_IN_FLIGHT,
     ENTRY_SETTLED, /* sent, refused by Kafka, or left out */
     ENTRY_HELD,    /* left to the next run, together with the later events of its order */
@@ -53,12 +53,13 @@ struct redrive_entry {
     struct failure_counts counts; /* of the dead letter, if --max-replays may apply */
     const char *guessed_headers;  /* see redrive_letter_add_guessed_headers */
 
-    struct redrive_sequence sequence;
+    struct sequence sequence;
     int64_t refused_ms;          /* never before that of an earlier dead letter of its partition */
     size_t turn;                 /* for sorting */
     struct redrive_entry *after; /* the event of the same order that must have arrived before */
     enum entry_state state;
     bool is_superseded; /* the person has chosen a newer twin, which this run sends */
+    bool begins_step;   /* it is the oldest of such twins, or the chosen one if it replaces none */
 };
 
 struct redrive_plan {

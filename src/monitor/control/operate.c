@@ -131,6 +131,7 @@ static int preview(struct operator_desk *d, enum action_kind kind, struct err *e
     plan_release(&d->plan);
     d->plan.kind = kind;
     d->plan.skips_outdated = !m->ui.dialog.with_outdated;
+    d->plan.with_earlier = !m->ui.dialog.without_earlier;
     d->plan.reader = PREVIEW_FOR_SCREEN;
     d->plan.without = m->ui.dialog.without;
     d->plan.sender = &d->child;

@@ -86,9 +86,13 @@ function doubtChoices(t, { doubts = {} }) {
  */
 function previewParts(t, preview) {
   const { action } = t.wish;
-  const { examples = [], more_examples: more, gone, outdated } = preview;
+  const { examples = [], more_examples: more, gone, outdated, earlier } = preview;
   const toggleOutdated = () => {
     t.wish.with_outdated = !t.wish.with_outdated;
+    loadPreview(t);
+  };
+  const toggleEarlier = () => {
+    t.wish.with_earlier = !t.wish.with_earlier;
     loadPreview(t);
   };
   return [
@@ -97,6 +101,9 @@ function previewParts(t, preview) {
     ...lines(preview.unmatched ?? '').map((line) => h('p.notice', { 'data-key': line }, line)),
     examples.length && h('p.soft.examples', { 'data-key': 'examples' }, examples.join(', '), more && ` and ${number(more)} more`),
     gone && h('p.notice', { 'data-key': 'gone' }, `${plural(gone, 'selected refusal has', 'selected refusals have')} changed meanwhile, and will be left out.`),
+    earlier && h('label.choice', { 'data-key': 'earlier' },
+      h('input', { type: 'checkbox', checked: t.wish.with_earlier, disabled: t.isBusy, onchange: toggleEarlier }),
+      `First send ${plural(earlier, 'earlier refusal')}, so that each order keeps its sequence`),
     action === 'send' && outdated && h('label.choice', null,
       h('input', { type: 'checkbox', checked: t.wish.with_outdated, disabled: t.isBusy, onchange: toggleOutdated }),
       'Also send outdated records, although their orders have moved on'),
@@ -222,7 +229,7 @@ function submit(t, event) {
  */
 export function openDialog(wish, list, onDone) {
   if (dialog.open) return;
-  talk = { wish, list, onDone, preview: null, error: '', isBusy: false };
+  talk = { wish: { with_earlier: wish.action === 'send', ...wish }, list, onDone, preview: null, error: '', isBusy: false };
   show('dialog');
   dialog.showModal();
   begin(talk);

@@ -117,12 +117,14 @@ export function command(text) {
 }
 
 /**
- * The JSON has a redrive as a script needs it. A person is asked before anybody gets a step twice.
+ * The JSON has a redrive as a script needs it. For a person, it keeps the sequence of each order, and asks before
+ * anybody gets a step twice.
  * @param {string} text
- * @returns {Element}
+ * @param {string} [earlier] lines about the earlier refusals that it takes along
+ * @returns {Element[]}
  */
-export function redriveCommand(text) {
-  return command(`${text} --ask`);
+export function redriveCommand(text, earlier = '') {
+  return [command(`${text} --with-earlier --ask`), ...earlier.split('\n').filter(Boolean).map((line) => h('p', null, line))];
 }
 
 /**

@@ -22,10 +22,10 @@ function values({ message, detail }) {
  * @param {OpenRefusal} refusal
  * @returns {Child}
  */
-function commands({ redrive, edit, dismiss }) {
+function commands({ redrive, earlier, edit, dismiss }) {
   return fold('For operators: send again, correct or dismiss',
-    redrive && h('p', null, 'When the cause is fixed, send the record again:'), redrive && redriveCommand(redrive),
-    edit && h('p', null, 'If the record is wrong, correct and send it:'), edit && redriveCommand(edit),
+    redrive && h('p', null, 'When the cause is fixed, send the record again:'), ...(redrive ? redriveCommand(redrive, earlier) : []),
+    edit && h('p', null, 'If the record is wrong, correct and send it:'), edit && command(`${edit} --ask`),
     h('p', null, 'If nobody will fix it, dismiss the refusal:'), command(dismiss));
 }
 

@@ -75,10 +75,10 @@ export function causesCard(shop) {
  * @param {List} list
  * @returns {Element}
  */
-function commands({ redrive, redrive_warning: warning, dismiss }) {
+function commands({ redrive, redrive_warning: warning, earlier, dismiss }) {
   return h('div.card.commands', { 'data-key': 'commands' }, fold('For operators: send again or dismiss',
     redrive && h('p', null, 'When the cause is fixed, send these orders again:'),
-    redrive && redriveCommand(redrive),
+    ...(redrive ? redriveCommand(redrive, earlier) : []),
     ...(warning ?? '').split('\n').map((line) => line && h('p', null, line)),
     h('p', null, 'If nobody will fix it, dismiss the refusals:'),
     command(dismiss ?? '')));

@@ -135,7 +135,7 @@
 /**
  * @typedef {{report: Report, overview: Overview, acting: {is_on: boolean, redrive?: ?Redrive}}} Shop what all views share
  * @typedef {{count: number, value: Amount[], rows: Row[], common: Common[], redrive?: ?string, redrive_warning?: ?string,
- *   dismiss?: ?string, filters: string[], ignored?: string}} List /list
+ *   earlier?: string, dismiss?: ?string, filters: string[], ignored?: string}} List /list
  * @typedef {{causes: Cause[], cause_count: number}} Causes /causes
  */
 
@@ -181,7 +181,7 @@
 
 /**
  * @typedef {{record: string, refused_by: ?string, summary: string, error: string, detail?: ?string, message?: ?string,
- *   redrive: ?string, edit: ?string, dismiss: string}} OpenRefusal
+ *   redrive: ?string, edit: ?string, dismiss: string, earlier?: string}} OpenRefusal
  */
 
 /**
@@ -308,6 +308,7 @@
  * @property {string[]|'all'} [refusals]
  * @property {string[]} [except]
  * @property {boolean} [with_outdated]
+ * @property {boolean} [with_earlier]
  * @property {string[]} [without] the doubts whose records are left out
  * @property {string} [order]
  */
@@ -319,6 +320,7 @@
  * @property {number} refusals
  * @property {number} [gone]
  * @property {number} [outdated]
+ * @property {number} [earlier] refusals of the same orders that were not selected
  * @property {Record<string, number>} [doubts] how many records have each
  * @property {?string} [unmatched] lines about ids that match nothing
  * @property {string[]} [examples] the first orders

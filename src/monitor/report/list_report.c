@@ -82,13 +82,16 @@ static void put_commands(struct json_writer *w, struct selection selection, cons
     LOCAL_STRBUF redrive = {0};
     LOCAL_STRBUF dismiss = {0};
     LOCAL_STRBUF doubts = {0};
+    LOCAL_STRBUF earlier = {0};
 
     selection.values[SELECT_OPEN].count = 0;
     if (selection_first_option(&selection))
-        inbox_offer(&a->inbox, &selection, &a->services, &redrive, &dismiss, &doubts);
+        inbox_offer(&a->inbox, &selection, &a->services, &redrive, &dismiss, &doubts, &earlier);
     json_text(w, "redrive", redrive.data);
     json_text(w, "dismiss", dismiss.data);
     json_text(w, "redrive_warning", doubts.len > 0 ? doubts.data : NULL);
+    if (earlier.len > 0)
+        json_text(w, "earlier", earlier.data);
 }
 
 void list_report_json(const struct order_list *list, const struct list_spec *q, const char *ignored,

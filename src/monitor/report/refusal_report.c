@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "actions/inbox_commands.h"
+#include "actions/offer.h"
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "record/explanation.h"
@@ -148,9 +149,10 @@ static void add_refusal(const struct search *s, const struct story *story, const
                             out);
     if (e.send.len > 0) {
         strbuf_adds(&e.send, FOR_PEOPLE);
-        strbuf_adds(&e.edit, FOR_PEOPLE);
+        strbuf_adds(&e.edit, EDIT_FOR_PEOPLE);
     }
     refusal_report_row(out, "send again", strbuf_text(&e.send));
+    offer_write_earlier(&r, 1, INDENT, out);
     refusal_report_row(out, "correct", strbuf_text(&e.edit));
     refusal_report_row(out, "dismiss", strbuf_text(&e.dismiss));
     if (refusal_is_outdated(r))
@@ -182,6 +184,9 @@ static void put_text(struct json_writer *w, const char *key, const struct strbuf
 static void put_refusal(struct json_writer *w, const struct evidence *e, const struct refusal *r,
                         bool shows_messages)
 {
+    LOCAL_STRBUF earlier = {0};
+
+    offer_write_earlier(&r, 1, "", &earlier);
     json_begin_object(w, NULL);
     json_text(w, "record", r->place);
     json_text(w, "refused_by", r->refused_by);
@@ -194,6 +199,8 @@ static void put_refusal(struct json_writer *w, const struct evidence *e, const s
     put_text(w, "redrive", &e->send);
     put_text(w, "edit", &e->edit);
     put_text(w, "dismiss", &e->dismiss);
+    if (earlier.len > 0)
+        put_text(w, "earlier", &earlier);
     json_end_object(w);
 }
 

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "actions/inbox_commands.h"
+#include "actions/offer.h"
 #include "actions/preview.h"
 #include "base/utf8.h"
 #include "monitor/report/fields_report.h"
@@ -240,10 +241,8 @@ static void put_cause(struct json_writer *w, const struct inbox *s, const struct
 
 static void add_outdated(const struct inbox_cause *c, struct strbuf *out)
 {
-    size_t count = 0;
+    size_t count = offer_count_outdated(c->refusals, c->open);
 
-    for (size_t i = 0; i < c->open; i++)
-        count += preview_fate_of(c->refusals[i], true) == PREVIEW_OUTDATED;
     if (count > 0)
         strbuf_addf(out,
                     "    outdated    %zu, which this command leaves out; without --skip-outdated, "
@@ -278,6 +277,7 @@ static void add_cause_text(const struct inbox *s, const struct service_summary *
     add_line(out, &line);
     if (inbox_add_redrive(s, c, &command)) {
         strbuf_addf(out, "    send again  %s" FOR_PEOPLE "\n", command.data);
+        offer_write_earlier(c->refusals, c->open, "                ", out);
         preview_write_doubts(c->refusals, c->open, services, "                ", out);
         add_outdated(c, out);
     }

@@ -9,6 +9,7 @@
 #include "text/plural.h"
 
 #define NOTE_BYTES_MAX ((size_t)4 * ACTION_NOTE_MAX) /* action_check counts the characters */
+#define KEY_CTRL_E     5
 
 /* ---- the preview ---- */
 
@@ -70,6 +71,7 @@ void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_prev
     d->step = DIALOG_NOTE;
     d->kind = kind;
     d->has_outdated = kind == ACTION_SENT && preview->outdated > 0;
+    d->has_earlier = preview->earlier > 0;
     strbuf_reset(&d->text);
     strbuf_reset(&d->question);
     d->scroll = 0;
@@ -161,6 +163,10 @@ static enum dialog_result press_in_note(struct dialog *d, int key)
     strbuf_reset(&d->error);
     if (key == UI_KEY_TAB && d->has_outdated) {
         d->with_outdated = !d->with_outdated;
+        return DIALOG_PREVIEW;
+    }
+    if (key == KEY_CTRL_E && d->has_earlier) {
+        d->without_earlier = !d->without_earlier;
         return DIALOG_PREVIEW;
     }
     if (key == UI_KEY_BACK_TAB && d->doubts) {

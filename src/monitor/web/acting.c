@@ -133,6 +133,7 @@ static void put_preview(struct json_writer *w, const struct plan *p,
     json_text(w, "unmatched", preview->unmatched.data);
     if (p->kind == ACTION_SENT) {
         json_int(w, "records", preview->records);
+        json_int(w, "earlier", preview->earlier);
         json_text(w, "text", strbuf_text(&preview->text));
         json_begin_object(w, "doubts");
         for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
@@ -171,6 +172,7 @@ static int preview_refusals(struct acting *a, struct plan *p, const struct httpd
     if (read_doubts(json_doc_get(body, "without"), &p->without, e) < 0)
         return -1;
     p->skips_outdated = !cJSON_IsTrue(json_doc_get(body, "with_outdated"));
+    p->with_earlier = cJSON_IsTrue(json_doc_get(body, "with_earlier"));
     if (is_all || read_keys(json_doc_get(body, "refusals"), &ticked))
         rc = plan_list(p, a->site->store, &request.spec.selection, is_all ? NULL : &ticked,
                        now->now_ms, &preview, e);

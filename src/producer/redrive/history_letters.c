@@ -39,41 +39,6 @@ static void take_copy(struct history *h, const struct fact *letter, const struct
     known->key = key_of(original, known->listed.id);
 }
 
-static int32_t latest_epoch(const struct topic *topic, int64_t partition)
-{
-    int32_t epoch = 0;
-
-    ARRAY_EACH (log, &topic->logs) {
-        if ((*log)->partition == partition && (*log)->epoch > epoch)
-            epoch = (*log)->epoch;
-    }
-    return epoch;
-}
-
-/* A record that was sent again keeps the place of its first writing. If the journal lacks the
- * record, its dead letter may name that place, and otherwise counts with its own. */
-static struct redrive_sequence sequence_of(const struct fact *f, const char *id)
-{
-    const struct topic *topic = f->log->topic;
-    struct record_place place = fact_place(f);
-    int32_t epoch = f->log->epoch;
-
-    if (f->first_ms && f->first_offset >= 0) {
-        place = (struct record_place){place.topic, f->first_partition, f->first_offset};
-    } else if (f->kind == FACT_COPY && f->source && f->refusal && f->refusal->origin) {
-        topic = f->source;
-        place = f->detail->other;
-        epoch = latest_epoch(topic, place.partition);
-    }
-    return (struct redrive_sequence){.order = id ? stable_hash(0, id, strlen(id)) : 0,
-                                     .partition =
-                                         redrive_partition_hash(topic->facts.name, place.partition),
-                                     .epoch = epoch,
-                                     .rank = topic_rules_of(topic)->rank,
-                                     .offset = place.offset,
-                                     .ms = fact_first_ms(f)};
-}
-
 static struct redrive_history describe(struct history *h, const struct fact *failure)
 {
     const struct refusal *r = failure->refusal;
@@ -254,12 +219,36 @@ static bool is_order_closed(void *self, const char *id)
     return is_closed;
 }
 
+static bool accepts_confirmation(void *ctx, const struct fact *line)
+{
+    const struct letter_search *search = ctx;
+
+    return proof_is_confirmed_since(line, search->group, search->marks);
+}
+
+static bool is_confirmed(void *self, const char *id, const char *group,
+                         const struct letter_marks *marks)
+{
+    struct history *h = self;
+    struct letter_search search = {.marks = marks, .group = group};
+    char topic[DISMISSAL_PLACE_SIZE];
+    struct record_place place = record_place_read(marks->original_place, topic);
+    bool has;
+
+    if (!place.topic)
+        return false;
+    do
+        has = store_failures_has_record(&h->failures, id, place, accepts_confirmation, &search);
+    while (history_recovers(h));
+    return has;
+}
+
 bool history_has_record(struct history *h, const char *id, struct record_place place)
 {
     bool has;
 
     do
-        has = store_failures_has_record(&h->failures, id, place);
+        has = store_failures_has_record(&h->failures, id, place, NULL, NULL);
     while (history_recovers(h));
     return has;
 }
@@ -335,6 +324,7 @@ void history_letters_fill(struct redrive_journal *journal)
     journal->is_replaced = is_replaced;
     journal->read_copy = read_copy;
     journal->is_order_closed = is_order_closed;
+    journal->is_confirmed = is_confirmed;
     journal->match = match;
     journal->visit_keyed = visit_keyed;
 }

@@ -3,6 +3,7 @@
  *   plan     Which refusals are selected and open, and in which sequence? It reads the dead letter
  *            topics (redrive_source.c, redrive_settle.c), or with --from-journal lists the
  *            refusals whose dead letters are gone (redrive_copies.c). redrive_plan.c sorts them.
+ *            --with-earlier adds the earlier refusals of the same orders (redrive_earlier.c).
  *   doubt    Might somebody get a step twice? With --ask, a dry run finds that out, and the real
  *            one follows the person's answers (actions/doubts.c, redrive_doubts.c).
  *   fetch    Which bytes? Our own dead letters are exact. For those of other programs it takes the
@@ -38,6 +39,7 @@ void redrive_init(struct redrive *r, const struct redrive_policy *policy,
 {
     *r = (struct redrive){.policy = *policy, .ports = *ports};
     redrive_record_begin(r);
+    redrive_earlier_begin(r);
     if (policy->from_journal)
         redrive_copies_begin(r);
     else if (policy->letter.journal.list_astray && redrive_record_sends(r))
@@ -166,11 +168,13 @@ static int prepare(struct redrive *r, int *sleep_ms, struct err *e)
     if (r->plan.count > 0 && r->ports.read_facts &&
         r->ports.read_facts(r->ports.self, &r->facts, e) < 0)
         return -1;
+    redrive_earlier_hold(r);
     redrive_doubts_apply(r);
     has_waited = redrive_fetch(r, e);
     if (has_waited < 0)
         return -1;
     redrive_doubts_count(r);
+    redrive_earlier_end(r);
     has_waited |= r->ports.cluster || r->ports.read_facts;
     r->stage = REDRIVE_SENDING;
     r->due_us = clock_mono_ms(r->ports.clock) * 1000;
@@ -222,6 +226,7 @@ void redrive_release(struct redrive *r)
     doubt_facts_release(&r->facts);
     doubts_release(&r->doubts);
     redrive_plan_release(&r->plan);
+    redrive_earlier_release(&r->earlier);
     order_list_release(&r->refusals);
     order_list_release(&r->astray);
     hash_table_release(&r->sought);

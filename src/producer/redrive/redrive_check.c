@@ -96,25 +96,35 @@ static bool is_about_bytes(enum redrive_fate fate)
     return fate == REDRIVE_NO_VALUE || fate == REDRIVE_ALTERED || fate == REDRIVE_NO_RECORD;
 }
 
-static enum redrive_fate judge_unsent(const struct redrive_policy *policy,
-                                      const struct redrive_letter *letter)
+static enum redrive_fate judge_unsent(const struct redrive *r, const struct redrive_letter *letter)
 {
     if (letter->fate != REDRIVE_SEND && !(letter->knows_original && is_about_bytes(letter->fate)))
         return letter->fate;
-    if (!policy->skips_outdated)
+    if (!r->policy.skips_outdated)
         return REDRIVE_SEND;
     if (!letter->history.read_ms)
         return REDRIVE_UNJUDGED;
-    return letter->history.outdated_ms ? REDRIVE_OUTDATED : REDRIVE_SEND;
+    return redrive_earlier_outdated_ms(r, &letter->history) ? REDRIVE_OUTDATED : REDRIVE_SEND;
 }
 
-static struct redrive_verdict judge_state(const struct redrive_policy *policy,
+/* A tracker writes a dead letter at once, but its line only after those of the earlier records. If
+ * the tracker stops in between, it reads the record again, and only the new outcome gets a line. */
+static bool is_closed(const struct redrive_journal *journal, const struct redrive_letter *letter,
+                      const char *id)
+{
+    if (letter->history.refusal || !journal->is_confirmed)
+        return letter->history.is_closed;
+    return journal->is_confirmed(journal->self, id, letter->traits.group, &letter->marks);
+}
+
+static struct redrive_verdict judge_state(const struct redrive *r,
                                           const struct redrive_letter *letter, const char *id,
                                           bool is_reset)
 {
+    const struct redrive_policy *policy = &r->policy;
     struct redrive_verdict verdict = {.fate = REDRIVE_SEND};
 
-    if (letter->fate != REDRIVE_OTHER_PROGRAM && letter->history.is_closed)
+    if (letter->fate != REDRIVE_OTHER_PROGRAM && is_closed(&policy->letter.journal, letter, id))
         return (struct redrive_verdict){.fate = REDRIVE_CLOSED};
     if (letter->fate != REDRIVE_OTHER_PROGRAM)
         verdict = judge_sends(policy, letter, is_reset);
@@ -123,7 +133,7 @@ static struct redrive_verdict judge_state(const struct redrive_policy *policy,
     if (letter->fate != REDRIVE_FOREIGN && is_dismissed(&policy->letter.journal, letter, id))
         verdict.fate = REDRIVE_DISMISSED;
     else if (verdict.fate == REDRIVE_SEND)
-        verdict.fate = judge_unsent(policy, letter);
+        verdict.fate = judge_unsent(r, letter);
     return verdict;
 }
 
@@ -170,7 +180,7 @@ struct redrive_verdict redrive_check(const struct redrive *r, const struct redri
     if (may_be_sent(letter->fate) &&
         (held.objection == OBJECTION_OTHER_CLUSTER || held.objection == OBJECTION_OTHER_LETTER))
         return held;
-    verdict = judge_state(&r->policy, letter, id, is_reset);
+    verdict = judge_state(r, letter, id, is_reset);
     return held.objection && may_be_sent(verdict.fate) ? held : verdict;
 }
 
@@ -234,7 +244,7 @@ int redrive_check_again(struct redrive *r, struct redrive_entry *entry, struct r
     if (out->fate == REDRIVE_SEND && has_new_twin(r, entry, letter.history.refusal))
         *out = (struct redrive_verdict){REDRIVE_HELD_BACK, .objection = OBJECTION_NEW_DOUBT};
     entry->refusal.objection = out->objection;
-    entry->refusal.outdated_ms = letter.history.outdated_ms;
+    entry->refusal.outdated_ms = redrive_earlier_outdated_ms(r, &letter.history);
     if (out->fate == REDRIVE_SEND)
         entry->version = r->version;
     return 0;

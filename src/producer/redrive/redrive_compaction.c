@@ -16,7 +16,7 @@ struct spot {
     int64_t offset;
 };
 
-static struct spot spot_of(const struct redrive_sequence *s)
+static struct spot spot_of(const struct sequence *s)
 {
     return (struct spot){s->partition, s->offset};
 }
@@ -27,9 +27,9 @@ static bool goes_to(const struct redrive_entry *entry, const char *topic)
            strcmp(entry->refusal.topic, topic) == 0;
 }
 
-static bool is_later(const struct redrive_keyed *record, const struct redrive_sequence *entry)
+static bool is_later(const struct redrive_keyed *record, const struct sequence *entry)
 {
-    const struct redrive_sequence *s = &record->sequence;
+    const struct sequence *s = &record->sequence;
 
     if (s->partition != entry->partition)
         return s->ms > entry->ms;

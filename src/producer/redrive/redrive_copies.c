@@ -34,6 +34,11 @@ static uint64_t identity_of(const struct refusal *r)
     return r->origin ? record_identity(r) : (uint64_t)r->line;
 }
 
+static bool is_selected(const struct redrive *r, const struct refusal *refusal)
+{
+    return refusal_is_selected(refusal, &r->policy.selection) || redrive_earlier_adds(r, refusal);
+}
+
 /* ---- which dead letters exist? ---- */
 
 static bool has_source(const struct redrive *r, const char *topic)
@@ -57,8 +62,7 @@ void redrive_copies_begin(struct redrive *r)
         if (!record_place_text(place, refusal->dead_letter))
             continue;
         hash_table_get(&r->sought, place, strlen(place), 1);
-        if (!has_source(r, refusal->dead_letter.topic) &&
-            refusal_is_selected(refusal, &r->policy.selection))
+        if (!has_source(r, refusal->dead_letter.topic) && is_selected(r, refusal))
             redrive_add_source(r, refusal->dead_letter.topic, NULL, NULL);
     }
 }
@@ -156,6 +160,7 @@ static void take_refusal(struct redrive *r, const struct refusal *listed)
         refusal.topic_evidence = TOPIC_IS_PROVED;
     verdict = redrive_check(r, &letter, listed->id, false);
     refusal.objection = verdict.objection;
+    refusal.outdated_ms = redrive_earlier_outdated_ms(r, &letter.history);
     if (verdict.fate != REDRIVE_RESENT && has_letter(r, listed)) {
         r->with_letter++;
     } else if (verdict.fate != REDRIVE_SEND) {
@@ -198,7 +203,7 @@ int redrive_copies_plan(struct redrive *r, struct err *e)
     ARRAY_EACH (row, &r->refusals.rows) {
         const struct selectable listed = refusal_selectable(row->refusal, place);
 
-        if (!selection_has(&r->policy.selection, &listed))
+        if (!is_selected(r, row->refusal))
             continue;
         redrive_outlook_meet(&r->outlook, &r->policy.selection, &listed, row->refusal->line);
         take_refusal(r, row->refusal);

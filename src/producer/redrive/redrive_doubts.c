@@ -5,11 +5,15 @@
 
 #include "order/status/status_words.h"
 
-static void object(struct redrive_record *record, enum objection objection)
+void redrive_doubts_object(struct redrive_entry *entry, enum objection objection)
 {
-    for (struct redrive_entry *entry = record->entries; entry; entry = entry->same_record)
-        if (!entry->refusal.objection)
-            entry->refusal.objection = objection;
+    for (struct redrive_entry *each = entry->record->entries; each; each = each->same_record) {
+        if (!objection || each->refusal.objection)
+            continue;
+        each->refusal.objection = objection;
+        each->fate = REDRIVE_HELD_BACK;
+        each->state = ENTRY_DOUBTED;
+    }
 }
 
 /* The plan keeps each of these texts once. */
@@ -20,16 +24,36 @@ static bool are_twins(const struct redrive_entry *a, const struct redrive_entry 
             status_is_same(a->refusal.status, b->refusal.status));
 }
 
-/* The newest record takes the place of its twins, so these hold up no later event. It cannot do so
- * across another step: of created, paid, created, the service would get paid first. */
-static void supersede_older(const struct redrive_entry *newest)
+static bool share_a_reader(const struct redrive_entry *a, const struct redrive_entry *b)
 {
+    return a->own_topic == b->own_topic ||
+           (a->refusal.service && a->refusal.service == b->refusal.service);
+}
+
+/* The newest record takes the place of its twins, so these hold up no later event. It cannot do so
+ * for a twin that lies before the beginning of a step which is sent earlier:
+ *
+ *     created, paid, created          the service would get paid first
+ *     created, paid, paid, created    likewise
+ *     created, paid, created, paid    the two newest are in the right sequence
+ *
+ * Call it in the sequence of the plan, so that only the steps that are sent earlier are marked. */
+static void supersede_older(struct redrive_entry *newest)
+{
+    struct redrive_entry *oldest = newest;
+
     for (struct redrive_entry *entry = newest->after; entry; entry = entry->after) {
-        if (entry->own_topic == newest->own_topic && !entry->refusal.twins)
-            return;
-        if (entry->refusal.objection == OBJECTION_NOT_NEWEST && are_twins(entry, newest))
+        bool is_twin = are_twins(entry, newest);
+
+        if (share_a_reader(entry, newest) &&
+            (!entry->refusal.twins || (entry->begins_step && !is_twin)))
+            break;
+        if (is_twin && entry->refusal.objection == OBJECTION_NOT_NEWEST) {
             entry->is_superseded = true;
+            oldest = entry;
+        }
     }
+    oldest->begins_step = true;
 }
 
 static void hold_later_events(struct redrive_plan *plan)
@@ -41,7 +65,7 @@ static void hold_later_events(struct redrive_plan *plan)
         if (!before || !before->refusal.objection || before->is_superseded)
             continue;
         entry->is_superseded = false;
-        object(entry->record, OBJECTION_EARLIER_EVENT);
+        redrive_doubts_object(entry, OBJECTION_EARLIER_EVENT);
     }
 }
 
@@ -52,7 +76,7 @@ void redrive_doubts_apply(struct redrive *r)
     if (!consent)
         return;
     ARRAY_EACH (entry, &r->plan)
-        object((*entry)->record, consent_objection(consent, &r->facts, &(*entry)->refusal));
+        redrive_doubts_object(*entry, consent_objection(consent, &r->facts, &(*entry)->refusal));
     ARRAY_EACH (entry, &r->plan) {
         const struct refusal *refusal = &(*entry)->refusal;
 
@@ -60,12 +84,6 @@ void redrive_doubts_apply(struct redrive *r)
             supersede_older(*entry);
     }
     hold_later_events(&r->plan);
-    ARRAY_EACH (entry, &r->plan) {
-        if (!(*entry)->refusal.objection)
-            continue;
-        (*entry)->fate = REDRIVE_HELD_BACK;
-        (*entry)->state = ENTRY_DOUBTED;
-    }
 }
 
 void redrive_doubts_count(struct redrive *r)

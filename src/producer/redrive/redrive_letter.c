@@ -49,11 +49,6 @@ static const char *place_in(struct arena *arena, const char *topic, int32_t part
     return place;
 }
 
-uint64_t redrive_partition_hash(const char *topic, int64_t partition)
-{
-    return stable_hash((uint64_t)partition, topic, strlen(topic));
-}
-
 struct order_format redrive_format_of(const struct redrive_letter_policy *policy, const char *topic)
 {
     const struct trace_topic *traced =
@@ -387,14 +382,13 @@ static struct letter_marks read_marks(const struct message *m, const struct copy
 }
 
 /* Without the journal's word, a dead letter tells where and about when its record was written. */
-static struct redrive_sequence own_sequence(const struct redrive_letter *r,
-                                            const struct copy_facts *facts)
+static struct sequence own_sequence(const struct redrive_letter *r, const struct copy_facts *facts)
 {
-    struct redrive_sequence sequence = {.epoch = -1, .offset = facts->offset};
+    struct sequence sequence = {.epoch = -1, .offset = facts->offset};
 
     sequence.ms = r->marks.original_ms ? r->marks.original_ms : r->marks.written_ms;
     if (r->traits.original_place)
-        sequence.partition = redrive_partition_hash(facts->topic, facts->partition);
+        sequence.partition = sequence_partition_hash(facts->topic, facts->partition);
     return sequence;
 }
 

@@ -56,7 +56,7 @@ struct offsets {
 void redrive_outlook_add_partition(struct redrive_outlook *o, const char *topic,
                                    const struct dead_letter_partition *d)
 {
-    uint64_t key = redrive_partition_hash(topic, d->partition);
+    uint64_t key = sequence_partition_hash(topic, d->partition);
     struct offsets *offsets = hash_table_get(&o->partitions, &key, sizeof(key), sizeof(*offsets));
 
     *offsets = (struct offsets){d->low, d->start, d->high};
@@ -77,7 +77,7 @@ static bool is_letter_gone(const struct redrive_outlook *o, const struct refusal
 
     if (!at->topic)
         return true;
-    key = redrive_partition_hash(at->topic, at->partition);
+    key = sequence_partition_hash(at->topic, at->partition);
     offsets = hash_table_find(&o->partitions, &key, sizeof(key));
     if (!offsets || hash_table_find(&o->seen, &r->line, sizeof(r->line)))
         return false;

@@ -39,6 +39,7 @@ static struct refusal keep_refusal(struct redrive_plan *p, const struct refusal 
         .repeats = r->repeats,
         .part = redrive_plan_keep(p, r->part),
         .twins = r->twins,
+        .turn = r->turn,
         .other_refusers = redrive_plan_keep(p, r->other_refusers),
         .refused_ms = r->refused_ms,
         .outdated_ms = r->outdated_ms,
@@ -110,28 +111,16 @@ static int by_refusal(const void *left, const void *right)
 
 static int by_original_place(const void *left, const void *right)
 {
-    const struct redrive_sequence *a = &ENTRY(left)->sequence, *b = &ENTRY(right)->sequence;
+    int order = sequence_compare_places(&ENTRY(left)->sequence, &ENTRY(right)->sequence);
 
-    if (a->order != b->order)
-        return COMPARE(a->order, b->order);
-    if (a->partition != b->partition)
-        return COMPARE(a->partition, b->partition);
-    if (a->epoch != b->epoch)
-        return COMPARE(a->epoch, b->epoch);
-    if (a->offset != b->offset)
-        return COMPARE(a->offset, b->offset);
-    return COMPARE(ENTRY(left)->turn, ENTRY(right)->turn);
+    return order ? order : COMPARE(ENTRY(left)->turn, ENTRY(right)->turn);
 }
 
 static int by_original_time(const void *left, const void *right)
 {
-    const struct redrive_sequence *a = &ENTRY(left)->sequence, *b = &ENTRY(right)->sequence;
+    int order = sequence_compare_times(&ENTRY(left)->sequence, &ENTRY(right)->sequence);
 
-    if (a->order == b->order && a->ms != b->ms)
-        return COMPARE(a->ms, b->ms);
-    if (a->order == b->order && a->rank != b->rank)
-        return COMPARE(a->rank, b->rank);
-    return by_original_place(left, right);
+    return order ? order : COMPARE(ENTRY(left)->turn, ENTRY(right)->turn);
 }
 
 static int by_turn(const void *left, const void *right)
@@ -141,18 +130,11 @@ static int by_turn(const void *left, const void *right)
     return a->turn != b->turn ? COMPARE(a->turn, b->turn) : by_original_time(left, right);
 }
 
-/* In one partition the offsets decide, and between partitions the times. That is no comparison for
- * a sort, so the times are first made to agree with the offsets. */
 static void follow_offsets(struct redrive_plan *p)
 {
     array_sort(p, by_original_place);
-    for (size_t i = 1; i < p->count; i++) {
-        const struct redrive_sequence *before = &p->items[i - 1]->sequence;
-        struct redrive_sequence *s = &p->items[i]->sequence;
-
-        if (s->order == before->order && s->partition == before->partition)
-            s->ms = MAX(s->ms, before->ms);
-    }
+    for (size_t i = 1; i < p->count; i++)
+        sequence_follow(&p->items[i]->sequence, &p->items[i - 1]->sequence);
 }
 
 /* An event is delayed, and the earlier one keeps its turn. So the dead letters are sent nearly in

@@ -347,11 +347,27 @@ static bool is_over(const struct redrive_entry *entry)
     return entry->state == ENTRY_SETTLED || entry->state == ENTRY_HELD;
 }
 
-/* Returns the last earlier event of the same order that is not settled, or NULL. An event that was
- * left out while the originals were fetched has not waited for the ones before it. */
-static const struct redrive_entry *find_earlier(struct redrive_entry *entry)
+/* True if the entry is settled, but its service still waits for the record. */
+static bool has_failed(const struct redrive_entry *entry)
 {
-    while (entry->after && entry->after->state == ENTRY_SETTLED)
+    if (entry->state != ENTRY_SETTLED || entry->is_superseded || entry->record->sent_by)
+        return false;
+    return entry->fate != REDRIVE_CLOSED && entry->fate != REDRIVE_RESENT &&
+           entry->fate != REDRIVE_DISMISSED && entry->fate != REDRIVE_OUTDATED;
+}
+
+static bool holds_later_events(const struct redrive *r, const struct redrive_entry *entry)
+{
+    return entry->state == ENTRY_HELD || (r->policy.with_earlier && has_failed(entry));
+}
+
+/* Returns the last earlier event of the same order that still matters, or NULL. An event that was
+ * left out while the originals were fetched has not waited for the ones before it. */
+static const struct redrive_entry *find_earlier(const struct redrive *r,
+                                                struct redrive_entry *entry)
+{
+    while (entry->after && entry->after->state == ENTRY_SETTLED &&
+           !holds_later_events(r, entry->after))
         entry->after = entry->after->after;
     return entry->after;
 }
@@ -371,12 +387,12 @@ static int serve_window(struct redrive *r, struct err *e)
 
     for (size_t tag = r->first; tag < end && wait_ms == 0; tag++) {
         struct redrive_entry *entry = r->plan.items[tag];
-        const struct redrive_entry *earlier = find_earlier(entry);
+        const struct redrive_entry *earlier = find_earlier(r, entry);
         const struct redrive_entry *sent_by = entry->record->sent_by;
 
         if (entry->state != ENTRY_WAITS)
             continue;
-        if (earlier && earlier->state == ENTRY_HELD) {
+        if (earlier && holds_later_events(r, earlier)) {
             entry->state = ENTRY_HELD;
             r->held_events++;
         } else if (!earlier && (!sent_by || is_over(sent_by))) {

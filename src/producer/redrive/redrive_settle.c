@@ -64,6 +64,15 @@ static void leave_other_cause(const struct settling *s, enum selection_key key,
     leave_if(s, &conditions);
 }
 
+/* A rule would also cover the earlier refusals with that reason, which this run sends. */
+static void leave_other_reason(const struct settling *s)
+{
+    if (s->redrive->earlier.added.count > 0)
+        leave(s, REDRIVE_IF_REASON);
+    else
+        leave_all(s, REDRIVE_BY_REASON);
+}
+
 /* Chooses the shortest way to say why a dead letter that is not selected stays open. */
 static void leave_unselected(const struct settling *s)
 {
@@ -84,7 +93,7 @@ static void leave_unselected(const struct settling *s)
         s->tally->ownerless += !listed->service;
         leave(s, REDRIVE_IF_GROUP);
     } else if (!selection_key_has(selection, SELECT_REASON, listed)) {
-        leave_all(s, REDRIVE_BY_REASON);
+        leave_other_reason(s);
     } else {
         leave_alone(s);
     }
@@ -131,6 +140,7 @@ static bool leave_unwanted(struct settling *s)
     if (lacks_time(s)) /* it may be meant, so it is held back */
         s->listed.refused_ms = selection_time_ms(&policy->selection, SELECT_AFTER);
     is_selected = selection_has(&policy->selection, &s->listed) ||
+                  redrive_earlier_adds(s->redrive, s->letter.history.refusal) ||
                   (policy->identity && policy->identity == redrive_letter_identity(&s->letter));
     if (is_of_other_group(s)) {
         leave_other_group(s);
@@ -276,6 +286,7 @@ static bool settle_selected(struct settling *s)
     s->refusal = redrive_letter_refusal(&s->source->policy, &s->letter, &r->arena);
     verdict = redrive_check(r, &s->letter, s->refusal.id, s->partition->is_reset);
     s->refusal.objection = verdict.objection;
+    s->refusal.outdated_ms = redrive_earlier_outdated_ms(r, &s->letter.history);
     if (lacks_time(s) && verdict.fate == REDRIVE_SEND)
         verdict.fate = REDRIVE_UNJUDGED;
     if (verdict.fate == REDRIVE_SEND) {
@@ -319,7 +330,8 @@ static bool is_wanted_again(struct settling *s)
         return false;
     s->listed =
         redrive_letter_selectable(&s->source->policy, &s->letter, selection, &s->redrive->arena);
-    return selection_has(selection, &s->listed);
+    return selection_has(selection, &s->listed) ||
+           redrive_earlier_adds(s->redrive, s->letter.history.refusal);
 }
 
 bool redrive_settle(struct redrive *r, struct redrive_source *source, struct redrive_partition *p,

@@ -128,11 +128,11 @@ END
 @test "dead-letters.md" {
   refuse_orders
   prints './bin/monitor refused --by-cause' "^8 open at [^ ]*: unknown product LAMP-9
-.*send again  \./bin/producer --redrive --(exact-)?cause 'unknown product (#|LAMP-9)' --skip-outdated --ask
+.*send again  \./bin/producer --redrive --(exact-)?cause 'unknown product (#|LAMP-9)' --skip-outdated --with-earlier --ask
  *outdated    1, which this command leaves out; without --skip-outdated, it sends that one too
  *dismiss     \./bin/monitor --dismiss .*17 open at .*28 refusals are open, with 3 causes"
-  prints '* --skip-outdated --dry-run' '7 records of 7 orders \(360.50 EUR\).*SO-208  paid.*7 would be sent'
-  prints '* --skip-outdated --ask --note *' 'sent 7, acknowledged 7'
+  prints '* --skip-outdated --with-earlier --dry-run' '7 records of 7 orders \(360.50 EUR\).*SO-208  paid.*7 would be sent'
+  prints '* --skip-outdated --with-earlier --ask --note *' 'sent 7, acknowledged 7'
   before '* refused --cause *' drain
   prints '* refused --cause *' '8 orders refused, 7 of them processed in the end'
   prints '* order SO-201' 'sent again.*added the lamp'

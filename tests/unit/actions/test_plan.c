@@ -137,3 +137,70 @@ TEST(a_blank_note_is_no_note)
     assert_int_equal(confirm_with(&p, " \t", &e), -1);
     assert_string_equal(e.text, "this needs a note");
 }
+
+/* ---- earlier refusals ---- */
+
+/* Returns how many records it would send. The text is in shop.answer. */
+static int64_t preview_status(const char *status, bool with_earlier)
+{
+    int64_t now_ms = shop_take()->now_ms;
+    const struct selection selection = {.values[SELECT_STATUS] = SELECTION_OF(status)};
+    LOCAL_PLAN p = {.kind = ACTION_SENT, .skips_outdated = true, .with_earlier = with_earlier};
+    LOCAL_PLAN_PREVIEW preview = {0};
+    struct err e = {0};
+
+    assert_int_equal(plan_list(&p, shop.stored.store, &selection, NULL, now_ms, &preview, &e), 0);
+    strbuf_reset(&shop.answer);
+    strbuf_adds(&shop.answer, strbuf_text(&preview.text));
+    return preview.records;
+}
+
+static void refuse_with(struct shop_record record, const char *error)
+{
+    shop.now_ms += MINUTES(1);
+    DEAD_LETTER("dlq", record, .topic = NAMED, .group = "stock", .error = error);
+    GROUP("stock", 1, "orders", AT_END);
+}
+
+TEST(a_send_offers_the_earlier_refusals_and_names_their_events_and_causes)
+{
+    refuse_with(RECORD("orders", "A", "paid"), "no rate");
+    refuse_with(RECORD("orders", "B", "paid"), "no rate");
+    refuse_with(RECORD("orders", "A", "packed"), "not paid");
+    assert_int_equal(preview_status("packed", true), 2);
+    assert_has(shop.answer.data, "is included, to keep the sequence:\n    A paid: no rate\n");
+    assert_int_equal(preview_status("packed", false), 1);
+    assert_has(shop.answer.data, "would be overtaken:\n    A paid: no rate\n");
+    assert_int_equal(preview_status("paid", true), 2);
+}
+
+TEST(a_traced_record_that_is_refused_again_keeps_its_turn)
+{
+    refuse_with(RECORD("orders", "A", "paid"), "no rate");
+    refuse_with(RECORD("orders", "A", "packed"), "not paid");
+    shop.now_ms += MINUTES(1);
+    refuse_with(RECORD("orders", "A", "paid"), "no rate");
+    assert_int_equal(preview_status("packed", true), 2);
+    assert_int_equal(preview_status("paid", true), 1);
+}
+
+TEST(a_final_event_that_is_refused_takes_along_the_one_that_it_has_made_outdated)
+{
+    refuse_with(RECORD("orders", "A", "paid"), "no rate");
+    refuse_with(RECORD("orders", "A", "delivered"), "not paid");
+    assert_int_equal(preview_status("paid", true), 0);
+    assert_int_equal(preview_status("delivered", true), 2);
+    assert_lacks(shop.answer.data, "outdated");
+}
+
+TEST(an_event_is_held_back_with_an_earlier_one)
+{
+    struct shop_record rolled_back = {.topic = "orders", .id = "B", .status = "paid", .offset = 1};
+
+    RECORD("orders", "A", "paid");
+    RECORD("orders", "C", "paid", .skipped = 1);
+    refuse(rolled_back);
+    refuse(RECORD("orders", "B", "packed"));
+    assert_int_equal(preview_status("packed", true), 0);
+    assert_has(shop.answer.data, "held back: an earlier refusal of the order stays open");
+}

@@ -42,3 +42,35 @@ TEST(each_objection_has_a_reason_and_a_way_out)
         assert_non_null(objection_way_out(o));
     }
 }
+
+TEST(only_a_later_confirmation_of_the_very_record_by_its_group_counts)
+{
+    struct topic topic = {.facts.name = "orders"};
+    const struct partition_log log = {.topic = &topic};
+    const struct letter_marks letter = {
+        .key = 1, .written_ms = 2000, .original_place = "orders/0 @7", .original_ms = 1000};
+    const struct fact confirmed = {.flags = FACT_IS_CONFIRMED,
+                                   .log = &log,
+                                   .offset = 7,
+                                   .key = 1,
+                                   .record_ms = 1000,
+                                   .line_ms = 3000,
+                                   .group = "billing"};
+    struct fact others[8];
+
+    assert_true(proof_is_confirmed_since(&confirmed, "billing", &letter));
+    assert_false(proof_is_confirmed_since(&confirmed, NULL, &letter));
+    for (size_t i = 0; i < 8; i++)
+        others[i] = confirmed;
+    others[0].flags = 0; /* a simulation */
+    others[1].flags = FACT_IS_ASSUMED;
+    others[2].flags |= FACT_IS_WATCHED;
+    others[3].group = "mail";
+    others[4].line_ms = 1999;
+    others[5].offset = 8;
+    others[6].record_ms = 2500; /* the topic was recreated */
+    others[7].key = 2;
+    for (size_t i = 0; i < 8; i++)
+        if (proof_is_confirmed_since(&others[i], "billing", &letter))
+            fail_msg("line %zu counts", i);
+}

@@ -65,7 +65,10 @@ enum place_evidence store_failures_look_at(struct store_failures *f, const char 
 enum place_evidence store_failures_place_of(struct store_failures *f, const struct refusal *r);
 
 bool store_failures_is_order_closed(struct store_failures *f, const char *id);
-bool store_failures_has_record(struct store_failures *f, const char *id, struct record_place place);
+
+/* True if the order has a line about this place that is accepted. NULL accepts any. */
+bool store_failures_has_record(struct store_failures *f, const char *id, struct record_place place,
+                               bool (*accepts)(void *ctx, const struct fact *line), void *ctx);
 
 /* Matches a dead letter that the trace has not read yet, or whose topic is unproved. With a topic,
  * the result has an original only if that is certain. */

@@ -324,19 +324,21 @@ bool store_failures_is_order_closed(struct store_failures *f, const char *id)
     return is_closed;
 }
 
-static bool has_fact_at(const struct story *story, struct record_place place)
+static bool has_fact_at(const struct story *story, struct record_place place,
+                        bool (*accepts)(void *ctx, const struct fact *line), void *ctx)
 {
     ARRAY_EACH (fact, &story->facts) {
         const struct record_place at = fact_place(*fact);
 
         if (at.offset == place.offset && at.partition == place.partition &&
-            strcmp(at.topic, place.topic) == 0)
+            strcmp(at.topic, place.topic) == 0 && (!accepts || accepts(ctx, *fact)))
             return true;
     }
     return false;
 }
 
-bool store_failures_has_record(struct store_failures *f, const char *id, struct record_place place)
+bool store_failures_has_record(struct store_failures *f, const char *id, struct record_place place,
+                               bool (*accepts)(void *ctx, const struct fact *line), void *ctx)
 {
     bool has = false;
     int64_t order;
@@ -345,7 +347,7 @@ bool store_failures_has_record(struct store_failures *f, const char *id, struct 
         return false;
     order = number_of(f->store, id);
     for (int shop = 0, shops = 1; order && shop < shops; shop++)
-        has |= has_fact_at(story_of(f, order + shop, &shops), place);
+        has |= has_fact_at(story_of(f, order + shop, &shops), place, accepts, ctx);
     return db_end(&f->store->db) && has;
 }
 

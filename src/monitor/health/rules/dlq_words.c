@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "actions/inbox_commands.h"
+#include "actions/offer.h"
 #include "monitor/health/rules/shared.h"
 #include "record/cause.h"
 #include "text/plural.h"
@@ -12,13 +13,31 @@
 #define COMMAND_MAX 200 /* bytes; a longer one may not fit into the finding */
 #define PLACES_MAX  10  /* more refusals never fit into such a command */
 
-#define DETECT "if their format has changed, tracker --detect proposes settings"
+#define DETECT   "if their format has changed, tracker --detect proposes settings"
+#define OUTDATED "these events are outdated, since their orders have moved on"
 
 /* ---- the remedy ---- */
 
 static bool can_redrive(const struct figures *f, const struct inbox_cause *c)
 {
-    return !c->is_shape && !c->refusals[0]->is_foreign && f->flow->log.dlq_lost_ms < c->first_ms;
+    if (c->is_shape || c->refusals[0]->is_foreign || f->flow->log.dlq_lost_ms >= c->first_ms)
+        return false;
+    return offer_sends_any(c->refusals, c->open);
+}
+
+/* True if only outdated events remain to be dealt with. The others may be on their way. */
+static bool has_only_outdated(const struct inbox_cause *c)
+{
+    bool has_any = false;
+
+    for (size_t i = 0; i < c->open; i++) {
+        if (c->refusals[i]->state != REFUSAL_REFUSED)
+            continue;
+        if (!refusal_is_outdated(c->refusals[i]))
+            return false;
+        has_any = true;
+    }
+    return has_any;
 }
 
 static bool offers_redrive(const struct figures *f, const struct inbox_cause *c, struct strbuf *out)
@@ -74,6 +93,10 @@ static void advise(const struct figures *f, const struct inbox_cause *c, struct 
         strbuf_adds(out, " sends them again");
     } else if (is_format_wrong) {
         strbuf_adds(out, DETECT);
+    } else if (has_only_outdated(c)) {
+        strbuf_adds(out, OUTDATED "; monitor refused --by-cause shows how to dismiss them, or to "
+                                  "send them anyway");
+        w->chat.remedy = OUTDATED "; dismiss them, or send them anyway";
     } else if (f->inbox->cause_count > 1) {
         strbuf_adds(out, "monitor refused --by-cause lists them");
     } else {
@@ -91,6 +114,8 @@ static void advise_on_screen(const struct figures *f, const struct inbox_cause *
     w->screen_remedy = "";
     if (example->is_by_handler && strcmp(f->flow->log.kind, "command") == 0)
         w->screen_remedy = "restart the tracker for new code";
+    if (has_only_outdated(c))
+        w->screen_remedy = "these events are outdated";
     if (seems_format_wrong(f, example)) {
         w->screen_remedy = "their format may have changed";
         w->is_command_in_guide = true;

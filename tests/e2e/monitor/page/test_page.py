@@ -155,7 +155,7 @@ class Questions(PageTest):
         self.tab.click(".refusals a")
         self.tab.wait(".title", "1 refusal")
         self.tab.click(".commands summary")
-        self.tab.wait(".commands", "producer --redrive", "--summary 'no VAT number' --skip-outdated --ask")
+        self.tab.wait(".commands", "producer --redrive", "--summary 'no VAT number' --skip-outdated --with-earlier --ask")
         self.tab.value("history.back()")
         self.tab.wait("h1", "Order SO-2")
 

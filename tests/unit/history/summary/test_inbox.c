@@ -67,14 +67,14 @@ TEST(each_cause_has_its_own_count_and_value_and_the_newest_comes_first)
         "    refused     first 2026-11-22 10:00, latest 2026-11-22 10:00\n"
         "    example     SO-4 paid: SO-4: unknown product LAMP-9\n"
         "    send again  producer --redrive --exact-cause '#: unknown product #' --skip-outdated "
-        "--ask\n"
+        "--with-earlier --ask\n"
         "    dismiss     monitor --dismiss --exact-cause '#: unknown product #'\n\n"
         "3 open at billing: address of # has no postal code\n"
         "    value       12.50 EUR\n"
         "    refused     first 2026-11-22 10:00, latest 2026-11-22 10:00\n"
         "    example     SO-2 paid: address of SO-2 has no postal code\n"
         "    send again  producer --redrive --exact-cause 'address of # has no postal code' "
-        "--skip-outdated --ask\n"
+        "--skip-outdated --with-earlier --ask\n"
         "    dismiss     monitor --dismiss --exact-cause 'address of # has no postal code'\n\n"
         "In a cause, # stands for a value that varies.\n"
         "5 refusals are open, with 2 causes\n");
@@ -137,8 +137,9 @@ TEST(the_command_for_a_chat_has_no_text_of_an_order)
     f.now_ms = tracked.now_ms;
     found = alarm_of_newest_cause(&f);
     assert_has(found.remedy, "--exact-cause");
-    assert_string_equal(found.chat_redrive,
-                        "producer --redrive --refusal 'orders-dlq/0 @0' --skip-outdated --ask");
+    assert_string_equal(
+        found.chat_redrive,
+        "producer --redrive --refusal 'orders-dlq/0 @0' --skip-outdated --with-earlier --ask");
     flow_summary_free(d);
 }
 

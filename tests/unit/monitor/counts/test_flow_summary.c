@@ -903,20 +903,22 @@ static void feed_refusal(struct flow_summary *d, int64_t at_ms, const char *erro
 TEST(a_refusal_by_the_handler_says_so)
 {
     feed_refusal(*state, NOW - 5000, "unknown product P-1007 (Pen)");
-    assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
-                        "1 order has been refused since 17:04: your software says: unknown product "
-                        "P-1007 (Pen); once that is corrected, producer --redrive --exact-cause "
-                        "'unknown product # (Pen)' --skip-outdated --ask sends them again");
+    assert_string_equal(
+        take(*state).health.findings[HEALTH_DLQ].text,
+        "1 order has been refused since 17:04: your software says: unknown product "
+        "P-1007 (Pen); once that is corrected, producer --redrive --exact-cause "
+        "'unknown product # (Pen)' --skip-outdated --with-earlier --ask sends them again");
 }
 
 TEST(a_command_runs_its_old_code_until_the_tracker_is_restarted)
 {
     feed_log(*state, NOW - 9000, "INFO", "tracker started", "{\"processor\":\"command\"}");
     feed_refusal(*state, NOW - 5000, "no stock");
-    assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
-                        "1 order has been refused since 17:04: your software says: no stock; once "
-                        "that is corrected (restart the tracker for new code), producer --redrive "
-                        "--exact-cause 'no stock' --skip-outdated --ask sends them again");
+    assert_string_equal(
+        take(*state).health.findings[HEALTH_DLQ].text,
+        "1 order has been refused since 17:04: your software says: no stock; once "
+        "that is corrected (restart the tracker for new code), producer --redrive "
+        "--exact-cause 'no stock' --skip-outdated --with-earlier --ask sends them again");
 }
 
 TEST(an_old_refusal_is_a_note_and_with_the_setting_an_alarm)
@@ -972,7 +974,7 @@ TEST(after_a_change_of_format_the_dead_letters_of_a_deleted_topic_are_lost_too)
     assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
                         "1 order has been refused since 17:04: not an order: no JSON; if their "
                         "format has changed, tracker --detect proposes settings, and "
-                        "producer --redrive --skip-outdated --ask sends them again");
+                        "producer --redrive --skip-outdated --with-earlier --ask sends them again");
     feed_log(*state, NOW - 10000, "WARN",
              "the dead letter topic was deleted and created again, its earlier dead letters are "
              "lost",

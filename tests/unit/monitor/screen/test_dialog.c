@@ -141,6 +141,14 @@ TEST(tab_asks_for_a_preview_with_the_outdated_records)
     assert_true(ui.dialog.with_outdated);
 }
 
+TEST(ctrl_e_asks_for_a_preview_without_the_earlier_refusals)
+{
+    show(ACTION_SENT, (struct plan_preview){.refusals = 2, .records = 2, .earlier = 1});
+    assert_false(ui.dialog.without_earlier);
+    assert_int_equal(press('E' - '@'), UI_PREVIEW);
+    assert_true(ui.dialog.without_earlier);
+}
+
 TEST(the_dialog_is_painted_at_any_size)
 {
     show(ACTION_SENT, THREE);

@@ -1783,3 +1783,206 @@ TEST(a_dead_letter_is_not_sent_if_the_journal_knows_another_one_at_its_place)
     assert_int_equal(run(f), 0);
     assert_int_equal(f->redrive.outlook.preview.held_back[OBJECTION_OTHER_LETTER].count, 1);
 }
+
+static bool has_confirmed_all(void *self, const char *id, const char *group,
+                              const struct letter_marks *marks)
+{
+    (void)self, (void)id, (void)group, (void)marks;
+    return true;
+}
+
+TEST(a_dead_letter_without_a_line_is_passed_if_its_record_is_confirmed)
+{
+    struct fixture *f = *state;
+
+    *add_event(f, &process, 1, 0) = (struct redrive_history){0};
+    add_event(f, &process, 2, 1);
+    f->policy.letter.journal.is_confirmed = has_confirmed_all;
+    assert_int_equal(run(f), 1);
+    assert_string_equal(sent_id(f, 0), "0/1");
+    assert_int_equal(tally(f)->totals[REDRIVE_CLOSED], 1);
+}
+
+/* ---- earlier refusals ---- */
+
+static void list_open(void *self, struct order_list *out)
+{
+    (void)self;
+    for (struct refusal *r = journal.refusals; r < journal.refusals + MAX_LETTERS && r->id; r++)
+        *array_add(&out->rows) = (struct list_row){.refusal = r};
+}
+
+/* Adds a refusal after those that the order has so far. */
+static struct refusal *add_step(struct fixture *f, const struct letter *letter, const char *id,
+                                const char *status)
+{
+    int64_t at = f->partitions[0].end;
+    struct refusal *r = &journal.refusals[at];
+
+    add_event(f, letter, (uint64_t)*id, at);
+    *r = (struct refusal){.id = id,
+                          .status = status,
+                          .currency = "",
+                          .error = "no",
+                          .wording = "no",
+                          .cause = "no",
+                          .topic = letter->topic,
+                          .reason = record_reason_find(letter->reason, strlen(letter->reason)),
+                          .dead_letter = {"orders-dlq", 0, at},
+                          .line = at + 1,
+                          .order_number = *id,
+                          .refused_ms = 1};
+    for (int64_t i = 0; i < at; i++)
+        r->turn += strcmp(journal.refusals[i].id, id) == 0;
+    f->policy.letter.journal.list_open = list_open;
+    return r;
+}
+
+static const struct letter invalid_step = {true, "VALIDATE", "orders"};
+
+static void select_process(struct fixture *f, bool with_earlier)
+{
+    static const char *const reasons[] = {"PROCESS"};
+
+    f->policy.selection.values[SELECT_REASON] = (struct selection_values){reasons, 1};
+    f->policy.with_earlier = with_earlier;
+}
+
+TEST(with_earlier_adds_only_the_earlier_refusals_and_the_progress_remembers_them)
+{
+    struct fixture *f = *state;
+
+    add_step(f, &invalid_step, "B", "paid");
+    add_step(f, &invalid_step, "A", "paid");
+    add_step(f, &process, "A", "shipped");
+    add_step(f, &invalid_step, "A", "delivered");
+    select_process(f, true);
+    assert_int_equal(run(f), 2);
+    assert_string_equal(sent_id(f, 0), "0/1");
+    assert_string_equal(sent_id(f, 1), "0/2");
+
+    f->policy.selection = (struct selection){0};
+    f->policy.letter.journal = (struct redrive_journal){0};
+    assert_int_equal(run(f), 2);
+    assert_int_equal(check_sent(f), 4);
+}
+
+TEST(without_the_option_a_redrive_overtakes_and_warns)
+{
+    struct fixture *f = *state;
+
+    add_step(f, &invalid_step, "A", "paid");
+    add_step(f, &process, "A", "shipped");
+    select_process(f, false);
+    assert_int_equal(run(f), 1);
+    assert_non_null(strstr(strbuf_text(&f->redrive.earlier.remarks),
+                           "overtakes 1 earlier refusal of the same order:\n    A paid: no\n"));
+}
+
+TEST(an_event_is_held_back_while_the_dead_letter_of_an_earlier_one_is_gone)
+{
+    struct fixture *f = *state;
+
+    add_step(f, &invalid_step, "A", "paid");
+    add_step(f, &process, "A", "shipped");
+    add_step(f, &process, "B", "shipped");
+    f->partitions[0].low = 1;
+    select_process(f, true);
+    assert_int_equal(run(f), 1);
+    assert_string_equal(sent_id(f, 0), "0/2");
+    assert_int_equal(f->redrive.outlook.preview.held_back[OBJECTION_EARLIER_REFUSAL].count, 1);
+    dismiss(0);
+    assert_int_equal(run(f), 1);
+    assert_string_equal(sent_id(f, 1), "0/1");
+}
+
+TEST(an_event_stays_behind_if_kafka_refuses_an_earlier_one)
+{
+    struct fixture *f = *state;
+
+    add_step(f, &invalid_step, "A", "paid");
+    add_step(f, &process, "A", "shipped");
+    select_process(f, true);
+    f->fake_sink.otherwise.report_later = true;
+    begin(f);
+    turns(f, 5);
+    f->fake_sink.otherwise.report_later = false;
+    fake_sink_report(&f->fake_sink, 0, SINK_TOO_LARGE);
+    finish(f);
+    assert_int_equal(f->fake_sink.count, 1);
+    assert_int_equal(f->redrive.held_events, 1);
+}
+
+TEST(an_earlier_refusal_of_another_topic_does_not_go_to_the_topic_of_to)
+{
+    struct fixture *f = *state;
+
+    add_step(f, &(struct letter){true, "VALIDATE", "payments"}, "A", "paid");
+    add_step(f, &process, "A", "shipped");
+    select_process(f, true);
+    f->policy.letter.to = "orders-retry";
+    assert_int_equal(run(f), 0);
+    assert_int_equal(tally(f)->totals[REDRIVE_HELD_BACK], 1);
+}
+
+TEST(an_outdated_refusal_is_added_only_if_its_service_has_refused_the_end_too)
+{
+    struct fixture *f = *state;
+
+    for (int i = 0; i < 2; i++) {
+        struct refusal *paid = add_step(f, &invalid_step, i ? "B" : "A", "paid");
+
+        paid->outdated_ms = journal.known[i].outdated_ms = 1;
+        paid->is_end_refused = i == 1;
+    }
+    add_step(f, &process, "A", "shipped");
+    add_step(f, &process, "B", "shipped");
+    select_process(f, true);
+    f->policy.skips_outdated = true;
+    assert_int_equal(run(f), 3);
+    assert_string_equal(sent_id(f, 0), "0/1");
+}
+
+/* ---- the answer `newest` ---- */
+
+/* Each letter of `steps` is an event of the order. */
+static void add_twins(struct fixture *f, const char *id, const char *steps, struct consent *consent)
+{
+    static const char *const statuses[] = {"a", "b", "c"};
+
+    for (const char *step = steps; *step; step++) {
+        struct refusal *r = add_step(f, &process, id, statuses[*step - 'a']);
+
+        r->twins = strchr(step + 1, *step) ? TWIN_IS_NEWER : 0;
+        r->twins |= strchr(steps, *step) < step ? TWIN_IS_OLDER : 0;
+        consent_cover(consent, &(struct doubt_facts){0}, r);
+    }
+}
+
+TEST(the_newest_twins_are_sent_only_if_the_steps_keep_their_sequence)
+{
+    static const struct {
+        const char *id, *steps, *sent;
+    } orders[] = {{"A", "aab", "ab"},     {"B", "aba", ""},    {"C", "abba", ""},
+                  {"D", "abab", "ab"},    {"E", "ababa", ""},  {"F", "aabb", "ab"},
+                  {"G", "abcabc", "abc"}, {"H", "abcacb", ""}, {"I", "abccb", "a"}};
+    struct consent consent = {.answers[DOUBT_TWIN] = ANSWER_NEWEST};
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < sizeof(orders) / sizeof(*orders); i++)
+        add_twins(f, orders[i].id, orders[i].steps, &consent);
+    f->policy.consent = &consent;
+    run(f);
+    for (size_t i = 0; i < sizeof(orders) / sizeof(*orders); i++) {
+        LOCAL_STRBUF sent = {0};
+
+        for (size_t k = 0; k < f->fake_sink.count; k++) {
+            const struct refusal *r = &journal.refusals[strtol(sent_id(f, k) + 2, NULL, 10)];
+
+            if (strcmp(r->id, orders[i].id) == 0)
+                strbuf_adds(&sent, r->status);
+        }
+        assert_string_equal(strbuf_text(&sent), orders[i].sent);
+    }
+    consent_release(&consent);
+}
