@@ -174,10 +174,10 @@ class TrackedShop(Shop):
                 "order": {"format": "json", "id_path": "id", "status_path": "status"},
                 "processor": {"kind": "command", "command": "jq --unbuffered -c -f handler.jq", "max_in_flight": 64}}
 
-    def process(self, refused: str = "true") -> None:
-        """`refused` is a condition of jq on the value of a record."""
+    def process(self, refused: str = "true", error: str = '"outage"') -> None:
+        """`refused` is a condition of jq on the value of a record, and `error` an expression."""
         (self.folder / "handler.jq").write_text(
-            f'{{id}} + if .order | {refused} then {{result: "reject", error: "outage"}} else {{result: "ok"}} end')
+            f'{{id}} + if .order | {refused} then {{result: "reject", error: (.order | {error})}} else {{result: "ok"}} end')
         self.send()
         self.run("tracker", "-c", self.settings_file, "--drain", "-q")
 

@@ -73,6 +73,17 @@ class Asking(ShopTest):
         self.redrive("--ask", "--order", "B", text="newest\n", status=1)
         self.assertEqual(self.numbers(), [])
 
+    def test_a_command_that_overtakes_an_earlier_refusal_warns_and_asks_nothing(self):
+        self.open_shop("billing")
+        for n, (order, status) in enumerate([("A", "paid"), ("A", "delivered"), ("B", "paid"), ("B", "packed")]):
+            self.refused(order, status, n)
+        self.shop.trace()
+        self.assertIn("overtakes 1 earlier refusal", self.preview("--status", "packed"))
+        self.assertEqual(self.redrive("--ask", "--status", "packed").stderr.count("overtakes 1 earlier refusal"), 1)
+        self.assertEqual(self.numbers(), [3])
+        self.redrive("--status", "delivered", "--skip-outdated", "--with-earlier", "--ask")
+        self.assertEqual([json.loads(record["payload"])["n"] for record in self.shop.arrived()], [0, 1])
+
     def test_a_record_that_waits_for_a_running_tracker_is_a_doubt_for_its_order(self):
         self.open_tracked_shop()
         for order in "AB":

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import test_page
 from browser import Tab
+from refusing_shop import TrackedShop, hours_ago
 from test_acting_routes import BIN, HOSTILE, OPERATOR, children_of, recorded, wait_for
 
 setUpModule = test_page.setUpModule
@@ -120,6 +121,36 @@ class ExampleShop(test_page.PageTest):
         anna.click("dialog .main")
         anna.wait(".list", "No refusals match")
         self.assertEqual(repeats(), sorted(ticked + ["500", "502", "509"]))
+
+
+class Sequence(test_page.PageTest):
+    def test_a_send_takes_the_earlier_refusals_of_its_orders_along(self):
+        Path("shop").mkdir()
+        shop = TrackedShop(BROKER, Path("shop").resolve())
+        for order, status in ("A", "paid"), ("B", "paid"), ("C", "paid"), ("A", "shipped"), ("B", "shipped"):
+            shop.event(order, status, hours_ago(1))
+        shop.process(error='if .status == "paid" then "no exchange rate" else "not paid" end')
+        os.chdir(shop.folder)
+        self.listen("-c", shop.settings_file, MONITOR_OPERATOR_KEY=OPERATOR)
+        self.open("refused&open&cause=not%20paid")
+        self.tab.click(".toolbar button", "Select all")
+        self.tab.wait(".toolbar", "All open refusals")
+        self.begin_action("Send again", OPERATOR)
+        self.tab.wait("dialog", "2 earlier refusals", "paid: no exchange rate", "Send 4 records")
+        self.tab.click("dialog label:has(:enabled)", "First send 2 earlier refusals")
+        self.tab.wait("dialog", "would be overtaken", "Send 2 records")
+        self.tab.click("dialog label:has(:enabled)", "First send 2 earlier refusals")
+        self.tab.wait("dialog", "Send 4 records")
+        self.check_view("earlier")
+        self.tab.fill("[name=by]", "anna")
+        self.tab.click("dialog .main")
+        self.tab.wait("#banners", "4 sent")
+
+        shop.process(refused="false")
+        self.tab.wait(".banner.ok", "4 sent: 4 processed")
+        booked = [line for line in map(json.loads, Path("tracker.events").read_text().splitlines()) if line.get("outcome") == "processed"]
+        self.assertEqual({order: [line["order_status"] for line in booked if line["order_id"] == order] for order in "ABC"},
+                         {"A": ["paid", "shipped"], "B": ["paid", "shipped"], "C": []})
 
 
 if __name__ == "__main__":

@@ -28,6 +28,7 @@ class Order(BaseModel):
     status: str
     provider: str = ""  # of the payment
     total: float
+    currency: str = "EUR"
     quantity: int
     restock_seconds: float = 0  # the product is sold out for so long after the first request
 
@@ -62,6 +63,8 @@ async def book(order: Order, idempotency_key: str = Header()):
     check_stock(order)
     if order.status == "paid" and os.path.exists(f"{order.provider}.down"):
         raise HTTPException(500, f"{order.provider} does not answer")
+    if order.status == "paid" and os.path.exists(f"{order.currency}.missing"):
+        raise HTTPException(422, "no exchange rate")
     if order.quantity == 0 and os.path.exists("quantity.checked"):
         raise HTTPException(422, "this quantity would cause a division by zero")
     (seconds,) = db.execute("select seconds from slowness").fetchone()

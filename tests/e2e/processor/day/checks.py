@@ -119,6 +119,15 @@ def monitor_finds_journal_whole(shop: Shop) -> None:
     assert report["coverage"]["level"] == "whole", f"the journal has holes: {report['coverage']}"
 
 
+def all_trackers_have_no_refusal(shop: Shop) -> None:
+    shop.wait_for("no refusal is open", lambda: "No refusal is open" in shop.inbox())
+
+
+def no_event_was_refused_twice(shop: Shop) -> None:
+    refusals = Counter(event_of(line) for line in shop.journal() if line["outcome"] != "processed")
+    assert_none([event for event, count in refusals.items() if count > 1], "events were refused again")
+
+
 def inbox_is_empty(shop):
     shop.wait_for("no refusal is open", lambda: json.loads(shop.run("./bin/monitor --json").stdout)["refusals"]["open"] == 0)
 

@@ -159,9 +159,38 @@ def start_database_with_cold_cache(shop):
 
 def paste_printed_commands(shop):
     """The operator dismisses the poison orders, and sends all others again."""
-    inbox = shop.must("./bin/monitor refused --by-cause")
+    inbox = shop.inbox()
     for entry in re.findall(r"^\d.* open .*\n(?: .*\n)+", inbox, re.MULTILINE):
         label = "dismiss" if any(error in entry for error in POISON_ERRORS) else "send again"
         command = re.search(rf"^ +{label}  +(.*)", entry, re.MULTILINE)
         assert command, f"no command to {label} in: {entry}"
         shop.must(command[1])
+
+
+def add_second_tracker(shop: Shop) -> None:
+    shop.start_second_tracker()
+
+
+def lose_exchange_rate(shop: Shop) -> None:
+    """`paid` of the orders in francs is refused, and then their `shipped`, with another error."""
+    orders: set[str] = set()
+
+    def is_refused_by_both() -> bool:
+        orders.update(shop.place(later_statuses=shop.later_statuses, currency="CHF") for _ in range(3))
+        return all(any(line.get("order_id") in orders and "error" in line for line in shop.lines(name)) for name in shop.journals)
+
+    (shop.folder / "CHF.missing").touch()
+    shop.wait_for("both trackers have refused an order", is_refused_by_both)
+    shop.wait_for("each order has come to its end", lambda: {(order, "shipped") for order in orders} <= shop.handled())
+    (shop.folder / "CHF.missing").unlink()
+
+
+def paste_redrives(first_status: str):
+    """The operator runs each command once."""
+    def paste_redrives_once(shop: Shop) -> None:
+        entries = re.findall(r"^ +example +\S+ (\w+): .*\n +send again +(.*)", shop.inbox(), re.MULTILINE)
+        assert sorted(status for status, _ in entries) == ["paid", "shipped"], f"the inbox has {entries}"
+        for _, command in sorted(entries, key=lambda entry: entry[0] != first_status):
+            shop.must(command)
+
+    return paste_redrives_once

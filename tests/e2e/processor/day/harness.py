@@ -115,6 +115,7 @@ class Shop:
         self.events = []  # all that were sent: (order id, status)
         self.under_way = []  # the orders with events to come: (order, their statuses)
         self.reports = []
+        self.journals = ["tracker.events"]
         self.read = {}  # for each file: the position, and the lines before it
         self.outages = []  # of the application or its database: [began, ended]
         self.scene_began = time.time()
@@ -225,6 +226,15 @@ class Shop:
         self.tracker = self.start("tracker", "./bin/tracker", "-q", *(f"-s{setting}" for setting in settings))
         self.wait_for("the tracker has its partitions", lambda: assignments() > before)
 
+    def start_second_tracker(self) -> None:
+        self.start("second", "./bin/tracker", "-q", "-stracker.events_file=second.events", "-stracker.log_file=second.log")
+        self.journals.append("second.events")
+        self.wait_for("the second tracker has handled an event", lambda: any("order_id" in line for line in self.lines("second.events")))
+
+    def inbox(self) -> str:
+        events = "".join(f" --events {name}" for name in self.journals) if len(self.journals) > 1 else ""
+        return self.must(f"./bin/monitor{events} refused --by-cause")
+
     def stop_tracker(self):
         self.tracker.terminate()
         status = self.tracker.wait(WAIT_SECONDS)
@@ -308,7 +318,7 @@ class Shop:
         return lines
 
     def journal(self):
-        return [line for line in self.lines("tracker.events") if "order_id" in line and not is_deferral(line)]
+        return [line for name in self.journals for line in self.lines(name) if "order_id" in line and not is_deferral(line)]
 
     def handled(self) -> set[tuple[str, str]]:
         return set(map(event_of, self.journal()))

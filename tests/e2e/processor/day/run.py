@@ -20,7 +20,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from harness import DAY_MAX_SECONDS, HERE, Shop
-from scenes import SCENES, SHOPS, TRYING_SCENES, day_of
+from scenes import SCENES, SHOPS, TRYING_SCENES, TWO_TRACKERS_SCENES, day_of
 
 
 def chosen(variable, table):
@@ -77,7 +77,8 @@ def main():
     # Both signals end this process at once, and its programs end with it.
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     signal.alarm(DAY_MAX_SECONDS)
-    scenes, names = chosen("DAY_SCENES", SCENES | TRYING_SCENES), chosen("DAY_SHOPS", SHOPS) or list(SHOPS)
+    scenes = chosen("DAY_SCENES", SCENES | TRYING_SCENES | TWO_TRACKERS_SCENES)
+    names = chosen("DAY_SHOPS", SHOPS) or list(SHOPS)
     programs = Path(os.environ.get("DAY_BIN") or HERE.parents[3] / "bin").resolve()
     folder = Path(tempfile.mkdtemp(prefix="day-"))
     with ThreadPoolExecutor(len(names)) as pool:

@@ -2,6 +2,7 @@
 
 Both are functions that take the shop. A scene leaves a working shop behind, so that it can also run alone. Only its
 refusals stay for the scene `repair`. A shop with retry.keep_trying has a day of its own, which runs at the same time.
+So has the shop with two trackers.
 """
 
 import checks as see
@@ -12,6 +13,7 @@ SHOPS = {
     "busy": {"orders_per_second": 20, "partitions": 4},
     "quiet-trying": {"orders_per_second": 0.5, "partitions": 1, "later_statuses": ("paid", "shipped"), "keep_trying": "6h"},
     "busy-trying": {"orders_per_second": 5, "partitions": 4, "later_statuses": ("paid", "shipped"), "keep_trying": "6h"},
+    "two-trackers": {"orders_per_second": 2, "partitions": 4, "later_statuses": ("paid", "shipped")},
 }
 
 SCENES = {
@@ -79,9 +81,24 @@ TRYING_SCENES = {
 
 AFTER_EACH_TRYING_SCENE = [see.no_valid_order_is_dead_letter]
 
+REPAIRED = [see.all_trackers_have_no_refusal, see.no_event_was_refused_twice, see.each_valid_order_is_booked_once,
+            see.events_are_booked_in_sequence]
+
+TWO_TRACKERS_SCENES = {
+    "sequence": [
+        (do.add_second_tracker, []),
+        (do.lose_exchange_rate, []),
+        (do.paste_redrives("shipped"), REPAIRED),
+        (do.lose_exchange_rate, []),
+        (do.paste_redrives("paid"), REPAIRED),
+    ],
+}
+
 
 def day_of(shop_name: str) -> tuple[dict, list]:
     """Returns the scenes, and the checks after each of them."""
+    if shop_name == "two-trackers":
+        return TWO_TRACKERS_SCENES, []
     if "keep_trying" in SHOPS[shop_name]:
         return TRYING_SCENES, AFTER_EACH_TRYING_SCENE
     return SCENES, AFTER_EACH_SCENE
