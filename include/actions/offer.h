@@ -17,7 +17,7 @@ bool offer_sends_any(const struct refusal *const *refusals, size_t count);
 /* Returns how many of them it leaves out as outdated. */
 size_t offer_count_outdated(const struct refusal *const *refusals, size_t count);
 
-/* Appends lines about the earlier refusals that it sends first, and about those that it cannot
- * send. Each comes after `indent`, and is safe to print. */
-void offer_write_earlier(const struct refusal *const *refusals, size_t count, const char *indent,
+/* Appends lines about those that are over the limit, about the earlier refusals that it sends
+ * first, and about those that it cannot send. Each comes after `indent`, and is safe to print. */
+void offer_write_remarks(const struct refusal *const *refusals, size_t count, const char *indent,
                          struct strbuf *out);

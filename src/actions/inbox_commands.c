@@ -203,6 +203,6 @@ void inbox_offer(const struct inbox *s, const struct selection *selection,
     add_redrive(s, &c, redrive);
     add_dismiss(s, &c, dismiss);
     preview_write_doubts(c.items, c.count, services, "", doubts);
-    offer_write_earlier(c.items, c.count, "", earlier);
+    offer_write_remarks(c.items, c.count, "", earlier);
     free(c.items);
 }

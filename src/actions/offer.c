@@ -1,15 +1,21 @@
 #include "actions/offer.h"
 
+#include <inttypes.h>
+#include <sys/param.h>
+
 #include "actions/earlier.h"
 #include "actions/preview.h"
 #include "text/plural.h"
 
 /* The limit holds for the dead letters of another program only if they count their failures. */
+static bool is_over_limit(const struct refusal *r)
+{
+    return !r->is_foreign && r->replays >= OFFER_MAX_REPLAYS;
+}
+
 static bool can_send(const struct refusal *r, bool skips_outdated)
 {
-    if (!r->is_foreign && r->replays >= OFFER_MAX_REPLAYS)
-        return false;
-    return preview_fate_of(r, skips_outdated) == PREVIEW_SEND;
+    return !is_over_limit(r) && preview_fate_of(r, skips_outdated) == PREVIEW_SEND;
 }
 
 static bool can_send_first(const void *unused, const struct refusal *r)
@@ -100,18 +106,36 @@ static void write_held_back(struct earlier_check *check, const struct refusal *c
     strbuf_addf(out, "%sthis holds back %zu event%s, because it cannot send an earlier refusal:\n",
                 indent, held, PLURAL_S(held));
     earlier_write(&obstacles, indent, out);
-    strbuf_addf(
-        out,
-        "%s    send such refusals with --from-journal or a higher --max-replays, or dismiss "
-        "them\n",
-        indent);
+    strbuf_addf(out,
+                "%s    raise --max-replays, use --from-journal if the dead letter is gone, or "
+                "dismiss such refusals\n",
+                indent);
 }
 
-void offer_write_earlier(const struct refusal *const *refusals, size_t count, const char *indent,
+static void write_over_limit(const struct refusal *const *refusals, size_t count,
+                             const char *indent, struct strbuf *out)
+{
+    int64_t most = 0;
+    size_t over = 0;
+
+    for (size_t i = 0; i < count; i++) {
+        if (!is_over_limit(refusals[i]) || preview_fate_of(refusals[i], true) != PREVIEW_SEND)
+            continue;
+        most = MAX(most, refusals[i]->replays);
+        over++;
+    }
+    if (over > 0)
+        strbuf_addf(
+            out, "%sthis leaves out %zu, sent too often already; add --max-replays %" PRId64 "\n",
+            indent, over, most + 1);
+}
+
+void offer_write_remarks(const struct refusal *const *refusals, size_t count, const char *indent,
                          struct strbuf *out)
 {
     LOCAL_EARLIER_CHECK check = {.skips_outdated = true, .is_sent = can_send_first};
 
+    write_over_limit(refusals, count, indent, out);
     if (!earlier_exists(refusals, count))
         return;
     write_found(&check, refusals, count, indent, out);

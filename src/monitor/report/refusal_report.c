@@ -152,10 +152,14 @@ static void add_refusal(const struct search *s, const struct story *story, const
         strbuf_adds(&e.edit, EDIT_FOR_PEOPLE);
     }
     refusal_report_row(out, "send again", strbuf_text(&e.send));
-    offer_write_earlier(&r, 1, INDENT, out);
+    offer_write_remarks(&r, 1, INDENT, out);
     refusal_report_row(out, "correct", strbuf_text(&e.edit));
     refusal_report_row(out, "dismiss", strbuf_text(&e.dismiss));
-    if (refusal_is_outdated(r))
+    if (refusal_is_outdated(r) && r->is_end_refused)
+        refusal_report_row(out, "outdated",
+                           "--skip-outdated leaves this event out, but the command for the "
+                           "order's final event sends both");
+    else if (refusal_is_outdated(r))
         refusal_report_row(out, "outdated",
                            "the order has moved on, so --skip-outdated leaves this event out");
     evidence_release(&e);
@@ -186,7 +190,7 @@ static void put_refusal(struct json_writer *w, const struct evidence *e, const s
 {
     LOCAL_STRBUF earlier = {0};
 
-    offer_write_earlier(&r, 1, "", &earlier);
+    offer_write_remarks(&r, 1, "", &earlier);
     json_begin_object(w, NULL);
     json_text(w, "record", r->place);
     json_text(w, "refused_by", r->refused_by);

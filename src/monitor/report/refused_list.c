@@ -277,7 +277,7 @@ static void add_cause_text(const struct inbox *s, const struct service_summary *
     add_line(out, &line);
     if (inbox_add_redrive(s, c, &command)) {
         strbuf_addf(out, "    send again  %s" FOR_PEOPLE "\n", command.data);
-        offer_write_earlier(c->refusals, c->open, "                ", out);
+        offer_write_remarks(c->refusals, c->open, "                ", out);
         preview_write_doubts(c->refusals, c->open, services, "                ", out);
         add_outdated(c, out);
     }

@@ -62,7 +62,7 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
     if (inbox_add_redrive(f->inbox, c, &command))
         strbuf_addf(out, "\nto send them again:\n    %s" FOR_PEOPLE, command.data);
     strbuf_addc(out, '\n');
-    offer_write_earlier(c->refusals, c->open, "", out);
+    offer_write_remarks(c->refusals, c->open, "", out);
     preview_write_doubts(c->refusals, c->open, f->services, "", out);
     strbuf_adds(out, "to dismiss them:\n    ");
     inbox_add_dismiss(f->inbox, c, out);

@@ -156,4 +156,6 @@ TEST(an_alarm_offers_no_command_for_what_a_redrive_would_not_send)
     assert_offers_nothing("not paid");
     found = alarm_of("no rate");
     assert_lacks(found.text, "outdated");
+    assert_has(entry("no rate", false),
+               "leaves out 1, sent too often already; add --max-replays 4");
 }

@@ -25,7 +25,8 @@ static bool can_redrive(const struct figures *f, const struct inbox_cause *c)
     return offer_sends_any(c->refusals, c->open);
 }
 
-/* True if only outdated events remain to be dealt with. The others may be on their way. */
+/* True if only outdated events remain to be dealt with. The others may be on their way. An event
+ * whose order has ended only with another refusal is still needed. */
 static bool has_only_outdated(const struct inbox_cause *c)
 {
     bool has_any = false;
@@ -33,7 +34,7 @@ static bool has_only_outdated(const struct inbox_cause *c)
     for (size_t i = 0; i < c->open; i++) {
         if (c->refusals[i]->state != REFUSAL_REFUSED)
             continue;
-        if (!refusal_is_outdated(c->refusals[i]))
+        if (!refusal_is_outdated(c->refusals[i]) || c->refusals[i]->is_end_refused)
             return false;
         has_any = true;
     }

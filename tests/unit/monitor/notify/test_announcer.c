@@ -513,6 +513,15 @@ TEST(an_episode_that_stays_open_hides_no_lasting_outage_with_another_cause)
     assert_string_equal(pass(HOUR), "[CRIT>OK down over]");
 }
 
+TEST(a_cause_is_news_again_when_the_chat_has_heard_of_its_end)
+{
+    flap_until_quiet();
+    assert_has(outage(2, MINUTE), "began");
+    assert_has(pass(HOUR), "over");
+    assert_has(outage(1, 10 * MINUTE), "began");
+    assert_has(outage(2, 10 * MINUTE), "began");
+}
+
 TEST(the_cause_of_an_unannounced_outage_may_change_later)
 {
     flap_until_quiet();
