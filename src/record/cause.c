@@ -183,7 +183,6 @@ void cause_word_first_line(char out[CAUSE_WORDING_SIZE], const char *exception, 
     cause_word(out, exception, strbuf_text(&line));
 }
 
-/* The result is never longer than `shared` was, so it is written in place. */
 /* True if both words are the same, as far as they have room after `len` bytes of a cause. */
 static bool is_same_word(const char *own, size_t a, const char *other, size_t b, size_t len)
 {
@@ -192,6 +191,7 @@ static bool is_same_word(const char *own, size_t a, const char *other, size_t b,
     return MIN(a, room) == MIN(b, room) && memcmp(own, other, MIN(a, room)) == 0;
 }
 
+/* The result is never longer than `shared` was, so it is written in place. */
 void cause_share(char shared[CAUSE_WORDING_SIZE], const char *wording)
 {
     const char *own = shared;

@@ -196,16 +196,17 @@ static void paint_shared_place(struct screen *s, const struct view *v, struct re
 {
     enum panel active = v->ui->panel;
     bool shows_table = active > PANEL_LOGS && !(placed >> active & 1);
+    unsigned for_table = placed | 1U << PANEL_EVENTS; /* see panel_list */
+    unsigned for_events = ~(1U << PANEL_EVENTS);
     int height = shows_table ? panel_list_rows(v, active) + FRAME_ROWS : r.height;
 
     if (r.height - height < LIST_MIN || v->ui->is_zoomed || is_narrowed(v->ui)) {
         panel_list(s, v, r, PANEL_EVENTS, placed);
         return;
     }
-    panel_list(s, v, (struct rect){r.x, r.y, r.width, height}, PANEL_EVENTS,
-               placed | 1U << PANEL_EVENTS);
+    panel_list(s, v, (struct rect){r.x, r.y, r.width, height}, PANEL_EVENTS, for_table);
     panel_list(s, v, (struct rect){r.x, r.y + height, r.width, r.height - height}, PANEL_EVENTS,
-               ~(1U << PANEL_EVENTS));
+               for_events);
 }
 
 static void paint_row(struct screen *s, const struct view *v, const struct layout_row *row,
