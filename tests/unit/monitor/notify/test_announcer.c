@@ -517,7 +517,7 @@ TEST(a_cause_is_news_again_when_the_chat_has_heard_of_its_end)
 {
     flap_until_quiet();
     assert_has(outage(2, MINUTE), "began");
-    assert_has(pass(HOUR), "over");
+    assert_has(pass(30 * MINUTE), "over");
     assert_has(outage(1, 10 * MINUTE), "began");
     assert_has(outage(2, 10 * MINUTE), "began");
 }
