@@ -1838,7 +1838,8 @@ static struct refusal *add_step(struct fixture *f, const struct letter *letter, 
     return r;
 }
 
-static const struct letter invalid_step = {true, "VALIDATE", "orders"};
+static const struct letter invalid_step = {
+    .is_there = true, .reason = "VALIDATE", .topic = "orders"};
 
 static void select_process(struct fixture *f, bool with_earlier)
 {
@@ -1917,7 +1918,8 @@ TEST(an_earlier_refusal_of_another_topic_does_not_go_to_the_topic_of_to)
 {
     struct fixture *f = *state;
 
-    add_step(f, &(struct letter){true, "VALIDATE", "payments"}, "A", "paid");
+    add_step(f, &(struct letter){.is_there = true, .reason = "VALIDATE", .topic = "payments"}, "A",
+             "paid");
     add_step(f, &process, "A", "shipped");
     select_process(f, true);
     f->policy.letter.to = "orders-retry";
