@@ -123,12 +123,14 @@ static void take_report(struct redrive *r, struct redrive_entry *entry,
         return;
     }
     record->sent_by = NULL;
-    redrive_record_mark(r, record, false);
-    if (entry->fate != REDRIVE_SEND) { /* see take_back */
+    /* See take_back. The record may have arrived, and whoever has just dismissed it may not have
+     * looked for its mark yet. So the mark stays. */
+    if (entry->fate != REDRIVE_SEND) {
         entry->source->tally.counts.sent--;
         redrive_leave_out(r, entry, entry->fate);
         return;
     }
+    redrive_record_mark(r, record, false);
     count_as_sent(r, entry);
     note_failure(r, entry, report);
 }

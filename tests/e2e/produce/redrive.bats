@@ -293,7 +293,7 @@ sent 1, acknowledged 1, over --max-replays 0, cannot be sent 0, failed 0" -c tra
   diff <(redriven_ids | uniq) <(dead_ids)
 }
 
-# marks PID: prints a number for each record that this redrive has handed to Kafka's client and not yet settled. These
+# marks PID: prints a number for each record that this redrive has handed to Kafka's client, and that may yet arrive. These
 # are its locks from byte 2^31 - 1 on, see src/journal/redrive_lock.c.
 marks() {
   cat "/proc/$1/fdinfo/"* 2>/dev/null | awk '$1 == "lock:" && $(NF - 1) >= 2147483647 { print $(NF - 1) }' | sort
@@ -352,7 +352,6 @@ has_mark_or_is_gone() { # PID
   for order in {10..29}; do
     monitor --dismiss --order "$order" || echo "exit status $?"
   done >answers 2>&1
-  wait_for has_no_mark "$pid"
   kill -CONT "$broker"
   wait "$pid" || fail "$(cat run.log)"
   ! grep 'exit status' answers || return

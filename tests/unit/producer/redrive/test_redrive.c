@@ -1692,7 +1692,8 @@ TEST(while_kafka_is_away_one_record_is_marked_and_can_be_taken_back)
     assert_int_equal(check_sent(f), 1);
     assert_int_equal(tally(f)->counts.failed, 0);
     assert_int_equal(tally(f)->totals[REDRIVE_DISMISSED], 2);
-    assert_false(journal.is_marked[0] || journal.is_marked[1] || journal.is_marked[2]);
+    assert_true(journal.is_marked[0]); /* it may have arrived */
+    assert_false(journal.is_marked[1] || journal.is_marked[2]);
 }
 
 /* The dead letter has "value", and the record has had "original". */
