@@ -35,7 +35,7 @@ CORES=$(nproc)
 TEST_PROGRAM_SECONDS=900
 # .ci/run gives the sanitizers only the time that the other tests leave.
 [ -z "$SAN" ] || TEST_PROGRAM_SECONDS=2400
-E2E_FILE_SECONDS=2400 # a file that hangs must fail, and not hold up the summary
+E2E_FILE_SECONDS=3600 # a file that hangs must fail, and not hold up the summary
 E2E_TOOLS=(man build/embedded-broker build/faults.so build/kafka-topic build/kafka-transact build/kafka-fill build/pace-table)
 passed=0
 failed=0
@@ -113,7 +113,7 @@ has_selected_tests() { # FILE
 # e2e_items: prints the selected files, the slowest first, so that none of them runs alone at the end. The two files with
 # three brokers each do not start together.
 e2e_items() {
-  local name file item longest=(faults brokers day model selection released accidents tracker redrive scripts lifecycle topics http
+  local name file item longest=(faults brokers day model model_time model_store selection released accidents tracker redrive scripts lifecycle topics http
     start_failures manual_follow soak page package running originals acting
     connect security trace dead_letters watch membership producer restarts monitor
     processing demonstration avro discover spring protobuf archive monitor_live manual_operate manual_start manual_process

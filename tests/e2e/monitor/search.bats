@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # Finding an order by monitor.fields, and the store as users meet it. Without Kafka.
-# model.bats checks that no fault of the store changes an answer.
+# model_store.bats checks that no fault of the store changes an answer.
 
 # bats and the helpers set the variables that shellcheck reports as unset.
 # shellcheck disable=SC2154

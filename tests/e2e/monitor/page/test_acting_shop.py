@@ -144,7 +144,7 @@ class Sequence(test_page.PageTest):
         self.check_view("earlier")
         self.tab.fill("[name=by]", "anna")
         self.tab.click("dialog .main")
-        self.tab.wait("#banners", "4 sent")
+        self.tab.wait("#banners", "4 sent: 4 still wait")  # "0 of 4 sent" comes first
 
         shop.process(refused="false")
         self.tab.wait(".banner.ok", "4 sent: 4 processed")
