@@ -296,7 +296,7 @@ screen_shows() { # TEXT
     <(jq -S 'def names: if .properties then .properties | to_entries[] | .key as $k | .value | names | [$k] + .
         elif .items then .items | names | ["*"] + . else [] end;
       names | join(".")' "$ROOT/docs/monitor.schema.json" |
-      grep -vE '(causes|retrying_orders).*value|retrying_orders.*common' | sort -u) # lists that depend on the orders' fields
+      grep -vE '(causes|retrying_orders).*value|retrying_orders.*(common|title)' | sort -u) # these depend on what the orders have
 }
 
 @test "--since reads what rotation has moved out of the journal, compressed files too" {
