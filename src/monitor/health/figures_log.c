@@ -36,6 +36,17 @@ static const struct lag_reading *begin_of_trend(const struct tracker_log *log)
     return peak < last ? &r[peak] : &r[0];
 }
 
+/* With retry.keep_trying, a few orders are always in their quick attempts during an outage. Their
+ * number does not grow, but it may never fall for some readings by chance. */
+static bool is_only_chance(const struct tracker_log *log)
+{
+    const struct lag_reading *first = &log->readings[0];
+    const struct lag_reading *last = &log->readings[log->reading_count - 1];
+
+    return log->deferred.is_known &&
+           last->lag * (last->at_ms - first->at_ms) < QUEUE_MS * (last->offsets - first->offsets);
+}
+
 /* Compares the last readings of lag and offsets, as Burrow does, instead of setting a limit. */
 static void take_trend(struct figure_lag *lag, const struct tracker_log *log)
 {
@@ -61,6 +72,7 @@ static void take_trend(struct figure_lag *lag, const struct tracker_log *log)
         return;
     lag->is_outpaced |= !shrank && r[0].lag > 0 && r[last].lag > r[0].lag &&
                         r[last].offsets > r[0].offsets; /* a rise from 0 is no trend yet */
+    lag->is_outpaced &= !is_only_chance(log);
     lag->is_frozen = r[last].lag > 0 && r[0].lag > 0 && r[last].offsets == r[0].offsets;
 }
 

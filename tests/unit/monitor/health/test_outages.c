@@ -396,6 +396,24 @@ static const char *note_of_retries(void)
     return note ? note->text : "";
 }
 
+/* Returns the verdict if the lag was `before` at each reading, and `last` at the latest one. */
+static enum level with_lags(int64_t before, int64_t last)
+{
+    struct tracker_log *log = &summary->log;
+
+    for (int i = 0; i < log->reading_count; i++)
+        log->readings[i].lag = i < log->reading_count - 1 ? before : last;
+    return live(1, 0);
+}
+
+TEST(a_lag_of_a_few_quick_attempts_is_no_trend)
+{
+    begin_keeping();
+    live(92, 10);
+    assert_int_equal(with_lags(1, 2), LEVEL_OK);
+    assert_int_equal(with_lags(1, 30), LEVEL_WARN);
+}
+
 TEST(four_orders_that_fail_all_night_are_only_a_note)
 {
     begin_keeping();
