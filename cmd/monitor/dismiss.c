@@ -30,7 +30,7 @@ static enum action_kind kind_of(const struct options *o)
 
 /* ---- unconfirmed orders ---- */
 
-/* Each of them has to be looked up in the user's system, so only its id selects it. */
+/* A person has to look up each unconfirmed order in their own system, so only ids select them. */
 static bool names_only_orders(const struct options *o)
 {
     size_t typed = (size_t)o->selecting.values[SELECT_ORDER].count;

@@ -1,5 +1,5 @@
-/* When the tracker only assumes a success, the order may be missing in the user's system. It is
- * unconfirmed until the handler confirms it, or a person dismisses it. */
+/* When the tracker only assumes a success, the order may be missing in the user's system. The
+ * order is unconfirmed until the handler confirms the success, or a person dismisses the doubt. */
 
 #include <string.h>
 
@@ -50,7 +50,7 @@ static bool is_dismissed(const struct story *s, const struct fact *f)
     return false;
 }
 
-/* Of several lines about one record, the inbox has one, and its dismissal covers the others. */
+/* The inbox lists one line for each record. Its dismissal covers the record's earlier lines. */
 bool story_is_unconfirmed(const struct story *s, size_t fact)
 {
     const struct fact *f = s->facts.items[fact];

@@ -69,7 +69,7 @@ static inline const char *retrying_title(const struct retrying_cause *c)
     return c->title ? c->title : c->text;
 }
 
-/* True if a # in the title stands for something. */
+/* True if a # in the title replaces a value that varies. */
 bool retrying_title_varies(const struct retrying_cause *c);
 
 const struct retrying_order *retrying_copy(const struct retrying_order *o, struct arena *arena);

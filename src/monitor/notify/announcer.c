@@ -373,7 +373,7 @@ static bool expects_news(const struct announcer *h, int64_t within_ms)
 
 static void announce_fault(struct episode *e, enum news news)
 {
-    if (!e->is_open) /* the chat has heard of their end */
+    if (!e->is_open) /* the chat was told that the other faults have ended */
         e->other_faults.count = 0;
     if (news == NEWS_BEGAN)
         e->has_other_fault = has_other_fault(e);

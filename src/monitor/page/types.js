@@ -121,7 +121,7 @@
  * @typedef {object} Cause
  * @property {string} cause for people
  * @property {string} [title] the same with a value that all its open refusals have
- * @property {boolean} varies a # in the title, or else in the cause, stands for something
+ * @property {boolean} varies a # in the title, or else in the cause, replaces a value
  * @property {string} key
  * @property {boolean} is_shape the key stands for several similar causes
  * @property {?string} service

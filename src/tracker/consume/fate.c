@@ -109,8 +109,8 @@ static int64_t asked_ms(const struct lane_env *env, const struct attempt_result 
     return MIN(r->retry_after_ms, RETRY_AFTER_MAX_TIMES * env->policy->retry.max_delay_ms);
 }
 
-/* An attempt had no answer, and now the endpoint says that it has the order. If it said the same
- * before, it means something else, such as "not paid yet". */
+/* An attempt had no answer, and now the endpoint says that it has the order. If a 409 also came
+ * before that attempt, the status means something else, such as "not paid yet". */
 static bool has_order(const struct slot *slot, const struct attempt_result *r)
 {
     return r->hint == HINT_HAS_ORDER && slot->unanswered_ms > 0 && !slot->had_conflict;
@@ -237,7 +237,7 @@ static const struct attempt_result *simplify(const struct slot *slot, const stru
     return plain;
 }
 
-/* In hours of attempts, one is likely to time out. So a 409 may stand for a success only if no
+/* In hours of attempts, one is likely to time out. So a 409 counts as a success only if no
  * other answer came since that timeout. Of an order that was taken over, the earlier answers are
  * not known. */
 static void doubt_conflicts(struct slot *slot, const struct attempt_result *r)
@@ -339,7 +339,8 @@ static enum result_kind kind_of(const struct slot *slot, const struct lane_env *
     return r->kind;
 }
 
-/* Whoever trusts any 409 has not meant one among hours of attempts, of which some will time out. */
+/* With any_409, an earlier 409 is ignored. That does not hold for an order that keeps trying,
+ * because in hours of attempts, some will time out. */
 static void note_conflict(struct slot *slot, const struct lane_env *env,
                           const struct attempt_result *r)
 {

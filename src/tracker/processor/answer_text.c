@@ -143,7 +143,7 @@ static bool is_character(uint32_t code)
     return code > 0 && code <= 0x10ffff && (code & ~0x7ffU) != 0xd800;
 }
 
-/* Writes the bytes for which the beginning of the text stands, and returns how many it has read. */
+/* Decodes the first escape or byte of the text into `out`. Returns the number of bytes read. */
 static size_t read_piece(const char *text, unsigned kinds, char out[4], size_t *out_len)
 {
     uint32_t code = 0;

@@ -37,8 +37,8 @@ static bool is_https(const struct http_endpoint *ep)
 
 /* ---- retiring connections ---- */
 
-/* A balancer of connections leaves an open one at an instance that has failed, and gives only new
- * ones to the healthy instances. libcurl closes the connection when this answer has ended. */
+/* A load balancer may leave an open connection at an instance that has failed, and give only new
+ * connections to the healthy instances. So libcurl closes this connection after the answer. */
 static void retire(struct http_call *c)
 {
     struct http_endpoint *ep = c->endpoint;

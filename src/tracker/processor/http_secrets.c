@@ -17,8 +17,8 @@
 #define BETWEEN_PARTS    " ,;=\"" /* as in Bearer abc, session=abc; and token="abc" */
 
 /* Returns with how many bytes the text spells `c`: as it is, with the backslash of JSON, or with
- * the code of a URL. Returns 0 if it begins with something else. An endpoint reads a + in a query
- * as a blank, and a form has it for one. */
+ * the code of a URL. Returns 0 if it begins with something else. A + and a blank count as the
+ * same, because queries and forms write a blank as +. */
 static size_t spelling_len(const char *text, size_t len, char c)
 {
     char code[sizeof("%2F")];

@@ -78,7 +78,8 @@ static int latest_first(const void *left, const void *right)
                                           : COMPARE(b->record.offset, a->record.offset);
 }
 
-/* Takes the latest ones that are open, or dismissed; with a `limit` of -1 all of them. */
+/* Takes the latest assumed successes: the open ones if `is_open`, and otherwise the dismissed ones.
+ * A `limit` of -1 means all. */
 static void take_assumptions(struct store *s, bool is_open, int limit, struct inbox *box)
 {
     struct db_rows rows =
