@@ -77,7 +77,8 @@ bool worker_read(struct worker *w);
 int worker_next_line(struct worker_lines *l, const char **line, size_t *len);
 
 /* Checks whether the process has ended, and if so kills the rest of its group. Returns true once
- * for each process. `ended` then says how it ended; its last output can still be read. */
+ * for each process. `ended` then says how it ended, and `has_begun` whether it had read. Its last
+ * output can still be read. */
 bool worker_has_ended(struct worker *w, int64_t now_ms);
 
 /* Kills the process group. worker_has_ended reports the end. The restart has no delay: that the

@@ -56,7 +56,8 @@ void pending_add(struct pending_queue *q, const struct attempt *a)
                                           .place = place,
                                           .first_place = first_place,
                                           .partition = a->message->partition,
-                                          .offset = a->message->offset};
+                                          .offset = a->message->offset,
+                                          .is_deferred = a->is_late};
 }
 
 /* Some commands answer with a short id: they build it from topic, partition and offset, or cut it

@@ -328,6 +328,19 @@ TEST(a_busy_answer_or_a_timeout_of_one_order_does_not_slow_the_others)
     assert_int_equal(attempts(0), 1);
 }
 
+TEST(deferred_orders_that_hang_leave_one_place_for_a_new_order)
+{
+    w->policy.lane.max_in_flight = 3;
+    run("ABCD", 500);
+    for (int i = 0; i < 4; i++)
+        answers[i] = silence;
+    world_run_for(w, 2 * SECOND);
+    assert_int_equal(w->processor.pending_count, 2);
+    add("e");
+    world_run_for(w, 10);
+    assert_int_equal(w->processed, 1);
+}
+
 TEST(a_handler_that_is_down_is_spared_and_logged_until_its_next_success)
 {
     size_t starts;

@@ -187,6 +187,35 @@ TEST(an_order_that_cannot_wait_is_given_up_at_its_next_failure)
                      SCHEDULE_GIVE_UP);
 }
 
+TEST(a_command_that_may_be_broken_makes_no_dead_letter_and_the_own_try_begins_again)
+{
+    struct schedule s = keeping(HOUR);
+    struct schedule_order o = inherited_after(2 * HOUR);
+    struct schedule_failure crash = {.attempt = 1, .may_be_broken = true};
+
+    for (; crash.now_ms <= HOUR; crash.now_ms += 10 * MINUTE)
+        assert_true(fail_with(&s, &o, crash) > 0);
+    assert_true(fail_at(&s, &o, 9, HOUR + 9 * MINUTE) > 0);
+    assert_int_equal(fail_at(&s, &o, 10, HOUR + 10 * MINUTE), SCHEDULE_GIVE_UP);
+}
+
+TEST(an_order_without_time_of_its_own_is_tried_again_after_a_command_that_may_be_broken)
+{
+    const struct schedule_failure crash = {.attempt = 1, .may_be_broken = true};
+    const struct schedule_failure again = {.attempt = 2, .may_be_broken = true};
+    struct schedule without_setting = keeping(0);
+    struct schedule drain = keeping(HOUR);
+    struct schedule_order o = inherited_after(2 * HOUR);
+
+    drain.is_drain = true;
+    assert_in_range(fail_with(&without_setting, &o, again), SECOND, 2 * SECOND);
+    assert_in_range(fail_with(&drain, &o, crash), SECOND, 2 * SECOND);
+    assert_int_equal(fail_with(&drain, &o, again), SCHEDULE_NEXT_RUN);
+    assert_int_equal(fail_at(&drain, &o, 2, 0), SCHEDULE_GIVE_UP);
+    o.is_gone = true;
+    assert_int_equal(fail_with(&drain, &o, crash), SCHEDULE_GIVE_UP);
+}
+
 /* ---- 4 ---- */
 
 TEST(only_the_success_of_an_order_that_was_failing_calls_two_others)
@@ -267,6 +296,41 @@ TEST(a_handler_that_is_down_gets_ten_requests_a_second_besides_first_attempts)
 }
 
 /* ---- 6 ---- */
+
+TEST(after_a_deferred_order_without_an_answer_new_ones_have_the_handler_for_as_long_again)
+{
+    static const struct {
+        int64_t answer_ms; /* after the start of the deferred attempt */
+        int64_t rest_ms;   /* after that answer */
+    } cases[] = {{5 * SECOND, 5 * SECOND}, {20 * SECOND, 20 * SECOND}, {2 * MINUTE, 30 * SECOND}};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct schedule s = keeping(HOUR);
+        int64_t answer_ms = START + cases[i].answer_ms;
+
+        schedule_note_silence(&s, true, START, START + SECOND);
+        assert_true(schedule_rests(&s, answer_ms));
+        schedule_note_answer(&s, answer_ms);
+        schedule_note_answer(&s, answer_ms + 1);
+        assert_true(schedule_rests(&s, answer_ms + cases[i].rest_ms - 1));
+        assert_false(schedule_rests(&s, answer_ms + cases[i].rest_ms));
+    }
+}
+
+TEST(new_orders_without_an_answer_neither_begin_a_rest_nor_prolong_it)
+{
+    struct schedule s = keeping(HOUR);
+
+    schedule_note_silence(&s, false, START, START + SECOND);
+    assert_false(schedule_rests(&s, START + SECOND));
+    schedule_note_silence(&s, true, START, START + SECOND);
+    schedule_note_silence(&s, false, START + 5 * MINUTE, START + 5 * MINUTE + SECOND);
+    assert_false(schedule_rests(&s, START + 5 * MINUTE + SECOND));
+    schedule_note_answer(&s, START + 5 * MINUTE + 2 * SECOND);
+    assert_false(schedule_rests(&s, START + 5 * MINUTE + 4 * SECOND));
+}
+
+/* ---- 7 ---- */
 
 TEST(a_drain_leaves_a_deferred_order_to_the_next_run_until_its_time_is_over)
 {

@@ -42,6 +42,7 @@ struct fixture {
     struct processor port;
     int64_t timestamp_ms; /* of the records */
     size_t held_before;
+    bool is_deferred;
     bool is_redriven; /* each record was at offset 10 less the first time */
 };
 
@@ -113,7 +114,8 @@ static enum attempt_start start_keyed(struct fixture *f, int64_t offset, const c
                               .order = &order,
                               .id = &id,
                               .number = 1,
-                              .held_before = f->held_before};
+                              .held_before = f->held_before,
+                              .is_late = f->is_deferred};
     enum attempt_start started;
     char first[64];
 
@@ -669,6 +671,72 @@ TEST(a_command_that_orders_end_is_started_again_at_once)
         assert_non_null(
             strstr(fake_log_last(&f->log, EVENT_PROCESSOR_ENDED)->fields, "delay_ms=0"));
     }
+}
+
+TEST(a_deferred_order_may_be_at_fault_once_the_command_has_read_it)
+{
+    static const struct {
+        const char *command;
+        bool is_deferred, may_be_at_fault;
+    } cases[] = {
+        {"read -r line; exit 1", true, true},
+        {"read -r line; exit 1", false, false},
+        {"kill -STOP $$; exit 1", true, false},
+    };
+    struct fixture *f = *state;
+    struct attempt_result r;
+    siginfo_t stopped;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        bool stops = strstr(cases[i].command, "STOP") != NULL;
+
+        f->is_deferred = cases[i].is_deferred;
+        open_command(f, cases[i].command);
+        ask(f, 0);
+        if (stops && waitid(P_ALL, 0, &stopped, WSTOPPED) == 0)
+            kill(stopped.si_pid, SIGCONT);
+        wait_result(f, &r);
+        assert_int_equal(r.kind, ATTEMPT_UNAVAILABLE);
+        assert_int_equal(r.is_alone, cases[i].may_be_at_fault);
+        assert_int_equal(r.may_be_broken, cases[i].may_be_at_fault);
+        command_close(f->command, now());
+        f->command = NULL;
+    }
+}
+
+TEST(a_command_that_has_answered_is_not_broken)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    f->is_deferred = true;
+    open_command(f, EACH "case $id in orders/0/1/*) exit 1;; esac; " OK DONE);
+    ask(f, 0);
+    assert_answer(f, 0, ATTEMPT_OK);
+    ask(f, 1);
+    wait_result(f, &r);
+    assert_true(r.is_alone);
+    assert_false(r.may_be_broken);
+}
+
+TEST(a_deferred_order_loses_the_time_of_a_slow_start_when_a_new_one_waits)
+{
+    struct fixture *f = *state;
+
+    f->is_deferred = true;
+    open_command(f, "while read -r line; do :; done");
+    for (int64_t limit = PATIENCE_MS; limit <= 2 * PATIENCE_MS; limit *= 2) {
+        ask(f, 0);
+        wait_until_read(f);
+        ahead_ms += limit;
+        assert_answer(f, 0, ATTEMPT_RETRY);
+    }
+    ask(f, 0);
+    wait_until_read(f);
+    assert_true(f->port.deadline_ms(f->port.self) > now() + 3 * PATIENCE_MS);
+    f->is_deferred = false;
+    ask(f, 1);
+    assert_in_range(f->port.deadline_ms(f->port.self) - now(), PATIENCE_MS - WAIT_MS, PATIENCE_MS);
 }
 
 TEST(the_time_limit_begins_when_a_new_process_reads)
