@@ -34,18 +34,14 @@ struct record_id {
 /* The headers of the record must have been read. Pure. */
 struct record_id record_id_of(const struct message *m);
 
-/* A redrive adds this header to a record that gets a new id. Its value is that of
- * record_id_content. */
-#define RECORD_REPAIR_HEADER "dlq.repair"
-
 #define RECORD_CONTENT_SIZE 9
 
 /* Writes the hash of key and value, as the id has it. Pure. */
 void record_id_content(const struct message *m, char out[RECORD_CONTENT_SIZE]);
 
-/* True if a redrive has sent this very record, so that it may overtake deferred records of its key.
- * The headers must have been read. Pure. */
-bool record_id_is_repair(const struct message *m);
+/* True if a redrive has sent this very record, with the id of its first time. The headers must have
+ * been read. Pure. */
+bool record_id_is_kept(const struct message *m);
 
 /* True if the record has the headers of a redrive, but another key or value than the record that
  * was redriven. Kafka Streams and Camel copy the headers of an event into the events that follow

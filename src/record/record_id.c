@@ -80,18 +80,11 @@ static bool find_first(struct record_id *id, const struct message *m)
     return fits_content(id, m);
 }
 
-bool record_id_is_repair(const struct message *m)
+bool record_id_is_kept(const struct message *m)
 {
-    const struct header *repair = header_find(m->headers, m->header_count, RECORD_REPAIR_HEADER);
-    char hash[RECORD_CONTENT_SIZE];
     struct record_id id;
 
-    if (find_first(&id, m))
-        return true;
-    if (!repair)
-        return false;
-    record_id_content(m, hash);
-    return header_is(repair, hash);
+    return find_first(&id, m);
 }
 
 struct record_id record_id_of(const struct message *m)

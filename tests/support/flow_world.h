@@ -20,6 +20,7 @@
 struct world_record {
     uint32_t deferred_in; /* the batch of its first deferred line, 0: it has none */
     int attempts;
+    int64_t ahead;     /* of a redriven record: how many offsets earlier it was the first time */
     bool has_ended;    /* it has an outcome, perhaps in a line that is not handed over yet */
     bool is_inherited; /* another tracker has deferred it */
     bool is_elsewhere; /* another tracker has finished it */
@@ -43,6 +44,7 @@ struct world {
     struct consume_policy policy;
     struct consume c;
     bool is_begun;
+    struct arena arena; /* of the headers of redriven records */
 
     size_t scanned;                                           /* batches read by the witness */
     uint64_t journaled_in[FAKE_PARTITIONS][WORLD_MAX_OFFSET]; /* number of the batch, 0: not yet */
@@ -70,6 +72,9 @@ void world_inherit(struct world *w, int32_t partition, int64_t next,
 
 /* Adds valid orders to a partition. */
 void world_add_orders(struct world *w, int32_t partition, int count);
+
+/* Makes the last record of a partition one that a redrive has sent for an earlier offset. */
+void world_make_redriven(struct world *w, int32_t partition, int64_t first_offset);
 
 /* Begins with `count` orders in partition 0 and runs until they have their lines. */
 void world_begin_with_orders(struct world *w, int count);

@@ -28,7 +28,7 @@ struct redrive_policy {
     const struct strbuf *edited;   /* send this value instead; NULL: the original one */
     const char *to_service;        /* whose retry topic `letter.to` is; may be NULL */
     const struct consent *consent; /* the answers of --ask; NULL: a doubt holds nothing back */
-    bool marks_repairs;            /* the tracker defers records: see RECORD_REPAIR_HEADER */
+    bool marks_repairs;            /* the tracker defers records: see record/repair.h */
     bool skips_outdated;
     bool with_earlier;   /* see redrive_earlier.c */
     bool sends_diverted; /* see REDRIVE_DIVERTED */

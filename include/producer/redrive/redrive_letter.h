@@ -120,7 +120,3 @@ void redrive_letter_add_guessed_headers(const struct redrive_letter *r, struct s
 /* Gives a record another value. It loses the four headers of a redrive, so that a handler which
  * skips repeats takes it for a new record. */
 void redrive_letter_edit(struct message *m, const struct strbuf *value, struct arena *arena);
-
-/* Adds RECORD_REPAIR_HEADER to a record that is about to be sent, unless a tracker can tell without
- * it that a redrive has sent the record. */
-void redrive_letter_mark_repair(struct message *m, struct arena *arena);

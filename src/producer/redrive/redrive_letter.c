@@ -624,22 +624,3 @@ void redrive_letter_edit(struct message *m, const struct strbuf *value, struct a
     m->value = value->data;
     m->value_len = value->len;
 }
-
-void redrive_letter_mark_repair(struct message *m, struct arena *arena)
-{
-    struct header *all;
-    char *hash;
-    size_t count = 0;
-
-    if (record_id_is_repair(m))
-        return;
-    all = arena_alloc(arena, (m->header_count + 1) * sizeof(*all));
-    hash = arena_alloc(arena, RECORD_CONTENT_SIZE);
-    record_id_content(m, hash);
-    for (size_t i = 0; i < m->header_count; i++)
-        if (strcmp(m->headers[i].name, RECORD_REPAIR_HEADER) != 0)
-            all[count++] = m->headers[i];
-    all[count++] = (struct header){RECORD_REPAIR_HEADER, hash, strlen(hash)};
-    m->headers = all;
-    m->header_count = count;
-}

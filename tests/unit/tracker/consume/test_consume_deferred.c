@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "support/flow_world.h"
-#include "support/redriven.h"
 #include "support/test.h"
 #include "support/valid_order.h"
 
@@ -297,18 +296,27 @@ TEST(one_success_brings_all_deferred_orders_back_at_once)
 
 TEST(a_redriven_record_overtakes_the_order_that_fails_for_want_of_it)
 {
-    const struct message content = {
-        .key = "a", .key_len = 1, .value = VALID_ORDER, .value_len = strlen(VALID_ORDER)};
-
+    fake_source_skip(&w->source, 0, 1);
     run("Aa", 2 * MINUTE);
     add("a");
-    fake_source_set_headers(&w->source, 0, redriven_headers(&content, "orders/0/7/1795"),
-                            REDRIVEN_HEADERS);
-    answers[2] = silence;
+    world_make_redriven(w, 0, 0);
+    answers[3] = silence;
     world_run_for(w, 10);
+    answers[1] = success;
+    fake_processor_answer_at(&w->processor, 3, ATTEMPT_OK);
+    world_run_for(w, 10);
+    assert_int_equal(w->processed, 3);
+}
+
+TEST(a_redriven_record_waits_for_the_order_that_came_before_it_the_first_time)
+{
+    run("Aa", MINUTE);
+    add("a");
+    world_make_redriven(w, 0, 1);
+    world_run_for(w, MINUTE);
+    assert_int_equal(attempts(2), 0);
     answers[0] = success;
-    fake_processor_answer_at(&w->processor, 2, ATTEMPT_OK);
-    world_run_for(w, 10);
+    world_run_for(w, MINUTE);
     assert_int_equal(w->processed, 3);
 }
 
