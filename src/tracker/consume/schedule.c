@@ -47,7 +47,7 @@ int64_t schedule_until_ms(const struct schedule *s, const struct schedule_order 
     return o->since_ms + s->keep_ms;
 }
 
-static bool is_new(const struct schedule_order *o)
+bool schedule_is_new(const struct schedule_order *o)
 {
     return o->failed_ms == 0 && !o->is_inherited;
 }
@@ -63,7 +63,7 @@ static bool is_limited(const struct schedule *s, const struct schedule_order *o,
 {
     if (o->is_gone)
         return false;
-    return is_new(o) ? schedule_holds_new_orders(s, deferred) : s->down_ms > 0;
+    return schedule_is_new(o) ? schedule_holds_new_orders(s, deferred) : s->down_ms > 0;
 }
 
 bool schedule_allows(const struct schedule *s, const struct schedule_order *o, size_t deferred,
@@ -121,13 +121,13 @@ void schedule_note_calm(struct schedule *s)
 void schedule_note_success(struct schedule *s, const struct schedule_order *o, bool is_late)
 {
     schedule_note_calm(s);
-    if (is_late && !is_new(o))
+    if (is_late && !schedule_is_new(o))
         s->to_try_at_once += 2;
 }
 
 static void note_handler_failure(struct schedule *s, const struct schedule_order *o, int64_t now_ms)
 {
-    if (s->down_ms == 0 && is_new(o) && ++s->failed_in_a_row >= DOWN_AFTER)
+    if (s->down_ms == 0 && schedule_is_new(o) && ++s->failed_in_a_row >= DOWN_AFTER)
         s->down_ms = now_ms;
 }
 

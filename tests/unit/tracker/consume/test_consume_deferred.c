@@ -716,6 +716,51 @@ TEST(a_full_memory_stops_only_partitions_with_deferred_orders_and_is_logged)
     assert_commit(16, 16);
 }
 
+/* The first order fails for two seconds. Each of the others takes 100 ms. */
+static void run_hiccup(const char *keys)
+{
+    add(keys);
+    for (size_t i = 1; i < CASES(answers); i++)
+        answers[i].after_ms = 100;
+    run("", 2 * SECOND);
+    answers[0] = success;
+    while (!w->records[0][0].has_ended)
+        world_run_for(w, 10);
+}
+
+TEST(a_backlog_behind_a_key_that_moves_again_stays_in_kafka)
+{
+    static const enum lane_ordering orderings[] = {LANE_ORDER_PARTITION, LANE_ORDER_KEY};
+
+    for (size_t i = 0; i < CASES(orderings); i++, next_case(state)) {
+        size_t deferred;
+
+        w->policy.lane.ordering = orderings[i];
+        w->policy.max_buffered_bytes = 16000;
+        run_hiccup("Aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa");
+        deferred = deferred_lines();
+        assert_in_range(deferred, 5, 20);
+        world_run_for(w, 300);
+        assert_int_equal(fake_log_count(&w->log, EVENT_DEFERRED_NOT_FULL), 1);
+        assert_true(metrics_have("\"head_of_line_ms\":null"));
+        world_run_for(w, 10 * SECOND);
+        assert_int_equal(w->processed, 60);
+        assert_int_equal(deferred_lines(), deferred);
+    }
+}
+
+TEST(records_that_wait_for_a_moving_key_hold_up_neither_another_key_nor_a_stop)
+{
+    run_hiccup("Aaaaaaaaaaaaaaaaaaaaaaaaaaaaaa");
+    add("aaab");
+    world_run_for(w, 10);
+    assert_true(w->records[0][33].has_ended);
+    add("aaa");
+    world_run_for(w, 10);
+    consume_stop(&w->c);
+    assert_in_range(world_run_to_end(w, 5 * SECOND), 0, 100);
+}
+
 /* Some orders succeed, or the handler would count as down. */
 static struct fake_answer fail_ten_of_eleven(void *ctx, const struct attempt *a)
 {
