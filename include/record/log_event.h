@@ -249,6 +249,12 @@
      * Metadata: `partition`, `from`, `to`. */ \
     ROW(EVENT_OFFSETS_REWOUND, "offsets.rewound", LOG_WARN, \
         "the group's offset was moved back, reprocessing records") \
+    /* Another program has committed the offset of the oldest deferred record, which the group had
+     * already. `kafka-consumer-groups --reset-offsets --to-current` does that.
+     * Remedy: If you want to reprocess the later records, reset the group to a lower offset.
+     * Metadata: `partition`, `offset`, `journal_offset`. */ \
+    ROW(EVENT_OFFSETS_UNMOVED, "offsets.unmoved", LOG_INFO, \
+        "the group's offset was written again but has not moved, reprocessing nothing") \
     /* A broker with outdated information can cause this, so the tracker keeps checking for at least
      * 20 seconds. The partition waits meanwhile.
      * Remedy: If this lasts, check the brokers.

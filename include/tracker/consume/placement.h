@@ -82,5 +82,9 @@ struct placement {
 struct record_mark placement_last(const struct placement *p,
                                   const struct checkpoint_entry *journal);
 
+/* True if another program has committed the offset that we commit ourselves: that of the oldest
+ * deferred record. This is no reset, although the offset is below the journal's position. */
+bool placement_is_commit_unmoved(const struct placement_facts *f);
+
 /* Takes one more answer of Kafka and returns the next step. */
 enum placement_step placement_next(struct placement *p, const struct placement_facts *f);

@@ -422,6 +422,17 @@ TEST(a_restart_tries_the_deferred_orders_at_once_and_no_others)
     assert_commit(1, 5);
 }
 
+TEST(a_commit_that_another_program_writes_again_repeats_nothing)
+{
+    run("aBcd", 5 * SECOND);
+    stop();
+    fake_source_reset(&w->source, 0, 1);
+    run("", SECOND);
+    assert_int_equal(attempts(2), 1);
+    assert_int_equal(fake_log_count(&w->log, EVENT_OFFSETS_UNMOVED), 1);
+    assert_commit(1, 4);
+}
+
 TEST(a_restart_does_not_give_an_order_more_time)
 {
     run("A", MINUTE);

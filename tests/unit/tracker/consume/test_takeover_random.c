@@ -28,7 +28,8 @@ struct scene {
     struct world *w;
     uint64_t seed;
     struct rng rng;
-    bool is_gentle; /* trackers leave in order, and nobody tampers with files or commits */
+    bool is_gentle;   /* trackers leave in order, and nobody tampers with files or commits */
+    bool keeps_files; /* then a reset may pass deferred records, since a journal knows them */
     bool is_repaired;
     struct tracker trackers[2];
     struct tracker *current;
@@ -37,6 +38,7 @@ struct scene {
     struct {
         bool is_finished; /* one of the journals has a durable outcome */
         bool has_ended;   /* the handler has taken or rejected it, or it was given up */
+        bool is_passed;   /* by a reset, while it was deferred */
     } records[PARTITIONS][OFFSETS];
     size_t taken_over;
     size_t late_replays;
@@ -96,6 +98,8 @@ static void judge_store(void *ctx, int32_t partition, int64_t next,
     for (size_t i = 0; i < p->count && p->records[i].offset < next; i++) {
         int64_t offset = p->records[i].offset;
 
+        if (s->records[partition][offset].is_passed) /* run_last_shifts judges it */
+            continue;
         if (!s->records[partition][offset].is_finished && !deferred_set_has(deferred, offset))
             object(s, partition, offset, "is committed without an outcome");
     }
@@ -111,6 +115,8 @@ static void judge_attempt(const struct scene *s, const struct message *m)
     for (size_t i = 0; ordering != LANE_ORDER_NONE && p->records[i].offset < m->offset; i++) {
         bool must_wait = ordering == LANE_ORDER_PARTITION || p->records[i].key[0] == m->key[0];
 
+        if (s->records[m->partition][p->records[i].offset].is_passed)
+            continue;
         if (must_wait && !s->records[m->partition][p->records[i].offset].has_ended)
             object(s, m->partition, m->offset, "overtakes an earlier record");
     }
@@ -195,6 +201,19 @@ static void reset_offset(struct scene *s, int32_t partition)
                           one_in(s, 3) ? committed : rng_range(&s->rng, 1, committed));
 }
 
+/* Goes back a few records from the position. Only the journals then know the deferred ones before. */
+static void reset_behind_deferred(struct scene *s, int32_t partition)
+{
+    const struct fake_partition *p = &s->w->source.partitions[partition];
+    int64_t offset = p->committed - rng_range(&s->rng, 0, 5);
+
+    if (offset < 1)
+        return;
+    for (int64_t i = 0; i < offset; i++)
+        s->records[partition][i].is_passed |= !s->records[partition][i].is_finished;
+    fake_source_reset(&s->w->source, partition, offset);
+}
+
 static void empty_folder(struct scene *s)
 {
     fake_journal_release(&s->w->journal);
@@ -203,6 +222,11 @@ static void empty_folder(struct scene *s)
 
 static void tamper(struct scene *s)
 {
+    if (s->keeps_files) {
+        if (!s->is_repaired && one_in(s, 3))
+            reset_behind_deferred(s, (int32_t)rng_range(&s->rng, 0, PARTITIONS - 1));
+        return;
+    }
     if (one_in(s, 12))
         empty_folder(s);
     if (s->is_gentle)
@@ -215,12 +239,12 @@ static void tamper(struct scene *s)
         reset_offset(s, (int32_t)rng_range(&s->rng, 0, PARTITIONS - 1));
 }
 
-static void begin_shift(struct scene *s)
+static void begin_shift(struct scene *s, int64_t tracker)
 {
     struct world *w = s->w;
     bool has_setting = s->is_gentle || !one_in(s, 6);
 
-    s->current = &s->trackers[rng_range(&s->rng, 0, 1)];
+    s->current = &s->trackers[tracker];
     w->journal = s->current->journal;
     s->current->journal = (struct fake_journal){0};
     tamper(s);
@@ -282,7 +306,7 @@ static void run_shift(struct scene *s)
 {
     bool is_killed = !s->is_gentle && !one_in(s, 3);
 
-    begin_shift(s);
+    begin_shift(s, rng_range(&s->rng, 0, 1));
     work(s);
     if (!is_killed && one_in(s, 2))
         stop(s);
@@ -303,18 +327,35 @@ static bool is_all_committed(const struct scene *s)
 }
 
 /* The judge has seen each stored position, so a commit at the end proves that nothing is lost. */
-static void run_last_shift(struct scene *s)
+static void run_last_shift(struct scene *s, int64_t tracker)
 {
     s->is_repaired = true;
-    begin_shift(s);
+    begin_shift(s, tracker);
     s->w->journal.is_manual = false;
-    for (int turns = 0; !is_all_committed(s); turns++) {
+    for (int turns = 0; turns < 10 || !is_all_committed(s); turns++) {
         if (turns == 10000)
             object(s, 0, s->w->source.partitions[0].commit.offset, "or the next is stuck");
         turn(s, 200);
         fake_source_flush(&s->w->source);
     }
     end_shift(s);
+}
+
+/* A record that a reset has passed gets its outcome when the tracker with its journal returns. */
+static void run_last_shifts(struct scene *s)
+{
+    int64_t first = rng_range(&s->rng, 0, 1);
+
+    run_last_shift(s, first);
+    if (s->keeps_files)
+        run_last_shift(s, 1 - first);
+    for (int32_t partition = 0; partition < PARTITIONS; partition++) {
+        const struct fake_partition *p = &s->w->source.partitions[partition];
+
+        for (size_t i = 0; i < p->count; i++)
+            if (!s->records[partition][p->records[i].offset].is_finished)
+                object(s, partition, p->records[i].offset, "is lost");
+    }
 }
 
 static void set_scene(struct scene *s)
@@ -344,18 +385,20 @@ static void set_scene(struct scene *s)
 }
 
 /* Returns how many deferred records were taken over. */
-static size_t run_scenes(void **state, uint64_t count, bool is_gentle)
+static size_t run_scenes(void **state, uint64_t count, struct scene kind)
 {
     size_t taken_over = 0;
     size_t late_replays = 0;
 
     for (uint64_t seed = 1; seed <= count; seed++) {
-        struct scene s = {.w = *state, .seed = seed, .is_gentle = is_gentle};
+        struct scene s = kind;
 
+        s.w = *state;
+        s.seed = seed;
         set_scene(&s);
         for (int i = 0; i < SHIFTS; i++)
             run_shift(&s);
-        run_last_shift(&s);
+        run_last_shifts(&s);
         taken_over += s.taken_over;
         late_replays += s.late_replays;
         fake_journal_release(&s.trackers[0].journal);
@@ -363,7 +406,7 @@ static size_t run_scenes(void **state, uint64_t count, bool is_gentle)
         world_tear_down(state);
         world_set_up(state);
     }
-    assert_true(is_gentle || late_replays > 0);
+    assert_true(kind.is_gentle || late_replays > 0);
     return taken_over;
 }
 
@@ -371,10 +414,15 @@ EACH_TEST(world_set_up, world_tear_down)
 
 TEST(stops_and_handovers_repeat_no_order)
 {
-    assert_true(run_scenes(state, 40, true) > 500);
+    assert_true(run_scenes(state, 40, (struct scene){.is_gentle = true}) > 500);
 }
 
 TEST(kills_lost_files_and_resets_lose_no_order)
 {
-    assert_true(run_scenes(state, 230, false) > 500);
+    assert_true(run_scenes(state, 230, (struct scene){0}) > 500);
+}
+
+TEST(a_reset_behind_deferred_records_loses_none_while_both_trackers_keep_their_files)
+{
+    assert_true(run_scenes(state, 120, (struct scene){.keeps_files = true}) > 500);
 }
