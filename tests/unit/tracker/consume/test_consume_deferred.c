@@ -408,6 +408,16 @@ TEST(a_conflict_is_a_success_only_if_nothing_else_came_around_the_timeout)
     }
 }
 
+TEST(only_a_handler_that_says_that_it_works_on_the_order_may_have_booked_it)
+{
+    add("AB");
+    answers[0].hint = HINT_CONFLICT;
+    answers[1].hint = HINT_STILL_RUNNING;
+    run("", KEEP + 2 * SECOND);
+    assert_int_equal(w->dead_lettered, 2);
+    assert_int_equal(lines_with("may be booked"), 1);
+}
+
 /* ---- stops and handovers ---- */
 
 TEST(a_restart_tries_the_deferred_orders_at_once_and_no_others)
