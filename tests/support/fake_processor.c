@@ -22,6 +22,7 @@ static void fill_result(const struct attempt *a, const struct fake_answer *answe
     *r = (struct attempt_result){.tag = a->tag,
                                  .kind = kind,
                                  .retry_after_ms = answer->retry_after_ms,
+                                 .is_over_quota = answer->is_over_quota,
                                  .is_alone = answer->is_alone,
                                  .hint = answer->hint};
     if (kind == ATTEMPT_OK && answer->hint != HINT_SAYS_FAILED)

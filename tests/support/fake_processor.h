@@ -15,6 +15,7 @@ struct fake_answer {
     int64_t after_ms; /* if < 0: only when the test calls fake_processor_answer */
     bool is_full;     /* the attempt is not accepted */
     int64_t retry_after_ms;
+    bool is_over_quota;
     bool is_alone;
     enum result_hint hint;
     enum record_reason reason; /* 0: RECORD_PROCESS */

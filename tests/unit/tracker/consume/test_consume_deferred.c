@@ -365,6 +365,17 @@ TEST(a_handler_that_is_down_is_spared_and_logged_until_its_next_success)
     assert_int_equal(w->dead_lettered, 0);
 }
 
+TEST(a_handler_that_refers_to_its_quota_is_logged_as_down_only_after_two_minutes)
+{
+    add("ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+    for (size_t i = 0; i < CASES(answers); i++)
+        answers[i].is_over_quota = true;
+    run("", 2 * MINUTE - SECOND);
+    assert_int_equal(fake_log_count(&w->log, EVENT_CIRCUIT_BREAKER_OPENED), 0);
+    world_run_for(w, 2 * SECOND);
+    assert_int_equal(fake_log_count(&w->log, EVENT_CIRCUIT_BREAKER_OPENED), 1);
+}
+
 /* ---- 409 ---- */
 
 /* T is a timeout, C a conflict, and F another failure. The last answer is repeated. */

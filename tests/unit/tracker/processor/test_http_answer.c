@@ -231,6 +231,7 @@ TEST(the_hint_says_what_else_a_status_means)
         http_answer_judge(
             &a, &(struct http_context){.assume = cases[i].assume, .secrets = {"", "", ""}}, &r);
         assert_int_equal(r.hint, cases[i].hint);
+        assert_int_equal(r.is_over_quota, cases[i].status == 429);
         release(&a);
     }
 }
