@@ -82,6 +82,11 @@ SCENES: dict[str, tuple[list[str], list[str]]] = {
     "a5b1a20a/crashed": ([], REPORTS),
     "a5b1a20a/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
     "a5b1a20a/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
+    "3277edf4/stopped": ([], REPORTS + about_orders("o-3")),
+    "3277edf4/crashed": ([], REPORTS),
+    "3277edf4/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
+    "3277edf4/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
+    "3277edf4/deferred": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D")),
 }
 
 

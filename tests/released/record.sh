@@ -9,6 +9,7 @@
 #   handler   the requests that a command and an endpoint got
 #   inbox     a tracker's refusals in each state, with dismissals, actions and a compressed journal file
 #   trace     the same for a trace, with the settings that discovery wrote and the progress of a redrive
+#   deferred  retry.keep_trying: deferred and late lines, and a state file and a commit with deferred offsets
 #
 # Then add COMMIT to RELEASES in released.bats, and the lines of names.sh and answers.py to names/ and answers. Replace
 # outputs.jsonl by what outputs.py prints for CHECKOUT, and empty `corrections`. Before that, give the new folder
@@ -72,6 +73,18 @@ dump() { # TOPIC
   kcat -b "$KAFKA_BROKER" -t "$1" -C -e -q -J | jq -c '{partition, offset, ts, headers, key, payload}'
 }
 
+# It answers as the file `rules` says, and logs the requests in `posted`.
+start_endpoint() {
+  /usr/bin/python3 -B "$here/../support/http_endpoint.py" 0 rules posted &
+  child=$!
+  await test -f posted.port
+}
+
+stop_endpoint() {
+  kill "$child"
+  child=''
+}
+
 record_stopped() {
   begin stopped 2
   fill <topic.jsonl
@@ -114,13 +127,12 @@ record_handler() {
   PROCESSOR_KIND=command PROCESSOR_COMMAND="tee -a requests | jq --unbuffered -c -f handler.jq" "$bin/tracker" -q --drain
   rm tracker.events*
   echo '[{"offset": 3, "attempt": 1, "status": 503}]' >rules
-  /usr/bin/python3 -B "$here/../support/http_endpoint.py" 0 rules posted &
-  child=$!
-  await test -f posted.port
+  start_endpoint
   KAFKA_CONSUMER_GROUP=$name-http PROCESSOR_KIND=http PROCESSOR_URL=http://127.0.0.1:$(<posted.port)/orders \
     "$bin/tracker" -q --drain
   jq -r -f "$here/posted_parts.jq" posted | LC_ALL=C sort >posts
   keep requests posts
+  stop_endpoint
 }
 
 # events PREFIX STATUS MINUTES_AGO MORE NUMBER...: prints an event of each order for kafka-fill. MORE is a JSON object
@@ -170,6 +182,31 @@ END
   "$bin/monitor" --close --order A-9 --note 'paid at the counter'
   dump "$name-inbox" >topic.jsonl
   keep config.yaml tracker.*
+}
+
+# The first run defers the offsets 1 to 6, of which 3 and 4 only wait for an earlier event of their key. In the second
+# run, B is processed and C is rejected. The offsets 2, 4 and 6 stay deferred.
+record_deferred() {
+  local -x KAFKA_TOPIC=$name-deferred DLQ_TOPIC=$name-deferred-dlq KAFKA_CONSUMER_GROUP=$name-deferred-group
+  local -x ORDER_FORMAT=json ORDER_ID_PATH=id ORDER_STATUS_PATH=status
+  scene=deferred
+  mkdir "$work/$scene"
+  cd "$work/$scene"
+  KAFKA_PARTITIONS=1 "$bin/producer" --init --quiet
+  jq -nc '$ARGS.positional[] | split(":") | {id: .[0], status: .[1]}' \
+    --args A:created B:paid A:paid B:shipped A:shipped C:paid D:paid E:created |
+    "$bin/producer" -q --interval-ms 0 --input -
+  jq -n '[{offset: (1, 2, 5, 6), status: 500}]' >rules
+  start_endpoint
+  local -x RETRY_KEEP_TRYING=6h PROCESSOR_KIND=http PROCESSOR_URL
+  PROCESSOR_URL=http://127.0.0.1:$(<posted.port)/orders
+  "$bin/tracker" -q --drain
+  jq -n '[{offset: (2, 6), status: 500}, {offset: 5, status: 422}]' >rules
+  "$bin/tracker" -q --drain
+  stop_endpoint
+  dump "$KAFKA_TOPIC" >topic.jsonl
+  print_commits >commits
+  keep commits tracker.*
 }
 
 # copies ERROR NUMBER...: prints what the service shipping writes about the payments of these orders.
@@ -233,5 +270,6 @@ record_stopped
 record_crashed
 record_handler
 record_inbox
+record_deferred
 # The id of the boot would name the machine that has recorded the files.
 sed -i "s/$(</proc/sys/kernel/random/boot_id)/00000000-0000-4000-8000-000000000000/" "$folder"/*/*.state

@@ -9,7 +9,7 @@ bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
 load ../../support/deferring
 
-RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c a5b1a20a)
+RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c a5b1a20a 3277edf4)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
@@ -38,19 +38,23 @@ cluster_id() {
   sed -n 's/^cluster.id=//p' "$running_kafka/data/meta.properties"
 }
 
-# restore_flow COMMIT SCENE: the same, and Kafka has its topics and commits as they were. The state file names its
-# cluster, its journal and the machine's boot by numbers, which are others here.
+# The state file names its cluster, its journal and the machine's boot by numbers, which are others here.
+adopt_state_file() {
+  jq -c --arg cluster "$(cluster_id)" --arg path "$journal" --arg device "$(stat -c %d tracker.events)" \
+    --arg inode "$(stat -c %i tracker.events)" --arg boot "$(</proc/sys/kernel/random/boot_id)" '
+    .cluster_id = $cluster | .device = $device | .inode = $inode |
+    if .path then .path = $path else . end | if .boot_id then .boot_id = $boot else . end' tracker.events.state >state
+  mv state tracker.events.state
+}
+
+# restore_flow COMMIT SCENE: as use_files, and Kafka has its topics and commits as they were.
 restore_flow() {
   use_files "$1" "$2"
   make_topics 2 2
   fill_topic "$KAFKA_TOPIC" <topic.jsonl
   [ ! -f dead_letters.jsonl ] || fill_topic "$DLQ_TOPIC" <dead_letters.jsonl
   restore_commits
-  jq -c --arg cluster "$(cluster_id)" --arg path "$journal" --arg device "$(stat -c %d tracker.events)" \
-    --arg inode "$(stat -c %i tracker.events)" --arg boot "$(</proc/sys/kernel/random/boot_id)" '
-    .cluster_id = $cluster | .device = $device | .inode = $inode |
-    if .path then .path = $path else . end | if .boot_id then .boot_id = $boot else . end' tracker.events.state >state
-  mv state tracker.events.state
+  adopt_state_file
 }
 
 @test "the monitor says of their files what their own monitor said" {
@@ -247,6 +251,66 @@ keeps_ids() {
     [ "$known" ] || fail "it was: $line"
     tr '\n' ' ' <"$ROOT/docs/upgrading.md" | grep -qF "$known" || fail "docs/upgrading.md does not say: $known"
   done <differing
+}
+
+# ---- their deferred orders
+
+# restore_deferred RELEASE: A:paid, A:shipped and D:paid are deferred at the offsets 2, 4 and 6. The other five records
+# are finished, three of them by late lines. The commit is not restored yet.
+restore_deferred() {
+  use_files "$1" deferred
+  begin_deferring
+  fill_topic "$KAFKA_TOPIC" <topic.jsonl
+  sed -i "s/$(jq -r .cluster_id tracker.events.state)/$(cluster_id)/" commits
+  adopt_state_file
+}
+
+# finishes_only_the_deferred: a new event of A follows the two that are deferred, and nothing finished is repeated. The
+# recorded orders must not fail again, because their time is over on any later day.
+finishes_only_the_deferred() {
+  local offset
+  send A:delivered
+  drain
+  offset=$(committed)
+  # The files contain these names, so the next test needs them, too.
+  "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" delete-group "$KAFKA_CONSUMER_GROUP"
+  "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" delete "$KAFKA_TOPIC"
+  [ "$(requested | sort -s -t : -k 1,1 | xargs)" = 'A:paid A:shipped A:delivered D:paid' ] ||
+    fail "it has posted: $(requested | xargs)"
+  [ "$offset" -eq 9 ]
+  [ "$(count_records "$DLQ_TOPIC")" -eq 0 ]
+}
+
+has_one_outcome_each() {
+  has_outcomes A:{created,paid,shipped,delivered} B:{paid,shipped} C:paid D:paid E:created
+}
+
+@test "a tracker finishes the deferred orders of 0.10.0 with its files and its commit" {
+  restore_deferred 3277edf4
+  restore_commits
+  finishes_only_the_deferred
+  has_one_outcome_each
+}
+
+@test "a tracker finishes the deferred orders of 0.10.0 with only its files" {
+  restore_deferred 3277edf4
+  finishes_only_the_deferred
+  has_one_outcome_each
+}
+
+@test "a tracker finishes the deferred orders of 0.10.0 with only its journal" {
+  restore_deferred 3277edf4
+  rm tracker.events.state
+  finishes_only_the_deferred
+  has_one_outcome_each
+}
+
+@test "a tracker finishes the deferred orders of 0.10.0 with only its commit" {
+  restore_deferred 3277edf4
+  restore_commits
+  rm tracker.*
+  finishes_only_the_deferred
+  has_outcomes A:{paid,shipped,delivered} D:paid
 }
 
 # ---- going back to 0.9.0, which does not know deferred orders
