@@ -1,9 +1,11 @@
 #include "tracker/processor/failure_words.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
 #include "base/json_embedded.h"
+#include "base/list.h"
 #include "base/scan.h"
 #include "tracker/processor/answer_text.h"
 
@@ -23,14 +25,79 @@ static bool has_content(const struct scan_value *v)
     return v->kind > JSON_FALSE && strspn(v->text, "[{ \r\n\t}]0") < v->len;
 }
 
-static bool tells_failure(const struct scan_value *name, const struct scan_value *v)
+/* ---- the error code ---- */
+
+/* Compares in any letter case and without _ and -, so that Error_Code is errorcode. */
+static bool has_name(const struct scan_value *name, const char *names)
+{
+    char letters[16];
+    size_t len = 0;
+
+    for (size_t i = 0; i < name->len; i++) {
+        if (name->text[i] == '_' || name->text[i] == '-')
+            continue;
+        if (len == sizeof(letters) - 1)
+            return false;
+        letters[len++] = (char)tolower((unsigned char)name->text[i]);
+    }
+    letters[len] = '\0';
+    return list_has(names, letters);
+}
+
+/* True for 0 and 0.0, and for strings such as "0" and "0000". */
+static bool is_zero(const struct scan_value *v)
+{
+    double number;
+
+    if (v->kind == JSON_STRING)
+        return v->len > 0 && strspn(v->text, "0") == v->len;
+    return scan_number(v, &number) == 0 && number == 0;
+}
+
+enum code { CODE_ABSENT, CODE_ZERO, CODE_OTHER };
+
+/* Of several members with these names, each must be 0. */
+static enum code find_code(const char *body, const char *names)
+{
+    enum code code = CODE_ABSENT;
+    struct scan s;
+    struct scan_value name, value;
+
+    if (scan_begin(&s, body, strlen(body)) < 0)
+        return CODE_ABSENT;
+    while (scan_next(&s, &name, &value) == 1) {
+        if (!has_name(&name, names) || value.kind == JSON_NULL)
+            continue;
+        if (!is_zero(&value))
+            return CODE_OTHER;
+        code = CODE_ZERO;
+    }
+    return code;
+}
+
+/* The vaguer names count only if there is no other. Beside an errorCode, `code` is often the HTTP
+ * status. */
+static bool has_error_code_zero(const char *body)
+{
+    enum code code = find_code(body, "errorcode, errcode, errorno, errno, errornumber");
+
+    if (code == CODE_ABSENT)
+        code = find_code(body, "code, error");
+    return code == CODE_ZERO;
+}
+
+/* ---- a member ---- */
+
+static bool tells_failure(const struct scan_value *name, const struct scan_value *v,
+                          const char *body)
 {
     if (is_word(name, "success") || is_word(name, "ok"))
         return v->kind == JSON_FALSE;
     if (is_word(name, "status"))
         return is_word(v, "error") || is_word(v, "fail") || is_word(v, "failed");
-    if (is_word(name, "errorMessage")) /* AWS Lambda */
-        return v->kind == JSON_STRING && has_content(v);
+    /* AWS Lambda has it only in a failure. Other APIs have it in each answer, with a code. */
+    if (is_word(name, "errorMessage"))
+        return v->kind == JSON_STRING && has_content(v) && !has_error_code_zero(body);
     return (is_word(name, "error") || is_word(name, "errors")) && has_content(v);
 }
 
@@ -104,7 +171,7 @@ bool failure_words_found(const struct strbuf *body, const char *order, size_t or
     if (scan_begin(&s, text, strlen(text)) < 0)
         return false;
     for (size_t position = 0; scan_next(&s, &name, &value) == 1; position++) {
-        if (!tells_failure(&name, &value))
+        if (!tells_failure(&name, &value, text))
             continue;
         if (!order || !repeats_order(text, position, order, order_len))
             return true;

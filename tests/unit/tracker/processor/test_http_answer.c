@@ -503,3 +503,48 @@ TEST(a_failure_in_a_200_counts_in_any_case_unless_it_repeats_the_order)
         release(&a);
     }
 }
+
+TEST(an_error_message_in_a_200_is_a_failure_unless_its_error_code_is_zero)
+{
+    static const struct {
+        const char *body;
+        bool is_doubted;
+    } cases[] = {
+        {"{\"errorCode\":0,\"errorMessage\":\"Success\"}", false},
+        {"{\"errorMessage\":\"Success\",\"data\":{},\"errorCode\":0}", false},
+        {"{\"ErrorCode\": \"0\", \"ErrorMessage\": \"OK\"}", false},
+        {"{\"error_code\":\"0000\",\"errorMessage\":\"OK\"}", false},
+        {"{\"ERR-CODE\":0.0,\"errorMessage\":\"OK\"}", false},
+        {"{\"errno\":0,\"errorMessage\":\"OK\"}", false},
+        {"{\"code\":0,\"errorMessage\":\"OK\"}", false},
+        {"{\"error\":0,\"errorMessage\":\"OK\"}", false},
+        {"{\"code\":200,\"errorCode\":0,\"errorMessage\":\"OK\"}", false},
+        {"{\"errorCode\":null,\"code\":0,\"errorMessage\":\"OK\"}", false},
+        {"{\"errcode\":0,\"errmsg\":\"ok\"}", false},
+        {"{\"errorCode\":7,\"errorMessage\":\"no stock\"}", true},
+        {"{\"errorCode\":\"007\",\"errorMessage\":\"no stock\"}", true},
+        {"{\"errorCode\":0.5,\"errorMessage\":\"no stock\"}", true},
+        {"{\"errorCode\":\"\",\"errorMessage\":\"no stock\"}", true},
+        {"{\"errorCode\":null,\"errorMessage\":\"no stock\"}", true},
+        {"{\"errorCode\":[0],\"errorMessage\":\"no stock\"}", true},
+        {"{\"code\":0,\"errorCode\":7,\"errorMessage\":\"no stock\"}", true},
+        {"{\"errorCode\":0,\"errno\":7,\"errorMessage\":\"no stock\"}", true},
+        {"{\"postcode\":0,\"errorMessage\":\"no stock\"}", true},
+        {"{\"errorCodeOfTheLastRequest\":0,\"errorMessage\":\"no stock\"}", true},
+        {"{\"data\":{\"errorCode\":0},\"errorMessage\":\"no stock\"}", true},
+        {"{\"errorCode\":0,\"errorMessage\":\"OK\",\"success\":false}", true},
+        {"{\"errorCode\":0,\"error\":\"no stock\"}", true},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct http_answer a = {.status = 200};
+        struct attempt_result r = {0};
+
+        strbuf_adds(&a.body, cases[i].body);
+        http_answer_judge(&a, &usual, &r);
+        assert_int_equal(r.kind, ATTEMPT_OK);
+        if ((r.hint == HINT_SAYS_FAILED) != cases[i].is_doubted)
+            fail_msg("%s", cases[i].body);
+        release(&a);
+    }
+}
