@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -268,6 +269,23 @@ static void find_only_list(const char *object, size_t len, struct strbuf *path)
         strbuf_addf(path, ".\"%.*s\"[]", (int)name.len, name.text);
 }
 
+/* An export on one line and JSON Lines with one record have the same text, so only the name of the
+ * file tells them apart. Standard input has the name of the file that was redirected to it. */
+static bool is_named_as_lines(const struct order_file *f)
+{
+    static const char *const extensions[] = {".jsonl", ".ndjson", ".jsonlines", ".ldjson"};
+    bool is_stdin = strcmp(f->path, "-") == 0 || strcmp(f->path, "/dev/stdin") == 0;
+    char redirected[PATH_MAX];
+    const char *path = is_stdin && realpath("/dev/stdin", redirected) ? redirected : f->path;
+    const char *slash = strrchr(path, '/');
+
+    /* More may follow the extension, as in export.jsonl.1. */
+    for (size_t i = 0; i < sizeof(extensions) / sizeof(*extensions); i++)
+        if (strcasestr(slash ? slash : path, extensions[i]))
+            return true;
+    return false;
+}
+
 /* Elasticsearch's bulk form has a line such as {"index":{"_id":"1"}} before each document. */
 static bool is_bulk_action(const struct scan_value *object)
 {
@@ -398,6 +416,7 @@ static int check_all(struct order_file *f, bool has_lines, struct err *e)
     struct produce_item item;
     const char *order;
     size_t len;
+    bool is_one_per_line = has_lines && is_named_as_lines(f);
     LOCAL_STRBUF only_list = {0};
 
     f->has_lines = has_lines;
@@ -408,7 +427,7 @@ static int check_all(struct order_file *f, bool has_lines, struct err *e)
             find_only_list(order, len, &only_list);
         fill_item(f, order, len, 0, &item);
     }
-    if (rc == 0 && f->items == 1 && only_list.len > 0)
+    if (rc == 0 && f->items == 1 && only_list.len > 0 && !is_one_per_line)
         return refuse_list(f, &only_list, e);
     if (rc == 0 && f->is_at_end && f->without_id > 0 && f->not_orders == f->items)
         return err_set(e, ERR_RUNTIME,

@@ -333,6 +333,67 @@ TEST(without_a_path_of_the_id_only_a_file_that_is_nothing_but_a_list_is_refused)
     }
 }
 
+/* Gives the file of the test a name that ends so. */
+static void rename_file(struct fixture *f, const char *ending)
+{
+    char old[sizeof(f->path)];
+    size_t len = strlen("/tmp/test_order_file.XXXXXX");
+
+    strcpy(old, f->path);
+    snprintf(f->path + len, sizeof(f->path) - len, "%s", ending);
+    assert_int_equal(rename(old, f->path), 0);
+}
+
+/* Opens the file of the test as the shell's < does. */
+static struct order_file *open_redirected(struct fixture *f)
+{
+    int saved = dup(STDIN_FILENO);
+    int fd = open(f->path, O_RDONLY | O_CLOEXEC);
+    struct order_file *file;
+
+    dup2(fd, STDIN_FILENO);
+    close(fd);
+    file = order_file_open("-", format, 1000, &f->e);
+    dup2(saved, STDIN_FILENO);
+    close(saved);
+    return file;
+}
+
+#define ONLY_A_LIST "{\"items\":[{\"a\":1},{\"a\":2}]}"
+
+TEST(one_line_that_is_only_a_list_is_a_record_if_the_file_is_named_as_json_lines)
+{
+    static const struct {
+        const char *ending, *text;
+        bool is_sent;
+    } cases[] = {
+        {".jsonl", ONLY_A_LIST "\n", true},
+        {".JSONL", "\xef\xbb\xbf\r\n" ONLY_A_LIST "\r\n\r\n", true},
+        {".ndjson", ONLY_A_LIST, true},
+        {".jsonl.1", ONLY_A_LIST "\n", true},
+        {".json", ONLY_A_LIST "\n", false},
+        {".jsonl", "{\n \"items\": [\n  {\"a\": 1}\n ]\n}\n", false},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < 2 * COUNT(cases); i++) {
+        rename_file(f, cases[i / 2].ending);
+        write_text(f, cases[i / 2].text, strlen(cases[i / 2].text));
+        f->file = i % 2 ? open_redirected(f) : order_file_open(f->path, format, 1000, &f->e);
+        if ((f->file != NULL) != cases[i / 2].is_sent)
+            fail_msg("%s with %s: %s", f->path, cases[i / 2].text, f->e.text);
+        if (f->file) {
+            f->input = f->file->input;
+            assert_int_equal(next(f), PRODUCE_ITEM);
+            assert_memory_equal(f->item.value, ONLY_A_LIST, strlen(ONLY_A_LIST));
+            assert_int_equal(next(f), PRODUCE_END);
+        } else {
+            assert_non_null(strstr(f->e.text, "take them out, as with jq -c '.\"items\"[]'"));
+        }
+        close_file(f);
+    }
+}
+
 /* People test consumers with such files. */
 TEST(broken_lines_among_orders_are_sent_as_they_are)
 {
