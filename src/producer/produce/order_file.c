@@ -460,15 +460,13 @@ static bool has_broken_lines(struct order_file *f)
     return rc == 0 && f->is_at_end && (has_order || is_alone);
 }
 
-/* Returns Miller's options for reading the file if its first line looks like the header of a
- * table, else NULL. */
-static const char *find_table_options(struct order_file *f)
+/* Returns Miller's options for reading the file if this line looks like the header of a table, else
+ * NULL. A line with a brace has its commas from JSON, such as an order behind a key or a time. */
+static const char *find_table_options(const struct order_file *f, const char *line, size_t len)
 {
-    const char *line;
-    size_t len;
-
-    if (f->first == '<' || begin(f, NULL) < 0 || find_next(f, true, &line, &len, NULL) <= 0 ||
-        memchr(line, '\0', len) || (unsigned char)*line < ' ')
+    if (f->first == '<' || memchr(line, '\0', len) || (unsigned char)*line < ' ')
+        return NULL;
+    if (memchr(line, '{', len))
         return NULL;
     if (memchr(line, '\t', len))
         return "--itsv";
@@ -477,10 +475,36 @@ static const char *find_table_options(struct order_file *f)
     return memchr(line, ',', len) ? "--icsv" : NULL;
 }
 
+/* True for a JSON string that contains an object or an array. Queues and their logs write orders
+ * so, sometimes in a string again. */
+static bool is_quoted_json(struct order_file *f, const char *line, size_t len)
+{
+    struct json_tree tree;
+    bool is_quoted = false;
+
+    arena_reset(&f->arena);
+    while (json_tree_read(&tree, line, len, JSON_ANY, MAX_DEPTH, &f->arena, NULL)) {
+        if (tree.root->kind != JSON_STRING)
+            return is_quoted && (tree.root->kind == JSON_OBJECT || tree.root->kind == JSON_ARRAY);
+        is_quoted = true;
+        line = tree.root->text;
+        len = tree.root->text_len;
+    }
+    return false;
+}
+
 static int refuse_other_text(struct order_file *f, struct err *e)
 {
-    const char *table = find_table_options(f);
+    const char *line;
+    size_t len;
+    bool has_line = begin(f, NULL) == 0 && find_next(f, true, &line, &len, NULL) > 0;
+    const char *table = has_line ? find_table_options(f, line, len) : NULL;
 
+    if (has_line && is_quoted_json(f, line, len))
+        return err_set(e, ERR_RUNTIME,
+                       "%s: line %" PRId64 ": the JSON is inside of a string: take it out, as "
+                       "with jq -r . FILE | producer --input -",
+                       f->path, f->lines);
     if (table)
         return err_set(e, ERR_RUNTIME,
                        "%s: line 1: this is not JSON: convert it first; it looks like CSV, which "

@@ -306,6 +306,42 @@ TEST(a_text_with_an_error_is_refused_before_the_first_order)
     }
 }
 
+TEST(the_commas_of_json_in_other_text_do_not_make_it_csv)
+{
+    static const char quoted[] =
+        "the JSON is inside of a string: take it out, as with jq -r . FILE";
+    static const char other[] = "convert it first, to a JSON object for each order";
+    static const char csv[] = "it looks like CSV";
+    static const struct {
+        const char *line;
+        const char *why;
+    } cases[] = {
+        {"\"{\\\"id\\\":1,\\\"total\\\":5}\"", quoted},
+        {" \"{\\\"id\\\":1}\"\r", quoted},
+        {"\"[{\\\"id\\\":1,\\\"total\\\":5}]\"", quoted},
+        {"\"\\\"{\\\\\\\"id\\\\\\\":1,\\\\\\\"total\\\\\\\":5}\\\"\"", quoted},
+        {"'{\"id\":1,\"total\":5}'", other},
+        {"\"{\"id\":1,\"total\":5}\"", other},
+        {"\"{\"\"id\"\":1,\"\"total\"\":5}\"", other},
+        {"A-1\t{\"id\":1,\"total\":5}", other},
+        {"10:00:01 INFO {\"id\":1,\"total\":5}", other},
+        {"\"17\"", other},
+        {"\"id\",\"total\"", csv},
+        {"\"id\";\"total\"", csv},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        LOCAL_STRBUF text = {0};
+
+        strbuf_addf(&text, "%s\n%s\n", cases[i].line, cases[i].line);
+        write_text(f, text.data, text.len);
+        assert_null(order_file_open(f->path, format, 1000, &f->e));
+        if (!strstr(f->e.text, cases[i].why))
+            fail_msg("%s: %s", cases[i].line, f->e.text);
+    }
+}
+
 TEST(without_a_path_of_the_id_only_a_file_that_is_nothing_but_a_list_is_refused)
 {
     static const char *const refused[] = {"{\"orders\":[{\"a\":1},{\"a\":2}]}\n",
