@@ -52,6 +52,16 @@ bash_completes() {
   done <settings
 }
 
+# A help text names a page as docs/PAGE.md#ANCHOR, and only the reference makes a link of that.
+# bats test_tags=short
+@test "no help, manual page, completion or example of the settings has a link in Markdown" {
+  for program in producer tracker monitor; do
+    "$(installed "bin/$program")" --help all >"$program.help"
+  done
+  run -1 grep -rE '\]\((https?:|#|[[:alnum:]_./\\-]+\.md)' ./*.help "$(installed share/man)" "$(installed share/bash-completion)" \
+    "$(installed share/zsh)" "$ROOT/config.yaml.example"
+}
+
 @test "bash completes options, settings and their values, and files" {
   touch some.yaml
   [ "$(bash_completes tracker --dr)" = --drain ]
