@@ -333,6 +333,28 @@
     /* At least a tenth of that memory is free. */ \
     ROW(EVENT_DEFERRED_NOT_FULL, "deferred.not_full", LOG_INFO, \
         "the memory for deferred orders has room again") \
+    /* The deferred records of a partition take three quarters of [the room in its
+     * commit](guarantee.md#how-many-deferred-records-a-commit-can-name). The line is written again
+     * only after they have taken less than 65%, or when the tracker gets the partition again.
+     * Remedy: Repair what makes the orders fail.
+     * Metadata: `partition`, `percent`, `room_bytes` (for the whole metadata), `remedy`. */ \
+    ROW(EVENT_DEFERRED_COMMIT_NEARLY_FULL, "deferred.commit_nearly_full", LOG_WARN, \
+        "a partition's commit has little room left for deferred records") \
+    /* The tracker goes on, and no order is lost. But a tracker without the same files that takes
+     * the partition over repeats all orders from `from` on. The line is written again only after a
+     * tenth of the room has been free, or when the tracker gets the partition again.
+     * Remedy: Repair what makes the orders fail. Until then, keep the tracker's files, and neither
+     * add nor remove a tracker.
+     * Metadata: `partition`, `from` (the first deferred offset that the commit does not name),
+     * `room_bytes`, `remedy`. */ \
+    ROW(EVENT_DEFERRED_COMMIT_FULL, "deferred.commit_full", LOG_WARN, \
+        "a partition's commit cannot name all deferred records, a takeover would repeat orders") \
+    /* This counts the tracker's partitions for which the two warnings above still hold. It is
+     * written when a number changes, and every five minutes unless both are 0. The monitor's note
+     * `commit_room` follows it.
+     * Metadata: `nearly_full`, `full`. */ \
+    ROW(EVENT_DEFERRED_COMMITS, "deferred.commits", LOG_INFO, \
+        "counted the commits that are full or nearly full") \
     /* Retention, compaction or a recreated topic has removed a deferred record, and the tracker had
      * no copy in memory. The record gets the outcome `dropped`. The order may be lost.
      * Remedy: Find the [deferred line](formats.md#deferred-and-late-lines) of this offset in the

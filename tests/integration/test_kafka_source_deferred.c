@@ -33,6 +33,12 @@ static void join(struct group *f)
     group_write(f, 0, 0, 1);
     member_open(f, &f->a);
     member_join(&f->a);
+    /* Commits are held back until each partition has answered. */
+    for (int32_t p = 0; p < GROUP_PARTITIONS; p++)
+        MOCK_WAIT(f->a.end[p] >= 0, {
+            member_serve(&f->a);
+            member_take(&f->a, p);
+        });
 }
 
 /* Returns what the next member learns about the partition. Its word is only borrowed by the event,
@@ -92,4 +98,66 @@ TEST(metadata_that_the_broker_finds_too_large_is_halved)
     assert_int_equal(fake_log_count(&f->a.log, EVENT_OFFSETS_COMMIT_FAILED), 1);
     a = hand_over(f);
     assert_in_range(a->committed, COMMIT_TEXT_ROOM / 2 - 200, COMMIT_TEXT_ROOM / 2);
+}
+
+/* Commits so many deferred offsets, which take one character each. */
+static void commit_deferred(struct member *m, int64_t count)
+{
+    store(m, 3 + count, 3, 4);
+    wait_for_commit(m, 3);
+}
+
+static bool has_counted(struct member *m, const char *fields)
+{
+    const struct fake_log_entry *entry = fake_log_last(&m->log, EVENT_DEFERRED_COMMITS);
+
+    return entry && strcmp(entry->fields, fields) == 0;
+}
+
+TEST(a_commit_that_fills_up_is_logged_once_at_three_quarters_and_once_at_the_overflow)
+{
+    struct group *f = *state;
+    const struct fake_log *log = &f->a.log;
+
+    join(f);
+    commit_deferred(&f->a, 2800);
+    assert_int_equal(fake_log_count(log, EVENT_DEFERRED_COMMIT_NEARLY_FULL), 0);
+    commit_deferred(&f->a, 3100);
+    MOCK_WAIT(has_counted(&f->a, "nearly_full=1 full=0 "), member_serve(&f->a));
+    assert_int_equal(fake_log_count(log, EVENT_DEFERRED_COMMIT_FULL), 0);
+    commit_deferred(&f->a, 4100);
+    commit_deferred(&f->a, 3900);
+    commit_deferred(&f->a, 4100);
+    MOCK_WAIT(has_counted(&f->a, "nearly_full=0 full=1 "), member_serve(&f->a));
+    commit_deferred(&f->a, 3100);
+    commit_deferred(&f->a, 10);
+    MOCK_WAIT(has_counted(&f->a, "nearly_full=0 full=0 "), member_serve(&f->a));
+    assert_int_equal(fake_log_count(log, EVENT_DEFERRED_COMMIT_NEARLY_FULL), 1);
+    assert_int_equal(fake_log_count(log, EVENT_DEFERRED_COMMIT_FULL), 1);
+}
+
+TEST(a_commit_that_overflows_a_halved_room_is_logged_with_that_room)
+{
+    struct group *f = *state;
+
+    join(f);
+    mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 0, RD_KAFKA_RESP_ERR_OFFSET_METADATA_TOO_LARGE);
+    commit_deferred(&f->a, 3100);
+    assert_int_equal(fake_log_count(&f->a.log, EVENT_DEFERRED_COMMIT_NEARLY_FULL), 0);
+    assert_int_equal(fake_log_count(&f->a.log, EVENT_DEFERRED_COMMIT_FULL), 1);
+    assert_non_null(
+        strstr(fake_log_last(&f->a.log, EVENT_DEFERRED_COMMIT_FULL)->fields, "room_bytes=2048 "));
+}
+
+TEST(a_full_commit_is_no_longer_counted_when_its_partition_is_revoked)
+{
+    struct group *f = *state;
+
+    /* A cooperative member that is alone keeps its partitions in a rebalance. */
+    config_set_property(&f->kafka.cfg, "partition.assignment.strategy", "range", "test");
+    join(f);
+    commit_deferred(&f->a, 4100);
+    MOCK_WAIT(has_counted(&f->a, "nearly_full=0 full=1 "), member_serve(&f->a));
+    mock_kafka_delay(&f->kafka, MOCK_HEARTBEAT, 0, RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS);
+    MOCK_WAIT(has_counted(&f->a, "nearly_full=0 full=0 "), member_serve(&f->a));
 }

@@ -5,6 +5,7 @@
 
 #include "history/files/period.h"
 #include "base/tally.h"
+#include "record/commit_room.h"
 #include "record/deferred_metrics.h"
 #include "record/log_line.h"
 #include "record/retry_report.h"
@@ -60,6 +61,7 @@ struct tracker_log {
     struct log_metrics metrics;
     struct retry_report retry_report; /* of the same line */
     struct deferred_metrics deferred; /* likewise */
+    struct commit_rooms commit_rooms; /* of this run */
     bool keeps_trying; /* by its start, or by that line: the tracker defers an order that fails */
     struct lag_reading readings[TRACKER_LOG_READINGS]; /* newest last */
     int reading_count;

@@ -2,6 +2,7 @@
 
 #include "base/strbuf.h"
 #include "monitor/health/figures.h"
+#include "record/commit_room.h"
 #include "record/deferred_metrics.h"
 
 /* The orders that trackers try again under retry.keep_trying, by their latest lines of metrics.
@@ -15,6 +16,9 @@
 /* Returns the sum of the trackers that run. Its error is that of the tracker with the most
  * orders. */
 struct deferred_metrics deferred_orders_of(const struct figures *f);
+
+/* Returns how many partitions of the same trackers have commits that are short of room. */
+struct commit_rooms deferred_orders_rooms(const struct figures *f);
 
 /* Appends "12 orders are being retried". */
 void deferred_orders_add_count(const struct deferred_metrics *m, struct strbuf *out);

@@ -52,6 +52,20 @@ struct deferred_metrics deferred_orders_of(const struct figures *f)
     return sum;
 }
 
+struct commit_rooms deferred_orders_rooms(const struct figures *f)
+{
+    struct commit_rooms sum = {0};
+    const struct figures *tracker;
+
+    for (int i = 0; (tracker = figures_tracker(f, i)); i++) {
+        if (!counts(tracker, f))
+            continue;
+        sum.nearly_full += tracker->flow->log.commit_rooms.nearly_full;
+        sum.full += tracker->flow->log.commit_rooms.full;
+    }
+    return sum;
+}
+
 void deferred_orders_add_count(const struct deferred_metrics *m, struct strbuf *out)
 {
     strbuf_addf(out, "%s order%s being retried", format_count(m->orders).text,

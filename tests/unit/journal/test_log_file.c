@@ -401,6 +401,18 @@ TEST(each_refusal_has_a_line_although_its_error_repeats)
     assert_int_equal(field(f, 59, "offset"), 19);
 }
 
+TEST(each_partition_has_its_own_warnings_about_the_room_in_its_commit)
+{
+    struct fixture *f = *state;
+
+    for (int i = 0; i < 3; i++) {
+        log_with(&f->port, EVENT_DEFERRED_COMMIT_NEARLY_FULL, NULL, LOG_INT("partition", i));
+        log_with(&f->port, EVENT_DEFERRED_COMMIT_FULL, NULL, LOG_INT("partition", i));
+    }
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 6);
+}
+
 TEST(a_flood_of_refusals_has_one_line_in_ten_seconds_until_it_ebbs)
 {
     struct fixture *f = *state;

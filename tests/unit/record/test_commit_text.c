@@ -114,6 +114,27 @@ TEST(about_3800_offsets_fit_even_if_they_failed_in_different_seconds)
     deferred_set_release(&set);
 }
 
+static int percent_of(int64_t count, int64_t per_second, size_t room)
+{
+    struct deferred_set set = every_third(1000000000, count, per_second);
+    struct commit_text c = at(1000020000);
+    LOCAL_STRBUF word = {0};
+    int percent = commit_text_defer(&c, &set, room, &word);
+
+    deferred_set_release(&set);
+    return percent;
+}
+
+TEST(the_share_of_the_room_is_that_of_the_shortest_word)
+{
+    assert_int_equal(percent_of(0, 1, COMMIT_TEXT_ROOM), 0);
+    assert_int_equal(percent_of(2950, 2950, COMMIT_TEXT_ROOM), 75);
+    /* With whole seconds, these take 92 %. */
+    assert_in_range(percent_of(1200, 1, COMMIT_TEXT_ROOM), 30, 33);
+    assert_int_equal(percent_of(4000, 4000, COMMIT_TEXT_ROOM), COMMIT_TEXT_OVERFLOW);
+    assert_int_equal(percent_of(1, 1, 0), COMMIT_TEXT_OVERFLOW);
+}
+
 TEST(whatever_the_room_the_position_ends_at_the_first_offset_that_is_left_out)
 {
     struct deferred_set set = every_third(10, 100, 10);

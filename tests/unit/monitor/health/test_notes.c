@@ -305,3 +305,39 @@ TEST(the_answers_name_even_a_short_transaction_behind_which_the_tracker_has_stop
     held_back_add_doubt(&f->figures, &doubt);
     assert_non_null(strstr(strbuf_text(&doubt), "An open transaction in orders/3 "));
 }
+
+static void count_commits(struct flow_summary *d, int nearly_full, int full)
+{
+    feed_log(d, NOW - 4000, "INFO", log_events[EVENT_DEFERRED_COMMITS].message,
+             format_text("{\"nearly_full\":%d,\"full\":%d}", nearly_full, full).text);
+}
+
+TEST(a_commit_that_is_short_of_room_is_noted_until_it_has_room_again)
+{
+    struct fixture *f = *state;
+
+    start(f->d, "shop", "http");
+    metrics(f->d, 0, 1, 5);
+    count_commits(f->d, 2, 0);
+    assert_string_equal(take(f), "commit_room ");
+    assert_non_null(strstr(report(f, report_check), "nearly fill the commits of 2 partitions"));
+    count_commits(f->d, 1, 1);
+    assert_string_equal(take(f), "commit_room ");
+    assert_non_null(strstr(report(f, report_check), "records fill the commit of 1 partition,"));
+    count_commits(f->d, 0, 0);
+    assert_string_equal(take(f), "");
+}
+
+TEST(the_note_about_a_full_commit_ends_with_the_run_of_its_tracker)
+{
+    struct fixture *f = *state;
+
+    start(f->d, "shop", "http");
+    metrics(f->d, 0, 1, 5);
+    count_commits(f->d, 0, 1);
+    feed_log(f->d, NOW - 3000, "INFO", "tracker stopped", "{}");
+    assert_string_equal(take(f), "");
+    start(f->d, "shop", "http");
+    metrics(f->d, 0, 1, 5);
+    assert_string_equal(take(f), "");
+}
