@@ -80,6 +80,7 @@ void kafka_cluster_id(rd_kafka_t *rk, char *id, size_t size);
 struct kafka_cleanup {
     int64_t retention_ms; /* INT64_MAX: never because of their age */
     bool compacts;
+    bool is_known; /* Kafka has told the retention */
 };
 
 /* Blocks for some seconds at most. If Kafka does not tell, as without DESCRIBE_CONFIGS, the topic

@@ -280,11 +280,22 @@ bool kafka_name_members(const struct rd_kafka_group_list *list, const char *us,
 
 /* ---- when records are deleted ---- */
 
+/* Only a negative number means "for ever". With 0, Kafka deletes records as soon as it can. */
+static void read_retention(struct kafka_cleanup *cleanup, const char *value)
+{
+    char *end;
+    int64_t ms = strtoll(value, &end, 10);
+
+    cleanup->is_known = end != value && *end == '\0';
+    if (cleanup->is_known && ms >= 0)
+        cleanup->retention_ms = ms;
+}
+
 static struct kafka_cleanup read_settings(const rd_kafka_ConfigResource_t *topic)
 {
     size_t count;
     const rd_kafka_ConfigEntry_t **list = rd_kafka_ConfigResource_configs(topic, &count);
-    struct kafka_cleanup cleanup = {0};
+    struct kafka_cleanup cleanup = {.retention_ms = INT64_MAX};
     bool deletes = true;
 
     for (size_t i = 0; i < count; i++) {
@@ -292,13 +303,13 @@ static struct kafka_cleanup read_settings(const rd_kafka_ConfigResource_t *topic
         const char *value = rd_kafka_ConfigEntry_value(list[i]);
 
         if (value && strcmp(name, "retention.ms") == 0)
-            cleanup.retention_ms = strtoll(value, NULL, 10);
+            read_retention(&cleanup, value);
         if (value && strcmp(name, "cleanup.policy") == 0) {
             deletes = strstr(value, "delete") != NULL;
             cleanup.compacts = strstr(value, "compact") != NULL;
         }
     }
-    if (!deletes || cleanup.retention_ms <= 0)
+    if (!deletes)
         cleanup.retention_ms = INT64_MAX;
     return cleanup;
 }

@@ -10,7 +10,7 @@ int topic_allows_deferring(const struct config *cfg, struct err *e)
     struct kafka_cleanup cleanup;
 
     if (needed_ms == 0)
-        return 0;
+        return 1;
     cleanup = kafka_read_own_cleanup(cfg);
     if (cleanup.compacts)
         return err_set(
@@ -27,5 +27,5 @@ int topic_allows_deferring(const struct config *cfg, struct err *e)
             "retention.ms to at least %" PRId64 ", or lower the setting",
             cfg->retry.keep_trying, config_origin(cfg, "retry.keep_trying"), cfg->kafka.topic,
             cleanup.retention_ms, needed_ms);
-    return 0;
+    return cleanup.is_known;
 }

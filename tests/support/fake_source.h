@@ -94,10 +94,11 @@ struct fake_source {
     size_t releases;      /* calls of release_partitions */
     bool is_deleted;      /* the topic, as SOURCE_REVOKED says */
     bool hides_watermarks;
-    bool delays_commits;          /* until fake_source_flush, or until the partition is released */
-    int32_t generation;           /* of the group */
-    size_t commit_room;           /* for the text of a commit; 0: COMMIT_TEXT_ROOM */
-    int64_t retention_ms;         /* 0: not known yet */
+    bool delays_commits; /* until fake_source_flush, or until the partition is released */
+    int32_t generation;  /* of the group */
+    size_t commit_room;  /* for the text of a commit; 0: COMMIT_TEXT_ROOM */
+    int64_t retention_ms;
+    bool knows_retention;         /* otherwise Kafka is still asked for it */
     const struct header *headers; /* for each record without headers of its own */
     size_t header_count;
     /* Called for each store, before `committed` changes. May be NULL. */

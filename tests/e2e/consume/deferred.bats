@@ -107,6 +107,15 @@ is_refused() {
   has_outcomes A:paid
 }
 
+@test "the setting is refused for a retention.ms of 0, and accepted for one of -1" {
+  begin_deferring
+  set_topic retention.ms=0
+  is_refused 'has retention.ms=0,'
+  set_topic retention.ms=-1
+  wait_for "$ROOT/bin/tracker" --preflight
+  run -1 preflight_finds retry.topic
+}
+
 @test "--preflight has a note if a handler's failing order would be given up within a minute" {
   begin_deferring
   run -1 preflight_finds retry.short

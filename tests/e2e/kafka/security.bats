@@ -164,6 +164,22 @@ missing() {
   wait_for writes "WRITE is allowed" || fail "$(cat preflight.out)"
 }
 
+@test "preflight says that it cannot check the retention for retry.keep_trying until DESCRIBE_CONFIGS is granted" {
+  KAFKA_BROKER=127.0.0.1:$PORT_PLAIN create_topic "$KAFKA_TOPIC" 1
+  export KAFKA_BROKER=localhost:$PORT_TLS_LOGIN DLQ_ENABLED=false
+  export PROCESSOR_KIND=command PROCESSOR_COMMAND=cat RETRY_KEEP_TRYING=6d
+  grant topic "$KAFKA_TOPIC" read
+  grant group "$KAFKA_CONSUMER_GROUP" read
+  wait_for misses || fail "$(cat preflight.out)"
+  grep -E '^unknown +retry.keep_trying: the retention .* DESCRIBE_CONFIGS' preflight.out || fail "$(cat preflight.out)"
+  grant topic "$KAFKA_TOPIC" describe_configs
+  refuses_setting() {
+    timeout 30 "$ROOT/bin/tracker" --preflight -F guest.properties >preflight.out || :
+    grep -q '^wrong  *retry.keep_trying: .* raise retention.ms' preflight.out
+  }
+  wait_for refuses_setting || fail "$(cat preflight.out)"
+}
+
 @test "preflight says why Kafka or a file cannot be used, and refuses wrong settings" {
   export KAFKA_BROKER=127.0.0.1:$PORT_NOBODY
   run timeout "$WAIT_SECONDS" "$ROOT/bin/tracker" --preflight -s tracker.events_file=/none/tracker.events

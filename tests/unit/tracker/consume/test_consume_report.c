@@ -96,6 +96,7 @@ TEST(retention_is_reported_before_it_deletes_orders_that_wait)
     fake_source_assign(&w->source, 0, 0);
     world_run_for(w, 2 * hour_ms);
     assert_int_equal(fake_log_count(&w->log, expiring), 0); /* it is not known */
+    w->source.knows_retention = true;
     w->source.retention_ms = 5 * hour_ms;
     world_run_for(w, 2 * hour_ms - 300000);
     assert_int_equal(fake_log_count(&w->log, expiring), 0);
@@ -107,6 +108,26 @@ TEST(retention_is_reported_before_it_deletes_orders_that_wait)
     w->source.retention_ms = 15 * hour_ms;
     world_run_for(w, hour_ms);
     assert_int_equal(fake_log_count(&w->log, expiring), 1);
+}
+
+TEST(a_retention_of_0_is_reported_with_a_remedy_that_keeps_the_order)
+{
+    const int64_t hour_ms = 3600000;
+    struct world *w = *state;
+    const struct fake_log_entry *entry;
+
+    w->processor.decide = world_fail_in_partition_0;
+    w->policy.lane.retry.initial_delay_ms = w->policy.lane.retry.max_delay_ms = 100 * hour_ms;
+    w->clock.wall = FAKE_SOURCE_TIME_MS;
+    w->source.knows_retention = true;
+    world_add_orders(w, 0, 2);
+    world_begin(w);
+    fake_source_assign(&w->source, 0, 0);
+    world_run_for(w, hour_ms / 4);
+    entry = fake_log_last(&w->log, EVENT_OFFSETS_EXPIRING);
+    assert_non_null(entry);
+    assert_non_null(strstr(entry->fields, " retention_ms=0 "));
+    assert_null(strstr(entry->fields, "retention.ms=0"));
 }
 
 static struct fake_answer unavailable_if(void *ctx, const struct attempt *a)
