@@ -135,6 +135,42 @@ TEST(the_share_of_the_room_is_that_of_the_shortest_word)
     assert_int_equal(percent_of(1, 1, 0), COMMIT_TEXT_OVERFLOW);
 }
 
+static bool fits(int64_t count, int64_t offsets_apart, int64_t seconds_apart, size_t room)
+{
+    struct deferred_set set = {0};
+    struct commit_text c = at(200000000);
+    LOCAL_STRBUF word = {0};
+    int percent;
+
+    for (int64_t i = 0; i < count; i++)
+        deferred_set_change(&set, (struct deferred_offset){100000000 + i * offsets_apart,
+                                                           SINCE_MS + i * seconds_apart * 1000});
+    percent = commit_text_defer(&c, &set, room, &word);
+    deferred_set_release(&set);
+    return percent != COMMIT_TEXT_OVERFLOW;
+}
+
+/* The table is in docs/guarantee.md. */
+TEST(as_many_offsets_fit_as_the_manual_says_and_not_a_tenth_more)
+{
+    static const struct {
+        int64_t seconds_apart, offsets_apart, in_4096, in_1024;
+    } rows[] = {
+        {0, 1, 3900, 840},   {0, 100, 1950, 420},  {10, 100, 1550, 330},
+        {60, 100, 780, 160}, {60, 5000, 650, 140},
+    };
+
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        int64_t offsets = rows[i].offsets_apart;
+        int64_t seconds = rows[i].seconds_apart;
+
+        assert_true(fits(rows[i].in_4096, offsets, seconds, 4096));
+        assert_false(fits(rows[i].in_4096 * 11 / 10, offsets, seconds, 4096));
+        assert_true(fits(rows[i].in_1024, offsets, seconds, 1024));
+        assert_false(fits(rows[i].in_1024 * 11 / 10, offsets, seconds, 1024));
+    }
+}
+
 TEST(whatever_the_room_the_position_ends_at_the_first_offset_that_is_left_out)
 {
     struct deferred_set set = every_third(10, 100, 10);
