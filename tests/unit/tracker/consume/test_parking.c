@@ -194,7 +194,7 @@ TEST(while_others_succeed_a_doubtful_refusal_is_a_dead_letter_after_one_attempt)
 
 /* ---- rate limits ---- */
 
-struct quota {
+struct rate_limit {
     const struct fake_clock *clock;
     int orders; /* in each window */
     int64_t window_ms;
@@ -206,7 +206,7 @@ struct quota {
 /* Says correctly when its window ends. A bad order is always told to wait for three seconds. */
 static struct fake_answer limit_rate(void *ctx, const struct attempt *a)
 {
-    struct quota *q = ctx;
+    struct rate_limit *q = ctx;
     struct fake_answer answer = answer_after(2, ATTEMPT_RETRY, q->hint);
 
     if (q->clock->mono >= q->end_ms) {
@@ -219,7 +219,7 @@ static struct fake_answer limit_rate(void *ctx, const struct attempt *a)
 
 TEST(a_backlog_behind_a_rate_limit_makes_no_dead_letter_however_long_it_lasts)
 {
-    static const struct quota quotas[] = {
+    static const struct rate_limit quotas[] = {
         {.orders = 15, .window_ms = 10000},  {.orders = 1, .window_ms = 1000},
         {.orders = 100, .window_ms = 60000}, {.orders = 100, .window_ms = 900000},
         {.orders = 2, .window_ms = 5000},
@@ -227,7 +227,7 @@ TEST(a_backlog_behind_a_rate_limit_makes_no_dead_letter_however_long_it_lasts)
 
     for (size_t i = 0; i < 2 * sizeof(quotas) / sizeof(quotas[0]); i++) {
         struct world *w = new_world(state);
-        struct quota q = quotas[i / 2];
+        struct rate_limit q = quotas[i / 2];
 
         q.clock = &w->clock;
         q.hint = i % 2 ? HINT_BUSY : HINT_NONE;
@@ -244,7 +244,7 @@ TEST(a_backlog_behind_a_rate_limit_makes_no_dead_letter_however_long_it_lasts)
 TEST(a_command_that_tells_only_one_order_to_wait_uses_its_attempts)
 {
     struct world *w = *state;
-    struct quota q = {.clock = &w->clock, .orders = 1000, .window_ms = 10000};
+    struct rate_limit q = {.clock = &w->clock, .orders = 1000, .window_ms = 10000};
 
     add(w, 0, 1, BAD);
     add(w, 0, 20, GOOD);
@@ -258,7 +258,7 @@ TEST(two_orders_that_are_always_told_to_wait_become_dead_letters_and_a_drain_end
 {
     for (int i = 0; i < 4; i++) {
         struct world *w = new_world(state);
-        struct quota q = {.clock = &w->clock, .orders = 15, .window_ms = 10000};
+        struct rate_limit q = {.clock = &w->clock, .orders = 15, .window_ms = 10000};
 
         q.hint = i & 1 ? HINT_BUSY : HINT_NONE;
         w->policy.lane.is_drain = i & 2;

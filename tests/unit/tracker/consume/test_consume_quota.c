@@ -1,0 +1,128 @@
+#include <stdint.h>
+
+#include "support/flow_world.h"
+#include "support/test.h"
+
+#define ALLOWED   20 /* requests */
+#define PERIOD_MS 10000
+#define ORDERS    200
+
+EACH_TEST(world_set_up, world_tear_down)
+
+/* Allows 20 requests in any 10 seconds, and counts the refused ones, too. */
+struct limiter {
+    const struct fake_clock *clock;
+    int64_t free_ms[ALLOWED]; /* a ring of the times when the last requests stop counting */
+    int requests;
+    int accepted;
+};
+
+static const struct fake_answer refusal = {.later = true,
+                                           .after_ms = 2,
+                                           .kind = ATTEMPT_RETRY,
+                                           .hint = HINT_BUSY,
+                                           .retry_after_ms = PERIOD_MS};
+static const struct fake_answer success = {.later = true, .after_ms = 20};
+
+static struct fake_answer limit_rate(void *ctx, const struct attempt *a)
+{
+    struct limiter *l = ctx;
+    int64_t *oldest_ms = &l->free_ms[l->requests++ % ALLOWED];
+    bool is_allowed = *oldest_ms <= l->clock->mono;
+
+    (void)a;
+    *oldest_ms = l->clock->mono + PERIOD_MS;
+    l->accepted += is_allowed;
+    return is_allowed ? success : refusal;
+}
+
+static void begin(struct world *w, int orders)
+{
+    w->policy.lane.ordering = LANE_ORDER_NONE;
+    w->policy.lane.window = 256;
+    w->policy.lane.max_in_flight = 64;
+    w->policy.lane.timeout_ms = 5000;
+    w->policy.max_buffered_bytes = 64 << 20;
+    world_add_orders(w, 0, orders);
+    world_begin(w);
+    fake_source_assign(&w->source, 0, 0);
+}
+
+static void begin_behind(struct world *w, struct limiter *l)
+{
+    *l = (struct limiter){.clock = &w->clock};
+    w->processor.decide = limit_rate;
+    w->processor.decide_ctx = l;
+    begin(w, ORDERS);
+}
+
+TEST(a_limiter_that_counts_refused_requests_gets_the_time_to_clear)
+{
+    struct world *w = *state;
+    struct limiter l;
+
+    begin_behind(w, &l);
+    world_run_for(w, 150000);
+    assert_int_equal(w->processed, ORDERS);
+    assert_in_range(l.requests - l.accepted, 24, ORDERS);
+}
+
+/* `ctx` counts the accepted orders. */
+static struct fake_answer refuse_first_hundred(void *ctx, const struct attempt *a)
+{
+    if (a->message->offset < 100)
+        return refusal;
+    ++*(int *)ctx;
+    return success;
+}
+
+TEST(a_burst_of_one_merchant_holds_up_the_next_orders_for_a_second)
+{
+    struct world *w = *state;
+    int accepted = 0;
+
+    w->processor.decide = refuse_first_hundred;
+    w->processor.decide_ctx = &accepted;
+    begin(w, 100);
+    world_run_for(w, 500);
+    world_add_orders(w, 0, 10);
+    world_run_for(w, 1000);
+    assert_int_equal(accepted, 10);
+}
+
+/* ---- --drain ---- */
+
+TEST(a_drain_waits_through_the_pauses_and_makes_no_dead_letter)
+{
+    struct world *w = *state;
+    struct limiter l;
+
+    w->policy.lane.is_drain = true;
+    begin_behind(w, &l);
+    world_run_to_end(w, 150000);
+    assert_int_equal(w->processed, ORDERS);
+    assert_true(consume_is_drained(&w->c));
+}
+
+TEST(a_drain_ends_although_the_quota_never_returns)
+{
+    struct world *w = *state;
+
+    w->policy.lane.is_drain = true;
+    w->processor.otherwise = refusal;
+    begin(w, 30);
+    world_run_to_end(w, 30 * 4 * PERIOD_MS);
+    assert_int_equal(w->dead_lettered, 30);
+}
+
+TEST(one_that_keeps_trying_ends_after_a_minute_and_gives_up_no_order)
+{
+    struct world *w = *state;
+
+    world_keep_trying(w, 3600000);
+    w->policy.lane.is_drain = true;
+    w->processor.otherwise = refusal;
+    begin(w, ORDERS);
+    world_run_to_end(w, 61000);
+    assert_int_equal(w->dead_lettered, 0);
+}
