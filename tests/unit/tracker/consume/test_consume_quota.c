@@ -126,3 +126,30 @@ TEST(one_that_keeps_trying_ends_after_a_minute_and_gives_up_no_order)
     world_run_to_end(w, 61000);
     assert_int_equal(w->dead_lettered, 0);
 }
+
+/* ---- a stop ---- */
+
+static void stop_in_pause(struct world *w, int64_t after_ms)
+{
+    struct limiter l;
+    int requests;
+
+    begin_behind(w, &l);
+    world_run_for(w, after_ms);
+    requests = l.requests;
+    consume_stop(&w->c);
+    world_run_to_end(w, 100);
+    assert_int_equal(l.requests, requests);
+    assert_int_equal(w->processed, l.accepted);
+}
+
+TEST(a_stop_waits_for_no_pause_and_sends_no_trial)
+{
+    stop_in_pause(*state, 2000);
+}
+
+TEST(nor_does_it_in_a_later_pause_if_the_orders_keep_trying)
+{
+    world_keep_trying(*state, 3600000);
+    stop_in_pause(*state, 45000);
+}
