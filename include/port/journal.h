@@ -24,7 +24,7 @@ struct journal_port {
      * marks are copied. A batch with marks may have no lines. The state file has a mark that
      * `takes_over` before the next batch is written. Returns the number of the batch: 1, and then
      * always one more. So the flow knows the number of the next one, and notes with it up to which
-     * offset the lines reach (tracker/consume/watermark.h). */
+     * offset the lines reach (tracker/consume/position/watermark.h). */
     uint64_t (*submit)(void *self, struct strbuf *lines, const struct journal_mark *marks,
                        size_t mark_count);
     /* Returns the number of the last durable batch; all batches before it are durable, too. The

@@ -6,7 +6,7 @@
 #include "support/flow_world.h"
 #include "support/test.h"
 #include "support/valid_order.h"
-#include "tracker/consume/placement.h"
+#include "tracker/consume/position/placement.h"
 
 EACH_TEST(world_set_up, world_tear_down)
 

@@ -16,7 +16,7 @@
 #include "tracker/consume/give_up.h"
 #include "tracker/consume/lane_lines.h"
 #include "tracker/consume/wind_down.h"
-#include "tracker/consume/parking.h"
+#include "tracker/consume/breaker/parking.h"
 
 #define WALL_MS  INT64_C(1795367071402)
 #define ORDER_MS INT64_C(1795367070000) /* timestamp of VALID_ORDER */

@@ -1,0 +1,60 @@
+#include "tracker/consume/deferred/error_tally.h"
+
+#include <ctype.h>
+
+#include "base/utf8.h"
+
+/* The beginning stays as it is, because it has the status: "answered 503". */
+#define EXACT_BYTES 12
+
+static uint64_t hash_of(const char *error)
+{
+    uint64_t hash = 0;
+
+    for (size_t i = 0; error[i]; i++)
+        if (i < EXACT_BYTES || !isdigit((unsigned char)error[i]))
+            hash = hash * 31 + (unsigned char)error[i];
+    return hash;
+}
+
+static struct error_tally_cause *find(struct error_tally *c, uint64_t hash)
+{
+    struct error_tally_cause *unused = NULL;
+
+    for (struct error_tally_cause *each = c->all; each < c->all + ERROR_TALLY_CAUSES; each++) {
+        if (each->count > 0 && each->hash == hash)
+            return each;
+        if (each->count == 0 && !unused)
+            unused = each;
+    }
+    return unused;
+}
+
+int error_tally_add(struct error_tally *c, const char *error)
+{
+    uint64_t hash = hash_of(error);
+    struct error_tally_cause *cause = find(c, hash);
+
+    if (!cause)
+        return 0;
+    cause->hash = hash;
+    cause->count++;
+    utf8_copy(cause->error, sizeof(cause->error), error);
+    return (int)(cause - c->all) + 1;
+}
+
+void error_tally_remove(struct error_tally *c, int cause)
+{
+    if (cause > 0)
+        c->all[cause - 1].count--;
+}
+
+const char *error_tally_top(const struct error_tally *c)
+{
+    const struct error_tally_cause *top = c->all;
+
+    for (const struct error_tally_cause *each = c->all; each < c->all + ERROR_TALLY_CAUSES; each++)
+        if (each->count > top->count)
+            top = each;
+    return top->count > 0 ? top->error : NULL;
+}
