@@ -6,8 +6,8 @@
 #include "record/message.h"
 
 /* A redrive sends a record again, at a later offset. Among the deferred records of its key, the new
- * record keeps the place of the old one: a repaired `paid` passes `shipped`, which may fail for want
- * of it, and a redriven `shipped` waits for `paid`.
+ * record keeps the place of the old one: a repaired `paid` passes `shipped`, which may fail for
+ * want of it, and a redriven `shipped` waits for `paid`.
  *
  * Mostly the record's id says where it was. A record that gets a new id needs two headers:
  *

@@ -2,10 +2,8 @@
 
 #include "tracker/consume/lane.h"
 
-/* Turns the processor's answers into the next state of a record: it is processed, attempted again
- * later, parked, or given up. The rule for orders that fail is in schedule.c with
- * retry.keep_trying, and otherwise in breaker.c. give_up.h says what follows when a record is given
- * up. */
+/* Turns the processor's answers into the next state of a record. The top of fate.c has the
+ * table. */
 
 /* Takes an answer with a tag of this lane. One to a record that was abandoned is ignored. */
 void fate_answered(struct lane *lane, struct lane_env *env, const struct attempt_result *r);

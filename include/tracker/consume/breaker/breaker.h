@@ -41,25 +41,28 @@ struct breaker {
     uint64_t given_up;        /* orders in their last round, since `last_recovery` */
     /* When an order last succeeded that the handler had told to wait. */
     int64_t wait_paid_up_ms;
+    uint64_t last_busy; /* the tag of the last order that was told so */
 };
 
-/* The evidence about one order. Begins zeroed. A "round" is all attempts of retry.max_attempts. */
+/* What is known of one order. Begins zeroed. A "round" is all attempts of retry.max_attempts. */
 struct breaker_order {
     bool has_failed;
-    bool was_shut_out;        /* the handler was unavailable, perhaps for this order alone */
-    bool was_told_to_wait;    /* by the handler */
-    bool met_absence;         /* its last answer said that the endpoint is busy or gone */
-    bool is_probe;            /* its present attempt is one */
-    bool was_released;        /* for a second round */
-    int parkings;             /* rounds after which it was parked */
-    int64_t longest_wait_ms;  /* that the handler has asked of it */
+    bool was_shut_out;       /* the handler was unavailable, perhaps for this order alone */
+    bool was_told_to_wait;   /* by the handler */
+    bool met_absence;        /* its last answer said that the endpoint is busy or gone */
+    bool is_probe;           /* its present attempt is one */
+    bool was_released;       /* for a second round */
+    bool must_wait;          /* the handler has asked for its present backoff */
+    bool had_last_chance;    /* a stop or a handover ended its backoff: it had an attempt at once */
+    int free_attempts;       /* those of its round that do not count */
+    int parkings;            /* rounds after which it was parked */
+    int64_t longest_wait_ms; /* that the handler has asked of it */
     int64_t running_since_ms; /* the handler has said "still running" since then; 0: it has not */
     int64_t first_failure_ms; /* of all its rounds */
     int64_t probed_ms;        /* when it was last a probe; 0: never */
     int64_t failing_since_up_ms; /* when its present round began to fail */
     uint64_t failed_mark;        /* its first failure since it was last parked */
     int64_t failed_ms;           /* the same moment by the clock */
-    uint64_t round_mark;         /* the first failure of its present round */
     uint64_t parked_mark;        /* when it was first parked */
     uint64_t successes_at_start; /* of other orders, when its last attempt began */
 };
@@ -92,9 +95,6 @@ void breaker_pass_on(const struct breaker_order *o, struct breaker_order *next);
 void breaker_forget(struct breaker *b, const struct breaker_order *o);
 
 /* ---- an attempt has failed ---- */
-
-/* True if the order's present round has begun to fail since the last success. */
-bool breaker_fails_since_success(const struct breaker *b, const struct breaker_order *o);
 
 /* True if an answer that tells the order to wait costs no attempt. */
 bool breaker_waits_for_free(const struct breaker *b, const struct breaker_order *o, int64_t up_ms);

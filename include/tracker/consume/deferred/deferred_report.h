@@ -1,13 +1,21 @@
 #pragma once
 
 #include "base/json_writer.h"
-#include "tracker/consume/consume.h"
+#include "tracker/consume/lane.h"
 
 /* What the log says about deferred records. Nothing here changes the flow. */
 
+/* What it has said last. Begins zeroed. */
+struct deferred_report {
+    bool is_full;           /* the memory */
+    bool is_down;           /* the handler */
+    int32_t down_partition; /* which that line has named */
+};
+
 /* Writes the member `deferred` of the metrics, if the tracker has retry.keep_trying or has
  * inherited such records. */
-void deferred_report_write(const struct consume *c, struct json_writer *w);
+void deferred_report_write(const struct deferred_report *logged, struct lane *const *lanes,
+                           size_t count, const struct lane_env *env, struct json_writer *w);
 
 /* Logs that the handler counts as down, or that the memory is full, when that begins and ends. */
-void deferred_report_log(struct consume *c);
+void deferred_report_log(struct deferred_report *logged, const struct lane_env *env);

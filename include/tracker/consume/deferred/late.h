@@ -14,7 +14,7 @@
 void late_collect(struct lane *lane, struct lane_env *env);
 
 /* Begins the attempts that are due in all lanes, starting with the lane `first`. Call it in each
- * turn, after the answers and before lane_run. */
+ * turn, after the answers and before window_run. */
 void late_run(struct lane *const *lanes, size_t count, size_t first, struct lane_env *env);
 
 /* Returns the next deadline that is still to come, or INT64_MAX. */

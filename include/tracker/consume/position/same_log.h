@@ -3,7 +3,7 @@
 #include <stdbool.h>
 
 #include "port/journal.h"
-#include "port/source.h"
+#include "tracker/consume/lane.h"
 
 /* Is it still the same log? Kafka may replace the log of a partition while it is read: the topic is
  * recreated, or a broker comes back with another disk. librdkafka then continues at the old offset,
@@ -15,23 +15,6 @@
  *    turn until the answer is there, and gives the result to source->set_same_log.
  * 3. If the log was replaced, all records in progress get their lines. Then the source reports the
  *    partition with DOUBT_REPLACED, and placement.h decides where it starts again. */
-
-struct lane;
-struct lane_env;
-
-/* What is known of a lane's log. */
-struct same_log {
-    struct record_mark last; /* the newest record at the last check; offset -1: none */
-    bool is_last_there;      /* this check has found it; the newest one follows */
-    bool is_replaced;        /* the lane begins again when it is idle */
-    struct record_mark lost; /* the record by which that was found */
-    bool is_asking;          /* the source has no answer yet: it needs turns */
-    int unanswered;          /* probes without an answer since the last answer */
-    /* Compaction may have removed the last record that was taken. Then the partition has begun
-     * again once, and is the same log as long as this record is the next one there. */
-    struct record_mark compacted;
-    struct record_mark after_compacted;
-};
 
 /* The check of a lane that begins. `before` is that of the partition's last lane, or zeroed. */
 struct same_log same_log_begin(const struct same_log *before);

@@ -8,7 +8,7 @@
  *      ^                                                     |
  *      +------ breaker_release, breaker_probe <--- parked <--+
  *
- * 1. What an answer costs (fate.c applies this). An order has a round of three attempts.
+ * 1. What an answer costs (by_breaker.c applies this). An order has a round of three attempts.
  *
  *   "reject", 400, 413, 422   The order is a dead letter at once. The breaker is not asked.
  *   402, 410, 501 and others  A doubtful refusal: it may be about the handler. The round ends.
@@ -95,8 +95,6 @@ void breaker_note_failure(const struct breaker *b, struct breaker_order *o, int6
         o->failed_mark = b->successes + 1;
         o->failed_ms = now_ms;
     }
-    if (o->round_mark == 0)
-        o->round_mark = b->successes + 1;
     if (!o->has_failed) {
         o->first_failure_ms = now_ms;
         o->failing_since_up_ms = up_ms;
@@ -164,11 +162,6 @@ void breaker_forget(struct breaker *b, const struct breaker_order *o)
 {
     if (o->parkings > 0)
         b->is_open = false;
-}
-
-bool breaker_fails_since_success(const struct breaker *b, const struct breaker_order *o)
-{
-    return o->round_mark > b->successes;
 }
 
 /* ---- 1. what an answer costs ---- */
@@ -331,7 +324,7 @@ void breaker_release(struct breaker_order *o, int64_t up_ms)
 {
     o->is_probe = false;
     o->was_released = true;
-    o->round_mark = 0;
+    o->free_attempts = 0;
     o->failing_since_up_ms = up_ms;
 }
 

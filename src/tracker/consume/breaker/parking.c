@@ -4,6 +4,8 @@
 
 #include "tracker/consume/breaker/parking.h"
 
+#define UNFIT_MS 100 /* until a record is compared with the settings again */
+
 /* What one pass over the windows has found. */
 struct survey {
     uint64_t in_progress; /* orders that were parked, and now have attempts */
@@ -13,23 +15,46 @@ struct survey {
     struct parked probe;
 };
 
-/* A record that fits no settings is parked, too, but it waits for no success: see fate.h. */
+/* The order has no deadline: parking_release decides. */
+void parking_add(struct lane *lane, struct slot *slot, struct lane_env *env)
+{
+    breaker_park(&env->breaker, &slot->breaker, env->now_ms);
+    slots_park(&lane->slots, &env->pool, slot, INT64_MAX);
+}
+
+void parking_add_unfit(struct lane *lane, struct slot *slot, struct lane_env *env)
+{
+    breaker_note_failure(&env->breaker, &slot->breaker, env->now_ms, lane_up_ms(env));
+    slots_park(&lane->slots, &env->pool, slot, env->now_ms + UNFIT_MS);
+}
+
+/* If its oldest record is settled, the line follows in this turn and makes room. */
+bool parking_is_stuck(const struct lane *lane, const struct slot *slot, const struct lane_env *env)
+{
+    if (breaker_needs_evidence(&slot->breaker, env->now_ms))
+        return false;
+    return env->window_bytes > 0 && lane->slots.held_bytes >= env->window_bytes &&
+           slots_at(&lane->slots, 0)->state != SLOT_SETTLED;
+}
+
+/* A record that fits no settings waits for no success. */
 static bool is_parked_order(const struct slot *slot)
 {
-    return slot->state == SLOT_PARKED && slot->evidence.parkings > 0;
+    return slot->state == SLOT_PARKED && slot->breaker.parkings > 0;
 }
 
 static bool is_in_progress(const struct slot *slot)
 {
-    return slot->evidence.parkings > 0 &&
+    return slot->breaker.parkings > 0 &&
            (slot->state == SLOT_READY || slot->state == SLOT_ATTEMPTING ||
             slot->state == SLOT_WAITING);
 }
 
 static void begin_round(struct parked p, const struct lane_env *env)
 {
-    breaker_release(&p.slot->evidence, lane_up_ms(env));
-    p.slot->line.attempts = p.slot->free_attempts = 0;
+    breaker_release(&p.slot->breaker, lane_up_ms(env));
+    p.slot->line.attempts = 0;
+    p.slot->failing_mark = 0;
     slots_set(&p.lane->slots, p.slot, SLOT_READY);
 }
 
@@ -44,18 +69,18 @@ static void repeat_last_attempt(struct parked p)
 static void consider(struct survey *s, struct parked p, const struct lane_env *env)
 {
     const struct breaker *b = &env->breaker;
-    const struct breaker_order *o = &p.slot->evidence;
-    uint64_t width = breaker_width(b, o, lane_is_stuck(p.lane, p.slot, env));
+    const struct breaker_order *o = &p.slot->breaker;
+    uint64_t width = breaker_width(b, o, parking_is_stuck(p.lane, p.slot, env));
 
     if (p.lane->is_ending || breaker_has_waited_too_long(b, o, lane_up_ms(env))) {
         repeat_last_attempt(p);
         return;
     }
-    if (width > 0 && (!s->next.slot || breaker_releases_before(b, o, &s->next.slot->evidence))) {
+    if (width > 0 && (!s->next.slot || breaker_releases_before(b, o, &s->next.slot->breaker))) {
         s->next = p;
         s->width = width;
     }
-    if (!s->probe.slot || breaker_probes_before(o, &s->probe.slot->evidence))
+    if (!s->probe.slot || breaker_probes_before(o, &s->probe.slot->breaker))
         s->probe = p;
 }
 
@@ -101,7 +126,7 @@ void parking_release(struct lane *const *lanes, size_t count, struct lane_env *e
         s = survey_lanes(lanes, count, env);
     }
     if (s.probe.slot && s.sending == 0 && env->now_ms >= b->probe_ms) {
-        breaker_probe(b, &s.probe.slot->evidence, env->now_ms);
+        breaker_probe(b, &s.probe.slot->breaker, env->now_ms);
         repeat_last_attempt(s.probe);
     }
 }
@@ -125,12 +150,12 @@ static struct parked find_first(struct lane *const *lanes, size_t count,
 
 static bool is_worse(const struct slot *a, const struct slot *b)
 {
-    return breaker_is_less_suspicious(&b->evidence, &a->evidence);
+    return breaker_is_less_suspicious(&b->breaker, &a->breaker);
 }
 
 static bool was_probed_later(const struct slot *a, const struct slot *b)
 {
-    return a->evidence.probed_ms > b->evidence.probed_ms;
+    return a->breaker.probed_ms > b->breaker.probed_ms;
 }
 
 struct parked parking_worst(struct lane *const *lanes, size_t count)
@@ -142,7 +167,7 @@ struct parked parking_last_probe(struct lane *const *lanes, size_t count)
 {
     struct parked last = find_first(lanes, count, was_probed_later);
 
-    return last.slot && last.slot->evidence.probed_ms > 0 ? last : (struct parked){0};
+    return last.slot && last.slot->breaker.probed_ms > 0 ? last : (struct parked){0};
 }
 
 bool parking_is_used(const struct lane *lane)

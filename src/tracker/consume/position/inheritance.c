@@ -8,8 +8,8 @@
  * That holds only if both are of the same run. After a reset, a tracker with other files may begin
  * behind a deferred record, and its position then calls that record finished. So positions of
  * different runs finish nothing for each other, and a commit of another program finishes nothing.
- * Nor does a journal without its state file, because it does not know its run. If in doubt, a record
- * is repeated. */
+ * Nor does a journal without its state file, because it does not know its run. If in doubt, a
+ * record is repeated. */
 
 #include "tracker/consume/position/inheritance.h"
 

@@ -96,7 +96,8 @@ enum which_log {
     NEW_LOG, /* recreated or truncated */
 };
 
-/* The numbers are those of docs/internals.md and of tests/unit/tracker/consume/position/test_placement.c. */
+/* The numbers are those of docs/internals.md and of
+ * tests/unit/tracker/consume/position/test_placement.c. */
 static enum which_log judge(const struct placement_facts *k)
 {
     bool holds_a_record_there =

@@ -12,11 +12,12 @@
 #include "support/redriven.h"
 #include "support/test.h"
 #include "support/valid_order.h"
+#include "tracker/consume/breaker/parking.h"
 #include "tracker/consume/fate.h"
 #include "tracker/consume/give_up.h"
 #include "tracker/consume/lane_lines.h"
 #include "tracker/consume/wind_down.h"
-#include "tracker/consume/breaker/parking.h"
+#include "tracker/consume/window.h"
 
 #define WALL_MS  INT64_C(1795367071402)
 #define ORDER_MS INT64_C(1795367070000) /* timestamp of VALID_ORDER */
@@ -92,7 +93,7 @@ static int tear_down(void **state)
 {
     struct fixture *f = *state;
 
-    lane_abandon(&f->lane, &f->env);
+    wind_down_abandon(&f->lane, &f->env);
     lane_release(&f->lane);
     slot_pool_release(&f->env.pool);
     fake_source_release(&f->source);
@@ -110,7 +111,7 @@ static void take_bytes(struct fixture *f, const char *value, size_t len)
 
     fake_source_add_bytes(&f->source, 2, "key", 3, value, len);
     assert_int_equal(f->source_port.fetch(&f->source, 2, &m), FETCH_MESSAGE);
-    lane_take(&f->lane, &f->env, &m);
+    window_take(&f->lane, &f->env, &m);
 }
 
 static void take(struct fixture *f, const char *value)
@@ -133,20 +134,20 @@ static enum slot_state state_of(const struct fixture *f, size_t i)
 static void run(struct fixture *f)
 {
     parking_release(&(struct lane *){&f->lane}, 1, &f->env);
-    lane_run(&f->lane, &f->env);
-    lane_write_lines(&f->lane, &f->env);
+    window_run(&f->lane, &f->env);
+    window_write_lines(&f->lane, &f->env);
 }
 
 static void finish(struct fixture *f)
 {
     wind_down_stop(&f->lane, &f->env);
-    lane_write_lines(&f->lane, &f->env);
+    window_write_lines(&f->lane, &f->env);
 }
 
 static void take_answer(struct fixture *f, const struct attempt_result *r)
 {
     fate_answered(&f->lane, &f->env, r);
-    lane_write_lines(&f->lane, &f->env);
+    window_write_lines(&f->lane, &f->env);
 }
 
 static void sleep_ms(struct fixture *f, int64_t ms)
@@ -159,7 +160,7 @@ static void sleep_ms(struct fixture *f, int64_t ms)
 /* Advances the clock to the lane's deadline. */
 static void sleep_to_deadline(struct fixture *f)
 {
-    int64_t ms = lane_due_ms(&f->lane) - f->env.now_ms;
+    int64_t ms = window_due_ms(&f->lane) - f->env.now_ms;
 
     assert_true(ms >= 0);
     sleep_ms(f, ms);
@@ -182,7 +183,7 @@ static void report(struct fixture *f)
     assert_int_equal(f->sink_port.next_report(&f->sink, &r), 1);
     assert_int_equal(r.tag, lane_tag(&f->lane, slot_at(f, 0)));
     give_up_reported(&f->lane, &f->env, &r);
-    lane_write_lines(&f->lane, &f->env);
+    window_write_lines(&f->lane, &f->env);
 }
 
 static void assert_settled(struct fixture *f, enum record_outcome outcome,
@@ -761,7 +762,7 @@ TEST(without_dead_letters_the_lane_halts_if_configured_to)
     run(f);
     assert_held(f, SLOT_HALTED);
     assert_int_equal(slots_first(&f->lane.slots, SLOT_HALTED)->message.offset, 0);
-    lane_abandon(&f->lane, &f->env);
+    wind_down_abandon(&f->lane, &f->env);
     assert_int_equal(f->settled, 0);
     assert_int_equal(f->lane.position, 0);
 }
@@ -817,7 +818,7 @@ TEST(the_latency_counts_from_the_order_else_from_the_record_else_not)
     fake_source_add(&f->source, 2, "not an order");
     f->source_port.fetch(&f->source, 2, &m);
     m.timestamp_ms = -1;
-    lane_take(&f->lane, &f->env, &m);
+    window_take(&f->lane, &f->env, &m);
     report(f);
     assert_int_equal(f->last.latency_ms, 0);
 }
@@ -847,7 +848,7 @@ TEST(an_abandoned_record_leaves_no_trace_and_comes_again)
         f->sink.otherwise = cases[i].send;
         take(f, VALID_ORDER);
         assert_held(f, cases[i].state);
-        lane_abandon(&f->lane, &f->env);
+        wind_down_abandon(&f->lane, &f->env);
         assert_true(lane_is_idle(&f->lane));
         assert_int_equal(f->source.outstanding, 0);
         assert_int_equal(f->settled, 0);
@@ -863,7 +864,7 @@ TEST(abandoning_an_idle_lane_changes_nothing)
     struct fixture *f = *state;
 
     take(f, VALID_ORDER);
-    lane_abandon(&f->lane, &f->env);
+    wind_down_abandon(&f->lane, &f->env);
     assert_int_equal(f->lane.position, 1);
     assert_int_equal(f->lane.watermark.mark.next, 1);
 }
@@ -891,7 +892,7 @@ TEST(answers_to_earlier_records_of_the_partition_are_not_believed)
     f->processor.otherwise = (struct fake_answer){.later = true, .after_ms = -1};
     take(f, VALID_ORDER);
     r.tag = lane_tag(&f->lane, slot_at(f, 0));
-    lane_abandon(&f->lane, &f->env);
+    wind_down_abandon(&f->lane, &f->env);
     take(f, VALID_ORDER);
     take_answer(f, &r);
     assert_held(f, SLOT_ATTEMPTING);
@@ -915,7 +916,7 @@ static void take_order(struct fixture *f, const char *key, const char *order)
 
     fake_source_add_bytes(&f->source, 2, key, key ? strlen(key) : 0, order, strlen(order));
     assert_int_equal(f->source_port.fetch(&f->source, 2, &m), FETCH_MESSAGE);
-    lane_take(&f->lane, &f->env, &m);
+    window_take(&f->lane, &f->env, &m);
 }
 
 static void take_keyed(struct fixture *f, const char *key)
@@ -976,7 +977,7 @@ TEST(a_full_window_has_no_room_until_its_oldest_record_has_its_line)
     assert_true(lane_has_room(&f->lane, &f->env));
     take_keyed(f, "a");
     assert_false(lane_has_room(&f->lane, &f->env));
-    lane_abandon(&f->lane, &f->env);
+    wind_down_abandon(&f->lane, &f->env);
     assert_int_equal(f->env.pool.held_bytes, 0);
 }
 
@@ -1000,7 +1001,7 @@ TEST(a_full_window_whose_oldest_record_is_settled_can_wait_for_better_proof)
     while (f->processor_port.next_result(&f->processor, f->env.now_ms, &r))
         fate_answered(&f->lane, &f->env, &r);
     assert_int_equal(state_of(f, 1), SLOT_PARKED);
-    lane_abandon(&f->lane, &f->env);
+    wind_down_abandon(&f->lane, &f->env);
 }
 
 TEST(records_of_one_key_are_processed_one_after_the_other)
@@ -1055,7 +1056,7 @@ TEST(a_record_that_is_settled_before_its_turn_releases_its_key)
     answer_at(f, 1, ATTEMPT_OK);
     take_keyed(f, "b");
     assert_int_equal(state_of(f, 2), SLOT_ATTEMPTING);
-    lane_abandon(&f->lane, &f->env);
+    wind_down_abandon(&f->lane, &f->env);
 }
 
 TEST(records_without_a_key_wait_for_those_of_their_order)
@@ -1079,7 +1080,7 @@ TEST(records_without_a_key_wait_for_those_of_their_order)
     answer_at(f, 0, ATTEMPT_OK);
     assert_int_equal(state_of(f, 1), SLOT_ATTEMPTING); /* the first has left */
     assert_int_equal(state_of(f, 2), SLOT_HELD);
-    lane_abandon(&f->lane, &f->env);
+    wind_down_abandon(&f->lane, &f->env);
 }
 
 TEST(the_attempts_under_way_are_bounded_over_all_lanes)
@@ -1096,7 +1097,7 @@ TEST(the_attempts_under_way_are_bounded_over_all_lanes)
     answer_at(f, 1, ATTEMPT_OK);
     assert_int_equal(state_of(f, 2), SLOT_ATTEMPTING);
     assert_int_equal(state_of(f, 3), SLOT_READY);
-    lane_abandon(&f->lane, &f->env);
+    wind_down_abandon(&f->lane, &f->env);
     assert_int_equal(f->env.in_flight, 1);
 }
 
@@ -1125,7 +1126,7 @@ TEST(a_record_that_the_processor_has_no_room_for_does_not_hold_the_others)
     run(f);
     assert_int_equal(state_of(f, 0), SLOT_ATTEMPTING);
     assert_int_equal(slot_at(f, 0)->line.attempts, 1);
-    lane_abandon(&f->lane, &f->env);
+    wind_down_abandon(&f->lane, &f->env);
 }
 
 TEST(what_the_processor_asks_for_delays_a_retry_within_bounds)
@@ -1134,10 +1135,10 @@ TEST(what_the_processor_asks_for_delays_a_retry_within_bounds)
 
     f->processor.otherwise = (struct fake_answer){.kind = ATTEMPT_RETRY, .retry_after_ms = 700};
     take(f, VALID_ORDER);
-    assert_int_equal(lane_due_ms(&f->lane) - f->env.now_ms, 700);
+    assert_int_equal(window_due_ms(&f->lane) - f->env.now_ms, 700);
     f->processor.otherwise.retry_after_ms = INT64_MAX;
     sleep_to_deadline(f);
-    assert_int_equal(lane_due_ms(&f->lane) - f->env.now_ms, 50000);
+    assert_int_equal(window_due_ms(&f->lane) - f->env.now_ms, 50000);
     finish(f); /* not even a stop sends it earlier */
     assert_int_equal(f->processor.starts, 2);
     assert_true(lane_is_idle(&f->lane));
@@ -1162,7 +1163,7 @@ TEST(at_a_stop_retries_without_a_delay_end)
     f->processor.otherwise = (struct fake_answer){.later = true, .after_ms = -1};
     take(f, VALID_ORDER);
     slot_at(f, 0)->line.attempts = 3;
-    slot_at(f, 0)->had_last_chance = true;
+    slot_at(f, 0)->breaker.had_last_chance = true;
     answer(f, ATTEMPT_RETRY);
     finish(f);
     assert_int_equal(f->processor.starts, 1);
@@ -1212,7 +1213,7 @@ TEST(an_unavailable_processor_costs_no_attempt_and_is_asked_less_and_less_often)
     take(f, VALID_ORDER);
     for (size_t i = 0; i < sizeof(delays) / sizeof(delays[0]); i++) {
         assert_held(f, SLOT_WAITING);
-        assert_int_equal(lane_due_ms(&f->lane) - f->env.now_ms, delays[i]);
+        assert_int_equal(window_due_ms(&f->lane) - f->env.now_ms, delays[i]);
         sleep_to_deadline(f);
     }
     f->processor.otherwise.kind = ATTEMPT_OK;
@@ -1243,7 +1244,7 @@ TEST(another_record_is_tried_before_the_one_that_was_refused)
     assert_int_equal(state_of(f, 3), SLOT_ATTEMPTING);
     answer_at(f, 3, ATTEMPT_RETRY);
     assert_int_equal(f->env.pace.down_ms, 0);
-    lane_abandon(&f->lane, &f->env);
+    wind_down_abandon(&f->lane, &f->env);
 }
 
 TEST(an_outage_is_not_taken_from_the_time_for_all_attempts)

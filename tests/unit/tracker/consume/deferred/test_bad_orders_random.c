@@ -1,5 +1,5 @@
-/* Deferred orders that hang, crash or kill a handler, beside healthy ones. The handler is a model of
- * what the real processors report. The witness of the world checks the lines and each key's
+/* Deferred orders that hang, crash or kill a handler, beside healthy ones. The handler is a model
+ * of what the real processors report. The witness of the world checks the lines and each key's
  * sequence, and the one here that healthy orders go on. */
 
 #include <stddef.h>

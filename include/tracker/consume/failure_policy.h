@@ -1,0 +1,43 @@
+#pragma once
+
+#include "tracker/consume/lane.h"
+
+/* Who decides about an order that fails. There are two policies, each in a folder of its own:
+ *
+ *   by_schedule   deferred/   With retry.keep_trying. The order is deferred, and tried until its
+ *                             time is over.
+ *   by_breaker    breaker/    Without it. After its attempts, the order is a dead letter if the
+ *                             handler seems to work, and is parked otherwise.
+ *
+ * A tracker without the setting runs both, because it may take over deferred records. */
+
+struct failure_policy {
+    /* An attempt has begun, or has its answer. The order may be one of the other policy. */
+    void (*note_attempt)(struct slot *slot, struct lane_env *env);
+    void (*note_answer)(struct slot *slot, struct lane_env *env, const struct attempt_result *r,
+                        bool is_processed);
+
+    /* The attempt has failed. Counts the answer (answer.h), and lets the order wait or gives it
+     * up. */
+    void (*fail)(struct lane *lane, struct slot *slot, struct lane_env *env,
+                 const struct attempt_result *r);
+
+    /* The policy's part of the functions in wind_down.h that have these names. */
+    void (*stop)(struct lane *lane, struct lane_env *env);
+    void (*revoke)(struct lane *lane, struct lane_env *env, int64_t end_ms);
+    void (*end)(struct lane *lane, struct lane_env *env);
+
+    bool may_trust_any_conflict; /* processor.assume_success: any_409 holds in full */
+};
+
+extern const struct failure_policy by_schedule;
+extern const struct failure_policy by_breaker;
+
+/* Return the policy for new records, and that for one record. */
+const struct failure_policy *failure_policy_of_lanes(const struct lane_env *env);
+const struct failure_policy *failure_policy_of(const struct slot *slot, const struct lane_env *env);
+
+/* These call each policy that the tracker runs, since all orders have the same handler. */
+void failure_policy_note_attempt(struct slot *slot, struct lane_env *env);
+void failure_policy_note_answer(struct slot *slot, struct lane_env *env,
+                                const struct attempt_result *r, bool is_processed);

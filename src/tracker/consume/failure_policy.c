@@ -1,0 +1,26 @@
+#include "tracker/consume/failure_policy.h"
+
+const struct failure_policy *failure_policy_of_lanes(const struct lane_env *env)
+{
+    return env->policy->keep_trying_ms > 0 ? &by_schedule : &by_breaker;
+}
+
+const struct failure_policy *failure_policy_of(const struct slot *slot, const struct lane_env *env)
+{
+    return slot->schedule.is_inherited ? &by_schedule : failure_policy_of_lanes(env);
+}
+
+void failure_policy_note_attempt(struct slot *slot, struct lane_env *env)
+{
+    by_schedule.note_attempt(slot, env);
+    if (failure_policy_of_lanes(env) == &by_breaker)
+        by_breaker.note_attempt(slot, env);
+}
+
+void failure_policy_note_answer(struct slot *slot, struct lane_env *env,
+                                const struct attempt_result *r, bool is_processed)
+{
+    by_schedule.note_answer(slot, env, r, is_processed);
+    if (failure_policy_of_lanes(env) == &by_breaker)
+        by_breaker.note_answer(slot, env, r, is_processed);
+}
