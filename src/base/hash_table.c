@@ -1,5 +1,7 @@
 #include "base/hash_table.h"
 
+#include <assert.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,12 +19,17 @@ struct hash_entry {
     char key[];
 };
 
+static bool has_key(const struct hash_entry *e, uint64_t hash, const void *key, size_t len)
+{
+    return e->hash == hash && e->len == len && memcmp(e->key, key, len) == 0;
+}
+
 static void *find(const struct hash_table *t, uint64_t hash, const void *key, size_t len)
 {
     if (t->count == 0)
         return NULL;
     for (const struct hash_entry *e = t->buckets[hash & (t->bucket_count - 1)]; e; e = e->next)
-        if (e->hash == hash && e->len == len && memcmp(e->key, key, len) == 0)
+        if (has_key(e, hash, key, len))
             return e->value;
     return NULL;
 }
@@ -56,6 +63,21 @@ void *hash_table_find(const struct hash_table *t, const void *key, size_t len)
     return find(t, stable_hash(0, key, len), key, len);
 }
 
+static struct hash_entry *take_entry(struct hash_table *t, size_t len, size_t size)
+{
+    struct hash_entry *e = t->spare;
+
+    if (e) {
+        assert(e->len == len);
+        t->spare = e->next;
+        return e;
+    }
+    e = arena_alloc(&t->arena, sizeof(*e) + len);
+    e->value = arena_alloc(&t->arena, size);
+    e->len = len;
+    return e;
+}
+
 void *hash_table_get(struct hash_table *t, const void *key, size_t len, size_t size)
 {
     uint64_t hash = stable_hash(0, key, len);
@@ -66,13 +88,27 @@ void *hash_table_get(struct hash_table *t, const void *key, size_t len, size_t s
         return value;
     if (t->count++ == t->bucket_count / 2) /* each step along a chain misses the cache */
         grow(t);
-    e = arena_alloc(&t->arena, sizeof(*e) + len);
+    e = take_entry(t, len, size);
     e->hash = hash;
-    e->value = memset(arena_alloc(&t->arena, size), 0, size);
-    e->len = len;
+    memset(e->value, 0, size);
     memcpy(e->key, key, len);
     link_entry(t, e);
     return e->value;
+}
+
+void hash_table_remove(struct hash_table *t, const void *key, size_t len)
+{
+    uint64_t hash = stable_hash(0, key, len);
+    struct hash_entry **link = &t->buckets[hash & (t->bucket_count - 1)];
+    struct hash_entry *e;
+
+    while (!has_key(*link, hash, key, len))
+        link = &(*link)->next;
+    e = *link;
+    *link = e->next;
+    e->next = t->spare;
+    t->spare = e;
+    t->count--;
 }
 
 void hash_table_release(struct hash_table *t)
