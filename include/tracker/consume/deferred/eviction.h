@@ -10,6 +10,9 @@
  * key, or is itself one that the lane takes over. */
 bool eviction_holds(struct lane *lane, struct slot *newest, const struct lane_env *env);
 
+/* Call it when the newest slot is held, for whatever reason. */
+void eviction_note_held(struct lane *lane, const struct slot *newest);
+
 /* True if the oldest slot, which is not settled, has to leave now. */
 bool eviction_is_due(const struct lane *lane, const struct slot *oldest,
                      const struct lane_env *env);
