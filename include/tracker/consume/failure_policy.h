@@ -2,14 +2,7 @@
 
 #include "tracker/consume/lane.h"
 
-/* Who decides about an order that fails. There are two policies, each in a folder of its own:
- *
- *   by_schedule   deferred/   With retry.keep_trying. The order is deferred, and tried until its
- *                             time is over.
- *   by_breaker    breaker/    Without it. After its attempts, the order is a dead letter if the
- *                             handler seems to work, and is parked otherwise.
- *
- * A tracker without the setting runs both, because it may take over deferred records. */
+/* Who decides about an order that fails. The top of failure_policy.c compares the two policies. */
 
 struct failure_policy {
     /* An attempt has begun, or has its answer. The order may be one of the other policy. */

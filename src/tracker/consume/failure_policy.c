@@ -1,3 +1,13 @@
+/* fate.c says what an answer means. If the order has failed, as with 500, one of two policies
+ * decides. With both, the order first gets the attempts of retry.*, which are three by default.
+ *
+ *   deferred/by_schedule.c   With retry.keep_trying. The order is then deferred: other keys go on,
+ *                            and it is tried again until its time is over.
+ *   breaker/by_breaker.c     Without it. The order is then a dead letter if other orders succeed, or
+ *                            if it is one of the first ten. Otherwise it is parked until one does.
+ *
+ * A tracker without the setting runs both, because it may take over deferred records. */
+
 #include "tracker/consume/failure_policy.h"
 
 const struct failure_policy *failure_policy_of_lanes(const struct lane_env *env)
