@@ -21,6 +21,11 @@ enum action_kind {
     ACTION_NOTED,
     ACTION_ASSUMED_DISMISSED, /* a person has looked after a success that is only assumed */
     ACTION_ASSUMED_REOPENED,  /* takes that back */
+    /* The tracker of the journal reads these, and does what they say. */
+    ACTION_GIVEN_UP, /* a deferred record gets no further attempt */
+    ACTION_RETRIED,  /* a deferred record gets an attempt now; without a record, all of them do */
+    ACTION_PAUSED,   /* no attempt begins */
+    ACTION_RESUMED,  /* takes that back */
 };
 
 /* Released programs refuse a file of dismissals that has any other line, so there are two files. */
@@ -46,8 +51,13 @@ struct action {
     const char *sent_to; /* the place of the new record */
     bool is_edited, is_from_journal;
 
-    /* Of a send with --to: see action_sends_for. */
-    const char *group;    /* kafka.consumer_group of the redrive */
+    /* Of an action for the tracker. One about a deferred record also has `record`, `id`, `status`,
+     * and in `cause` the latest error, masked as in the log. */
+    int64_t record_ms; /* the record's timestamp, since a recreated topic has the same places */
+    int64_t until_ms;  /* of ACTION_PAUSED */
+
+    /* Of the tracker for which an action is meant, or of a send with --to: see action_sends_for. */
+    const char *group;    /* kafka.consumer_group */
     const char *only_for; /* the service whose retry topic has got the record */
 
     const char *topic; /* of an action about a whole order: one on which it has a record */
@@ -63,6 +73,14 @@ const char *action_kind_name(enum action_kind kind);
 
 #define ACTION_NOTE_MAX 2000 /* characters */
 #define ACTION_NAME_MAX 100
+
+#define ACTION_PAUSE_MAX_MS INT64_C(86400000)
+
+/* How the error of a record begins that a person has given up. */
+#define ACTION_GIVEN_UP_ERROR "given up by hand"
+
+/* True for the kinds that the tracker reads. */
+bool action_is_for_tracker(enum action_kind kind);
 
 /* True if an action of this kind says nothing without a note. */
 bool action_needs_note(enum action_kind kind);

@@ -362,6 +362,21 @@
      * Metadata: `partition`, `offset`, `remedy`. */ \
     ROW(EVENT_DEFERRED_LOST, "deferred.lost", LOG_ERROR, \
         "Kafka has deleted a deferred order") \
+    /* Somebody has given up or retried orders, or has paused or resumed the tracker. The monitor
+     * waits for this line before it says what has happened.
+     * Metadata: `newest` (the timestamp of the newest such line in the file of actions), and
+     * `given_up` and `retried`, which count the deferred records that the new lines have hit. */ \
+    ROW(EVENT_ACTIONS_READ, "actions.read", LOG_INFO, "read new lines in the file of actions") \
+    /* The tracker goes on with the other lines. If `error` is set, it cannot read the file at all.
+     * Remedy: Correct or delete the lines, or let the tracker's user read the file.
+     * Metadata: `path`, `lines` (their number). */ \
+    ROW(EVENT_ACTIONS_SKIPPED, "actions.skipped", LOG_WARN, \
+        "cannot use some lines in the file of actions") \
+    /* Remedy: `monitor --resume` ends the pause sooner.
+     * Metadata: `until`, `by`. */ \
+    ROW(EVENT_TRACKER_PAUSED, "tracker.paused", LOG_INFO, "paused, no attempt begins") \
+    /* Metadata: `lasted_ms`. */ \
+    ROW(EVENT_TRACKER_RESUMED, "tracker.resumed", LOG_INFO, "the pause is over") \
     /* Kafka has acknowledged the dead letter. In a flood, [one line stands for
      * many](formats.md#the-log).
      * Remedy: [Deal with the refusal](dead-letters.md). `monitor refused` lists all of them.

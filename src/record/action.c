@@ -25,7 +25,16 @@ static const struct {
     [ACTION_NOTED] = {"order.noted", "noted", FILE_OF_ACTIONS, false},
     [ACTION_ASSUMED_DISMISSED] = {"unconfirmed.dismissed", "dismissed", FILE_OF_ACTIONS, true},
     [ACTION_ASSUMED_REOPENED] = {"unconfirmed.reopened", "reopened", FILE_OF_ACTIONS, true},
+    [ACTION_GIVEN_UP] = {"retry.given_up", "given up", FILE_OF_ACTIONS, true},
+    [ACTION_RETRIED] = {"retry.now", "retried", FILE_OF_ACTIONS, true},
+    [ACTION_PAUSED] = {"tracker.paused", "paused", FILE_OF_ACTIONS, false},
+    [ACTION_RESUMED] = {"tracker.resumed", "resumed", FILE_OF_ACTIONS, false},
 };
+
+bool action_is_for_tracker(enum action_kind kind)
+{
+    return kind >= ACTION_GIVEN_UP;
+}
 
 const char *action_kind_name(enum action_kind kind)
 {
@@ -64,6 +73,19 @@ int action_check(struct action *a, size_t note_max, struct err *e)
     return check_length("name", a->by, ACTION_NAME_MAX, e);
 }
 
+static void write_for_tracker(const struct action *a, struct json_writer *w)
+{
+    if (a->kind == ACTION_PAUSED)
+        json_time(w, "until", a->until_ms);
+    if (!a->record)
+        return;
+    json_text(w, "id", a->id);
+    json_text(w, "status", a->status);
+    json_text(w, "cause", a->cause);
+    json_text(w, "record", a->record);
+    json_int(w, "record_ms", a->record_ms);
+}
+
 void action_write(const struct action *a, struct strbuf *out)
 {
     struct json_writer w = json_writer_on(out);
@@ -75,8 +97,10 @@ void action_write(const struct action *a, struct strbuf *out)
     if (a->is_name_typed)
         json_bool(&w, "name_typed", true);
     json_text(&w, "note", a->note);
-    json_text(&w, "id", a->id);
-    if (kinds[a->kind].is_about_record) {
+    if (action_is_for_tracker(a->kind)) {
+        write_for_tracker(a, &w);
+    } else if (kinds[a->kind].is_about_record) {
+        json_text(&w, "id", a->id);
         json_text(&w, "status", a->status);
         json_text(&w, "service", a->service);
         json_text(&w, "cause", a->cause);
@@ -85,6 +109,7 @@ void action_write(const struct action *a, struct strbuf *out)
         json_text(&w, "record", a->record);
         json_text(&w, "dead_letter", a->dead_letter);
     } else {
+        json_text(&w, "id", a->id);
         json_text(&w, "topic", a->topic);
     }
     if (a->kind == ACTION_SENT) {
@@ -134,6 +159,16 @@ static bool read_time(const struct cJSON *line, const char *name, int64_t *ms)
     return text && rfc3339_parse(text, strlen(text), ms) == 0;
 }
 
+static bool read_for_tracker(const struct cJSON *line, struct action *a)
+{
+    a->record_ms = json_doc_integer(json_doc_get(line, "record_ms"), -1);
+    if (!a->group || !read_time(line, "timestamp", &a->at_ms))
+        return false;
+    if (a->kind == ACTION_PAUSED)
+        return read_time(line, "until", &a->until_ms);
+    return a->kind != ACTION_GIVEN_UP || a->record;
+}
+
 /* The texts of `a` point into the line. */
 static bool read_line(const struct cJSON *line, enum action_kind kind, struct action *a)
 {
@@ -153,6 +188,8 @@ static bool read_line(const struct cJSON *line, enum action_kind kind, struct ac
                          .only_for = json_doc_text(line, "only_for"),
                          .is_edited = cJSON_IsTrue(json_doc_get(line, "edited")),
                          .is_from_journal = cJSON_IsTrue(json_doc_get(line, "from_journal"))};
+    if (action_is_for_tracker(kind))
+        return read_for_tracker(line, a);
     read_time(line, "latest_event", &a->event_ms);
     if (!read_time(line, "refused", &a->failed_ms) && kinds[kind].file == FILE_OF_DISMISSALS)
         return false;
