@@ -1,5 +1,6 @@
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/err.h"
@@ -7,7 +8,8 @@
 #include "record/action.h"
 
 /* The two files of what people have done: tracker.events.dismissed and tracker.events.actions
- * beside tracker.events. The monitor and the redrive write them, and they only append.
+ * beside tracker.events. The monitor and the redrive write them, and they only append. A tracker
+ * reads the second one: see action_feed.h.
  *
  * A kill or a power loss can tear the last line. Reading skips it, and appending removes it. */
 
@@ -16,6 +18,10 @@ const char *action_file_path(const char *journal, enum action_file file, struct 
 
 /* Returns a number that changes when the file changes; 0 if there is no file. */
 uint64_t action_file_version(const char *journal, enum action_file file);
+
+/* True if the file that begins with this text is UTF-16. Such a file is not converted, since the
+ * next line would be appended in UTF-8. */
+bool action_file_is_utf16(const struct strbuf *text);
 
 /* Adds the lines of the file, if there is one. Returns 0, or -1 with `e` if the file or some of its
  * lines cannot be read; the other lines are added. */

@@ -35,8 +35,7 @@ uint64_t action_file_version(const char *journal, enum action_file file)
            (uint64_t)st.st_ctim.tv_nsec;
 }
 
-/* Such a file is not converted, since the next line would be appended in UTF-8. */
-static bool is_utf16(const struct strbuf *text)
+bool action_file_is_utf16(const struct strbuf *text)
 {
     return text->len >= 4 && memchr(text->data, '{', 4) && memchr(text->data, '\0', 4);
 }
@@ -66,7 +65,7 @@ static void cut_torn_end(struct strbuf *text)
 {
     size_t end = text->len, start;
 
-    if (is_utf16(text))
+    if (action_file_is_utf16(text))
         return;
     while (end > 0 && text->data[end - 1] == '\0')
         end--;
@@ -92,7 +91,7 @@ int action_file_read(const char *journal, enum action_file file, struct actions 
     flock(fd, LOCK_UN);
     cut_torn_end(&text);
     unread = actions_add(all, file, strbuf_text(&text), text.len);
-    if (unread > 0 && is_utf16(&text))
+    if (unread > 0 && action_file_is_utf16(&text))
         return err_set(e, ERR_RUNTIME, "%s: this is UTF-16; save it as UTF-8", path.data);
     if (unread > 0)
         return err_set(e, ERR_RUNTIME, "%s: %zu line%s no %s; correct or delete %s", path.data,

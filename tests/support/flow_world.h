@@ -23,6 +23,7 @@ struct world_record {
     int64_t ahead;     /* of a redriven record: how many offsets earlier it was the first time */
     bool has_ended;    /* it has an outcome, perhaps in a line that is not handed over yet */
     bool is_inherited; /* another tracker has deferred it */
+    bool is_given_up;  /* by a person */
     bool is_elsewhere; /* another tracker has finished it */
 };
 
@@ -41,6 +42,8 @@ struct world {
     struct processor processor_port;
     struct journal_port journal_port;
     struct log log_port;
+    struct directives directives;
+    int64_t paused_to_ms; /* wall clock */
     struct consume_policy policy;
     struct consume c;
     bool is_begun;
@@ -75,6 +78,14 @@ void world_add_orders(struct world *w, int32_t partition, int count);
 
 /* Makes the last record of a partition one that a redrive has sent for an earlier offset. */
 void world_make_redriven(struct world *w, int32_t partition, int64_t first_offset);
+
+/* A person acts. A retry with offset -1 is for all records, and a pause of 0 ms resumes. */
+void world_give_up(struct world *w, int32_t partition, int64_t offset);
+void world_retry_now(struct world *w, int32_t partition, int64_t offset);
+void world_pause(struct world *w, int64_t ms);
+
+/* Fails if a person has forbidden this attempt. The witness of a world that keeps trying calls it. */
+void world_check_attempt(const struct world *w, const struct message *m);
 
 /* Begins with `count` orders in partition 0 and runs until they have their lines. */
 void world_begin_with_orders(struct world *w, int count);

@@ -3,8 +3,9 @@
  *
  *   deferred/by_schedule.c   With retry.keep_trying. The order is then deferred: other keys go on,
  *                            and it is tried again until its time is over.
- *   breaker/by_breaker.c     Without it. The order is then a dead letter if other orders succeed, or
- *                            if it is one of the first ten. Otherwise it is parked until one does.
+ *   breaker/by_breaker.c     Without it. The order is then a dead letter if other orders succeed,
+ *                            or if it is one of the first ten. Otherwise it is parked until one
+ *                            succeeds.
  *
  * A tracker without the setting runs both, because it may take over deferred records. */
 

@@ -17,6 +17,9 @@ struct error_tally {
     } all[ERROR_TALLY_CAUSES];
 };
 
+/* Returns a number that is the same for all errors of one cause. */
+uint64_t error_tally_hash(const char *error);
+
 /* Counts one more record. Returns the number of its cause, or 0 if there are too many causes. */
 int error_tally_add(struct error_tally *c, const char *error);
 

@@ -20,7 +20,7 @@ bool eviction_is_due(const struct lane *lane, const struct slot *oldest,
 /* The oldest slot leaves the window. */
 void eviction_run(struct lane *lane, struct lane_env *env);
 
-/* Notes the error of a record that has left, if it has one. Its first error gets a deferred
- * line. */
+/* Notes the error of a record that has left, if it has one. Its deferred line is repeated with
+ * its first error, with another cause, with a long wait, and after a retry by hand. */
 void eviction_note_error(struct lane *lane, struct slot *slot, struct deferral *d,
                          struct lane_env *env);

@@ -57,7 +57,7 @@ static bool keeps_failing(const struct slots *s)
 
 void last_chance_stop(struct lane *lane, struct lane_env *env)
 {
-    if (wind_down_is_time_short(lane, env))
+    if (env->pace.is_held || wind_down_is_time_short(lane, env))
         wind_down_keep_only_begun(lane, env);
     if (quota_is_used_up(&env->pace.quota)) /* an accepted trial would come again */
         wind_down_abandon_failing_end(lane, env);

@@ -118,7 +118,7 @@ void parking_release(struct lane *const *lanes, size_t count, struct lane_env *e
     uint64_t max = pace_limit(&env->pace) > 0 ? pace_limit(&env->pace) : UINT64_MAX;
     struct survey s;
 
-    if (!has_parked(lanes, count))
+    if (env->pace.is_held || !has_parked(lanes, count))
         return;
     s = survey_lanes(lanes, count, env);
     while (s.next.slot && s.in_progress < s.width && s.sending < max) {

@@ -7,7 +7,7 @@
 /* The beginning stays as it is, because it has the status: "answered 503". */
 #define EXACT_BYTES 12
 
-static uint64_t hash_of(const char *error)
+uint64_t error_tally_hash(const char *error)
 {
     uint64_t hash = 0;
 
@@ -32,7 +32,7 @@ static struct error_tally_cause *find(struct error_tally *c, uint64_t hash)
 
 int error_tally_add(struct error_tally *c, const char *error)
 {
-    uint64_t hash = hash_of(error);
+    uint64_t hash = error_tally_hash(error);
     struct error_tally_cause *cause = find(c, hash);
 
     if (!cause)

@@ -1,0 +1,30 @@
+#pragma once
+
+#include <stdint.h>
+#include <sys/stat.h>
+
+#include "base/log.h"
+#include "base/strbuf.h"
+#include "record/directives.h"
+
+/* Follows the file of actions for a tracker. The file is never rotated, and a redrive may append to
+ * it for minutes, so only its new lines are read. After any other change the whole file is read
+ * again, since people edit it. */
+
+/* Set `journal` and `log`, which are borrowed, and zero the rest. */
+struct action_feed {
+    const char *journal;
+    const struct log *log;
+    int64_t due_ms;     /* of the next look; 0 before the first one */
+    uint64_t version;   /* see action_file_version */
+    struct stat file;   /* as it was read last */
+    int64_t offset;     /* after the last line that was read */
+    struct strbuf tail; /* the last bytes before it */
+    bool has_failed;    /* the file cannot be read, as logged */
+};
+
+void action_feed_release(struct action_feed *f);
+
+/* Brings `d` up to date, unless it has just done so. The first call ignores all retries. What
+ * cannot be read is logged, and changes nothing. `now_ms` is monotonic. */
+void action_feed_read(struct action_feed *f, struct directives *d, int64_t now_ms);

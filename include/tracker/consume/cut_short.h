@@ -1,0 +1,23 @@
+#pragma once
+
+#include "tracker/consume/lane.h"
+
+/* Records that become dead letters without a further attempt:
+ *
+ * - A person has given the record up. Without a dead letter topic, that is ignored.
+ * - Kafka has lost the record, which exists only in memory now. It would get a last attempt, but
+ * the
+ *   flow is paused, or an earlier record of its key is still deferred. */
+
+bool cut_short_is_given_up(const struct lane_env *env, struct directive_record record);
+
+/* True if one of these holds for a deferred record. */
+bool cut_short_is_due(const struct lane *lane, const struct deferral *d,
+                      const struct lane_env *env);
+
+/* If one holds for the record of this slot, which has no attempt in progress, gives the record up
+ * and returns true. */
+bool cut_short(struct lane *lane, struct slot *slot, struct lane_env *env);
+
+/* Does that for each record of the window that Kafka has lost. */
+void cut_short_window(struct lane *lane, struct lane_env *env);
