@@ -45,20 +45,32 @@ struct key_variable key_variable(const struct key *key)
     return v;
 }
 
+/* Each start compares every variable of the environment with every key, so a quick test comes
+ * first: one edit cannot change both ends of a name. */
+static bool may_be_one_edit_away(const char *name, size_t len, const char *key_name)
+{
+    size_t key_len = strlen(key_name);
+
+    if (len + 1 < key_len || len > key_len + 1)
+        return false;
+    if (strncasecmp(name, key_name, 1) == 0)
+        return true;
+    return strcasecmp(name + len - 1, key_name + key_len - 1) == 0;
+}
+
 bool key_misspelt_variable(const char *name, struct key_variable *meant)
 {
     size_t len = strlen(name);
 
     for (size_t i = 0; i < key_count; i++) {
         struct suggestion s = {.asked = name};
-        size_t own_len;
 
-        *meant = key_variable(&key_table[i]);
-        own_len = strlen(meant->name);
-        if (key_table[i].type == KEY_MAP || len + 1 < own_len || len > own_len + 1 ||
-            getenv(meant->name))
+        if (key_table[i].type == KEY_MAP || !may_be_one_edit_away(name, len, key_table[i].name))
             continue;
-        suggest_consider(&s, meant->name, own_len);
+        *meant = key_variable(&key_table[i]);
+        if (getenv(meant->name))
+            continue;
+        suggest_consider(&s, meant->name, strlen(meant->name));
         if (s.distance <= 1)
             return true;
     }
