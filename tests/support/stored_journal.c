@@ -18,6 +18,7 @@ void stored_journal_open(struct stored_journal *j, const struct store_options *o
     struct store_options o = options ? *options : (struct store_options){0};
     const char *folder = getenv("TMPDIR");
 
+    *j = (struct stored_journal){0};
     snprintf(j->path, sizeof(j->path), "%s/journal-XXXXXX", folder ? folder : "/tmp");
     assert_int_equal(close(mkstemp(j->path)), 0);
     o.folder = "-";
@@ -42,16 +43,31 @@ void stored_journal_close(struct stored_journal *j)
     unlink(action_file_path(j->path, FILE_OF_ACTIONS, &actions));
     unlink(j->path);
     store_free(j->store);
+    strbuf_release(&j->unwritten);
     *j = (struct stored_journal){0};
 }
 
-static void append(struct stored_journal *j, const char *text, size_t len, const char *end)
+void stored_journal_buffer(struct stored_journal *j)
+{
+    j->is_buffered = true;
+}
+
+static void write_lines(struct stored_journal *j)
 {
     FILE *file = fopen(j->path, "ae");
 
     assert_non_null(file);
-    fprintf(file, "%.*s%s", (int)len, text, end);
+    assert_true(fputs(strbuf_text(&j->unwritten), file) >= 0);
     assert_int_equal(fclose(file), 0);
+    strbuf_reset(&j->unwritten);
+}
+
+static void append(struct stored_journal *j, const char *text, size_t len, const char *end)
+{
+    strbuf_add(&j->unwritten, text, strnlen(text, len));
+    strbuf_adds(&j->unwritten, end);
+    if (!j->is_buffered)
+        write_lines(j);
 }
 
 void stored_journal_add(struct stored_journal *j, const char *lines)
@@ -89,6 +105,8 @@ void stored_journal_act(struct stored_journal *j, struct action a)
 
 struct answers *stored_journal_take(struct stored_journal *j, int64_t now_ms)
 {
+    if (j->unwritten.len > 0)
+        write_lines(j);
     store_look_again(j->store);
     while (store_update(j->store, 1000))
         ;

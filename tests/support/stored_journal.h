@@ -1,17 +1,24 @@
 #pragma once
 
+#include "base/strbuf.h"
 #include "history/store/store.h"
 
 /* A journal in a temporary file, and a temporary store that reads it. */
 struct stored_journal {
     char path[256];
     struct store *store;
+    bool is_buffered;
+    struct strbuf unwritten;
 };
 
 /* Of `options`, which may be NULL, the settings for orders count; those left out have their
  * defaults. */
 void stored_journal_open(struct stored_journal *j, const struct store_options *options);
 void stored_journal_close(struct stored_journal *j);
+
+/* From now on, lines reach the file only in stored_journal_take. This is for long histories, in
+ * which a write for each line takes a quarter of the time. */
+void stored_journal_buffer(struct stored_journal *j);
 
 /* Appends whole lines. */
 void stored_journal_add(struct stored_journal *j, const char *lines);

@@ -210,6 +210,7 @@ static void plan_events(struct plan p, int seed)
     plan = p;
     options.waits.calendar.offset_at = plan.knows_clock_change ? offset_at : NULL;
     shop_read("", &options);
+    stored_journal_buffer(&shop.stored);
     shop.now_ms = plan.orders_kept_from_ms || plan.payments_kept_from_ms ? plan.until_ms : AT(0, 0);
     list_topics(NULL);
     rng_seed(&rng, (uint64_t)seed);

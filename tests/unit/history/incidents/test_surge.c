@@ -101,6 +101,7 @@ static void sell(struct plan p)
                               "Company=company, Reason=reason");
     shop_read("",
               &(struct store_options){.fields = &fields, .waits.calendar.holidays = p.holidays});
+    stored_journal_buffer(&shop.stored);
     shop.now_ms = MONDAY_MS;
     SHOP_TOPICS({.name = "orders"}, {.name = "payments"});
     rng_seed(&rng, (uint64_t)p.seed + 1);

@@ -46,6 +46,7 @@ static void stage_init(struct stage *s)
     *s = (struct stage){
         .flow = flow_summary_new(1000, 100), .settings = usual_settings, .now_ms = NOW};
     stored_journal_open(&s->stored, NULL);
+    stored_journal_buffer(&s->stored);
     ui_init(&s->ui);
     s->flow->events_reader.path = "./tracker.events";
     s->flow->log_reader.path = "./tracker.log";
@@ -151,7 +152,15 @@ static void feed_traffic(struct stage *s, int64_t quiet_ms, int bad_every)
              "broker 2 disconnected, reconnecting", "{\"attempt\":1}");
 }
 
-static void paint_text(struct stage *s, int width, int height, bool ascii, struct strbuf *out)
+/* Reads the journal and sums it up, which takes longer than painting. */
+static void take_answers(struct stage *s)
+{
+    if (s->stored.store)
+        s->flow->answers = stored_journal_take(&s->stored, s->now_ms);
+}
+
+/* For many screens of a journal that has not changed since take_answers. */
+static void paint_again(struct stage *s, int width, int height, bool ascii, struct strbuf *out)
 {
     struct screen screen;
     struct view view = {
@@ -162,8 +171,6 @@ static void paint_text(struct stage *s, int width, int height, bool ascii, struc
         .read_rate = 8e8,
     };
 
-    if (s->stored.store)
-        s->flow->answers = stored_journal_take(&s->stored, s->now_ms);
     figures_take(&s->figures, s->flow, &s->settings, s->now_ms);
     figures_take_services(&s->figures,
                           store_answers((s->stored.store ? s->stored : shop.stored).store));
@@ -175,6 +182,12 @@ static void paint_text(struct stage *s, int width, int height, bool ascii, struc
     paint(&screen, &view);
     screen_text(&screen, out);
     screen_release(&screen);
+}
+
+static void paint_text(struct stage *s, int width, int height, bool ascii, struct strbuf *out)
+{
+    take_answers(s);
+    paint_again(s, width, height, ascii, out);
 }
 
 static void read_file(const char *path, struct strbuf *out)
@@ -1347,6 +1360,7 @@ static void press_any_keys_at_any_size(struct stage *s, const char *name)
 
     (void)name;
     rng_seed(&rng, 23);
+    take_answers(s);
     for (int width = 1; width <= 250; width += 1 + width / 60) {
         for (int height = 1; height <= 70; height += (int)rng_range(&rng, 1, 9)) {
             int key = keys[rng_range(&rng, 0, (int64_t)(sizeof(keys) / sizeof(keys[0])) - 1)];
@@ -1354,7 +1368,7 @@ static void press_any_keys_at_any_size(struct stage *s, const char *name)
             if (ui_press(&s->ui, s->flow, key, paint_page(width, height, &s->ui)) == UI_DETAIL)
                 ui_show_detail(&s->ui, "a: 1\nb: 2\n");
             strbuf_reset(&out);
-            paint_text(s, width, height, height % 5 == 0, &out);
+            paint_again(s, width, height, height % 5 == 0, &out);
             assert_fits(&out, width, height);
             if (width >= 40 && height >= 8)
                 assert_non_null(
@@ -1421,10 +1435,11 @@ TEST(hostile_text_stays_within_its_cells)
                                 .order = &(struct order_facts){.id = evil}};
         feed(&s, &r);
     }
+    take_answers(&s);
     for (int width = 1; width <= 210; width += 3) {
         for (int height = 1; height <= 60; height += 7) {
             strbuf_reset(&out);
-            paint_text(&s, width, height, width % 2, &out);
+            paint_again(&s, width, height, width % 2, &out);
             assert_fits(&out, width, height);
             for (size_t i = 0; i < out.len; i++)
                 assert_true((unsigned char)out.data[i] >= ' ' || out.data[i] == '\n');
