@@ -71,6 +71,7 @@ lint    pyflakes3             command pyflakes3
 lint    mypy                  command mypy
 lint    git                   command git
 fresh   debootstrap           file    /usr/sbin/debootstrap
+cache   ccache                command ccache
 bench   kcat                  command kcat
 bench   python3               command python3
 rivals  rsyslog-kafka         rsyslog imkafka

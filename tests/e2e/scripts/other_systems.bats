@@ -58,9 +58,11 @@ compile_a_file() {
 
 # Debian has our libraries only for glibc, so nothing is linked.
 @test "the sources compile with musl" {
-  ln -s /usr/include/{librdkafka,cjson,*/curl,{yaml,zlib,zconf,sqlite3,microhttpd,curses,ncurses,ncurses_dll,unctrl,term}.h} "$fakes"
   cd "$checkout"
-  find src cmd scripts -name '*.c' -exec musl-gcc -std=c11 -D_GNU_SOURCE -DHAVE_MICROHTTPD -Iinclude -isystem "$fakes" \
-    -Wall -Werror -fsyntax-only {} +
+  mkdir libraries
+  ln -s /usr/include/{librdkafka,cjson,*/curl,{yaml,zlib,zconf,sqlite3,microhttpd,curses,ncurses,ncurses_dll,unctrl,term}.h} libraries
+  # With one file in a call and only relative paths, ccache can answer.
+  find src cmd scripts -name '*.c' -print0 | xargs -0 -n 1 musl-gcc -std=c11 -D_GNU_SOURCE -DHAVE_MICROHTTPD -Iinclude \
+    -isystem libraries -Wall -Werror -fsyntax-only
   run -1 grep -rE '\bbasename\(' src cmd # musl 1.2.5 has only the one that changes its argument
 }
