@@ -5,10 +5,11 @@
 /* Who decides about an order that fails. The top of failure_policy.c compares the two policies. */
 
 struct failure_policy {
-    /* An attempt has begun, or has its answer. The order may be one of the other policy. */
+    /* An attempt has begun, or has its answer. The order may be one of the other policy.
+     * `is_success`: the answer shows that the handler works. */
     void (*note_attempt)(struct slot *slot, struct lane_env *env);
     void (*note_answer)(struct slot *slot, struct lane_env *env, const struct attempt_result *r,
-                        bool is_processed);
+                        bool is_success);
 
     /* The attempt has failed. Counts the answer (answer.h), and lets the order wait or gives it
      * up. */
@@ -33,4 +34,4 @@ const struct failure_policy *failure_policy_of(const struct slot *slot, const st
 /* These call each policy that the tracker runs, since all orders have the same handler. */
 void failure_policy_note_attempt(struct slot *slot, struct lane_env *env);
 void failure_policy_note_answer(struct slot *slot, struct lane_env *env,
-                                const struct attempt_result *r, bool is_processed);
+                                const struct attempt_result *r, bool is_success);

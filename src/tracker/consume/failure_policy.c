@@ -29,9 +29,9 @@ void failure_policy_note_attempt(struct slot *slot, struct lane_env *env)
 }
 
 void failure_policy_note_answer(struct slot *slot, struct lane_env *env,
-                                const struct attempt_result *r, bool is_processed)
+                                const struct attempt_result *r, bool is_success)
 {
-    by_schedule.note_answer(slot, env, r, is_processed);
+    by_schedule.note_answer(slot, env, r, is_success);
     if (failure_policy_of_lanes(env) == &by_breaker)
-        by_breaker.note_answer(slot, env, r, is_processed);
+        by_breaker.note_answer(slot, env, r, is_success);
 }

@@ -22,7 +22,7 @@ static void note_attempt(struct slot *slot, struct lane_env *env)
 }
 
 static void note_answer(struct slot *slot, struct lane_env *env, const struct attempt_result *r,
-                        bool is_processed)
+                        bool is_success)
 {
     struct breaker_order *o = &slot->breaker;
 
@@ -32,7 +32,7 @@ static void note_answer(struct slot *slot, struct lane_env *env, const struct at
     o->met_absence = r->hint == HINT_BUSY || r->hint == HINT_NO_SERVICE;
     if (r->hint == HINT_NO_ANSWER)
         breaker_note_running(o, false, env->now_ms);
-    if (is_processed && slot->message.value) /* a tombstone shows nothing */
+    if (is_success)
         breaker_note_success(&env->breaker, o, slot->started_ms, lane_up_ms(env));
     if (r->kind == ATTEMPT_REJECT && r->hint != HINT_DOUBTFUL_REFUSAL)
         breaker_forget(&env->breaker, o);

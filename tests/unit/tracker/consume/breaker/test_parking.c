@@ -484,6 +484,19 @@ TEST(the_longest_wait_counts_once_for_a_run_of_failures)
     assert_int_equal(w->processed, 5);
 }
 
+TEST(it_does_not_begin_again_with_each_order_that_is_parked)
+{
+    struct world *w = *state;
+
+    w->policy.lane.breaker.max_ms = 120000;
+    begin(w, 1, fail_bad, NULL);
+    for (int i = 0; i < 25; i++) {
+        add(w, 0, 1, BAD);
+        world_run_for(w, 10000);
+    }
+    assert_int_equal(w->dead_lettered, 25);
+}
+
 TEST(neither_a_quiet_time_nor_one_without_partitions_counts_as_a_run_of_failures)
 {
     struct world *w = *state;
