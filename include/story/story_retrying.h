@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "record/cause.h"
 #include "story/story.h"
 
 /* An order with deferred records, which people know as "retrying". Texts are not safe to print.
@@ -25,7 +26,7 @@ struct retrying_order {
     double total;                /* of the order; NAN: unknown */
     const char *currency;        /* may be "" */
     int64_t records;             /* all deferred ones of the order */
-    int64_t since_ms, until_ms;  /* see struct fact_detail */
+    int64_t since_ms, until_ms, next_attempt_ms; /* see struct fact_detail */
 };
 
 /* Returns the first deferred record that has failed, or else the first one, or NULL. */
@@ -37,6 +38,15 @@ bool story_retrying_order(const struct story *s, struct arena *arena, struct ret
 /* What people read about a deferred record: its summary, its error, or one of the two texts
  * above. */
 const char *retrying_summary(const struct fact *deferred);
+
+/* Makes the cause of that text. */
+void retrying_cause_of(char out[CAUSE_SIZE], const struct fact *deferred);
+
+/* Returns the time of a next attempt that is still to come, and otherwise 0. */
+static inline int64_t retrying_next_attempt_ms(int64_t next_attempt_ms, int64_t now_ms)
+{
+    return next_attempt_ms > now_ms ? next_attempt_ms : 0;
+}
 
 /* True if the time at which a record would be given up has passed. */
 static inline bool retrying_is_expired(int64_t until_ms, int64_t now_ms)

@@ -3,7 +3,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "record/cause.h"
 #include "story/story_steps.h"
 
 /* A deferred line says that a record has no outcome yet. Any later outcome of that record at the
@@ -11,8 +10,9 @@
  * journal. The story then loses the deferred line, and looks as if the record had never been
  * deferred.
  *
- * Of the lines that have not ended, one remains for each record. So each FACT_IS_DEFERRED in a
- * decided story is a record that is retrying, as far as these journals know. */
+ * A tracker repeats the line when the error changes, or when it takes the record over. Of the lines
+ * that have not ended, the last one with an error remains for each record. So each FACT_IS_DEFERRED
+ * in a decided story is a record that is retrying, as far as these journals know. */
 
 /* The lines about one offset of a partition, the oldest first. A dropped one is NULL. */
 struct lines {
@@ -98,7 +98,8 @@ static bool has_ended(const struct fact *deferred, const struct lines *all)
     return false;
 }
 
-/* A tracker that takes a record over does not know its error yet, but may have another limit. */
+/* A tracker that takes a record over does not know its error yet, but may have another limit. It
+ * does not keep a wait that the handler has asked for. */
 static struct fact *join_repeat(struct story *s, struct fact *before, struct fact *repeat)
 {
     struct fact_detail *detail;
@@ -110,7 +111,9 @@ static struct fact *join_repeat(struct story *s, struct fact *before, struct fac
     detail = arena_alloc(&s->arena, sizeof(*detail));
     *detail = *before->detail;
     detail->until_ms = repeat->detail->until_ms;
+    detail->next_attempt_ms = repeat->detail->next_attempt_ms;
     before->detail = detail;
+    before->journal = repeat->journal;
     return before;
 }
 
@@ -207,19 +210,26 @@ const char *retrying_summary(const struct fact *deferred)
     return fact_is(deferred, FACT_IS_WATCHED) ? RETRYING_WATCHED : RETRYING_WITHOUT_ERROR;
 }
 
+void retrying_cause_of(char out[CAUSE_SIZE], const struct fact *deferred)
+{
+    if (deferred->detail->summary)
+        cause_of_summary(out, deferred->detail->summary);
+    else
+        cause_make(out, NULL, retrying_summary(deferred));
+}
+
 static void take_cause(struct retrying_order *o, const struct fact *f, struct arena *arena)
 {
     char text[CAUSE_WORDING_SIZE];
 
     o->wording = retrying_summary(f);
     if (f->detail->summary) {
-        cause_of_summary(text, o->wording);
         o->answer = f->detail->error;
     } else {
         cause_word(text, NULL, o->wording);
         o->wording = arena_strdup(arena, text);
-        cause_make(text, NULL, retrying_summary(f));
     }
+    retrying_cause_of(text, f);
     o->cause = arena_strdup(arena, text);
 }
 
@@ -238,7 +248,8 @@ bool story_retrying_order(const struct story *s, struct arena *arena, struct ret
                                    .total = s->total,
                                    .currency = s->currency,
                                    .since_ms = f->detail->since_ms,
-                                   .until_ms = f->detail->until_ms};
+                                   .until_ms = f->detail->until_ms,
+                                   .next_attempt_ms = f->detail->next_attempt_ms};
     take_cause(out, f, arena);
     ARRAY_EACH (each, &s->facts)
         out->records += is_deferred(*each);

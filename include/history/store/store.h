@@ -144,6 +144,13 @@ int store_find_rows(struct store *s, const struct selection *selection, struct e
 /* Lists the open refusals that have `was_sent_astray`. The caller releases `out`. */
 void store_list_sent_astray(struct store *s, struct order_list *out);
 
+/* Finds the deferred events without an outcome that the selection has: see
+ * history/summary/deferred_events.h. It needs no store_take. Returns 0, or -1 with `e` if some may
+ * be missing. The caller releases `out`, which begins zeroed, in any case. */
+struct deferred_events;
+int store_select_deferred(struct store *s, const struct selection *selection,
+                          struct deferred_events *out, struct err *e);
+
 /* Appends the paths of all files of the journals, with commas. */
 void store_add_paths(const struct store *s, struct strbuf *out);
 

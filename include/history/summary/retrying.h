@@ -20,6 +20,9 @@ struct retrying_sum {
     struct money_sum value;
     int64_t first_ms, latest_ms; /* when the first and the latest of them began */
     int64_t until_ms; /* when the next one will be given up; 0: not known, or all are expired */
+
+    /* The orders for which the handler has asked for a long wait, and when the first one ends. */
+    int64_t postponed, next_attempt_ms;
 };
 
 struct retrying_sample {

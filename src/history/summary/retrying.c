@@ -35,6 +35,10 @@ static void add_to_sum(struct retrying_sum *sum, const struct retrying_order *o,
         sum->expired++;
     else if (o->until_ms && (!sum->until_ms || o->until_ms < sum->until_ms))
         sum->until_ms = o->until_ms;
+    if (!retrying_next_attempt_ms(o->next_attempt_ms, now_ms))
+        return;
+    if (sum->postponed++ == 0 || o->next_attempt_ms < sum->next_attempt_ms)
+        sum->next_attempt_ms = o->next_attempt_ms;
 }
 
 static struct retrying_cause *get_cause(struct retrying *r, const char *cause)

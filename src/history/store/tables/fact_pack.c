@@ -51,7 +51,7 @@ static void pack_detail(struct strbuf *out, const struct fact_detail *d)
     PACK_NUMBERS(out, d->other.partition, d->other.offset);
     pack_text(out, d->source);
     pack_text(out, d->service);
-    PACK_NUMBERS(out, d->since_ms, d->until_ms);
+    PACK_NUMBERS(out, d->since_ms, d->until_ms, d->next_attempt_ms, d->kafka_ms);
 }
 
 static const struct fact_detail *unpack_detail(struct unpacker *u, struct arena *arena)
@@ -69,6 +69,8 @@ static const struct fact_detail *unpack_detail(struct unpacker *u, struct arena 
     d->service = unpack_text(u, NULL);
     d->since_ms = unpack_number(u);
     d->until_ms = unpack_number(u);
+    d->next_attempt_ms = unpack_number(u);
+    d->kafka_ms = unpack_number(u);
     return d;
 }
 

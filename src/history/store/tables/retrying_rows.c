@@ -23,10 +23,12 @@ void retrying_rows_save(struct store *s, int64_t order, const struct story *stor
             save_line(s, order, (*f)->deferred_line, true);
     }
     if (story_retrying_order(story, &arena, &o))
-        db_run(&s->db, "REPLACE INTO retrying_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        db_run(&s->db,
+               "REPLACE INTO retrying_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
                DB_INT(order), DB_TEXT(o.id), DB_TEXT(o.place), DB_TEXT(o.status), DB_TEXT(o.cause),
                DB_TEXT(o.wording), DB_REAL(o.total), DB_TEXT(o.currency), DB_INT(o.records),
-               DB_INT(o.since_ms), DB_INT(o.until_ms), DB_TEXT(o.answer), DB_TEXT(o.customer));
+               DB_INT(o.since_ms), DB_INT(o.until_ms), DB_TEXT(o.answer), DB_TEXT(o.customer),
+               DB_INT(o.next_attempt_ms));
     arena_release(&arena);
 }
 
@@ -58,6 +60,7 @@ struct retrying_order retrying_rows_read(struct db_rows *rows)
     o.until_ms = db_int(rows);
     o.answer = db_text(rows);
     o.customer = db_text(rows);
+    o.next_attempt_ms = db_int(rows);
     return o;
 }
 

@@ -1,0 +1,90 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/arena.h"
+#include "base/array.h"
+#include "record/selection.h"
+#include "story/story.h"
+
+/* The events that a tracker has deferred, and that have no outcome yet. store_select_deferred fills
+ * it. --retrying, --give-up and --retry-now all take `failing`, so what is listed is what is acted
+ * on. A watcher's records are left out, since it has no error and cannot act. Pure. Texts are not
+ * safe to print. */
+
+struct deferred_event {
+    int journal;       /* with its last deferred line, for store_journal_path */
+    const char *group; /* the consumer group of that journal's tracker; NULL: not known */
+    struct record_place record;
+    const char *place; /* the same as a text: see dismissal_place */
+    int64_t record_ms; /* kafka_timestamp_ms, exactly as the line has it */
+
+    const char *id;       /* NULL: the record has none */
+    const char *status;   /* may be "" */
+    const char *customer; /* of its order; may be NULL */
+    double total;         /* NAN: unknown */
+    const char *currency; /* may be "" */
+
+    /* Of its latest failure. All are NULL if the event has not failed, and only waits. */
+    const char *error;   /* as the journal has it, so it may quote personal data */
+    const char *masked;  /* as the log has it; the file of actions may have only this one */
+    const char *summary; /* what people read: the summary of the error, or else the error */
+    const char *cause;   /* of that text, as the inbox and --summary have it */
+
+    int64_t since_ms, until_ms, next_attempt_ms; /* see struct fact_detail */
+
+    /* The events that only wait, and whose key has this one as its first deferred event. They may
+     * be of other orders. `behind` is the next to go to the handler, and its `next` the one after
+     * that. A journal does not say which events wait for another key of their partition. */
+    const struct deferred_event *behind; /* may be NULL */
+    int64_t behind_count;
+    const struct deferred_event *waits_for, *next; /* of such an event; otherwise NULL */
+
+    /* For deferred_events_finish. */
+    bool is_selected;
+    int log;
+    uint64_t key;
+    int64_t turn;
+};
+
+static inline bool deferred_event_fails(const struct deferred_event *d)
+{
+    return d->error != NULL;
+}
+
+/* What a search for its order takes: the id, or else the place of the record. */
+static inline const char *deferred_event_name(const struct deferred_event *d)
+{
+    return d->id ? d->id : d->place;
+}
+
+/* A zeroed struct is empty. It owns all that it points to. */
+struct deferred_events {
+    /* The selected events, the oldest first. An event that only waits has no cause, so only the
+     * other filters can select it. --after and --before are about `since_ms`. */
+    ARRAY(const struct deferred_event *) failing, waiting;
+
+    /* Those of `failing`, for selection_write_unmatched. */
+    struct selection_matches matches;
+
+    ARRAY(struct deferred_event *) all; /* selected or not */
+    struct arena arena;
+};
+
+/* Says which journal a fact is from. */
+struct deferred_source {
+    int journal;
+    const char *group;
+};
+
+/* Adds the deferred record `f` of the story, and copies what it needs. `names` is what
+ * story_names_write gives. Call deferred_events_finish after the last one. */
+void deferred_events_add(struct deferred_events *all, const struct story *story,
+                         const struct fact *f, const char *names, struct deferred_source source,
+                         const struct selection *selection);
+void deferred_events_finish(struct deferred_events *all);
+
+void deferred_events_release(struct deferred_events *all);
+#define LOCAL_DEFERRED_EVENTS \
+    __attribute__((cleanup(deferred_events_release))) struct deferred_events

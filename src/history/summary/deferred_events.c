@@ -1,0 +1,187 @@
+#include "history/summary/deferred_events.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/stable_hash.h"
+#include "record/cause.h"
+#include "story/story_retrying.h"
+
+#define HTTP_HEAD "answered " /* and the status */
+
+/* ---- one event ---- */
+
+/* A summary lacks the status of the answer, which the log has in front of it. */
+static const char *mask_error(const struct fact_detail *d, struct arena *arena)
+{
+    LOCAL_STRBUF text = {0};
+    size_t head = strlen(HTTP_HEAD);
+
+    if (!d->summary)
+        return arena_strdup(arena, d->masked ? d->masked : d->error);
+    if (strncmp(d->error, HTTP_HEAD, head) == 0) {
+        strbuf_add(&text, d->error, head + strspn(d->error + head, "0123456789"));
+        strbuf_adds(&text, ": ");
+    }
+    strbuf_adds(&text, d->masked ? d->masked : d->summary);
+    return arena_strdup(arena, text.data);
+}
+
+static void take_error(struct deferred_event *d, const struct fact *f, struct arena *arena)
+{
+    char cause[CAUSE_SIZE];
+
+    retrying_cause_of(cause, f);
+    d->error = arena_strdup(arena, f->detail->error);
+    d->masked = mask_error(f->detail, arena);
+    d->summary = f->detail->summary ? arena_strdup(arena, f->detail->summary) : d->error;
+    d->cause = arena_strdup(arena, cause);
+}
+
+/* The filters see the event as they will see its refusal, if it is given up for this error. */
+static void select_event(struct deferred_events *all, struct deferred_event *d,
+                         const struct fact *f, const char *names, const struct selection *selection)
+{
+    char cause[CAUSE_SIZE], wording[CAUSE_WORDING_SIZE];
+    struct selectable view = {.id = d->id,
+                              .topic = d->record.topic,
+                              .record = d->place,
+                              .service = d->group,
+                              .refused_ms = d->since_ms,
+                              .status = d->status,
+                              .names = names,
+                              .total = d->total,
+                              .has_total = isfinite(d->total),
+                              .is_open = true};
+
+    if (deferred_event_fails(d)) {
+        cause_make(cause, NULL, d->error);
+        cause_word(wording, NULL, d->error);
+        view.error = d->error;
+        view.cause = cause;
+        view.wording = wording;
+        view.summary = f->detail->summary ? f->detail->summary : wording;
+        view.summary_key = d->cause;
+    }
+    d->is_selected = selection_has(selection, &view);
+    if (d->is_selected && deferred_event_fails(d))
+        selection_match(&all->matches, selection, &view);
+}
+
+/* Among the deferred records of its key, one that a redrive has sent has the original's place. */
+static int64_t turn_of(const struct fact *f)
+{
+    return f->first_offset >= 0 && f->first_partition == f->log->partition ? f->first_offset
+                                                                           : f->offset;
+}
+
+void deferred_events_add(struct deferred_events *all, const struct story *story,
+                         const struct fact *f, const char *names, struct deferred_source source,
+                         const struct selection *selection)
+{
+    struct arena *arena = &all->arena;
+    struct deferred_event *d = arena_alloc(arena, sizeof(*d));
+    char place[DISMISSAL_PLACE_SIZE];
+
+    *d = (struct deferred_event){
+        .journal = source.journal,
+        .group = arena_strdup(arena, source.group),
+        .record = {arena_strdup(arena, fact_place(f).topic), f->log->partition, f->offset},
+        .place = arena_strdup(arena, record_place_text(place, fact_place(f))),
+        .record_ms = f->detail->kafka_ms,
+        .id = arena_strdup(arena, story->id),
+        .status = f->status ? arena_strdup(arena, f->status->name) : "",
+        .customer = arena_strdup(arena, story->customer),
+        .total = f->total,
+        .currency = f->currency ? arena_strdup(arena, f->currency) : "",
+        .since_ms = f->detail->since_ms,
+        .until_ms = f->detail->until_ms,
+        .next_attempt_ms = f->detail->next_attempt_ms,
+        .log = f->log->number,
+        .key = f->key ? f->key : stable_hash(0, story->key, strlen(story->key)),
+        .turn = turn_of(f)};
+    if (f->detail->error)
+        take_error(d, f, arena);
+    select_event(all, d, f, names, selection);
+    *array_add(&all->all) = d;
+}
+
+/* ---- all events ---- */
+
+static int compare_groups(const struct deferred_event *a, const struct deferred_event *b)
+{
+    return strcmp(a->group ? a->group : "", b->group ? b->group : "");
+}
+
+static int compare_keys(const struct deferred_event *a, const struct deferred_event *b)
+{
+    if (a->log != b->log)
+        return COMPARE(a->log, b->log);
+    return a->key != b->key ? COMPARE(a->key, b->key) : compare_groups(a, b);
+}
+
+static int by_key_and_turn(const void *left, const void *right)
+{
+    const struct deferred_event *a = *(const struct deferred_event *const *)left;
+    const struct deferred_event *b = *(const struct deferred_event *const *)right;
+    int order = compare_keys(a, b);
+
+    if (!order)
+        order = COMPARE(a->turn, b->turn);
+    return order ? order : COMPARE(a->record.offset, b->record.offset);
+}
+
+static int oldest_first(const void *left, const void *right)
+{
+    const struct deferred_event *a = *(const struct deferred_event *const *)left;
+    const struct deferred_event *b = *(const struct deferred_event *const *)right;
+    int order = COMPARE(a->since_ms, b->since_ms);
+
+    if (!order)
+        order = strverscmp(a->place, b->place);
+    return order ? order : compare_groups(a, b);
+}
+
+static void link_waiting(struct deferred_events *all)
+{
+    struct deferred_event *first = NULL;
+    const struct deferred_event **end = NULL;
+
+    array_sort(&all->all, by_key_and_turn);
+    ARRAY_EACH (each, &all->all) {
+        struct deferred_event *d = *each;
+
+        if (!first || compare_keys(first, d) != 0) {
+            first = d;
+            end = &d->behind;
+        } else if (!deferred_event_fails(d)) {
+            d->waits_for = first;
+            first->behind_count++;
+            *end = d;
+            end = &d->next;
+        }
+    }
+}
+
+void deferred_events_finish(struct deferred_events *all)
+{
+    link_waiting(all);
+    array_sort(&all->all, oldest_first);
+    ARRAY_EACH (d, &all->all) {
+        if ((*d)->is_selected && deferred_event_fails(*d))
+            *array_add(&all->failing) = *d;
+        else if ((*d)->is_selected)
+            *array_add(&all->waiting) = *d;
+    }
+}
+
+void deferred_events_release(struct deferred_events *all)
+{
+    free(all->failing.items);
+    free(all->waiting.items);
+    free(all->all.items);
+    hash_table_release(&all->matches.values);
+    arena_release(&all->arena);
+    *all = (struct deferred_events){0};
+}
