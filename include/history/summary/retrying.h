@@ -44,6 +44,7 @@ struct retrying {
     struct retrying_sum sum;
     ARRAY(struct retrying_cause) causes; /* after retrying_finish, the largest first */
     size_t cause_count;                  /* with those that were not kept */
+    int64_t now_ms;                      /* at which they were counted */
 
     /* Set by the store, or NULL. The function says what some orders have in common. */
     void (*find_common)(void *store, const int64_t *numbers, size_t count,
@@ -71,6 +72,9 @@ static inline const char *retrying_title(const struct retrying_cause *c)
 {
     return c->title ? c->title : c->text;
 }
+
+/* False for the orders that only wait, and for those of a watcher. No filter selects them. */
+bool retrying_has_error(const struct retrying_cause *c);
 
 /* True if a # in the title replaces a value that varies. */
 bool retrying_title_varies(const struct retrying_cause *c);

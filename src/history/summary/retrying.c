@@ -113,6 +113,7 @@ void retrying_add(struct retrying *r, int64_t number, const struct retrying_orde
 {
     struct retrying_cause *c = get_cause(r, o->cause);
 
+    r->now_ms = now_ms;
     add_to_sum(&r->sum, o, now_ms, &r->arena);
     add_to_sum(&c->sum, o, now_ms, &r->arena);
     share_wording(c, o->wording, &r->arena);
@@ -171,6 +172,11 @@ const struct retrying_cause *retrying_cause_at(const struct retrying *r, const v
             return c;
     }
     return NULL;
+}
+
+bool retrying_has_error(const struct retrying_cause *c)
+{
+    return strcmp(c->cause, RETRYING_WITHOUT_ERROR) != 0 && strcmp(c->cause, RETRYING_WATCHED) != 0;
 }
 
 bool retrying_title_varies(const struct retrying_cause *c)

@@ -12,7 +12,7 @@ import { csvLink, listCard, rowKey, sortBy } from './list.js';
 import { askIncident, askList } from './monitor.js';
 import { badge, card, chip, link, orderCell, orderLink, soft, table } from './parts.js';
 import { refusalBadges } from './refused.js';
-import { retryRemark } from './retrying.js';
+import { retryingCommands, retryRemark } from './retrying.js';
 import { countOverdue } from './banner.js';
 import { age, capital, duration, money, number, plural, statusLabel, sum, time } from './words.js';
 
@@ -119,6 +119,7 @@ export async function ordersView(shop) {
     h('div.title', null, h('h1', null, titleOf(shop)),
       h('p', null, [plural(list.count, 'order'), sum(list.value, CURRENCIES)].filter(Boolean).join(' worth ')), csvLink(list)),
     incident && incidentCard(incident),
+    !list.filters.length && retryingCommands(shop, asked().get('retrying')),
     asked().has('overdue') && unjudgedLine(shop),
     asked().has('overdue') && guessedLine(shop),
     listCard(shop, list, {

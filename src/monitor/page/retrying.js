@@ -7,7 +7,7 @@ import { address } from './address.js';
 import { h } from './dom.js';
 import { commonLines } from './fields.js';
 import { indented } from './message.js';
-import { badge, card, countLink, fold, link, orderLink, soft, table } from './parts.js';
+import { badge, card, command, countLink, fold, link, orderLink, soft, table } from './parts.js';
 import { now, number, plural, roughly, roughSum, soFar, time, withStop } from './words.js';
 
 const WHY_NO_OUTCOME = 'The tracker may be stopped or still trying, or another journal may have the outcome.';
@@ -21,6 +21,14 @@ function ending({ until }) {
   const leftMs = Date.parse(until) - now();
   return leftMs < 0 ? `Its time ended at ${time(until)}, but no outcome is known. ${WHY_NO_OUTCOME}`
     : `It is given up at ${time(until)}, in ${roughly(leftMs)}, if it still fails then.`;
+}
+
+/**
+ * @param {{next_attempt?: string}} retry of an event, or a cause
+ * @returns {string} nothing unless the handler has asked for a long wait, which has not ended
+ */
+function nextAttempt({ next_attempt: at }) {
+  return at && Date.parse(at) > now() ? `next attempt at ${time(at)}` : '';
 }
 
 /**
@@ -38,7 +46,7 @@ export function retryingSince({ since, summary }) {
 export function retryRemark(retry) {
   if (!retry) return [];
   if (retry.waits_for) return [badge('plain', 'waiting'), ' ', soft(`for ${retry.waits_for}`)];
-  return [badge('warn', 'retrying'), ' ', soft(retry.summary)];
+  return [badge('warn', 'retrying'), ' ', soft(retry.summary, nextAttempt(retry) && ` (${nextAttempt(retry)})`)];
 }
 
 /**
@@ -50,11 +58,38 @@ export function retryCard({ retry, error, message, group }) {
   return h('section.card.commands.refusal.retry', { 'data-key': `retry ${retry.record} ${group}` },
     h('div.head', null, h('h2', null, 'Retrying'), h('p', null, retry.record)),
     h('p', null, h('strong', null, retry.summary)),
+    nextAttempt(retry) && h('p', null, withStop(`The handler has asked for a wait: ${nextAttempt(retry)}`)),
     h('p', null, ending(retry)),
     error && error !== retry.summary && fold('The whole error', h('pre', null, error)),
     message === undefined ? h('p.blind', null, 'The record is shown only if monitor.show_message is set, and the journal has it.')
       : fold('The record', h('pre', null, indented(message))),
     retry.detail && fold('The detail', h('pre', null, retry.detail)));
+}
+
+/**
+ * @param {RetryingCause} cause
+ * @returns {Child}
+ */
+function postponed(cause) {
+  const next = nextAttempt(cause);
+  return next && h('div.soft', null, `${number(cause.postponed ?? 0)} postponed by the handler, ${next}`);
+}
+
+/**
+ * @param {Shop} shop
+ * @param {?string} key of a cause
+ * @returns {Child} nothing if there is no such cause, or its orders only wait
+ */
+export function retryingCommands(shop, key) {
+  const cause = shop.report.retrying_orders.causes.find((c) => c.key === key);
+  if (!cause?.list) return null;
+  return h('div.card.commands', { 'data-key': 'commands' }, fold('For operators: try now or give up',
+    h('p', null, 'List all events that fail with this cause:'),
+    command(cause.list),
+    h('p', null, 'When the cause is fixed, try them at once:'),
+    command(cause.retry_now ?? ''),
+    h('p', null, 'If they can never succeed, make dead letters of them:'),
+    command(cause.give_up ?? '')));
 }
 
 /**
@@ -69,7 +104,7 @@ export function retryingCard(shop, rows = Infinity) {
   const list = (/** @type {RetryingCause} */ c) => address({ orders: true, retrying: c.key });
   return card('retrying', 'Retrying', link(address({ orders: true, retrying: true }), soFar(shop, plural(all.orders, 'order'))),
     table([
-      { title: 'Cause', kind: 'long', cell: (c) => [link(list(c), c.title ?? c.cause), ...commonLines(c.common, list(c))] },
+      { title: 'Cause', kind: 'long', cell: (c) => [link(list(c), c.title ?? c.cause), postponed(c), ...commonLines(c.common, list(c))] },
       { title: 'Orders', kind: 'number.named', cell: (c) => countLink(list(c), c.orders) },
       { title: 'Value', kind: 'number.named', cell: (c) => roughSum(c.value) },
       { title: 'Given up from', kind: 'time.named', cell: (c) => c.until && time(c.until) },

@@ -7,6 +7,7 @@
 
 #include "base/utf8.h"
 #include "history/summary/overdue.h"
+#include "monitor/report/retrying_report.h"
 #include "text/format.h"
 #include "text/money.h"
 #include "text/plural.h"
@@ -259,5 +260,10 @@ void orders_text_add_order(const struct list_row *order, int64_t now_ms, int utc
                 order->refusal ? "   refused" : "");
     if (order->retrying)
         strbuf_adds(&line, "   retrying");
+    if (order->retrying && order->retrying->next_attempt_ms)
+        strbuf_addf(
+            &line, ", %s",
+            retrying_report_next_attempt(order->retrying->next_attempt_ms, now_ms, utc_offset_s)
+                .text);
     printable_add(out, line.data, line.len, SIZE_MAX);
 }

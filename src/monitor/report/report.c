@@ -507,7 +507,7 @@ void report_json(const struct figures *f, struct strbuf *out)
     if (f->order_summary)
         add_order_summary(&w, "orders", f->order_summary);
     refused_list_put_summary(&w, "refusals", f->inbox, health_knows_refusals(&f->health));
-    retrying_report_put_causes(&w, &f->inbox->retrying);
+    retrying_report_put_causes(&w, f->inbox);
     if (f->services) {
         json_begin_object(&w, "trace");
         services_report_put(&w, f->services, f->now_ms);

@@ -3,12 +3,13 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "actions/inbox_commands.h"
+#include "base/time_units.h"
 #include "base/utf8.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/money_report.h"
 #include "monitor/report/refusal_report.h"
 #include "record/cause.h"
-#include "text/format.h"
 #include "text/plural.h"
 
 #define CAUSES_SHOWN    20
@@ -18,12 +19,43 @@
 #define WHY_NO_OUTCOME \
     "the tracker may be stopped or still trying, or another journal may have the outcome"
 
+/* The commands for a cause. */
+static const struct {
+    const char *question, *label, *member;
+} commands[] = {
+    {"--retrying", "list", "list"},
+    {"--retry-now", "try now", "retry_now"},
+    {"--give-up", "give up", "give_up"},
+};
+
+#define COMMAND_COUNT (sizeof(commands) / sizeof(*commands))
+
 static struct text_buffer minute(int64_t ms, int (*offset_at)(int64_t ms))
 {
     return format_minute(ms, offset_at(ms));
 }
 
+struct text_buffer retrying_report_next_attempt(int64_t at_ms, int64_t now_ms, int offset_s)
+{
+    const struct text_buffer at = format_minute(at_ms, offset_s);
+    int64_t offset_ms = offset_s * INT64_C(1000);
+    bool is_today = (at_ms + offset_ms) / DAY_MS == (now_ms + offset_ms) / DAY_MS;
+
+    return format_text("next attempt at %s", is_today ? strchr(at.text, ' ') + 1 : at.text);
+}
+
 /* ---- the inbox ---- */
+
+static void add_postponed(const struct retrying_sum *sum, int64_t now_ms,
+                          int (*offset_at)(int64_t ms), struct strbuf *out)
+{
+    int64_t at_ms = sum->next_attempt_ms;
+
+    if (sum->postponed == 0)
+        return;
+    strbuf_addf(out, "    postponed   %" PRId64 ", as the handler has asked; %s\n", sum->postponed,
+                retrying_report_next_attempt(at_ms, now_ms, offset_at(at_ms)).text);
+}
 
 static void add_times(const struct retrying_sum *sum, int (*offset_at)(int64_t ms),
                       struct strbuf *out)
@@ -39,9 +71,20 @@ static void add_times(const struct retrying_sum *sum, int (*offset_at)(int64_t m
                     sum->expired);
 }
 
-void retrying_report_cause(const struct retrying *r, const struct retrying_cause *c,
+static void add_commands(const struct inbox *box, const struct retrying_cause *c,
+                         struct strbuf *out)
+{
+    for (size_t i = 0; i < COMMAND_COUNT; i++) {
+        strbuf_addf(out, "    %-12s", commands[i].label);
+        inbox_add_retrying(box, c, commands[i].question, out);
+        strbuf_addc(out, '\n');
+    }
+}
+
+void retrying_report_cause(const struct inbox *box, const struct retrying_cause *c,
                            int (*offset_at)(int64_t ms), struct strbuf *out)
 {
+    const struct retrying *r = &box->retrying;
     const struct retrying_order *example = c->example;
     struct common_values common;
     LOCAL_STRBUF text = {0};
@@ -52,19 +95,24 @@ void retrying_report_cause(const struct retrying *r, const struct retrying_cause
     money_report_text(&c->sum.value, &text);
     refusal_report_row(out, "value", strbuf_text(&text));
     add_times(&c->sum, offset_at, out);
+    add_postponed(&c->sum, r->now_ms, offset_at, out);
     retrying_find_common(r, c, &common);
     fields_report_common(&common, "    in common   ", out);
     strbuf_reset(&text);
     strbuf_addf(&text, "%s%s%s: %s", retrying_name(example), *example->status ? " " : "",
                 example->status, example->wording);
     refusal_report_row(out, "example", text.data);
+    if (retrying_has_error(c))
+        add_commands(box, c, out);
 }
 
-void retrying_report_causes(const struct retrying *r, int (*offset_at)(int64_t ms),
+void retrying_report_causes(const struct inbox *box, int (*offset_at)(int64_t ms),
                             struct strbuf *out)
 {
+    const struct retrying *r = &box->retrying;
+
     for (size_t i = 0; i < r->causes.count && i < CAUSES_SHOWN; i++) {
-        retrying_report_cause(r, &r->causes.items[i], offset_at, out);
+        retrying_report_cause(box, &r->causes.items[i], offset_at, out);
         strbuf_addc(out, '\n');
     }
     if (r->cause_count > CAUSES_SHOWN)
@@ -86,9 +134,24 @@ static void put_sum(struct json_writer *w, const struct retrying_sum *sum)
     money_report_put_sum(w, "value", &sum->value);
     json_known_time(w, "since", sum->first_ms);
     json_known_time(w, "until", sum->until_ms);
+    if (sum->postponed == 0)
+        return;
+    json_int(w, "postponed", sum->postponed);
+    json_time(w, "next_attempt", sum->next_attempt_ms);
 }
 
-static void put_cause(struct json_writer *w, const struct retrying *r,
+static void put_commands(struct json_writer *w, const struct inbox *box,
+                         const struct retrying_cause *c)
+{
+    for (size_t i = 0; i < COMMAND_COUNT; i++) {
+        LOCAL_STRBUF command = {0};
+
+        inbox_add_retrying(box, c, commands[i].question, &command);
+        json_text(w, commands[i].member, command.data);
+    }
+}
+
+static void put_cause(struct json_writer *w, const struct inbox *box,
                       const struct retrying_cause *c, bool is_compared)
 {
     struct common_values common = {.count = 0};
@@ -100,20 +163,24 @@ static void put_cause(struct json_writer *w, const struct retrying *r,
     json_text(w, "key", c->cause);
     put_sum(w, &c->sum);
     json_text(w, "example", retrying_name(c->example));
+    if (retrying_has_error(c))
+        put_commands(w, box, c);
     if (is_compared)
-        retrying_find_common(r, c, &common);
+        retrying_find_common(&box->retrying, c, &common);
     fields_report_put_common(w, &common);
     json_end_object(w);
 }
 
-void retrying_report_put_causes(struct json_writer *w, const struct retrying *r)
+void retrying_report_put_causes(struct json_writer *w, const struct inbox *box)
 {
+    const struct retrying *r = &box->retrying;
+
     json_begin_object(w, "retrying_orders");
     put_sum(w, &r->sum);
     json_int(w, "cause_count", (int64_t)r->cause_count);
     json_begin_array(w, "causes");
     for (size_t i = 0; i < r->causes.count && i < CAUSES_SHOWN; i++)
-        put_cause(w, r, &r->causes.items[i], i < CAUSES_COMPARED);
+        put_cause(w, box, &r->causes.items[i], i < CAUSES_COMPARED);
     json_end_array(w);
     json_end_object(w);
 }
@@ -121,12 +188,14 @@ void retrying_report_put_causes(struct json_writer *w, const struct retrying *r)
 /* ---- one order ---- */
 
 static void put_retry(struct json_writer *w, const char *record, const char *summary,
-                      int64_t since_ms, int64_t until_ms)
+                      int64_t since_ms, int64_t until_ms, int64_t next_attempt_ms)
 {
     json_text(w, "record", record);
     json_text(w, "summary", summary);
     json_known_time(w, "since", since_ms);
     json_known_time(w, "until", until_ms);
+    if (next_attempt_ms)
+        json_time(w, "next_attempt", next_attempt_ms);
 }
 
 void retrying_report_put_order(struct json_writer *w, const struct retrying_order *o)
@@ -134,11 +203,12 @@ void retrying_report_put_order(struct json_writer *w, const struct retrying_orde
     if (!o)
         return;
     json_begin_object(w, "retry");
-    put_retry(w, o->place, o->wording, o->since_ms, o->until_ms);
+    put_retry(w, o->place, o->wording, o->since_ms, o->until_ms, o->next_attempt_ms);
     json_end_object(w);
 }
 
-void retrying_report_put_event(struct json_writer *w, const struct fact *f, bool shows_messages)
+void retrying_report_put_event(struct json_writer *w, const struct fact *f, int64_t now_ms,
+                               bool shows_messages)
 {
     const struct scan_value *detail = &f->text->parsed.error_detail;
     char place[DISMISSAL_PLACE_SIZE];
@@ -147,7 +217,7 @@ void retrying_report_put_event(struct json_writer *w, const struct fact *f, bool
         return;
     json_begin_object(w, "retry");
     put_retry(w, record_place_text(place, fact_place(f)), retrying_summary(f), f->detail->since_ms,
-              f->detail->until_ms);
+              f->detail->until_ms, retrying_next_attempt_ms(f->detail->next_attempt_ms, now_ms));
     json_text(w, "waits_for",
               f->waits_for ? record_place_text(place, fact_place(f->waits_for)) : NULL);
     if (shows_messages && detail->kind == JSON_STRING)
@@ -158,8 +228,13 @@ void retrying_report_put_event(struct json_writer *w, const struct fact *f, bool
 static void add_end(const struct fact_detail *d, int64_t now_ms, int (*offset_at)(int64_t ms),
                     struct strbuf *out)
 {
+    int64_t next_ms = retrying_next_attempt_ms(d->next_attempt_ms, now_ms);
+
     if (d->since_ms)
         strbuf_addf(out, "    since       %s\n", minute(d->since_ms, offset_at).text);
+    if (next_ms)
+        strbuf_addf(out, "    postponed   as the handler has asked; %s\n",
+                    retrying_report_next_attempt(next_ms, now_ms, offset_at(next_ms)).text);
     if (retrying_is_expired(d->until_ms, now_ms))
         strbuf_addf(out, "    no outcome  although its time ended at %s; " WHY_NO_OUTCOME "\n",
                     minute(d->until_ms, offset_at).text);

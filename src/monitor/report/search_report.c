@@ -65,13 +65,15 @@ static void put_value(struct json_writer *w, const char *key, const struct scan_
         json_null(w, key);
 }
 
-static void put_retrying(struct json_writer *w, const struct story *s)
+static void put_retrying(struct json_writer *w, const struct story *s, int64_t now_ms)
 {
     struct arena arena = {0};
     struct retrying_order order;
 
-    if (story_retrying_order(s, &arena, &order))
+    if (story_retrying_order(s, &arena, &order)) {
+        order.next_attempt_ms = retrying_next_attempt_ms(order.next_attempt_ms, now_ms);
         retrying_report_put_order(w, &order);
+    }
     arena_release(&arena);
 }
 
@@ -100,7 +102,7 @@ static void put_status(const struct writing *x)
     action_report_put(x->w, "closed", story_closing(s));
     json_bool(x->w, "refused", story_open_refusal(s) != NULL);
     list_report_put_refusal(x->w, "refusal", story_open_refusal(s));
-    put_retrying(x->w, s);
+    put_retrying(x->w, s, x->order.now_ms);
     json_bool(x->w, "is_unconfirmed", story_has_unconfirmed(s));
     json_known_time(x->w, "since", s->exists ? s->now.since_ms : 0);
     if (story_is_traced(s))
@@ -186,7 +188,7 @@ static void put_event(const struct writing *x, size_t at)
     if (story_is_unconfirmed(x->order.story, at))
         put_value(w, "assumed", &line->assumed);
     list_report_put_refusal(w, "refusal", story_refusal_of(x->order.story, at));
-    retrying_report_put_event(w, f, x->shows_messages);
+    retrying_report_put_event(w, f, x->order.now_ms, x->shows_messages);
     put_value(w, "reason", &line->reason);
     put_value(w, "error", &line->error);
     json_int(w, "attempts", line->attempts);

@@ -152,8 +152,7 @@ const struct place *describe_chosen(const struct view *v, struct strbuf *out)
     if (!row)
         return NULL;
     if (panel == PANEL_REFUSED && retrying_cause_at(&v->figures->inbox->retrying, row)) {
-        retrying_report_cause(&v->figures->inbox->retrying, row, v->figures->settings->offset_at,
-                              out);
+        retrying_report_cause(v->figures->inbox, row, v->figures->settings->offset_at, out);
     } else if (panel == PANEL_REFUSED) {
         describe_cause(v, row, out);
     } else if (panel == PANEL_PARTITIONS) {

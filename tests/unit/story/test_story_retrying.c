@@ -142,6 +142,7 @@ TEST(a_watcher_does_not_claim_that_a_failing_order_only_waits)
 {
     DEFERRED("A", "paid", .watched_group = "billing");
     assert_has(inbox_text(), RETRYING_WATCHED);
+    assert_lacks(inbox_text(), "--give-up");
 }
 
 TEST(the_line_of_a_watcher_leaves_the_error_and_the_limit_of_its_tracker)
@@ -159,6 +160,7 @@ TEST(repeated_lines_are_one_event_with_the_known_error_and_the_latest_limit)
     const struct tracked_event e = DEFERRED("A", "paid");
 
     assert_string_equal(retrying()->causes.items[0].text, RETRYING_WITHOUT_ERROR);
+    assert_lacks(inbox_text(), "--give-up");
     again(e, DOWN, UNTIL);
     again(e, NULL, UNTIL + 1000);
     assert_int_equal(tracked_story("A")->facts.count, 1);
@@ -167,6 +169,92 @@ TEST(repeated_lines_are_one_event_with_the_known_error_and_the_latest_limit)
     again(e, NULL, 0);
     assert_int_equal(tracked_story("A")->facts.count, 1);
     assert_lacks(tracked_text("A", 0), "etrying");
+}
+
+static const char *order_json(const char *id)
+{
+    const struct search *found = tracked_search(id);
+
+    strbuf_reset(&tracked.answer);
+    search_report_object(found, "", "", false, tracked.now_ms, tracked_utc, &tracked.answer);
+    return tracked.answer.data;
+}
+
+static const char *list_json(void)
+{
+    const struct field_list fields = {0};
+    const struct list_spec spec = {.retrying = "", .max_rows = 9, .selection.fields = &fields};
+    const struct answers *a = tracked_take();
+    struct order_list list;
+
+    a->list(a->self, &spec, &list);
+    list_report_json(&list, &spec, NULL, a, &tracked.answer);
+    order_list_release(&list);
+    return tracked.answer.data;
+}
+
+static const char *history_text(void)
+{
+    return tracked_text("A", 0);
+}
+
+static const char *history_json(void)
+{
+    return order_json("A");
+}
+
+static const char *(*const views[])(void) = {inbox_text, history_text, history_json, list_json};
+
+#define EACH_VIEW(i) for (size_t i = 0; i < sizeof(views) / sizeof(*views); i++)
+
+TEST(each_view_has_the_latest_error_and_counts_the_event_once)
+{
+    struct tracked_event e = DEFERRED("A", "paid", .error = "bad gateway");
+
+    assert_has(inbox_text(), "bad gateway");
+    again(e, DOWN, UNTIL);
+    e.journal = 2;
+    again(e, NULL, UNTIL);
+    EACH_VIEW(i)
+    {
+        assert_has(views[i](), DOWN);
+        assert_lacks(views[i](), "bad gateway");
+    }
+    assert_int_equal(retrying()->sum.records, 1);
+    assert_has(outcomes(), "\"paid retrying\"");
+}
+
+TEST(a_long_wait_is_shown_until_it_ends_or_a_later_line_lacks_it)
+{
+    enum { BY_TIME, BY_TAKEOVER, BY_ERROR, ENDS };
+
+    for (int end = 0; end < ENDS; end++) {
+        struct tracked_event e;
+
+        tracked_begin(NULL);
+        e = DEFERRED("A", "paid", .error = DOWN, .next_attempt_ms = SHOP_START_MS + MINUTES(270));
+        assert_has(inbox_text(),
+                   "postponed   1, as the handler has asked; next attempt at 14:30\n");
+        assert_has(history_text(), "next attempt at 14:30\n");
+        assert_has(history_json(), "\"next_attempt\":\"2026-11-22T14:30:00.000Z\",\"waits_for\"");
+        assert_has(list_json(), "\"next_attempt\":\"2026-11-22T14:30:00.000Z\"");
+        if (end == BY_TIME)
+            tracked.now_ms = e.next_attempt_ms;
+        e.next_attempt_ms = 0;
+        if (end != BY_TIME)
+            again(e, end == BY_ERROR ? DOWN : NULL, UNTIL);
+        EACH_VIEW(i)
+        {
+            assert_has(views[i](), DOWN);
+            assert_lacks(views[i](), "14:30");
+        }
+    }
+}
+
+TEST(a_next_attempt_on_another_day_has_its_date)
+{
+    DEFERRED("A", "paid", .error = DOWN, .next_attempt_ms = SHOP_START_MS + MINUTES(900));
+    assert_has(history_text(), "next attempt at 2026-11-23 01:00\n");
 }
 
 TEST(a_time_that_has_passed_without_an_outcome_is_named)
@@ -231,6 +319,7 @@ TEST(a_record_that_kafka_has_deleted_is_a_refusal_of_its_order)
         tracked_begin(NULL);
         EVENT("A", "created");
         e = DEFERRED("A", "paid", .error = DOWN, .total = "7", .json = "{\"provider\":\"b\"}");
+        again(e, "bad gateway", UNTIL);
         e.journal = journal;
         lose(e);
         s = tracked_story("A");
@@ -263,7 +352,11 @@ TEST(the_inbox_has_each_retrying_order_once_under_its_cause)
     DEFERRED("C", "paid", .error = DOWN);
     text = inbox_text();
     assert_has(text, "2 retrying: no answer from b7 for #\n    value       15.00 EUR\n");
-    assert_has(text, "example     A paid: no answer from b7 for A1\n\n1 retrying: " DOWN "\n");
+    assert_has(text, "example     A paid: no answer from b7 for A1\n"
+                     "    list        monitor --retrying --summary 'no answer from # for #'\n"
+                     "    try now     monitor --retry-now --summary 'no answer from # for #'\n"
+                     "    give up     monitor --give-up --summary 'no answer from # for #'\n"
+                     "\n1 retrying: " DOWN "\n");
     assert_has(text, "No refusal is open\n3 orders are retrying");
     assert_lacks(text, "--redrive");
     assert_lacks(text, "--dismiss");

@@ -464,7 +464,7 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
     row->limit_ms = row->is_open && !row->lacks_beginning ? peers->limit_ms : 0;
     row->working_days = row->limit_ms > 0 ? wait_group_working_days(peers) : 0;
     row->note = latest_note(s, order, row->id, &out->arena);
-    row->retrying = retrying_rows_find(s, order, &out->arena);
+    row->retrying = retrying_rows_find(s, order, s->asker->now_ms, &out->arena);
     if (row->retrying && !*row->id)
         row->id = row->retrying->place;
     if (!db_int(rows))

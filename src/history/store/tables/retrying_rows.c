@@ -64,7 +64,8 @@ struct retrying_order retrying_rows_read(struct db_rows *rows)
     return o;
 }
 
-const struct retrying_order *retrying_rows_find(struct store *s, int64_t order, struct arena *arena)
+const struct retrying_order *retrying_rows_find(struct store *s, int64_t order, int64_t now_ms,
+                                                struct arena *arena)
 {
     struct db_rows rows = db_select(
         &s->db, "SELECT " RETRYING_COLUMNS " FROM retrying_rows WHERE order_n = ?", DB_INT(order));
@@ -73,5 +74,6 @@ const struct retrying_order *retrying_rows_find(struct store *s, int64_t order, 
     if (!db_next(&rows))
         return NULL;
     o = retrying_rows_read(&rows);
+    o.next_attempt_ms = retrying_next_attempt_ms(o.next_attempt_ms, now_ms);
     return retrying_copy(&o, arena);
 }
