@@ -149,7 +149,7 @@ int ask_write(struct monitor *m, struct strbuf *out, struct err *e)
 
     if (o->csv)
         write = q->csv;
-    if (q->filters)
+    if (q->filters & (FOR_ORDERS | FOR_REFUSALS)) /* --retrying selects as its actions do */
         store_find_ids(m->store, &request.selection, &ids);
     rc = write ? write(m, &request, &reply, e) : 0;
     fputs(strbuf_text(&reply.remarks), stderr);

@@ -1,5 +1,6 @@
 #include "writers.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #include "base/time_units.h"
@@ -8,6 +9,7 @@
 #include "run.h"
 #include "monitor/health/health.h"
 #include "monitor/health/retried.h"
+#include "monitor/report/deferred_list.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/incidents_report.h"
 #include "monitor/report/list_report.h"
@@ -20,6 +22,7 @@
 #include "monitor/report/services_report.h"
 #include "monitor/report/sql_doubts.h"
 #include "monitor/report/story_report.h"
+#include "text/plural.h"
 
 /* ---- one order ---- */
 
@@ -360,6 +363,60 @@ int write_overdue_csv(struct monitor *m, const struct request *r, struct reply *
 int write_refusals_csv(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
     return list_csv(m, r, true, out, e);
+}
+
+/* ---- retrying events ---- */
+
+/* The remarks say why the list may lack what somebody looks for. */
+static int select_deferred(struct monitor *m, const struct request *r, struct deferred_events *all,
+                           struct reply *out, struct err *e)
+{
+    if (store_select_deferred(m->store, &r->selection, all, e) < 0)
+        return -1;
+    selection_write_unmatched(&all->matches, &r->selection,
+                              "monitor: ", "has no failing event that matches", &out->remarks);
+    if (all->watched > 0)
+        strbuf_addf(&out->remarks,
+                    "monitor: %" PRId64 " retrying event%s left out: " RETRYING_WATCHED "\n",
+                    all->watched, ONE_OR_MANY(all->watched, " is", "s are"));
+    if (m->figures.services)
+        strbuf_adds(&out->remarks, "monitor: a trace has no errors of retrying events; name the "
+                                   "journal of the tracker with --events\n");
+    return 0;
+}
+
+int write_retrying(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    LOCAL_DEFERRED_EVENTS all = {0};
+
+    if (select_deferred(m, r, &all, out, e) < 0)
+        return -1;
+    deferred_list_text(&all, selection_first_option(&r->selection) || r->since_ms,
+                       m->figures.now_ms, clock_utc_offset, out->body);
+    close_text(m, out);
+    return 0;
+}
+
+int write_retrying_json(struct monitor *m, const struct request *r, struct reply *out,
+                        struct err *e)
+{
+    LOCAL_DEFERRED_EVENTS all = {0};
+
+    if (select_deferred(m, r, &all, out, e) < 0)
+        return -1;
+    deferred_list_json(&all, m->figures.now_ms, out->body);
+    return 0;
+}
+
+int write_retrying_csv(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
+{
+    LOCAL_DEFERRED_EVENTS all = {0};
+    struct csv csv = csv_begin(out->body, false);
+
+    if (select_deferred(m, r, &all, out, e) < 0)
+        return -1;
+    deferred_list_csv(&all, m->figures.now_ms, clock_utc_offset(m->figures.now_ms), &csv);
+    return 0;
 }
 
 /* ---- services ---- */

@@ -91,6 +91,7 @@ enum filter_use {
     FOR_ORDERS = 1,   /* lists of orders; store_list.c has the condition in SQL */
     FOR_REFUSALS = 2, /* lists of refusals, and what the page does with them */
     FOR_ACTIONS = 4,  /* --dismiss, --reopen and --redrive */
+    FOR_DEFERRED = 8, /* --retrying, and the actions on what it lists */
 };
 
 struct selection_reader;

@@ -20,7 +20,8 @@
 #include "record/incident_id.h"
 #include "record/order_names.h"
 
-#define FOR_ALL (FOR_ORDERS | FOR_REFUSALS | FOR_ACTIONS)
+#define FOR_FAILURES (FOR_REFUSALS | FOR_ACTIONS | FOR_DEFERRED)
+#define FOR_ALL      (FOR_ORDERS | FOR_FAILURES)
 
 /* ---- parsers ---- */
 
@@ -342,20 +343,20 @@ const struct filter filter_table[SELECT_KEYS] = {
     [SELECT_SERVICE] = {"service", "service", "NAME",
                         "Select the refusals of this consumer group. In a trace, an empty NAME "
                         "selects those whose service is not known.",
-                        FOR_REFUSALS | FOR_ACTIONS, .may_be_empty = true, .fits = is_of_service},
+                        FOR_FAILURES, .may_be_empty = true, .fits = is_of_service},
     [SELECT_CAUSE] = {"cause", "cause_contains", "TEXT",
                       "Select those whose cause or error contains TEXT. A `#` in TEXT matches any "
                       "word that contains a digit.",
-                      FOR_REFUSALS | FOR_ACTIONS, .read = read_cause, .fits = contains_cause},
+                      FOR_FAILURES, .read = read_cause, .fits = contains_cause},
     [SELECT_EXACT_CAUSE] = {"exact-cause", "cause", "TEXT",
-                            "Select those whose whole cause is TEXT.", FOR_REFUSALS | FOR_ACTIONS,
+                            "Select those whose whole cause is TEXT.", FOR_FAILURES,
                             .fits = has_cause},
     [SELECT_SUMMARY] =
         {"summary", "summary", "TEXT",
          "Select the entry of the inbox with this summary. As in the commands that "
          "`monitor refused --by-cause` prints, `#` replaces all words that contain a "
          "digit. A refusal without a summary has its cause instead.",
-         FOR_REFUSALS | FOR_ACTIONS, .fits = has_summary},
+         FOR_FAILURES, .fits = has_summary},
     [SELECT_SHAPE] = {"like", "like", "TEXT",
                       "Select the similar causes that are shown as TEXT. The grouping is a guess, "
                       "so the commands that change something do not take it.",
@@ -404,7 +405,8 @@ const struct filter filter_table[SELECT_KEYS] = {
     [SELECT_AFTER] =
         {"after", "from", "WHEN",
          "Select those from WHEN on. A refusal has the time of its latest failure, and an order "
-         "the time at which it entered its status. WHEN is an age such as `2h`, a local time such "
+         "the time at which it entered its status. A retrying event has the time at which its "
+         "retries began. WHEN is an age such as `2h`, a local time such "
          "as `2026-12-26 14:00`, or a time with a zone such as `2026-12-26T13:00:00Z`. "
          "`today` and `yesterday` mean the beginning of that day.",
          FOR_ALL, .last_in_url = true, .read = read_time, .fits_all = is_after},

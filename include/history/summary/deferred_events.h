@@ -68,6 +68,8 @@ struct deferred_events {
     /* Those of `failing`, for selection_write_unmatched. */
     struct selection_matches matches;
 
+    int64_t watched; /* the records of watchers, whatever the selection is */
+
     ARRAY(struct deferred_event *) all; /* selected or not */
     struct arena arena;
 };
