@@ -11,6 +11,7 @@
 #include "journal/action_file.h"
 #include "actions/action_write.h"
 #include "actions/plan.h"
+#include "actions/still_retrying.h"
 #include "text/plural.h"
 
 /* A text may be a part of more causes than its author has thought of. */
@@ -89,9 +90,15 @@ static int change_refusals(const struct monitor *m, const struct inbox *box, str
 }
 
 /* `matches` has those of the assumptions already, and is released. */
-static void name_unmatched(const struct options *o, const struct inbox *box,
+static void name_unmatched(const struct monitor *m, const struct inbox *box,
                            struct selection_matches *matches)
 {
+    const struct options *o = m->options;
+    const struct still_retrying action = {.selection = &o->selection,
+                                          .matches = matches,
+                                          .has_found_any = box->open > 0,
+                                          .invocation = &m->invocation,
+                                          .prefix = "monitor: "};
     LOCAL_STRBUF text = {0};
 
     ARRAY_EACH (r, &box->refusals) {
@@ -102,6 +109,8 @@ static void name_unmatched(const struct options *o, const struct inbox *box,
                               o->reopen ? "has no dismissed refusal that matches"
                                         : "has no open refusal that matches",
                               &text);
+    if (!o->reopen)
+        still_retrying_write(m->store, &action, &text);
     fputs(strbuf_text(&text), stderr);
     hash_table_release(&matches->values);
 }
@@ -136,7 +145,7 @@ int dismiss_run(struct monitor *m, struct err *e)
     LOCAL_PLAN_RESULT result = {0};
     int rc;
 
-    name_unmatched(o, box, &matches);
+    name_unmatched(m, box, &matches);
     rc = change_refusals(m, box, what, assumed > 0, &result, e);
     already_sent_write(&result.late, "monitor: ", &warning);
     fputs(strbuf_text(&warning), stderr);

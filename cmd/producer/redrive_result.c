@@ -245,6 +245,10 @@ static void report_unmatched(const struct result *result)
 {
     const struct redrive *r = &result->job->redrive;
     const struct redrive_policy *policy = &r->policy;
+    const struct still_retrying action = {.selection = &policy->selection,
+                                          .matches = &r->outlook.matched,
+                                          .has_found_any = r->outlook.has_met_any,
+                                          .prefix = "producer: "};
     struct selection others = policy->selection;
     LOCAL_STRBUF text = {0};
 
@@ -258,6 +262,8 @@ static void report_unmatched(const struct result *result)
                     strbuf_text(&result->searched),
                     policy->takes_all_groups ? "" : " for consumer group ",
                     policy->takes_all_groups ? "" : policy->letter.group);
+    if (text.len > 0 || !result->job->options->quiet)
+        history_write_retrying(result->job->history, &action, &text);
     fputs(strbuf_text(&text), stderr);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actions/doubts.h"
+#include "actions/still_retrying.h"
 #include "config/args.h"
 #include "config/config.h"
 #include "producer/redrive/redrive_journal.h"
@@ -41,6 +42,10 @@ const char *history_problem(const struct history *h);
 
 /* Adds the services, and whether the tracker is stopped or behind. A missing journal is stale. */
 void history_add_facts(const struct history *h, struct doubt_facts *out);
+
+/* Appends what still_retrying_write does, or nothing without a journal. */
+void history_write_retrying(struct history *h, const struct still_retrying *action,
+                            struct strbuf *out);
 
 /* True if a journal has the record of this order at this place. */
 bool history_has_record(struct history *h, const char *id, struct record_place place);

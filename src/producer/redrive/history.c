@@ -352,3 +352,10 @@ struct redrive_journal history_journal(struct history *h, bool can_record)
     history_letters_fill(&journal);
     return journal;
 }
+
+void history_write_retrying(struct history *h, const struct still_retrying *action,
+                            struct strbuf *out)
+{
+    if (h->missing.kind == ERR_NONE)
+        still_retrying_write(h->store, action, out);
+}

@@ -182,6 +182,17 @@ payment_overtakes() {
   payment_overtakes
 }
 
+@test "a redrive that finds nothing says that the order is retrying" {
+  begin_deferring
+  answer 0 500
+  send A:paid
+  drain
+  run -0 "$ROOT/bin/producer" --redrive --order A
+  [[ $output == *"producer: order A is retrying"* ]]
+  run -0 "$ROOT/bin/producer" --redrive --order B
+  [[ $output != *retrying* ]]
+}
+
 @test "a producer without the setting does not mark a corrected record, which then waits like any other" {
   refuse_payment
   (unset RETRY_KEEP_TRYING && correct_payment)

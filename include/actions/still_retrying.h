@@ -1,0 +1,20 @@
+#pragma once
+
+#include "actions/command.h"
+#include "history/store/store.h"
+#include "record/selection.h"
+
+/* A dismissal or a redrive finds nothing of an order that the tracker is still trying. */
+
+struct still_retrying {
+    const struct selection *selection;       /* of the action */
+    const struct selection_matches *matches; /* what it has found */
+    bool has_found_any;
+    const struct invocation *invocation; /* may be NULL */
+    const char *prefix;                  /* of each line */
+};
+
+/* Appends lines about the retrying orders that were named in vain, or, if the action has found
+ * nothing at all, about those that its filters select. They are safe to print. */
+void still_retrying_write(struct store *store, const struct still_retrying *action,
+                          struct strbuf *out);

@@ -1,0 +1,88 @@
+#!/usr/bin/env bats
+# Retrying orders on hand-made journals: --retrying, the commands of the inbox, and a dismissal that finds nothing.
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+
+setup() {
+  cd "$BATS_TEST_TMPDIR" || return
+  export PATH=$ROOT/bin:$PATH TZ=UTC MONITOR_NOW=1795345200000 # 2026-11-22 11:00
+  PYTHONPATH=$ROOT/tests/support python3 - <<'END'
+from journal_lines import append, deferred, record_line, stamp, with_end
+
+START, MINUTE = 1795341600000, 60000
+
+def line(offset, order, status, minute=0, **members):
+    made = record_line(START, "order.processed", "orders", 0, offset, 9, kafka_key=order, order_id=order, order_status=status,
+                       order_number="N" + order, attempts=1)
+    return with_end(deferred(made, START + 360 * MINUTE) | {"timestamp": stamp(START + minute * MINUTE)} | members)
+
+first = [line(0, "A", "paid", error="bad gateway"), line(1, "A", "cancelled"), line(2, "B", "paid", error="bad gateway"),
+         line(3, "retrying", "paid", error="-it's no tax code X1 at all")]
+append("first.events", *first)
+append("shop.events", *first,
+       line(0, "A", "paid", 5, late=True, error="-it's no tax code X1", next_attempt=stamp(START + 270 * MINUTE)),
+       line(2, "B", "paid", 6, late=True, error="-it's no tax code X2"), line(2, "B", "paid", 7, late=True))
+END
+}
+
+ids() {
+  "$@" --json | jq -r .id | paste -sd ,
+}
+
+@test "--retrying lists each failing event once, with its latest error and what waits behind it" {
+  run -0 --separate-stderr monitor --retrying shop.events --order A
+  [ "$output" = "A  paid  orders/0 @0: -it's no tax code X1
+    since 2026-11-22 10:00, limit 2026-11-22 16:00, next attempt at 14:30
+    behind it: A cancelled
+1 event is failing, and 1 waits behind it" ]
+  [ "$(ids monitor --retrying shop.events)" = A,B,retrying ]
+  [ "$(ids monitor --retrying shop.events --cause gateway)" = "" ]
+  monitor --retrying shop.events --order A --json |
+    jq -e '.next_attempt == "2026-11-22T14:30:00.000Z" and .behind == [{id: "A", status: "cancelled", record: "orders/0 @1"}]'
+  run -0 --separate-stderr monitor --retrying shop.events --csv
+  [ "${#lines[@]}" = 4 ]
+  [[ ${lines[1]} == '"A","paid",2026-11-22 10:00:00,2026-11-22 16:00:00,2026-11-22 14:30:00,'*',1,"A cancelled"'* ]]
+  run -0 monitor --retrying shop.events --status cancelled
+  [[ $output == *"1 event waits without an error: A cancelled waits for A paid"* ]]
+  run -0 monitor orders --status paid shop.events
+  [[ $output == *"retrying, next attempt at 14:30"* ]]
+  MONITOR_NOW=$((MONITOR_NOW + 4 * 3600000)) run -0 monitor --retrying shop.events
+  [[ $output != *"next attempt"* ]]
+}
+
+@test "--retrying takes what its actions take, and the bare word stays a search" {
+  run -2 monitor --retrying shop.events --reason PROCESS
+  run -2 monitor --retrying shop.events --refusal 'orders/0 @0'
+  run -0 monitor --retrying shop.events --order NA
+  [[ $output == *"order NA has no failing event that matches"* ]]
+  run -0 monitor retrying shop.events
+  [[ $output == *"orders/0 @3"* && $output != *"orders/0 @0"* ]]
+}
+
+@test "the inbox prints commands that select exactly their cause" {
+  local list
+  monitor refused --by-cause shop.events >inbox
+  list=$(sed -n 's/^    list  *//p' inbox | head -n 1)
+  [ "$(eval "ids $list")" = A,B ]
+  grep -F -- "${list/--retrying/--retry-now}" inbox
+  grep -F -- "${list/--retrying/--give-up}" inbox
+  monitor report --json shop.events >report.json
+  jq -e --arg list "$list" '.retrying_orders.causes[0] | .list == $list and .postponed == 1' report.json
+  python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/monitor.schema.json" <report.json
+}
+
+@test "repeated deferred lines change no count" {
+  local counts='[.received_total, .retrying_orders.orders, .retrying_orders.records, .orders.statuses]'
+  [ "$(monitor report --json shop.events | jq -c "$counts")" = "$(monitor report --json first.events | jq -c "$counts")" ]
+  monitor sql 'SELECT count(*) AS n FROM events' --json shop.events | jq -e '.n == 4'
+}
+
+@test "a dismissal that finds nothing says that the order is retrying" {
+  run -1 monitor --dismiss --order A shop.events
+  [[ $output == *"order A is retrying"*"monitor --events shop.events --retrying;"* ]]
+  run -1 monitor --dismiss --cause X2 shop.events
+  [[ $output == *"order B is retrying"* && $output != *"order A"* ]]
+  run -1 monitor --dismiss --order Z shop.events
+  [[ $output != *retrying* ]]
+}
