@@ -8,6 +8,7 @@
 #include "record/commit_room.h"
 #include "record/deferred_metrics.h"
 #include "record/log_line.h"
+#include "record/pause_report.h"
 #include "record/retry_report.h"
 #include "record/watch_report.h"
 
@@ -61,6 +62,7 @@ struct tracker_log {
     struct log_metrics metrics;
     struct retry_report retry_report; /* of the same line */
     struct deferred_metrics deferred; /* likewise */
+    struct pause_report pause;        /* likewise */
     struct commit_rooms commit_rooms; /* of this run */
     bool keeps_trying; /* by its start, or by that line: the tracker defers an order that fails */
     struct lag_reading readings[TRACKER_LOG_READINGS]; /* newest last */
