@@ -29,6 +29,9 @@ const struct story *action_write_check(const struct search *found, enum action_k
 bool action_write_changes(const struct story *order, enum action_kind kind,
                           const struct refusal *r);
 
+/* Returns the time that action_write_order gives its lines. */
+int64_t action_write_order_ms(const struct store *s, int64_t now_ms);
+
 /* Closes, uncloses or notes an order that action_write_check has returned. */
 int action_write_order(struct store *s, const struct story *order, struct action what,
                        struct already_sent *late, struct err *e);

@@ -3,6 +3,7 @@
 #include "actions/already_sent.h"
 #include "actions/preview.h"
 #include "actions/redrive_child.h"
+#include "actions/tracker_reply.h"
 #include "base/uuid.h"
 #include "history/store/store.h"
 
@@ -26,10 +27,14 @@ struct plan {
     int64_t rate;                       /* of a send; the confirmation gives it */
     struct hash_table excepted; /* the keys of the refusals that the operator has left out */
     bool takes_long_note;       /* as --dismiss and --reopen promise */
+    bool gives_up;              /* a closing also gives up the order's unfinished events */
+    int64_t pause_ms;           /* of ACTION_PAUSED */
 
     struct hash_table refusals; /* by refusal_key: the set of doubts that was shown */
     char order[ORDER_ID_SIZE];  /* if the action is about a whole order */
     size_t event_count;
+    struct hash_table events;  /* the failing ones that it gives up or retries */
+    struct trace_names groups; /* if the action is about whole trackers */
 
     /* The page keeps a plan between two requests. */
     char token[UUID_SIZE];
@@ -41,13 +46,16 @@ struct plan_preview {
     int64_t refusals; /* that it would send, dismiss or reopen */
     int64_t records;  /* of a send: fewer if several services have refused one record */
     int64_t gone;     /* ticked refusals that are no longer open */
+    int64_t events;   /* that it would give up or retry; of a closing, the unfinished ones */
     int64_t outdated;
     int64_t earlier;             /* refusals that `with_earlier` adds, or would add */
     int64_t doubts[DOUBTS];      /* records, whether they are left out or not */
     int64_t of_closed_orders;    /* which cannot be reopened one by one */
     struct trace_names examples; /* the first orders */
     int64_t more_examples;
-    struct strbuf text;      /* of a send: its doubts, and then as preview_write has it */
+    /* Whole lines. Of a send: its doubts, and then as preview_write has it. Of plan_events,
+     * plan_trackers and plan_closing: all that they have to say. */
+    struct strbuf text;
     struct strbuf remarks;   /* for the screen, `text` has only the topics, and this has the rest */
     struct strbuf unmatched; /* a line for each value of the selection that selects nothing */
 };
@@ -55,8 +63,13 @@ struct plan_preview {
 /* What it has done. It begins zeroed. */
 struct plan_result {
     int64_t refusals;
-    int64_t gone; /* planned refusals that had changed since the preview */
+    int64_t events; /* that the lines for the tracker name */
+    int64_t gone;   /* planned refusals or events that had changed since the preview */
     struct already_sent late;
+
+    /* Only this says what the tracker has done. NULL unless it has got a line. To keep it beyond
+     * the release of the result, take it and set this to NULL. */
+    struct tracker_reply *reply;
 };
 
 void plan_release(struct plan *p);
@@ -86,6 +99,23 @@ int plan_list(struct plan *p, struct store *store, const struct selection *selec
 /* Plans to close, unclose or note an order. */
 int plan_order(struct plan *p, struct store *store, const char *id, struct plan_preview *out,
                struct err *e);
+
+/* The same for a closing, with what it means for the order's unfinished events. If the preview has
+ * `events`, offer to plan again with `gives_up`. With that, the order may be closed already. */
+int plan_closing(struct plan *p, struct store *store, const char *id, int64_t now_ms,
+                 struct plan_preview *out, struct err *e);
+
+/* Plans ACTION_GIVEN_UP or ACTION_RETRIED for the failing events of a selection, and fails if it
+ * has none. SELECT_ORDER selects those of an order, and SELECT_SUMMARY those of a cause of the
+ * inbox. A retry with no other filter than SELECT_SERVICE is one action for the whole group. */
+int plan_events(struct plan *p, struct store *store, const struct selection *selection,
+                int64_t now_ms, struct plan_preview *out, struct err *e);
+
+/* Plans ACTION_PAUSED or ACTION_RESUMED for the trackers of these consumer groups. With journals of
+ * one group, `services` may be empty. Neither this nor carrying it out opens the store, so leave
+ * out plan_catch_up, which refuses a damaged file of actions. */
+int plan_trackers(struct plan *p, struct store *store, struct selection_values services,
+                  int64_t now_ms, struct plan_preview *out, struct err *e);
 
 /* The caller sets the present time, the name and the note of `what`. A blank note counts as none.
  * Only a send needs `child`. `out->late` is valid after a failure, too. */

@@ -102,6 +102,7 @@ struct actions {
     /* The consumer group that the tracker of the next file has now. Borrowed; may be NULL. */
     const char *present_group;
     struct hash_table by_place, by_order;
+    struct hash_table for_trackers; /* by the hash of such a line: its first place in `lines` */
     struct arena arena;
 };
 

@@ -168,12 +168,16 @@ static int record_in(const struct store *s, size_t journal, const struct story *
     return action_file_append(path, FILE_OF_ACTIONS, &line, e);
 }
 
+int64_t action_write_order_ms(const struct store *s, int64_t now_ms)
+{
+    return actions_next_ms(store_actions(s), actions_next_ms(store_dismissals(s), now_ms));
+}
+
 /* Each journal that has the order gets the line, since a redrive may read only one of them. */
 int action_write_order(struct store *s, const struct story *order, struct action what,
                        struct already_sent *late, struct err *e)
 {
-    what.at_ms =
-        actions_next_ms(store_actions(s), actions_next_ms(store_dismissals(s), what.at_ms));
+    what.at_ms = action_write_order_ms(s, what.at_ms);
     story_address_action(order, &what);
     for (size_t journal = 0; journal < store_journal_count(s); journal++) {
         bool has_order = false;

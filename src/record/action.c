@@ -240,6 +240,20 @@ static bool is_known(const struct actions *all, const struct action *a)
     return false;
 }
 
+/* An action for the tracker is in the file of each journal of its group. `earlier` lines are from
+ * other files. Within one file each line counts, since the last pause or resume decides. Returns
+ * true if the line is to be added. */
+static bool note_for_tracker(struct actions *all, const char *text, size_t len, size_t earlier)
+{
+    uint64_t hash = stable_hash(0, text, len);
+    size_t known = all->for_trackers.count;
+    size_t *first = hash_table_get(&all->for_trackers, &hash, sizeof(hash), sizeof(*first));
+
+    if (all->for_trackers.count > known)
+        *first = all->lines.count;
+    return *first >= earlier;
+}
+
 static void add_action(struct actions *all, const struct action *a)
 {
     char key[ORDER_ID_SIZE];
@@ -252,7 +266,8 @@ static void add_action(struct actions *all, const struct action *a)
     all->newest_ms = MAX(all->newest_ms, a->at_ms);
 }
 
-static bool add_line(struct actions *all, enum action_file file, const char *text, size_t len)
+static bool add_line(struct actions *all, enum action_file file, const char *text, size_t len,
+                     size_t earlier)
 {
     struct cJSON *line = json_doc_read(text, len);
     const char *type = json_doc_text(line, "event_type");
@@ -266,7 +281,10 @@ static bool add_line(struct actions *all, enum action_file file, const char *tex
         a.hash = stable_hash(all->lines.count ? all->lines.items[all->lines.count - 1]->hash : 0,
                              text, len);
         a.present_group = all->present_group;
-        if (is_read && !is_known(all, &a))
+        if (!is_read)
+            continue;
+        if (action_is_for_tracker(a.kind) ? note_for_tracker(all, text, len, earlier)
+                                          : !is_known(all, &a))
             add_action(all, action_copy(&a, &all->arena));
     }
     cJSON_Delete(line);
@@ -275,6 +293,7 @@ static bool add_line(struct actions *all, enum action_file file, const char *tex
 
 size_t actions_add(struct actions *all, enum action_file file, const char *text, size_t len)
 {
+    size_t earlier = all->lines.count;
     size_t unread = 0;
 
     for (size_t at = utf8_mark_len(text, len), end; at < len; at = end + 1) {
@@ -283,7 +302,7 @@ size_t actions_add(struct actions *all, enum action_file file, const char *text,
 
         end = newline ? (size_t)(newline - text) : len;
         is_empty = end == at || (end == at + 1 && text[at] == '\r');
-        unread += !is_empty && !add_line(all, file, text + at, end - at);
+        unread += !is_empty && !add_line(all, file, text + at, end - at, earlier);
     }
     return unread;
 }
@@ -293,6 +312,7 @@ void actions_release(struct actions *all)
     free(all->lines.items);
     hash_table_release(&all->by_place);
     hash_table_release(&all->by_order);
+    hash_table_release(&all->for_trackers);
     arena_release(&all->arena);
     *all = (struct actions){0};
 }

@@ -19,6 +19,12 @@ struct staleness {
 struct staleness staleness_read(const struct found_journals *journals, int64_t stale_ms,
                                 int64_t now_ms);
 
+/* The same for one tracker, which never counts as silent here. `log` may be NULL. `known` gets what
+ * the end of the log says. */
+struct tracker_log;
+struct staleness staleness_of_tracker(const char *journal, const char *log, int64_t now_ms,
+                                      struct tracker_log *known);
+
 /* Appends a line if the journals are stale, and one if the history has a hole. Returns true if they
  * are stale. */
 bool staleness_warn(struct staleness s, const struct completeness *history, bool is_trace,

@@ -46,6 +46,7 @@ void store_name_journal(struct store *s, const char *path, const char *group);
 void store_name_log(struct store *s, const char *journal, const char *log);
 size_t store_journal_count(const struct store *s);
 const char *store_journal_path(const struct store *s, size_t number);
+const char *store_journal_log(const struct store *s, size_t number); /* NULL: it has none */
 
 /* The facts and refusals of a story have the row of their journal. Returns its number. */
 int store_journal_of_row(const struct store *s, int row);

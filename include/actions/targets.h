@@ -1,0 +1,54 @@
+#pragma once
+
+#include "history/files/tracker_log.h"
+#include "history/store/store.h"
+
+/* The trackers to which an action goes: one for each journal, as its state file and the end of its
+ * log describe it. Watchers and traces take no actions, and are left out. The store only names the
+ * files, and need not be open. Texts that are appended are safe to print. */
+
+struct target {
+    size_t number;       /* of its journal in the store */
+    const char *journal; /* the path */
+    const char *log;     /* likewise; NULL: it has none */
+    const char *group;   /* its consumer group */
+    bool runs;           /* nothing says that it has ended */
+    bool is_behind;
+    struct tracker_log known;
+};
+
+/* A zeroed struct has none. It owns all that it points to. */
+struct targets {
+    struct target *items;
+    size_t count, capacity;
+    struct arena arena;
+};
+
+void targets_find(struct targets *t, const struct store *store, int64_t now_ms);
+void targets_release(struct targets *t);
+#define LOCAL_TARGETS __attribute__((cleanup(targets_release))) struct targets
+
+/* Returns the tracker of the journal with this number, or NULL. */
+const struct target *targets_of_journal(const struct targets *t, size_t number);
+
+/* Keeps only the trackers of these groups. */
+void targets_keep(struct targets *t, const struct trace_names *groups);
+
+/* For an action about whole trackers: adds the groups that `services` names, or else the only one.
+ * Returns 0, or -1 with ERR_USAGE if that is not clear, and with ERR_IN_USE if there is none. */
+int targets_choose_groups(const struct targets *t, struct selection_values services,
+                          struct trace_names *groups, struct err *e);
+
+bool targets_run(const struct targets *t); /* at least one of them */
+
+/* Returns 0, or -1 with ERR_IN_USE if one of them has no dead letter topic. */
+int targets_check_dead_letters(const struct targets *t, struct err *e);
+
+/* Returns when the pause of a running tracker ends, or 0 if none is paused. */
+int64_t targets_paused_until(const struct targets *t, int64_t now_ms);
+
+/* Appends a warning for each group of which other trackers have partitions. */
+void targets_warn_of_partitions(const struct targets *t, struct strbuf *out);
+
+/* Appends a warning if Kafka may have events of an order that are in no journal yet. */
+void targets_warn_of_unread(const struct targets *t, int64_t now_ms, struct strbuf *out);

@@ -1,0 +1,50 @@
+#pragma once
+
+#include "actions/targets.h"
+#include "record/action.h"
+
+/* What the trackers have done about an action. It follows their logs and journals from the moment
+ * before the action was written, and never waits: a command calls tracker_reply_poll in a loop, and
+ * a screen or a page between its other work. It needs neither the store nor the plan.
+ *
+ *   written --`actions.read` and the metrics--> read --a line for each event--> done
+ *
+ * A running tracker that has not read the action after TRACKER_REPLY_SILENCE_MS has failed. Events
+ * without a line for so long are reported as unfinished, which is no failure. */
+
+#define TRACKER_REPLY_SILENCE_MS 5000
+
+struct tracker_reply;
+
+/* Returns true when the reply is final. `now_ms` is monotonic. Call it several times a second. */
+bool tracker_reply_poll(struct tracker_reply *r, int64_t now_ms);
+
+/* Of a final reply: true if a running tracker has not said that it has read the action, or has not
+ * done what it says. A stopped one is no failure, since it reads the action at its start. */
+bool tracker_reply_has_failed(const struct tracker_reply *r);
+
+/* All three append text that is safe to print. The summary is one line without a newline, and says
+ * how far it is, as in "3 events given up" or "waiting for the tracker". The other two are whole
+ * lines for a final reply, or nothing: what has failed or needs attention, and what follows. */
+void tracker_reply_add_summary(const struct tracker_reply *r, struct strbuf *out);
+void tracker_reply_add_warnings(const struct tracker_reply *r, struct strbuf *out);
+void tracker_reply_add_advice(const struct tracker_reply *r, struct strbuf *out);
+
+void tracker_reply_free(struct tracker_reply *r);
+
+/* ---- For the plans ---- */
+
+/* Call it before the action is written. It takes over `targets`, and leaves them zeroed. `what` has
+ * the kind, the time, and the end of a pause. */
+struct tracker_reply *tracker_reply_new(struct targets *targets, const struct action *what,
+                                        int64_t now_ms);
+const struct targets *tracker_reply_targets(const struct tracker_reply *r);
+
+/* Names a record that the action is about. Without any, a retry is about all. */
+void tracker_reply_expect(struct tracker_reply *r, const char *group, const char *place);
+
+/* The advice is given unless nothing was or will be given up. */
+void tracker_reply_set_advice(struct tracker_reply *r, const char *advice);
+
+/* Says that the action is meant for all events of an order, also for those without a line. */
+void tracker_reply_set_whole_order(struct tracker_reply *r);
