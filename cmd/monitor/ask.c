@@ -249,6 +249,8 @@ int ask_run(struct monitor *m, struct err *e)
 {
     int status;
 
+    if (monitor_has_trait(m, NEEDS_NO_STORE))
+        return m->options->question->act(m, e);
     if (monitor_has_trait(m, NEEDS_KEPT_STORE) && !store_status(m->store)->path)
         return err_set(e, ERR_USAGE, "--index needs a folder: set monitor.index_folder");
     if (monitor_has_trait(m, NEEDS_KEPT_STORE) && !store_check(m->store))

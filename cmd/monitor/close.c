@@ -4,16 +4,21 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
+#include "base/shell_word.h"
 #include "base/standard.h"
 #include "base/utf8.h"
 #include "journal/action_file.h"
 #include "actions/plan.h"
 #include "text/plural.h"
 
-static int report(const char *id, enum action_kind kind, int64_t changed, struct err *e)
+static int report(const char *id, enum action_kind kind, const struct plan_result *result,
+                  struct err *e)
 {
+    int64_t changed = result->refusals;
     LOCAL_STRBUF out = {0};
 
     strbuf_adds(&out, "order ");
@@ -22,8 +27,9 @@ static int report(const char *id, enum action_kind kind, int64_t changed, struct
     if (changed > 0)
         strbuf_addf(&out, ", %" PRId64 " refusal%s %s", changed, PLURAL_S(changed),
                     kind == ACTION_CLOSED ? "dismissed" : "reopened");
-    strbuf_adds(&out,
-                kind == ACTION_CLOSED ? "; --unclose instead of --close takes this back\n" : "\n");
+    if (kind == ACTION_CLOSED && !result->reply)
+        strbuf_adds(&out, "; --unclose instead of --close takes this back");
+    strbuf_addc(&out, '\n');
     return standard_print(&out, e);
 }
 
@@ -34,33 +40,97 @@ static enum action_kind kind_of(const struct options *o)
     return options_has(o, "unclose") ? ACTION_UNCLOSED : ACTION_NOTED;
 }
 
-static int check(const struct monitor *m, const char *id, struct err *e)
+static int make_plan(const struct monitor *m, const char *id, struct plan *plan,
+                     struct plan_preview *preview, struct err *e)
 {
-    LOCAL_PLAN plan = {.kind = kind_of(m->options)};
-    LOCAL_PLAN_PREVIEW preview = {0};
-
-    return plan_order(&plan, m->store, id, &preview, e);
+    plan->kind = kind_of(m->options);
+    plan->gives_up = options_has(m->options, "give-up");
+    if (plan->kind == ACTION_CLOSED)
+        return plan_closing(plan, m->store, id, m->figures.now_ms, preview, e);
+    return plan_order(plan, m->store, id, preview, e);
 }
 
-static int act(const struct monitor *m, const char *id, struct err *e)
+static int check(const struct monitor *m, const char *id, struct err *e)
+{
+    LOCAL_PLAN plan = {0};
+    LOCAL_PLAN_PREVIEW preview = {0};
+
+    return make_plan(m, id, &plan, &preview, e);
+}
+
+static void offer_to_give_up(const struct monitor *m, const char *id, struct strbuf *out)
+{
+    LOCAL_STRBUF arguments = {0};
+
+    strbuf_adds(&arguments, "--close --give-up --order ");
+    shell_word_add(&arguments, id);
+    strbuf_adds(&arguments, " --note TEXT");
+    strbuf_adds(out, "this does: ");
+    command_print(&m->invocation, "monitor", arguments.data, out);
+    strbuf_addc(out, '\n');
+}
+
+/* `reply` stays NULL if the tracker has got no line. */
+static int act(const struct monitor *m, const char *id, struct tracker_reply **reply, struct err *e)
 {
     LOCAL_STRBUF user = {0};
     const struct action what = {
         .at_ms = m->figures.now_ms, .by = action_file_user(&user), .note = m->options->note};
-    LOCAL_PLAN plan = {.kind = kind_of(m->options)};
+    LOCAL_PLAN plan = {0};
     LOCAL_PLAN_PREVIEW preview = {0};
     LOCAL_PLAN_RESULT result = {0};
     LOCAL_STRBUF warning = {0};
     int rc;
 
-    if (plan_order(&plan, m->store, id, &preview, e) < 0)
+    if (make_plan(m, id, &plan, &preview, e) < 0)
         return -1;
     rc = plan_carry_out(&plan, m->store, NULL, what, &result, e);
     already_sent_write(&result.late, "monitor: ", &warning);
     fputs(strbuf_text(&warning), stderr);
-    if (rc < 0)
+    if (rc < 0 || report(preview.examples.items[0], plan.kind, &result, e) < 0)
         return -1;
-    return report(preview.examples.items[0], plan.kind, result.refusals, e);
+    if (preview.events > 0 && !plan.gives_up)
+        offer_to_give_up(m, id, &preview.text);
+    if (!result.reply)
+        on_call_warn(&preview.text);
+    *reply = result.reply;
+    result.reply = NULL;
+    return 0;
+}
+
+static int await_tracker(const struct monitor *m, const char *id, struct tracker_reply *reply,
+                         struct err *e)
+{
+    LOCAL_STRBUF prefix = {0};
+
+    strbuf_adds(&prefix, "order ");
+    printable_adds(&prefix, id);
+    strbuf_adds(&prefix, ": ");
+    return on_call_await(m, reply, prefix.data, e);
+}
+
+/* All orders are closed before the first answer of a tracker is awaited. */
+static int act_on_all(const struct monitor *m, const struct arg_list *ids, struct err *e)
+{
+    struct tracker_reply **replies =
+        mem_alloc_array((size_t)ids->count, sizeof(struct tracker_reply *));
+    int status = 0;
+    int done = 0;
+
+    for (; status == 0 && done < ids->count; done++) {
+        replies[done] = NULL;
+        status = act(m, ids->items[done], &replies[done], e);
+        if (replies[done]) /* its patience begins now */
+            tracker_reply_poll(replies[done], clock_mono_ms(m->clock));
+    }
+    for (int i = 0; i < done; i++) {
+        int own = status >= 0 && replies[i] ? await_tracker(m, ids->items[i], replies[i], e) : 0;
+
+        status = own != 0 ? own : status;
+        tracker_reply_free(replies[i]);
+    }
+    free(replies);
+    return status;
 }
 
 /* A typing error in one id changes none of the orders. */
@@ -75,8 +145,5 @@ int close_run(struct monitor *m, struct err *e)
     for (int i = 0; i < ids->count; i++)
         if (check(m, ids->items[i], e) < 0)
             return -1;
-    for (int i = 0; i < ids->count; i++)
-        if (act(m, ids->items[i], e) < 0)
-            return -1;
-    return 0;
+    return act_on_all(m, ids, e);
 }

@@ -26,6 +26,7 @@ struct options {
     int64_t watch_seconds;
     int64_t frames;
     const char *note;
+    int64_t pause_ms;
     struct arg_list endings;
     struct selection_args selecting;
     struct selection selection; /* from `selecting` */

@@ -48,6 +48,7 @@ enum question_trait {
     PRINTS_ORDERS = 1 << 8,    /* its JSON has each refused order as it came */
     IS_PLUGIN = 1 << 9,        /* its exit status is that of a Nagios plugin, even after an error */
     SHOWS_NO_VERDICT = 1 << 10, /* it needs no search for the last day's incidents */
+    NEEDS_NO_STORE = 1 << 11,   /* its `act` is called before anything is read */
 };
 
 #define QUESTION_EXAMPLES 4

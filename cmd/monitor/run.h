@@ -39,5 +39,19 @@ route_fn serve_object, serve_lines;
 /* --dismiss and --reopen, after monitor_take with the whole inbox. Returns 0, or -1 with `e`. */
 int dismiss_run(struct monitor *m, struct err *e);
 
-/* --close, --unclose and a note on an order, after monitor_take. Returns 0, or -1 with `e`. */
+/* --close, --unclose and a note on an order, after monitor_take. Returns the exit status, or -1
+ * with `e`. */
 int close_run(struct monitor *m, struct err *e);
+
+/* These return the exit status, or -1 with `e`. The first is for --give-up and --retry-now, after
+ * monitor_take. The second is for --pause and --resume, and does not open the store. */
+int on_call_events_run(struct monitor *m, struct err *e);
+int on_call_pause_run(struct monitor *m, struct err *e);
+
+/* Waits for what the trackers do, and prints that after `prefix`. Returns the same. */
+struct tracker_reply;
+int on_call_await(const struct monitor *m, struct tracker_reply *reply, const char *prefix,
+                  struct err *e);
+
+/* Prints each of the lines as a remark on standard error. */
+void on_call_warn(const struct strbuf *lines);
