@@ -17,6 +17,11 @@ void story_actions(const struct story *s, struct story_actions *out);
  * only its id and its catalog. */
 const struct action *story_closing(const struct story *s);
 
+/* Returns the closing that has given up the record of this refusal, or NULL if there is none or it
+ * was taken back. It dismisses the refusal even after a newer event. It has no line for that, since
+ * the refusal came later. */
+const struct action *story_closing_of_refusal(const struct story *s, const struct refusal *r);
+
 /* Returns the latest note on the order, or NULL. */
 const struct action *story_note(const struct story *s);
 

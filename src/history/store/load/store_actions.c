@@ -58,6 +58,8 @@ static bool mark_order(struct store *s, const struct action *a)
     char key[ORDER_ID_SIZE];
     int64_t order;
 
+    if (action_is_for_tracker(a->kind)) /* only the journal says what has come of it */
+        return true;
     if (a->kind == ACTION_CLOSED)
         statuses_get(&s->catalog.statuses, NULL, STATUS_CLOSED);
     fact_key_of(key, a->id ? a->id : "");
