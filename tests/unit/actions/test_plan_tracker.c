@@ -1,0 +1,411 @@
+/* The actions for a running tracker, from the preview to its reply. The tests write what a tracker
+ * would write into its log and its journal. */
+
+#include "actions/plan.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "journal/action_file.h"
+#include "story/story_actions.h"
+#include "support/test.h"
+#include "support/tracked_shop.h"
+
+#define STORE tracked.stored.store
+
+#define ALL_PARTITIONS "\"lag\":0,\"topic_partitions\":1,\"partitions\":[{\"partition\":0}]"
+
+static struct plan plan;
+static struct plan_preview preview;
+static struct plan_result result;
+static struct actions written;
+static struct strbuf said;
+static struct err e;
+
+static const char *journal_of(int number)
+{
+    return number ? tracked.others[number - 1].path : tracked.stored.path;
+}
+
+static const char *log_of(int number, struct strbuf *path)
+{
+    strbuf_addf(path, "%s.log", journal_of(number));
+    return path->data;
+}
+
+static void forget_plan(void)
+{
+    plan_release(&plan);
+    plan_preview_release(&preview);
+    plan_result_release(&result);
+    preview = (struct plan_preview){0};
+    result = (struct plan_result){0};
+    e = (struct err){0};
+}
+
+static int end(void **state)
+{
+    for (int i = 0; i < TRACKED_JOURNALS; i++) {
+        LOCAL_STRBUF path = {0};
+
+        if (*journal_of(i))
+            unlink(log_of(i, &path));
+    }
+    forget_plan();
+    actions_release(&written);
+    strbuf_release(&said);
+    return tracked_end(state);
+}
+EACH_TEST(tracked_begin, end)
+
+/* ---- what a tracker writes ---- */
+
+static void logs(int journal, const char *event, const char *metadata)
+{
+    LOCAL_STRBUF path = {0};
+    FILE *file = fopen(log_of(journal, &path), "ae");
+    char now[RFC3339_SIZE];
+
+    assert_non_null(file);
+    rfc3339_format(tracked.now_ms, now);
+    fprintf(file,
+            "{\"timestamp\":\"%s\",\"level\":\"INFO\",\"event\":\"%s\",\"message\":\"-\","
+            "\"metadata\":{%s}}\n",
+            now, event, metadata);
+    assert_int_equal(fclose(file), 0);
+}
+
+/* Its journal must have a line. The second journal is that of mail, the others are of billing. */
+static void starts_with(int journal, const char *processor, const char *metrics)
+{
+    LOCAL_STRBUF path = {0}, metadata = {0};
+
+    strbuf_addf(&metadata, "\"group\":\"%s\",\"processor\":\"%s\"",
+                journal == 1 ? "mail" : "billing", processor);
+    logs(journal, "tracker.started", metadata.data);
+    logs(journal, "tracker.metrics", metrics);
+    store_name_log(STORE, journal_of(journal), log_of(journal, &path));
+}
+
+static void starts(int journal)
+{
+    starts_with(journal, "http", ALL_PARTITIONS);
+}
+
+static void answers(int journal, const char *counts, const char *metrics)
+{
+    LOCAL_STRBUF metadata = {0};
+    char now[RFC3339_SIZE];
+
+    rfc3339_format(tracked.now_ms, now);
+    strbuf_addf(&metadata, "\"newest\":\"%s\",%s", now, counts);
+    logs(journal, "actions.read", metadata.data);
+    logs(journal, "tracker.metrics", metrics);
+}
+
+#define FAILS(...) EVENT(__VA_ARGS__, .error = "the ledger is locked", .until_ms = INT64_C(1) << 42)
+#define WAITS(...) EVENT(__VA_ARGS__, .until_ms = INT64_C(1) << 42)
+
+static void ends(struct tracked_event event, const char *error)
+{
+    event.until_ms = 0;
+    event.is_late = true;
+    event.error = error;
+    tracked_write(&event);
+}
+
+/* ---- what a person does ---- */
+
+static int plan_for(enum action_kind kind, enum selection_key key, const char *value)
+{
+    struct selection selection = {0};
+
+    selection.values[key] = SELECTION_OF(value);
+    selection.values[key].count = value != NULL;
+    forget_plan();
+    tracked.now_ms += SECONDS(1);
+    tracked_take();
+    plan.kind = kind;
+    plan.pause_ms = MINUTES(30);
+    if (kind == ACTION_PAUSED || kind == ACTION_RESUMED)
+        return plan_trackers(&plan, STORE, selection.values[SELECT_SERVICE], tracked.now_ms,
+                             &preview, &e);
+    if (kind == ACTION_UNCLOSED)
+        return plan_order(&plan, STORE, value, &preview, &e);
+    return plan_events(&plan, STORE, &selection, tracked.now_ms, &preview, &e);
+}
+
+static int plan_close(const char *id, bool gives_up)
+{
+    forget_plan();
+    tracked.now_ms += SECONDS(1);
+    tracked_take();
+    plan.kind = ACTION_CLOSED;
+    plan.gives_up = gives_up;
+    return plan_closing(&plan, STORE, id, tracked.now_ms, &preview, &e);
+}
+
+static int confirm(void)
+{
+    const struct action what = {.at_ms = tracked.now_ms, .by = "anna", .note = "by phone"};
+
+    tracked_take();
+    return plan_carry_out(&plan, STORE, NULL, what, &result, &e);
+}
+
+static void act(enum action_kind kind, enum selection_key key, const char *value)
+{
+    assert_int_equal(plan_for(kind, key, value), 0);
+    assert_int_equal(confirm(), 0);
+}
+
+static void close_and_give_up(const char *id)
+{
+    assert_int_equal(plan_close(id, true), 0);
+    assert_int_equal(confirm(), 0);
+}
+
+static size_t lines_beside(int journal)
+{
+    actions_release(&written);
+    assert_int_equal(action_file_read(journal_of(journal), FILE_OF_ACTIONS, &written, &e), 0);
+    return written.lines.count;
+}
+
+/* Returns all that the reply says so long after its first poll. It must be final then. */
+static const char *reply_after(int64_t ms)
+{
+    tracker_reply_poll(result.reply, 0);
+    assert_true(tracker_reply_poll(result.reply, ms));
+    strbuf_reset(&said);
+    tracker_reply_add_summary(result.reply, &said);
+    strbuf_addc(&said, '\n');
+    tracker_reply_add_advice(result.reply, &said);
+    tracker_reply_add_warnings(result.reply, &said);
+    return said.data;
+}
+
+/* ---- the lines ---- */
+
+TEST(a_give_up_takes_only_the_failing_event_and_names_what_follows)
+{
+    struct tracked_event paid = FAILS("A", "paid", .record_ms = SHOP_START_MS + MINUTES(90));
+
+    WAITS("A", "cancelled");
+    FAILS("B", "paid");
+    starts(0);
+    act(ACTION_GIVEN_UP, SELECT_ORDER, "A");
+    assert_has(preview.text.data, "next for the handler: cancelled of order A\n");
+    assert_has(preview.text.data, "a plain redrive would send paid after cancelled");
+    assert_int_equal(lines_beside(0), 1);
+    assert_string_equal(written.lines.items[0]->record, "orders/0 @0");
+    assert_string_equal(written.lines.items[0]->group, "billing");
+    assert_string_equal(written.lines.items[0]->cause, "the ledger is locked");
+    assert_int_equal(written.lines.items[0]->record_ms, paid.record_ms);
+}
+
+TEST(a_give_up_needs_a_filter_and_an_event_that_has_failed)
+{
+    FAILS("A", "paid");
+    WAITS("A", "cancelled");
+    starts(0);
+    assert_int_equal(plan_for(ACTION_GIVEN_UP, SELECT_ORDER, NULL), -1);
+    assert_int_equal(e.kind, ERR_USAGE);
+    assert_int_equal(plan_for(ACTION_GIVEN_UP, SELECT_STATUS, "cancelled"), -1);
+    assert_has(e.text, "have not failed");
+}
+
+TEST(a_line_goes_beside_each_journal_of_the_group_and_is_one_action)
+{
+    FAILS("A", "paid");
+    EVENT("A", "paid", .journal = 1);
+    EVENT("B", "paid", .journal = 2);
+    for (int i = 0; i < TRACKED_JOURNALS; i++)
+        starts(i);
+    act(ACTION_GIVEN_UP, SELECT_ORDER, "A");
+    act(ACTION_PAUSED, SELECT_SERVICE, "billing");
+    assert_int_equal(lines_beside(0), 2);
+    assert_int_equal(lines_beside(1), 0);
+    assert_int_equal(lines_beside(2), 2);
+    assert_int_equal(written.lines.items[1]->until_ms, tracked.now_ms + MINUTES(30));
+    assert_has(tracked_text("A", 0), "given up by anna: orders/0 @0\n    > by phone");
+    assert_int_equal(store_actions(STORE)->lines.count, 2);
+}
+
+TEST(an_action_for_whole_trackers_needs_one_group_and_leaves_watchers_out)
+{
+    static const enum action_kind kinds[] = {ACTION_PAUSED, ACTION_RESUMED, ACTION_RETRIED};
+
+    FAILS("A", "paid");
+    EVENT("A", "paid", .journal = 1);
+    starts(0);
+    starts(1);
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++) {
+        assert_int_equal(plan_for(kinds[i], SELECT_SERVICE, NULL), -1);
+        assert_has(e.text, "--service: billing, mail");
+        assert_int_equal(plan_for(kinds[i], SELECT_SERVICE, "stock"), -1);
+    }
+    starts_with(1, "watch", ALL_PARTITIONS);
+    act(ACTION_RETRIED, SELECT_SERVICE, NULL);
+    assert_int_equal(lines_beside(1), 0);
+    assert_int_equal(lines_beside(0), 1);
+    assert_null(written.lines.items[0]->record);
+}
+
+TEST(a_confirmation_does_no_more_than_its_preview)
+{
+    struct tracked_event first = FAILS("A", "paid");
+
+    FAILS("B", "paid");
+    starts(0);
+    assert_int_equal(plan_for(ACTION_GIVEN_UP, SELECT_CAUSE, "ledger"), 0);
+    FAILS("C", "paid");
+    ends(first, NULL);
+    assert_int_equal(confirm(), 0);
+    assert_int_equal(result.gone, 1);
+    assert_int_equal(lines_beside(0), 1);
+    assert_string_equal(written.lines.items[0]->id, "B");
+}
+
+TEST(nothing_is_given_up_without_a_dead_letter_topic)
+{
+    FAILS("A", "paid");
+    starts_with(0, "http", ALL_PARTITIONS ",\"deferred\":{\"records\":1,\"drops\":true}");
+    assert_int_equal(plan_for(ACTION_GIVEN_UP, SELECT_ORDER, "A"), -1);
+    assert_has(e.text, "no dead letter topic");
+    assert_int_equal(plan_close("A", true), -1);
+    assert_int_equal(plan_for(ACTION_RETRIED, SELECT_ORDER, "A"), 0);
+}
+
+/* ---- the reply ---- */
+
+TEST(the_reply_counts_what_the_journal_says_and_not_what_was_asked)
+{
+    struct tracked_event a = FAILS("A", "paid"), b = FAILS("B", "paid");
+
+    FAILS("C", "paid");
+    starts(0);
+    act(ACTION_GIVEN_UP, SELECT_CAUSE, "ledger");
+    answers(0, "\"given_up\":3", ALL_PARTITIONS);
+    ends(a, ACTION_GIVEN_UP_ERROR ": the ledger is locked");
+    ends(b, NULL);
+    assert_false(tracker_reply_poll(result.reply, 0));
+    assert_has(reply_after(TRACKER_REPLY_SILENCE_MS),
+               "1 event given up, 1 event processed, 1 event not finished yet\n");
+    assert_has(said.data, "1 event succeeded in an attempt that had already begun");
+    assert_false(tracker_reply_has_failed(result.reply));
+}
+
+TEST(a_running_tracker_that_is_silent_for_five_seconds_has_failed)
+{
+    EVENT("A", "paid");
+    starts(0);
+    act(ACTION_PAUSED, SELECT_SERVICE, NULL);
+    logs(0, "actions.read", "\"newest\":\"2001-01-01T00:00:00.000Z\"");
+    logs(0, "tracker.metrics", ALL_PARTITIONS);
+    assert_false(tracker_reply_poll(result.reply, 0));
+    assert_false(tracker_reply_poll(result.reply, TRACKER_REPLY_SILENCE_MS - 1));
+    assert_has(reply_after(TRACKER_REPLY_SILENCE_MS), "has not answered");
+    assert_lacks(said.data, "is paused");
+    assert_true(tracker_reply_has_failed(result.reply));
+}
+
+TEST(a_pause_that_the_metrics_lack_has_failed)
+{
+    EVENT("A", "paid");
+    starts(0);
+    act(ACTION_PAUSED, SELECT_SERVICE, NULL);
+    answers(0, "\"given_up\":0", ALL_PARTITIONS);
+    assert_has(reply_after(0), "has read the action, but is not paused");
+    assert_true(tracker_reply_has_failed(result.reply));
+}
+
+TEST(the_reply_finds_its_answer_in_a_rotated_log_and_names_missing_partitions)
+{
+    LOCAL_STRBUF path = {0};
+
+    EVENT("A", "paid");
+    starts(0);
+    act(ACTION_RESUMED, SELECT_SERVICE, NULL);
+    assert_int_equal(unlink(log_of(0, &path)), 0);
+    answers(0, "\"given_up\":0",
+            "\"lag\":0,\"topic_partitions\":4,\"partitions\":[{\"partition\":0}]");
+    assert_has(reply_after(0), "the tracker is no longer paused\n");
+    assert_has(said.data, "lack 3 of the 4 partitions of billing");
+    assert_false(tracker_reply_has_failed(result.reply));
+}
+
+TEST(a_stopped_tracker_gets_a_give_up_for_its_next_start_but_no_retry)
+{
+    FAILS("A", "paid");
+    starts(0);
+    logs(0, "tracker.stopped", ALL_PARTITIONS);
+    assert_int_equal(plan_for(ACTION_RETRIED, SELECT_ORDER, "A"), -1);
+    act(ACTION_GIVEN_UP, SELECT_ORDER, "A");
+    assert_has(reply_after(0), "1 event will be given up at its next start\n");
+    assert_false(tracker_reply_has_failed(result.reply));
+}
+
+/* ---- closing ---- */
+
+TEST(a_closing_warns_of_unfinished_events_and_can_give_them_up_afterwards)
+{
+    FAILS("A", "paid");
+    WAITS("A", "shipped");
+    starts_with(0, "http", "\"lag\":7");
+    assert_int_equal(plan_close("A", false), 0);
+    assert_int_equal(preview.events, 2);
+    assert_has(preview.text.data, "still tries 2 events of this order");
+    assert_int_equal(confirm(), 0);
+    assert_null(result.reply);
+    assert_int_equal(lines_beside(0), 1);
+
+    close_and_give_up("A");
+    assert_has(preview.text.data, "the tracker is behind");
+    assert_int_equal(lines_beside(0), 4);
+    assert_string_equal(written.lines.items[1]->status, "shipped");
+    assert_null(written.lines.items[1]->cause);
+}
+
+static enum refusal_state state_of(const char *id)
+{
+    return tracked_story(id)->refusals.items[0]->state;
+}
+
+TEST(what_a_closing_has_given_up_stays_dismissed_after_a_newer_event_until_it_is_reopened)
+{
+    struct tracked_event paid = FAILS("A", "paid");
+
+    starts(0);
+    close_and_give_up("A");
+    ends(paid, ACTION_GIVEN_UP_ERROR);
+    assert_int_equal(state_of("A"), REFUSAL_DISMISSED);
+    EVENT("A", "refunded");
+    assert_null(story_closing(tracked_story("A")));
+    assert_int_equal(state_of("A"), REFUSAL_DISMISSED);
+    stored_journal_dismiss(&tracked.stored, tracked_story("A")->refusals.items[0], tracked.now_ms,
+                           true);
+    assert_int_equal(state_of("A"), REFUSAL_REFUSED);
+}
+
+TEST(a_closing_that_is_taken_back_before_the_refusal_does_not_dismiss_it)
+{
+    struct tracked_event paid = FAILS("A", "paid");
+
+    starts(0);
+    close_and_give_up("A");
+    act(ACTION_UNCLOSED, SELECT_ORDER, "A");
+    ends(paid, ACTION_GIVEN_UP_ERROR);
+    assert_int_equal(state_of("A"), REFUSAL_REFUSED);
+}
+
+TEST(a_plain_give_up_dismisses_nothing)
+{
+    struct tracked_event paid = FAILS("A", "paid");
+
+    starts(0);
+    act(ACTION_GIVEN_UP, SELECT_ORDER, "A");
+    ends(paid, ACTION_GIVEN_UP_ERROR);
+    assert_int_equal(state_of("A"), REFUSAL_REFUSED);
+}
