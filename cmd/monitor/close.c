@@ -65,7 +65,7 @@ static void offer_to_give_up(const struct monitor *m, const char *id, struct str
     strbuf_adds(&arguments, "--close --give-up --order ");
     shell_word_add(&arguments, id);
     strbuf_adds(&arguments, " --note TEXT");
-    strbuf_adds(out, "this does: ");
+    strbuf_adds(out, "to end the retries: ");
     command_print(&m->invocation, "monitor", arguments.data, out);
     strbuf_addc(out, '\n');
 }

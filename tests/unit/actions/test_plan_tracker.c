@@ -332,7 +332,7 @@ TEST(the_reply_finds_its_answer_in_a_rotated_log_and_names_missing_partitions)
     answers(0, "\"given_up\":0",
             "\"lag\":0,\"topic_partitions\":4,\"partitions\":[{\"partition\":0}]");
     assert_has(reply_after(0), "the tracker is no longer paused\n");
-    assert_has(said.data, "lack 3 of the 4 partitions of billing");
+    assert_has(said.data, "only 1 of the 4 partitions of billing");
     assert_false(tracker_reply_has_failed(result.reply));
 }
 
@@ -343,7 +343,7 @@ TEST(a_stopped_tracker_gets_a_give_up_for_its_next_start_but_no_retry)
     logs(0, "tracker.stopped", ALL_PARTITIONS);
     assert_int_equal(plan_for(ACTION_RETRIED, SELECT_ORDER, "A"), -1);
     act(ACTION_GIVEN_UP, SELECT_ORDER, "A");
-    assert_has(reply_after(0), "1 event will be given up at its next start\n");
+    assert_has(reply_after(0), "1 event will be given up at the next start\n");
     assert_false(tracker_reply_has_failed(result.reply));
 }
 
