@@ -1,0 +1,159 @@
+#!/usr/bin/env bats
+# --give-up, --retry-now, --pause and --resume with a real tracker. The rules for several journals, and for trackers that
+# do not answer, have unit tests in tests/unit/actions.
+
+# flow.bash sets these variables; jq uses those in single quotes.
+# shellcheck disable=SC2016,SC2154
+
+bats_require_minimum_version 1.5.0
+load ../../support/flow_on_kafka
+load ../../support/deferring
+
+monitor() {
+  timeout "$WAIT_SECONDS" "$ROOT/bin/monitor" "$@"
+}
+
+says() { # TEXT
+  [[ $output == *"$1"* ]] || fail "does not say '$1': $output"
+}
+
+# fail_for_long ERROR OFFSET...: the endpoint fails these records, and asks for half an hour.
+fail_for_long() {
+  jq -n --arg error "$1" '[$ARGS.positional[] |
+    {offset: ., status: 500, headers: {"Retry-After": "1800"}, body: ({error: $error} | tojson)}]' --jsonargs "${@:2}" >rules.new
+  mv rules.new rules
+}
+
+are_failing() { # COUNT
+  [ "$(jq -r 'select(.cause == "deferred" and .error) | .order_id' "$journal" | sort -u | wc -l)" -eq "$1" ]
+}
+
+# defer_payments [OPTION]...: `paid` of A and B fails, and `cancelled` of A waits behind it.
+defer_payments() {
+  begin_deferring
+  fail_for_long 'the method kard is unknown' 0 1
+  send A:paid B:paid A:cancelled
+  start_tracker "$@"
+  wait_for has_deferred A:paid B:paid A:cancelled
+  wait_for are_failing 2
+  forget_requests
+}
+
+stop_tracker() {
+  kill "$tracker"
+  ends_with 0 "$tracker"
+}
+
+actions() {
+  monitor sql 'SELECT action, order_id, note FROM actions' --json | jq -r '"\(.action):\(.order_id // ""):\(.note // "")"' | paste -sd ,
+}
+
+# bats test_tags=short
+@test "a given-up order lets its next event through, can be sent again, and a retry ends a long wait" {
+  defer_payments
+  run -2 monitor --give-up
+  run -2 monitor --give-up --order A --reason PROCESS
+  run -1 monitor --give-up --cause 'another error'
+  run -0 monitor --give-up --order A --note 'the card is blocked'
+  says '1 event given up'
+  says 'next for the handler: cancelled of order A'
+  says 'a plain redrive would send paid after cancelled'
+  says "--dismiss --cause 'given up by hand' --order A"
+  wait_for has_outcomes A:paid A:cancelled
+  [ "$(requested)" = A:cancelled ]
+  run -1 grep kard "$journal.actions"
+  run -0 monitor order A
+  says 'given up by hand'
+  says '> the card is blocked'
+
+  run -0 monitor --retry-now B
+  says '1 event failed again'
+  answer
+  run -0 monitor --retry-now
+  says '1 event processed'
+  [ "$(actions)" = 'given up:A:the card is blocked,retried:B:,retried::' ]
+
+  "$ROOT/bin/producer" --redrive --order A
+  wait_for has_outcomes A:paid A:cancelled B:paid A:paid
+  [ "$(count_where '.order_id == "A" and .outcome == "processed"')" -eq 2 ]
+}
+
+@test "a closing warns that the order is still tried, and with --give-up none of its events is ever sent" {
+  defer_payments
+  run -0 monitor --close --order A --note refunded
+  says 'the tracker still tries 2 events of this order'
+  run -0 monitor --close --give-up --order A --note refunded
+  says 'order A: 2 events given up'
+  [ "$(count_records "$DLQ_TOPIC")" -eq 2 ]
+  [ -z "$(requested)" ]
+  [ -z "$(monitor refused --open --json)" ]
+
+  stop_tracker
+  run -1 monitor --retry-now
+  says 'no tracker runs'
+  run -0 monitor --give-up --cause unknown
+  says 'no tracker runs; 1 event will be given up at the next start'
+  start_tracker
+  wait_for has_outcomes A:paid A:cancelled B:paid
+  [ -z "$(requested)" ]
+}
+
+@test "a pause needs neither the store nor an undamaged file, and the other actions refuse that file" {
+  defer_payments
+  run -2 monitor --pause 25h
+  run -2 monitor --pause 10m --service other
+  echo 'this is no action' >"$journal.actions"
+  run -1 monitor --give-up --order A
+  says 'nothing was recorded'
+  MONITOR_INDEX_FOLDER=$PWD/store run -0 monitor --pause 10m --note 'new database'
+  says 'the tracker is paused until'
+  [ ! -e store ]
+
+  sed -i 1d "$journal.actions"
+  answer
+  run -0 monitor --retry-now --order B
+  says '1 event will be tried after the pause'
+  [ -z "$(requested)" ]
+  run -0 monitor --resume
+  says 'the tracker is no longer paused'
+  wait_for has_outcomes B:paid
+  [ "$(actions)" = 'paused::new database,retried:B:,resumed::' ]
+}
+
+@test "without a dead letter topic, nothing is given up or closed" {
+  defer_payments -s dlq.enabled=false -s tracker.metrics_interval_seconds=1
+  wait_for grep -q '"drops":true' "$log"
+  run -1 monitor --give-up --order A
+  says 'has no dead letter topic'
+  run -1 monitor --close --give-up --order A --note refunded
+  [ ! -s "$journal.actions" ]
+}
+
+@test "the programs of 0.10.0 read the journal and the file of actions, and its tracker is reported as silent" {
+  local released
+  git -C "$ROOT" cat-file -e 3277edf4 || skip 'needs the history of git'
+  for program in tracker producer monitor; do
+    released=$("$ROOT/tests/released/build.sh" 3277edf4 "$program")
+  done
+  released=${released%/*}
+  defer_payments
+  monitor --pause 10m
+  monitor --resume
+  monitor --retry-now
+  monitor --give-up --order A
+  wait_for has_outcomes A:paid A:cancelled
+  stop_tracker
+
+  run -0 --separate-stderr "$released/monitor" refused --open --json
+  [[ $stderr != *'cannot be read'* && $stderr != *'no action'* ]] || fail "$stderr"
+  [ "$(jq -s length <<<"$output")" -eq 1 ]
+  says 'given up by hand'
+  "$released/monitor" --order B --note 'still in trouble'
+  "$released/producer" --redrive --order A
+
+  fail_for_long 'the method kard is unknown' 1
+  start_in_background released.out "$released/tracker" -q
+  wait_for has_outcomes A:paid A:cancelled A:paid
+  run -1 monitor --pause 10m
+  says 'has not answered within 5 seconds'
+}
