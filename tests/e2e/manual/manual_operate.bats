@@ -11,6 +11,7 @@ load ../../support/kafka
 load ../../support/flow
 load ../../support/checkout
 load ../../support/manual
+load ../../support/deferring
 
 setup_file() {
   use_kafka
@@ -219,6 +220,25 @@ END
   follow docs/dead-letters.md 'When the dead letter is gone'
   kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -f '%k\n' >keys
   diff <(head -n 3 keys) <(tail -n +4 keys)
+}
+
+has_failing() { # COUNT
+  [ "$(jq -r 'select(.cause == "deferred" and .error) | .order_id' "$journal" | sort -u | wc -l)" -eq "$1" ]
+}
+
+@test "dead-letters.md: acting on a running tracker" {
+  begin_deferring
+  answer 0 500 1 500 2 500
+  send SO-30{1,2,3}:paid SO-301:cancelled
+  start_tracker
+  wait_for has_deferred SO-30{1,2,3}:paid SO-301:cancelled
+  wait_for has_failing 3
+  prints '* --order SO-301 *' '^1 event given up.*next for the handler: cancelled of order SO-301'
+  prints '* --order SO-302 *' 'order SO-302: 1 event given up'
+  prints '* --retry-now' '1 event failed again'
+  prints '* --pause *' 'the tracker is paused until'
+  prints '* --resume' 'no longer paused'
+  follow docs/dead-letters.md 'Act on a running tracker'
 }
 
 # is_quoted: the tracker exits with a message of which alarms.md quotes a part.
