@@ -54,9 +54,7 @@ static void add_overview(const struct arg_program *program, const struct arg *ar
     usage_add_synopsis(program, out);
     strbuf_adds(out,
                 "Shows where your orders are. Without a question, it shows a live screen.\n\n");
-    strbuf_adds(&more,
-                "`monitor help NAME` has examples and options for each question, and for --" ACT
-                ",");
+    strbuf_adds(&more, "`monitor help NAME` has examples for each question, and for --" ACT ",");
     EACH_QUESTION (q) {
         if (q->name)
             add_question(q, out);
@@ -64,7 +62,7 @@ static void add_overview(const struct arg_program *program, const struct arg *ar
             strbuf_addf(&more, " --%s,", q->option);
     }
     more.data[more.len - 1] = '.';
-    strbuf_adds(&more, " `monitor --help all` lists all options and settings.");
+    strbuf_adds(&more, " `monitor --help all` lists everything.");
     usage_add_brief("  ID", "Search for this order, customer or name.", QUESTION_COLUMN, out);
     usage_add_brief("  -c FILE", "Read these settings, such as trace.yaml.", QUESTION_COLUMN, out);
     usage_add_brief("  --" ACT, help_of_act(args), QUESTION_COLUMN, out);

@@ -131,7 +131,7 @@ assert rows == [["id", "customer", "total"], ["d", "\x27=1+1", "1.0"], ["e", "Sm
   run -0 monitor --reopen --exact-cause timeout
   [ "$(open_refusals)" = d ]
   run -2 monitor --exact-cause timeout
-  [[ $output == *"--exact-cause needs monitor refused, --retrying, --dismiss or --reopen" ]]
+  [[ $output == *"--exact-cause needs monitor refused, --retrying, --dismiss, --reopen, --give-up or --retry-now" ]]
 }
 
 @test "a dismissal takes only ids, and names each id and position that matches nothing" {

@@ -165,7 +165,7 @@ END
 --csv needs monitor orders, monitor overdue, monitor refused, --retrying or monitor sql|services --csv
 --act is for the screen; to act on the page, set monitor.operator_key, and run --listen PORT without --act|--listen --act
 --watch needs monitor report or monitor metrics|--orders --watch 1
---cause needs monitor refused, --retrying, --dismiss or --reopen|services --cause stock
+--cause needs monitor refused, --retrying, --dismiss, --reopen, --give-up or --retry-now|services --cause stock
 --by-cause needs monitor refused|--by-cause
 --force needs --ending|--confirm --force
 --act opens the screen, so it takes an ID or filters, but no question|--act refused
