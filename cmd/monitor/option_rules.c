@@ -40,25 +40,6 @@ int check_dismissal(const struct options *o, struct err *e)
                    o->question->option);
 }
 
-int check_retry(const struct options *o, struct err *e)
-{
-    static const enum selection_key only_of_refusals[] = {SELECT_REASON, SELECT_PLACE, SELECT_ROW};
-
-    for (size_t i = 0; i < sizeof(only_of_refusals) / sizeof(*only_of_refusals); i++) {
-        const char *option = selection_option_name(only_of_refusals[i]);
-
-        if (options_has(o, option))
-            return err_set(e, ERR_USAGE, "--%s selects refusals, so --%s does not take it", option,
-                           o->question->option);
-    }
-    return 0;
-}
-
-int check_give_up(const struct options *o, struct err *e)
-{
-    return check_retry(o, e) < 0 ? -1 : check_dismissal(o, e);
-}
-
 int check_has_order(const struct options *o, struct err *e)
 {
     const char *word = words_doubtful_journal(o);

@@ -10,6 +10,4 @@ int check_causes(const struct options *o, struct err *e);
 int check_report(const struct options *o, struct err *e);
 int check_dismissal(const struct options *o, struct err *e);
 int check_closing(const struct options *o, struct err *e);
-int check_retry(const struct options *o, struct err *e);
-int check_give_up(const struct options *o, struct err *e);
 int check_has_order(const struct options *o, struct err *e);

@@ -84,7 +84,8 @@ void world_give_up(struct world *w, int32_t partition, int64_t offset);
 void world_retry_now(struct world *w, int32_t partition, int64_t offset);
 void world_pause(struct world *w, int64_t ms);
 
-/* Fails if a person has forbidden this attempt. The witness of a world that keeps trying calls it. */
+/* Fails if a person has forbidden this attempt. The witness of a world that keeps trying calls
+ * it. */
 void world_check_attempt(const struct world *w, const struct message *m);
 
 /* Begins with `count` orders in partition 0 and runs until they have their lines. */

@@ -15,7 +15,8 @@
 #define GIVE_UP(offset) \
     AT(1) "\"retry.given_up\",\"cause\":\"answered 500\"," RECORD(offset) OURS "}"
 #define RETRY(second, offset) AT(second) "\"retry.now\"," RECORD(offset) OURS "}"
-#define PAUSE                 AT(2) "\"tracker.paused\",\"until\":\"2026-11-30T00:00:00Z\"," OURS "}"
+#define UNTIL                 "\"until\":\"2026-11-30T00:00:00Z\","
+#define PAUSE                 AT(2) "\"tracker.paused\"," UNTIL OURS "}"
 #define RESUME                AT(1) "\"tracker.resumed\"," OURS "}"
 
 static char folder[64], journal[80], path[100];

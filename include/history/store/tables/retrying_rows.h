@@ -15,6 +15,7 @@ void retrying_rows_remove(struct store *s, int64_t order);
     "customer, next_attempt_ms"
 struct retrying_order retrying_rows_read(struct db_rows *rows);
 
-/* Returns a copy in the arena, or NULL if the order is not retrying. It has no next attempt that is over at `now_ms`. */
+/* Returns a copy in the arena, or NULL if the order is not retrying. It has no next attempt that is
+ * over at `now_ms`. */
 const struct retrying_order *retrying_rows_find(struct store *s, int64_t order, int64_t now_ms,
                                                 struct arena *arena);
