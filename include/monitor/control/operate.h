@@ -3,7 +3,7 @@
 #include "actions/redrive_child.h"
 #include "monitor/monitor.h"
 
-/* --act: joins the screen's dialog to the plans, and to the redrive that a plan starts. */
+/* --act: joins the screen's dialog to the plans, and to the redrive or the tracker's reply that follows. */
 
 struct operator_desk;
 
@@ -18,7 +18,7 @@ void operate_close(struct operator_desk *d);
 /* Does what a key about an action asks for. */
 void operate_act(struct operator_desk *d, enum ui_action action);
 
-/* Follows the redrive, and keeps its line on the screen up to date. */
+/* Follows the tracker's reply and the redrive, and keeps their line on the screen up to date. */
 void operate_poll(struct operator_desk *d);
 
 /* Returns false, and warns, if quitting would stop a redrive and nobody has been warned yet. */

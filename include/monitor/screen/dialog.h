@@ -22,6 +22,8 @@ enum dialog_result {
     DIALOG_CONFIRM,
 };
 
+#define DIALOG_USUAL_PAUSE_MS INT64_C(1800000)
+
 /* A zeroed one is closed. Its texts are not safe to print. */
 struct dialog {
     enum dialog_step step;
@@ -32,7 +34,9 @@ struct dialog {
     struct strbuf error;
     bool has_outdated, with_outdated;
     bool has_earlier, without_earlier;
-    unsigned doubts, without; /* sets: whose records can be left out, and whose are */
+    unsigned doubts, without;      /* sets: whose records can be left out, and whose are */
+    bool has_unfinished, gives_up; /* of a closing: the order's events that the tracker tries */
+    int64_t pause_ms;              /* 0: the tracker is to resume */
     int scroll;
 };
 
@@ -42,6 +46,7 @@ void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_prev
 void dialog_close(struct dialog *d);
 
 const char *dialog_title(const struct dialog *d);
+bool dialog_is_about_pause(const struct dialog *d); /* or its end */
 
 /* `key` is a character or an enum ui_key. */
 enum dialog_result dialog_press(struct dialog *d, int key);

@@ -56,12 +56,15 @@ enum ui_action {
     UI_MOUSE = 'm',         /* turn the mouse wheel on or off */
     UI_SKIP_HISTORY = 'b',
 
-    /* These four ask for a preview, and for dialog_show. */
+    /* These seven ask for a preview, and for dialog_show. */
     UI_SEND = 'S',
     UI_DISMISS = 'D',
     UI_CLOSE = 'C',
     UI_NOTE = '+',
-    UI_OUTPUT = 'O',         /* show what the producer has said */
+    UI_GIVE_UP = 'X',
+    UI_RETRY = 'R',
+    UI_PAUSE = 'P',          /* or resume */
+    UI_OUTPUT = 'O',         /* show what the tracker and the producer have said */
     UI_PREVIEW = UI_KEY_TAB, /* see enum dialog_result for these two */
     UI_CONFIRM = UI_KEY_PASTE_END + 1,
     UI_STRAY_PASTE, /* say that the pasted text has no place to go */
@@ -106,9 +109,10 @@ struct ui {
     bool is_typing;                  /* the user is entering the filter, or that of `work` */
     char filter[UI_FILTER_MAX];
     bool shows_detail;
-    bool shows_story;      /* the detail is the story of an order */
-    bool story_is_refused; /* set by the caller: that order has an open refusal */
-    struct strbuf detail;  /* lines of text */
+    bool shows_story;       /* the detail is the story of an order */
+    bool story_is_refused;  /* set by the caller: that order has an open refusal */
+    bool story_is_retrying; /* likewise: it has a deferred record */
+    struct strbuf detail;   /* lines of text */
     int detail_scroll;
     char notice[160]; /* shown until `notice_until_ms`, or until Escape sets that to 0 */
     int64_t notice_until_ms;
@@ -159,6 +163,10 @@ void ui_table_release(struct ui_table *t);
 
 /* The row under the cursor, or the first one; NULL if there is none. */
 const void *ui_table_chosen(const struct ui *ui, const struct ui_table *t);
+
+/* The cause under the cursor if the table of causes is in front, and that row is about retrying
+ * orders. Otherwise NULL. Valid as long as the figures. */
+const struct retrying_cause *ui_chosen_retrying(const struct ui *ui, const struct figures *f);
 
 /* False for the trackers if there is only one, and for the orders if they are not followed. Only a
  * trace has the services. */

@@ -9,6 +9,7 @@
 #include "monitor/report/search_report.h"
 #include "monitor/screen/paint.h"
 #include "monitor/screen/term.h"
+#include "story/story_retrying.h"
 
 #define LIST_MS         1000  /* between two questions for a list */
 #define INCIDENTS_MS    10000 /* the same for the incidents */
@@ -50,6 +51,7 @@ static void add_story(struct monitor *m, struct strbuf *lines)
         store_search(m->store, id, m->trackers.since_ms, &found);
     }
     m->ui.story_is_refused = found.orders.count == 1 && story_open_refusal(&found.orders.items[0]);
+    m->ui.story_is_retrying = found.orders.count == 1 && story_retrying(&found.orders.items[0]);
     search_report_text(&found, strbuf_text(&retried), paint_page_width(size.width, size.height),
                        m->figures.now_ms, clock_utc_offset, lines);
     search_release(&found);

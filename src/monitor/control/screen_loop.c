@@ -208,7 +208,7 @@ static void show_story(struct monitor *m)
     const char *why_not = find_chosen_order(m, m->story_id);
 
     m->story_due_ms = 0;
-    m->ui.story_is_refused = false;
+    m->ui.story_is_refused = m->ui.story_is_retrying = false;
     if (why_not)
         *m->story_id = '\0';
     if (!why_not || m->ui.shows_detail)
@@ -297,6 +297,9 @@ static bool act(struct monitor *m, struct loop *l, enum ui_action action)
     case UI_DISMISS:
     case UI_CLOSE:
     case UI_NOTE:
+    case UI_GIVE_UP:
+    case UI_RETRY:
+    case UI_PAUSE:
     case UI_OUTPUT:
     case UI_PREVIEW:
     case UI_CONFIRM:

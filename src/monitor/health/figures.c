@@ -404,6 +404,16 @@ const struct figures *figures_tracker(const struct figures *f, int i)
     return i < f->tracker_count ? &f->trackers[i] : i == 0 ? f : NULL;
 }
 
+const struct pause_report *figures_any_pause(const struct figures *f)
+{
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++)
+        if (t->flow->log.pause.until_ms > f->now_ms)
+            return &t->flow->log.pause;
+    return NULL;
+}
+
 void figures_release(struct figures *f)
 {
     for (int i = 0; i < f->tracker_count; i++)

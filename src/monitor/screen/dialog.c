@@ -10,6 +10,7 @@
 
 #define NOTE_BYTES_MAX ((size_t)4 * ACTION_NOTE_MAX) /* action_check counts the characters */
 #define KEY_CTRL_E     5
+#define MINUTE_MS      INT64_C(60000)
 
 /* ---- the preview ---- */
 
@@ -24,6 +25,16 @@ static void add_id(struct strbuf *out, const char *before, const char *id)
     printable_adds(out, id);
 }
 
+static void add_examples(struct dialog *d, const struct plan_preview *preview)
+{
+    ARRAY_EACH (id, &preview->examples)
+        add_id(&d->text, id == preview->examples.items ? "\nOrders: " : ", ", *id);
+    if (preview->more_examples > 0)
+        strbuf_addf(&d->text, " and %s more", format_count(preview->more_examples).text);
+    if (preview->examples.count > 0)
+        strbuf_addc(&d->text, '\n');
+}
+
 static void describe_refusals(struct dialog *d, const struct plan_preview *preview)
 {
     int64_t count = preview->refusals;
@@ -33,12 +44,7 @@ static void describe_refusals(struct dialog *d, const struct plan_preview *previ
     else
         strbuf_addf(&d->text, "%s will be closed, and no redrive will send %s.\n",
                     plural(count, "refusal").text, ONE_OR_MANY(count, "it", "them"));
-    ARRAY_EACH (id, &preview->examples)
-        add_id(&d->text, id == preview->examples.items ? "\nOrders: " : ", ", *id);
-    if (preview->more_examples > 0)
-        strbuf_addf(&d->text, " and %s more", format_count(preview->more_examples).text);
-    if (preview->examples.count > 0)
-        strbuf_addc(&d->text, '\n');
+    add_examples(d, preview);
     if (preview->gone > 0)
         strbuf_addf(&d->text, "%s changed meanwhile, and will be left out.\n",
                     plural(preview->gone, "chosen refusal").text);
@@ -50,9 +56,32 @@ static void describe_refusals(struct dialog *d, const struct plan_preview *previ
         strbuf_addf(&d->question, "Dismiss %s?", plural(count, "refusal").text);
 }
 
-static void describe_order(struct dialog *d, const char *order, int64_t refusals)
+static void describe_events(struct dialog *d, const struct plan_preview *preview)
 {
-    add_id(&d->text, "Order ", order);
+    struct text_buffer events = plural(preview->events, "event");
+
+    strbuf_adds(&d->text, strbuf_text(&preview->text));
+    add_examples(d, preview);
+    if (d->kind == ACTION_GIVEN_UP)
+        strbuf_addf(&d->question, "Give up %s?", events.text);
+    else
+        strbuf_addf(&d->question, "Retry %s now?", events.text);
+}
+
+static void describe_pause(struct dialog *d, const struct plan_preview *preview)
+{
+    strbuf_adds(&d->text, strbuf_text(&preview->text));
+    strbuf_adds(&d->question, dialog_title(d));
+    if (d->kind == ACTION_PAUSED)
+        strbuf_addf(&d->question, " for %s", format_wait(d->pause_ms).text);
+    strbuf_addc(&d->question, '?');
+}
+
+static void describe_order(struct dialog *d, const struct plan_preview *preview)
+{
+    int64_t refusals = preview->refusals;
+
+    add_id(&d->text, "Order ", preview->examples.items[0]);
     if (d->kind == ACTION_NOTED)
         strbuf_adds(&d->text, " gets a note, which everybody who can see the order can read.\n");
     else if (d->kind == ACTION_UNCLOSED)
@@ -63,7 +92,14 @@ static void describe_order(struct dialog *d, const char *order, int64_t refusals
     if (refusals > 0)
         strbuf_addf(&d->text, "%s will be %s.\n", plural(refusals, "refusal").text,
                     d->kind == ACTION_CLOSED ? "dismissed" : "reopened");
-    strbuf_addf(&d->question, "%s?", dialog_title(d));
+    strbuf_adds(&d->text, strbuf_text(&preview->text));
+    if (d->has_unfinished && !d->gives_up)
+        strbuf_addf(&d->text, "Press Tab to give %s up, too.\n",
+                    ONE_OR_MANY(preview->events, "it", "them"));
+    strbuf_adds(&d->question, dialog_title(d));
+    if (d->has_unfinished && d->gives_up)
+        strbuf_addf(&d->question, ", and give up %s", plural(preview->events, "event").text);
+    strbuf_addc(&d->question, '?');
 }
 
 void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_preview *preview)
@@ -72,6 +108,7 @@ void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_prev
     d->kind = kind;
     d->has_outdated = kind == ACTION_SENT && preview->outdated > 0;
     d->has_earlier = preview->earlier > 0;
+    d->has_unfinished = kind == ACTION_CLOSED && preview->events > 0;
     strbuf_reset(&d->text);
     strbuf_reset(&d->question);
     d->scroll = 0;
@@ -81,8 +118,12 @@ void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_prev
     d->doubts &= ~DOUBT_BIT(DOUBT_STALE); /* it is about all records, so none would be left */
     if (kind == ACTION_SENT || kind == ACTION_DISMISSED)
         describe_refusals(d, preview);
+    else if (kind == ACTION_GIVEN_UP || kind == ACTION_RETRIED)
+        describe_events(d, preview);
+    else if (dialog_is_about_pause(d))
+        describe_pause(d, preview);
     else
-        describe_order(d, preview->examples.items[0], preview->refusals);
+        describe_order(d, preview);
 }
 
 void dialog_close(struct dialog *d)
@@ -96,13 +137,19 @@ void dialog_close(struct dialog *d)
 
 const char *dialog_title(const struct dialog *d)
 {
-    static const char *const titles[] = {[ACTION_SENT] = "Send again",
-                                         [ACTION_DISMISSED] = "Dismiss",
-                                         [ACTION_CLOSED] = "Close the order",
-                                         [ACTION_UNCLOSED] = "Unclose the order",
-                                         [ACTION_NOTED] = "Add a note"};
+    static const char *const titles[] = {
+        [ACTION_SENT] = "Send again",           [ACTION_DISMISSED] = "Dismiss",
+        [ACTION_CLOSED] = "Close the order",    [ACTION_UNCLOSED] = "Unclose the order",
+        [ACTION_NOTED] = "Add a note",          [ACTION_GIVEN_UP] = "Give up",
+        [ACTION_RETRIED] = "Retry now",         [ACTION_PAUSED] = "Pause the tracker",
+        [ACTION_RESUMED] = "Resume the tracker"};
 
     return titles[d->kind];
+}
+
+bool dialog_is_about_pause(const struct dialog *d)
+{
+    return d->kind == ACTION_PAUSED || d->kind == ACTION_RESUMED;
 }
 
 /* ---- keys ---- */
@@ -158,11 +205,30 @@ static void ask(struct dialog *d)
         d->step = DIALOG_QUESTION;
 }
 
+/* The longest pause is followed by none, since a stopped tracker does not say that it has one. */
+static int64_t next_pause_ms(int64_t pause_ms)
+{
+    static const int minutes[] = {10, 30, 60, 120, 240, 480, 1440}; /* as in page/dialog.js */
+
+    for (size_t i = 0; i < sizeof(minutes) / sizeof(*minutes); i++)
+        if (minutes[i] * MINUTE_MS > pause_ms)
+            return minutes[i] * MINUTE_MS;
+    return 0;
+}
+
 static enum dialog_result press_in_note(struct dialog *d, int key)
 {
     strbuf_reset(&d->error);
     if (key == UI_KEY_TAB && d->has_outdated) {
         d->with_outdated = !d->with_outdated;
+        return DIALOG_PREVIEW;
+    }
+    if (key == UI_KEY_TAB && d->has_unfinished) {
+        d->gives_up = !d->gives_up;
+        return DIALOG_PREVIEW;
+    }
+    if (key == UI_KEY_TAB && dialog_is_about_pause(d)) {
+        d->pause_ms = next_pause_ms(d->pause_ms);
         return DIALOG_PREVIEW;
     }
     if (key == KEY_CTRL_E && d->has_earlier) {

@@ -3,6 +3,7 @@
 
 #include "monitor/screen/panel.h"
 
+#include <stdint.h>
 #include <string.h>
 
 /* When the bar shows a key. */
@@ -51,11 +52,19 @@ enum {
     NO_REFUSALS = 1 << 30,
 };
 
+/* An enum has no room for these. */
+#define RETRYING           (UINT64_C(1) << 31) /* an order or a cause is, and the screen can act */
+#define RETRYING_READ_ONLY (UINT64_C(1) << 32) /* or it cannot */
+#define TRACKER_RUNS       (UINT64_C(1) << 33) /* the screen can pause it */
+#define TRACKER_PAUSED     (UINT64_C(1) << 34) /* or resume it */
+#define UNFINISHED         (UINT64_C(1) << 35) /* the dialog closes an order with such events */
+#define DURATION           (UINT64_C(1) << 36) /* the dialog pauses or resumes */
+
 /* The bar shows as many keys as fit, the most important first. */
 static const struct {
     const char *key;
     const char *label;
-    unsigned when; /* any of the values above */
+    uint64_t when; /* any of the values above */
 } key_bar[] = {
     {"Ctrl+C", "Quit", ON_FILTER},
     {"Enter", "Find orders, and keep the filter", FILTER_SEARCHES},
@@ -66,6 +75,8 @@ static const struct {
     {"Esc", "Cancel", IN_DIALOG},
     {"Shift+Tab", "Doubtful in or out", DOUBTFUL},
     {"Tab", "With or without the outdated records", OUTDATED},
+    {"Tab", "Give up the events, or not", UNFINISHED},
+    {"Tab", "Another duration", DURATION},
     {"q", "Quit", ON_ROWS | ON_WAITING | ON_PAGE},
     {"Esc", "Back", ON_PAGE | ON_WORKLIST},
     {"r", "Retry now", ON_WAITING},
@@ -73,9 +84,13 @@ static const struct {
     {"Space", "Mark", MARKS},
     {"S", "Send again", ACTS},
     {"D", "Dismiss", ACTS},
+    {"X", "Give up", RETRYING},
+    {"R", "Retry now", RETRYING},
     {"C", "Close order", ONE_ORDER},
     {"+", "Note", ONE_ORDER},
     {"S", "Send (needs --act)", READ_ONLY},
+    {"X", "Give up (needs --act)", RETRYING_READ_ONLY},
+    {"P", "Resume tracker", TRACKER_PAUSED},
     {"j k", "Scroll", ON_PAGE},
     {"b", "Skip history", READING},
     {"Space", "Resume", PAUSED},
@@ -86,6 +101,7 @@ static const struct {
     {"o", "Sort", SORTS},
     {"/", "Search", ON_WORKLIST},
     {"x", "Refused", REFUSALS},
+    {"P", "Pause tracker", TRACKER_RUNS},
     {"h", "This order", ON_LISTS | ON_DETAIL},
     {"i", "Incidents", INCIDENT},
     {"s", "Services", TRACE},
@@ -107,9 +123,9 @@ static const struct {
 
 #define KEYS (sizeof(key_bar) / sizeof(key_bar[0]))
 
-static unsigned in_dialog(const struct dialog *d)
+static uint64_t in_dialog(const struct dialog *d)
 {
-    unsigned now = IN_DIALOG;
+    uint64_t now = IN_DIALOG;
 
     if (d->step == DIALOG_ARMED)
         now |= AWAITS_YES;
@@ -119,19 +135,28 @@ static unsigned in_dialog(const struct dialog *d)
         now |= OUTDATED;
     if (d->step == DIALOG_NOTE && d->doubts)
         now |= DOUBTFUL;
+    if (d->step == DIALOG_NOTE && d->has_unfinished)
+        now |= UNFINISHED;
+    if (d->step == DIALOG_NOTE && dialog_is_about_pause(d))
+        now |= DURATION;
     return now;
 }
 
-static unsigned with_refusals(const struct ui *ui)
+static uint64_t with_refusals(const struct ui *ui)
 {
     return ui->can_act ? ACTS : READ_ONLY;
 }
 
-static unsigned in_worklist(const struct ui *ui)
+static uint64_t with_retrying(const struct ui *ui)
+{
+    return ui->can_act ? RETRYING : RETRYING_READ_ONLY;
+}
+
+static uint64_t in_worklist(const struct ui *ui)
 {
     const struct list_row *row = worklist_row(ui->work);
     bool lists_refusals = ui->work->kind == WORKLIST_REFUSALS;
-    unsigned now = ON_WORKLIST;
+    uint64_t now = ON_WORKLIST;
 
     if (*worklist_sort_name(ui->work))
         now |= SORTS;
@@ -139,17 +164,21 @@ static unsigned in_worklist(const struct ui *ui)
         now |= with_refusals(ui);
     if (lists_refusals && ui->can_act)
         now |= MARKS;
+    if (row && row->retrying)
+        now |= with_retrying(ui);
     return now;
 }
 
-static unsigned in_story(const struct ui *ui)
+static uint64_t in_story(const struct ui *ui)
 {
-    unsigned now = ON_STORY;
+    uint64_t now = ON_STORY;
 
     if (ui->can_act)
         now |= ONE_ORDER;
     if (ui->story_is_refused)
         now |= with_refusals(ui);
+    if (ui->story_is_retrying)
+        now |= with_retrying(ui);
     return now;
 }
 
@@ -171,10 +200,10 @@ static bool has_incident(const struct figures *f)
 }
 
 /* What the shop has to show decides which keys lead anywhere. */
-static unsigned in_shop(const struct view *v)
+static uint64_t in_shop(const struct view *v)
 {
     const struct figures *f = v->figures;
-    unsigned now = 0;
+    uint64_t now = 0;
 
     now |= has_incident(f) ? INCIDENT : NO_INCIDENT;
     now |= leads_to_refusals(v) ? REFUSALS : NO_REFUSALS;
@@ -186,12 +215,16 @@ static unsigned in_shop(const struct view *v)
         now |= HAS_STATUSES;
     if (f->flow->history.is_reading)
         now |= READING;
+    if (ui_chosen_retrying(v->ui, f))
+        now |= with_retrying(v->ui);
+    if (v->ui->can_act && !v->ui->is_trace)
+        now |= figures_any_pause(f) ? TRACKER_PAUSED : TRACKER_RUNS;
     return now;
 }
 
-static unsigned in_active_list(const struct ui *ui)
+static uint64_t in_active_list(const struct ui *ui)
 {
-    unsigned now = ON_LISTS;
+    uint64_t now = ON_LISTS;
 
     if (ui->panel == PANEL_PARTITIONS)
         now |= SORTS;
@@ -205,7 +238,7 @@ static unsigned in_active_list(const struct ui *ui)
 }
 
 /* Returns the conditions of key_bar that hold now. What lies on top of the lists comes first. */
-static unsigned situation_of(const struct view *v)
+static uint64_t situation_of(const struct view *v)
 {
     const struct ui *ui = v->ui;
 
@@ -230,7 +263,7 @@ static unsigned situation_of(const struct view *v)
 
 void panel_key_bar(struct screen *s, const struct view *v)
 {
-    unsigned now = situation_of(v);
+    uint64_t now = situation_of(v);
     int y = s->height - 1;
     int x = 1;
 

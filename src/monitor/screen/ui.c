@@ -294,9 +294,10 @@ static int step_of(int key, int page)
 
 static enum ui_action action_of(int key)
 {
-    static const int keys[] = {UI_QUIT,     UI_REDRAW, UI_DETAIL,       UI_STORY, UI_COPY,
-                               UI_SNAPSHOT, UI_MOUSE,  UI_SKIP_HISTORY, UI_OPEN,  UI_SEND,
-                               UI_DISMISS,  UI_CLOSE,  UI_NOTE,         UI_OUTPUT};
+    static const int keys[] = {UI_QUIT,     UI_REDRAW, UI_DETAIL,       UI_STORY,  UI_COPY,
+                               UI_SNAPSHOT, UI_MOUSE,  UI_SKIP_HISTORY, UI_OPEN,   UI_SEND,
+                               UI_DISMISS,  UI_CLOSE,  UI_NOTE,         UI_OUTPUT, UI_GIVE_UP,
+                               UI_RETRY,    UI_PAUSE};
 
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
         if (key == keys[i])
@@ -710,6 +711,19 @@ static const struct retrying_cause *retrying_of(const struct ui *ui, const struc
                                                 const void *row)
 {
     return ui->panel == PANEL_REFUSED ? retrying_cause_at(&f->inbox->retrying, row) : NULL;
+}
+
+const struct retrying_cause *ui_chosen_retrying(const struct ui *ui, const struct figures *f)
+{
+    struct ui_table t;
+    const void *row;
+
+    if (ui->panel != PANEL_REFUSED || ui->work || ui->shows_story || !f->inbox)
+        return NULL;
+    t = ui_table(ui, f, ui->panel);
+    row = ui_table_chosen(ui, &t);
+    ui_table_release(&t);
+    return row ? retrying_of(ui, f, row) : NULL;
 }
 
 static void name_row(const struct ui *ui, const struct figures *f, const void *row,

@@ -106,7 +106,7 @@ struct worklist *worklist_of_retrying(const struct retrying_cause *cause)
     strbuf_addf(&subject, "retrying: %s", retrying_title(cause));
     w = worklist_new(WORKLIST_ORDERS, subject.data, NULL);
     w->spec.retrying = arena_strdup(&w->arena, cause->cause);
-    w->hint = "There is nothing to send or dismiss. Enter shows the error and the record.";
+    w->hint = "Enter shows the error and the record. To act on all of them, go back first.";
     w->sort_step = OLDEST_FIRST;
     return w;
 }

@@ -108,7 +108,7 @@ TEST(a_second_enter_keeps_the_question_but_its_wait_begins_again)
 TEST(pasted_text_is_only_ever_a_note)
 {
     assert_int_equal(press(UI_KEY_PASTE_BEGIN), UI_STRAY_PASTE);
-    for (const char *key = "qSDC+\ny"; *key; key++)
+    for (const char *key = "qSDC+XRP\ny"; *key; key++)
         assert_int_equal(press(*key), UI_NOTHING);
     press(UI_KEY_PASTE_END);
     show(ACTION_SENT, THREE);
@@ -147,6 +147,30 @@ TEST(ctrl_e_asks_for_a_preview_without_the_earlier_refusals)
     assert_false(ui.dialog.without_earlier);
     assert_int_equal(press('E' - '@'), UI_PREVIEW);
     assert_true(ui.dialog.without_earlier);
+}
+
+TEST(a_closing_gives_up_unfinished_events_only_after_tab)
+{
+    show(ACTION_CLOSED, (struct plan_preview){0});
+    assert_int_equal(press(UI_KEY_TAB), UI_NOTHING);
+    show(ACTION_CLOSED, (struct plan_preview){.events = 2});
+    assert_string_equal(ui.dialog.question.data, "Close the order?");
+    assert_false(ui.dialog.gives_up);
+    assert_int_equal(press(UI_KEY_TAB), UI_PREVIEW);
+    show(ACTION_CLOSED, (struct plan_preview){.events = 2});
+    assert_string_equal(ui.dialog.question.data, "Close the order, and give up 2 events?");
+}
+
+TEST(tab_leads_through_the_durations_of_a_pause_and_its_end)
+{
+    static const int minutes[] = {60, 120, 240, 480, 1440, 0, 10, 30};
+
+    ui.dialog.pause_ms = DIALOG_USUAL_PAUSE_MS;
+    for (size_t i = 0; i < sizeof(minutes) / sizeof(*minutes); i++) {
+        show(ui.dialog.pause_ms > 0 ? ACTION_PAUSED : ACTION_RESUMED, (struct plan_preview){0});
+        assert_int_equal(press(UI_KEY_TAB), UI_PREVIEW);
+        assert_int_equal(ui.dialog.pause_ms, minutes[i] * INT64_C(60000));
+    }
 }
 
 TEST(the_dialog_is_painted_at_any_size)

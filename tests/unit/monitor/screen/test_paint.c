@@ -251,11 +251,22 @@ static const struct {
     {24, 3, false, false},  {1, 1, false, false},
 };
 
+static void compare_text(const struct strbuf *got, const char *name)
+{
+    LOCAL_STRBUF wanted = {0};
+    char path[96];
+
+    snprintf(path, sizeof(path), "tests/unit/monitor/screen/golden/%s.txt", name);
+    if (getenv("UPDATE_GOLDEN"))
+        write_file(path, got);
+    read_file(path, &wanted);
+    if (strcmp(strbuf_text(got), strbuf_text(&wanted)) != 0)
+        fail_at_difference(path, strbuf_text(got), strbuf_text(&wanted));
+}
+
 static void compare(struct stage *s, const char *name)
 {
-    struct strbuf got = {0};
-    struct strbuf wanted = {0};
-    char path[96];
+    LOCAL_STRBUF got = {0};
 
     for (size_t i = 0; i < sizeof(sizes) / sizeof(sizes[0]); i++) {
         if (sizes[i].only_live && strcmp(name, "live") != 0 && strcmp(name, "trackers") != 0 &&
@@ -265,14 +276,7 @@ static void compare(struct stage *s, const char *name)
                     sizes[i].ascii ? " ascii" : "");
         paint_text(s, sizes[i].width, sizes[i].height, sizes[i].ascii, &got);
     }
-    snprintf(path, sizeof(path), "tests/unit/monitor/screen/golden/%s.txt", name);
-    if (getenv("UPDATE_GOLDEN"))
-        write_file(path, &got);
-    read_file(path, &wanted);
-    if (strcmp(strbuf_text(&got), strbuf_text(&wanted)) != 0)
-        fail_at_difference(path, strbuf_text(&got), strbuf_text(&wanted));
-    strbuf_release(&got);
-    strbuf_release(&wanted);
+    compare_text(&got, name);
 }
 
 TEST(waiting)
@@ -1231,6 +1235,73 @@ TEST(the_bar_of_a_story_offers_to_send_only_an_order_that_is_refused)
     assert_says(&s, 80, 24, "? Help C Close order");
     s.ui.story_is_refused = true;
     assert_says(&s, 80, 24, "? Help S Send again D Dismiss C Close order");
+    stage_release(&s);
+}
+
+static void add_screen(struct stage *s, const char *title, struct strbuf *out)
+{
+    strbuf_addf(out, "%s%s\n", out->len > 0 ? "\n" : "", title);
+    paint_text(s, 80, 24, false, out);
+}
+
+static void add_dialog(struct stage *s, enum action_kind kind, const char *text, struct strbuf *out)
+{
+    LOCAL_PLAN_PREVIEW preview = {.events = 1};
+
+    strbuf_adds(&preview.text, text);
+    trace_names_add(&preview.examples, "A\033[2J", 5);
+    dialog_show(&s->ui.dialog, kind, &preview);
+    if (kind == ACTION_GIVEN_UP) {
+        ui_press(&s->ui, s->flow, UI_KEY_ENTER, 8);
+        dialog_arm(&s->ui.dialog);
+    }
+    add_screen(s, dialog_title(&s->ui.dialog), out);
+    dialog_close(&s->ui.dialog);
+}
+
+TEST(acting_on_a_retrying_order)
+{
+    LOCAL_STRBUF got = {0};
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 0, 0);
+    stored_journal_add(
+        &s.stored, "{\"timestamp\":\"2026-11-22T17:04:30.000Z\",\"event_type\":\"journal.skip\","
+                   "\"kafka_topic\":\"t\",\"kafka_partition\":0,\"from\":0,\"to\":1,"
+                   "\"cause\":\"deferred\",\"error\":\"locked\",\"order_id\":\"A\"}\n");
+    ui_press(&s.ui, s.flow, 'x', 8);
+    assert_says(&s, 80, 24, "X Give up (needs --act)");
+    s.ui.can_act = true;
+    add_screen(&s, "The causes", &got);
+    assert_string_equal(ui_chosen_retrying(&s.ui, &s.figures)->cause, "locked");
+    assert_true(ui_open_row(&s.ui, &s.figures));
+    assert_null(ui_chosen_retrying(&s.ui, &s.figures));
+    worklist_take(s.ui.work, stored_journal_take(&s.stored, NOW));
+    add_screen(&s, "The orders of a cause", &got);
+    assert_int_equal(ui_press(&s.ui, s.flow, 'X', 8), UI_GIVE_UP);
+    assert_int_equal(ui_press(&s.ui, s.flow, 'R', 8), UI_RETRY);
+    assert_int_equal(ui_press(&s.ui, s.flow, 'P', 8), UI_PAUSE);
+    add_dialog(&s, ACTION_GIVEN_UP, "1 failing event would become a dead letter\n", &got);
+    add_dialog(&s, ACTION_CLOSED, "warning: the tracker still tries 1 event\n", &got);
+    add_dialog(&s, ACTION_PAUSED, "the tracker would begin no attempt\n", &got);
+    compare_text(&got, "acting");
+    stage_release(&s);
+}
+
+TEST(the_bar_offers_to_resume_a_tracker_only_while_it_is_paused)
+{
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 0, 0);
+    s.ui.can_act = true;
+    feed_log(
+        s.flow, NOW, "INFO", "periodic metrics",
+        "{\"paused\":{\"since\":\"2026-11-22T17:04:00Z\",\"until\":\"2026-11-22T17:04:40Z\"}}");
+    assert_says(&s, 80, 24, "P Resume tracker");
+    s.now_ms += 10000;
+    assert_says(&s, 80, 24, "P Pause tracker");
     stage_release(&s);
 }
 
