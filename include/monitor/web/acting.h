@@ -10,7 +10,8 @@
  *   POST /acting/confirm   carries out the plan with this token, once
  *
  * Plans are only in memory, so after a restart none can be confirmed. POST /acting/stop ends the
- * running redrive. operators.h guards all three. */
+ * running redrive. operators.h guards all three. A confirmation waits neither for the redrive nor
+ * for the tracker: GET /acting says what they have done. */
 
 #define ACTING_POSTS "/acting/"
 

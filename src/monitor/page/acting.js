@@ -1,20 +1,27 @@
-// The controls of a page that can act: ticks in the list of refusals, buttons, and the progress of a redrive. Without
-// monitor.operator_key, none of them appears. A button only opens the dialog.
+// The controls of a page that can act: ticks in the list of refusals, buttons, the progress of a redrive, and what the
+// tracker has done. Without monitor.operator_key, none of them appears. A button only opens the dialog.
 
 /** @import {Child} from './dom.js' */
 /** @import {Column} from './parts.js' */
-/** @import {List, Redrive, Row, Shop, Story, Wish} from './types.js' */
+/** @import {List, Redrive, Reply, Row, Shop, Story, Wish} from './types.js' */
 
 import { address, changed } from './address.js';
-import { openDialog } from './dialog.js';
+import { lines, openDialog } from './dialog.js';
 import { h, redraw } from './dom.js';
-import { fold } from './parts.js';
+import { fold, link } from './parts.js';
 import { capital, DAY_MS, HOUR_MS, now, number, time } from './words.js';
+
+const USUAL_PAUSE_MS = HOUR_MS / 2;
+const FORGOTTEN_MS = 30000;
 
 /** The ticks belong to one list, on all its pages and however it is sorted. With `isAll`, the keys are the exceptions. */
 const ticks = { list: '', keys: /** @type {Set<string>} */ (new Set()), isAll: false };
 
 let outcome = { address: '', text: '', warnings: /** @type {string[]} */ ([]) };
+
+/** The tracker's reply to this reader's latest action. It stays in all views until the reader hides it. */
+let reply = /** @type {?Reply} */ (null);
+let confirmedAt = 0;
 
 function clearTicks() {
   ticks.keys.clear();
@@ -36,8 +43,10 @@ function button(text, onclick, disabled = false) {
  * @param {string} [list] the address of the list whose refusals are meant
  */
 function act(wish, list = '') {
-  openDialog(wish, list, (text, warnings) => {
+  openDialog(wish, list, (text, warnings, firstReply) => {
     outcome = { address: location.search, text, warnings };
+    reply = firstReply ?? null;
+    confirmedAt = performance.now();
     clearTicks();
     scrollTo(0, 0);
     redraw();
@@ -101,16 +110,51 @@ export function listControls(shop, list, query) {
 }
 
 /**
+ * @param {{order: string}|{retrying: string}} which an order, or the key of a cause
+ * @returns {Child[]}
+ */
+function retryingButtons(which) {
+  return [button('Retry now …', () => act({ action: 'retry_now', ...which })),
+    button('Give up …', () => act({ action: 'give_up', ...which }))];
+}
+
+/**
+ * @template T
+ * @param {Shop} shop
+ * @param {(row: T) => ?({order: string}|{retrying: string})} whichOf null for a row without buttons
+ * @returns {Column<T>} empty on a page that is read-only
+ */
+export function retryingColumn(shop, whichOf) {
+  const cell = (/** @type {T} */ row) => {
+    const which = whichOf(row);
+    return shop.acting.is_on && which && h('div.buttons', null, ...retryingButtons(which));
+  };
+  return { title: 'Actions', kind: 'actions', cell };
+}
+
+/**
+ * @param {Shop} shop
+ * @param {boolean} isOverview the other views only offer to resume
+ * @returns {Child} nothing for a trace, which processes no orders
+ */
+export function pauseButton({ acting, report }, isOverview) {
+  if (!acting.is_on || report.trace) return null;
+  if (acting.paused_until) return button('Resume the tracker …', () => act({ action: 'resume' }));
+  return isOverview && button('Pause the tracker …', () => act({ action: 'pause', duration_ms: USUAL_PAUSE_MS }));
+}
+
+/**
  * @param {Shop} shop
  * @param {Story} story
  * @returns {Child[]}
  */
-export function orderButtons(shop, { id: order, closed, refusals: all }) {
+export function orderButtons(shop, { id: order, closed, retry, refusals: all }) {
   const refusals = all.filter((r) => r.is_open).map((r) => r.key);
   if (!shop.acting.is_on) return [];
   return [
     refusals.length && button('Send again …', () => act({ action: 'send', refusals })),
     refusals.length && button('Dismiss …', () => act({ action: 'dismiss', refusals })),
+    ...(retry ? retryingButtons({ order }) : []),
     button(closed ? 'Unclose …' : 'Close …', () => act({ action: closed ? 'unclose' : 'close', order })),
     button('Add a note …', () => act({ action: 'note', order }))];
 }
@@ -164,11 +208,49 @@ function redriveBanner(redrive) {
 }
 
 /**
+ * @param {Reply} shown
+ * @returns {Element}
+ */
+function replyBanner({ token, state, summary, warnings, advice }) {
+  const kind = { running: 'plain', done: warnings ? 'warn' : 'plain', failed: 'crit' }[state];
+  const hide = () => {
+    reply = null;
+    redraw();
+  };
+  return h(`div.banner.reply.${kind}`, { 'data-key': token },
+    h('div', null, h('p', null, h('strong', null, `${capital(summary)}.`)),
+      ...lines(warnings + advice).map((line) => h('p', null, capital(line.trim()))),
+      advice && h('p', null, link(address({ refused: true, open: true, cause_contains: 'given up by hand' }), 'Show the refusals'))),
+    button('Hide', hide));
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {boolean} true while the banners change from one moment to the next
+ */
+export function isInProgress({ acting }) {
+  return acting.redrive?.state === 'running' || reply?.state === 'running';
+}
+
+/**
+ * The replies may be from before the confirmation. Later, only a restarted monitor lacks this one.
+ * @param {Reply} known
+ * @param {Reply[]} replies
+ * @returns {Reply}
+ */
+function newest(known, replies) {
+  const found = replies.find(({ token }) => token === known.token);
+  if (found || performance.now() - confirmedAt < FORGOTTEN_MS) return found ?? known;
+  return { ...known, state: 'failed', summary: 'the action is recorded, but the monitor has forgotten what the tracker said' };
+}
+
+/**
  * @param {Shop} shop
  * @returns {Child[]} what this reader has just done, and the latest redrive of anybody
  */
-export function banners({ acting: { redrive } }) {
+export function banners({ acting: { redrive, replies = [] } }) {
+  if (reply?.state === 'running') reply = newest(reply, replies);
   if (outcome.address !== location.search) outcome = { address: '', text: '', warnings: [] };
-  return [redrive && redriveBanner(redrive), outcome.text && h('p.banner.plain', null, outcome.text),
+  return [redrive && redriveBanner(redrive), reply && replyBanner(reply), outcome.text && h('p.banner.plain', null, outcome.text),
     ...outcome.warnings.map((line) => h('p.banner.warn', { role: 'alert' }, `${capital(line)}.`))];
 }

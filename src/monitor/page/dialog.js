@@ -2,7 +2,7 @@
 // confirmation sends only the token of the preview, so the monitor does what the operator has read and no more.
 
 /** @import {Child} from './dom.js' */
-/** @import {Preview, Wish} from './types.js' */
+/** @import {Preview, Reply, Wish} from './types.js' */
 
 import { byId, h, show } from './dom.js';
 import { askPreview, confirmPreview, Declined, NeedsKey, stopRedrive } from './monitor.js';
@@ -12,14 +12,18 @@ import { capital, number, plural } from './words.js';
  * @typedef {object} Talk
  * @property {Wish} wish
  * @property {string} list
- * @property {(outcome: string, warnings: string[]) => void} onDone
+ * @property {(outcome: string, warnings: string[], reply?: Reply) => void} onDone
  * @property {?Preview} preview
+ * @property {number} turn The answer to an earlier request for a preview is dropped.
+ * @property {string} note what was typed when the last preview was asked for
  * @property {string} error
  * @property {boolean} isBusy
  */
 
 // Each monitor behind a proxy has a key of its own. It is gone when the tab is closed.
 const KEY = `key ${location.pathname}`;
+
+const PAUSE_MINUTES = [10, 30, 60, 120, 240, 480, 1440]; // as in screen/dialog.c
 
 const dialog = /** @type {HTMLDialogElement} */ (byId('dialog'));
 let talk = /** @type {?Talk} */ (null);
@@ -29,16 +33,21 @@ let talk = /** @type {?Talk} */ (null);
  * @param {Partial<Preview>} preview
  * @returns {{title: string, effect: string, verb: string}}
  */
-function wording({ action, order }, { refusals = 0, records = 0, text = '' }) {
+function wording({ action, order, give_up: givesUp }, { refusals = 0, records = 0, events = 0, text = '' }) {
+  const whose = order ? `order ${order}` : 'the orders with this cause';
   const its = (/** @type {string} */ what) => (refusals ? ` ${plural(refusals, 'refusal')} will be ${what}.` : '');
   const [title, effect, verb] = {
     send: ['Send again', text, `Send ${plural(records, 'record')}`],
     dismiss: ['Dismiss', `${plural(refusals, 'refusal')} will be closed, and no redrive will send ${refusals === 1 ? 'it' : 'them'}.`,
       `Dismiss ${plural(refusals, 'refusal')}`],
     close: [`Close order ${order}`, `It will count as settled by hand until a newer event arrives.${its('dismissed')}`
-      + ' Your services are not told.', 'Close the order'],
+      + ` Your services are not told.\n${text}`, givesUp && events ? `Close, and give up ${plural(events, 'event')}` : 'Close the order'],
     unclose: [`Unclose order ${order}`, `It will have the status of its events again.${its('reopened')}`, 'Unclose the order'],
     note: [`Note on order ${order}`, 'Everybody who can see the order can read the note.', 'Add the note'],
+    give_up: [`Give up ${whose}`, text, `Give up ${plural(events, 'event')}`],
+    retry_now: [`Retry ${whose} now`, text, `Retry ${plural(events, 'event')}`],
+    pause: ['Pause the tracker', text, 'Pause'],
+    resume: ['Resume the tracker', text, 'Resume'],
     stop: ['Stop the redrive', '', 'Stop'],
   }[action];
   return { title, effect, verb };
@@ -48,7 +57,7 @@ function wording({ action, order }, { refusals = 0, records = 0, text = '' }) {
  * @param {string} text
  * @returns {string[]}
  */
-function lines(text) {
+export function lines(text) {
   return text.split('\n').filter(Boolean);
 }
 
@@ -80,13 +89,36 @@ function doubtChoices(t, { doubts = {} }) {
 }
 
 /**
+ * The list always has the end of a pause, since a stopped tracker does not say that it has one.
+ * @param {Talk} t
+ * @returns {Child}
+ */
+function durationChoice(t) {
+  const { action, duration_ms: chosenMs = 0 } = t.wish;
+  const option = (/** @type {number} */ minutes, /** @type {string} */ text) => h('option',
+    { value: minutes * 60000, selected: minutes * 60000 === chosenMs }, text);
+  const onchange = (/** @type {Event} */ event) => {
+    const ms = Number(/** @type {HTMLSelectElement} */ (event.target).value);
+    t.wish = ms ? { action: 'pause', duration_ms: ms } : { action: 'resume' };
+    loadPreview(t);
+  };
+  return (action === 'pause' || action === 'resume') && field('Pause', h('select', { name: 'duration', onchange },
+    option(0, 'no longer'),
+    ...PAUSE_MINUTES.map((minutes) => option(minutes, `for ${minutes < 60 ? plural(minutes, 'minute') : plural(minutes / 60, 'hour')}`))));
+}
+
+/**
  * @param {Talk} t
  * @param {Preview} preview
  * @returns {Child[]}
  */
 function previewParts(t, preview) {
   const { action } = t.wish;
-  const { examples = [], more_examples: more, gone, outdated, earlier } = preview;
+  const { examples = [], more_examples: more, gone, outdated, earlier, events } = preview;
+  const toggleGiveUp = () => {
+    t.wish.give_up = !t.wish.give_up;
+    loadPreview(t);
+  };
   const toggleOutdated = () => {
     t.wish.with_outdated = !t.wish.with_outdated;
     loadPreview(t);
@@ -107,20 +139,23 @@ function previewParts(t, preview) {
     action === 'send' && outdated && h('label.choice', null,
       h('input', { type: 'checkbox', checked: t.wish.with_outdated, disabled: t.isBusy, onchange: toggleOutdated }),
       'Also send outdated records, although their orders have moved on'),
+    action === 'close' && events && h('label.choice', { 'data-key': 'give up' },
+      h('input', { type: 'checkbox', name: 'give_up', checked: t.wish.give_up, disabled: t.isBusy, onchange: toggleGiveUp }),
+      `Also give up ${plural(events, 'unfinished event')}, so that the handler does not get ${events === 1 ? 'it' : 'them'} later`),
     ...doubtChoices(t, preview)];
 }
 
 /**
- * @param {Wish} wish
+ * @param {Talk} t
  * @param {Preview} preview
  * @returns {Child[]}
  */
-function questions({ action }, { name }) {
+function questions({ wish: { action }, note }, { name }) {
   const required = action === 'close' || action === 'note';
   return [
     action === 'send' && field('Records per second (optional)',
       h('input', { name: 'rate', type: 'number', min: 1, max: 1000000, placeholder: 'no limit' })),
-    field(required ? 'Note' : 'Note (optional)', h('textarea', { name: 'note', rows: 3, required })),
+    field(required ? 'Note' : 'Note (optional)', h('textarea', { name: 'note', rows: 3, required }, note)),
     name ? h('p.soft', null, `This is recorded under the name ${name}.`) : field('Your name',
       h('input', { name: 'by', required: true, autocomplete: 'name', value: sessionStorage.getItem('name') }))];
 }
@@ -131,12 +166,13 @@ function draw(t) {
   const { title, verb } = wording(t.wish, t.preview ?? {});
   const needsKey = !sessionStorage.getItem(KEY);
   const isStop = t.wish.action === 'stop';
-  const canConfirm = t.preview && (t.wish.order || t.preview.refusals > 0);
+  const canConfirm = t.preview && (t.wish.order || t.preview.refusals !== 0);
   show('dialog', h('form', { method: 'dialog', onsubmit: (event) => submit(t, event) },
     h('h2', { id: 'dialog-title' }, title),
     needsKey && field('The operator’s key', h('input', { name: 'key', type: 'password', required: true, autocomplete: 'off' })),
+    !needsKey && durationChoice(t),
     ...(t.preview ? previewParts(t, t.preview) : [t.isBusy && !isStop && h('p.soft', null, 'The preview is being made.')]),
-    ...(t.preview && canConfirm ? questions(t.wish, t.preview) : []),
+    ...(t.preview && canConfirm ? questions(t, t.preview) : []),
     t.error && h('p.notice', { role: 'alert', 'data-key': 'error' }, t.error),
     h('div.buttons', { 'data-key': 'buttons' },
       h('button', { type: 'button', disabled: t.isBusy, onclick: () => dialog.close() }, 'Cancel'),
@@ -172,14 +208,18 @@ async function attempt(t, request, silence) {
   }
   t.isBusy = false;
   draw(t);
+  if (dialog.querySelector('select:focus')) return; // Its arrow keys go on to the next duration.
   /** @type {?HTMLElement} */ (dialog.querySelector('[name=key], textarea, button'))?.focus();
 }
 
 /** @param {Talk} t */
 function loadPreview(t) {
+  const turn = ++t.turn;
+  t.note = dialog.querySelector('textarea')?.value ?? t.note;
+  t.preview = null;
   attempt(t, async (key) => {
-    t.preview = null;
-    t.preview = await askPreview(key, t.wish, t.list);
+    const preview = await askPreview(key, t.wish, t.list);
+    if (turn === t.turn) t.preview = preview;
   }, 'The monitor does not answer. Nothing was done.');
 }
 
@@ -213,12 +253,12 @@ function submit(t, event) {
   }
   sessionStorage.setItem('name', name);
   attempt(t, async (key) => {
-    const { refusals, gone, too_late: tooLate } = await confirmPreview(key,
+    const { refusals, gone, too_late: tooLate, reply } = await confirmPreview(key,
       { token: preview.token, name, note, rate: rate ? Number(rate) : null });
     if (t === talk) dialog.close();
     t.onDone([t.wish.action === 'dismiss' && `${plural(refusals, 'refusal')} dismissed.`,
-      gone && `${plural(gone, 'refusal')} had changed since the preview, and ${gone === 1 ? 'was' : 'were'} left out.`]
-      .filter(Boolean).join(' '), lines(tooLate?.text ?? ''));
+      gone && `${plural(gone, reply ? 'event' : 'refusal')} had changed since the preview, and ${gone === 1 ? 'was' : 'were'} left out.`]
+      .filter(Boolean).join(' '), lines(tooLate?.text ?? ''), reply);
   }, 'The monitor does not answer, so this may or may not have been done. It is safe to confirm again.');
 }
 
@@ -229,7 +269,8 @@ function submit(t, event) {
  */
 export function openDialog(wish, list, onDone) {
   if (dialog.open) return;
-  talk = { wish: { with_earlier: wish.action === 'send', ...wish }, list, onDone, preview: null, error: '', isBusy: false };
+  talk = { wish: { ...wish }, list, onDone, preview: null, turn: 0, note: '', error: '', isBusy: false };
+  if (wish.action === 'send') talk.wish.with_earlier = true;
   show('dialog');
   dialog.showModal();
   begin(talk);

@@ -3,6 +3,7 @@
 /** @import {Child} from './dom.js' */
 /** @import {Row, Shop} from './types.js' */
 
+import { retryingColumn } from './acting.js';
 import { address, asked, changed } from './address.js';
 import { h } from './dom.js';
 import { guessedLine } from './endings.js';
@@ -37,6 +38,14 @@ function remark(row) {
   if (row.retry) return retryRemark(row.retry);
   if (lacksBeginning) return [soft('its beginning is no longer known')];
   return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${limitOf(row)}`)] : [];
+}
+
+/**
+ * @param {Row} row
+ * @returns {?{order: string}} null unless its order is retrying
+ */
+function retryingOf({ id, retry }) {
+  return retry ? { order: id || retry.record } : null;
 }
 
 /**
@@ -132,6 +141,7 @@ export async function ordersView(shop) {
         { title: 'Waiting', kind: 'number.named', cell: (o) => o.is_open && age(o.since) },
         { title: 'Value', kind: 'number', sort: sortBy('total', true), cell: (o) => money(o.total, o.currency) },
         { title: 'Remark', kind: 'long', cell: remark },
+        retryingColumn(shop, retryingOf),
       ],
       chips: chips(shop),
       shownFilters: ['overdue', 'status', 'customer', 'waits_for', 'incident'],

@@ -4,7 +4,7 @@
 /** @import {Child} from './dom.js' */
 /** @import {Shop} from './types.js' */
 
-import { banners } from './acting.js';
+import { banners, isInProgress, pauseButton } from './acting.js';
 import { address, asked } from './address.js';
 import { chartCard } from './chart.js';
 import { byId, h, show } from './dom.js';
@@ -70,6 +70,7 @@ function showHeader(known) {
   show('tabs', tab('Overview', './'), tab('Orders', address({ orders: true })),
     tab('Refused', address({ refused: true }), open && badge('crit', soFar(known, number(open)))),
     report.trace && tab('Services', address({ services: true })));
+  show('pause', pauseButton(known, viewAsked().tab === 'Overview'));
   const example = fields.find((name) => name !== 'Reason');
   searchBox.placeholder = example ? `Order, customer, ${example} …` : 'Order or customer';
   byId('search').hidden = false;
@@ -87,6 +88,7 @@ function showLogin() {
   show('tabs');
   show('state');
   show('banners');
+  show('pause');
   show('view', h('form.card.login', null,
     h('h1', null, h('label', { for: 'key' }, 'The key for this page')),
     query.has('key') ? h('p.notice', null, 'This key is wrong. Keys differ between monitors, and some end with the monitor.')
@@ -131,7 +133,7 @@ async function refresh(reusesShop = false) {
     show('banners', ...banners(known));
     if (view?.content) show('view', ...view.content);
     if (view?.isFinal) shownAddress = location.search;
-    if (view && (!view.isFinal || reusesShop || known.acting.redrive?.state === 'running')) waitMs = READING_MS;
+    if (view && (!view.isFinal || reusesShop || isInProgress(known))) waitMs = READING_MS;
   } catch (error) {
     if (mine !== turn) return;
     if (error instanceof NeedsKey) {

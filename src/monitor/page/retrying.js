@@ -3,6 +3,7 @@
 /** @import {Child} from './dom.js' */
 /** @import {OrderEvent, Retry, RetryingCause, Shop} from './types.js' */
 
+import { retryingColumn } from './acting.js';
 import { address } from './address.js';
 import { h } from './dom.js';
 import { commonLines } from './fields.js';
@@ -109,6 +110,7 @@ export function retryingCard(shop, rows = Infinity) {
       { title: 'Value', kind: 'number.named', cell: (c) => roughSum(c.value) },
       { title: 'Given up from', kind: 'time.named', cell: (c) => c.until && time(c.until) },
       { title: 'Example', kind: 'named', cell: (c) => rows === Infinity && orderLink(c.example) },
+      retryingColumn(shop, (/** @type {RetryingCause} */ c) => (rows === Infinity ? { retrying: c.key } : null)),
     ], causes, (c) => c.key),
     all.cause_count > causes.length && h('p.soft.more', null, `and ${plural(all.cause_count - causes.length, 'more cause')}`),
     all.expired && h('p.soft.more', null, `The time of ${number(all.expired)} has passed, but no outcome is known. ${WHY_NO_OUTCOME}`),

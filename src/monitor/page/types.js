@@ -134,7 +134,8 @@
  */
 
 /**
- * @typedef {{report: Report, overview: Overview, acting: {is_on: boolean, redrive?: ?Redrive}}} Shop what all views share
+ * @typedef {{report: Report, overview: Overview, acting: Acting}} Shop what all views share
+ * @typedef {{is_on: boolean, redrive?: ?Redrive, paused_until?: ?string, replies?: Reply[]}} Acting /acting
  * @typedef {{count: number, value: Amount[], rows: Row[], common: Common[], redrive?: ?string, redrive_warning?: ?string,
  *   earlier?: string, dismiss?: ?string, filters: string[], ignored?: string}} List /list
  * @typedef {{causes: Cause[], cause_count: number}} Causes /causes
@@ -304,7 +305,7 @@
 
 /**
  * @typedef {object} Wish the body of /acting/preview
- * @property {'send'|'dismiss'|'close'|'unclose'|'note'|'stop'} action
+ * @property {'send'|'dismiss'|'close'|'unclose'|'note'|'stop'|'give_up'|'retry_now'|'pause'|'resume'} action
  * @property {string} [started] of the redrive to stop, which needs no preview
  * @property {string[]|'all'} [refusals]
  * @property {string[]} [except]
@@ -312,13 +313,17 @@
  * @property {boolean} [with_earlier]
  * @property {string[]} [without] the doubts whose records are left out
  * @property {string} [order]
+ * @property {string} [retrying] the key of a cause of retrying orders
+ * @property {boolean} [give_up] a closing also gives up the unfinished events
+ * @property {number} [duration_ms] of a pause
  */
 
 /**
  * @typedef {object} Preview its answer
  * @property {string} token
  * @property {?string} name of the operator, if a proxy has given it
- * @property {number} refusals
+ * @property {number} [refusals]
+ * @property {number} [events] to give up or retry; of a closing, the unfinished ones
  * @property {number} [gone]
  * @property {number} [outdated]
  * @property {number} [earlier] refusals of the same orders that were not selected
@@ -331,7 +336,9 @@
  */
 
 /**
- * @typedef {{refusals: number, gone?: number, too_late?: {text: string}}} Confirmed /acting/confirm
+ * @typedef {{refusals: number, gone?: number, too_late?: {text: string}, reply?: Reply}} Confirmed /acting/confirm
+ * @typedef {{token: string, state: 'running'|'done'|'failed', summary: string, warnings: string, advice: string}} Reply what the
+ *   tracker has done about an action
  */
 
 /**

@@ -22,6 +22,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "support"))
 import shop  # noqa: E402
 from browser import PATIENCE_S  # noqa: E402
 from journal_lines import append, log_line  # noqa: E402
+from retrying_shop import RetryingShop  # noqa: E402
 
 BIN = Path(__file__).resolve().parents[4] / "bin"
 READER, OPERATOR = "the-key-of-all-readers", "the-key-of-operators"
@@ -410,6 +411,50 @@ class Routes(unittest.TestCase):
         self.check_refused(self.post("preview", action="send", refusals="all"), 400, "tracker.events to")
         self.port = free_port()
         self.assertIn("only one consumer group", self.start("*.events"))
+
+    def test_an_action_for_the_tracker_takes_what_was_previewed_and_is_done_when_the_tracker_says_so(self):
+        def state():
+            return self.request("GET", f"/acting?key={READER}")[1]
+
+        def act(preview, summary):
+            status, answer = self.post("confirm", note="why", **preview)
+            self.assertEqual((status, answer["reply"]["state"]), (200, "running"))
+            lines = tracker.obey()
+            reply = wait_for(lambda: (latest := state()["replies"][0])["state"] != "running" and latest)
+            self.assertEqual((reply["token"], reply["state"]), (preview["token"], "done"))
+            self.assertIn(summary, reply["summary"])
+            return sorted((line["event_type"], line.get("id"), line.get("status")) for line in lines)
+
+        tracker = RetryingShop(first_offset=3)
+        for order_id, error in (("A", "locked"), ("B", "locked"), ("C", "unknown voucher"), ("D", "no stock")):
+            tracker.defer(order_id, "paid", error)
+        tracker.defer("D", "cancelled")
+        self.listen()
+        for query, body in (("", {"action": "give_up"}), ("", {"action": "retry_now"}),
+                            ("?customer=C7", {"action": "give_up", "retrying": "locked"}),
+                            ("", {"action": "give_up", "retrying": "locked", "except": ["A"]}),
+                            ("", {"action": "give_up", "retrying": "locked", "order": "A"}),
+                            ("", {"action": "pause"}), ("", {"action": "pause", "duration_ms": 86400001})):
+            self.assertEqual(self.post(f"preview{query}", **body)[0], 400, body)
+        self.assertEqual(self.post("preview", action="give_up", order="SO-1")[0], 409)
+
+        of_cause = self.preview("give_up", retrying="locked")
+        tracker.defer("E", "paid", "locked")
+        self.assertEqual(act(of_cause, "2 events given up"), [("retry.given_up", "A", "paid"), ("retry.given_up", "B", "paid")])
+        self.assertEqual(act(self.preview("retry_now", order="C"), "1 event processed"), [("retry.now", "C", "paid")])
+
+        self.assertEqual(self.post("preview", action="close", order="E")[1]["events"], 1)
+        self.assertNotIn("reply", self.post("confirm", note="why", **self.preview("close", order="E"))[1])
+        self.assertEqual(act(self.preview("close", order="D", give_up=True), "2 events given up"),
+                         [("order.closed", "D", None), ("order.closed", "E", None),
+                          ("retry.given_up", "D", "cancelled"), ("retry.given_up", "D", "paid")])
+
+        Path("tracker.events.dismissed").write_text("damaged\n")
+        wait_for(lambda: self.post("preview", action="note", order="A")[0] == 503)
+        act(self.preview("pause", duration_ms=60000), "paused until")
+        wait_for(lambda: state()["paused_until"])
+        act({"token": self.post("preview", action="resume")[1]["token"], "name": "anna"}, "no longer paused")
+        wait_for(lambda: state()["paused_until"] is None)
 
     def test_a_monitor_that_could_not_act_does_not_start(self):
         self.assertIn("must differ", self.start(MONITOR_OPERATOR_KEY=READER))

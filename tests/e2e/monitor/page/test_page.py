@@ -21,6 +21,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "support"))
 import shop  # noqa: E402
 from browser import PATIENCE_S, Browser, Tab  # noqa: E402
 from journal_lines import append, deferred, log_line, text_of  # noqa: E402
+from retrying_shop import RetryingShop  # noqa: E402
 from shop import DAY, HOUR, MINUTE  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
@@ -929,6 +930,51 @@ class Acting(PageTest):
         self.check_view("closed")
         self.act("Unclose", "1 refusal will be reopened", "")
         self.tab.wait(".headline", "Refused")
+
+    def test_a_retrying_order_is_given_up_another_is_closed_and_the_tracker_is_paused(self):
+        def obey(summary):
+            self.tab.wait(".reply", "Waiting for the tracker")
+            lines = tracker.obey()
+            self.tab.wait(".reply", summary)
+            return lines
+
+        tracker = RetryingShop()
+        for order_id in (TEXT, "SO-2"):
+            tracker.defer(order_id, "paid", f"{TEXT} is down")
+            tracker.defer(order_id, "cancelled")
+        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR)
+        self.open("refused")
+        self.begin_action("Give up", self.OPERATOR)
+        self.tab.wait("dialog", "2 failing events", f"{TEXT} is down")
+        self.check_view("give-up")
+        self.tab.click("dialog button", "Cancel")
+        self.open(f"order={quote(TEXT, safe='')}")
+        self.act("Give up", f"cancelled of order {TEXT}", "")
+        self.assertEqual([(line["id"], line["status"]) for line in obey("1 event given up")], [(TEXT, "paid")])
+        self.tab.wait(".reply", "would send paid after cancelled")
+        self.check_view("given-up")
+
+        self.open("order=SO-2")
+        self.begin_action("Close", self.OPERATOR)
+        self.tab.wait("dialog", "still tries 2 events")
+        self.tab.fill("[name=note]", "refunded")
+        self.tab.click("dialog label", "Also give up")
+        self.tab.click("dialog .main", "Close, and give up 2 events")
+        self.assertEqual({line["note"] for line in obey("2 events given up")}, {"refunded"})
+
+        self.tab.click("#tabs a", "Overview")
+        self.tab.click("header button", "Pause the tracker")
+        self.tab.wait("dialog .effect", "for 30 min")
+        self.tab.fill("dialog select", "7200000")
+        self.tab.value("document.querySelector('dialog select').dispatchEvent(new Event('change'))")
+        self.tab.wait("dialog .effect", "for 2 h")
+        self.tab.click("dialog .main:enabled")
+        obey("paused until")
+        self.tab.wait("header", "Resume the tracker")
+        self.check_view("paused")
+        self.tab.click("header button", "Resume the tracker")
+        self.tab.click("dialog .main:enabled", "Resume")
+        obey("no longer paused")
 
     def test_a_redrive_takes_a_rate_shows_its_results_and_is_stopped(self):
         silent = socket.create_server(("127.0.0.1", 0))  # The redrive stays running, since this broker never answers.
