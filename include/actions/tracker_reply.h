@@ -48,3 +48,6 @@ void tracker_reply_set_advice(struct tracker_reply *r, const char *advice);
 
 /* Says that the action is meant for all events of an order, also for those without a line. */
 void tracker_reply_set_whole_order(struct tracker_reply *r);
+
+/* Leaves out the time of day at which a pause ends, for a reader in another time zone. */
+void tracker_reply_omit_time(struct tracker_reply *r);

@@ -451,7 +451,7 @@ class Routes(unittest.TestCase):
 
         Path("tracker.events.dismissed").write_text("damaged\n")
         wait_for(lambda: self.post("preview", action="note", order="A")[0] == 503)
-        act(self.preview("pause", duration_ms=60000), "paused until")
+        act(self.preview("pause", duration_ms=60000), "is paused")
         wait_for(lambda: state()["paused_until"])
         act({"token": self.post("preview", action="resume")[1]["token"], "name": "anna"}, "no longer paused")
         wait_for(lambda: state()["paused_until"] is None)

@@ -969,10 +969,11 @@ class Acting(PageTest):
         self.tab.value("document.querySelector('dialog select').dispatchEvent(new Event('change'))")
         self.tab.wait("dialog .effect", "for 2 h")
         self.tab.click("dialog .main:enabled")
-        obey("paused until")
+        obey("The tracker is paused.")  # The monitor's time of day is not the reader's.
         self.tab.wait("header", "Resume the tracker")
         self.check_view("paused")
         self.tab.click("header button", "Resume the tracker")
+        self.tab.wait("dialog .effect", "this ends the present pause")
         self.tab.click("dialog .main:enabled", "Resume")
         obey("no longer paused")
 
