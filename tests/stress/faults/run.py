@@ -14,7 +14,8 @@ several orders per key. GROUP is one of
     http      the same with wild.py as an endpoint
     deferred  kills, power failures and full disks with retry.keep_trying, with either kind of wild.py, with and without dead
               letters. The first run defers records, the second takes them over, and one of them has the fault. A third
-              run ends the rest, because its limit is over or it lacks the setting
+              run ends the rest, because its limit is over or it lacks the setting. In most cases, somebody gives up some of
+              the deferred records before and during each run, and retries all. In some, a paused run comes before the last
 
 build/faults.so causes the faults (see faults.c), and tests/stress/soak/oracle.py checks the journals. First, a run without
 faults counts the calls. With --all each call up to the 40th, and some later ones, then has a fault in a run of its own;
@@ -47,6 +48,8 @@ sys.dont_write_bytecode = True
 
 import oracle
 from cluster import free_port
+from on_call import OnCall, deferred_lines
+from wild import is_down
 
 WILD = [sys.executable, "-S", "-E", "-B", os.path.join(ROOT, "tests", "stress", "soak", "wild.py")]
 # Few orders, but some for each answer; while the processor works on one, others are further or not so far. None hangs.
@@ -55,7 +58,8 @@ WILD = [sys.executable, "-S", "-E", "-B", os.path.join(ROOT, "tests", "stress", 
 RATES = ("reject=0.1,retry-always=0.1,retry-once=0.2,retry-twice=0.1,hang-once=0,hang-always=0,death=1000,refusal=10,"
          "pause=0.005")
 # A drain gives a deferred order one attempt, which is a first attempt again. So few orders may fail in each first one.
-DEFERRING_RATES = f"{RATES},retry-always=0.03,retry-once=0.05,retry-twice=0,outage=5"
+OUTAGE = 5
+DEFERRING_RATES = f"{RATES},retry-always=0.03,retry-once=0.05,retry-twice=0,outage={OUTAGE}"
 LONG_MS, SHORT_MS = 3600000, 1000  # of retry.keep_trying
 OWN_CODE_SETTINGS = {
     "retry.initial_delay_ms": 20,
@@ -106,6 +110,7 @@ class Step:
     fsync: str = "group"
     fsync_ms: int = 1
     keep_trying_ms: int = 0
+    is_paused: bool = False
 
 
 @dataclasses.dataclass
@@ -116,6 +121,7 @@ class Case:
     processor: str = "simulate"
     rates: str = RATES
     has_dlq: bool = True
+    has_actions: bool = False  # somebody gives up and retries deferred records
     is_any_call: bool = False  # an earlier call will do, too
     number: int = 0
     folder: str = ""
@@ -123,6 +129,7 @@ class Case:
     tries: int = 0
     holes: int = 0  # lost blocks before a block that was kept
     deferred: int = 0  # records that were deferred at the time of the fault, as far as that is known
+    given_up: int = 0  # outcomes of records that were given up by hand
 
     def defers(self):
         return self.steps[0].keep_trying_ms > 0
@@ -198,10 +205,13 @@ class Runner:
         env = {k: v for k, v in os.environ.items() if not k.startswith(("KAFKA_", "TRACKER_", "FAULTS"))}
         # Relative to the tracker's folder, since a path in LD_PRELOAD must not have blanks.
         env |= {"LD_PRELOAD": "./faults.so", "FAULTS": step.faults, "FAULTS_DIR": files, "FAULTS_LOG": log}
+        size = journal_size(case)
         process = subprocess.Popen(
             command, env=env, cwd=case.folder, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE
         )
         try:
+            if case.has_actions:
+                self.act_during(process, case, number, size)
             for number in range(1, step.rotations + 1):
                 self.rotate(process, os.path.join(files, JOURNAL), number, step.hangup)
             said = process.communicate(timeout=RUN_SECONDS)[1]
@@ -222,12 +232,35 @@ class Runner:
                 return
             time.sleep(0.005)
 
+    def on_call(self, case):
+        return OnCall(os.path.join(case.folder, FOLDER, JOURNAL), self.name_of(case))
+
+    def give_up_some(self, case, number):
+        """Spares the records that still fail in the second run, so that its fault meets deferred ones."""
+        lines = [line for (p, o), line in journal_deferred(case).items() if number > 2 or not is_down(OUTAGE, f"-/{p}/{o}", "-.2")]
+        rng = random.Random(f"{self.options.seed} {case.number} {number} {len(lines)}")
+        self.on_call(case).give_up([line for line in lines if rng.random() < 0.2])
+
+    def act_during(self, process, case, number, size):
+        """Acts when the run has written its first lines. A tracker ignores the retries that it finds at its start."""
+        deadline = time.monotonic() + RUN_SECONDS
+        while process.poll() is None and time.monotonic() < deadline:
+            if journal_size(case) > size and journal_deferred(case):
+                self.give_up_some(case, number)
+                self.on_call(case).retry_all()
+                return
+            time.sleep(0.02)
+
     def run_step(self, case, number, step):
         """Returns what is wrong, or ""."""
         log = os.path.join(case.folder, f"faults.{number}")
         tracker_log = os.path.join(case.folder, FOLDER, LOG)
         before = os.path.getsize(tracker_log) if os.path.exists(tracker_log) else 0
         inherited = deferred_records(case) if case.defers() else {}
+        if case.has_actions:
+            self.give_up_some(case, number)
+        if step.is_paused:
+            self.on_call(case).pause(3600)
         if case.defers():
             self.note_limit(case, step)
         if step.keep_trying_ms == SHORT_MS:
@@ -257,6 +290,9 @@ class Runner:
         torn = [name for name in os.listdir(os.path.join(case.folder, FOLDER)) if fnmatch.fnmatch(name, TORN)]
         if step.torn not in (-1, len(torn)):
             return f"{len(torn)} files with torn lines, not {step.torn}"
+        if step.is_paused:
+            self.on_call(case).resume()
+            return ""
         if step.keep_trying_ms == LONG_MS:
             throughout = deferred_records(case).keys() & inherited.keys()
             if step.faults:
@@ -369,6 +405,7 @@ class Runner:
              *(flag for flag, is_set in flags.items() if is_set), case.folder]
         )
         report = oracle.judge(case.folder, options)
+        case.given_up = report.figures.get("orders given up by hand", 0)
         case.wrong = "; ".join(f"{kind} ({oracle.KINDS[kind]}): {texts[0]}" for kind, texts in report.shown.items())
 
     # ---- the whole run
@@ -398,6 +435,8 @@ class Runner:
         if any(case.defers() for case in cases):
             print(f"{'faults that met deferred records':44} {sum(case.deferred > 0 for case in cases):4}")
             print(f"{'deferred records that they met':44} {sum(case.deferred for case in cases):4}")
+            print(f"{'records given up by hand':44} {sum(case.given_up for case in cases):4}")
+            print(f"{'paused runs':44} {sum(step.is_paused for case in cases for step in case.steps):4}")
         print(f"{len(cases)} faults, {sum(bad.values())} failed, {again} runs repeated, seed {self.options.seed}, {seconds:.0f} s")
         for case in cases:
             if case.wrong:
@@ -420,19 +459,18 @@ def topic_of(case):
     return "orders" if case.processor == "simulate" else "keyed"
 
 
+def journal_size(case):
+    journal = os.path.join(case.folder, FOLDER, JOURNAL)
+    return os.path.getsize(journal) if os.path.exists(journal) else 0
+
+
+def journal_deferred(case):
+    return deferred_lines(read_lines(os.path.join(case.folder, FOLDER, JOURNAL), errors="replace"))
+
+
 def deferred_records(case):
     """Returns {place: when its time began} for the records whose last line in the journal is a deferred line."""
-    found = {}
-    for text in read_lines(os.path.join(case.folder, FOLDER, JOURNAL), errors="replace"):
-        try:
-            line = json.loads(text)
-        except ValueError:  # it is torn, or its block is lost
-            break
-        if oracle.is_deferral(line):
-            found[line["kafka_partition"], line["kafka_offset"]] = oracle.epoch_ms(line["since"])
-        elif "outcome" in line:
-            found.pop((line["kafka_partition"], line["kafka_offset"]), None)
-    return found
+    return {place: oracle.epoch_ms(line["since"]) for place, line in journal_deferred(case).items()}
 
 
 def lose_blocks(path, keep, size, rng):
@@ -752,9 +790,12 @@ class Maker:
         steps = [Step(keep_trying_ms=LONG_MS), Step(keep_trying_ms=LONG_MS), Step(keep_trying_ms=self.random.choice((0, SHORT_MS)))]
         steps[run] = dataclasses.replace(case.steps[0], keep_trying_ms=LONG_MS)
         is_about_dlq = steps[run].faults.startswith(("produce", "report"))
+        has_actions = self.random.random() < 0.7
+        if has_actions and self.random.random() < 0.4:
+            steps.insert(2, Step(keep_trying_ms=LONG_MS, is_paused=True, status=(1,), says="paused"))
         kind = f"{('deferring', 'taking over')[run]}: {case.kind}"
         return dataclasses.replace(case, kind=kind, steps=steps, processor=processor, rates=DEFERRING_RATES,
-                                   has_dlq=has_dlq or is_about_dlq)
+                                   has_dlq=has_dlq or is_about_dlq, has_actions=has_actions)
 
 
 GROUPS = ("journal", "others", "kills", "power", "either", "command", "http", "deferred")

@@ -22,6 +22,7 @@ REFRESH_MS = 3000  # how soon clients notice new partitions of a topic
 SPARE_SECONDS = 6
 FLUSH_SECONDS = 600  # the brokers may be killed or frozen many times
 BUSY_BYTES = 1 << 17  # in one check
+RECENT_BYTES = 1 << 20
 VOLUME_BYTES = 2 << 30
 SETTINGS = {
     "tracker.drain_timeout_ms": 2000,
@@ -437,6 +438,15 @@ class Slot:
         """Returns True if it has deferred records, and has written lines since its start, so that it has partitions."""
         return self.is_running() and self.size() > self.size_at_start and self.has_deferred()
 
+    def recent_lines(self):
+        """Returns the last lines of its journal. The last one may be torn."""
+        try:
+            with open(self.events, "rb") as f:
+                f.seek(max(0, self.size() - RECENT_BYTES))
+                return f.read().decode(errors="replace").split("\n")[1:]
+        except FileNotFoundError:  # it was just rotated
+            return []
+
     def note_rss(self):
         try:
             with open(f"/proc/{self.process.pid}/status") as f:
@@ -490,6 +500,7 @@ class Slot:
         for name in sorted(os.listdir(self.folder)):
             if name.startswith("tracker.events") and self.folder != self.kept:
                 shutil.move(os.path.join(self.folder, name), self.kept)
+        os.symlink(os.path.relpath(self.log_file, self.kept), os.path.join(self.kept, "tracker.log"))
 
 
 class Producers:

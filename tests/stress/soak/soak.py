@@ -16,7 +16,8 @@ trackers of a group differ. The time has parts with alternating assignors. A gro
 has members, so all trackers stop between two parts.
 
 With --keep-trying, all trackers but that of the compacted topic have retry.keep_trying, and more orders fail. A part then
-lasts until a kill, a long freeze and a full disk have each met a tracker with deferred records. With --no-dlq, the
+lasts until a kill, a long freeze, a full disk and each action have met a tracker with deferred records. The actions are
+those of a person who gives up and retries orders of the main topic, and pauses its trackers. With --no-dlq, the
 trackers of the main topic have dlq.enabled: false. --light saves time and processor: it leaves out the smaller topics, the
 bursts, the faults of brokers and the orders that hang, and the other faults come sooner.
 
@@ -46,6 +47,7 @@ ORACLE = os.path.join(HERE, "oracle.py")
 
 sys.path.insert(0, HERE)
 sys.dont_write_bytecode = True
+from on_call import OnCall, deferred_lines  # noqa: E402
 from oracle import DUMP_FORMAT, JSON_SETTINGS  # noqa: E402
 from parts import (  # noqa: E402
     DEFERRING_RATES, PARTITIONS, SESSION_MAX_MS, SETTINGS, Brokers, CannotRun, OwnCode, Producers, Slot, Transactions, Volume,
@@ -78,6 +80,7 @@ CLOCKS = {
 ONE_BROKER_CLOCKS = {"broker_kill": (50, 30, 70)}
 LIGHT_CLOCKS = {"kill": (3, 1, 6), "stop": (8, 3, 20), "freeze": (5, 2, 20), "join": (3, 1, 10), "rotate": (8, 3, 20), "fill": (8, 3, 30)}
 COMMAND_CLOCKS = {"command_kill": (5, 0.5, 20)}
+ACTION_CLOCKS = {"give_up": (2, 0.3, 6), "retry_now": (3, 0.5, 8), "pause": (10, 3, 30)}
 HTTP_CLOCKS = {"endpoint_kill": (12, 3, 30)}
 
 # With several brokers, trackers have faults for 30 s and none for the next 30 s. A tracker must live, and its group
@@ -142,6 +145,8 @@ class Storm:
             self.clocks = dict(LIGHT_CLOCKS)
         for kind, clocks in (("command", COMMAND_CLOCKS), ("http", HTTP_CLOCKS)):
             self.clocks |= clocks if kind in options.processor else {}
+        if self.keep_trying_ms:
+            self.clocks |= ACTION_CLOCKS
         self.worker = concurrent.futures.ThreadPoolExecutor(1)  # for requests to brokers, which may take long
         self.partition_count = PARTITIONS
         self.volume = None
@@ -480,6 +485,63 @@ class Storm:
         self.after(rng.choice([0, rng.uniform(0.2, 4)]), self.own_code.start_endpoint)
         return True
 
+    # ---- actions
+
+    def told(self, rng, slot):
+        """Returns those who get an action that is meant for this tracker: mostly all, since its partitions move."""
+        slots = self.slots if rng.random() < 0.7 else [slot]
+        return [OnCall(s.events, GROUP) for s in slots if not (self.is_full and s is self.slots[0])]
+
+    def choose_deferred(self, rng, action):
+        """Returns a tracker, and the lines of some of its deferred records; perhaps none."""
+        slot = rng.choice(self.running_slots() or self.slots)
+        lines = list(deferred_lines(slot.recent_lines()).values())
+        lines = rng.sample(lines, min(len(lines), rng.choice([1, 3, 20])))
+        if lines:
+            self.meet(action, slot)
+            self.note(f"{action} at {slot.name}: {[(line['kafka_partition'], line['kafka_offset']) for line in lines]}")
+        return slot, lines
+
+    def give_up(self, rng):
+        slot, lines = self.choose_deferred(rng, "give-ups")
+        for person in self.told(rng, slot):
+            person.give_up(lines)
+        return True
+
+    def retry_now(self, rng):
+        slot, lines = self.choose_deferred(rng, "retries")
+        is_all = rng.random() < 0.3
+        for person in self.told(rng, slot):
+            if is_all:
+                person.retry_all()
+            else:
+                person.retry(lines)
+        return True
+
+    def pause(self, rng):
+        """The pause ends by itself, or somebody ends it sooner."""
+        slots = [s for s in self.running_slots() if "pauses" not in self.unmet or s.is_deferring()]
+        if not slots or self.is_full:
+            return False
+        slot, seconds, is_resumed = rng.choice(slots), rng.uniform(0.3, 4), rng.random() < 0.5
+        for person in self.told(rng, slot):
+            person.pause(3600 if is_resumed else seconds)
+        self.meet("pauses", slot)
+        self.note(f"pause at {slot.name} {seconds:.2f} s")
+        if is_resumed:
+            self.after(seconds, self.resume)
+        return True
+
+    def resume(self):
+        if self.is_full:
+            self.after(LOOK_SECONDS, self.resume)
+            return
+        for slot in self.slots:
+            OnCall(slot.events, GROUP).resume()
+        self.note("resume")
+
+    # ---- bursts
+
     def burst(self, rng):
         if self.own_code:
             self.produce_keys(rng, rng.choice(OWN_CODE_BURSTS))
@@ -632,7 +694,7 @@ class Storm:
         self.slots[0].is_wanted = True
         self.start_slot(self.slots[0])
         if self.keep_trying_ms:
-            self.unmet = {"kills", "long freezes", *(["full disks"] if self.volume.kind else [])}
+            self.unmet = {"kills", "long freezes", "give-ups", "retries", "pauses", *(["full disks"] if self.volume.kind else [])}
         for kind in self.clocks:
             self.wind_up(kind)
         for _ in self.brokers.nodes() if "broker_delay" in self.clocks else ():
@@ -653,6 +715,8 @@ class Storm:
         self.queue = []
         self.volume.free()
         self.is_full = False
+        if self.keep_trying_ms:
+            self.resume()
         self.brokers.calm()
         if self.own_code and not self.own_code.process:
             self.own_code.start_endpoint()
@@ -853,6 +917,9 @@ DEFERRED_ROWS = [
     ("orders given up at the end of their time", ["orders given up in the end"]),
     ("with deferred records: kill -9; SIGTERM; SIGSTOP within the session; beyond it; full disks",
      [f"{fault} with deferred records" for fault in ("kills", "stops", "short freezes", "long freezes", "full disks")]),
+    ("with deferred records: give-ups; retries; pauses; orders given up by hand",
+     [*(f"{action} with deferred records" for action in ("give-ups", "retries", "pauses")), "orders given up by hand"]),
+    ("**given up by nobody; tried after a give-up; in a pause**", ["not_given_up", "tried_after_give_up", "tried_in_pause"]),
     ("in logs that were replaced: orders given up; deferred records that went with the log", list(OF_REPLACED_LOGS)),
     ("**given up too early; late without a deferred line; positions too early**",
      ["given_up_early", "not_deferred", "position_early"]),

@@ -14,6 +14,7 @@ import unittest
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 sys.dont_write_bytecode = True
+import on_call  # noqa: E402
 import oracle  # noqa: E402
 
 GROUP = "order-tracker-group"
@@ -1119,6 +1120,73 @@ class Deferred(Judged):
 
     def test_offsets_of_several_digits(self):
         self.assertEqual(oracle.read_offsets(".CfAgB._B-_B"), [31, 32, 65, 66 + 30 + 31 * 32 + 1024])
+
+    @staticmethod
+    def time(ms):
+        return on_call.rfc3339(TIME + ms)
+
+    def act(self, *actions, tracker="a"):
+        """Each action has its milliseconds after TIME, its kind, and further members."""
+        lines = [{"timestamp": self.time(ms), "event_type": kind, "group": GROUP, **more} for ms, kind, more in actions]
+        self.case.write(f"trackers/{tracker}/tracker.events.actions", Case.encode(lines))
+
+    def read_actions(self, ms, newest):
+        line = {"timestamp": self.time(ms), "event": "actions.read", "metadata": {"newest": self.time(newest)}}
+        self.case.write("trackers/a/tracker.log", Case.encode([line]))
+
+    def try_once_more(self):
+        """The second attempt fails after a second, so that the last one begins after that."""
+        self.asked.add("a", self.deferral, attempt=2, at=TIME + 1000, what="retry")
+        self.last["attempt"] = self.late["attempts"] = 3
+
+    GIVE_UP = (500, "retry.given_up", {"record": "orders/0 @2"})
+
+    def give_up_by_hand(self):
+        self.raise_limit()
+        self.give_up("retry")
+        self.asked.requests.remove(self.last)
+        self.late["error"] = "given up by hand: it keeps failing"
+
+    def test_a_give_up_by_hand_needs_no_time_but_a_line_for_that_tracker(self):
+        self.give_up_by_hand()
+        self.act(self.GIVE_UP, tracker="b")
+        self.objects("not_given_up")
+        self.act((500, "retry.given_up", {"record": "orders/0 @2", "group": "other"}))
+        self.objects("not_given_up")
+        self.act(self.GIVE_UP)
+        self.assertRegex(self.accepts(), r"orders given up by hand +1\n")
+
+    def test_a_given_up_record_has_only_one_outcome(self):
+        self.give_up_by_hand()
+        self.act(self.GIVE_UP)
+        self.case.a.append(self.late)
+        self.objects("doubled")
+
+    def test_an_attempt_may_be_in_flight_when_its_give_up_is_read_but_no_further_one_begins(self):
+        self.act(self.GIVE_UP)
+        self.read_actions(600, 500)
+        self.accepts()
+        self.try_once_more()
+        self.objects("tried_after_give_up")
+        self.read_actions(600, 499)
+        self.accepts()
+
+    def test_a_tracker_knows_the_give_ups_from_before_its_start(self):
+        self.act(self.GIVE_UP)
+        self.asked.storm += f"L a {TIME + 700} 2000\n"
+        self.last["life"] = "a.2"
+        self.objects("tried_after_give_up")
+
+    def test_no_attempt_begins_until_a_pause_is_over(self):
+        pause = (500, "tracker.paused", {"until": self.time(5000)})
+        self.try_once_more()
+        self.read_actions(600, 500)
+        self.act(pause)
+        self.objects("tried_in_pause")
+        self.act(pause, (2000, "tracker.resumed", {}))
+        self.accepts()
+        self.act((500, "tracker.paused", {"until": self.time(2000)}))
+        self.accepts()
 
     def test_a_rejection_needs_no_time(self):
         self.raise_limit()
