@@ -11,6 +11,8 @@ from harness import PROVIDERS, Report, Shop, event_of, is_deferral, provider_of
 DATABASE_ERROR = "unable to open database file"
 FAILING_PROVIDER = PROVIDERS[0]
 POISON_ERRORS = (": quantity: ", "division by zero")
+GIVEN_UP = "given up by hand"
+MAINTENANCE = "moving the database"
 HANDLER_IS_DOWN = "cannot be processed|processed no order|[Rr]epair the handler|handler is unavailable|seems to be down"
 OUTAGE_IS_OVER = "Orders are processed again|The retried orders have been handled"
 RECOVERY_SECONDS = 30  # an alarm about the handler may outlast an outage by so much
@@ -62,7 +64,8 @@ def no_valid_order_is_dead_letter(shop: Shop) -> None:
 def events_are_booked_in_sequence(shop: Shop) -> None:
     statuses: dict[str, list[str]] = {}
     for order, status in shop.booked_events():
-        statuses.setdefault(order, []).append(status)
+        if order != shop.cancelled:
+            statuses.setdefault(order, []).append(status)
     sequence = ["created", *shop.later_statuses]
     assert_none([item for item in statuses.items() if item[1] != sequence[:len(item[1])]], "orders are out of sequence")
 
@@ -88,6 +91,31 @@ def only_rejected_poison_is_dead_letter(shop: Shop) -> None:
     rejected, failing = shop.poison
     assert set(dead_letters_of_scene(shop)) == {rejected}, f"the dead letters are {dead_letters_of_scene(shop)}"
     assert any(is_deferral(line) and line["order_id"] == failing for line in shop.lines("tracker.events")), f"{failing} is not deferred"
+
+
+def booked_of_cancelled(shop: Shop) -> list[str]:
+    return [status for order, status in shop.booked_events() if order == shop.cancelled]
+
+
+def cancellation_waits_for_payment(shop: Shop) -> None:
+    assert booked_of_cancelled(shop) == ["created"], f"the application has booked {booked_of_cancelled(shop)}"
+
+
+def only_payment_is_given_up(shop: Shop) -> None:
+    assert booked_of_cancelled(shop) == ["created", "cancelled"], f"the application has booked {booked_of_cancelled(shop)}"
+    errors = dead_letters_of_scene(shop)
+    assert list(errors) == [shop.cancelled] and errors[shop.cancelled].startswith(GIVEN_UP), f"the dead letters are {errors}"
+
+
+def no_order_has_failed(shop: Shop) -> None:
+    assert_none([line for line in shop.lines("tracker.events") if DATABASE_ERROR in line.get("error", "") and time_of(line) >= shop.scene_began],
+                "lines have the error of the database")
+
+
+def tracker_was_not_restarted(shop: Shop) -> None:
+    assert shop.tracker.poll() is None, f"the tracker has exited with {shop.tracker.returncode}"
+    assert_none([line for line in shop.lines("tracker.log") if line.get("event") == "tracker.started" and time_of(line) >= shop.scene_began],
+                "starts of the tracker")
 
 
 def order_is_being_retried(shop):

@@ -3,8 +3,8 @@
 import re
 import time
 
-from checks import DATABASE_ERROR, FAILING_PROVIDER, POISON_ERRORS, RECOVERY_SECONDS
-from harness import WAIT_SECONDS, Shop
+from checks import DATABASE_ERROR, FAILING_PROVIDER, GIVEN_UP, MAINTENANCE, POISON_ERRORS, RECOVERY_SECONDS
+from harness import WAIT_SECONDS, Shop, event_of, is_deferral
 
 OUTAGE_SECONDS = 8  # long enough for several attempts of a deferred order
 
@@ -100,6 +100,34 @@ def let_application_check_quantity(shop: Shop) -> None:
     shop.wait_until_handled()
 
 
+def cancel_order_whose_payment_fails(shop: Shop) -> None:
+    """Its provider has closed for good."""
+    def deferred() -> set[tuple[str, str]]:
+        return {event_of(line) for line in shop.lines("tracker.events") if is_deferral(line)}
+
+    (shop.folder / "closed.down").touch()
+    shop.cancelled = shop.place(is_poison=True, later_statuses=("paid", "cancelled"), provider="closed")
+    shop.wait_for("both events are deferred", lambda: {(shop.cancelled, "paid"), (shop.cancelled, "cancelled")} <= deferred())
+
+
+def give_up_payment(shop: Shop) -> None:
+    shop.must(f"./bin/monitor --give-up --order {shop.cancelled} --note 'refunded by phone'")
+    shop.wait_until_handled()
+
+
+def pause_and_stop_database(shop: Shop) -> None:
+    shop.must(f"./bin/monitor --pause 30m --note '{MAINTENANCE}'")
+    shop.wait_for("the attempts in flight have ended", lambda: not shop.booked(since=time.time() - 1))
+    shop.stop_database()
+
+
+def start_database_and_resume(shop: Shop) -> None:
+    shop.wait_for("orders wait", lambda: len(set(shop.events) - shop.handled()) > 10)
+    shop.start_database()
+    shop.must("./bin/monitor --resume")
+    shop.wait_until_handled()
+
+
 def restart_tracker_in_backlog(shop):
     # With 64 requests at once, this backlog outlasts the ten seconds of a stop.
     shop.set_slowness(1)
@@ -161,7 +189,7 @@ def paste_printed_commands(shop):
     """The operator dismisses the poison orders, and sends all others again."""
     inbox = shop.inbox()
     for entry in re.findall(r"^\d.* open .*\n(?: .*\n)+", inbox, re.MULTILINE):
-        label = "dismiss" if any(error in entry for error in POISON_ERRORS) else "send again"
+        label = "dismiss" if any(error in entry for error in (*POISON_ERRORS, GIVEN_UP)) else "send again"
         command = re.search(rf"^ +{label}  +(.*)", entry, re.MULTILINE)
         assert command, f"no command to {label} in: {entry}"
         shop.must(command[1])

@@ -121,7 +121,7 @@ class Shop:
         self.scene_began = time.time()
         self.earlier_messages = 0  # how many the chat had before the latest event
         # What events and checks leave for later checks.
-        self.sold_out = None  # an order id
+        self.sold_out = self.cancelled = None  # order ids
         self.sold_out_at = self.stopped_at = self.ok_at = 0
 
     def open(self):

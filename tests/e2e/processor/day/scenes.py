@@ -52,7 +52,11 @@ TRYING_SCENES = {
     "deployment": [
         (do.deploy_for_ten_seconds, []),
     ],
-    # This comes before the refusals of the poison orders, with which the verdict is not OK.
+    # These two come before the refusals of the poison orders, with which the verdict is not OK.
+    "maintenance": [
+        (do.pause_and_stop_database, [see.alarm("processor", "warn", see.MAINTENANCE), see.chat_says(see.MAINTENANCE)]),
+        (do.start_database_and_resume, [see.no_order_has_failed, see.never_crit, see.tracker_was_not_restarted]),
+    ],
     "provider": [
         (do.stop_provider, [see.verdict_names_error_of_provider, see.other_providers_are_served]),
         (do.start_provider, [see.verdict_becomes_ok]),
@@ -60,6 +64,10 @@ TRYING_SCENES = {
     "poison": [
         (do.place_poison_orders_until_they_fail, [see.only_rejected_poison_is_dead_letter]),
         (do.let_application_check_quantity, [see.inbox_explains_poison_orders]),
+    ],
+    "cancellation": [
+        (do.cancel_order_whose_payment_fails, [see.cancellation_waits_for_payment]),
+        (do.give_up_payment, [see.only_payment_is_given_up, see.tracker_was_not_restarted]),
     ],
     "stop": SCENES["stop"],
     "database": [
