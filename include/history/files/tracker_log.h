@@ -57,13 +57,16 @@ struct tracker_log {
     int errors_in_a_row;
     char error[240];                   /* the text of the newest ERROR line */
     const struct period *error_outage; /* the outage that it reports; NULL: none */
+    bool is_error_of_handler;          /* or of the memory for the orders that it fails */
     int64_t fatal_ms;                  /* of the last FATAL line; 0: none */
     struct tally errors;               /* ERROR lines per second */
     struct log_metrics metrics;
     struct retry_report retry_report; /* of the same line */
     struct deferred_metrics deferred; /* likewise */
-    struct pause_report pause;        /* likewise */
     struct commit_rooms commit_rooms; /* of this run */
+    struct pause_report pause;        /* it outlasts a stop */
+    int64_t pause_ended_ms;           /* of the last pause that is over; 0: there was none */
+    bool is_metrics_early;            /* the next line of metrics answers an action of a person */
     bool keeps_trying; /* by its start, or by that line: the tracker defers an order that fails */
     struct lag_reading readings[TRACKER_LOG_READINGS]; /* newest last */
     int reading_count;

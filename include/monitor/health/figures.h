@@ -86,6 +86,7 @@ struct health_finding {
     const struct figures *tracker; /* of several: the one that `text` names; else NULL */
     char text[720];                /* room for the reason of an outage and its remedy */
     char screen_text[800];         /* the same with keys instead of shell commands */
+    char keyless_text[360];        /* the same without a person's name and note; "": it has none */
 
     size_t screen_facts_len; /* so much of it says what has happened, and why */
     const char *screen_hint; /* what the screen says after that if room is short; or NULL */
@@ -97,7 +98,7 @@ struct health_finding {
     char chat_redrive[FINDING_PART_SIZE];
     char service[256];
     const char *list; /* a constant, or NULL */
-    int64_t until_ms, count;
+    int64_t until_ms, ends_ms, count;
     bool waits, is_minimum;
     uint64_t fault; /* see fault.h; 0: it is no outage */
 };
@@ -254,6 +255,12 @@ struct figures {
     bool may_be_deployment; /* that has only just begun, and the endpoint may be restarting */
     bool is_only_retrying;  /* the handler works, but the journal waits for retried orders */
     int64_t failing_ms;     /* for how long all attempts have failed; -1: they have not */
+
+    const struct pause_report *pause; /* NULL unless this one tracker runs and is paused */
+
+    /* The tracker, or one of several, is paused or was so until a moment ago. That explains why
+     * orders wait, and what the log says about the handler may be from before the pause. */
+    bool is_excused;
 
     int64_t silence_ms; /* since a steady flow broke off: see take_silence; -1: it did not */
     double rate_before_silence; /* events per second in the 10 s before; NAN without a silence */

@@ -13,7 +13,8 @@ struct health_finding finding_make(enum level level, const char *fmt, ...)
 /* Puts the name of one tracker among several before the text of its finding. */
 void finding_name_tracker(struct health_finding *found, const struct figures *tracker);
 
-/* Appends " since 14:05, 12 orders wait", as far as that is known. `moment` writes a time. */
+/* Appends " since 14:05, 12 orders wait", as far as that is known, or a planned end as in " until
+ * 14:30". `moment` writes a time. */
 void finding_add_extent(const struct figures *f, const struct health_finding *found,
                         struct text_buffer (*moment)(const struct figures *f, int64_t ms),
                         struct strbuf *out);

@@ -20,6 +20,7 @@ struct problem {
 
     int64_t since_ms; /* wall clock; 0: unknown */
     int64_t until_ms; /* if it is over; else 0 */
+    int64_t ends_ms;  /* if a person has planned its end; else 0 */
     int64_t count;    /* the orders concerned */
     bool waits;       /* they wait since then */
     bool is_minimum;  /* there may be more of them */

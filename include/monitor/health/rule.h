@@ -25,6 +25,7 @@ struct problem_words {
      * and `screen_remedy` instead of a remedy with a command. Both may be NULL. */
     const char *keys, *screen_remedy;
     bool is_command_in_guide; /* the screen names the rule's entry in the manual instead */
+    const char *keyless_what; /* if `what` or `cause` has a person's name or note; else NULL */
     const char *list;         /* the page's address of its orders, if only the kind knows it */
     const char *service;      /* of a trace; or NULL */
     uint64_t fault;           /* fault_of_error, if an error explains the outage; else 0 */

@@ -8,6 +8,7 @@
 
 #define EVENT_FRESH_MS 60000
 #define DEPLOYMENT_MS  30000
+#define RESUMING_MS    60000 /* for the next try of a parked order, and for the metrics after it */
 #define MOVED_MS       2000
 #define STEADY_SECONDS 3    /* seconds with events, of 10 */
 #define MISSING_EVENTS 20   /* expected since the newest one, at the rate before it */
@@ -248,6 +249,17 @@ static void take_handler(struct figures *f, const struct flow_summary *d)
         f->lag.is_frozen = false;
 }
 
+/* ---- a pause ---- */
+
+static void take_pause(struct figures *f, const struct tracker_log *log)
+{
+    f->pause = log->pause.until_ms > 0 ? &log->pause : NULL;
+    f->is_excused =
+        f->pause || (log->pause_ended_ms > 0 && f->now_ms - log->pause_ended_ms < RESUMING_MS);
+    if (f->is_excused)
+        f->lag.is_frozen = f->lag.is_outpaced = false;
+}
+
 /* ---- of several trackers ---- */
 
 /* For figures that are -1 while they are unknown. */
@@ -332,6 +344,7 @@ static void add_tracker(struct figures *f, const struct figures *t)
     f->is_handler_down |= t->is_handler_down;
     f->may_be_deployment |= t->may_be_deployment; /* each tracker is also judged by itself */
     f->is_only_retrying |= t->is_only_retrying;
+    f->is_excused |= t->is_excused;
 }
 
 /* ---- does the tracker live? ---- */
@@ -369,7 +382,7 @@ static bool is_stuck(const struct figures *f)
     bool has_waited =
         f->processor.head_ms >= 0 && f->processor.head_ms + f->lag.age_ms >= EVENT_FRESH_MS;
 
-    if (f->lag.messages <= f->lag.hidden)
+    if (f->lag.messages <= f->lag.hidden || f->is_excused)
         return false;
     if (f->flow->log.has_watch_report)
         return f->flow->log.watch.state != GROUP_KEEPS_UP;
@@ -417,6 +430,8 @@ static void take_silence(struct figures *f, const struct flow_summary *d)
 
     f->silence_ms = -1;
     f->rate_before_silence = NAN;
+    if (f->is_excused)
+        return;
     if (!d->has_event || f->event_age_ms < f->settings->silence_ms || !is_steady || has_later_log ||
         f->is_catching_up || f->events_reader.behind + f->log_reader.behind > 0 ||
         (f->writer == WRITER_THERE && !is_log_late(f)))
@@ -431,6 +446,7 @@ void figures_take_log(struct figures *f, const struct flow_summary *d)
 {
     take_log(f, &d->log); /* of several trackers, this one is empty */
     take_handler(f, d);
+    take_pause(f, &d->log);
     if (d->whole)
         leave_out_moved(&f->lag, d);
     for (int i = 0; i < f->tracker_count; i++)
@@ -445,5 +461,9 @@ void figures_take_log(struct figures *f, const struct flow_summary *d)
     f->state = state_of(f, d);
     if (f->state >= FLOW_GONE && f->lag.messages == 0) /* others may have come since */
         f->lag.messages = -1;
+    if (f->state >= FLOW_STOPPED) {
+        f->pause = NULL;
+        f->is_excused = false;
+    }
     take_silence(f, d);
 }

@@ -30,6 +30,9 @@ void finding_name_tracker(struct health_finding *found, const struct figures *tr
     LOCAL_STRBUF for_screen = {0};
 
     found->tracker = tracker;
+    if (*found->keyless_text)
+        utf8_copy(found->keyless_text, sizeof(found->keyless_text),
+                  finding_part("%.100s: %s", tracker->name, found->keyless_text).text);
     strbuf_addf(&for_screen, "%.100s: %s", tracker->name, found->screen_text);
     utf8_copy(found->screen_text, sizeof(found->screen_text), for_screen.data);
     snprintf(found->text, sizeof(found->text), "%.100s: %.600s", tracker->name, text.text);
@@ -81,7 +84,9 @@ void finding_add_extent(const struct figures *f, const struct health_finding *fo
                         struct text_buffer (*moment)(const struct figures *f, int64_t ms),
                         struct strbuf *out)
 {
-    if (found->since_ms && found->until_ms)
+    if (found->ends_ms)
+        strbuf_addf(out, " until %s", moment(f, found->ends_ms).text);
+    else if (found->since_ms && found->until_ms)
         add_period(moment(f, found->since_ms).text, moment(f, found->until_ms).text, out);
     else if (found->since_ms)
         strbuf_addf(out, " since %s", moment(f, found->since_ms).text);
@@ -108,8 +113,9 @@ static void add_clause(struct strbuf *text, const char *clause)
 static bool is_expiring(const struct figures *f, const struct problem *p)
 {
     const struct tracker_log *log = &f->flow->log;
+    bool is_pause = p->ends_ms > 0; /* it does not count the orders that wait */
 
-    if (!p->is_halt || !p->waits)
+    if (!p->is_halt || !(p->waits || is_pause))
         return false;
     return log->expiring_ms > 0 && log->newest_ms - log->expiring_ms < PROBLEM_RECENT_MS;
 }
@@ -163,6 +169,16 @@ static void keep(char part[FINDING_PART_SIZE], struct strbuf *words)
     strbuf_release(words);
 }
 
+static void word_keyless(const struct figures *f, const char *what, struct health_finding *found)
+{
+    LOCAL_STRBUF text = {0};
+
+    strbuf_adds(&text, what);
+    finding_add_extent(f, found, local_moment, &text);
+    add_clause(&text, found->remedy);
+    utf8_copy(found->keyless_text, sizeof(found->keyless_text), strbuf_text(&text));
+}
+
 struct health_finding finding_of(const struct figures *f, int rule, const struct problem *p)
 {
     struct health_finding found = {.level = p->level,
@@ -170,6 +186,7 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
                                    .at_once = p->at_once,
                                    .since_ms = p->since_ms,
                                    .until_ms = p->until_ms,
+                                   .ends_ms = p->ends_ms,
                                    .count = p->count,
                                    .waits = p->waits,
                                    .is_minimum = p->is_minimum,
@@ -207,5 +224,7 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
         strbuf_addf(&text, "; %s", found.remedy);
     }
     utf8_copy(found.text, sizeof(found.text), strbuf_text(&text));
+    if (w.keyless_what)
+        word_keyless(f, w.keyless_what, &found);
     return found;
 }

@@ -139,6 +139,20 @@ static struct worded_problem problem_of_rule(const struct figures *f, int rule)
     return p;
 }
 
+/* Each pause is a problem of its own, so that the chat hears of it even if the rule had a warning
+ * before. Whether that one is over shows only after the pause. */
+static void add_of_rule(struct problems *list, struct worded_problem p)
+{
+    struct alarm_part key = finding_part("%s/pause/%" PRId64, p.key, p.finding.since_ms);
+
+    if (p.finding.ends_ms) {
+        problems_hide(list, p.key);
+        p.key = key.text;
+        p.name = "the tracker is paused";
+    }
+    problems_add(list, &p);
+}
+
 static void list_tracker(struct problems *list, const struct figures *tracker, int rule,
                          bool is_repeat)
 {
@@ -153,7 +167,7 @@ static void list_tracker(struct problems *list, const struct figures *tracker, i
     p.key = key.text;
     p.finding.is_repeat |= is_repeat;
     finding_name_tracker(&p.finding, tracker);
-    problems_add(list, &p);
+    add_of_rule(list, p);
 }
 
 static void list_rule(struct problems *list, const struct figures *f, int rule)
@@ -163,7 +177,7 @@ static void list_rule(struct problems *list, const struct figures *f, int rule)
     if (whole.finding.tracker)
         problems_hide(list, whole.key);
     else if (whole.finding.counts)
-        problems_add(list, &whole);
+        add_of_rule(list, whole);
     for (int i = 0; i < f->tracker_count; i++)
         list_tracker(list, &f->trackers[i], rule, !whole.finding.tracker);
 }

@@ -34,7 +34,8 @@ const ICONS = {
  * @param {Problem} problem
  * @returns {string}
  */
-function period({ since, until }) {
+function period({ since, until, ends }) {
+  if (ends) return ` until ${time(ends)}`;
   if (!since) return '';
   if (!until) return ` since ${time(since)}`;
   return time(since) === time(until) ? ` at ${time(since)}` : ` from ${time(since)} to ${time(until)}`;

@@ -32,6 +32,7 @@
  * @property {string} what
  * @property {?string} since
  * @property {?string} until
+ * @property {?string} ends of a pause
  * @property {?number} count
  * @property {boolean} waits
  * @property {boolean} is_minimum

@@ -20,6 +20,7 @@
 struct line {
     struct strbuf text;
     size_t max;
+    bool is_keyless; /* everybody may read it; such a line is never shortened */
     bool is_shortened;
 };
 
@@ -28,6 +29,11 @@ struct line {
 static void add_text(struct line *l, const char *text)
 {
     printable_adds(&l->text, text);
+}
+
+static const char *text_of(const struct line *l, const struct health_finding *found)
+{
+    return l->is_keyless && *found->keyless_text ? found->keyless_text : found->text;
 }
 
 /* Appends `before` and the text if there is room for them. */
@@ -86,7 +92,7 @@ static void add_shortened(struct line *l, const struct health_finding *found)
 static void add_alarms(struct line *l, const struct health *h)
 {
     strbuf_addf(&l->text, "%s ", health_rules[h->reason]->name);
-    if (!add_if_room(l, "", h->findings[h->reason].text))
+    if (!add_if_room(l, "", text_of(l, &h->findings[h->reason])))
         add_shortened(l, &h->findings[h->reason]);
     for (int i = 0; i < HEALTH_RULES; i++) {
         int rule = h->ranking[i];
@@ -95,7 +101,7 @@ static void add_alarms(struct line *l, const struct health *h)
         if (rule == h->reason || !health_is_cause(h, rule))
             continue;
         strbuf_addf(&l->text, ". %s %s", level_names[found->level], health_rules[rule]->name);
-        add_if_room(l, " ", found->text);
+        add_if_room(l, " ", text_of(l, found));
     }
 }
 
@@ -210,12 +216,10 @@ static void add_figures(const struct figures *f, struct strbuf *out)
 
 /* ---- the line ---- */
 
-static void write_line(const struct figures *f, size_t max, struct strbuf *out)
+static void write_line(const struct figures *f, struct line l, struct strbuf *out)
 {
-    struct line l = {.max = max};
-
     add_findings(&l, &f->health, true);
-    l.is_shortened |= l.text.len > max;
+    l.is_shortened |= l.text.len > l.max;
     if (l.is_shortened) /* a note matters more than why a rule was not judged */
         add_findings(&l, &f->health, false);
     add_pointers(&l, f);
@@ -229,10 +233,10 @@ static void write_line(const struct figures *f, size_t max, struct strbuf *out)
 
 void report_check(const struct figures *f, struct strbuf *out)
 {
-    write_line(f, SIZE_MAX, out);
+    write_line(f, (struct line){.max = SIZE_MAX, .is_keyless = true}, out);
 }
 
 void report_short_check(const struct figures *f, struct strbuf *out)
 {
-    write_line(f, TEXTS_MAX, out);
+    write_line(f, (struct line){.max = TEXTS_MAX}, out);
 }

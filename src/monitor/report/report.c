@@ -232,6 +232,7 @@ static void add_parts(struct json_writer *w, const struct health_finding *found)
 {
     json_text(w, "what", found->what);
     json_known_time(w, "until", found->until_ms);
+    json_known_time(w, "ends", found->ends_ms);
     json_known(w, "count", found->count ? found->count : -1);
     json_bool(w, "waits", found->waits);
     json_bool(w, "is_minimum", found->is_minimum);

@@ -41,7 +41,7 @@ tests:
         eval_time: 60m
         exp_samples: []
 
-  - name: a repaired handler works through the parked orders
+  - name: the tracker is paused, or a repaired handler works through the parked orders
     interval: 15s
     input_series:
       - series: order_tracker_processor_unavailable_seconds{job="order-tracker", instance="a"}

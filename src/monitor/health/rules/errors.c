@@ -33,6 +33,8 @@ static struct problem judge(const struct figures *f)
     if (f->may_be_deployment &&
         log->error_outage == &log->processor) /* a line for each partition */
         return problem_alarm(ONE_ERROR, LEVEL_WARN, 0);
+    if (f->is_excused && log->is_error_of_handler)
+        return problem_alarm(ONE_ERROR, LEVEL_WARN, 0);
     if (log->errors_in_a_row >= IN_A_ROW_CRIT)
         return problem_alarm(ERRORS_IN_A_ROW, LEVEL_CRIT, 0);
     return problem_alarm(ONE_ERROR, LEVEL_WARN, 0);

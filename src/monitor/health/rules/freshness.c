@@ -14,6 +14,7 @@ enum kind {
     CLOCKS_DISAGREE,
     LAG_IS_OLDER,
     IDLE,
+    WAITS_FOR_PAUSE,
     WATCHED_GROUP_HAS_LAG,
     STANDS_BY,
     TRACE_HAS_READ,
@@ -77,6 +78,8 @@ static struct problem judge_live(const struct figures *f)
 
 static struct problem judge_idle(const struct figures *f)
 {
+    if (f->lag.messages > 0 && f->is_excused)
+        return problem_none(WAITS_FOR_PAUSE);
     if (f->lag.messages > 0 && f->event_age_ms >= 0 && f->lag.age_ms > f->event_age_ms)
         return problem_none(LAG_IS_OLDER);
     return problem_none(IDLE);
@@ -188,6 +191,7 @@ static const struct {
     const char *what, *remedy;
 } fixed_words[] = {
     [WAITS_FOR_RETRY] = {"the journal waits for orders that are retried", ""},
+    [WAITS_FOR_PAUSE] = {"orders wait because of a pause", ""},
     [STANDS_BY] = {"stands by: another tracker of the group gets all orders", ""},
     [TRACE_HAS_NO_RECORD] = {"no record yet", ""},
     [NOTHING_READ] = {"nothing read yet", ""},

@@ -87,6 +87,18 @@ static bool is_catching_up(const struct figures *f)
     return f->lag.trend == TREND_DRAINING || f->now_ms - figures_resumed_ms(f) < MINUTE_MS;
 }
 
+/* The delay began before a pause was over, and no minute has been in time since. */
+static bool is_backlog_of_pause(const struct figures *f)
+{
+    int64_t first_ms = delays_latest(&f->flow->delays, f->now_ms, 0).first_ms;
+    const struct figures *t;
+
+    for (int i = 0; first_ms > 0 && (t = figures_tracker(f, i)); i++)
+        if (first_ms <= t->flow->log.pause_ended_ms)
+            return true;
+    return false;
+}
+
 /* The tracker is catching up, or the rule `processor` says how bad things are. */
 static bool has_known_cause(const struct figures *f)
 {
@@ -95,6 +107,8 @@ static bool has_known_cause(const struct figures *f)
     for (int i = 0; (t = figures_tracker(f, i)); i++)
         if (t->retries && retry_report_holds_up(t->retries, t->flow->log.metrics_ms))
             return true;
+    if (f->is_excused || is_backlog_of_pause(f))
+        return true;
     return f->may_be_deployment || is_due_to_outage(f) || is_catching_up(f);
 }
 
