@@ -494,7 +494,7 @@ class Storm:
 
     def choose_deferred(self, rng, action):
         """Returns a tracker, and the lines of some of its deferred records; perhaps none."""
-        slot = rng.choice(self.running_slots() or self.slots)
+        slot = rng.choice([s for s in self.slots if s.has_deferred()] or self.slots)
         lines = list(deferred_lines(slot.recent_lines()).values())
         lines = rng.sample(lines, min(len(lines), rng.choice([1, 3, 20])))
         if lines:
