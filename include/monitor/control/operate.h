@@ -3,7 +3,8 @@
 #include "actions/redrive_child.h"
 #include "monitor/monitor.h"
 
-/* --act: joins the screen's dialog to the plans, and to the redrive or the tracker's reply that follows. */
+/* --act: joins the screen's dialog to the plans, and to the redrive or the tracker's reply that
+ * follows. */
 
 struct operator_desk;
 

@@ -25,7 +25,7 @@ function ending({ until }) {
 }
 
 /**
- * @param {{next_attempt?: string}} retry of an event, or a cause
+ * @param {{next_attempt?: ?string}} retry of an event, or a cause
  * @returns {string} nothing unless the handler has asked for a long wait, which has not ended
  */
 function nextAttempt({ next_attempt: at }) {
@@ -73,7 +73,7 @@ export function retryCard({ retry, error, message, group }) {
  */
 function postponed(cause) {
   const next = nextAttempt(cause);
-  return next && h('div.soft', null, `${number(cause.postponed ?? 0)} postponed by the handler, ${next}`);
+  return next && h('div.soft', null, `${number(cause.postponed)} postponed by the handler, ${next}`);
 }
 
 /**

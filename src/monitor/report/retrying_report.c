@@ -134,10 +134,8 @@ static void put_sum(struct json_writer *w, const struct retrying_sum *sum)
     money_report_put_sum(w, "value", &sum->value);
     json_known_time(w, "since", sum->first_ms);
     json_known_time(w, "until", sum->until_ms);
-    if (sum->postponed == 0)
-        return;
     json_int(w, "postponed", sum->postponed);
-    json_time(w, "next_attempt", sum->next_attempt_ms);
+    json_known_time(w, "next_attempt", sum->next_attempt_ms);
 }
 
 static void put_commands(struct json_writer *w, const struct inbox *box,
