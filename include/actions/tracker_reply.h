@@ -10,7 +10,8 @@
  *   written --`actions.read` and the metrics--> read --a line for each event--> done
  *
  * A running tracker that has not read the action after TRACKER_REPLY_SILENCE_MS has failed. Events
- * without a line for so long are reported as unfinished, which is no failure. */
+ * without a line for so long are reported as unfinished, which is no failure if a tracker has
+ * found them. */
 
 #define TRACKER_REPLY_SILENCE_MS 5000
 

@@ -20,6 +20,7 @@ struct action_feed {
     struct stat file;   /* as it was read last */
     int64_t offset;     /* after the last line that was read */
     struct strbuf tail; /* the last bytes before it */
+    bool is_edited;     /* the next look reads the whole file */
     bool has_failed;    /* the file cannot be read, as logged */
 };
 

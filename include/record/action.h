@@ -82,6 +82,10 @@ const char *action_kind_name(enum action_kind kind);
 /* True for the kinds that the tracker reads. */
 bool action_is_for_tracker(enum action_kind kind);
 
+/* Each of those kinds is about deferred events, or about a pause or its end. */
+bool action_is_about_events(enum action_kind kind);
+bool action_is_about_pause(enum action_kind kind);
+
 /* True if an action of this kind says nothing without a note. */
 bool action_needs_note(enum action_kind kind);
 

@@ -11,6 +11,7 @@
 #include "record/log_event.h"
 
 #define LOOK_MS     100
+#define EDIT_MS     500 /* in which an editor has saved the file */
 #define BLOCK_BYTES ((size_t)1 << 20)
 #define TAIL_BYTES  4096
 
@@ -106,12 +107,18 @@ static bool has_only_grown(const struct action_feed *f, int fd, const struct sta
     return memcmp(strbuf_text(&tail), strbuf_text(&f->tail), tail.len) == 0;
 }
 
-static void begin_again(struct action_feed *f, struct reading *r)
+/* While an editor saves the file, it is missing or empty, which must end no pause. So the first
+ * call only notes the edit, and returns false. */
+static bool begin_again(struct action_feed *f, struct reading *r)
 {
+    f->is_edited = !f->is_edited && f->offset > 0;
+    if (f->is_edited)
+        return false;
     r->old_to_ms = MAX(r->old_to_ms, r->directives->newest_retry_ms);
     directives_reset(r->directives);
     f->file = (struct stat){0};
     f->offset = 0;
+    return true;
 }
 
 /* Returns NULL, or why the file cannot be read. */
@@ -133,8 +140,8 @@ static const char *read_file(struct action_feed *f, struct reading *r, const cha
         return strerror(errno);
     if (action_file_is_utf16(&start))
         return "this is UTF-16; save it as UTF-8";
-    if (!has_only_grown(f, fd, &file))
-        begin_again(f, r);
+    if ((f->is_edited || !has_only_grown(f, fd, &file)) && !begin_again(f, r))
+        return NULL;
     f->file = file;
     if (read_to_end(f, r, fd) < 0 || read_tail(f, fd, &f->tail) < 0)
         return strerror(errno);
@@ -152,7 +159,7 @@ void action_feed_read(struct action_feed *f, struct directives *d, int64_t now_m
         return;
     f->due_ms = now_ms + LOOK_MS;
     version = action_file_version(f->journal, FILE_OF_ACTIONS);
-    if (version == f->version && !f->has_failed)
+    if (version == f->version && !f->has_failed && !f->is_edited)
         return;
     f->version = version;
     error = read_file(f, &r, action_file_path(f->journal, FILE_OF_ACTIONS, &path));
@@ -160,4 +167,6 @@ void action_feed_read(struct action_feed *f, struct directives *d, int64_t now_m
         log_with(f->log, EVENT_ACTIONS_SKIPPED, error, LOG_TEXT("path", path.data),
                  LOG_INT("lines", (int64_t)r.damaged));
     f->has_failed = error != NULL;
+    if (f->is_edited)
+        f->due_ms = now_ms + EDIT_MS;
 }

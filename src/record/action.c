@@ -33,7 +33,17 @@ static const struct {
 
 bool action_is_for_tracker(enum action_kind kind)
 {
-    return kind >= ACTION_GIVEN_UP;
+    return action_is_about_events(kind) || action_is_about_pause(kind);
+}
+
+bool action_is_about_events(enum action_kind kind)
+{
+    return kind == ACTION_GIVEN_UP || kind == ACTION_RETRIED;
+}
+
+bool action_is_about_pause(enum action_kind kind)
+{
+    return kind == ACTION_PAUSED || kind == ACTION_RESUMED;
 }
 
 const char *action_kind_name(enum action_kind kind)

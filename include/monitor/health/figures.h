@@ -298,7 +298,7 @@ const struct figures *figures_take_at_stop(struct figures *at_stop, const struct
 /* The figures of each tracker, with only one tracker `f`; NULL after the last one. */
 const struct figures *figures_tracker(const struct figures *f, int i);
 
-/* The pause that a tracker has reported and that has not ended, also if it is stopped; or NULL. */
+/* The present pause of a tracker, or NULL. A stopped tracker counts only if none runs. */
 const struct pause_report *figures_any_pause(const struct figures *f);
 
 /* True if a refusal of that time or later is open; for a part, in its own journal. */

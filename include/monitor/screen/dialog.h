@@ -46,7 +46,6 @@ void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_prev
 void dialog_close(struct dialog *d);
 
 const char *dialog_title(const struct dialog *d);
-bool dialog_is_about_pause(const struct dialog *d); /* or its end */
 
 /* `key` is a character or an enum ui_key. */
 enum dialog_result dialog_press(struct dialog *d, int key);

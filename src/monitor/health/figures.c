@@ -404,13 +404,27 @@ const struct figures *figures_tracker(const struct figures *f, int i)
     return i < f->tracker_count ? &f->trackers[i] : i == 0 ? f : NULL;
 }
 
-const struct pause_report *figures_any_pause(const struct figures *f)
+static bool are_all_stopped(const struct figures *f)
 {
     const struct figures *t;
 
     for (int i = 0; (t = figures_tracker(f, i)); i++)
-        if (t->flow->log.pause.until_ms > f->now_ms)
-            return &t->flow->log.pause;
+        if (!t->flow->log.stopped_ms)
+            return false;
+    return true;
+}
+
+const struct pause_report *figures_any_pause(const struct figures *f)
+{
+    bool counts_stopped = are_all_stopped(f); /* their logs miss the end of a pause */
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++) {
+        const struct tracker_log *log = &t->flow->log;
+
+        if (log->pause.until_ms > f->now_ms && (counts_stopped || !log->stopped_ms))
+            return &log->pause;
+    }
     return NULL;
 }
 

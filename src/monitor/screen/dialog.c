@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/time_units.h"
 #include "base/utf8.h"
 #include "monitor/screen/ui.h"
 #include "text/format.h"
@@ -10,7 +11,6 @@
 
 #define NOTE_BYTES_MAX ((size_t)4 * ACTION_NOTE_MAX) /* action_check counts the characters */
 #define KEY_CTRL_E     5
-#define MINUTE_MS      INT64_C(60000)
 
 /* ---- the preview ---- */
 
@@ -120,7 +120,7 @@ void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_prev
         describe_refusals(d, preview);
     else if (kind == ACTION_GIVEN_UP || kind == ACTION_RETRIED)
         describe_events(d, preview);
-    else if (dialog_is_about_pause(d))
+    else if (action_is_about_pause(d->kind))
         describe_pause(d, preview);
     else
         describe_order(d, preview);
@@ -145,11 +145,6 @@ const char *dialog_title(const struct dialog *d)
         [ACTION_RESUMED] = "Resume the tracker"};
 
     return titles[d->kind];
-}
-
-bool dialog_is_about_pause(const struct dialog *d)
-{
-    return d->kind == ACTION_PAUSED || d->kind == ACTION_RESUMED;
 }
 
 /* ---- keys ---- */
@@ -227,7 +222,7 @@ static enum dialog_result press_in_note(struct dialog *d, int key)
         d->gives_up = !d->gives_up;
         return DIALOG_PREVIEW;
     }
-    if (key == UI_KEY_TAB && dialog_is_about_pause(d)) {
+    if (key == UI_KEY_TAB && action_is_about_pause(d->kind)) {
         d->pause_ms = next_pause_ms(d->pause_ms);
         return DIALOG_PREVIEW;
     }

@@ -137,7 +137,7 @@ static uint64_t in_dialog(const struct dialog *d)
         now |= DOUBTFUL;
     if (d->step == DIALOG_NOTE && d->has_unfinished)
         now |= UNFINISHED;
-    if (d->step == DIALOG_NOTE && dialog_is_about_pause(d))
+    if (d->step == DIALOG_NOTE && action_is_about_pause(d->kind))
         now |= DURATION;
     return now;
 }

@@ -297,6 +297,34 @@ TEST(the_reply_counts_what_the_journal_says_and_not_what_was_asked)
     assert_false(tracker_reply_has_failed(result.reply));
 }
 
+TEST(an_event_that_no_running_tracker_has_found_is_a_failure)
+{
+    FAILS("A", "paid");
+    WAITS("A", "cancelled");
+    starts(0);
+    act(ACTION_GIVEN_UP, SELECT_ORDER, "A");
+    answers(0, "\"given_up\":0", ALL_PARTITIONS);
+    assert_has(reply_after(TRACKER_REPLY_SILENCE_MS), "1 event not found by the tracker\n");
+    assert_has(said.data, "may be finished already");
+    assert_lacks(said.data, "next for the handler");
+    assert_true(tracker_reply_has_failed(result.reply));
+}
+
+TEST(a_retry_waits_for_the_tracker_that_is_not_paused)
+{
+    const char *paused = ALL_PARTITIONS ",\"paused\":{\"until\":\"2099-01-01T00:00:00.000Z\"}";
+
+    FAILS("A", "paid");
+    FAILS("B", "paid", .journal = 2);
+    starts_with(0, "http", paused);
+    starts(2);
+    act(ACTION_RETRIED, SELECT_SERVICE, NULL);
+    answers(0, "\"retried\":1", paused);
+    answers(2, "\"retried\":1", ALL_PARTITIONS);
+    assert_false(tracker_reply_poll(result.reply, 0));
+    assert_has(reply_after(TRACKER_REPLY_SILENCE_MS), "2 events not finished yet\n");
+}
+
 TEST(a_running_tracker_that_is_silent_for_five_seconds_has_failed)
 {
     EVENT("A", "paid");
@@ -344,6 +372,7 @@ TEST(a_stopped_tracker_gets_a_give_up_for_its_next_start_but_no_retry)
     assert_int_equal(plan_for(ACTION_RETRIED, SELECT_ORDER, "A"), -1);
     act(ACTION_GIVEN_UP, SELECT_ORDER, "A");
     assert_has(reply_after(0), "1 event will be given up at the next start\n");
+    assert_has(said.data, "a tracker with another journal");
     assert_false(tracker_reply_has_failed(result.reply));
 }
 
@@ -396,6 +425,7 @@ TEST(a_closing_that_is_taken_back_before_the_refusal_does_not_dismiss_it)
     starts(0);
     close_and_give_up("A");
     act(ACTION_UNCLOSED, SELECT_ORDER, "A");
+    assert_has(strbuf_text(&preview.text), "will still be given up");
     ends(paid, ACTION_GIVEN_UP_ERROR);
     assert_int_equal(state_of("A"), REFUSAL_REFUSED);
 }

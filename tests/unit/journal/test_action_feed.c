@@ -73,6 +73,7 @@ static void append(const char *text)
 static void edit(const char *text)
 {
     put("we", text, strlen(text));
+    look();
 }
 
 static const char *error_of(int64_t offset)
@@ -140,8 +141,22 @@ TEST(a_line_that_is_deleted_is_taken_back)
     assert_true(is_paused());
     assert_int_equal(remove(path), 0);
     look();
+    look();
     assert_null(error_of(8));
     assert_false(is_paused());
+}
+
+TEST(a_file_that_is_missing_or_empty_while_an_editor_saves_it_ends_no_pause)
+{
+    append(PAUSE "\n");
+    assert_int_equal(remove(path), 0);
+    look();
+    assert_true(is_paused());
+    append(PAUSE "\n");
+    put("we", "", 0);
+    assert_true(is_paused());
+    append(PAUSE "\n");
+    assert_true(is_paused());
 }
 
 TEST(a_line_that_is_still_being_written_is_read_when_it_is_whole)

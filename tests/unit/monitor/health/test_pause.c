@@ -409,6 +409,17 @@ TEST(the_pause_of_one_tracker_does_not_excuse_the_other_one)
     }
 }
 
+TEST(the_pause_of_a_stopped_tracker_is_offered_for_resuming_only_if_no_other_runs)
+{
+    for (int count = 1; count <= 2; count++) {
+        begin(count);
+        begin_pause(a);
+        stop(a);
+        live(20);
+        assert_int_equal(figures_any_pause(&figures) != NULL, count == 1);
+    }
+}
+
 TEST(only_those_with_a_key_learn_the_name_and_the_note)
 {
     for (int count = 1; count <= 2; count++) {
