@@ -82,6 +82,7 @@ class Brokers:
     """A cluster whose nodes are killed and restarted. Node 1 is also the controller."""
 
     LOOK_SECONDS = 0.3  # limit for a request to a starting node
+    SLOW_START_SECONDS = 15
 
     def __init__(self, folder, count):
         # Small segments, for compaction, and a cleaner that starts soon.
@@ -89,6 +90,7 @@ class Brokers:
         self.starting = {}  # node: time of its start
         self.down = set()
         self.restarts = 0
+        self.rest_until = 0.0  # see needs_rest
         self.frozen = set()  # nodes behind a frozen proxy
 
     def start(self):
@@ -118,8 +120,10 @@ class Brokers:
         for node in list(self.starting):
             try:
                 if node.is_ready(self.LOOK_SECONDS):
-                    del self.starting[node]
+                    took = time.monotonic() - self.starting.pop(node)
                     self.restarts += 1
+                    if took > self.SLOW_START_SECONDS:
+                        self.rest_until = time.monotonic() + took
             except RuntimeError:
                 node.start()
 
@@ -136,6 +140,10 @@ class Brokers:
 
     def longest_start(self):
         return max((time.monotonic() - since for since in self.starting.values()), default=0)
+
+    def needs_rest(self) -> bool:
+        """True during a slow start, and for as long afterwards. Otherwise a busy machine would never have a whole cluster."""
+        return self.longest_start() > self.SLOW_START_SECONDS or time.monotonic() < self.rest_until
 
     def stop(self):
         self.cluster.stop()

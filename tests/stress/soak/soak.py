@@ -339,7 +339,7 @@ class Storm:
         """Kills one of the running brokers, but not the last of several; sometimes all."""
         up = self.brokers.up()
         is_all = rng.random() < ALL_AT_ONCE and len(up) == len(self.brokers.nodes())
-        if len(up) < min(2, len(self.brokers.nodes())):
+        if len(up) < min(2, len(self.brokers.nodes())) or self.brokers.needs_rest():
             return False
         for node in up if is_all else [rng.choice(up)]:
             self.kill_broker(node, rng)
