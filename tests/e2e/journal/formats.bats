@@ -136,6 +136,7 @@ names_in() {
   local names
   names=$(names_in 'Dead letters')
   names=$(grep -vx dlq.summary <<<"$names") # only an endpoint's answer has one
+  names=$(grep -vxE 'dlq\.repair(-of)?' <<<"$names") # these are for a record that a person has edited
   [ "$(wc -l <<<"$names")" -eq 16 ]
   # -J prints one JSON object per record, so each header name may occur only once.
   kcat -b "$KAFKA_BROKER" -t formats-dlq -C -e -q -o beginning -c 20 -J |
