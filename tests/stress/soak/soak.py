@@ -106,6 +106,7 @@ STUCK_SECONDS = 120  # limit between two journal lines, whatever happens
 BROKER_SECONDS = 300
 DRAIN_SECONDS = 300  # limit between two journal lines while a tracker drains the topic
 DRAINS = 3
+DEFERRED_DRAINS = 4
 MEETING_SECONDS = 300  # limit for a part to go on until its faults have met deferred records
 SIDE_SECONDS = 300  # limit for all sides together to journal the rest
 
@@ -770,13 +771,15 @@ class Storm:
             self.problem(f"the draining tracker ended with status {status}: {slot.last_words()}")
 
     def drain_deferred(self):
-        """A drain gives each deferred record one attempt. Once their time is over, that attempt ends them all."""
-        if not self.slots[0].has_deferred():
-            return
-        time.sleep(self.keep_trying_ms / 1000 + 1)  # an order's time begins with a whole second
-        self.drain()
+        """A drain gives each deferred record one attempt. Once their time is over, that attempt ends them all. But a
+        drain stops reading when the memory for deferred records is full, so the next one may defer further records."""
+        for _ in range(DEFERRED_DRAINS):
+            if not self.slots[0].has_deferred():
+                return
+            time.sleep(self.keep_trying_ms / 1000 + 1)  # an order's time begins with a whole second
+            self.drain()
         if self.slots[0].has_deferred():
-            self.problem("records are still deferred after a drain at the end of their time")
+            self.problem(f"records are still deferred after {DEFERRED_DRAINS} drains at the end of their time")
 
     def wait_while_it_grows(self, slot):
         """Returns the tracker's exit status. A large rest takes long, since the user's code hangs at times."""
