@@ -70,6 +70,7 @@ static int change_refusals(const struct monitor *m, const struct inbox *box, str
 {
     LOCAL_PLAN plan = {.kind = what.kind, .takes_long_note = true};
     LOCAL_PLAN_PREVIEW preview = {0};
+    LOCAL_STRBUF hint = {0};
 
     plan_refusals(&plan, m->store, (const struct refusal *const *)box->refusals.items,
                   box->refusals.count, what.at_ms, &preview);
@@ -82,11 +83,12 @@ static int change_refusals(const struct monitor *m, const struct inbox *box, str
         return plan_carry_out(&plan, m->store, NULL, what, result, e);
     if (has_others)
         return 0;
+    command_add_hint(&m->invocation, "monitor refused lists them", &hint);
     return err_set(e, ERR_RUNTIME, "no %s refusal matches; %s",
                    m->options->reopen ? "dismissed" : "open",
                    box->assumptions.count > 0 && !names_only_orders(m->options)
                        ? "an unconfirmed order needs --order ID, and no other filter"
-                       : "monitor refused lists them");
+                       : hint.data);
 }
 
 /* `matches` has those of the assumptions already, and is released. */

@@ -132,11 +132,11 @@ static int check_names(const struct monitor *m, const struct request *r, bool ma
 
     for (size_t i = 0; i < sizeof(services) / sizeof(*services); i++) {
         ARRAY_EACH (name, &r->selection.values[services[i]]) {
-            if ((a->is_traced || services[i] == SELECT_WAITS_FOR) && !is_known_service(m, *name))
-                strbuf_addf(
-                    &out->remarks,
-                    "monitor: --%s %s: no service has this name; monitor services lists them\n",
-                    selection_option_name(services[i]), *name);
+            if (!(a->is_traced || services[i] == SELECT_WAITS_FOR) || is_known_service(m, *name))
+                continue;
+            strbuf_addf(&out->remarks, "monitor: --%s %s: no service has this name; ",
+                        selection_option_name(services[i]), *name);
+            command_add_hint(&m->invocation, "monitor services lists them\n", &out->remarks);
         }
     }
     ARRAY_EACH (name, &r->selection.values[SELECT_STATUS]) {
@@ -255,9 +255,11 @@ static const struct inbox *select_refusals(struct monitor *m, const struct reque
     if (box->refusals.count == 0 && store_answers(m->store)->inbox.has_summaries &&
         (selection_uses(&r->selection, SELECT_CAUSE) ||
          selection_uses(&r->selection, SELECT_SUMMARY)))
-        strbuf_adds(&out->remarks,
-                    "monitor: --cause searches the error, and --summary needs a whole summary; "
-                    "monitor refused --by-cause prints the filter of each entry\n");
+        command_add_hint(
+            &m->invocation,
+            "monitor: --cause searches the error, and --summary needs a whole summary; "
+            "monitor refused --by-cause prints the filter of each entry\n",
+            &out->remarks);
     ARRAY_EACH (refusal, &box->refusals)
         refusal_match(*refusal, &r->selection, &matches);
     ARRAY_EACH (a, &box->assumptions) {

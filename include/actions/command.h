@@ -39,6 +39,10 @@ void invocation_release(struct invocation *i);
 void command_print(const struct invocation *i, const char *program, const char *arguments,
                    struct strbuf *out);
 
+/* Appends a text for people that names commands such as "monitor refused", and gives each the
+ * options that it needs. `i` may be NULL. */
+void command_add_hint(const struct invocation *i, const char *text, struct strbuf *out);
+
 /* Starts the program at `path` as shell_command_start_program does, with both of its outputs in
  * `output`. It leaves out the arguments that are NULL. */
 pid_t command_start(const struct invocation *i, const char *path, const char *const *arguments,

@@ -73,6 +73,9 @@ struct plan_result {
 };
 
 void plan_release(struct plan *p);
+/* Adds an order to the examples, unless it is in `named` already. */
+void plan_preview_name(struct plan_preview *out, struct hash_table *named, const char *name);
+
 void plan_preview_release(struct plan_preview *preview);
 void plan_result_release(struct plan_result *result);
 #define LOCAL_PLAN         __attribute__((cleanup(plan_release))) struct plan

@@ -24,3 +24,7 @@ struct explanation explanation_copy(const struct explanation *x, struct arena *a
 /* Appends a text as a detail: valid UTF-8 of at most EXPLANATION_DETAIL_BYTES. A longer text keeps
  * its beginning, and its last "Caused by" or else its end. */
 void explanation_add_detail(struct strbuf *out, const char *text, size_t len);
+
+/* Appends an error or a detail for people. The text of a web page begins with its title, which the
+ * heading mostly repeats. Such words appear only once. */
+void explanation_add_once(struct strbuf *out, const char *text);

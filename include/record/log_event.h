@@ -447,10 +447,12 @@
         "ignored a line from the command: an answer needs a result and the id of an open " \
         "request") \
     /* So many orders have failed that the handler seems to be down. The [circuit
-     * breaker](handlers.md#the-circuit-breaker) now parks failing orders instead of writing
+     * breaker](protocol.md#the-circuit-breaker) now parks failing orders instead of writing
      * dead letters. Parked orders wait until any order succeeds. If one particular order keeps
      * failing, `error` identifies that order. With the `reason` `DESERIALIZE` or `VALIDATE`, the
-     * handler is not at fault: no record has fitted the settings yet.
+     * handler is not at fault: no record has fitted the settings yet. With `retry.keep_trying`,
+     * the handler [counts as down](protocol.md#deferred-orders) instead. The line is written again
+     * when the error changes.
      * Remedy: Follow `remedy`. After a repair, the parked orders are processed automatically.
      * Metadata: `partition`, `offset`, `reason` (as in the journal), `waiting` (the number of
      * parked orders in the partition), `pause_ms` (the time between two tries),

@@ -96,3 +96,6 @@ int64_t log_metrics_readable_lag(const struct log_metrics *m);
 /* Writes the line for the monitor's list: message, error, and the metadata as name=value, without
  * arrays and objects; of the metrics only a few. At most `cap` - 1 bytes and a NUL. */
 void log_line_summary(const struct log_line *line, char *out, size_t cap);
+
+/* Returns the length of that summary without the members: the message and the error. */
+size_t log_line_words_len(const struct log_line *line);

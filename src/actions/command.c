@@ -130,6 +130,35 @@ void command_print(const struct invocation *i, const char *program, const char *
         strbuf_addf(out, " %s", arguments);
 }
 
+#define HINT_MAX 200 /* bytes of a command in a sentence */
+
+static bool begins_with_command(const char *text)
+{
+    static const char *const commands[] = {
+        "monitor --",      "monitor incidents", "monitor order ID", "monitor overdue",
+        "monitor refused", "monitor report",    "monitor routes",   "monitor services"};
+
+    for (size_t i = 0; i < sizeof(commands) / sizeof(*commands); i++)
+        if (strncmp(text, commands[i], strlen(commands[i])) == 0)
+            return true;
+    return false;
+}
+
+void command_add_hint(const struct invocation *i, const char *text, struct strbuf *out)
+{
+    LOCAL_STRBUF program = {0};
+
+    command_print(i, "monitor", "", &program);
+    for (const char *at = text; *at;) {
+        if (!begins_with_command(at) || (at > text && at[-1] != ' ')) {
+            strbuf_addc(out, *at++);
+            continue;
+        }
+        strbuf_adds(out, program.len <= HINT_MAX ? program.data : "monitor (with your options)");
+        at += strlen("monitor");
+    }
+}
+
 pid_t command_start(const struct invocation *i, const char *path, const char *const *arguments,
                     size_t count, int input, int output)
 {

@@ -53,3 +53,34 @@ void explanation_add_detail(struct strbuf *out, const char *text, size_t len)
     strbuf_add(out, valid.data + start, end - start);
     strbuf_adds(out, end < valid.len ? LEFT_OUT : "");
 }
+
+#define TITLE_BYTES 200 /* a title that is repeated begins and ends within these */
+
+/* Returns the length of the words at `text` that follow themselves after a blank, or 0. One word is
+ * not enough: "Baden Baden" is a town. */
+static size_t repeated_len(const char *text, size_t max)
+{
+    size_t first_word = strcspn(text, " ");
+
+    for (size_t len = first_word + 1; len < max && text[len - 1] && text[len]; len++)
+        if (text[len] == ' ' && strncmp(text, text + len + 1, len) == 0 &&
+            strchr(" ;", text[2 * len + 1]))
+            return len;
+    return 0;
+}
+
+void explanation_add_once(struct strbuf *out, const char *text)
+{
+    size_t end = MIN(strcspn(text, "\"{\n"), TITLE_BYTES); /* JSON stays as it is */
+
+    for (size_t at = 0; at < end; at++) {
+        size_t len = at == 0 || text[at - 1] == ' ' ? repeated_len(text + at, end - at) : 0;
+
+        if (len > 0) {
+            strbuf_add(out, text, at);
+            strbuf_adds(out, text + at + len + 1);
+            return;
+        }
+    }
+    strbuf_adds(out, text);
+}

@@ -206,6 +206,11 @@ static const char *label_of(const struct log_line *line, const cJSON *item)
     return item->string;
 }
 
+size_t log_line_words_len(const struct log_line *line)
+{
+    return strlen(line->message) + (*line->error ? strlen(": ") + strlen(line->error) : 0);
+}
+
 void log_line_summary(const struct log_line *line, char *out, size_t cap)
 {
     LOCAL_STRBUF text = {0};

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/json_writer.h"
 #include "base/rfc3339.h"
 #include "base/strbuf.h"
 #include "support/test.h"
@@ -41,4 +42,41 @@ void feed_log_error(struct flow_summary *d, int64_t at_ms, const char *level, co
     flow_summary_log_line(d, &line, &place);
     log_line_release(&line);
     strbuf_release(&text);
+}
+
+void feed_log_entry(struct flow_summary *d, int64_t at_ms, const struct log_entry *entry)
+{
+    LOCAL_STRBUF metadata = {0};
+    struct json_writer json = json_writer_on(&metadata);
+    bool is_metrics = entry->event == &log_events[EVENT_TRACKER_METRICS];
+
+    if (entry->event->level == LOG_DEBUG)
+        return;
+    json_begin_object(&json, NULL);
+    for (const struct log_field *f = entry->fields; f < entry->fields + entry->field_count; f++) {
+        if (f->name && f->kind == LOG_FIELD_TEXT)
+            json_text(&json, f->name, f->text);
+        if (f->name && f->kind == LOG_FIELD_JSON)
+            json_raw(&json, f->name, f->text, strlen(f->text));
+    }
+    json_end_object(&json);
+    feed_log_error(d, at_ms, log_level_names[entry->event->level], entry->event->message,
+                   entry->error ? entry->error : "",
+                   is_metrics ? entry->fields[0].text : metadata.data);
+}
+
+void feed_journal(struct flow_summary *d, const struct fake_journal *j, size_t *followed,
+                  int64_t now_ms)
+{
+    for (; *followed < j->count; ++*followed) {
+        const struct fake_batch *b = &j->batches[*followed];
+
+        for (size_t at = 0, len; at < b->len; at += len) {
+            struct journal_line line;
+
+            len = strcspn(b->lines + at, "\n") + 1;
+            assert_int_equal(journal_line_parse(&line, b->lines + at, len - 1), 0);
+            flow_summary_event(d, &line, &(struct place){.tracker = d->number, .len = len}, now_ms);
+        }
+    }
 }

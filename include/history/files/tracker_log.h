@@ -56,6 +56,7 @@ struct tracker_log {
     char simulated_remedy[600];
     int errors_in_a_row;
     char error[240];                   /* the text of the newest ERROR line */
+    size_t error_words_len;            /* so much of it comes before the members of that line */
     const struct period *error_outage; /* the outage that it reports; NULL: none */
     bool is_error_of_handler;          /* or of the memory for the orders that it fails */
     int64_t fatal_ms;                  /* of the last FATAL line; 0: none */

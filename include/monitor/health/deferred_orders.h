@@ -13,6 +13,9 @@
 
 #define DEFERRED_ORDERS_COMMAND "monitor refused --by-cause lists them"
 
+/* False if the tracker has ended or is silent. Its orders may have moved to another one. */
+bool deferred_orders_are_known(const struct figures *tracker);
+
 /* Returns the sum of the trackers that run. Its error is that of the tracker with the most
  * orders. */
 struct deferred_metrics deferred_orders_of(const struct figures *f);

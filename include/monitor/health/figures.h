@@ -83,10 +83,16 @@ struct health_finding {
     bool is_unjudged;   /* it is OK only because there was nothing to judge by */
     bool is_absent;     /* the rule does not apply; then it is a repeat, too */
     bool is_blind;      /* a file cannot be read: the verdict is at least UNKNOWN */
-    const struct figures *tracker; /* of several: the one that `text` names; else NULL */
-    char text[720];                /* room for the reason of an outage and its remedy */
-    char screen_text[800];         /* the same with keys instead of shell commands */
-    char keyless_text[360];        /* the same without a person's name and note; "": it has none */
+    int kind;           /* of its problem */
+
+    /* Of several trackers: see joint_alarm.h. */
+    const struct figures *tracker; /* the worst one; NULL if the figures of all are worse */
+    bool is_joint;                 /* the texts and the count are also about other trackers */
+    char trackers[104];            /* the names before the texts; "": they are about all */
+
+    char text[720];         /* room for the reason of an outage and its remedy */
+    char screen_text[800];  /* the same with keys instead of shell commands */
+    char keyless_text[360]; /* the same without a person's name and note; "": it has none */
 
     size_t screen_facts_len; /* so much of it says what has happened, and why */
     const char *screen_hint; /* what the screen says after that if room is short; or NULL */
@@ -95,6 +101,7 @@ struct health_finding {
     char what[FINDING_PART_SIZE], cause[FINDING_PART_SIZE], remedy[FINDING_PART_SIZE];
     size_t remedy_at; /* where `text` has the "; " before the remedy; 0: nowhere */
     struct chat_wording chat;
+    size_t chat_cause_len; /* as in struct problem_words */
     char chat_redrive[FINDING_PART_SIZE];
     char service[256];
     const char *list; /* a constant, or NULL */

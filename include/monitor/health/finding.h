@@ -10,8 +10,8 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
 struct health_finding finding_make(enum level level, const char *fmt, ...)
     __attribute__((format(printf, 2, 3)));
 
-/* Puts the name of one tracker among several before the text of its finding. */
-void finding_name_tracker(struct health_finding *found, const struct figures *tracker);
+/* Puts the names of some trackers among several before the texts of their finding. */
+void finding_name_trackers(struct health_finding *found, const char *names);
 
 /* Appends " since 14:05, 12 orders wait", as far as that is known, or a planned end as in " until
  * 14:30". `moment` writes a time. */

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 
 /* A note is something that the verdict says to people without changing its level: that the topic
  * has never had a record, or that processing is simulated. The exit status of --check, the status
@@ -59,6 +60,7 @@ struct note {
     enum note_kind kind;
     char text[720];        /* whole sentences without the last full stop; not safe to print */
     char screen_text[800]; /* the same with keys instead of shell commands */
+    size_t chat_len;       /* so much of `text` is for a chat */
 };
 
 struct note_rule {

@@ -24,6 +24,7 @@ struct problem {
     int64_t count;    /* the orders concerned */
     bool waits;       /* they wait since then */
     bool is_minimum;  /* there may be more of them */
+    int64_t records;  /* another number, if the words of the kind name one */
 
     /* As in struct health_finding. */
     bool is_halt, is_over, is_symptom, is_repeat, is_unjudged, is_absent, is_blind;

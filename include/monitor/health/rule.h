@@ -20,6 +20,7 @@
 struct problem_words {
     struct strbuf what, cause, remedy;
     struct chat_wording chat;
+    size_t chat_cause_len;      /* a chat gets only so much of the cause; 0: all of it */
     struct strbuf chat_redrive; /* a command without any text of an order */
     /* The screen names no shell command. It has the keys that list the orders, if there are any,
      * and `screen_remedy` instead of a remedy with a command. Both may be NULL. */
@@ -69,13 +70,15 @@ struct health_rule {
     void (*split)(const struct figures *f, struct problem_parts *out);
     void (*name_part)(const struct problem *p, struct problem_names *out);
 
-    /* What one of these parts costs the shop; may be NULL. Only a message asks for it. */
+    /* What a problem, or one of these parts, costs the shop; may be NULL. Only a message asks for
+     * it. */
     void (*weigh)(const struct figures *f, const struct problem *p, struct stake *out);
 };
 
 extern const struct health_rule *const health_rules[HEALTH_RULES];
 
 /* The page's addresses of lists: see monitor/page/address.js and record/filter_table.c. */
-#define LIST_OF_REFUSED "?refused"
-#define LIST_OF_OVERDUE "?orders&overdue"
+#define LIST_OF_REFUSED  "?refused"
+#define LIST_OF_OVERDUE  "?orders&overdue"
+#define LIST_OF_RETRYING "?orders&retrying"
 void problem_names_add_filter(struct problem_names *names, const char *name, const char *value);

@@ -12,6 +12,7 @@
 struct stake {
     struct strbuf money;  /* "540.00 EUR affected" */
     struct strbuf reason; /* "card expired (5 of 6)" */
+    struct strbuf common; /* "Provider is b in 31 of 31, and in 0 % of the others" */
 };
 
 void stake_release(struct stake *s);
@@ -28,3 +29,6 @@ void stake_of_incident(const struct figures *f, const struct incident *i, struct
 /* The most frequent value of the field `Reason` among the orders of an incident of failures, unless
  * it may be about one customer. */
 void stake_find_reason(const struct figures *f, const struct incident *i, struct stake *out);
+
+/* The most telling one of these values that cannot be about one customer. */
+void stake_name_common(const struct common_values *common, struct stake *out);

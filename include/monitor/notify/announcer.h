@@ -40,7 +40,6 @@ struct episode {
     int rank; /* among the problems of its source; 0: the worst */
     char *key, *name, *end;
     char *list;                    /* "": it has none */
-    char *tracker;                 /* its name among several; else "" */
     struct health_finding finding; /* without its `tracker` */
     int64_t reported_until_ms;
     bool has_widened;

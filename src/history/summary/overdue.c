@@ -116,12 +116,13 @@ void overdue_explain(const struct order_summary *r, const struct story *s, int64
                          "overdue.");
         return;
     }
-    strbuf_adds(out, p->limit_ms > 0 ? "The limit" : "There is no limit");
+    strbuf_adds(out, p->limit_ms > 0 ? "An order" : "No order");
     if (p->kind && story_kind(s, kind))
-        strbuf_addf(out, " for %s %s", r->rules.kind_field, kind);
+        strbuf_addf(out, " with %s %s", r->rules.kind_field, kind);
+    strbuf_adds(out, " counts as overdue");
     if (p->limit_ms > 0)
-        strbuf_addf(out, " is %s", limit_text(p).text);
-    strbuf_adds(out, ": ");
+        strbuf_addf(out, " after %s", limit_text(p).text);
+    strbuf_adds(out, " in this status: ");
     wait_group_add_reason(p, out);
     strbuf_addc(out, '.');
     if (misses_kinds(r))

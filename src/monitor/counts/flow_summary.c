@@ -138,6 +138,7 @@ static void describe_deferred(struct row *row, const struct journal_line *line)
 
     row->kind = ROW_RETRY;
     row->has_order = false;
+    row->has_latency = false; /* it is not done */
     if (has_failed)
         snprintf(row->text, sizeof(row->text), "retrying: %s", error);
     else

@@ -5,13 +5,15 @@
 #include "base/utf8.h"
 #include "text/plural.h"
 
-/* The orders of a tracker that has ended move to another one. A watcher has the same orders as the
- * trackers of its group. */
+bool deferred_orders_are_known(const struct figures *tracker)
+{
+    return tracker->state < FLOW_STOPPED && !tracker->lag.is_outdated;
+}
+
+/* A watcher has the same orders as the trackers of its group. */
 static bool counts(const struct figures *tracker, const struct figures *all)
 {
-    if (tracker->state >= FLOW_STOPPED || tracker->lag.is_outdated)
-        return false;
-    return tracker == all || !tracker->flow->is_watched;
+    return deferred_orders_are_known(tracker) && (tracker == all || !tracker->flow->is_watched);
 }
 
 /* For times that are 0 while they are unknown. */

@@ -340,6 +340,8 @@ static void add_tracker(struct figures *f, const struct figures *t)
         f->processor.head_offset = t->processor.head_offset;
         memcpy(f->processor.head_order, t->processor.head_order, sizeof(f->processor.head_order));
     }
+    if (t->state >= FLOW_STOPPED) /* its log ends in the middle of an outage that may be over */
+        return;
     f->processor_down_ms = MAX(f->processor_down_ms, t->processor_down_ms);
     f->is_handler_down |= t->is_handler_down;
     f->may_be_deployment |= t->may_be_deployment; /* each tracker is also judged by itself */

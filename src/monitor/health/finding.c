@@ -24,22 +24,21 @@ struct health_finding finding_make(enum level level, const char *fmt, ...)
     return f;
 }
 
-void finding_name_tracker(struct health_finding *found, const struct figures *tracker)
+void finding_name_trackers(struct health_finding *found, const char *names)
 {
     struct alarm_part text = finding_part("%s", found->text);
+    size_t added = utf8_copy(found->trackers, sizeof(found->trackers), names) + strlen(": ");
     LOCAL_STRBUF for_screen = {0};
 
-    found->tracker = tracker;
     if (*found->keyless_text)
         utf8_copy(found->keyless_text, sizeof(found->keyless_text),
-                  finding_part("%.100s: %s", tracker->name, found->keyless_text).text);
-    strbuf_addf(&for_screen, "%.100s: %s", tracker->name, found->screen_text);
+                  finding_part("%s: %s", found->trackers, found->keyless_text).text);
+    strbuf_addf(&for_screen, "%s: %s", found->trackers, found->screen_text);
     utf8_copy(found->screen_text, sizeof(found->screen_text), for_screen.data);
-    snprintf(found->text, sizeof(found->text), "%.100s: %.600s", tracker->name, text.text);
-    utf8_trim(found->text);
-    found->screen_facts_len += strnlen(tracker->name, 100) + strlen(": ");
+    snprintf(found->text, sizeof(found->text), "%s: %s", found->trackers, text.text);
+    found->screen_facts_len += added;
     if (found->remedy_at)
-        found->remedy_at += strnlen(tracker->name, 100) + strlen(": ");
+        found->remedy_at += added;
 }
 
 struct alarm_part finding_part(const char *fmt, ...)
@@ -181,7 +180,8 @@ static void word_keyless(const struct figures *f, const char *what, struct healt
 
 struct health_finding finding_of(const struct figures *f, int rule, const struct problem *p)
 {
-    struct health_finding found = {.level = p->level,
+    struct health_finding found = {.kind = p->kind,
+                                   .level = p->level,
                                    .counts = p->counts,
                                    .at_once = p->at_once,
                                    .since_ms = p->since_ms,
@@ -207,6 +207,7 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
     keep(found.what, &w.what);
     keep(found.cause, &w.cause);
     found.chat = w.chat;
+    found.chat_cause_len = w.chat_cause_len;
     found.list = w.list;
     found.fault = !w.fault && p->level == LEVEL_CRIT ? fault_of_kind(p->kind) : w.fault;
     keep(found.chat_redrive, &w.chat_redrive);

@@ -4,45 +4,11 @@
 
 #include "base/time_units.h"
 #include "monitor/health/held_back.h"
+#include "monitor/health/joint_alarm.h"
 
 const char *const level_names[] = {"OK", "UNKNOWN", "WARN", "CRIT"};
 const char *const level_symbols[] = {"+", "?", "!", "X"};
 const int level_statuses[] = {0, 3, 1, 2};
-
-/* Returns the tracker that has all refusals of the newest cause, or -1. */
-static int tracker_of_newest_cause(const struct inbox *box)
-{
-    const struct inbox_cause *c = box->causes;
-
-    if (box->cause_count == 0)
-        return -1;
-    for (size_t i = 1; i < c->open; i++)
-        if (c->refusals[i]->journal != c->refusals[0]->journal)
-            return -1;
-    return c->refusals[0]->journal;
-}
-
-/* Replaces the finding by that of the worst tracker, and names it, unless all trackers are fine. */
-static void join_trackers(struct health_finding *found, const struct figures *f, int rule)
-{
-    const struct figures *worst = NULL;
-
-    for (int i = 0; i < f->tracker_count; i++) {
-        const struct health_finding *own = &f->trackers[i].health.findings[rule];
-
-        if (!own->counts || own->level < found->level)
-            continue;
-        if (rule == HEALTH_DLQ && own->level == found->level &&
-            tracker_of_newest_cause(f->inbox) != i)
-            continue; /* the alarm names the newest cause of all trackers */
-        if (!worst || own->level > worst->health.findings[rule].level)
-            worst = &f->trackers[i];
-    }
-    if (!worst)
-        return;
-    *found = worst->health.findings[rule];
-    finding_name_tracker(found, worst);
-}
 
 #define BIT(rule) (1U << HEALTH_##rule)
 #define CAUSES    (BIT(DISK) | BIT(PROCESSOR) | BIT(PROGRESS))
@@ -106,7 +72,7 @@ static void add_finding(struct health *h, const struct figures *f, int rule)
     struct health_finding *found = &h->findings[rule];
 
     *found = finding_of(f, rule, &problem);
-    join_trackers(found, f, rule);
+    joint_alarm_take(found, f, rule);
     if (found->is_absent)
         h->absent++;
     else if (found->level == LEVEL_OK && !found->is_unjudged)

@@ -8,6 +8,7 @@
 #include "base/url.h"
 #include "monitor/health/change_note.h"
 #include "monitor/health/health.h"
+#include "monitor/health/joint_alarm.h"
 #include "text/plural.h"
 
 /* ---- the list ---- */
@@ -166,7 +167,7 @@ static void list_tracker(struct problems *list, const struct figures *tracker, i
     }
     p.key = key.text;
     p.finding.is_repeat |= is_repeat;
-    finding_name_tracker(&p.finding, tracker);
+    finding_name_trackers(&p.finding, tracker->name);
     add_of_rule(list, p);
 }
 
@@ -174,12 +175,12 @@ static void list_rule(struct problems *list, const struct figures *f, int rule)
 {
     struct worded_problem whole = problem_of_rule(f, rule);
 
-    if (whole.finding.tracker)
+    if (whole.finding.tracker && !whole.finding.is_joint)
         problems_hide(list, whole.key);
     else if (whole.finding.counts)
         add_of_rule(list, whole);
     for (int i = 0; i < f->tracker_count; i++)
-        list_tracker(list, &f->trackers[i], rule, !whole.finding.tracker);
+        list_tracker(list, &f->trackers[i], rule, joint_alarm_covers(f, rule, &f->trackers[i]));
 }
 
 /* ---- a rule with several problems ---- */
@@ -272,6 +273,12 @@ void problems_weigh(const struct figures *f, int source, const char *key, struct
 
     if (source == PROBLEM_OF_NOTE || !health_rules[source]->weigh)
         return;
+    if (!health_rules[source]->split) {
+        const struct problem whole = health_rules[source]->judge(f);
+
+        health_rules[source]->weigh(f, &whole, out);
+        return;
+    }
     health_rules[source]->split(f, &parts);
     ARRAY_EACH (p, &parts.present) {
         LOCAL_NAMES names = {0};

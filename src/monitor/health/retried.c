@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "monitor/health/deferred_orders.h"
 #include "text/plural.h"
 
 /* The record may have got its journal line since the metrics were written. */
@@ -35,6 +36,17 @@ const struct retried_order *retried_oldest(const struct figures *tracker)
     int i = 0;
 
     return next_order(tracker, &i);
+}
+
+int64_t retried_count(const struct figures *f)
+{
+    int64_t count = f->is_part ? deferred_orders_of(f).orders : f->inbox->retrying.sum.orders;
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++)
+        if (retried_oldest(t) && retry_report_holds_up(t->retries, t->flow->log.metrics_ms))
+            count += t->retries->count;
+    return count;
 }
 
 void retried_add_failure(const struct retried_order *o, struct strbuf *out)

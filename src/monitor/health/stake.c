@@ -16,6 +16,7 @@ void stake_release(struct stake *s)
 {
     strbuf_release(&s->money);
     strbuf_release(&s->reason);
+    strbuf_release(&s->common);
 }
 
 static void ask(const struct figures *f, const struct list_spec *q, struct order_list *out)
@@ -76,6 +77,15 @@ void stake_of_incident(const struct figures *f, const struct incident *i, struct
     }
     incident_select(i, &orders);
     stake_of_orders(f, &orders.selection, out);
+}
+
+/* ---- what the orders have in common ---- */
+
+void stake_name_common(const struct common_values *common, struct stake *out)
+{
+    for (size_t i = 0; i < common->count && out->common.len == 0; i++)
+        if (common->items[i].is_impersonal)
+            common_value_add_text(&common->items[i], common->is_sample, &out->common);
 }
 
 /* ---- the reason ----

@@ -56,7 +56,6 @@ static void episode_release(struct episode *e)
     free(e->key);
     free(e->name);
     free(e->end);
-    free(e->tracker);
     free(e->list);
     free(e->other_faults.items);
 }
@@ -130,7 +129,6 @@ static void see_listed(struct announcer *h, const struct worded_problem *p, int 
     e->has_widened = p->has_widened;
     mem_replace(&e->name, p->name);
     mem_replace(&e->end, p->end);
-    mem_replace(&e->tracker, p->finding.tracker ? p->finding.tracker->name : "");
     mem_replace(&e->list, p->list ? p->list : "");
 
     /* A fall is no news, but a rise after a long one is. */

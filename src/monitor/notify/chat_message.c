@@ -58,13 +58,22 @@ static void begin(struct chat_message *m, const struct figures *f, struct chat_s
 
 /* ---- the verdict ---- */
 
+/* The end of a problem that keeps coming back is held back. Until then, it is not named at all. Nor
+ * is one that its rule only remembers. */
+static bool is_still_open(const struct announcer *h, const struct episode *e)
+{
+    if (e->sighting == SEEN_GONE && e->gone_ms >= h->hold_ms)
+        return false;
+    return e->is_open && !(e->sighting == SEEN_REPEAT && e->finding.until_ms > 0);
+}
+
 /* An incident may leave the verdict OK, but must not look like good news. */
 static enum level look_of(const struct announcer *h)
 {
     enum level level = h->last.level;
 
     ARRAY_EACH (e, &h->episodes) {
-        if (h->last.level == LEVEL_OK && e->is_open)
+        if (h->last.level == LEVEL_OK && is_still_open(h, e))
             level = LEVEL_WARN;
         if (e->news == NEWS_UNREPORTED)
             level = MAX(level, LEVEL_UNKNOWN);
@@ -181,7 +190,7 @@ static const struct episode *find_lead(const struct draft *d)
 static bool has_open(const struct announcer *h)
 {
     ARRAY_EACH (e, &h->episodes) {
-        if (e->is_open)
+        if (is_still_open(h, e))
             return true;
     }
     return false;
@@ -310,6 +319,31 @@ static void add_open(const struct draft *d, const struct episode *e)
              strbuf_text(&name));
 }
 
+static bool is_joint(const struct episode *e)
+{
+    return e->finding.is_joint;
+}
+
+/* A trouble that begins at one tracker and spreads to others has an episode of that tracker, and
+ * one of all. A message has only the one that says what holds now. */
+static bool is_said_by(const struct episode *e, const struct episode *other)
+{
+    if (e->source != other->source || is_joint(e) == is_joint(other))
+        return false;
+    if (e->news == NEWS_OVER)
+        return is_joint(other) && other->news == NEWS_OVER && strcmp(e->end, other->end) == 0;
+    return e->news == NEWS_NONE && e->sighting != SEEN_PRESENT && other->sighting == SEEN_PRESENT;
+}
+
+static bool is_said_by_any(const struct announcer *h, const struct episode *e)
+{
+    ARRAY_EACH (other, &h->episodes) {
+        if (is_said_by(e, other))
+            return true;
+    }
+    return false;
+}
+
 static void add_episodes(const struct draft *d)
 {
     const struct episode *cause = find_cause_of_verdict(d);
@@ -321,7 +355,7 @@ static void add_episodes(const struct draft *d)
             continue;
         if (e->news != NEWS_NONE || (e == cause && !e->is_open))
             add_episode(d, e);
-        else if (e->is_open)
+        else if (is_still_open(d->announcer, e))
             add_open(d, e);
     }
 }
@@ -333,11 +367,13 @@ static void add_notes(struct chat_message *m, const struct figures *f)
 
     for (const struct note *n = notes->items; n < notes->items + notes->count; n++) {
         const struct note_rule *rule = &note_rules[n->kind];
+        LOCAL_STRBUF own = {0};
         LOCAL_STRBUF text = {0};
 
         if (!rule->is_doubt || n->kind == NOTE_INCIDENT || n->kind == NOTE_SHOP_CHANGED)
             continue;
-        file_names_shorten(f, rule->chat_text ? rule->chat_text : n->text, &text);
+        strbuf_add(&own, n->text, n->chat_len);
+        file_names_shorten(f, rule->chat_text ? rule->chat_text : strbuf_text(&own), &text);
         add_line(m, "Note", strbuf_text(&text));
     }
 }
@@ -347,8 +383,10 @@ void chat_message_of_news(struct chat_message *m, const struct announcer *h,
 {
     struct draft d = {.message = m, .figures = f, .announcer = h};
 
-    ARRAY_EACH (e, &h->episodes)
-        *array_add(&d.episodes) = e;
+    ARRAY_EACH (e, &h->episodes) {
+        if (!is_said_by_any(h, e))
+            *array_add(&d.episodes) = e;
+    }
     array_sort(&d.episodes, most_important_first);
     d.lead = find_lead(&d);
 

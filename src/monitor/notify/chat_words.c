@@ -56,8 +56,8 @@ static void add_sentence(const struct figures *f, const char *label, const char 
 
 static void add_tracker(const struct episode *e, struct strbuf *out)
 {
-    if (*e->tracker)
-        strbuf_addf(out, "%s: ", e->tracker);
+    if (*e->finding.trackers)
+        strbuf_addf(out, "%s: ", e->finding.trackers);
 }
 
 /* Says why a problem that the chat knows has a message again. */
@@ -77,7 +77,11 @@ void chat_words_of_problem(const struct figures *f, const struct episode *e,
 {
     const struct health_finding *found = &e->finding;
     LOCAL_STAKE stake = {0};
+    LOCAL_STRBUF cause = {0};
 
+    strbuf_adds(&cause, found->cause);
+    if (found->chat_cause_len > 0 && found->chat_cause_len < cause.len)
+        strbuf_cut(&cause, found->chat_cause_len);
     problems_weigh(f, e->source, e->key, &stake);
     add_tracker(e, headline);
     add_capitalized(f, found->chat.what ? found->chat.what : found->what, headline);
@@ -87,7 +91,8 @@ void chat_words_of_problem(const struct figures *f, const struct episode *e,
 
     add_sentence(f, "", remark_of(e), details);
     add_sentence(f, "Reason: ", strbuf_text(&stake.reason), details);
-    add_sentence(f, "Details: ", found->cause, details);
+    add_sentence(f, "Details: ", strbuf_text(&cause), details);
+    add_sentence(f, "In common: ", strbuf_text(&stake.common), details);
     add_sentence(f, "", found->chat.remedy ? found->chat.remedy : found->remedy, details);
     if (*found->chat_redrive)
         strbuf_addf(details, " Once that is corrected, %s sends them again.", found->chat_redrive);

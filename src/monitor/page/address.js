@@ -4,6 +4,7 @@
 //   ?period=week                        with the chart of a week, or of a month
 //   ?orders&status=paid&sort=-total     a list; /list takes the same arguments
 //   ?orders&incident=ID                 messages in chats link to it; `orders` may be left out
+//   ?orders&retrying                    the retrying orders, below their causes
 //   ?refused&summary=…&service=…        or like=… for similar causes
 //   ?services
 //   ?routes

@@ -87,7 +87,8 @@ function eventItem(story, event, before) {
   const amount = amountOf(story, event);
   const gapMs = before ? Date.parse(event.time) - Date.parse(before.time) : 0;
   const isBad = refusal?.is_open || visits.some((v) => v.refusal?.is_open || v.is_stuck || v.state === 'missed');
-  return h(`li${isBad ? '.crit' : ''}`, { 'data-key': `${event.topic} ${event.partition} ${event.offset} ${event.group} ${event.read}` },
+  const isUnfinished = event.retry || visits.some((v) => v.state === 'retrying' || v.state === 'waiting');
+  return h(`li${isBad ? '.crit' : ''}${isUnfinished ? '.unfinished' : ''}`, { 'data-key': `${event.topic} ${event.partition} ${event.offset} ${event.group} ${event.read}` },
     h('p', null, h('strong', null, capital(event.label || (event.taken ? 'taken' : 'event'))), event.skipped && soft(' (skipped)'),
       event.part && ' ', whole(event.part),
       amount && ', ', whole(amount), soft(`${amount && ','} ${time(event.time)}`, gapMs >= 1000 && `, ${duration(gapMs)} later`),
@@ -98,7 +99,7 @@ function eventItem(story, event, before) {
     ...(event.changes ?? []).map(changeLine),
     refusal && h('p', null, ...refusalBadges(refusal), ' ', refusedAt(refusal),
       refusal.processed && soft(`; ${refusal.exact_state} at ${time(refusal.processed)}`)),
-    event.retry && h('p', null, ...retryRemark(event.retry)),
+    event.retry && h('p', null, ...retryRemark(event.retry, story.events)),
     ...visits.map(visitLine),
     event.assumed && h('p', null, badge('warn', 'unconfirmed'), ` The success is only assumed: ${event.assumed}`),
     event.attempts > 1 && !event.retry && h('p.soft', null, `${event.attempts} attempts`),
@@ -235,7 +236,7 @@ export function orderParts(shop, story, place) {
   const { contact } = shop.report;
   return [
     h('div.title', null, h('h1', null, `Order ${story.id}`),
-      story.status && badge(ENDING_KINDS[story.ending ?? 'open'], statusLabel(shop, story.status)), ...holdups,
+      story.status && badge(ENDING_KINDS[(!story.retry && story.ending) || 'open'], statusLabel(shop, story.status)), ...holdups,
       story.is_unconfirmed && badge('warn', 'unconfirmed'),
       h('div.buttons', null, ...orderButtons(shop, story), ticketButton(story.id, () => ticketText(shop, story)))),
     h('p.headline', null, headline(shop, story), story.is_unconfirmed && ' Check that your system has this order.',

@@ -13,7 +13,7 @@ import { csvLink, listCard, rowKey, sortBy } from './list.js';
 import { askIncident, askList } from './monitor.js';
 import { badge, card, chip, link, orderCell, orderLink, soft, table } from './parts.js';
 import { refusalBadges } from './refused.js';
-import { retryingCommands, retryRemark } from './retrying.js';
+import { retryingCard, retryingCommands, retryRemark } from './retrying.js';
 import { countOverdue } from './banner.js';
 import { age, capital, duration, money, number, plural, statusLabel, sum, time } from './words.js';
 
@@ -128,6 +128,7 @@ export async function ordersView(shop) {
     h('div.title', null, h('h1', null, titleOf(shop)),
       h('p', null, [plural(list.count, 'order'), sum(list.value, CURRENCIES)].filter(Boolean).join(' worth ')), csvLink(list)),
     incident && incidentCard(incident),
+    asked().get('retrying') === '' && !list.filters.length && retryingCard(shop),
     !list.filters.length && retryingCommands(shop, asked().get('retrying')),
     asked().has('overdue') && unjudgedLine(shop),
     asked().has('overdue') && guessedLine(shop),

@@ -54,6 +54,7 @@ function viewAsked() {
   if (query.has('refused')) return { tab: 'Refused', title: 'Refused', make: refusedView };
   if (id) return { tab: 'Orders', title: id, make: (known) => searchView(known, id) };
   if (query.has('incident')) return { tab: 'Orders', title: 'Incident', make: ordersView };
+  if (query.has('orders') && query.has('retrying')) return { tab: 'Retrying', title: 'Retrying', make: ordersView };
   if (query.has('orders')) return { tab: 'Orders', title: 'Orders', make: ordersView };
   if (query.has('routes')) return { tab: 'Orders', title: 'How orders end', make: routesView };
   if (query.has('services')) return { tab: 'Services', title: 'Services', make: servicesView };
@@ -66,8 +67,11 @@ function showHeader(known) {
   const tab = (/** @type {string} */ name, /** @type {string} */ href, /** @type {Child} */ count = null) => h('a',
     { href, 'aria-current': name === viewAsked().tab && 'page' }, name, count && ' ', count);
   const { open } = report.refusals;
+  const retrying = report.retrying_orders.orders;
   show('name', (!report.trace && report.partitions.at(0)?.topic) || 'Order tracker');
   show('tabs', tab('Overview', './'), tab('Orders', address({ orders: true })),
+    (retrying || viewAsked().tab === 'Retrying')
+      && tab('Retrying', address({ orders: true, retrying: true }), retrying && badge('warn', soFar(known, number(retrying)))),
     tab('Refused', address({ refused: true }), open && badge('crit', soFar(known, number(open)))),
     report.trace && tab('Services', address({ services: true })));
   show('pause', pauseButton(known, viewAsked().tab === 'Overview'));

@@ -6,6 +6,7 @@
 import { h } from './dom.js';
 import { indented } from './message.js';
 import { command, fold, redriveCommand } from './parts.js';
+import { saidOnce } from './words.js';
 
 /**
  * @param {OpenRefusal} refusal
@@ -15,7 +16,7 @@ function values({ message, detail }) {
   if (message === undefined) return [h('p.blind', null, 'The record and the detail are shown only if monitor.show_message is set.')];
   return [
     message === null ? h('p.blind', null, 'The journal has no value of this record.') : fold('The record', h('pre', null, indented(message))),
-    detail && fold('The detail', h('pre', null, detail))];
+    detail && fold('The detail', h('pre', null, saidOnce(detail)))];
 }
 
 /**
@@ -38,7 +39,7 @@ export function refusalCard(refusal) {
   return h('section.card.commands.refusal', { 'data-key': `refusal ${record} ${by}` },
     h('div.head', null, h('h2', null, `Open refusal${by ? ` by ${by}` : ''}`), h('p', null, record)),
     h('p', null, h('strong', null, summary)),
-    error !== summary && fold('The whole error', h('pre', null, error)),
+    error !== summary && fold('The whole error', h('pre', null, saidOnce(error))),
     ...values(refusal),
     commands(refusal));
 }

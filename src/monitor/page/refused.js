@@ -10,7 +10,7 @@ import { commonLines, fieldColumns } from './fields.js';
 import { csvLink, listCard, sortBy } from './list.js';
 import { askCauses, askList } from './monitor.js';
 import { badge, card, chip, command, countLink, empty, fold, link, orderCell, orderLink, soft, table, whole, redriveCommand } from './parts.js';
-import { retryingCard } from './retrying.js';
+import { retryingLine } from './retrying.js';
 import { money, now, number, plural, roughly, roughSum, soFar, statusLabel, time } from './words.js';
 
 const ON_OVERVIEW = 5;
@@ -130,7 +130,7 @@ export async function refusedView(shop) {
   return [
     h('div.title', null, h('h1', null, title),
       h('p', null, (list.count || shop.report.refusals.is_known) && plural(list.count, 'refusal')), csvLink(list)),
-    !isNarrowed && retryingCard(shop),
+    !isNarrowed && retryingLine(shop),
     list.dismiss && commands(list),
     causes?.causes.length && h('div.card.causes.folded', { 'data-key': 'causes' },
       fold(`${plural(causes.cause_count, 'cause')} today, or still open`, ...causesTable(shop, causes, query))),

@@ -9,7 +9,7 @@ import { h } from './dom.js';
 import { commonLines } from './fields.js';
 import { indented } from './message.js';
 import { badge, card, command, countLink, fold, link, orderLink, soft, table } from './parts.js';
-import { now, number, plural, roughly, roughSum, soFar, time, withStop } from './words.js';
+import { now, number, plural, roughly, roughSum, saidOnce, soFar, time, withStop } from './words.js';
 
 const WHY_NO_OUTCOME = 'The tracker may be stopped or still trying, or another journal may have the outcome.';
 
@@ -42,11 +42,15 @@ export function retryingSince({ since, summary }) {
 
 /**
  * @param {Retry} [retry]
+ * @param {OrderEvent[]} [events] of its order
  * @returns {Child[]} for a row of a list, or for an event
  */
-export function retryRemark(retry) {
+export function retryRemark(retry, events = []) {
   if (!retry) return [];
-  if (retry.waits_for) return [badge('plain', 'waiting'), ' ', soft(`for ${retry.waits_for}`)];
+  if (retry.waits_for) {
+    const earlier = events.find((e) => e.retry?.record === retry.waits_for);
+    return [badge('warn', `waits for ${earlier?.label || 'an earlier event'}`)];
+  }
   return [badge('warn', 'retrying'), ' ', soft(retry.summary, nextAttempt(retry) && ` (${nextAttempt(retry)})`)];
 }
 
@@ -61,10 +65,10 @@ export function retryCard({ retry, error, message, group }) {
     h('p', null, h('strong', null, retry.summary)),
     nextAttempt(retry) && h('p', null, withStop(`The handler has asked for a wait: ${nextAttempt(retry)}`)),
     h('p', null, ending(retry)),
-    error && error !== retry.summary && fold('The whole error', h('pre', null, error)),
+    error && error !== retry.summary && fold('The whole error', h('pre', null, saidOnce(error))),
     message === undefined ? h('p.blind', null, 'The record is shown only if monitor.show_message is set, and the journal has it.')
       : fold('The record', h('pre', null, indented(message))),
-    retry.detail && fold('The detail', h('pre', null, retry.detail)));
+    retry.detail && fold('The detail', h('pre', null, saidOnce(retry.detail))));
 }
 
 /**
@@ -103,16 +107,25 @@ export function retryingCard(shop, rows = Infinity) {
   if (!all.orders) return null;
   const causes = all.causes.slice(0, rows);
   const list = (/** @type {RetryingCause} */ c) => address({ orders: true, retrying: c.key });
-  return card('retrying', 'Retrying', link(address({ orders: true, retrying: true }), soFar(shop, plural(all.orders, 'order'))),
+  return card('retrying', 'Retrying by cause', link(address({ orders: true, retrying: true }), soFar(shop, plural(all.orders, 'order'))),
     table([
       { title: 'Cause', kind: 'long', cell: (c) => [link(list(c), c.title ?? c.cause), postponed(c), ...commonLines(c.common, list(c))] },
       { title: 'Orders', kind: 'number.named', cell: (c) => countLink(list(c), c.orders) },
       { title: 'Value', kind: 'number.named', cell: (c) => roughSum(c.value) },
-      { title: 'Given up from', kind: 'time.named', cell: (c) => c.until && time(c.until) },
+      { title: 'First is given up at', kind: 'time.named', cell: (c) => c.until && time(c.until) },
       { title: 'Example', kind: 'named', cell: (c) => rows === Infinity && orderLink(c.example) },
       retryingColumn(shop, (/** @type {RetryingCause} */ c) => (rows === Infinity ? { retrying: c.key } : null)),
     ], causes, (c) => c.key),
     all.cause_count > causes.length && h('p.soft.more', null, `and ${plural(all.cause_count - causes.length, 'more cause')}`),
     all.expired && h('p.soft.more', null, `The time of ${number(all.expired)} has passed, but no outcome is known. ${WHY_NO_OUTCOME}`),
     h('p.soft.more', null, 'These orders are not refused, so there is nothing to send or dismiss.'));
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {Child} for somebody who looks for these orders among the refusals
+ */
+export function retryingLine({ report: { retrying_orders: { orders } } }) {
+  return orders && h('p.soft.unjudged', { 'data-key': 'retrying' },
+    link(address({ orders: true, retrying: true }), plural(orders, 'order is retrying', 'orders are retrying')), ', and not refused.');
 }

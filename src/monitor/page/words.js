@@ -184,3 +184,13 @@ export function capital(text) {
 export function withStop(text) {
   return /[.!?]$/.test(text) ? text : `${text}.`;
 }
+
+/**
+ * The text of a web page begins with its title, which the heading mostly repeats.
+ * @param {string} answer an error or a detail
+ * @returns {string} with such words only once; JSON stays as it is
+ */
+export function saidOnce(answer) {
+  const [beginning] = answer.match(/^[^"{\n]{0,400}/) ?? [''];
+  return beginning.replace(/(?<=^| )(\S+(?: \S+)+) \1(?=$|[ ;])/, '$1') + answer.slice(beginning.length);
+}

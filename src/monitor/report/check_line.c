@@ -10,6 +10,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "actions/command.h"
 #include "base/utf8.h"
 #include "monitor/health/health.h"
 #include "monitor/report/report.h"
@@ -155,7 +156,7 @@ static void add_findings(struct line *l, const struct health *h, bool says_why_u
 static void add_pointers(struct line *l, const struct figures *f)
 {
     if (l->is_shortened)
-        strbuf_adds(&l->text, ". More: monitor report");
+        command_add_hint(f->inbox->commands.invocation, ". More: monitor report", &l->text);
     if (f->health.level == LEVEL_OK)
         return;
     strbuf_adds(&l->text, ". See ");

@@ -43,7 +43,8 @@ static void add_times(const struct deferred_event *d, int64_t now_ms, int (*offs
 
     strbuf_addf(out, "    since %s", format_minute(d->since_ms, offset_at(d->since_ms)).text);
     if (d->until_ms)
-        strbuf_addf(out, ", limit %s", format_minute(d->until_ms, offset_at(d->until_ms)).text);
+        strbuf_addf(out, ", tried until %s",
+                    format_minute(d->until_ms, offset_at(d->until_ms)).text);
     if (retrying_is_expired(d->until_ms, now_ms))
         strbuf_adds(out, ", which has passed without an outcome");
     if (next_ms)

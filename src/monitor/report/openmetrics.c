@@ -246,9 +246,10 @@ static void write_logged(struct writer *w)
     }
     begin(w, "retrying_orders", "gauge",
           "Orders that are tried again under retry.keep_trying, or wait for such an order. They do "
-          "not count as lag. Labels: tracker.");
+          "not count as lag. It is left out while the tracker does not run. Labels: tracker.");
     while ((t = next_tracker(w)))
-        add_int(w, t->log_metrics ? deferred_orders_of(t).orders : -1);
+        add_int(w,
+                t->log_metrics && deferred_orders_are_known(t) ? deferred_orders_of(t).orders : -1);
     begin(w, "dlq_pending_records", "gauge",
           "Dead letters that were sent and that Kafka has not acknowledged yet. Labels: tracker.");
     while ((t = next_tracker(w)))

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/command.h"
 #include "actions/inbox_commands.h"
 #include "actions/offer.h"
 #include "base/mem.h"
@@ -93,6 +94,14 @@ void refusal_report_row(struct strbuf *out, const char *name, const char *text)
     }
 }
 
+static void add_answer(struct strbuf *out, const char *name, const char *text)
+{
+    LOCAL_STRBUF shown = {0};
+
+    explanation_add_once(&shown, text);
+    refusal_report_row(out, name, strbuf_text(&shown));
+}
+
 static void add_record(struct evidence *e, struct strbuf *out)
 {
     if (e->record.len > RECORD_MAX) {
@@ -126,8 +135,8 @@ void refusal_report_evidence(const struct fact *f, const char *summary, const ch
     if (!is_on_screen)
         add_record(&e, out);
     if (error && strcmp(error, summary) != 0)
-        refusal_report_row(out, "error", error);
-    refusal_report_row(out, "detail", strbuf_text(&e.detail));
+        add_answer(out, "error", error);
+    add_answer(out, "detail", strbuf_text(&e.detail));
     if (is_on_screen) { /* its many lines would push the error out of sight */
         lay_out_record(&e);
         add_record(&e, out);
@@ -174,8 +183,10 @@ void refusal_report_text(const struct search *s, const struct story *story, bool
         if (refusal_is_open(*r) && count++ < REFUSALS_MAX)
             add_refusal(s, story, *r, is_on_screen, out);
     }
-    if (count > REFUSALS_MAX)
-        strbuf_addf(out, "\n%d more are open; monitor refused lists them\n", count - REFUSALS_MAX);
+    if (count <= REFUSALS_MAX)
+        return;
+    strbuf_addf(out, "\n%d more are open; ", count - REFUSALS_MAX);
+    command_add_hint(s->answers->inbox.commands.invocation, "monitor refused lists them\n", out);
 }
 
 /* ---- for the page ---- */

@@ -14,6 +14,8 @@
 #include "monitor/health/concerns.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
+#include "monitor/health/joint_alarm.h"
+#include "monitor/health/retried.h"
 #include "monitor/health/problems.h"
 #include "monitor/report/money_report.h"
 #include "monitor/report/orders_text.h"
@@ -82,6 +84,8 @@ static void text_flow(const struct figures *f, struct strbuf *out)
         line(out, "dead letter topic:", "%s (60 s: %s)", format_count_or_na(f->total.dlq).text,
              format_count_or_na(f->minute.dlq).text);
     }
+    if (retried_count(f) > 0)
+        line(out, "retrying:", "%s", format_count(retried_count(f)).text);
     line(out, "lag:", "%s", format_count_or_na(f->lag.messages).text);
     line(out, "last event:", "%s%s", format_duration(f->event_age_ms).text,
          f->event_age_ms < 0 ? "" : " ago");
@@ -254,6 +258,18 @@ static void add_finding(struct json_writer *w, const struct figures *f, int rule
     json_text(w, "guide", health_guide(f, rule).text);
 }
 
+/* Programs get the entry of the worst tracker, also where people read the sum of several. */
+static void add_reason(struct json_writer *w, const struct figures *f, int rule)
+{
+    struct health_finding found = f->health.findings[rule];
+
+    if (found.is_joint) {
+        found = joint_alarm_of_one(found.tracker, rule);
+        found.is_repeat = f->health.findings[rule].is_repeat;
+    }
+    add_finding(w, f, rule, &found);
+}
+
 static void add_reasons(struct json_writer *w, const struct figures *f)
 {
     json_begin_array(w, "reasons");
@@ -264,7 +280,7 @@ static void add_reasons(struct json_writer *w, const struct figures *f)
         if (found->level == LEVEL_OK)
             continue;
         json_begin_object(w, NULL);
-        add_finding(w, f, rule, found);
+        add_reason(w, f, rule);
         json_end_object(w);
     }
     json_end_array(w);
@@ -283,7 +299,7 @@ static void put_concerns(struct json_writer *w, const struct figures *f,
 
         json_begin_object(w, NULL);
         add_lower(w, "level", level_names[c->level]);
-        json_text(w, "tracker", found->tracker ? found->tracker->name : NULL);
+        json_text(w, "tracker", *found->trackers ? found->trackers : NULL);
         json_known_time(w, "since", found->since_ms);
         add_parts(w, found);
         json_text(w, "text", is_alarm || found->count ? NULL : found->text);

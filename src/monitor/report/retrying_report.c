@@ -63,7 +63,7 @@ static void add_times(const struct retrying_sum *sum, int (*offset_at)(int64_t m
     strbuf_addf(out, "    since       first %s, latest %s\n", minute(sum->first_ms, offset_at).text,
                 minute(sum->latest_ms, offset_at).text);
     if (sum->until_ms)
-        strbuf_addf(out, "    given up    from %s on, if they still fail then\n",
+        strbuf_addf(out, "    given up    the first at %s, if it still fails then\n",
                     minute(sum->until_ms, offset_at).text);
     if (sum->expired > 0)
         strbuf_addf(out,

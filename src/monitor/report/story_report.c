@@ -128,7 +128,10 @@ static void add_deferred(struct table *t, const struct fact *f)
         return;
     }
     strbuf_adds(begin_remark(t), "waits for ");
-    add_place(&t->rows, fact_place(f->waits_for));
+    if (f->waits_for->status && *f->waits_for->status->name)
+        add_printable(&t->rows, status_without_package(f->waits_for->status->name));
+    else
+        strbuf_adds(&t->rows, "an earlier event");
 }
 
 static void add_remarks(struct table *t, const struct fact *f)

@@ -442,7 +442,8 @@ static void add_outcome(struct table *table, const struct story *s, const struct
     add_event_cells(table, s, f);
     add_service(table, f->group ? f->group : "tracker",
                 f->text ? story_report_outcome(&f->text->parsed) : "");
-    add_remark(table, f->detail ? f->detail->error : NULL);
+    if (f->detail)
+        add_remark(table, f->detail->summary ? f->detail->summary : f->detail->error);
 }
 
 /* Returns the width of the widest row. */

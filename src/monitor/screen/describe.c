@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/command.h"
 #include "actions/inbox_commands.h"
 #include "actions/offer.h"
 #include "actions/preview.h"
@@ -15,6 +16,7 @@
 #include "monitor/report/report.h"
 #include "monitor/screen/panel_trace.h"
 #include "record/cause.h"
+#include "record/explanation.h"
 #include "text/format.h"
 #include "text/json_layout.h"
 #include "text/money.h"
@@ -47,6 +49,7 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
 {
     const struct figures *f = v->figures;
     LOCAL_STRBUF command = {0};
+    LOCAL_STRBUF error = {0};
 
     add_line(out, "cause: ", inbox_title(c));
     if (inbox_title_varies(c))
@@ -58,7 +61,8 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
         add_line(out, "value: ", money_text(money_total(m), m->currency).text);
     add_time(v, out, "first", c->first_ms);
     add_time(v, out, "latest", c->latest_ms);
-    add_line(out, "latest error: ", c->refusals[0]->error);
+    explanation_add_once(&error, c->refusals[0]->error);
+    add_line(out, "latest error: ", strbuf_text(&error));
     if (inbox_add_redrive(f->inbox, c, &command))
         strbuf_addf(out, "\nto send them again:\n    %s" FOR_PEOPLE, command.data);
     strbuf_addc(out, '\n');
@@ -74,8 +78,10 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
         printable_adds(out, r->id ? r->id : r->place);
         add_line(out, "  ", r->status);
     }
-    if (c->open > REFUSALS_MAX)
-        strbuf_addf(out, "%zu more: monitor refused lists all\n", c->open - REFUSALS_MAX);
+    if (c->open <= REFUSALS_MAX)
+        return;
+    strbuf_addf(out, "%zu more: ", c->open - REFUSALS_MAX);
+    command_add_hint(f->inbox->commands.invocation, "monitor refused lists all\n", out);
 }
 
 static void describe_refusal(const struct view *v, const struct refusal *r, struct strbuf *out)

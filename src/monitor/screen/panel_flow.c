@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "monitor/health/retried.h"
 #include "monitor/screen/fields.h"
 #include "text/plural.h"
 
@@ -41,9 +42,14 @@ static struct text_buffer success_rate(const struct figures *f)
 static void add_success(struct fields *t, const struct view *v)
 {
     struct field *row = fields_add(t, 10, "success rate");
+    int64_t retrying = retried_count(v->figures);
 
     row->style = judged(v, HEALTH_SUCCESS);
+    if (retrying > 0 && row->style == STYLE_TEXT)
+        row->style = STYLE_WARN;
     field_add(row, "%s", success_rate(v->tiles).text);
+    if (retrying > 0)
+        field_add(row, "%s retrying", format_count(retrying).text);
     if (figures_only_takes(v->tiles))
         field_add(row, "as far as is known");
 }
@@ -60,6 +66,8 @@ void panel_flow_edge(struct screen *s, const struct view *v, struct rect r)
     else if (v->figures->order_summary)
         strbuf_addf(&text, ", %s open order%s", format_count(v->figures->order_summary->open).text,
                     PLURAL_S(v->figures->order_summary->open));
+    if (retried_count(v->figures) > 0)
+        strbuf_addf(&text, ", %s retrying", format_count(retried_count(v->figures)).text);
     strbuf_addc(&text, ' ');
     screen_put_right(s, r.x + r.width - 2, r.y + r.height - 1, r.width - 4, STYLE_DIM, text.data);
 }

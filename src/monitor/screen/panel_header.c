@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "monitor/health/retried.h"
+
 static bool is_stopped(const struct figures *f)
 {
     return f->state == FLOW_STOPPED && !f->has_failed;
@@ -100,6 +102,18 @@ static int put_refused(struct screen *s, const struct figures *f, int end)
     return end - width - 2;
 }
 
+/* Likewise, but only if there are any. Without it, "0 refused" would look like good news. */
+static int put_retrying(struct screen *s, const struct figures *f, int end)
+{
+    struct text_buffer text = format_text("%s retrying", format_count(retried_count(f)).text);
+    int width = (int)strlen(text.text);
+
+    if (retried_count(f) == 0 || width > end)
+        return end;
+    screen_put(s, end - width, 0, width, STYLE_WARN, text.text);
+    return end - width - 2;
+}
+
 static void put_source(struct screen *s, const struct figures *f, int end)
 {
     const char *topic = *f->flow->topic ? f->flow->topic : f->settings->topic;
@@ -126,5 +140,9 @@ static void put_source(struct screen *s, const struct figures *f, int end)
 
 void panel_header(struct screen *s, const struct view *v)
 {
-    put_source(s, v->figures, put_refused(s, v->figures, put_verdict(s, v) - 2));
+    int end = put_verdict(s, v) - 2;
+
+    end = put_refused(s, v->figures, end);
+    end = put_retrying(s, v->figures, end);
+    put_source(s, v->figures, end);
 }

@@ -94,7 +94,7 @@ actions() {
   run -1 monitor --pause 5m tracker.events traker.events
   says 'traker.events: No such file'
   run -0 monitor --give-up --cause unknown
-  says 'no tracker of these journals runs; 1 event will be given up at the next start'
+  says 'no tracker of these journals runs; the give-up of 1 event is recorded for the next start'
   start_tracker
   wait_for has_outcomes A:paid A:cancelled B:paid
   [ -z "$(requested)" ]

@@ -371,7 +371,7 @@ TEST(a_stopped_tracker_gets_a_give_up_for_its_next_start_but_no_retry)
     logs(0, "tracker.stopped", ALL_PARTITIONS);
     assert_int_equal(plan_for(ACTION_RETRIED, SELECT_ORDER, "A"), -1);
     act(ACTION_GIVEN_UP, SELECT_ORDER, "A");
-    assert_has(reply_after(0), "1 event will be given up at the next start\n");
+    assert_has(reply_after(0), "the give-up of 1 event is recorded for the next start\n");
     assert_has(said.data, "a tracker with another journal");
     assert_false(tracker_reply_has_failed(result.reply));
 }

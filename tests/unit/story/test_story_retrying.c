@@ -76,7 +76,7 @@ TEST(a_deferred_event_is_neither_processed_nor_refused_and_later_ones_wait_for_i
     text = tracked_text("A", 0);
     assert_has(text, "RETRYING\n");
     assert_has(text, "retrying   orders/0 @1   " DOWN "\n");
-    assert_has(text, "waiting    orders/0 @2   waits for orders/0 @1\n");
+    assert_has(text, "waiting    orders/0 @2   waits for paid\n");
     assert_has(text, "given up    at 2026-11-22 16:00, in 6 h 0 min");
     assert_has(text, "record      {\"provider\":\"b\"}\n");
     assert_lacks(text, "retrying orders/0 @2");

@@ -8,6 +8,7 @@
 struct parking_report {
     bool has_parked;
     char why[20];           /* how their error begins */
+    int64_t said_ms;        /* the time of the last line about parked orders */
     uint64_t named_suspect; /* the tag of the order that it has named, or 0 */
 };
 

@@ -10,6 +10,8 @@ struct deferred_report {
     bool is_full;           /* the memory */
     bool is_down;           /* the handler */
     int32_t down_partition; /* which that line has named */
+    uint64_t down_cause;    /* the hash of that line's error */
+    int64_t down_said_ms;   /* the time of that line */
 };
 
 /* Writes the member `deferred` of the metrics, if the tracker has retry.keep_trying or has
@@ -17,5 +19,6 @@ struct deferred_report {
 void deferred_report_write(const struct deferred_report *logged, struct lane *const *lanes,
                            size_t count, const struct lane_env *env, struct json_writer *w);
 
-/* Logs that the handler counts as down, or that the memory is full, when that begins and ends. */
+/* Logs that the handler counts as down, or that the memory is full, when that begins and ends.
+ * It logs the former again when the cause changes. */
 void deferred_report_log(struct deferred_report *logged, const struct lane_env *env);

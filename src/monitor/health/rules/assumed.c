@@ -30,11 +30,10 @@ static struct problem judge(const struct figures *f)
 /* The endpoint's answer may repeat the order, so an alarm does not quote it. */
 static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
 {
-    (void)f;
     strbuf_addf(&w->what, "%s order%s unconfirmed", format_count(p->count).text,
                 ONE_OR_MANY(p->count, " is", "s are"));
     strbuf_addf(&w->cause, "your system may lack %s", ONE_OR_MANY(p->count, "it", "them"));
-    strbuf_adds(&w->remedy, "monitor refused lists them");
+    rule_add_hint(f, "monitor refused lists them", w);
     w->keys = KEYS_OF_UNCONFIRMED;
     w->screen_remedy = w->chat.remedy = "";
 }

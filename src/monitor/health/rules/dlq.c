@@ -275,8 +275,11 @@ static void split(const struct figures *f, struct problem_parts *out)
 
 static void weigh(const struct figures *f, const struct problem *p, struct stake *out)
 {
-    (void)f;
+    struct common_values common;
+
     stake_of_value(&p->cause->value, p->cause->orders, out);
+    inbox_find_common(f->inbox, p->cause, &common);
+    stake_name_common(&common, out);
 }
 
 const struct health_rule rule_dlq = {.name = "dlq",

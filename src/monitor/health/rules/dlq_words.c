@@ -95,13 +95,15 @@ static void advise(const struct figures *f, const struct inbox_cause *c, struct 
     } else if (is_format_wrong) {
         strbuf_adds(out, DETECT);
     } else if (has_only_outdated(c)) {
-        strbuf_adds(out, OUTDATED "; monitor refused --by-cause shows how to dismiss them, or to "
-                                  "send them anyway");
+        rule_add_hint(f,
+                      OUTDATED "; monitor refused --by-cause shows how to dismiss them, or to "
+                               "send them anyway",
+                      w);
         w->chat.remedy = OUTDATED "; dismiss them, or send them anyway";
     } else if (f->inbox->cause_count > 1) {
-        strbuf_adds(out, "monitor refused --by-cause lists them");
+        rule_add_hint(f, "monitor refused --by-cause lists them", w);
     } else {
-        strbuf_adds(out, "monitor refused lists them");
+        rule_add_hint(f, "monitor refused lists them", w);
     }
 }
 
@@ -206,7 +208,7 @@ void dlq_word(const struct figures *f, const struct problem *p, struct problem_w
         w->screen_remedy = "";
         strbuf_adds(&w->what, "Orders have been refused");
         w->chat.remedy = "";
-        strbuf_adds(&w->remedy, "monitor refused lists them");
+        rule_add_hint(f, "monitor refused lists them", w);
         break;
     case DLQ_ALL_PROCESSED:
     case DLQ_ALL_DEALT_WITH:
@@ -243,7 +245,8 @@ void dlq_name_part(const struct problem *p, struct problem_names *out)
     const char *service = c->service ? c->service : "";
 
     strbuf_addf(&out->key, "dlq/%s/%s", service, c->cause);
-    strbuf_addf(&out->name, "%s refuses orders: %s", c->service ? service : "a service", c->masked);
+    strbuf_addf(&out->name, "the refusals%s%s with this error: %s", *service ? " by " : "", service,
+                c->masked);
     strbuf_addf(&out->end, "Orders are no longer refused%s%s with this error: %s",
                 *service ? " by " : "", service, c->masked);
     strbuf_adds(&out->list, LIST_OF_REFUSED "&open");

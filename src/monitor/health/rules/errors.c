@@ -4,7 +4,15 @@
 
 #define IN_A_ROW_CRIT 3
 
-enum kind { NO_ERROR, OUTAGE_IS_OVER, NO_LOG, ONE_ERROR, ERRORS_IN_A_ROW, FATAL };
+enum kind {
+    NO_ERROR,
+    OUTAGE_IS_OVER,
+    ALL_OUTAGES_ARE_OVER,
+    NO_LOG,
+    ONE_ERROR,
+    ERRORS_IN_A_ROW,
+    FATAL
+};
 
 static bool is_outage_over(const struct figures *f)
 {
@@ -28,6 +36,8 @@ static struct problem judge(const struct figures *f)
         return problem_alarm(FATAL, LEVEL_CRIT, 0);
     if (f->errors_60s == 0)
         return problem_none(NO_ERROR);
+    if (f->tracker_count) /* the alarm of any tracker replaces this: see joint_alarm.h */
+        return problem_none(ALL_OUTAGES_ARE_OVER);
     if (is_outage_over(f))
         return problem_none(OUTAGE_IS_OVER);
     if (f->may_be_deployment &&
@@ -51,6 +61,9 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     case OUTAGE_IS_OVER:
         strbuf_adds(&w->what, "the outage that caused the last error is over");
         break;
+    case ALL_OUTAGES_ARE_OVER:
+        strbuf_adds(&w->what, "the outages that caused the last errors are over");
+        break;
     case NO_LOG:
         strbuf_adds(&w->what,
                     f->log_reader.state == READER_NONE ? "no log to read" : "no log read");
@@ -58,10 +71,12 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     case ONE_ERROR:
         strbuf_adds(&w->what, "The tracker reports an error");
         strbuf_adds(&w->cause, f->flow->log.error);
+        w->chat_cause_len = f->flow->log.error_words_len;
         break;
     case ERRORS_IN_A_ROW:
         strbuf_adds(&w->what, "The tracker reports errors");
         rule_blame(f->flow->log.error, w);
+        w->chat_cause_len = f->flow->log.error_words_len;
         break;
     case FATAL:
         strbuf_adds(&w->what, "FATAL in the log");

@@ -292,8 +292,10 @@ static void word(const struct figures *f, const struct problem *p, struct proble
 
     if (kind == REPLACED_BY_ANOTHER)
         strbuf_adds(&w->cause, log->others);
-    if (kind == STUCK_WITH_ERROR)
+    if (kind == STUCK_WITH_ERROR) {
         rule_blame(log->error, w);
+        w->chat_cause_len = log->error_words_len;
+    }
     if (kind == STOPPED)
         rule_blame(log->failure, w);
 

@@ -221,7 +221,8 @@ static void add_common(const struct incident *i, struct strbuf *out)
     common_value_add_text(v, i->common.is_sample, out);
 }
 
-static void word_incident(const struct incident *i, int others, struct problem_words *w)
+static void word_incident(const struct figures *f, const struct incident *i, int others,
+                          struct problem_words *w)
 {
     incident_add_what_for_all(i, &w->what);
     if (*w->what.data >= 'a' && *w->what.data <= 'z')
@@ -232,7 +233,7 @@ static void word_incident(const struct incident *i, int others, struct problem_w
     add_common(i, &w->cause);
     if (others > 0)
         strbuf_addf(&w->cause, "; %d more incident%s", others, PLURAL_S(others));
-    strbuf_adds(&w->remedy, "see monitor incidents");
+    rule_add_hint(f, "see monitor incidents", w);
     w->chat.remedy = "";
 }
 
@@ -256,7 +257,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_adds(&w->what, WORDS_PARTIAL);
         break;
     case INCIDENT:
-        word_incident(p->incident, (int)p->value, w);
+        word_incident(f, p->incident, (int)p->value, w);
         break;
     case SILENT_STEP:
         break;

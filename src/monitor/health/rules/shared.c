@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "actions/command.h"
 #include "monitor/health/fault.h"
 
 #define BURST_SIGMAS 3.0
@@ -136,4 +137,9 @@ void rule_blame(const char *error, struct problem_words *w)
 {
     strbuf_adds(&w->cause, error);
     w->fault = fault_of_error(error);
+}
+
+void rule_add_hint(const struct figures *f, const char *text, struct problem_words *w)
+{
+    command_add_hint(f->inbox->commands.invocation, text, &w->remedy);
 }

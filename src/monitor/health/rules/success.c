@@ -3,6 +3,8 @@
 
 #include "monitor/health/rules/shared.h"
 
+#include "monitor/health/retried.h"
+
 /* For the first three, `value` is the share that has succeeded, and `limit` the percentage that it
  * is compared with. */
 enum kind {
@@ -131,6 +133,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_adds(&w->what, "refusals may be unknown");
         break;
     }
+    if (p->level < LEVEL_WARN && retried_count(f) > 0) /* they are in no share yet */
+        strbuf_addf(&w->what, "; %s retrying", format_count(retried_count(f)).text);
 }
 
 const struct health_rule rule_success = {.name = "success",

@@ -131,43 +131,21 @@ void parking_release(struct lane *const *lanes, size_t count, struct lane_env *e
     }
 }
 
-/* Returns the parked order that is first by `precedes`. */
-static struct parked find_first(struct lane *const *lanes, size_t count,
-                                bool (*precedes)(const struct slot *a, const struct slot *b))
+struct parked parking_worst(struct lane *const *lanes, size_t count)
 {
-    struct parked first = {0};
+    struct parked worst = {0};
 
     for (size_t i = 0; i < count; i++) {
         for (size_t k = 0; k < lanes[i]->slots.count; k++) {
             struct slot *slot = slots_at(&lanes[i]->slots, k);
 
-            if (is_parked_order(slot) && (!first.slot || precedes(slot, first.slot)))
-                first = (struct parked){lanes[i], slot};
+            if (!is_parked_order(slot))
+                continue;
+            if (!worst.slot || breaker_is_less_suspicious(&worst.slot->breaker, &slot->breaker))
+                worst = (struct parked){lanes[i], slot};
         }
     }
-    return first;
-}
-
-static bool is_worse(const struct slot *a, const struct slot *b)
-{
-    return breaker_is_less_suspicious(&b->breaker, &a->breaker);
-}
-
-static bool was_probed_later(const struct slot *a, const struct slot *b)
-{
-    return a->breaker.probed_ms > b->breaker.probed_ms;
-}
-
-struct parked parking_worst(struct lane *const *lanes, size_t count)
-{
-    return find_first(lanes, count, is_worse);
-}
-
-struct parked parking_last_probe(struct lane *const *lanes, size_t count)
-{
-    struct parked last = find_first(lanes, count, was_probed_later);
-
-    return last.slot && last.slot->breaker.probed_ms > 0 ? last : (struct parked){0};
+    return worst;
 }
 
 bool parking_is_used(const struct lane *lane)

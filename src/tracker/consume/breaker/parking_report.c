@@ -9,6 +9,7 @@
 
 #define LOOK_MS    1000  /* no line about records that wait if it is over sooner */
 #define RESTART_MS 30000 /* after so long, failures are no longer put down to a deployment */
+#define CHANGE_MS  10000 /* between two lines about an outage whose errors keep changing */
 
 /* The arguments of parking_report_log. */
 struct view {
@@ -20,9 +21,9 @@ struct view {
 };
 
 /* Only the beginning of an error counts as its cause: the rest may differ from order to order. */
-static void cause_of(const struct slot *slot, char *out, size_t size)
+static void cause_of(const char *error, char *out, size_t size)
 {
-    snprintf(out, size, "%.*s", (int)strcspn(slot->error, ":;"), slot->error);
+    snprintf(out, size, "%.*s", (int)strcspn(error, ":;"), error);
 }
 
 /* Says what happens to the parked orders, and when. */
@@ -57,6 +58,7 @@ static void log_parked(const struct view *v, const struct lane *lane, const stru
                              v->env->now_ms - o->first_failure_ms < RESTART_MS;
     LOCAL_STRBUF remedy = {0};
 
+    v->logged->said_ms = v->env->now_ms;
     add_remedy(v, slot, &remedy);
     log_with(v->env->log, EVENT_CIRCUIT_BREAKER_OPENED, error,
              LOG_INT("partition", lane->partition), LOG_INT("offset", slot->message.offset),
@@ -83,7 +85,7 @@ static bool warn_of_parked_in(const struct view *v, struct lane *lane)
         return false;
     lane->breaker.is_parking_logged = !lane->breaker.is_parking_logged;
     if (first)
-        cause_of(first, v->logged->why, sizeof(v->logged->why));
+        cause_of(first->error, v->logged->why, sizeof(v->logged->why));
     return true;
 }
 
@@ -108,20 +110,26 @@ static void name_suspect(const struct view *v)
     log_parked(v, worst.lane, worst.slot, error.data);
 }
 
-/* An outage may change its cause, and whoever has repaired the first one needs to hear of the next.
- * The probes show it. */
+/* An outage may change its cause, and whoever has repaired the first one needs to hear of the
+ * next. */
 static void name_new_cause(const struct view *v)
 {
-    struct parked probe = parking_last_probe(v->lanes, v->count);
+    const char *error = v->env->latest_error;
     char cause[sizeof(v->logged->why)];
+    struct parked worst;
 
-    if (!probe.slot || !probe.lane->breaker.is_parking_logged)
+    cause_of(error, cause, sizeof(cause));
+    if (!*error || strcmp(cause, v->logged->why) == 0)
         return;
-    cause_of(probe.slot, cause, sizeof(cause));
-    if (strcmp(cause, v->logged->why) == 0)
+    if (v->env->now_ms - v->logged->said_ms < CHANGE_MS)
+        return;
+    if (v->env->wall_ms - v->env->success_wall_ms < CHANGE_MS) /* that is no outage */
+        return;
+    worst = parking_worst(v->lanes, v->count);
+    if (!worst.slot || !worst.lane->breaker.is_parking_logged)
         return;
     memcpy(v->logged->why, cause, sizeof(cause));
-    log_parked(v, probe.lane, probe.slot, probe.slot->error);
+    log_parked(v, worst.lane, worst.slot, error);
     v->logged->named_suspect = 0;
 }
 
@@ -136,9 +144,9 @@ void parking_report_log(struct parking_report *logged, struct lane *const *lanes
             logged->named_suspect = 0; /* another line is now the latest */
         logged->has_parked |= lanes[i]->breaker.is_parking_logged;
     }
-    /* While orders still succeed, the choice changes from turn to turn. */
-    if (!logged->has_parked || !env->breaker.is_open)
+    if (!logged->has_parked)
         return;
     name_new_cause(&v);
-    name_suspect(&v);
+    if (env->breaker.is_open) /* while orders still succeed, the choice changes from turn to turn */
+        name_suspect(&v);
 }

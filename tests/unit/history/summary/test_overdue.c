@@ -88,10 +88,11 @@ TEST(an_order_is_compared_with_those_of_its_kind)
     assert_string_equal(overdue(), "stuck");
     overdue_name_longest(&tracked_take()->orders, tracked.now_ms, longest, sizeof(longest));
     assert_has(longest, "stuck, created 1 h");
-    assert_has(tracked_text("stuck", 0), "The limit for method CARD is 3 min: it is an estimate, "
+    assert_has(tracked_text("stuck", 0), "An order with method CARD counts as overdue after 3 min "
+                                         "in this status: it is an estimate, "
                                          "since 95% of 40 orders of this kind left this status");
-    assert_has(tracked_text("plain", 0),
-               "The limit is 6 days: it is an estimate, since 95% of 63 orders left");
+    assert_has(tracked_text("plain", 0), "counts as overdue after 6 days in this status: it is an "
+                                         "estimate, since 95% of 63 orders left");
     assert_string_equal(
         unjudged(),
         "not judged: 1 order in created for Voucher (oldest rare, 9 days): an estimate needs "
@@ -159,10 +160,10 @@ TEST(with_one_value_too_many_no_kind_has_an_estimate_and_the_user_learns_why)
     for (int i = 0; i < KINDS_MAX; i++)
         create(format_text("%d", i).text, format_text("kind %d", i).text, AGO(DAYS(1)));
     deliver(1, "kind 0", DAYS(1), HOURS(1));
-    assert_has(tracked_text("0", 0), "no limit for method kind 0:");
+    assert_has(tracked_text("0", 0), "No order with method kind 0 counts as overdue");
     assert_lacks(unjudged(), "values");
     create("last", "one more", AGO(HOURS(1)));
-    assert_has(tracked_text("0", 0), "There is no limit: ");
+    assert_has(tracked_text("0", 0), "No order counts as overdue in this status: ");
     assert_has(tracked_text("0", 0),
                ". The field method has more than 32 values, so it gives no kinds.");
     assert_has(unjudged(),
@@ -183,7 +184,7 @@ TEST(a_limit_of_several_days_keeps_its_hours)
 {
     TRACKED_WITH(.waits.overdue_after = "2d21h");
     EVENT("a", "paid");
-    assert_has(tracked_text("a", 0), "The limit is 2 days 21 h:");
+    assert_has(tracked_text("a", 0), "overdue after 2 days 21 h in");
 }
 
 TEST(working_days_leave_out_the_weekend_and_the_holidays)
@@ -195,7 +196,7 @@ TEST(working_days_leave_out_the_weekend_and_the_holidays)
     EVENT("wednesday 9", "paid", monday_ms - DAYS(5) + HOURS(9));
     EVENT("wednesday 11", "paid", monday_ms - DAYS(5) + HOURS(11));
     assert_string_equal(overdue(), "wednesday 9");
-    assert_has(tracked_text("wednesday 11", 0), "The limit is 2 working days");
+    assert_has(tracked_text("wednesday 11", 0), "overdue after 2 working days");
 }
 
 TEST(a_list_gives_a_limit_in_working_days_without_the_days_off)

@@ -20,41 +20,10 @@ static bool is_repaired;         /* those get it, too */
 static int placed;
 static size_t followed; /* batches of the journal */
 
-static void follow_journal(void)
-{
-    for (; followed < w->journal.count; followed++) {
-        const struct fake_batch *b = &w->journal.batches[followed];
-
-        for (size_t at = 0, len; at < b->len; at += len) {
-            struct journal_line line;
-
-            len = strcspn(b->lines + at, "\n") + 1;
-            assert_int_equal(journal_line_parse(&line, b->lines + at, len - 1), 0);
-            flow_summary_event(summary, &line, &(struct place){.len = len}, w->clock.wall);
-        }
-    }
-}
-
 static void follow_log(void *self, const struct log_entry *entry)
 {
-    LOCAL_STRBUF metadata = {0};
-    struct json_writer json = json_writer_on(&metadata);
-    bool is_metrics = entry->event == &log_events[EVENT_TRACKER_METRICS];
-
     (void)self;
-    if (entry->event->level == LOG_DEBUG)
-        return;
-    json_begin_object(&json, NULL);
-    for (const struct log_field *f = entry->fields; f < entry->fields + entry->field_count; f++) {
-        if (f->name && f->kind == LOG_FIELD_TEXT)
-            json_text(&json, f->name, f->text);
-        if (f->name && f->kind == LOG_FIELD_JSON)
-            json_raw(&json, f->name, f->text, strlen(f->text));
-    }
-    json_end_object(&json);
-    feed_log_error(summary, w->clock.wall, log_level_names[entry->event->level],
-                   entry->event->message, entry->error ? entry->error : "",
-                   is_metrics ? entry->fields[0].text : metadata.data);
+    feed_log_entry(summary, w->clock.wall, entry);
 }
 
 static struct fake_answer answer(enum result_kind kind, enum result_hint hint, int64_t after_ms)
@@ -129,7 +98,7 @@ static enum level live(int seconds, int orders_per_second)
         for (int k = 0; k < orders_per_second; k++)
             place("GOOD");
         world_run_for(w, 1000);
-        follow_journal();
+        feed_journal(summary, &w->journal, &followed, w->clock.wall);
         figures_take(&figures, summary, &usual_settings, w->clock.wall);
         health_take(&figures);
         worst = figures.health.level > worst ? figures.health.level : worst;
@@ -465,7 +434,7 @@ TEST(five_orders_that_fail_for_a_minute_are_a_warning_until_the_repair)
     assert_has(finding(HEALTH_PROCESSOR)->screen_text,
                " min; x, then Enter on a cause, lists them");
     problems_take(&problems, &figures);
-    assert_string_equal(problems_find(&problems, "processor")->list, "?refused");
+    assert_string_equal(problems_find(&problems, "processor")->list, "?orders&retrying");
     problems_release(&problems);
     openmetrics_write(&figures, METRICS_CLASSIC, &metrics);
     assert_has(metrics.data, "\norder_tracker_retrying_orders 5\n");

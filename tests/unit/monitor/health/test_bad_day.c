@@ -1,0 +1,399 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "monitor/health/health.h"
+#include "monitor/notify/chat_message.h"
+#include "monitor/report/openmetrics.h"
+#include "monitor/report/report.h"
+#include "support/feed_log.h"
+#include "support/flow_world.h"
+#include "support/test.h"
+#include "support/traced_shop.h"
+#include "support/usual_settings.h"
+
+/* The troubles of a bad day, with and without retry.keep_trying, and with one and two trackers.
+ * Real flows write the journals and the logs, and the rules judge them each second. */
+
+#define PER_SECOND 4 /* orders of the shop */
+
+/* How the endpoint behaves. */
+enum trouble {
+    NONE,
+    PROVIDER_DOWN, /* every second order gets 500 */
+    POISON,        /* one order gets 500 */
+    DATABASE_DOWN, /* all get 500 */
+    DEPLOYMENT,    /* all get 502 */
+    BAD_RELEASE,   /* all get 400 */
+    SLOW,          /* each takes two seconds, two at a time */
+};
+
+struct tracker {
+    struct world *world;
+    struct flow_summary *summary;
+    size_t followed; /* batches of the journal */
+    bool is_killed;
+};
+
+static struct tracker trackers[2];
+static int tracker_count;
+static struct flow_summary *all; /* of two trackers; otherwise that of the one */
+static struct figures figures;
+static struct problems problems;
+static struct announcer announcer;
+static struct strbuf chat; /* all messages, a line each */
+static enum trouble trouble;
+static int placed, poison;
+static int64_t now_ms;
+
+/* ---- the shop ---- */
+
+static struct fake_answer decide(void *ctx, const struct attempt *a)
+{
+    struct fake_answer answer = {.later = true, .after_ms = trouble == SLOW ? 2000 : 1};
+    int number = (int)strtol(a->order->id + strlen("A-"), NULL, 10);
+    bool is_of_provider = trouble == PROVIDER_DOWN && number % 4 < 2;
+
+    (void)ctx;
+    if (is_of_provider || (trouble == POISON && number == poison) || trouble == DATABASE_DOWN) {
+        answer.kind = ATTEMPT_RETRY;
+        answer.text = "answered 500: no connection";
+    } else if (trouble == DEPLOYMENT) {
+        answer.kind = ATTEMPT_RETRY;
+        answer.hint = HINT_NO_SERVICE;
+        answer.text = "answered 502: Bad Gateway";
+    } else if (trouble == BAD_RELEASE) {
+        answer.kind = ATTEMPT_REJECT;
+        answer.text = "answered 400: vat_id is required";
+    }
+    return answer;
+}
+
+static void follow_log(void *self, const struct log_entry *entry)
+{
+    struct tracker *t = self;
+
+    feed_log_entry(t->summary, t->world->clock.wall, entry);
+}
+
+static void start_tracker(int number, bool keeps_trying)
+{
+    static const char *const paths[ORDER_PATH_COUNT] = {
+        [ORDER_PATH_ID] = "id", [ORDER_PATH_TIME] = "at"};
+    struct tracker *t = &trackers[number];
+    struct world *w;
+
+    *t = (struct tracker){.summary = flow_summary_new(10, 10)};
+    t->summary->late_ms = usual_settings.latency_warn_ms;
+    t->summary->name = number == 0 ? "a" : "b";
+    if (all)
+        flow_summary_join(all, t->summary);
+    world_set_up((void **)&t->world);
+    w = t->world;
+    w->policy.lane.format = order_format_make(ORDER_JSON, paths);
+    w->policy.lane.ordering = LANE_ORDER_NONE;
+    w->policy.lane.window = 256;
+    w->policy.lane.max_in_flight = (size_t)(2 / tracker_count);
+    w->policy.lane.retry.initial_delay_ms = 100;
+    w->policy.lane.keep_trying_ms = keeps_trying ? 6 * HOUR_MS : 0;
+    w->policy.max_buffered_bytes = 64 << 20;
+    w->processor.decide = decide;
+    w->log_port = (struct log){.write = follow_log, .self = t};
+    now_ms = w->clock.wall;
+    feed_log(t->summary, now_ms, "INFO", "tracker started",
+             keeps_trying ? "{\"processor\":\"http\",\"keep_trying\":\"6h\"}"
+                          : "{\"processor\":\"http\"}");
+    world_begin(w);
+    fake_source_assign(&w->source, number, tracker_count == 1 ? 1 : number);
+    world_settle(w);
+}
+
+static void place(void)
+{
+    int partition = placed % 2;
+    char value[80];
+
+    snprintf(value, sizeof(value), "{\"id\":\"A-%d\",\"at\":%lld}", placed++, (long long)now_ms);
+    fake_source_add(&trackers[partition % tracker_count].world->source, partition, value);
+}
+
+static void tell_chat(void)
+{
+    struct chat_message message = {0};
+
+    problems_take(&problems, &figures);
+    announcer_observe(&announcer, &problems, &figures, now_ms);
+    if (!announcer_announce(&announcer))
+        return;
+    chat_message_of_news(&message, &announcer, &figures, (struct chat_sender){"shop-1", ""});
+    strbuf_adds(&chat, message.title);
+    ARRAY_EACH (line, &message.lines)
+        strbuf_addf(&chat, " / %s", line->text);
+    strbuf_addc(&chat, '\n');
+    announcer_delivered(&announcer);
+    chat_message_release(&message);
+}
+
+/* Returns the worst verdict of that time. */
+static enum level live(enum trouble now, int seconds)
+{
+    enum level worst = LEVEL_OK;
+
+    trouble = now;
+    for (int i = 0; i < seconds; i++) {
+        for (int k = 0; k < PER_SECOND; k++)
+            place();
+        now_ms += 1000;
+        for (struct tracker *t = trackers; t < trackers + tracker_count; t++) {
+            if (!t->is_killed)
+                world_run_for(t->world, 1000);
+            feed_journal(t->summary, &t->world->journal, &t->followed, now_ms);
+        }
+        figures_take(&figures, all, &usual_settings, now_ms);
+        health_take(&figures);
+        tell_chat();
+        worst = figures.health.level > worst ? figures.health.level : worst;
+    }
+    return worst;
+}
+
+static void open_shop(int count, bool keeps_trying)
+{
+    tracker_count = count;
+    all = count > 1 ? flow_summary_new(10, 10) : NULL;
+    if (all)
+        all->late_ms = usual_settings.latency_warn_ms;
+    for (int i = 0; i < count; i++)
+        start_tracker(i, keeps_trying);
+    all = all ? all : trackers[0].summary;
+    announcer = (struct announcer){.hold_ms = 30000};
+    placed = 0;
+    assert_int_equal(live(NONE, 70), LEVEL_OK);
+    poison = placed;
+}
+
+static int close_shop(void **state)
+{
+    (void)state;
+    figures_release(&figures);
+    problems_release(&problems);
+    announcer_release(&announcer);
+    strbuf_release(&chat);
+    if (tracker_count > 1)
+        flow_summary_free(all);
+    for (; tracker_count > 0; tracker_count--) {
+        world_tear_down((void **)&trackers[tracker_count - 1].world);
+        flow_summary_free(trackers[tracker_count - 1].summary);
+    }
+    return 0;
+}
+
+EACH_TEST(NULL, close_shop)
+
+static const char *leading_text(void)
+{
+    const struct note *note = notes_find(&figures.health.notes, NOTE_RETRYING);
+
+    if (figures.health.level == LEVEL_OK)
+        return note ? note->text : "";
+    return figures.health.findings[figures.health.reason].text;
+}
+
+/* ---- the table ---- */
+
+enum setting { WITHOUT = 1, WITH = 2, BOTH = WITHOUT | WITH };
+
+static const struct scene {
+    const char *name;
+    enum setting setting;
+    struct {
+        enum trouble trouble;
+        int seconds;
+    } steps[2];
+    enum level worst, last; /* of the last step */
+    int rule;               /* that leads in the end */
+    const char *says;       /* that alarm, or else the note */
+} scenes[] = {
+    {"a deployment", BOTH, {{DEPLOYMENT, 25}}, LEVEL_WARN, LEVEL_WARN, HEALTH_PROCESSOR, "502"},
+    {"a long one", BOTH, {{DEPLOYMENT, 50}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_PROCESSOR, "502"},
+    {"one that is over", WITH, {{DEPLOYMENT, 20}, {NONE, 15}}, LEVEL_OK, LEVEL_OK, 0, ""},
+    {"one that is over", WITHOUT, {{DEPLOYMENT, 20}, {NONE, 75}}, LEVEL_WARN, LEVEL_OK, 0, ""},
+    {"a bad release",
+     WITH,
+     {{DEPLOYMENT, 20}, {BAD_RELEASE, 15}},
+     LEVEL_CRIT,
+     LEVEL_CRIT,
+     HEALTH_SUCCESS,
+     "have succeeded"},
+    {"a bad release",
+     WITHOUT,
+     {{DEPLOYMENT, 20}, {BAD_RELEASE, 15}},
+     LEVEL_CRIT,
+     LEVEL_CRIT,
+     HEALTH_PROCESSOR,
+     "400"},
+    {"a new cause",
+     BOTH,
+     {{DEPLOYMENT, 20}, {DATABASE_DOWN, 45}},
+     LEVEL_CRIT,
+     LEVEL_CRIT,
+     HEALTH_PROCESSOR,
+     "500"},
+    {"the database", BOTH, {{DATABASE_DOWN, 30}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_PROCESSOR, "500"},
+    {"it is back", WITH, {{DATABASE_DOWN, 30}, {NONE, 15}}, LEVEL_OK, LEVEL_OK, 0, ""},
+    {"a provider",
+     WITH,
+     {{PROVIDER_DOWN, 80}},
+     LEVEL_WARN,
+     LEVEL_WARN,
+     HEALTH_PROCESSOR,
+     "160 orders are being retried"},
+    {"a provider", WITHOUT, {{PROVIDER_DOWN, 80}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_SUCCESS, "50."},
+    {"a poison order", WITH, {{POISON, 80}}, LEVEL_OK, LEVEL_OK, 0, "1 order is being retried"},
+    {"a poison order", WITHOUT, {{POISON, 80}}, LEVEL_WARN, LEVEL_WARN, HEALTH_DLQ, "refused"},
+};
+
+static bool holds(const struct scene *s, enum level worst)
+{
+    const struct health *h = &figures.health;
+
+    if (worst != s->worst || h->level != s->last || !strstr(leading_text(), s->says))
+        return false;
+    return h->level == LEVEL_OK || h->reason == s->rule;
+}
+
+static int play(const struct scene *s, int count, enum setting setting)
+{
+    enum level worst;
+    bool is_right;
+
+    open_shop(count, setting == WITH);
+    worst = live(s->steps[0].trouble, s->steps[0].seconds);
+    if (s->steps[1].seconds)
+        worst = live(s->steps[1].trouble, s->steps[1].seconds);
+    is_right = holds(s, worst);
+    if (!is_right)
+        print_error("%s, %d trackers, %s the setting: at worst %s, and then %s %s: %s\n", s->name,
+                    count, setting == WITH ? "with" : "without", level_names[worst],
+                    level_names[figures.health.level], health_rules[figures.health.reason]->name,
+                    leading_text());
+    close_shop(NULL);
+    return !is_right;
+}
+
+TEST(each_trouble_has_the_level_and_the_leading_alarm_that_a_person_needs)
+{
+    int wrong = 0;
+
+    for (const struct scene *s = scenes; s < scenes + sizeof(scenes) / sizeof(*scenes); s++) {
+        for (int count = 1; count <= 2; count++) {
+            wrong += s->setting & WITH ? play(s, count, WITH) : 0;
+            wrong += s->setting & WITHOUT ? play(s, count, WITHOUT) : 0;
+        }
+    }
+    assert_int_equal(wrong, 0);
+}
+
+TEST(a_handler_with_a_backlog_is_not_called_silent)
+{
+    for (int i = 0; i < 4; i++) {
+        open_shop(1 + i % 2, i / 2);
+        live(SLOW, 120);
+        assert_has(figures.health.findings[HEALTH_PROCESSOR].text, "has had a backlog");
+        close_shop(NULL);
+    }
+}
+
+/* ---- two trackers ---- */
+
+static int count_of(const char *text, const char *part)
+{
+    int count = 0;
+
+    for (; (text = strstr(text, part)); text++)
+        count++;
+    return count;
+}
+
+TEST(the_same_outage_at_two_trackers_is_one_alarm_with_the_sum)
+{
+    const struct health_finding *found = &figures.health.findings[HEALTH_PROCESSOR];
+
+    open_shop(2, false);
+    live(DEPLOYMENT, 100);
+    assert_has(found->text, "a, b: Orders cannot be processed");
+    assert_int_equal(found->count, figures.lag.messages);
+    live(NONE, 200);
+    assert_int_equal(count_of(chat.data, "Orders cannot be processed"), 1);
+    assert_int_equal(count_of(chat.data, "Orders are processed again"), 1);
+    assert_lacks(chat.data, "Still open: a");
+}
+
+TEST(the_json_keeps_the_entry_of_one_tracker)
+{
+    LOCAL_STRBUF json = {0};
+
+    open_shop(2, true);
+    live(PROVIDER_DOWN, 80);
+    report_json(&figures, &json);
+    assert_has(json.data, "\"tracker\":\"a\",\"text\":\"a: 80 orders are being retried");
+    assert_lacks(json.data, "160 orders are");
+}
+
+static void kill_tracker(struct tracker *t)
+{
+    t->is_killed = true;
+    t->summary->events_reader.writer = WRITER_GONE;
+}
+
+TEST(a_tracker_that_is_killed_in_an_outage_leaves_no_alarm_about_the_handler)
+{
+    LOCAL_STRBUF metrics = {0};
+
+    open_shop(2, true);
+    live(DATABASE_DOWN, 30);
+    kill_tracker(&trackers[1]);
+    live(NONE, 15);
+    assert_has(leading_text(), "b: The tracker was killed");
+    assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_OK);
+    openmetrics_write(&figures, METRICS_CLASSIC, &metrics);
+    assert_has(metrics.data, "order_tracker_retrying_orders{tracker=\"a\"} 0");
+    assert_lacks(metrics.data, "order_tracker_retrying_orders{tracker=\"b\"}");
+}
+
+TEST(the_end_of_a_second_tracker_is_news)
+{
+    open_shop(2, true);
+    kill_tracker(&trackers[1]);
+    live(NONE, 60);
+    assert_has(chat.data, "b: The tracker was killed");
+    kill_tracker(&trackers[0]);
+    live(NONE, 60);
+    assert_has(chat.data, "\na, b: The tracker was killed");
+}
+
+/* ---- the chat ---- */
+
+TEST(a_message_has_no_member_of_a_log_line)
+{
+    open_shop(1, true);
+    feed_log_error(all, now_ms, "ERROR", "commit failed", "not allowed", "{\"partition\":3}");
+    live(NONE, 50);
+    assert_has(figures.health.findings[HEALTH_ERRORS].text, "partition=3");
+    assert_has(chat.data, "Details: commit failed: not allowed.");
+}
+
+TEST(a_problem_whose_end_is_held_back_is_not_called_open)
+{
+    open_shop(2, true);
+    feed_log(trackers[0].summary, now_ms, "WARN", log_events[EVENT_OFFSETS_SKIPPED].message,
+             "{}"); /* it stays WARN */
+    for (int i = 0; i < 2; i++) {
+        live(PROVIDER_DOWN, 110);
+        live(NONE, 120);
+    }
+    strbuf_reset(&chat);
+    kill_tracker(&trackers[1]);
+    live(NONE, 60);
+    assert_has(chat.data, "The tracker was killed");
+    assert_lacks(chat.data, "orders wait to be processed");
+}
