@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "config/key.h"
+#include "settings/max_rate.h"
 
 #define HANDOVER_MAX_MS 30000
 
@@ -24,6 +25,16 @@ int64_t policy_handover_ms(const struct config *cfg)
     return MIN(cfg->tracker.drain_timeout_ms, limit_ms);
 }
 
+/* processors_check has refused a wrong rate. */
+static int64_t gap_us(const struct config *cfg)
+{
+    int64_t us = 0;
+
+    if (cfg->processor.kind == PROCESSOR_HTTP || cfg->processor.kind == PROCESSOR_COMMAND)
+        max_rate_read(cfg->processor.max_rate, &us, NULL);
+    return us;
+}
+
 struct consume_policy policy_of(const struct config *cfg, bool had_order)
 {
     enum processor_kind kind = cfg->processor.kind;
@@ -37,6 +48,7 @@ struct consume_policy policy_of(const struct config *cfg, bool had_order)
         .lane.drain_timeout_ms = cfg->tracker.drain_timeout_ms,
         .lane.max_in_flight = (size_t)cfg->processor.max_in_flight,
         .lane.timeout_ms = kind == PROCESSOR_HTTP ? cfg->processor.timeout_ms : 0,
+        .lane.gap_us = gap_us(cfg),
         .lane.retry = cfg->retry,
         .lane.keep_trying_ms = config_deferring_ms(cfg),
         .lane.trusts_any_conflict = cfg->processor.assume_success == ASSUME_ANY_409,

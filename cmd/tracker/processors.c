@@ -23,16 +23,19 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/list.h"
 #include "base/mem.h"
 #include "config/reference.h"
 #include "config/value.h"
 #include "policy.h"
+#include "settings/max_rate.h"
 
 static int resolve(const char *key, char **value, struct err *e)
 {
+    bool is_url = list_has("processor.url, processor.proxy, processor.oauth_token_url", key);
     LOCAL_STRBUF text = {0};
 
-    if (reference_expand(*value, strcmp(key, "processor.url") == 0, &text, e) < 0)
+    if (reference_expand(*value, is_url, &text, e) < 0)
         return err_wrap(e, "%s", key);
     mem_replace(value, strbuf_text(&text));
     return 0;
@@ -68,6 +71,11 @@ static void complete_watch(struct config *cfg)
 static int complete_http(struct config *cfg, struct err *e)
 {
     if (resolve("processor.url", &cfg->processor.url, e) < 0 ||
+        resolve("processor.proxy", &cfg->processor.proxy, e) < 0 ||
+        resolve("processor.oauth_token_url", &cfg->processor.oauth_token_url, e) < 0 ||
+        resolve("processor.oauth_client_id", &cfg->processor.oauth_client_id, e) < 0 ||
+        resolve("processor.oauth_scope", &cfg->processor.oauth_scope, e) < 0 ||
+        resolve("processor.oauth_params", &cfg->processor.oauth_params, e) < 0 ||
         resolve("processor.token_file", &cfg->processor.token_file, e) < 0 ||
         resolve("processor.ca_file", &cfg->processor.ca_file, e) < 0 ||
         resolve("processor.cert_file", &cfg->processor.cert_file, e) < 0 ||
@@ -87,9 +95,18 @@ int processors_complete_settings(struct config *cfg, struct err *e)
 
 int processors_check(const struct config *cfg, struct err *e)
 {
-    const struct processor_options options = {.settings = &cfg->processor};
+    const struct processor_options options = {.settings = &cfg->processor,
+                                              .read_secret = reference_read_secret};
+    enum processor_kind kind = cfg->processor.kind;
+    int64_t gap_us;
 
-    if (cfg->processor.kind != PROCESSOR_HTTP)
+    if (kind != PROCESSOR_HTTP && kind != PROCESSOR_COMMAND)
+        return 0;
+    if (max_rate_read(cfg->processor.max_rate, &gap_us, e) < 0)
+        return err_wrap(e, "processor.max_rate: %s (from %s)",
+                        value_quote(cfg->processor.max_rate).text,
+                        config_origin(cfg, "processor.max_rate"));
+    if (kind != PROCESSOR_HTTP)
         return 0;
     /* The error of value_check_url could show a secret. */
     if (!*cfg->processor.url || value_check_url(cfg->processor.url, NULL) < 0)
@@ -112,7 +129,8 @@ int processors_open(struct processors *p, const struct config *cfg, int wake_fd,
                                               .clock = clock_system(),
                                               .log = log,
                                               .wake_fd = wake_fd,
-                                              .queue_ms = queue_ms(cfg)};
+                                              .queue_ms = queue_ms(cfg),
+                                              .read_secret = reference_read_secret};
 
     switch (cfg->processor.kind) {
     case PROCESSOR_SIMULATE:

@@ -32,6 +32,7 @@ struct key {
     const char *choices[6]; /* ends with NULL */
     size_t offset;          /* of the member in struct config */
     bool is_secret;         /* a KEY_TEXT that is masked; its `check` must not quote it */
+    bool takes_pairs;       /* a KEY_TEXT that a file may have as a mapping: see header_list.h */
     const char *help;       /* see config/help.h */
     const char *follows;    /* while the value is empty, the key takes the value of this one */
     /* Used if key_variable is not set in the environment; or NULL. It is set for other programs,

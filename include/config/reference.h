@@ -22,6 +22,9 @@
  * ab%2Fcd, stays as it is; url_read_login_literally gives its other meaning. */
 int reference_expand(const char *text, bool is_url, struct strbuf *out, struct err *e);
 
+/* The same for a text that is no URL. */
+int reference_read_secret(const char *text, struct strbuf *out, struct err *e);
+
 /* Returns true if `text` has a ${ that begins no reference and is not written as $${. */
 bool reference_is_misspelt(const char *text);
 

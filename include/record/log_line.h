@@ -67,6 +67,8 @@ struct log_metrics {
     int64_t lanes_blocked;
     int64_t dlq_pending;
     struct processor_metrics processor;
+    double max_rate;       /* attempts per second; 0: processor.max_rate is not set */
+    bool is_max_rate_used; /* most of it, since the previous metrics line */
     struct open_transaction open_transaction;
     struct {
         int32_t partition;

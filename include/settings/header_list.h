@@ -37,7 +37,11 @@ bool header_list_has(const char *list, const char *name);
  * -1 with ERR_USAGE if the tracker cannot send the header, or the list has no room for it. */
 int header_list_add(struct strbuf *list, const char *name, const char *value, struct err *e);
 
-/* The same for one header that is written as "Name: value". */
+/* The same without a check, for other lists of names and values. Returns false, and appends
+ * nothing, if header_list_next would not find the name. */
+bool header_list_add_pair(struct strbuf *list, const char *name, const char *value);
+
+/* Like header_list_add, for one header that is written as "Name: value". */
 int header_list_add_line(struct strbuf *list, const char *line, struct err *e);
 
 /* Returns 0, or -1 with ERR_USAGE if header_list_add would refuse one of the headers. */

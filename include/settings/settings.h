@@ -142,6 +142,17 @@ struct processor_settings {
     char *ca_file;
     char *cert_file;
     char *key_file;
+    char *method;   /* POST, PUT or PATCH */
+    char *path;     /* see tracker/processor/http_path.h */
+    char *statuses; /* see tracker/processor/http_statuses.h */
+    char *max_rate; /* see settings/max_rate.h */
+    char *proxy;
+    char *oauth_token_url;
+    char *oauth_client_id;
+    char *oauth_client_secret; /* with its references, since it is read for each token */
+    char *oauth_scope;
+    char *oauth_params;      /* as settings/header_list.h has them */
+    char *oauth_send_secret; /* header or body */
     bool short_id;
     enum assume_success assume_success;
     int64_t connect_timeout_ms;

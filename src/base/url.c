@@ -9,8 +9,14 @@
 
 void url_add_encoded(struct strbuf *out, const char *text)
 {
-    for (const char *p = text; *p; p++)
-        strbuf_addf(out, strchr(UNRESERVED, *p) ? "%c" : "%%%02X", (unsigned char)*p);
+    while (*text) {
+        size_t plain = strspn(text, UNRESERVED);
+
+        strbuf_add(out, text, plain);
+        text += plain;
+        if (*text)
+            strbuf_addf(out, "%%%02X", (unsigned char)*text++);
+    }
 }
 
 bool url_read_login_literally(struct strbuf *url)

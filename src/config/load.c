@@ -35,10 +35,10 @@ struct file {
     struct err *e;
     size_t setting_count; /* of a properties file, so far */
     yaml_document_t document;
-    const char *section;   /* the current one */
-    const char *within;    /* in the section `trace`: the names down to the current mapping */
-    enum topic_role role;  /* of the topics in that mapping */
-    struct strbuf headers; /* of processor.headers, so far */
+    const char *section;  /* the current one */
+    const char *within;   /* in the section `trace`: the names down to the current mapping */
+    enum topic_role role; /* of the topics in that mapping */
+    struct strbuf pairs;  /* of the mapping that is read, such as the headers */
 };
 
 /* "FILE:LINE" */
@@ -135,7 +135,7 @@ static int finish(struct file *f, const char *path, int rc)
         secret_note_exposed(f->cfg, path, strbuf_text(&f->path));
     strbuf_release(&f->path);
     strbuf_release(&f->text);
-    strbuf_release(&f->headers);
+    strbuf_release(&f->pairs);
     return rc;
 }
 
@@ -502,7 +502,7 @@ static int take_header(struct file *f, const char *name, const yaml_node_t *valu
 
     if (text && yaml_text_is_null(value))
         text = "";
-    if (!text || header_list_add(&f->headers, name, text, f->e) < 0)
+    if (!text || header_list_add(&f->pairs, name, text, f->e) < 0)
         return refuse_within(f, HEADERS);
     return 0;
 }
@@ -520,7 +520,7 @@ static int take_header_element(struct file *f, const yaml_node_t *node)
         return refuse_within(f, HEADERS);
     }
     line = secret_text(node, f->e);
-    if (!line || header_list_add_line(&f->headers, line, f->e) < 0)
+    if (!line || header_list_add_line(&f->pairs, line, f->e) < 0)
         return refuse_within(f, HEADERS);
     return 0;
 }
@@ -540,7 +540,7 @@ static int take_header_line(struct file *f, const yaml_node_t *node)
 
     if (!text)
         return refuse_within(f, HEADERS);
-    strbuf_adds(&f->headers, text);
+    strbuf_adds(&f->pairs, text);
     return 0;
 }
 
@@ -550,7 +550,7 @@ static int take_headers(struct file *f, const yaml_node_t *value)
     struct place place = place_of(f);
     int rc;
 
-    strbuf_reset(&f->headers);
+    strbuf_reset(&f->pairs);
     if (value->type == YAML_SEQUENCE_NODE)
         rc = take_header_elements(f, value);
     else if (value->type == YAML_MAPPING_NODE || yaml_text_is_null(value))
@@ -559,8 +559,8 @@ static int take_headers(struct file *f, const yaml_node_t *value)
         rc = take_header_line(f, value);
     if (rc < 0)
         return -1;
-    return config_set(f->cfg, HEADERS, strbuf_text(&f->headers), place.text, f->e) < 0 ? refuse(f)
-                                                                                       : 0;
+    return config_set(f->cfg, HEADERS, strbuf_text(&f->pairs), place.text, f->e) < 0 ? refuse(f)
+                                                                                     : 0;
 }
 
 /* ---- Settings ---- */
@@ -596,6 +596,28 @@ static int take_list(struct file *f, const char *name, const yaml_node_t *list)
     return config_set(f->cfg, name, strbuf_text(&text), place.text, f->e) < 0 ? refuse(f) : 0;
 }
 
+static int take_pair(struct file *f, const char *name, const yaml_node_t *value)
+{
+    const char *text = scalar_text(value, f->e);
+
+    if (!text)
+        return refuse_within(f, value_name(name).text);
+    if (header_list_add_pair(&f->pairs, name, yaml_text_is_null(value) ? "" : text))
+        return 0;
+    err_set(f->e, ERR_USAGE, "a name may have only letters, digits and signs such as - or _");
+    return refuse_within(f, value_name(name).text);
+}
+
+static int take_pairs(struct file *f, const char *name, const yaml_node_t *mapping)
+{
+    struct place place = place_of(f);
+
+    strbuf_reset(&f->pairs);
+    if (each_pair(f, name, mapping, take_pair) < 0)
+        return -1;
+    return config_set(f->cfg, name, strbuf_text(&f->pairs), place.text, f->e) < 0 ? refuse(f) : 0;
+}
+
 static bool takes_commas(const struct key *key)
 {
     return key_is_path(key) || key->check == value_check_durations ||
@@ -614,6 +636,8 @@ static int take_key(struct file *f, const char *leaf, const yaml_node_t *value)
         return each_pair(f, name.data, value, take_property);
     if (known && key_is_headers(known))
         return take_headers(f, value);
+    if (known && known->takes_pairs && value->type == YAML_MAPPING_NODE)
+        return take_pairs(f, name.data, value);
     if (known && known->check == value_check_names && value->type == YAML_SEQUENCE_NODE)
         return take_list(f, name.data, value);
     if (known && yaml_text_is_null(value)) {

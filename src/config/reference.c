@@ -140,6 +140,11 @@ int reference_expand(const char *text, bool is_url, struct strbuf *out, struct e
     return 0;
 }
 
+int reference_read_secret(const char *text, struct strbuf *out, struct err *e)
+{
+    return reference_expand(text, false, out, e);
+}
+
 bool reference_is_misspelt(const char *text)
 {
     for (const char *at = text; (at = strstr(at, "${")); at += 2)

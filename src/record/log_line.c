@@ -101,6 +101,14 @@ static void read_partition(struct log_metrics *m, const cJSON *object)
     m->partition_count++;
 }
 
+static void read_max_rate(struct log_metrics *m, const cJSON *object)
+{
+    double per_second = cJSON_GetNumberValue(json_doc_get(object, "per_second"));
+
+    m->max_rate = per_second >= 1e-6 && per_second <= 1e6 ? per_second : 0;
+    m->is_max_rate_used = m->max_rate > 0 && cJSON_IsTrue(json_doc_get(object, "used"));
+}
+
 bool log_line_changes_group(const struct log_line *line, const char *last_group)
 {
     if (line->event == EVENT_JOURNAL_OPENED)
@@ -146,6 +154,7 @@ void log_line_metrics(const struct log_line *line, struct log_metrics *m)
     m->processor.p99 = rounded_or_unknown(times, "p99");
     m->processor.is_unavailable =
         cJSON_IsTrue(json_doc_get(line->metadata, "processor_unavailable"));
+    read_max_rate(m, json_doc_get(line->metadata, "max_rate"));
     open_transaction_read(&m->open_transaction, line->metadata);
     m->has_no_partition = cJSON_IsArray(partitions) && !partitions->child;
     m->assigned = cJSON_GetArraySize(partitions);

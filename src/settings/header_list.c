@@ -99,6 +99,11 @@ static int count_headers(const char *list)
 
 /* ---- checking ---- */
 
+static bool is_name(const char *name)
+{
+    return *name && !name[strspn(name, name_letters)];
+}
+
 static bool is_owned(const char *name)
 {
     for (size_t i = 0; i < sizeof(owned_names) / sizeof(owned_names[0]); i++)
@@ -126,7 +131,7 @@ static int check_header(const char *list, const char *name, const char *value, s
 
     if (number > HEADER_LIST_MAX)
         return err_set(e, ERR_USAGE, "too many headers (allowed: up to %d)", HEADER_LIST_MAX);
-    if (!*name || name[strspn(name, name_letters)])
+    if (!is_name(name))
         return err_set(e, ERR_USAGE,
                        "header %d has no valid name (allowed: Name: value, as in x-api-key: abc)",
                        number);
@@ -155,10 +160,10 @@ static int check_size(size_t bytes, struct err *e)
 
 /* ---- writing ---- */
 
-int header_list_add(struct strbuf *list, const char *name, const char *value, struct err *e)
+bool header_list_add_pair(struct strbuf *list, const char *name, const char *value)
 {
-    if (check_size(strlen(value), e) < 0 || check_header(strbuf_text(list), name, value, e) < 0)
-        return -1;
+    if (!is_name(name))
+        return false;
     if (list->len > 0) /* a backslash at the end of the last value must not touch the comma */
         strbuf_adds(list, list->data[list->len - 1] == '\\' ? " , " : ", ");
     strbuf_addf(list, "%s: ", name);
@@ -167,6 +172,14 @@ int header_list_add(struct strbuf *list, const char *name, const char *value, st
             strbuf_addc(list, '\\');
         strbuf_addc(list, *p);
     }
+    return true;
+}
+
+int header_list_add(struct strbuf *list, const char *name, const char *value, struct err *e)
+{
+    if (check_size(strlen(value), e) < 0 || check_header(strbuf_text(list), name, value, e) < 0)
+        return -1;
+    header_list_add_pair(list, name, value);
     return check_size(list->len, e);
 }
 

@@ -261,6 +261,7 @@ struct figures {
     bool is_handler_down;   /* orders are parked or wait, and the handler has not recovered */
     bool may_be_deployment; /* that has only just begun, and the endpoint may be restarting */
     bool is_only_retrying;  /* the handler works, but the journal waits for retried orders */
+    bool is_held_by_rate;   /* orders wait, because processor.max_rate is used up */
     int64_t failing_ms;     /* for how long all attempts have failed; -1: they have not */
 
     const struct pause_report *pause; /* NULL unless this one tracker runs and is paused */

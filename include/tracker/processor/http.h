@@ -1,5 +1,7 @@
 #pragma once
 
+#include <strings.h>
+
 #include "base/err.h"
 #include "port/processor.h"
 
@@ -11,8 +13,18 @@ struct http;
 /* The version of libcurl. NULL if this build has no libcurl: then http_check and http_open fail. */
 const char *http_library_version(void);
 
-/* Checks the URL and reads the files. Returns 0, or -1 with ERR_USAGE, which names the setting. */
+/* True if the method is PUT or PATCH, so that a request replaces what an earlier one has stored. */
+static inline bool http_overwrites(const struct processor_settings *s)
+{
+    return strcasecmp(s->method, "PUT") == 0 || strcasecmp(s->method, "PATCH") == 0;
+}
+
+/* Checks the settings and reads the files. Returns 0, or -1 with ERR_USAGE, which names the
+ * setting. */
 int http_check(const struct processor_options *options, struct err *e);
+
+/* Waits for one token of processor.oauth_token_url, and drops it. Returns 0, or -1 with `e`. */
+int http_try_token(const struct processor_options *options, struct err *e);
 
 /* Fills `port`, which is valid until http_close. Returns NULL with `e` if the URL is invalid or the
  * thread cannot be started. */

@@ -6,6 +6,7 @@
 #include "base/strbuf.h"
 #include "port/processor.h"
 #include "tracker/processor/http_secrets.h"
+#include "tracker/processor/http_statuses.h"
 
 /* What the answer of an endpoint means. This is the only place that knows HTTP statuses: the flow
  * gets a kind of result and a hint (port/processor.h). Needs no libcurl. Pure. */
@@ -30,6 +31,7 @@ struct http_answer {
     struct strbuf more;     /* what follows that, for the explanation */
     bool is_cut;            /* the body is longer than both */
     bool lacked_others;     /* the last request had no lines that begin with HTTP_OTHERS */
+    bool had_old_token;     /* that was refused, and the tracker has a newer one */
     char why[256];          /* the error, unless HTTP_ANSWERED */
 };
 
@@ -40,6 +42,9 @@ struct http_context {
     const char *order;           /* the body of the request; may be NULL */
     size_t order_len;
     bool has_accepted; /* the endpoint has accepted an order since the start */
+
+    enum http_meaning listed; /* what processor.statuses says about the status of this answer */
+    int rejected_in_a_row;    /* answers with a status listed as `reject` since the last success */
 };
 
 /* Fills all of `r` except the tag. r->receipt borrows from `a`. */

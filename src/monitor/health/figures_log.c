@@ -244,8 +244,10 @@ static void take_handler(struct figures *f, const struct flow_summary *d)
         f->failing_ms = -1;
     f->may_be_deployment =
         f->is_handler_down && log->may_be_deployment && f->processor_down_ms < DEPLOYMENT_MS;
+    f->is_held_by_rate = is_current && log->metrics.is_max_rate_used &&
+                         (double)f->lag.messages > log->metrics.max_rate;
     /* The rule `processor` then says why no offset advances, and how bad that is. */
-    if (f->is_only_retrying || f->may_be_deployment)
+    if (f->is_only_retrying || f->may_be_deployment || f->is_held_by_rate)
         f->lag.is_frozen = false;
 }
 
@@ -346,6 +348,7 @@ static void add_tracker(struct figures *f, const struct figures *t)
     f->is_handler_down |= t->is_handler_down;
     f->may_be_deployment |= t->may_be_deployment; /* each tracker is also judged by itself */
     f->is_only_retrying |= t->is_only_retrying;
+    f->is_held_by_rate |= t->is_held_by_rate;
     f->is_excused |= t->is_excused;
 }
 
@@ -413,7 +416,7 @@ static enum flow_state state_of(const struct figures *f, const struct flow_summa
         return FLOW_QUIET;
     if (!log_fresh)
         return FLOW_STALE;
-    if (f->is_only_retrying)
+    if (f->is_only_retrying || f->is_held_by_rate)
         return FLOW_LIVE;
     if (f->lag.messages < 0)
         return f->is_part && d->log.metrics.has_no_partition ? FLOW_IDLE : FLOW_QUIET;

@@ -1,6 +1,7 @@
 #include "tracker/processor/http.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -14,7 +15,9 @@
 #include "tracker/processor/http_answer.h"
 #include "tracker/processor/http_explain.h"
 #include "tracker/processor/http_internal.h"
+#include "tracker/processor/http_proxy.h"
 #include "tracker/processor/http_request.h"
+#include "tracker/processor/oauth_message.h"
 
 #define SPARE_BYTES ((size_t)64 << 10) /* a larger body buffer is not kept for later calls */
 
@@ -54,15 +57,48 @@ static void log_omitted(const struct http *h, const struct http_call *c, const c
              LOG_INT("offset", c->offset));
 }
 
+/* The body of a tombstone is `null`, and would overwrite the stored order. */
+static int make_path(const struct http *h, const struct attempt *a, struct strbuf *out,
+                     struct err *e)
+{
+    strbuf_reset(out);
+    if (!a->message->value && http_overwrites(h->o.settings))
+        return err_set(e, ERR_RUNTIME,
+                       "a tombstone is not sent with PUT or PATCH; to leave tombstones out, set "
+                       "order.skip_statuses: (tombstone)");
+    if (http_path_fill(&h->path, a->message, a->order, out, e) < 0)
+        return err_wrap(e, "processor.path");
+    return 0;
+}
+
+/* Until the endpoint has accepted an order, the placeholder may simply be misspelt. */
+static void reject_unsent(const struct http *h, const struct attempt *a, const char *why,
+                          struct attempt_result *r)
+{
+    bool is_certain = h->has_accepted || !a->message->value;
+
+    *r = (struct attempt_result){.tag = a->tag,
+                                 .kind = ATTEMPT_REJECT,
+                                 .hint = is_certain ? HINT_NONE : HINT_DOUBTFUL_REFUSAL,
+                                 .reason = RECORD_PROCESS,
+                                 .is_unsent = true};
+    utf8_copy(r->text, sizeof(r->text), why);
+}
+
 static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
                                 struct attempt_result *r)
 {
     struct http *h = self;
     struct http_call *c = take_spare(h);
     LOCAL_STRBUF left_out = {0};
+    struct err why;
 
     (void)now_ms;
-    (void)r;
+    if (make_path(h, a, &c->path, &why) < 0) {
+        put_spare(h, c);
+        reject_unsent(h, a, why.text, r);
+        return ATTEMPT_ANSWERED;
+    }
     c->tag = a->tag;
     c->partition = a->message->partition;
     c->offset = a->message->offset;
@@ -111,6 +147,17 @@ static void doubt_route(struct http *h, const struct http_call *c, struct attemp
     h->has_doubted_route = true;
 }
 
+static void note_evidence(struct http *h, const struct http_context *context,
+                          const struct attempt_result *r)
+{
+    if (r->kind == ATTEMPT_OK) {
+        h->has_accepted = true;
+        h->rejected_in_a_row = 0;
+    } else if (context->listed == MEANING_REJECT && h->rejected_in_a_row < INT_MAX) {
+        h->rejected_in_a_row++;
+    }
+}
+
 static void judge(struct http *h, const struct http_call *c, struct attempt_result *r)
 {
     const struct http_context context = {
@@ -121,11 +168,13 @@ static void judge(struct http *h, const struct http_call *c, struct attempt_resu
         .order = strbuf_text(&c->body),
         .order_len = c->body.len,
         .has_accepted = h->has_accepted,
+        .listed = http_statuses_find(&h->statuses, c->answer.status),
+        .rejected_in_a_row = h->rejected_in_a_row,
     };
 
     r->tag = c->tag;
     http_answer_judge(&c->answer, &context, r);
-    h->has_accepted |= r->kind == ATTEMPT_OK;
+    note_evidence(h, &context, r);
     if (c->answer.end == HTTP_ANSWERED && *r->text)
         explain(h, c, &context.secrets, r);
     else
@@ -171,8 +220,7 @@ static int open_endpoint(struct http_endpoint *ep, const struct processor_option
     LOCAL_STRBUF url = {0};
     CURLUcode code;
 
-    *ep =
-        (struct http_endpoint){.o = o, .urls = {curl_url()}, .token.path = o->settings->token_file};
+    *ep = (struct http_endpoint){.o = o, .urls = {curl_url()}};
     if (!ep->urls[0])
         mem_die();
     if (strncasecmp(rest, scheme, strlen(scheme)) == 0) {
@@ -184,9 +232,11 @@ static int open_endpoint(struct http_endpoint *ep, const struct processor_option
         strbuf_adds(&url, "http://localhost");
     }
     strbuf_adds(&url, rest);
+    ep->url_texts[0] = mem_strdup(strbuf_text(&url));
     code = curl_url_set(ep->urls[0], CURLUPART_URL, strbuf_text(&url), 0);
     if (code == CURLUE_OK && url_read_login_literally(&url)) {
         ep->urls[1] = curl_url();
+        ep->url_texts[1] = mem_strdup(url.data);
         code = curl_url_set(ep->urls[1], CURLUPART_URL, url.data, 0);
     }
     if (code == CURLUE_OK)
@@ -207,7 +257,8 @@ static void release_endpoint(struct http_endpoint *ep)
     curl_url_cleanup(ep->urls[0]);
     curl_url_cleanup(ep->urls[1]);
     free(ep->socket);
-    strbuf_release(&ep->token.text);
+    free(ep->url_texts[0]);
+    free(ep->url_texts[1]);
 }
 
 static int check_file(const char *setting, const char *path, struct err *e)
@@ -217,17 +268,51 @@ static int check_file(const char *setting, const char *path, struct err *e)
     return 0;
 }
 
-int http_check(const struct processor_options *o, struct err *e)
+static int check_files(const struct processor_options *o, struct err *e)
 {
     const struct processor_settings *s = o->settings;
+    struct token token = {.path = s->token_file};
+    LOCAL_STRBUF secret = {0};
+    int rc;
+
+    if (check_file("processor.ca_file", s->ca_file, e) < 0 ||
+        check_file("processor.cert_file", s->cert_file, e) < 0 ||
+        check_file("processor.key_file", s->key_file, e) < 0)
+        return -1;
+    if (*s->oauth_token_url && oauth_fetch_read_secret(o, &secret, e) < 0)
+        return -1;
+    rc = token_refresh(&token, e);
+    strbuf_release(&token.text);
+    return rc;
+}
+
+/* Reads the settings that shape a request and its result. Release `path` in any case. */
+static int read_request_settings(const struct processor_settings *s, struct http_path *path,
+                                 struct http_statuses *statuses, struct err *e)
+{
+    if (!http_overwrites(s) && strcasecmp(s->method, "POST") != 0)
+        return err_set(e, ERR_USAGE, "processor.method: is not known (allowed: POST, PUT, PATCH)");
+    if (http_path_read(path, s->path, e) < 0)
+        return err_wrap(e, "processor.path");
+    if (http_statuses_read(statuses, s->statuses, e) < 0)
+        return err_wrap(e, "processor.statuses");
+    if (http_proxy_check(s->proxy, e) < 0)
+        return err_wrap(e, "processor.proxy");
+    return oauth_check_settings(s, e);
+}
+
+int http_check(const struct processor_options *o, struct err *e)
+{
     struct http_endpoint endpoint;
+    struct http_path path = {0};
+    struct http_statuses statuses;
     int rc = open_endpoint(&endpoint, o, e);
 
-    if (rc == 0 && (check_file("processor.ca_file", s->ca_file, e) < 0 ||
-                    check_file("processor.cert_file", s->cert_file, e) < 0 ||
-                    check_file("processor.key_file", s->key_file, e) < 0 ||
-                    token_refresh(&endpoint.token, e) < 0))
-        rc = -1;
+    if (rc == 0)
+        rc = read_request_settings(o->settings, &path, &statuses, e);
+    if (rc == 0)
+        rc = check_files(o, e);
+    http_path_release(&path);
     release_endpoint(&endpoint);
     return rc;
 }
@@ -247,6 +332,7 @@ static void release(struct http *h)
 
         h->newest = c->older;
         strbuf_release(&c->headers);
+        strbuf_release(&c->path);
         strbuf_release(&c->body);
         strbuf_release(&c->answer.head);
         strbuf_release(&c->answer.body);
@@ -257,6 +343,7 @@ static void release(struct http *h)
         free(c);
     }
     order_echo_release(&h->echo);
+    http_path_release(&h->path);
     release_endpoint(&h->endpoint);
     strbuf_release(&h->common_headers);
     pthread_mutex_destroy(&h->asked.lock);
@@ -284,7 +371,8 @@ struct http *http_open(const struct processor_options *options, struct processor
     pthread_mutex_init(&h->answered.lock, NULL);
     if (http_client_open(h) < 0)
         rc = errno;
-    if (open_endpoint(&h->endpoint, &h->o, e) == 0) {
+    if (open_endpoint(&h->endpoint, &h->o, e) == 0 &&
+        read_request_settings(options->settings, &h->path, &h->statuses, e) == 0) {
         if (rc == 0)
             rc = pthread_create(&h->thread, NULL, http_client_run, h);
         if (rc == 0)

@@ -1,4 +1,4 @@
-/* Replaces http.c and http_client.c in a build without libcurl. */
+/* Replaces http.c, and all that only it needs, in a build without libcurl. */
 
 #include "tracker/processor/http.h"
 
@@ -13,6 +13,11 @@ int http_check(const struct processor_options *options, struct err *e)
     return err_set(e, ERR_USAGE,
                    "processor.kind: http is not part of this build, which was made without libcurl "
                    "(allowed: simulate, command)");
+}
+
+int http_try_token(const struct processor_options *options, struct err *e)
+{
+    return http_check(options, e);
 }
 
 struct http *http_open(const struct processor_options *options, struct processor *port,

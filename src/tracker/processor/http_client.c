@@ -15,6 +15,7 @@
 #include "base/utf8.h"
 #include "base/wake.h"
 #include "tracker/processor/http_answer.h"
+#include "tracker/processor/http_proxy.h"
 #include "tracker/processor/http_request.h"
 
 /* Bytes of an answer. The first is for old versions of libcurl: newer ones stop at 300 KiB, with a
@@ -33,6 +34,12 @@
 static bool is_https(const struct http_endpoint *ep)
 {
     return strncasecmp(ep->o->settings->url, "https:", 6) == 0;
+}
+
+/* A Unix socket is reached directly. */
+static const char *proxy_of(const struct http_endpoint *ep)
+{
+    return ep->socket ? "" : ep->o->settings->proxy;
 }
 
 /* ---- retiring connections ---- */
@@ -141,6 +148,7 @@ static int on_connected(void *ctx, char *ip, char *local_ip, int port, int local
     (void)port;
     (void)local_port;
     set_connecting(c, false);
+    c->has_connected = true;
     c->answer.requests++;
     return CURL_PREREQFUNC_OK;
 }
@@ -158,8 +166,11 @@ static void open_easy(struct http_call *c, struct http_endpoint *ep)
         curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, ep->socket);
     curl_easy_setopt(easy, CURLOPT_PRIVATE, c);
     curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, c->error);
-    curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore http_proxy and the like */
+    http_proxy_use(easy, proxy_of(ep), s->ca_file);
     curl_easy_setopt(easy, CURLOPT_POST, 1L);
+    if (http_overwrites(s))
+        curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST,
+                         strcasecmp(s->method, "PUT") == 0 ? "PUT" : "PATCH");
     curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
     curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, (long)ADDRESS_S);
     curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_head);
@@ -201,6 +212,18 @@ static void make_list(struct http_call *c, bool without_others)
     }
 }
 
+static void set_address(struct http_call *c)
+{
+    LOCAL_STRBUF address = {0};
+
+    if (c->path.len == 0) {
+        curl_easy_setopt(c->easy, CURLOPT_CURLU, c->endpoint->urls[c->is_literal]);
+        return;
+    }
+    http_path_join(c->endpoint->url_texts[c->is_literal], c->path.data, &address);
+    curl_easy_setopt(c->easy, CURLOPT_URL, address.data);
+}
+
 /* If a host disappears without closing its connections, calls time out on each of them. So those
  * that are older than the last timeout are not used again. */
 static void begin(struct http_call *c, bool needs_new_connection)
@@ -210,14 +233,14 @@ static void begin(struct http_call *c, bool needs_new_connection)
     long timed_out_s = ep->timed_out_ms ? (long)(now_ms - ep->timed_out_ms) / 1000 : LIFE_S;
     long version = c->without_http2 ? CURL_HTTP_VERSION_1_1 : CURL_HTTP_VERSION_2TLS;
 
-    curl_easy_setopt(c->easy, CURLOPT_CURLU, ep->urls[c->is_literal]);
+    set_address(c);
     curl_easy_setopt(c->easy, CURLOPT_HTTP_VERSION, version);
     curl_easy_setopt(c->easy, CURLOPT_FRESH_CONNECT,
                      needs_new_connection || timed_out_s == 0 ? 1L : 0L);
     curl_easy_setopt(c->easy, CURLOPT_MAXLIFETIME_CONN,
                      timed_out_s < LIFE_S ? timed_out_s : LIFE_S);
     curl_easy_setopt(c->easy, CURLOPT_FORBID_REUSE, 0L);
-    c->is_retired = false;
+    c->is_retired = c->has_connected = false;
     set_connecting(c, true);
     strbuf_reset(&c->answer.head);
     strbuf_reset(&c->answer.body);
@@ -232,13 +255,14 @@ static void begin(struct http_call *c, bool needs_new_connection)
     c->error[0] = '\0';
 }
 
-/* Sets up `easy` for libcurl. The token must be fresh. */
-static void prepare(struct http_call *c, struct http_endpoint *ep)
+/* Sets up `easy` for libcurl. `token` may be "". */
+static void prepare(struct http_call *c, struct http_endpoint *ep, const char *token)
 {
-    if (ep->token.text.len > 0) {
+    if (*token) {
         strbuf_reset(&c->token);
-        strbuf_adds(&c->token, ep->token.text.data);
-        strbuf_addf(&c->headers, "authorization: Bearer %s", ep->token.text.data);
+        strbuf_adds(&c->token, token);
+        strbuf_adds(&c->headers, "authorization: Bearer ");
+        strbuf_adds(&c->headers, token);
         strbuf_addc(&c->headers, '\0');
     }
     if (!c->easy)
@@ -272,10 +296,17 @@ static bool is_unreachable(CURLcode code)
     return false;
 }
 
+static bool lacks_tunnel(const struct http_call *c)
+{
+    return *proxy_of(c->endpoint) && !c->has_connected;
+}
+
 static bool was_sent(const struct http_call *c)
 {
     long bytes = 0;
 
+    if (lacks_tunnel(c)) /* libcurl counts the bytes of CONNECT, too */
+        return false;
     curl_easy_getinfo(c->easy, CURLINFO_REQUEST_SIZE, &bytes);
     return bytes > 0;
 }
@@ -326,6 +357,9 @@ static void describe_end(struct http_call *c, CURLcode code)
     if (a->end == HTTP_TIMED_OUT)
         snprintf(a->why, sizeof(a->why), "no answer in %" PRId64 " ms",
                  c->endpoint->o->settings->timeout_ms);
+    else if (lacks_tunnel(c))
+        snprintf(a->why, sizeof(a->why), "no connection through processor.proxy: %.160s%s", error,
+                 advice);
     else if (is_https(c->endpoint) && code == CURLE_SEND_ERROR && !was_sent(c))
         snprintf(a->why, sizeof(a->why),
                  "the endpoint closed the connection after the TLS handshake; it may require "
@@ -339,8 +373,6 @@ static void describe_end(struct http_call *c, CURLcode code)
 
 static void note_end(struct http_endpoint *ep, const struct http_call *c)
 {
-    int status = c->answer.status;
-
     if (c->answer.end == HTTP_TIMED_OUT && ep->answered_ms < c->begun_ms)
         ep->timed_out_ms = clock_mono_ms(ep->o->clock);
     if (c->answer.end != HTTP_ANSWERED)
@@ -348,8 +380,6 @@ static void note_end(struct http_endpoint *ep, const struct http_call *c)
     ep->answered_ms = clock_mono_ms(ep->o->clock);
     ep->free += !c->is_retired;
     ep->without_http2 |= c->without_http2;
-    if (status == 401 || status == 403 || status == 407)
-        strbuf_reset(&ep->token.text); /* the file may have a new one */
 }
 
 /* Begins the call again if this may have another result. Returns false if not. */
@@ -365,7 +395,7 @@ static bool begin_again(struct http_call *c, CURLcode code, long status)
      * `easy` only five times, and not if it was sent in part. */
     was_closed =
         (code == CURLE_RECV_ERROR || code == CURLE_SEND_ERROR || code == CURLE_GOT_NOTHING) &&
-        connects == 0 && answered == 0 && !c->alert;
+        connects == 0 && answered == 0 && !c->alert && !lacks_tunnel(c);
     /* An endpoint that did not read the last order takes it for the beginning of this request. */
     was_closed |= connects == 0 && status == 400 &&
                   strcasestr(strbuf_text(&c->answer.head), "\nconnection: close");
@@ -478,12 +508,6 @@ static void wait_and_act(struct http *h)
 
 /* ---- the thread ---- */
 
-static void answer(struct http *h, struct http_call *c)
-{
-    http_put(&h->answered, c);
-    h->has_answers = true;
-}
-
 static void send_call(struct http *h, struct http_call *c)
 {
     if (curl_multi_add_handle(h->multi, c->easy) != CURLM_OK)
@@ -502,28 +526,39 @@ static struct http_call *next_asked(struct http *h)
     return must_wait(h) ? NULL : http_take(&h->asked);
 }
 
-/* Starts queued calls. If the token cannot be read, they fail. Returns whether any was there. */
+static void fail_unsent(struct http *h, struct http_call *c, const char *why)
+{
+    c->answer.end = HTTP_UNREACHABLE;
+    c->answer.lacked_others = false;
+    c->answer.status = c->answer.requests = c->answer.answers = 0;
+    utf8_copy(c->answer.why, sizeof(c->answer.why), why);
+    http_answer_call(h, c);
+}
+
+/* Starts queued calls. Without a token, they wait or fail. Returns whether any was there. */
 static bool begin_asked(struct http *h)
 {
-    struct err e = {0};
     struct http_call *c = next_asked(h);
-    bool is_any = c;
-    bool is_ready = !c || token_refresh(&h->endpoint.token, &e) == 0;
+    enum http_login_state login;
+    const char *text;
 
+    if (!c)
+        return false;
+    login = http_login_find(h, &text);
     for (; c; c = next_asked(h)) {
+        c->answer.had_old_token = false;
         if (c->is_cancelled) {
-            answer(h, c);
-        } else if (is_ready) {
-            prepare(c, &h->endpoint);
-            send_call(h, c);
+            http_answer_call(h, c);
+        } else if (login == LOGIN_PENDING) {
+            http_put(&h->login.unsent, c);
+        } else if (login == LOGIN_FAILED) {
+            fail_unsent(h, c, text);
         } else {
-            c->answer.end = HTTP_UNREACHABLE;
-            c->answer.lacked_others = false;
-            utf8_copy(c->answer.why, sizeof(c->answer.why), e.text);
-            answer(h, c);
+            prepare(c, &h->endpoint, text);
+            send_call(h, c);
         }
     }
-    return is_any;
+    return true;
 }
 
 static void take_ended(struct http *h)
@@ -535,12 +570,16 @@ static void take_ended(struct http *h)
     while ((message = curl_multi_info_read(h->multi, &left))) {
         CURLcode code = message->data.result;
 
+        if (message->easy_handle == h->login.fetch.easy) {
+            http_login_end_fetch(h, code);
+            continue;
+        }
         curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &c);
         curl_multi_remove_handle(h->multi, c->easy);
-        if (end_call(c, code))
-            answer(h, c);
-        else
+        if (!end_call(c, code))
             send_call(h, c);
+        else if (!http_login_keeps(h, c))
+            http_answer_call(h, c);
     }
 }
 
@@ -573,6 +612,7 @@ int http_client_open(struct http *h)
     struct epoll_event event = {.events = EPOLLIN};
 
     web_init();
+    http_login_init(h);
     if (!(h->multi = curl_multi_init()))
         mem_die();
     curl_multi_setopt(h->multi, CURLMOPT_MAXCONNECTS, (long)h->o.settings->max_in_flight);
@@ -594,6 +634,7 @@ void http_client_close(struct http *h)
         curl_multi_remove_handle(h->multi, c->easy);
         curl_easy_cleanup(c->easy);
     }
+    http_login_release(h);
     curl_multi_cleanup(h->multi);
     close(h->epoll_fd);
     close(h->asked_fd);

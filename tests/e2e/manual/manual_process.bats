@@ -67,6 +67,20 @@ drain() {
   [ "$(grep -c '"receipt":"booked ' tracker.events)" -eq 3 ]
 }
 
+@test "handlers.md: an existing API is the handler" {
+  "$ROOT/tests/support/npm_install.sh" "$ROOT/tests/e2e/processor/api"
+  port=$(random_free_port)
+  unset KAFKA_TOPIC DLQ_TOPIC KAFKA_CONSUMER_GROUP
+  replaces 3000 "$port"
+  replaces 'npx --yes json-server@0.17.4' "$ROOT/tests/e2e/processor/api/node_modules/.bin/json-server"
+  keeps_running 'npx *'
+  before '*--preflight' "wait_for curl -so /dev/null http://127.0.0.1:$port/orders"
+  prints '*--preflight' "a recent order would go to PATCH http://127.0.0.1:$port/orders/100"
+  prints 'curl *' '"status": "paid"'
+  prints '*refused' '1002.*answered 404'
+  follow docs/handlers.md 'Use an API that exists already'
+}
+
 # refuse_orders: fills the inbox that the guide shows. Afterwards, the handler knows the product LAMP-9.
 refuse_orders() {
   cat >handler.jq <<'END'

@@ -92,7 +92,7 @@ rows() { # QUERY
 @test "in a browser, with the example shop: three of ten refusals are sent, each once" {
   command -v chromium >/dev/null || skip "chromium is not installed"
   command -v npm >/dev/null || skip "npm is not installed"
-  "$ROOT/tests/e2e/monitor/page/install_tools.sh"
+  "$ROOT/tests/support/npm_install.sh" "$ROOT/tests/e2e/monitor/page"
   has_kafka=yes
   start_kafka # the shop's topics have fixed names
   be_patient

@@ -99,14 +99,18 @@ static bool is_backlog_of_pause(const struct figures *f)
     return false;
 }
 
-/* The tracker is catching up, or the rule `processor` says how bad things are. */
+/* The tracker is catching up, is meant to let orders wait, or the rule `processor` says how bad
+ * things are. */
 static bool has_known_cause(const struct figures *f)
 {
     const struct figures *t;
 
-    for (int i = 0; (t = figures_tracker(f, i)); i++)
+    for (int i = 0; (t = figures_tracker(f, i)); i++) {
         if (t->retries && retry_report_holds_up(t->retries, t->flow->log.metrics_ms))
             return true;
+        if (t->flow->log.metrics.max_rate > 0)
+            return true;
+    }
     if (f->is_excused || is_backlog_of_pause(f))
         return true;
     return f->may_be_deployment || is_due_to_outage(f) || is_catching_up(f);

@@ -29,6 +29,7 @@
 /* An endpoint that reads a request from each connection, sends the same answer and closes it. */
 struct endpoint {
     int fd;
+    bool is_proxy;              /* so a request has no body */
     bool drops_next;            /* it reads another request before it closes the connection */
     bool keeps_open;            /* it answers each request of a connection */
     bool skips_bodies;          /* it does not understand the second one of a connection */
@@ -72,10 +73,11 @@ int clock_gettime(clockid_t id, struct timespec *t)
 static bool read_request(struct endpoint *endpoint, int fd)
 {
     char *bytes = endpoint->request;
+    const char *end = endpoint->is_proxy ? "\r\n\r\n" : "{}";
     size_t len = 0;
     ssize_t n;
 
-    while (len < 2 || memcmp(bytes + len - 2, "{}", 2) != 0) {
+    while (len < strlen(end) || strcmp(bytes + len - strlen(end), end) != 0) {
         n = read(fd, bytes + len, sizeof(endpoint->request) - 1 - len);
         if (n <= 0)
             return false;
@@ -166,6 +168,15 @@ static int set_up(void **state)
         .ca_file = "",
         .cert_file = "",
         .key_file = "",
+        .method = "POST",
+        .path = "",
+        .statuses = "",
+        .proxy = "",
+        .oauth_token_url = "",
+        .oauth_client_id = "",
+        .oauth_client_secret = "",
+        .oauth_scope = "",
+        .oauth_params = "",
         .connect_timeout_ms = PATIENCE_MS,
         .timeout_ms = PATIENCE_MS,
         .max_in_flight = 64,
@@ -829,4 +840,83 @@ TEST(a_retry_after_a_5xx_takes_none_of_the_other_open_connections)
     assert_answer(f, 3, ATTEMPT_OK, RECORD_REASON_NONE);
     for (int i = 0; i < 3; i++)
         close(fds[i]);
+}
+
+/* ---- an API that was not written for us ---- */
+
+static struct attempt_result start_unsent(struct fixture *f, const char *value)
+{
+    const struct message m = {.topic = "orders", .value = value, .value_len = value ? 2 : 0};
+    const struct order_facts order = {
+        .is_json = true, .body = value ? value : "null", .body_len = value ? 2 : 4};
+    const struct attempt a = {.message = &m, .order = &order, .number = 1};
+    struct attempt_result r;
+
+    assert_int_equal(f->port.start(f->port.self, &a, 0, &r), ATTEMPT_ANSWERED);
+    assert_int_equal(r.kind, ATTEMPT_REJECT);
+    assert_true(r.is_unsent);
+    return r;
+}
+
+TEST(a_tombstone_overwrites_no_stored_order)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    f->settings.method = "put";
+    open_endpoint(f, OK_ANSWER);
+    open_http(f);
+    r = start_unsent(f, NULL);
+    assert_int_equal(r.hint, HINT_NONE);
+    assert_non_null(strstr(r.text, "order.skip_statuses: (tombstone)"));
+    ask(f, 1);
+    assert_answer(f, 1, ATTEMPT_OK, RECORD_REASON_NONE);
+    assert_memory_equal(f->endpoint.request, "PUT / ", 6);
+}
+
+TEST(a_missing_value_may_be_a_misspelt_placeholder_until_an_order_is_accepted)
+{
+    struct fixture *f = *state;
+
+    f->settings.path = "/orders/{order.nmber}";
+    open_endpoint(f, OK_ANSWER);
+    open_http(f);
+    assert_int_equal(start_unsent(f, "{}").hint, HINT_DOUBTFUL_REFUSAL);
+}
+
+TEST(a_listed_rejection_holds_for_ten_orders_after_each_success)
+{
+    static const char gone[] = "HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n";
+    struct fixture *f = *state;
+
+    f->settings.statuses = "404: reject";
+    open_endpoint(f, OK_ANSWER);
+    open_http(f);
+    for (int round = 0; round < 2; round++) {
+        f->endpoint.answer_len = strlen(f->endpoint.answer = OK_ANSWER);
+        ask(f, 0);
+        assert_answer(f, 0, ATTEMPT_OK, RECORD_REASON_NONE);
+        f->endpoint.answer_len = strlen(f->endpoint.answer = gone);
+        for (uint64_t n = 1; n <= 12; n++) {
+            ask(f, n);
+            assert_answer(f, n, n <= 10 ? ATTEMPT_REJECT : ATTEMPT_RETRY, RECORD_PROCESS);
+        }
+    }
+}
+
+TEST(a_refused_tunnel_is_an_outage_and_no_lost_request)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    open_endpoint(f, "HTTP/1.1 500 No\r\ncontent-length: 0\r\n\r\n");
+    f->settings.proxy = f->url;
+    f->endpoint.is_proxy = true;
+    open_http(f);
+    ask(f, 1);
+    wait_result(f, &r);
+    assert_int_equal(r.kind, ATTEMPT_UNAVAILABLE);
+    assert_false(r.is_alone || r.has_lost_request);
+    assert_non_null(strstr(r.text, "processor.proxy"));
+    assert_memory_equal(f->endpoint.request, "CONNECT ", 8);
 }

@@ -1,0 +1,22 @@
+#pragma once
+
+#include "base/err.h"
+
+/* processor.statuses, which gives HTTP statuses another meaning: "400: retry, 410: reject".
+ * Pure. */
+
+#define HTTP_STATUS_FIRST 400
+#define HTTP_STATUS_LAST  599
+
+enum http_meaning { MEANING_USUAL, MEANING_RETRY, MEANING_REJECT, MEANING_OK };
+
+/* In a zeroed struct, each status has its usual meaning. */
+struct http_statuses {
+    enum http_meaning of[HTTP_STATUS_LAST - HTTP_STATUS_FIRST + 1];
+};
+
+/* Returns 0, or -1 with ERR_USAGE, also for a meaning that would lose orders. */
+int http_statuses_read(struct http_statuses *s, const char *text, struct err *e);
+
+/* Takes any status. */
+enum http_meaning http_statuses_find(const struct http_statuses *s, int status);

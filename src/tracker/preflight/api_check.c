@@ -1,0 +1,102 @@
+#include "tracker/preflight/api_check.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/url.h"
+#include "config/reference.h"
+#include "tracker/processor/http.h"
+
+/* ---- the settings ---- */
+
+static void check_token(const struct config *cfg, struct preflight_report *r)
+{
+    const struct processor_options options = {
+        .settings = &cfg->processor, .clock = clock_system(), .read_secret = reference_read_secret};
+    struct err why;
+
+    if (http_try_token(&options, &why) == 0)
+        preflight_say(r, PREFLIGHT_OK, "endpoint.token", "processor.oauth_token_url",
+                      "the token server has given a token");
+    else
+        preflight_say(r, PREFLIGHT_WRONG, "endpoint.token", "processor.oauth_token_url",
+                      "%s; check the settings processor.oauth_*", why.text);
+}
+
+void api_check_settings(const struct config *cfg, struct preflight_report *r)
+{
+    const struct processor_settings *s = &cfg->processor;
+
+    if (s->kind != PROCESSOR_HTTP)
+        return;
+    if (*s->oauth_token_url)
+        check_token(cfg, r);
+    if (strchr(s->url, '{'))
+        preflight_say(r, PREFLIGHT_NOTE, "endpoint.braces", "processor.url",
+                      "its braces are sent as they are; placeholders belong in processor.path");
+    if (http_overwrites(s) && s->ordering == LANE_ORDER_NONE)
+        preflight_say(r, PREFLIGHT_NOTE, "endpoint.ordering", "processor.ordering",
+                      "with none, an older event can overwrite a newer one through PUT or PATCH; "
+                      "set it to key");
+}
+
+/* ---- the orders ---- */
+
+/* The start has refused a path that cannot be read. */
+void api_survey_init(struct api_survey *s, const struct config *cfg)
+{
+    *s = (struct api_survey){0};
+    if (cfg->processor.kind == PROCESSOR_HTTP)
+        http_path_read(&s->path, cfg->processor.path, NULL);
+    while (s->is_filled.count < s->path.placeholders.count)
+        *array_add(&s->is_filled) = false;
+}
+
+void api_survey_add(struct api_survey *s, const struct message *m, const struct order_facts *order)
+{
+    struct arena arena = {0};
+    LOCAL_STRBUF path = {0};
+
+    if (!s->path.end || !m->value)
+        return;
+    s->orders++;
+    for (size_t i = 0; i < s->is_filled.count; i++)
+        if (http_path_value(&s->path.placeholders.items[i], m, order, &arena, NULL))
+            s->is_filled.items[i] = true;
+    arena_release(&arena);
+    if (http_path_fill(&s->path, m, order, &path, NULL) < 0)
+        return;
+    strbuf_reset(&s->example);
+    strbuf_adds(&s->example, path.data);
+}
+
+static void show_address(const struct api_survey *s, const struct processor_settings *settings,
+                         struct preflight_report *r)
+{
+    LOCAL_STRBUF url = {0}, address = {0};
+
+    url_mask(&url, settings->url);
+    http_path_join(strbuf_text(&url), s->example.data, &address);
+    preflight_say(r, PREFLIGHT_OK, "endpoint.address", "processor.path",
+                  "a recent order would go to %s %s", settings->method, address.data);
+}
+
+void api_survey_report(const struct api_survey *s, const struct config *cfg,
+                       struct preflight_report *r)
+{
+    if (s->example.len > 0)
+        show_address(s, &cfg->processor, r);
+    for (size_t i = 0; s->orders > 0 && i < s->is_filled.count; i++)
+        if (!s->is_filled.items[i])
+            preflight_say(r, PREFLIGHT_NOTE, "endpoint.placeholder", "processor.path",
+                          "none of the newest %d orders has a usable value for {%s}, so such "
+                          "orders will be refused",
+                          s->orders, s->path.placeholders.items[i].name);
+}
+
+void api_survey_release(struct api_survey *s)
+{
+    http_path_release(&s->path);
+    free(s->is_filled.items);
+    strbuf_release(&s->example);
+}
