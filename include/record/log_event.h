@@ -452,7 +452,7 @@
      * failing, `error` identifies that order. With the `reason` `DESERIALIZE` or `VALIDATE`, the
      * handler is not at fault: no record has fitted the settings yet. With `retry.keep_trying`,
      * the handler [counts as down](protocol.md#deferred-orders) instead. The line is written again
-     * when the error changes.
+     * when the error changes. It then has the newest error, which may be that of another order.
      * Remedy: Follow `remedy`. After a repair, the parked orders are processed automatically.
      * Metadata: `partition`, `offset`, `reason` (as in the journal), `waiting` (the number of
      * parked orders in the partition), `pause_ms` (the time between two tries),

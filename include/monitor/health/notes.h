@@ -60,7 +60,7 @@ struct note {
     enum note_kind kind;
     char text[720];        /* whole sentences without the last full stop; not safe to print */
     char screen_text[800]; /* the same with keys instead of shell commands */
-    size_t chat_len;       /* so much of `text` is for a chat */
+    char short_text[720];  /* the same without the options of commands */
 };
 
 struct note_rule {

@@ -118,13 +118,25 @@ static int count_alarms(const struct figures *all, int rule)
     return count;
 }
 
-/* Shares and percentiles cannot be added, so only the figures of all trackers have them. The number
- * of retrying orders includes the trackers that have too few for an alarm. */
+/* Shares and percentiles cannot be added, so only the figures of all trackers have them. */
+static bool is_about_shares(int rule)
+{
+    return rule == HEALTH_SUCCESS || rule == HEALTH_LATENCY;
+}
+
+/* The number of retrying orders includes the trackers that have too few for an alarm. */
 static bool has_own_sum(const struct figures *all, int rule)
 {
-    if (rule == HEALTH_SUCCESS || rule == HEALTH_LATENCY)
+    if (is_about_shares(rule))
         return count_alarms(all, rule) > 1;
     return rule == HEALTH_PROCESSOR && all->tracker_count > 1;
+}
+
+static bool can_sum_up(const struct figures *all, int rule, const struct figures *worst)
+{
+    if (is_about_shares(rule) || rule == HEALTH_DLQ)
+        return false;
+    return count_sharing(all, rule, worst) > 1;
 }
 
 void joint_alarm_take(struct health_finding *found, const struct figures *all, int rule)
@@ -137,7 +149,7 @@ void joint_alarm_take(struct health_finding *found, const struct figures *all, i
     is_as_bad = found->counts && found->level == finding_at(worst, rule)->level;
     if (is_as_bad && has_own_sum(all, rule)) {
         found->at_once = finding_at(worst, rule)->at_once;
-    } else if (rule != HEALTH_DLQ && count_sharing(all, rule, worst) > 1) {
+    } else if (can_sum_up(all, rule, worst)) {
         *found = sum_up(all, rule, worst);
     } else {
         *found = joint_alarm_of_one(worst, rule);
@@ -152,5 +164,7 @@ bool joint_alarm_covers(const struct figures *all, int rule, const struct figure
     const struct health_finding *found = &all->health.findings[rule];
     bool is_about_all = !*found->trackers;
 
-    return is_about_all || (found->is_joint && is_same_trouble(tracker, found->tracker, rule));
+    if (is_about_all) /* the sum of the retrying orders says nothing about other troubles */
+        return rule != HEALTH_PROCESSOR || finding_at(tracker, rule)->kind == found->kind;
+    return found->is_joint && is_same_trouble(tracker, found->tracker, rule);
 }

@@ -367,13 +367,11 @@ static void add_notes(struct chat_message *m, const struct figures *f)
 
     for (const struct note *n = notes->items; n < notes->items + notes->count; n++) {
         const struct note_rule *rule = &note_rules[n->kind];
-        LOCAL_STRBUF own = {0};
         LOCAL_STRBUF text = {0};
 
         if (!rule->is_doubt || n->kind == NOTE_INCIDENT || n->kind == NOTE_SHOP_CHANGED)
             continue;
-        strbuf_add(&own, n->text, n->chat_len);
-        file_names_shorten(f, rule->chat_text ? rule->chat_text : strbuf_text(&own), &text);
+        file_names_shorten(f, rule->chat_text ? rule->chat_text : n->short_text, &text);
         add_line(m, "Note", strbuf_text(&text));
     }
 }

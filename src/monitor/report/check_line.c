@@ -136,7 +136,9 @@ static void add_notes(struct line *l, const struct health *h)
 
         if (h->level != LEVEL_OK && !note_rules[note->kind].is_doubt && note->kind != NOTE_PROGRESS)
             continue;
-        if (!add_if_room(l, ". Note: ", note->text))
+        if (add_if_room(l, ". Note: ", note->text))
+            continue;
+        if (!*note->short_text || !add_if_room(l, ". Note: ", note->short_text))
             strbuf_addf(&l->text, ". Note: %s", note_rules[note->kind].name);
     }
 }

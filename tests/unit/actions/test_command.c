@@ -36,6 +36,21 @@ TEST(a_printed_command_has_the_settings_but_no_secret)
     invocation_release(&i);
 }
 
+TEST(each_command_in_a_hint_gets_the_options_but_other_words_do_not)
+{
+    struct invocation i = {0};
+    LOCAL_STRBUF text = {0};
+
+    invocation_add(&i, "--events", "b.events");
+    command_add_hint(
+        &i, "monitor refused lists them, the monitor goes on, and monitor --give-up ends them",
+        &text);
+    assert_string_equal(text.data,
+                        "monitor --events b.events refused lists them, the monitor goes on, and "
+                        "monitor --events b.events --give-up ends them");
+    invocation_release(&i);
+}
+
 TEST(a_started_program_has_the_secrets_in_its_environment)
 {
     struct invocation i = {0};

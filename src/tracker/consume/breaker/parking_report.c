@@ -123,8 +123,8 @@ static void name_new_cause(const struct view *v)
         return;
     if (v->env->now_ms - v->logged->said_ms < CHANGE_MS)
         return;
-    if (v->env->wall_ms - v->env->success_wall_ms < CHANGE_MS) /* that is no outage */
-        return;
+    if (!v->env->breaker.is_open && !schedule_only_rejects(&v->env->schedule))
+        return; /* that is no outage */
     worst = parking_worst(v->lanes, v->count);
     if (!worst.slot || !worst.lane->breaker.is_parking_logged)
         return;

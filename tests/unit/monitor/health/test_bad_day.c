@@ -1,6 +1,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actions/command.h"
+#include "monitor/health/deferred_orders.h"
 #include "monitor/health/health.h"
 #include "monitor/notify/chat_message.h"
 #include "monitor/report/openmetrics.h"
@@ -10,6 +12,7 @@
 #include "support/test.h"
 #include "support/traced_shop.h"
 #include "support/usual_settings.h"
+#include "text/format.h"
 
 /* The troubles of a bad day, with and without retry.keep_trying, and with one and two trackers.
  * Real flows write the journals and the logs, and the rules judge them each second. */
@@ -24,6 +27,9 @@ enum trouble {
     DATABASE_DOWN, /* all get 500 */
     DEPLOYMENT,    /* all get 502 */
     BAD_RELEASE,   /* all get 400 */
+    QUOTA,         /* all get 429 */
+    MAINTENANCE,   /* a person has paused the trackers */
+    TWO_TROUBLES,  /* the provider is down for the first tracker, and the second one's is slow */
     SLOW,          /* each takes two seconds, two at a time */
 };
 
@@ -40,7 +46,8 @@ static struct flow_summary *all; /* of two trackers; otherwise that of the one *
 static struct figures figures;
 static struct problems problems;
 static struct announcer announcer;
-static struct strbuf chat; /* all messages, a line each */
+static struct strbuf chat;        /* all messages, a line each */
+static const struct inbox *inbox; /* for the chat; NULL: an empty one */
 static enum trouble trouble;
 static int placed, poison;
 static int64_t now_ms;
@@ -49,9 +56,11 @@ static int64_t now_ms;
 
 static struct fake_answer decide(void *ctx, const struct attempt *a)
 {
-    struct fake_answer answer = {.later = true, .after_ms = trouble == SLOW ? 2000 : 1};
     int number = (int)strtol(a->order->id + strlen("A-"), NULL, 10);
-    bool is_of_provider = trouble == PROVIDER_DOWN && number % 4 < 2;
+    bool is_slow = trouble == SLOW || (trouble == TWO_TROUBLES && number % 2 == 1);
+    bool is_of_provider = (trouble == PROVIDER_DOWN && number % 4 < 2) ||
+                          (trouble == TWO_TROUBLES && number % 4 == 0);
+    struct fake_answer answer = {.later = true, .after_ms = is_slow ? 2000 : 1};
 
     (void)ctx;
     if (is_of_provider || (trouble == POISON && number == poison) || trouble == DATABASE_DOWN) {
@@ -61,6 +70,10 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
         answer.kind = ATTEMPT_RETRY;
         answer.hint = HINT_NO_SERVICE;
         answer.text = "answered 502: Bad Gateway";
+    } else if (trouble == QUOTA) {
+        answer.kind = ATTEMPT_RETRY;
+        answer.hint = HINT_BUSY;
+        answer.text = "answered 429: Too Many Requests";
     } else if (trouble == BAD_RELEASE) {
         answer.kind = ATTEMPT_REJECT;
         answer.text = "answered 400: vat_id is required";
@@ -120,6 +133,8 @@ static void tell_chat(void)
 {
     struct chat_message message = {0};
 
+    if (inbox)
+        figures.inbox = inbox;
     problems_take(&problems, &figures);
     announcer_observe(&announcer, &problems, &figures, now_ms);
     if (!announcer_announce(&announcer))
@@ -138,6 +153,8 @@ static enum level live(enum trouble now, int seconds)
 {
     enum level worst = LEVEL_OK;
 
+    for (int i = 0; i < tracker_count && (now == MAINTENANCE) != (trouble == MAINTENANCE); i++)
+        world_pause(trackers[i].world, now == MAINTENANCE ? HOUR_MS : 0);
     trouble = now;
     for (int i = 0; i < seconds; i++) {
         for (int k = 0; k < PER_SECOND; k++)
@@ -167,6 +184,7 @@ static void open_shop(int count, bool keeps_trying)
     all = all ? all : trackers[0].summary;
     announcer = (struct announcer){.hold_ms = 30000};
     placed = 0;
+    trouble = NONE;
     assert_int_equal(live(NONE, 70), LEVEL_OK);
     poison = placed;
 }
@@ -178,6 +196,7 @@ static int close_shop(void **state)
     problems_release(&problems);
     announcer_release(&announcer);
     strbuf_release(&chat);
+    inbox = NULL;
     if (tracker_count > 1)
         flow_summary_free(all);
     for (; tracker_count > 0; tracker_count--) {
@@ -248,6 +267,14 @@ static const struct scene {
      HEALTH_PROCESSOR,
      "160 orders are being retried"},
     {"a provider", WITHOUT, {{PROVIDER_DOWN, 80}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_SUCCESS, "50."},
+    {"a quota", WITH, {{QUOTA, 150}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_PROCESSOR, "429"},
+    {"a maintenance",
+     BOTH,
+     {{MAINTENANCE, 150}},
+     LEVEL_WARN,
+     LEVEL_WARN,
+     HEALTH_PROCESSOR,
+     "paused"},
     {"a poison order", WITH, {{POISON, 80}}, LEVEL_OK, LEVEL_OK, 0, "1 order is being retried"},
     {"a poison order", WITHOUT, {{POISON, 80}}, LEVEL_WARN, LEVEL_WARN, HEALTH_DLQ, "refused"},
 };
@@ -303,6 +330,21 @@ TEST(a_handler_with_a_backlog_is_not_called_silent)
     }
 }
 
+TEST(the_backlog_of_a_rate_is_a_warning_that_blames_no_order)
+{
+    static const int64_t gaps_ms[] = {1000, 2 * MINUTE_MS};
+
+    for (int i = 0; i < 4; i++) {
+        open_shop(1 + i % 2, true);
+        for (int k = 0; k < tracker_count; k++)
+            trackers[k].world->c.env.pace.rate.gap_us = 1000 * gaps_ms[i / 2];
+        assert_int_equal(live(NONE, 150), LEVEL_WARN);
+        assert_has(leading_text(), "The limit on the rate has held orders back");
+        assert_lacks(leading_text(), "A-");
+        close_shop(NULL);
+    }
+}
+
 /* ---- two trackers ---- */
 
 static int count_of(const char *text, const char *part)
@@ -326,6 +368,47 @@ TEST(the_same_outage_at_two_trackers_is_one_alarm_with_the_sum)
     assert_int_equal(count_of(chat.data, "Orders cannot be processed"), 1);
     assert_int_equal(count_of(chat.data, "Orders are processed again"), 1);
     assert_lacks(chat.data, "Still open: a");
+}
+
+TEST(after_a_pause_the_alarm_still_counts_the_retrying_orders_of_both)
+{
+    open_shop(2, true);
+    live(PROVIDER_DOWN, 80);
+    live(MAINTENANCE, 10);
+    live(PROVIDER_DOWN, 30);
+    assert_true(figures.trackers[0].is_excused);
+    assert_has(
+        leading_text(),
+        format_text("%d orders are being retried", (int)deferred_orders_of(&figures).orders).text);
+}
+
+TEST(the_retrying_orders_of_one_tracker_do_not_hide_the_backlog_of_the_other)
+{
+    open_shop(2, true);
+    live(TWO_TROUBLES, 200);
+    assert_has(chat.data, "orders are being retried");
+    assert_has(chat.data, "has had a backlog");
+}
+
+TEST(a_note_whose_command_is_too_long_for_the_check_keeps_its_words)
+{
+    struct invocation options = {0};
+    const struct inbox box = {.commands.invocation = &options};
+    LOCAL_STRBUF line = {0};
+
+    invocation_add(&options, "--events",
+                   "/var/lib/order-tracker/the-first-warehouse/tracker.events");
+    invocation_add(&options, "--events",
+                   "/var/lib/order-tracker/the-second-warehouse/tracker.events");
+    open_shop(2, true);
+    live(POISON, 80);
+    figures.inbox = &box;
+    health_take(&figures);
+    assert_has(leading_text(), "the-second-warehouse");
+    report_short_check(&figures, &line);
+    assert_has(line.data, "Note: 1 order is being retried");
+    assert_lacks(line.data, "monitor --retrying");
+    invocation_release(&options);
 }
 
 TEST(the_json_keeps_the_entry_of_one_tracker)
@@ -380,6 +463,36 @@ TEST(a_message_has_no_member_of_a_log_line)
     live(NONE, 50);
     assert_has(figures.health.findings[HEALTH_ERRORS].text, "partition=3");
     assert_has(chat.data, "Details: commit failed: not allowed.");
+}
+
+static void find_common(void *store, const int64_t *numbers, size_t count,
+                        struct common_values *out)
+{
+    (void)store;
+    (void)numbers;
+    (void)count;
+    *out = (struct common_values){.count = 2};
+    out->items[0] = (struct common_value){
+        .name = "Mail", .value = "a@shop.example", .count = 31, .of = 31, .of_others = 90};
+    out->items[1] = (struct common_value){.name = "Provider",
+                                          .value = "b",
+                                          .count = 31,
+                                          .of = 31,
+                                          .of_others = 90,
+                                          .is_impersonal = true};
+}
+
+TEST(a_message_names_what_the_retrying_orders_have_in_common_unless_it_may_be_personal)
+{
+    struct retrying_cause cause = {.cause = "no connection"};
+    const struct inbox with_cause = {
+        .retrying = {.causes = {.items = &cause, .count = 1}, .find_common = find_common}};
+
+    open_shop(2, true);
+    inbox = &with_cause;
+    live(PROVIDER_DOWN, 110);
+    assert_has(chat.data, "In common: Provider is b in 31 of 31");
+    assert_lacks(chat.data, "a@shop.example");
 }
 
 TEST(a_problem_whose_end_is_held_back_is_not_called_open)
