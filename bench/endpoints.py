@@ -1,13 +1,15 @@
 """Compares the tracker at its default settings with a bare consumer in Go, for endpoints that answer at different speeds.
 
-The tracker also runs with retry.keep_trying. The consumer and the endpoint are in go/.
-The key of an order is its id, so no order waits for another one.
+The tracker also runs with retry.keep_trying, with the settings for an existing API, and with processor.max_rate.
+The consumer and the endpoint are in go/. The key of an order is its id, so no order waits for another one.
 """
 
 import contextlib
 import functools
+import json
 import os
 from collections.abc import Callable, Iterator
+from datetime import datetime
 from typing import TYPE_CHECKING, NamedTuple
 
 from broker import ROOT, clean_environment, run
@@ -22,6 +24,8 @@ if TYPE_CHECKING:
 GROUP = "endpoints"
 TRACKER = "tracker"
 TRYING = "tracker with retry.keep_trying"
+API = "tracker with a token, a path and statuses"
+LIMITED = "tracker with processor.max_rate"
 RELEASED = "released tracker"
 GO = "Go consumer"
 BUILD_SECONDS = 600  # the first build downloads the client of Kafka
@@ -38,7 +42,7 @@ class Endpoint(NamedTuple):
 
     @property
     def topic(self) -> str:
-        return f"bench-{self.path}"
+        return f"bench-{self.path}-{self.orders}"
 
 
 INSTANT = Endpoint("instant", "instant", 250_000)
@@ -47,6 +51,8 @@ TAIL = Endpoint("20 ms, 1 in 100 after 1 s", "tail", 30_000)
 BUSY = Endpoint("200 ms, backlog in 1 of 6 partitions", "slow", 38_000, partitions=6)
 VARYING = Endpoint("0.3 to 3 s", "varying", 4_600)
 ENDPOINTS = (INSTANT, STEADY, TAIL, BUSY, VARYING)
+QUICK = (INSTANT, STEADY)  # only these can show what a request costs the tracker
+RATES = {rate: Endpoint(f"{rate:,} a second", "instant", 20 * rate) for rate in (5, 100, 1000)}
 
 Contender = Callable[["Bench", str, Endpoint, str], Job]
 
@@ -95,6 +101,27 @@ def trying_tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) ->
     return job
 
 
+def api_tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
+    job = tracker(bench, folder, endpoint, url)
+    settings = ("method=PUT", "path=/{order_id}", "statuses=400: retry, 410: reject", "oauth_client_id=bench",
+                "oauth_client_secret=bench", f"oauth_token_url={url.removesuffix(endpoint.path)}token")
+    job.argv.extend(f"-sprocessor.{setting}" for setting in settings)
+    return job
+
+
+def limited_tracker(rate: int, bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
+    job = tracker(bench, folder, endpoint, url)
+    job.argv.append(f"-sprocessor.max_rate={rate}/s")
+    return job
+
+
+def journal_rate(path: str) -> float:
+    """Returns the orders per second between the first line and the last, so without the start and the stop."""
+    with open(path) as f:
+        times = [datetime.fromisoformat(json.loads(line)["timestamp"]) for line in f]
+    return (len(times) - 1) / max((times[-1] - times[0]).total_seconds(), 0.001)
+
+
 def released_tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
     program = os.path.abspath(os.path.join(os.environ["RELEASED"], "bin", "tracker"))
     if not os.path.exists(program):
@@ -115,6 +142,8 @@ def run_row(bench: "Bench", contender: Contender, endpoint: Endpoint) -> dict:
         figures = measure(job, folder, RUN_SECONDS)
     if job.output:
         check_processed(job.output, orders_for(bench, endpoint))
+    if job.output and endpoint in RATES.values():
+        figures["journal_rate"] = journal_rate(job.output)
     return figures
 
 
@@ -137,12 +166,13 @@ def endpoints(bench: "Bench") -> None:
     contenders: dict[str, Contender] = {TRACKER: tracker, TRYING: trying_tracker, GO: go_consumer}
     if os.environ.get("RELEASED"):
         contenders[RELEASED] = released_tracker
+    runs = [(endpoint, name, contender) for endpoint in ENDPOINTS
+            for name, contender in (contenders | ({API: api_tracker} if endpoint in QUICK else {})).items()]
+    runs += [(endpoint, LIMITED, functools.partial(limited_tracker, rate)) for rate, endpoint in RATES.items()]
     rows = []
-    for endpoint in ENDPOINTS:
-        orders = orders_for(bench, endpoint)
+    for endpoint, name, contender in runs:
         fill(bench, endpoint)
-        for name, contender in contenders.items():
-            bench.result(GROUP, endpoint.row(name))["orders"] = orders
-            rows.append((endpoint.row(name), functools.partial(run_row, bench, contender, endpoint)))
+        bench.result(GROUP, endpoint.row(name))["orders"] = orders_for(bench, endpoint)
+        rows.append((endpoint.row(name), functools.partial(run_row, bench, contender, endpoint)))
     bench.once("warm-up", *rows[0])
     bench.take_turns(GROUP, rows)

@@ -103,9 +103,14 @@ def against_go_consumer(endpoint: endpoints.Endpoint) -> Callable[[Results], flo
     return lambda r: over(r.rate(endpoints.GROUP, ours), r.rate(endpoints.GROUP, theirs))
 
 
-def against_default_settings(endpoint: endpoints.Endpoint) -> Callable[[Results], float | None]:
-    trying, usual = endpoint.row(endpoints.TRYING), endpoint.row(endpoints.TRACKER)
-    return lambda r: over(r.rate(endpoints.GROUP, trying), r.rate(endpoints.GROUP, usual))
+def against_default_settings(endpoint: endpoints.Endpoint, contender: str) -> Callable[[Results], float | None]:
+    other, usual = endpoint.row(contender), endpoint.row(endpoints.TRACKER)
+    return lambda r: over(r.rate(endpoints.GROUP, other), r.rate(endpoints.GROUP, usual))
+
+
+def used_of(rate: int) -> Callable[[Results], float | None]:
+    measured = value(endpoints.GROUP, endpoints.RATES[rate].row(endpoints.LIMITED), "journal_rate")
+    return lambda r: over(measured(r), rate)
 
 
 def peak_with(endpoint: endpoints.Endpoint) -> Callable[[Results], float | None]:
@@ -135,8 +140,11 @@ GOALS = [
     ("endpoint with 1 in 100 after 1 s, peak MB", peak_with(endpoints.TAIL), -1, 150, "{:.0f}"),
     ("backlog in 1 of 6 partitions, of the Go consumer", against_go_consumer(endpoints.BUSY), +1, 0.8, "{:.2f}"),
     ("endpoint with 0.3 to 3 s, of the Go consumer", against_go_consumer(endpoints.VARYING), +1, 0.8, "{:.2f}"),
-    *((f"retry.keep_trying, endpoint {endpoint.name}, of the rate without it", against_default_settings(endpoint), +1, 0.95,
-       "{:.2f}") for endpoint in endpoints.ENDPOINTS),
+    *((f"retry.keep_trying, endpoint {endpoint.name}, of the rate without it", against_default_settings(endpoint, endpoints.TRYING),
+       +1, 0.95, "{:.2f}") for endpoint in endpoints.ENDPOINTS),
+    *((f"a token, a path and statuses, endpoint {endpoint.name}, of the rate without them",
+       against_default_settings(endpoint, endpoints.API), +1, 0.95, "{:.2f}") for endpoint in endpoints.QUICK),
+    *((f"processor.max_rate of {rate}/s, the share that is used", used_of(rate), +1, 0.9, "{:.2f}") for rate in (5, 100)),
     ("p99 to durable line at 1,000 a second, ms", value("latency", "1,000 a second", "p99_ms"), -1,
      FSYNC_INTERVAL_MS + 20, "{:.0f}"),
     ("restart after kill -9, s to the first new line", value("recovery", "default settings", "seconds"), -1, 1, "{:.2f}"),

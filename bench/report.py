@@ -65,6 +65,7 @@ PROCESSING_COLUMNS = [
 ]
 ENDPOINT_COLUMNS = [
     Column("orders/s", rate, count, with_spread=True),
+    field("journal_rate", "without start and stop", digits(1)),
     Column("CPU µs/order", lambda r, result: r["cpu_seconds"] * 1e6 / result["orders"], digits(1)),
     field("peak_bytes", "peak MB", scale=1e6),
 ]
