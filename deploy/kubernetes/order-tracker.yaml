@@ -90,7 +90,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: tracker
-          image: order-tracker:0.10.0
+          image: order-tracker:0.11.0
           command: [tracker, --quiet, --config, /etc/order-tracker/order-tracker.yaml]
           env: &files
             # Next to the journal, where the exporter can read it. "-" sends the log to kubectl logs, but the lag is then unknown.
@@ -131,7 +131,7 @@ spec:
             - name: index # the probe shares the store of the exporter
               mountPath: /var/cache/order-tracker
         - name: exporter
-          image: order-tracker:0.10.0
+          image: order-tracker:0.11.0
           command: [monitor, --config, /etc/order-tracker/order-tracker.yaml, --listen, "0.0.0.0:9464"]
           env: *files
           securityContext: *least

@@ -68,7 +68,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: tracker
-          image: order-tracker:0.10.0
+          image: order-tracker:0.11.0
           command: [tracker, --quiet, --config, /etc/order-tracker/trace.yaml]
           env:
             # The journal keeps no copy of a record, but it does keep the values of monitor.fields. These often are
@@ -101,7 +101,7 @@ spec:
               mountPath: /run/secrets/kafka
               readOnly: true
         - name: page
-          image: order-tracker:0.10.0
+          image: order-tracker:0.11.0
           command: [monitor, --config, /etc/order-tracker/trace.yaml, --listen, "0.0.0.0:9464"]
           env:
             - name: TRACKER_EVENTS_FILE

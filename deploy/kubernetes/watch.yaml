@@ -62,7 +62,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: tracker
-          image: order-tracker:0.10.0
+          image: order-tracker:0.11.0
           command: [tracker, --quiet, --config, /etc/order-tracker/order-tracker.yaml]
           env:
             - name: PROCESSOR_KIND
@@ -95,7 +95,7 @@ spec:
               mountPath: /run/secrets/kafka
               readOnly: true
         - name: page
-          image: order-tracker:0.10.0
+          image: order-tracker:0.11.0
           command: [monitor, --config, /etc/order-tracker/order-tracker.yaml, --listen, "0.0.0.0:9464"]
           env:
             - name: TRACKER_LOG_FILE
