@@ -598,7 +598,7 @@ static int take_list(struct file *f, const char *name, const yaml_node_t *list)
 
 static int take_pair(struct file *f, const char *name, const yaml_node_t *value)
 {
-    const char *text = scalar_text(value, f->e);
+    const char *text = secret_text(value, f->e);
 
     if (!text)
         return refuse_within(f, value_name(name).text);
@@ -640,6 +640,8 @@ static int take_key(struct file *f, const char *leaf, const yaml_node_t *value)
         return take_pairs(f, name.data, value);
     if (known && known->check == value_check_names && value->type == YAML_SEQUENCE_NODE)
         return take_list(f, name.data, value);
+    if (known && known->is_secret && !secret_text(value, f->e))
+        return refuse_within(f, name.data);
     if (known && yaml_text_is_null(value)) {
         err_set(f->e, ERR_USAGE, "no value is given (leave the key out for its default)");
         return refuse_within(f, name.data);

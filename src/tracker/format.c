@@ -103,6 +103,15 @@ int format_check(const struct config *cfg, struct err *e)
     return 0;
 }
 
+static bool needs_key_schemas(const struct config *cfg)
+{
+    const char *path = cfg->processor.kind == PROCESSOR_HTTP ? cfg->processor.path : "";
+
+    if (strstr(path, "{key}") || strstr(path, ORDER_PATH_KEY))
+        return true;
+    return needs_schemas(cfg, true) || strstr(cfg->monitor.fields, ORDER_PATH_KEY);
+}
+
 int format_open(struct format *f, const struct config *cfg, int wake_fd, const struct log *log,
                 struct err *e)
 {
@@ -126,9 +135,7 @@ int format_open(struct format *f, const struct config *cfg, int wake_fd, const s
         .reads_protobuf = uses(cfg, ORDER_PROTOBUF, false),
         .descriptors = f->descriptors.is_known ? &f->descriptors : NULL,
     };
-    f->registry = schema_registry_open(
-        &f->server, needs_schemas(cfg, true) || strstr(cfg->monitor.fields, ORDER_PATH_KEY),
-        wake_fd, log);
+    f->registry = schema_registry_open(&f->server, needs_key_schemas(cfg), wake_fd, log);
     return 0;
 }
 

@@ -17,6 +17,8 @@ struct fake_answer {
     int64_t retry_after_ms;
     bool is_over_quota;
     bool is_alone;
+    bool is_unsent;
+    int status;
     enum result_hint hint;
     enum record_reason reason; /* 0: RECORD_PROCESS */
     const char *text;          /* NULL: "attempt N failed" */

@@ -31,7 +31,7 @@ struct http_answer {
     struct strbuf more;     /* what follows that, for the explanation */
     bool is_cut;            /* the body is longer than both */
     bool lacked_others;     /* the last request had no lines that begin with HTTP_OTHERS */
-    bool had_old_token;     /* that was refused, and the tracker has a newer one */
+    bool has_new_token;     /* the tracker has got one meanwhile, so the order may go again */
     char why[256];          /* the error, unless HTTP_ANSWERED */
 };
 

@@ -47,6 +47,7 @@ struct http_call {
     int32_t partition; /* of its record */
     int64_t offset;
     bool is_retry;
+    bool was_refused;         /* as in struct attempt */
     atomic_bool is_cancelled; /* it is not sent any more, and an answer is dropped */
     struct strbuf headers;    /* of the request; as http_request.h writes them */
     struct strbuf path;       /* of the request, by processor.path */
@@ -171,6 +172,9 @@ enum http_login_state {
 
 /* Call it before requests are sent. `text` is valid until the next call of these functions. */
 enum http_login_state http_login_find(struct http *h, const char **text);
+
+/* Answers a call without sending it. */
+void http_login_return(struct http *h, struct http_call *c, const char *why);
 
 /* Call it for each call that has ended. Returns true if it keeps the call, to answer it later. */
 bool http_login_keeps(struct http *h, struct http_call *c);

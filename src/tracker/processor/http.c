@@ -103,6 +103,7 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
     c->partition = a->message->partition;
     c->offset = a->message->offset;
     c->is_retry = a->number > 1;
+    c->was_refused = a->was_refused;
     c->is_cancelled = false;
     strbuf_reset(&c->headers);
     strbuf_add(&c->headers, h->common_headers.data, h->common_headers.len);

@@ -526,15 +526,6 @@ static struct http_call *next_asked(struct http *h)
     return must_wait(h) ? NULL : http_take(&h->asked);
 }
 
-static void fail_unsent(struct http *h, struct http_call *c, const char *why)
-{
-    c->answer.end = HTTP_UNREACHABLE;
-    c->answer.lacked_others = false;
-    c->answer.status = c->answer.requests = c->answer.answers = 0;
-    utf8_copy(c->answer.why, sizeof(c->answer.why), why);
-    http_answer_call(h, c);
-}
-
 /* Starts queued calls. Without a token, they wait or fail. Returns whether any was there. */
 static bool begin_asked(struct http *h)
 {
@@ -546,13 +537,13 @@ static bool begin_asked(struct http *h)
         return false;
     login = http_login_find(h, &text);
     for (; c; c = next_asked(h)) {
-        c->answer.had_old_token = false;
+        c->answer.has_new_token = false;
         if (c->is_cancelled) {
             http_answer_call(h, c);
         } else if (login == LOGIN_PENDING) {
             http_put(&h->login.unsent, c);
         } else if (login == LOGIN_FAILED) {
-            fail_unsent(h, c, text);
+            http_login_return(h, c, text);
         } else {
             prepare(c, &h->endpoint, text);
             send_call(h, c);

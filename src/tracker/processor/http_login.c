@@ -4,8 +4,8 @@
  *   asked    --no valid token-->  unsent   --the fetch ends--> asked again
  *   refused  --401 or 403----->   refused  --the fetch ends--> answered
  *
- * If a refused call then has an outdated token, the flow repeats the order without counting the
- * attempt. It is not repeated here, since that would bypass processor.max_rate. */
+ * If a refused call then has an outdated token, the flow repeats the order once without counting
+ * the attempt. It is not repeated here, since that would bypass processor.max_rate. */
 
 #include "tracker/processor/http_internal.h"
 
@@ -61,6 +61,32 @@ enum http_login_state http_login_find(struct http *h, const char **text)
     return LOGIN_READY;
 }
 
+void http_login_return(struct http *h, struct http_call *c, const char *why)
+{
+    c->answer.end = HTTP_UNREACHABLE;
+    c->answer.lacked_others = false;
+    c->answer.status = c->answer.requests = c->answer.answers = 0;
+    utf8_copy(c->answer.why, sizeof(c->answer.why), why);
+    http_answer_call(h, c);
+}
+
+/* The calls that have waited for a token would leave in a burst. So with a limit of the rate, only
+ * the first is sent, and the flow begins the others again. */
+static void release_unsent(struct http *h)
+{
+    bool is_spaced = *h->o.settings->max_rate && h->login.grant.retry_ms == 0;
+    struct http_call *c;
+
+    for (int count = 0; (c = http_take(&h->login.unsent)); count++) {
+        c->answer.has_new_token = is_spaced && count > 0;
+        if (c->answer.has_new_token)
+            http_login_return(h, c, "");
+        else
+            http_put(&h->asked, c);
+    }
+    wake_up(h->asked_fd);
+}
+
 /* ---- after its answer ---- */
 
 static bool has_newest_token(const struct http *h, const struct http_call *c)
@@ -73,8 +99,8 @@ static void judge_refusal(const struct http *h, struct http_call *c)
 {
     const struct oauth_grant *g = &h->login.grant;
 
-    c->answer.had_old_token = !has_newest_token(h, c);
-    if (c->answer.had_old_token || c->answer.status != 401 || g->retry_ms == 0)
+    c->answer.has_new_token = !has_newest_token(h, c) && !c->was_refused;
+    if (c->answer.has_new_token || c->answer.status != 401 || g->retry_ms == 0)
         return;
     c->answer.end = HTTP_UNREACHABLE;
     c->answer.answers++; /* so no request of it counts as lost */
@@ -113,9 +139,7 @@ void http_login_end_fetch(struct http *h, CURLcode code)
         judge_refusal(h, c);
         http_answer_call(h, c);
     }
-    while ((c = http_take(&l->unsent)))
-        http_put(&h->asked, c);
-    wake_up(h->asked_fd);
+    release_unsent(h);
 }
 
 /* ---- life ---- */

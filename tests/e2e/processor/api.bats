@@ -124,7 +124,7 @@ keeps_secrets() { # FILE...
 
 @test "the proxy may have TLS, and a path takes its values from Avro" {
   samples=$ROOT/tests/unit/order/formats/golden/avro.txt
-  start_api <<<-64
+  start_api <<<$'-64\n10000'
   make_topics 1
   start_registry
   printf '00%08x%s' "$(sed -n 1p "$samples" | register orders-value)" "$(sed -n 2p "$samples")" | perl -ne 'print pack "H*", $_' >value
@@ -135,6 +135,12 @@ keeps_secrets() { # FILE...
   drain -s order.format=avro -s "order.registry_url=$registry_url" -s processor.method=PATCH -s 'processor.path=/orders/{order.buyer.id}' \
     -s "processor.proxy=https://shop:gate-phrase@127.0.0.1:$secure"
   [ "$(curl -sS "$orders/-64" | jq -r .status)" = PAID ]
+
+  # As Avro, the key 10000 has eight bytes, like a plain long.
+  printf '00%08xa09c01' "$(register orders-key <<<'"long"')" | perl -ne 'print pack "H*", $_' >key
+  { cat key && printf '<KEY>' && cat value; } | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -K '<KEY>' -D '<END>'
+  drain -s order.format=avro -s "order.registry_url=$registry_url" -s processor.method=PATCH -s 'processor.path=/orders/{key}'
+  [ "$(curl -sS "$orders/10000" | jq -r .status)" = PAID ]
 }
 
 @test "a wrong setting is refused at the start, and a command does not check those of an endpoint" {

@@ -317,6 +317,8 @@ TEST(a_wrong_file_is_refused_with_line_and_key)
          "config.yaml:3: retry.max_attempts: a single value is expected here, not a mapping"},
         {"app:\n  env: \"a\\0b\"\n", "config.yaml:2: app.env: the value has a NUL character in it"},
         {"app:\n  env: !vault x\n", "config.yaml:2: app.env: the tag \"!vault\" is not supported"},
+        {"processor:\n  oauth_client_secret: !Xy7\n",
+         "config.yaml:2: processor.oauth_client_secret: a value that begins with ! needs quotes"},
         {"app: !include x.yaml\n", "config.yaml:1: app: the tag \"!include\" is not supported"},
         {"retry: 3\n",
          "config.yaml:1: retry: a mapping of keys is expected here, not a single value"},

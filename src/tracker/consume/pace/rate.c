@@ -14,11 +14,13 @@ int64_t rate_due_ms(const struct rate *r)
  * be a burst, which a strict limiter refuses. */
 void rate_begin(struct rate *r, int64_t now_ms)
 {
-    int64_t slack_us = MAX(r->gap_us / 10, TICK_US);
+    int64_t late_us = now_ms * 1000 - r->next_us;
+    bool was_idle = late_us > r->gap_us + TICK_US;
+    int64_t slack_us = was_idle ? 0 : MAX(r->gap_us / 10, TICK_US);
 
     if (r->gap_us == 0)
         return;
-    r->next_us = MAX(r->next_us, now_ms * 1000 - slack_us) + r->gap_us;
+    r->next_us = now_ms * 1000 - MIN(late_us, slack_us) + r->gap_us;
     r->begun++;
 }
 

@@ -2,6 +2,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <arpa/inet.h>
@@ -18,6 +19,7 @@
 #include "base/stop.h"
 #include "base/version.h"
 #include "base/wake.h"
+#include "config/reference.h"
 #include "record/record_id.h"
 #include "support/fake_log.h"
 #include "support/test.h"
@@ -29,7 +31,7 @@
 /* An endpoint that reads a request from each connection, sends the same answer and closes it. */
 struct endpoint {
     int fd;
-    bool is_proxy;              /* so a request has no body */
+    const char *request_end;    /* NULL: {} */
     bool drops_next;            /* it reads another request before it closes the connection */
     bool keeps_open;            /* it answers each request of a connection */
     bool skips_bodies;          /* it does not understand the second one of a connection */
@@ -51,7 +53,9 @@ struct fixture {
     struct fake_log log;
     struct log log_port;
     struct clock clock;
-    int attempt; /* the number of the next ones */
+    int attempt;                  /* the number of the next ones */
+    bool was_refused;             /* likewise */
+    struct fixture *token_server; /* or NULL */
     struct http *http;
     struct processor port;
 };
@@ -69,11 +73,11 @@ int clock_gettime(clockid_t id, struct timespec *t)
     return (int)rc;
 }
 
-/* Reads up to the body, which is {} in all requests here. Returns false if the connection ends. */
+/* Reads a whole request. Returns false if the connection ends. */
 static bool read_request(struct endpoint *endpoint, int fd)
 {
     char *bytes = endpoint->request;
-    const char *end = endpoint->is_proxy ? "\r\n\r\n" : "{}";
+    const char *end = endpoint->request_end ? endpoint->request_end : "{}";
     size_t len = 0;
     ssize_t n;
 
@@ -172,6 +176,7 @@ static int set_up(void **state)
         .path = "",
         .statuses = "",
         .proxy = "",
+        .max_rate = "",
         .oauth_token_url = "",
         .oauth_client_id = "",
         .oauth_client_secret = "",
@@ -200,6 +205,11 @@ static int tear_down(void **state)
 
     http_close(f->http);
     close_endpoint(f);
+    if (f->token_server) {
+        f->token_server->endpoint.waits = false;
+        close_endpoint(f->token_server);
+        free(f->token_server);
+    }
     close(f->options.wake_fd);
     fake_log_release(&f->log);
     test_free(f);
@@ -227,8 +237,12 @@ static void ask(struct fixture *f, uint64_t tag)
                               .header_count = one_header.name ? 1 : 0};
     const struct order_facts order = {.is_json = true, .body = "{}", .body_len = 2};
     const struct record_id id = record_id_of(&m);
-    const struct attempt a = {
-        .tag = tag, .message = &m, .order = &order, .id = &id, .number = f->attempt};
+    const struct attempt a = {.tag = tag,
+                              .message = &m,
+                              .order = &order,
+                              .id = &id,
+                              .number = f->attempt,
+                              .was_refused = f->was_refused};
     struct attempt_result r;
 
     assert_int_equal(f->port.start(f->port.self, &a, 0, &r), ATTEMPT_TAKEN);
@@ -874,7 +888,7 @@ TEST(a_tombstone_overwrites_no_stored_order)
     assert_memory_equal(f->endpoint.request, "PUT / ", 6);
 }
 
-TEST(a_missing_value_may_be_a_misspelt_placeholder_until_an_order_is_accepted)
+TEST(before_an_order_is_accepted_a_missing_value_may_be_a_misspelt_placeholder)
 {
     struct fixture *f = *state;
 
@@ -911,7 +925,7 @@ TEST(a_refused_tunnel_is_an_outage_and_no_lost_request)
 
     open_endpoint(f, "HTTP/1.1 500 No\r\ncontent-length: 0\r\n\r\n");
     f->settings.proxy = f->url;
-    f->endpoint.is_proxy = true;
+    f->endpoint.request_end = "\r\n\r\n";
     open_http(f);
     ask(f, 1);
     wait_result(f, &r);
@@ -919,4 +933,114 @@ TEST(a_refused_tunnel_is_an_outage_and_no_lost_request)
     assert_false(r.is_alone || r.has_lost_request);
     assert_non_null(strstr(r.text, "processor.proxy"));
     assert_memory_equal(f->endpoint.request, "CONNECT ", 8);
+}
+
+/* ---- OAuth ---- */
+
+#define TOKEN(text) "HTTP/1.1 200 OK\r\n\r\n{\"access_token\":\"" text "\"}"
+
+static struct endpoint *open_with_oauth(struct fixture *f, const char *answer)
+{
+    f->token_server = calloc(1, sizeof(*f->token_server));
+    f->token_server->endpoint.request_end = "client_credentials";
+    open_endpoint(f->token_server, answer);
+    f->settings.oauth_token_url = f->token_server->url;
+    f->settings.oauth_client_id = "tracker";
+    f->settings.oauth_client_secret = "the-secret-phrase";
+    f->settings.oauth_send_secret = "header";
+    f->options.read_secret = reference_read_secret;
+    open_endpoint(f, OK_ANSWER);
+    open_http(f);
+    return &f->token_server->endpoint;
+}
+
+static enum result_kind next_kind(struct fixture *f)
+{
+    struct attempt_result r;
+
+    wait_result(f, &r);
+    return r.kind;
+}
+
+/* With a slow rate, each refusal comes late enough for another token. */
+TEST(a_refused_order_goes_again_with_a_new_token_but_only_once)
+{
+    struct fixture *f = *state;
+    struct endpoint *server = open_with_oauth(f, TOKEN("first-token"));
+
+    ask(f, 1);
+    assert_int_equal(next_kind(f), ATTEMPT_OK);
+    f->endpoint.login = "another audience";
+    server->answer_len = strlen(server->answer = TOKEN("second-token"));
+    ask(f, 2);
+    assert_int_equal(next_kind(f), ATTEMPT_AGAIN);
+    ahead_s += 11;
+    server->answer_len = strlen(server->answer = TOKEN("third-token"));
+    f->was_refused = true;
+    ask(f, 2);
+    assert_int_equal(next_kind(f), ATTEMPT_UNAVAILABLE);
+    assert_non_null(strstr(f->endpoint.request, "Bearer second-token"));
+}
+
+TEST(a_token_server_that_repeats_the_secret_does_not_give_it_away)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    open_with_oauth(f, "HTTP/1.1 401 No\r\n\r\n{\"error\":\"invalid_client\",\"error_description\":"
+                       "\"the-secret-phrase in dHJhY2tlcjp0aGUtc2VjcmV0LXBocmFzZQ== is old\"}");
+    ask(f, 1);
+    wait_result(f, &r);
+    assert_int_equal(r.kind, ATTEMPT_UNAVAILABLE);
+    assert_non_null(strstr(r.text, "invalid_client"));
+    assert_null(strstr(r.text, "secret-phrase"));
+    assert_null(strstr(r.text, "dHJhY2tlcjp0"));
+}
+
+static void ask_while_the_server_waits(struct fixture *f, struct endpoint *server, uint64_t count)
+{
+    server->waits = true;
+    for (uint64_t tag = 1; tag <= count; tag++)
+        ask(f, tag);
+    f->port.flush(f->port.self);
+    while (server->connections == 0)
+        usleep(1000);
+}
+
+TEST(with_a_rate_the_calls_that_have_waited_for_a_token_do_not_leave_in_a_burst)
+{
+    struct fixture *f = *state;
+    struct endpoint *server;
+    int again = 0;
+
+    f->settings.max_rate = "5/s";
+    server = open_with_oauth(f, TOKEN("first-token"));
+    ask_while_the_server_waits(f, server, 3);
+    server->waits = false;
+    for (int i = 0; i < 3; i++)
+        again += next_kind(f) == ATTEMPT_AGAIN;
+    assert_int_equal(again, 2);
+    assert_int_equal(f->endpoint.connections, 1);
+}
+
+TEST(a_call_that_is_cancelled_while_it_waits_for_a_token_is_not_sent)
+{
+    struct fixture *f = *state;
+    struct endpoint *server = open_with_oauth(f, TOKEN("first-token"));
+
+    ask_while_the_server_waits(f, server, 2);
+    f->port.cancel(f->port.self, 1);
+    server->waits = false;
+    assert_answer(f, 2, ATTEMPT_OK, RECORD_REASON_NONE);
+    assert_int_equal(f->endpoint.connections, 1);
+}
+
+TEST(closing_does_not_wait_for_the_token_server)
+{
+    struct fixture *f = *state;
+
+    ask_while_the_server_waits(f, open_with_oauth(f, TOKEN("first-token")), 2);
+    http_close(f->http);
+    f->http = NULL;
+    assert_int_equal(f->endpoint.connections, 0);
 }

@@ -76,6 +76,7 @@ TEST(the_rate_is_used_but_never_exceeded_and_an_idle_time_saves_nothing_up)
         world_run_for(w, 12500);
         assert_int_equal(w->processed, 12 * rates[i].per_second);
         assert_int_equal(w->late, 0);
+        assert_true(attempts[1].ms - attempts[0].ms >= 1000 / rates[i].per_second);
         for (int k = allowed; k < attempt_count; k++)
             assert_true(attempts[k].ms - attempts[k - allowed].ms >= 10000);
         world_tear_down((void **)&w);
@@ -112,4 +113,55 @@ TEST(a_stop_leaves_the_backlog)
     consume_stop(&w->c);
     assert_in_range(world_run_to_end(w, 20000), 0, 500);
     assert_int_equal(world_committed(w, 0), attempt_count);
+}
+
+static struct fake_answer reject_unsent(void *ctx, const struct attempt *a)
+{
+    (void)ctx;
+    (void)a;
+    return (struct fake_answer){.kind = ATTEMPT_REJECT, .is_unsent = true};
+}
+
+TEST(an_order_that_makes_no_request_uses_none_of_the_rate)
+{
+    struct world *w = *state;
+
+    begin(w, "1/m", 1);
+    w->processor.decide = reject_unsent;
+    world_add_orders(w, 0, 20);
+    world_run_for(w, 10000);
+    assert_int_equal(world_committed(w, 0), 20);
+}
+
+static struct fake_answer refuse_each_token(void *ctx, const struct attempt *a)
+{
+    (void)ctx;
+    return (struct fake_answer){.later = true,
+                                .kind = a->was_refused ? ATTEMPT_UNAVAILABLE : ATTEMPT_AGAIN,
+                                .is_alone = a->was_refused,
+                                .status = 401};
+}
+
+TEST(an_order_for_which_each_new_token_is_refused_is_deferred)
+{
+    struct world *w = *state;
+
+    begin(w, "5/m", 1);
+    w->processor.decide = refuse_each_token;
+    world_add_orders(w, 0, 1);
+    world_run_for(w, 2 * MINUTE_MS);
+    assert_int_equal(fake_log_count(&w->log, EVENT_RECORD_DEFERRED), 1);
+}
+
+TEST(a_backlog_that_moves_is_reported_before_kafka_deletes_it)
+{
+    struct world *w = *state;
+
+    w->clock.wall = FAKE_SOURCE_TIME_MS + 270 * MINUTE_MS;
+    w->source.knows_retention = true;
+    w->source.retention_ms = 5 * HOUR_MS;
+    begin(w, "10/s", 1);
+    world_add_orders(w, 0, 3000);
+    world_run_for(w, 4 * MINUTE_MS);
+    assert_int_equal(fake_log_count(&w->log, EVENT_OFFSETS_EXPIRING), 1);
 }
