@@ -106,6 +106,21 @@ static const char *add_address(struct strbuf *out, const char *text, bool is_que
     }
 }
 
+/* Lists of proxies have the form HOST:PORT:USER:PASSWORD. Appends SECRET_MASK for what follows such
+ * a port. Returns the rest of the text. */
+static const char *mask_login_after_port(struct strbuf *out, const char *text)
+{
+    size_t host_len = strcspn(text, ":/[" URL_ENDS);
+    size_t port_len = text[host_len] == ':' ? strspn(text + host_len + 1, "0123456789") : 0;
+    size_t len = host_len + 1 + port_len;
+
+    if (port_len == 0 || text[len] != ':')
+        return text;
+    strbuf_add(out, text, len + 1);
+    strbuf_adds(out, SECRET_MASK);
+    return text + strcspn(text, " \t\r\n");
+}
+
 /* Returns the @ after the login, or NULL. A password may have a slash, which no URL allows. */
 static const char *find_login_end(const char *text)
 {
@@ -138,6 +153,7 @@ void url_mask(struct strbuf *out, const char *text)
     while ((scheme = strstr(text, "://"))) {
         strbuf_add(out, text, (size_t)(scheme + 3 - text));
         text = mask_login(out, scheme + 3, find_login_end(scheme + 3));
+        text = mask_login_after_port(out, text);
         text = add_address(out, text, false);
     }
     strbuf_adds(out, text);

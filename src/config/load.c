@@ -638,6 +638,10 @@ static int take_key(struct file *f, const char *leaf, const yaml_node_t *value)
         return take_headers(f, value);
     if (known && known->takes_pairs && value->type == YAML_MAPPING_NODE)
         return take_pairs(f, name.data, value);
+    if (known && known->takes_pairs && value->type == YAML_SEQUENCE_NODE) {
+        err_set(f->e, ERR_USAGE, "a mapping such as {name: value} is expected here, not a list");
+        return refuse_within(f, name.data);
+    }
     if (known && known->check == value_check_names && value->type == YAML_SEQUENCE_NODE)
         return take_list(f, name.data, value);
     if (known && known->is_secret && !secret_text(value, f->e))

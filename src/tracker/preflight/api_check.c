@@ -34,6 +34,10 @@ void api_check_settings(const struct config *cfg, struct preflight_report *r)
     if (strchr(s->url, '{'))
         preflight_say(r, PREFLIGHT_NOTE, "endpoint.braces", "processor.url",
                       "its braces are sent as they are; placeholders belong in processor.path");
+    if (http_overwrites(s) && !strchr(s->path, '{'))
+        preflight_say(r, PREFLIGHT_NOTE, "endpoint.one_address", "processor.path",
+                      "it has no placeholder, so all orders go to the same address with %s",
+                      s->method);
     if (http_overwrites(s) && s->ordering == LANE_ORDER_NONE)
         preflight_say(r, PREFLIGHT_NOTE, "endpoint.ordering", "processor.ordering",
                       "with none, an older event can overwrite a newer one through PUT or PATCH; "

@@ -36,7 +36,8 @@ static int add(struct http_statuses *s, int status, enum http_meaning meaning, s
 {
     if (status < HTTP_STATUS_FIRST || status > HTTP_STATUS_LAST)
         return err_set(e, ERR_USAGE,
-                       "each entry needs one status from 400 to 599, as in \"400: retry\"");
+                       "each entry needs one status from 400 to 599, as in \"400: retry\"; "
+                       "a flag or a variable has no braces");
     if (meaning == MEANING_USUAL)
         return err_set(e, ERR_USAGE, "%d: has no known meaning (allowed: retry, reject, ok)",
                        status);

@@ -144,6 +144,8 @@ static void explain(const cJSON *doc, int status, struct strbuf *out)
         strbuf_addf(out, ": %s", error);
     if (description)
         strbuf_addf(out, ": %s", description);
+    if (status / 100 == 3)
+        strbuf_adds(out, ", a redirect, which the tracker does not follow");
     if (!error && !description && status / 100 == 2)
         strbuf_adds(out, ", but not with JSON that has a usable access_token");
 }

@@ -33,7 +33,7 @@ ids() {
 @test "--retrying lists each failing event once, with its latest error and what waits behind it" {
   run -0 --separate-stderr monitor --retrying shop.events --order A
   [ "$output" = "A  paid  orders/0 @0: -it's no tax code X1
-    since 2026-11-22 10:00, limit 2026-11-22 16:00, next attempt at 14:30
+    since 2026-11-22 10:00, tried until 2026-11-22 16:00, next attempt at 14:30
     behind it: A cancelled
 1 event is failing, and 1 waits behind it" ]
   [ "$(ids monitor --retrying shop.events)" = A,B,retrying ]

@@ -481,6 +481,7 @@ TEST(a_reference_is_shown_and_a_secret_in_a_url_is_not)
     static const char *const logins[][2] = {
         {"http://me:hunter2@proxy:3128/x@y", "http://********@proxy:3128/x@y"},
         {"http://me:h,u n?t#e@r2@proxy:3128/x@y", "http://********@proxy:3128/x@y"},
+        {"http://proxy:3128:me:hunter2", "http://proxy:3128:********"},
         {"http://${env:ME}:hunter2@proxy:3128", "http://********@proxy:3128"},
         {"http://me:hunter2:${env:X}@proxy:3128", "http://********@proxy:3128"},
         {"http://${env:ME}:${env:PASSWORD}@proxy", "http://${env:ME}:${env:PASSWORD}@proxy"},

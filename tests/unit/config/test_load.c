@@ -319,6 +319,9 @@ TEST(a_wrong_file_is_refused_with_line_and_key)
         {"app:\n  env: !vault x\n", "config.yaml:2: app.env: the tag \"!vault\" is not supported"},
         {"processor:\n  oauth_client_secret: !Xy7\n",
          "config.yaml:2: processor.oauth_client_secret: a value that begins with ! needs quotes"},
+        {"processor:\n  statuses: [404]\n",
+         "config.yaml:2: processor.statuses: a mapping such as {name: value} is expected here, "
+         "not a list"},
         {"app: !include x.yaml\n", "config.yaml:1: app: the tag \"!include\" is not supported"},
         {"retry: 3\n",
          "config.yaml:1: retry: a mapping of keys is expected here, not a single value"},

@@ -72,6 +72,8 @@ TEST(a_wrong_path_is_refused_with_its_cause)
         {"/{order.a,b}", "no placeholder"},
         {"/{order_id", "has no }"},
         {"/order_id}", "has no {"},
+        {"/orders/${order_id}", "without $"},
+        {"/orders/:id", "without $ or :"},
         {"/a b", "as %20"},
         {"/a#b", "as %23"},
         {"/50%", "as %25"},
