@@ -14,7 +14,7 @@ POISON_ERRORS = (": quantity: ", "division by zero")
 GIVEN_UP = "given up by hand"
 MAINTENANCE = "moving the database"
 HANDLER_IS_DOWN = "cannot be processed|processed no order|[Rr]epair the handler|handler is unavailable|seems to be down"
-OUTAGE_IS_OVER = "Orders are processed again|The retried orders have been handled"
+OUTAGE_IS_OVER = "Orders are processed again|The retried orders have been handled|The handler keeps up again"
 RECOVERY_SECONDS = 30  # an alarm about the handler may outlast an outage by so much
 
 
