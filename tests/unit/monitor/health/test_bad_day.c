@@ -73,6 +73,7 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
     } else if (trouble == QUOTA) {
         answer.kind = ATTEMPT_RETRY;
         answer.hint = HINT_BUSY;
+        answer.is_over_quota = true;
         answer.text = "answered 429: Too Many Requests";
     } else if (trouble == BAD_RELEASE) {
         answer.kind = ATTEMPT_REJECT;
@@ -267,7 +268,13 @@ static const struct scene {
      HEALTH_PROCESSOR,
      "160 orders are being retried"},
     {"a provider", WITHOUT, {{PROVIDER_DOWN, 80}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_SUCCESS, "50."},
-    {"a quota", WITH, {{QUOTA, 150}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_PROCESSOR, "429"},
+    {"a quota",
+     WITH,
+     {{QUOTA, 200}},
+     LEVEL_CRIT,
+     LEVEL_CRIT,
+     HEALTH_PROCESSOR,
+     "Requests; wait for the quota"},
     {"a maintenance",
      BOTH,
      {{MAINTENANCE, 150}},
@@ -343,6 +350,15 @@ TEST(the_backlog_of_a_rate_is_a_warning_that_blames_no_order)
         assert_lacks(leading_text(), "A-");
         close_shop(NULL);
     }
+}
+
+TEST(retrying_orders_do_not_hide_that_the_rate_holds_them_back)
+{
+    open_shop(1, true);
+    live(PROVIDER_DOWN, 80);
+    trackers[0].world->c.env.pace.rate.gap_us = 1000000;
+    live(NONE, 40);
+    assert_has(leading_text(), "they share processor.max_rate with a backlog");
 }
 
 /* ---- two trackers ---- */
