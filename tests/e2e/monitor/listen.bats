@@ -83,7 +83,7 @@ END
     wait_for has_history
     get /health >answer
     if [ "$level" = OK ]; then # this line is long, and only --check shortens it
-      grep -q 'success, .*More: monitor report' expected
+      grep -q 'success.*More: .*monitor --events few.events report' expected
       grep -q 'success (too few records' answer
     else
       diff expected answer
