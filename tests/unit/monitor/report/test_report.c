@@ -20,6 +20,8 @@
 #define SCHEMA "docs/monitor.schema.json" /* tests run in the root of the repository */
 #define NOW    INT64_C(1795367071402)
 
+static const struct inbox empty_inbox;
+
 static struct stored_journal stored;
 
 static void read_whole(const char *path, struct strbuf *text)
@@ -306,7 +308,7 @@ TEST(errors_with_equal_counts_have_the_same_order_in_each_run)
 TEST(the_line_for_nagios_has_each_alarm_that_repeats_no_other)
 {
     struct figures_settings settings = usual_settings;
-    struct figures f = {.settings = &settings, .inbox = &(struct inbox){0}};
+    struct figures f = {.settings = &settings, .inbox = &empty_inbox};
     struct strbuf out = {0};
 
     (void)state;
@@ -328,7 +330,7 @@ TEST(the_line_for_nagios_has_each_alarm_that_repeats_no_other)
 /* The short line without its figures, for an alarm of dlq, a long one of disk, and a long note. */
 static const char *short_line(const char *text, const char *remedy, struct strbuf *out)
 {
-    struct figures f = {.settings = &usual_settings, .inbox = &(struct inbox){0}};
+    struct figures f = {.settings = &usual_settings, .inbox = &empty_inbox};
     struct health_finding *found = &f.health.findings[HEALTH_DLQ];
 
     f.health = (struct health){.level = LEVEL_CRIT, .reason = HEALTH_DLQ, .notes.count = 1};
