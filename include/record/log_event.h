@@ -455,7 +455,8 @@
      * when the error changes. It then has the newest error, which may be that of another order.
      * Remedy: Follow `remedy`. After a repair, the parked orders are processed automatically.
      * Metadata: `partition`, `offset`, `reason` (as in the journal), `waiting` (the number of
-     * parked orders in the partition), `pause_ms` (the time between two tries),
+     * parked orders in the partition), `pause_ms` (the time between two tries), `failing_ms` (with
+     * `retry.keep_trying`: the time since the first of these failures),
      * `may_be_deployment` (the endpoint has just begun to answer 429, 502 or 503), `remedy`. */ \
     ROW(EVENT_CIRCUIT_BREAKER_OPENED, "circuit_breaker.opened", LOG_ERROR, \
         "orders keep failing, so they are parked") \

@@ -56,6 +56,8 @@ void feed_log_entry(struct flow_summary *d, int64_t at_ms, const struct log_entr
     for (const struct log_field *f = entry->fields; f < entry->fields + entry->field_count; f++) {
         if (f->name && f->kind == LOG_FIELD_TEXT)
             json_text(&json, f->name, f->text);
+        if (f->name && f->kind == LOG_FIELD_INT)
+            json_int(&json, f->name, f->integer);
         if (f->name && f->kind == LOG_FIELD_JSON)
             json_raw(&json, f->name, f->text, strlen(f->text));
     }

@@ -19,3 +19,7 @@ void retried_add_found(const struct figures *f, const struct search *found, stru
 /* Returns how many orders are retrying: the deferred ones that the inbox has, and those that keep
  * the journal of a tracker waiting. No rate or total has them yet. */
 int64_t retried_count(const struct figures *f);
+
+/* The same for an alarm or a note. `deferred` is from the metrics, which are some seconds old. So
+ * it counts only if the inbox has none. */
+int64_t retried_count_or(const struct figures *f, int64_t deferred);

@@ -66,7 +66,8 @@ static void take_trend(struct figure_lag *lag, const struct tracker_log *log)
                  : r[last].lag > from->lag ? TREND_GROWING
                                            : TREND_STEADY;
     per_second = (double)(from->lag - r[last].lag) * 1000.0 / (double)(r[last].at_ms - from->at_ms);
-    if (lag->trend == TREND_DRAINING && isfinite(per_second) && per_second > 0)
+    /* The lag also drops when a stop defers records, and may then grow as before. */
+    if (r[last].lag <= r[last - 1].lag && isfinite(per_second) && per_second > 0)
         lag->clear_seconds = (double)r[last].lag / per_second;
     lag->is_outpaced = last >= 2 && is_overloaded(&r[last - 2], log->metrics.processor.waiting);
     if (last < TRACKER_LOG_READINGS - 1)

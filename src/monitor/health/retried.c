@@ -40,7 +40,13 @@ const struct retried_order *retried_oldest(const struct figures *tracker)
 
 int64_t retried_count(const struct figures *f)
 {
-    int64_t count = f->is_part ? deferred_orders_of(f).orders : f->inbox->retrying.sum.orders;
+    return retried_count_or(f, f->is_part ? deferred_orders_of(f).orders : 0);
+}
+
+int64_t retried_count_or(const struct figures *f, int64_t deferred)
+{
+    int64_t stored = f->is_part ? 0 : f->inbox->retrying.sum.orders;
+    int64_t count = stored > 0 ? stored : deferred;
     const struct figures *t;
 
     for (int i = 0; (t = figures_tracker(f, i)); i++)

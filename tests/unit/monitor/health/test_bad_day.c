@@ -4,6 +4,7 @@
 #include "actions/command.h"
 #include "monitor/health/deferred_orders.h"
 #include "monitor/health/health.h"
+#include "monitor/health/retried.h"
 #include "monitor/notify/chat_message.h"
 #include "monitor/report/openmetrics.h"
 #include "monitor/report/report.h"
@@ -28,6 +29,7 @@ enum trouble {
     DEPLOYMENT,    /* all get 502 */
     BAD_RELEASE,   /* all get 400 */
     QUOTA,         /* all get 429 */
+    LONG_QUOTA,    /* likewise, and each answer asks for a wait of a minute */
     MAINTENANCE,   /* a person has paused the trackers */
     TWO_TROUBLES,  /* the provider is down for the first tracker, and the second one's is slow */
     SLOW,          /* each takes two seconds, two at a time */
@@ -70,7 +72,8 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
         answer.kind = ATTEMPT_RETRY;
         answer.hint = HINT_NO_SERVICE;
         answer.text = "answered 502: Bad Gateway";
-    } else if (trouble == QUOTA) {
+    } else if (trouble == QUOTA || trouble == LONG_QUOTA) {
+        answer.retry_after_ms = trouble == LONG_QUOTA ? MINUTE_MS : 0;
         answer.kind = ATTEMPT_RETRY;
         answer.hint = HINT_BUSY;
         answer.is_over_quota = true;
@@ -275,6 +278,13 @@ static const struct scene {
      LEVEL_CRIT,
      HEALTH_PROCESSOR,
      "Requests; wait for the quota"},
+    {"one with a long wait",
+     WITH,
+     {{LONG_QUOTA, 90}},
+     LEVEL_CRIT,
+     LEVEL_CRIT,
+     HEALTH_PROCESSOR,
+     "answered 429"},
     {"a maintenance",
      BOTH,
      {{MAINTENANCE, 150}},
@@ -325,6 +335,40 @@ TEST(each_trouble_has_the_level_and_the_leading_alarm_that_a_person_needs)
         }
     }
     assert_int_equal(wrong, 0);
+}
+
+TEST(an_outage_is_as_old_as_its_first_failure)
+{
+    static const enum trouble troubles[] = {QUOTA, LONG_QUOTA, DATABASE_DOWN};
+
+    for (int i = 0; i < 6; i++) {
+        int64_t began_ms;
+
+        open_shop(1 + i % 2, true);
+        began_ms = now_ms;
+        live(troubles[i / 2], 150);
+        assert_has(leading_text(), "Orders cannot be processed");
+        assert_in_range(figures.health.findings[HEALTH_PROCESSOR].since_ms, began_ms - 1000,
+                        began_ms + 1000);
+        close_shop(NULL);
+    }
+}
+
+/* The tracker's last line of metrics is some seconds older than the store. */
+TEST(the_note_and_the_alarm_have_the_number_of_the_header)
+{
+    const struct inbox box = {.retrying.sum.orders = 777};
+
+    for (int i = 0; i < 4; i++) {
+        open_shop(1 + i % 2, true);
+        live(i / 2 ? PROVIDER_DOWN : LONG_QUOTA, i / 2 ? 80 : 30);
+        figures.inbox = &box;
+        health_take(&figures);
+        assert_true(retried_count(&figures) >= 777);
+        assert_has(leading_text(),
+                   format_text("%d orders are being retried", (int)retried_count(&figures)).text);
+        close_shop(NULL);
+    }
 }
 
 TEST(a_handler_with_a_backlog_is_not_called_silent)

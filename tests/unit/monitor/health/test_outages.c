@@ -383,6 +383,21 @@ TEST(a_lag_of_a_few_quick_attempts_is_no_trend)
     assert_int_equal(with_lags(1, 30), LEVEL_WARN);
 }
 
+TEST(a_lag_that_has_dropped_and_grows_again_gets_no_forecast)
+{
+    static const int64_t lags[TRACKER_LOG_READINGS] = {600, 648, 53, 84, 113, 144};
+
+    begin_keeping();
+    live(92, 10);
+    for (int i = 0; i < TRACKER_LOG_READINGS; i++)
+        summary->log.readings[i].lag = summary->log.metrics.lag = lags[i];
+    live(1, 0);
+    assert_false(figures.lag.clear_seconds > 0);
+    summary->log.readings[TRACKER_LOG_READINGS - 1].lag = 100;
+    live(1, 0);
+    assert_true(figures.lag.clear_seconds > 0);
+}
+
 TEST(four_orders_that_fail_all_night_are_only_a_note)
 {
     begin_keeping();
