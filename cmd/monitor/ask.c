@@ -97,7 +97,7 @@ static void report_waiting(const struct figures *f)
         fprintf(stderr,
                 "monitor: the trace has seen nothing since %s: orders may be further than shown\n",
                 since.text);
-    else if (f->lag.messages > 0 && !(f->lag.messages < f->rate_10s))
+    else if (f->lag.messages > 0 && !((double)f->lag.messages < f->rate_10s))
         fprintf(stderr, "monitor: %s %s waiting in Kafka: orders may be further than shown\n",
                 format_count(f->lag.messages).text,
                 ONE_OR_MANY(f->lag.messages, "event is", "events are"));

@@ -196,8 +196,8 @@ void doubts_write_one(const struct doubts *d, enum doubt_kind doubt, const char 
 {
     static const char *const texts[DOUBTS] = {
         [DOUBT_STALE] = "may no longer be needed; let the tracker catch up to find out",
-        [DOUBT_TWIN] = "may repeat a step: another record of the same order and status is refused "
-                       "too, is on its way, or was taken",
+        [DOUBT_TWIN] = ("may repeat a step: another record of the same order and status is refused "
+                        "too, is on its way, or was taken"),
         [DOUBT_READERS] = "would reach other services again",
     };
     int64_t count = d->records[doubt];

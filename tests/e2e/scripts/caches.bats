@@ -93,6 +93,19 @@ hits() {
 
 # ---- the linter
 
+@test "the check of warnings hears both compilers, with all options of the Makefile, and a wrong option" {
+  command -v clang >/dev/null || skip 'needs clang'
+  cp "$ROOT/Makefile" .
+  echo 'int same(int n) { n = n; return n; }' >src/only_clang.c
+  echo 'int always(unsigned n) { return n >= 0; }' >src/only_gcc.c
+  run -1 scripts/lint.sh warnings
+  [[ $output == *'src/only_clang.c:1: '*'src/only_gcc.c:1: '* ]]
+  rm src/choose.c src/only_gcc.c
+  sed -i 's/-Wshadow/-Wsuch-thing/' Makefile
+  run -1 scripts/lint.sh warnings
+  [[ $output == *'Makefile:1: gcc: error: '* ]]
+}
+
 # count_calls TOOL: each of its checks adds a line to ../calls. The tool has the version in ../version.
 count_calls() {
   local tool

@@ -128,8 +128,8 @@ TEST(a_table_may_be_saved_in_the_way_of_any_spreadsheet)
         "VAT\tbilling\tA\tpaid\t2026-11-02 13:05:07\r"
         "Straße fehlt – \"5 €\"; sorry, no\tbilling\tB\tpaid\t2026-11-02 13:05:07",
         "Table 1\nnote,dead_letter\n\"not\ndlq/0 @2\",dlq/0 @0\n, \"dlq/0 @1\"\u00a0\n",
-        "\"error,\"\"dead_letter\"\"\";\r\n\"a,\"\"dlq/0 @0\"\"\";\r\nb;\" c,\"\"dlq/0 "
-        "@1\"\"\"\r\n",
+        ("\"error,\"\"dead_letter\"\"\";\r\n\"a,\"\"dlq/0 @0\"\"\";\r\nb;\" c,\"\"dlq/0 "
+         "@1\"\"\"\r\n"),
         "sep=,\ndlq/0 @0\ndlq/0 @1\n",
     };
 

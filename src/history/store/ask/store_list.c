@@ -445,7 +445,7 @@ static void add_order(struct store *s, struct db_rows *rows, struct order_list *
     int64_t kind = db_int(rows);
     const struct order_wait wait = {.kind = kind, .reached = db_int(rows)};
     const struct wait_group *peers = overdue_peers_in(&s->asker->answers.orders, summary, &wait);
-    enum standing judged = db_int(rows);
+    enum standing judged = (enum standing)db_int(rows);
     struct db_rows refusals;
 
     row->status = keep(out, status_name(s, &status).data);

@@ -137,7 +137,7 @@ static enum kind kind_without_alarm(const struct incidents *all)
 /* The newest of the worst alarms speaks for all. Without one, the result has no incident. */
 static struct problem judge_newest(const struct figures *f)
 {
-    struct problem p = problem_none(kind_without_alarm(f->incidents));
+    struct problem p = problem_none((int)kind_without_alarm(f->incidents));
     int alarms = 0;
 
     ARRAY_EACH (i, &f->incidents->all) {

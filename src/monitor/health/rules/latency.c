@@ -155,10 +155,10 @@ static bool has_delayed(const struct figures *f, const struct period *p)
 static struct problem past_delay(const struct figures *f, enum kind kind, int64_t first_ms,
                                  int64_t last_ms)
 {
-    struct problem p = problem_alarm(kind, LEVEL_WARN, first_ms);
+    struct problem p = problem_alarm((int)kind, LEVEL_WARN, first_ms);
 
     if (is_delay_over(f) || is_latest_run_brief(f))
-        return problem_over(kind, first_ms, last_ms);
+        return problem_over((int)kind, first_ms, last_ms);
     p.until_ms = last_ms;
     p.is_symptom = true;
     return p;

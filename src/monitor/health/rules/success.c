@@ -19,7 +19,7 @@ enum kind {
 
 static struct problem rate(const struct figures *f, enum kind kind, enum level level, double share)
 {
-    struct problem p = problem_alarm(kind, level, 0);
+    struct problem p = problem_alarm((int)kind, level, 0);
 
     p.value = share;
     p.limit = level == LEVEL_CRIT ? f->settings->success_crit : f->settings->success_warn;

@@ -607,8 +607,8 @@ static bool try_flow(struct rng *rng)
     static const char *const guesses[] = {
         "o: {}, p: {}, s: {}, m: {}",
         "o: {done: [booked]}, p: {final: []}, s: {failed: sent}, m: {sets_status: false}",
-        "o: {final: [created]}, p: {sets_status: false}, s: {final: [returned]}, m: {sets_status: "
-        "false}"};
+        ("o: {final: [created]}, p: {sets_status: false}, s: {final: [returned]}, "
+         "m: {sets_status: false}")};
     static const char *const ids[ROUTES] = {"A0", "B0", "C0", "D0", "E0", "F0"};
     struct flow f = write_flow(rng);
     struct ending_wish wishes[ROUTES];

@@ -711,7 +711,7 @@ static const char *kinds_with(const char *kind_field, const char *overdue_after)
                                               .sources = &journal,
                                               .source_count = 1,
                                               .final_statuses = "",
-                                              .waits = {overdue_after, kind_field},
+                                              .waits = {overdue_after, .kind_field = kind_field},
                                               .fields = &fields,
                                               .clock = &clock_of_test});
     store_name_journal(store, journal, "");

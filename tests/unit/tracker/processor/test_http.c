@@ -907,10 +907,12 @@ TEST(a_listed_rejection_holds_for_ten_orders_after_each_success)
     open_endpoint(f, OK_ANSWER);
     open_http(f);
     for (int round = 0; round < 2; round++) {
-        f->endpoint.answer_len = strlen(f->endpoint.answer = OK_ANSWER);
+        f->endpoint.answer = OK_ANSWER;
+        f->endpoint.answer_len = strlen(OK_ANSWER);
         ask(f, 0);
         assert_answer(f, 0, ATTEMPT_OK, RECORD_REASON_NONE);
-        f->endpoint.answer_len = strlen(f->endpoint.answer = gone);
+        f->endpoint.answer = gone;
+        f->endpoint.answer_len = strlen(gone);
         for (uint64_t n = 1; n <= 12; n++) {
             ask(f, n);
             assert_answer(f, n, n <= 10 ? ATTEMPT_REJECT : ATTEMPT_RETRY, RECORD_PROCESS);
@@ -971,11 +973,13 @@ TEST(a_refused_order_goes_again_with_a_new_token_but_only_once)
     ask(f, 1);
     assert_int_equal(next_kind(f), ATTEMPT_OK);
     f->endpoint.login = "another audience";
-    server->answer_len = strlen(server->answer = TOKEN("second-token"));
+    server->answer = TOKEN("second-token");
+    server->answer_len = strlen(TOKEN("second-token"));
     ask(f, 2);
     assert_int_equal(next_kind(f), ATTEMPT_AGAIN);
     ahead_s += 11;
-    server->answer_len = strlen(server->answer = TOKEN("third-token"));
+    server->answer = TOKEN("third-token");
+    server->answer_len = strlen(TOKEN("third-token"));
     f->was_refused = true;
     ask(f, 2);
     assert_int_equal(next_kind(f), ATTEMPT_UNAVAILABLE);

@@ -874,7 +874,7 @@ TEST(a_group_that_somebody_deletes_is_retired_until_it_comes_back)
     run(3 * SURVEY_OTHER_MS);
     assert_last_has("trace.group", "\"retired\":\"deleted\"");
     assert_int_equal(mail->questions, questions);
-    *mail = (struct fake_group){.name = "mail", .commit = {"orders", 0, 0}};
+    *mail = (struct fake_group){.name = "mail", .commit = {.topic = "orders"}};
     run(SOON_MS);
     assert_null(strstr(last_line("trace.group"), "retired"));
 }
