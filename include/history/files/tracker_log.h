@@ -38,7 +38,8 @@ struct tracker_log {
     bool is_unfit;             /* the last one was about records that do not fit the settings */
     int64_t resumed_ms;        /* when an outage of any length, or a long retry, last ended; or 0 */
     struct period journal;     /* since when it cannot be written, and why */
-    struct period outage;      /* the last one that is over: `why` is "Kafka was unavailable" */
+    struct period outage;      /* the last one that is over: `why` is "Kafka was unavailable", and
+                                * `count` is that of its parts */
     int64_t down_ms;          /* the end of the tracker's last run, while it starts again; else 0 */
     int64_t revoked_ms;       /* when it last lost partitions, or started without one */
     int64_t group_changed_ms; /* its last start with another consumer group than before; or 0 */

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/health/fault.h"
 #include "monitor/health/retried.h"
 
 #define EVENT_FRESH_MS 60000
@@ -247,8 +248,10 @@ static void take_handler(struct figures *f, const struct flow_summary *d)
         f->is_handler_down && log->may_be_deployment && f->processor_down_ms < DEPLOYMENT_MS;
     f->is_held_by_rate = is_current && log->metrics.is_max_rate_used &&
                          (double)f->lag.messages > log->metrics.max_rate;
+    f->meets_quota = is_current && log->keeps_trying && fault_is_quota(log->retries.why) &&
+                     f->now_ms - log->retries.last_ms < FIGURES_QUOTA_MS;
     /* The rule `processor` then says why no offset advances, and how bad that is. */
-    if (f->is_only_retrying || f->may_be_deployment || f->is_held_by_rate)
+    if (f->is_only_retrying || f->may_be_deployment || f->is_held_by_rate || f->meets_quota)
         f->lag.is_frozen = false;
 }
 
@@ -350,6 +353,7 @@ static void add_tracker(struct figures *f, const struct figures *t)
     f->may_be_deployment |= t->may_be_deployment; /* each tracker is also judged by itself */
     f->is_only_retrying |= t->is_only_retrying;
     f->is_held_by_rate |= t->is_held_by_rate;
+    f->meets_quota |= t->meets_quota;
     f->is_excused |= t->is_excused;
 }
 
@@ -417,7 +421,7 @@ static enum flow_state state_of(const struct figures *f, const struct flow_summa
         return FLOW_QUIET;
     if (!log_fresh)
         return FLOW_STALE;
-    if (f->is_only_retrying || f->is_held_by_rate)
+    if (f->is_only_retrying || f->is_held_by_rate || f->meets_quota)
         return FLOW_LIVE;
     if (f->lag.messages < 0)
         return f->is_part && d->log.metrics.has_no_partition ? FLOW_IDLE : FLOW_QUIET;

@@ -108,7 +108,7 @@ static bool has_known_cause(const struct figures *f)
     for (int i = 0; (t = figures_tracker(f, i)); i++) {
         if (t->retries && retry_report_holds_up(t->retries, t->flow->log.metrics_ms))
             return true;
-        if (t->flow->log.metrics.max_rate > 0)
+        if (t->flow->log.metrics.max_rate > 0 || t->meets_quota)
             return true;
     }
     if (f->is_excused || is_backlog_of_pause(f))
@@ -237,6 +237,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case WAS_OUTAGE:
         strbuf_adds(&w->what, f->flow->log.outage.why);
+        if (f->flow->log.outage.count > 1)
+            strbuf_adds(&w->what, " at times");
         strbuf_adds(&w->cause, "orders were delayed afterwards");
         if (p->is_over)
             strbuf_adds(&w->cause, ", but " CAUGHT_UP);

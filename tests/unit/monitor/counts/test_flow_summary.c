@@ -192,6 +192,25 @@ TEST(what_kept_orders_waiting_is_named_after_it)
     }
 }
 
+TEST(outages_with_good_times_between_them_are_not_called_one)
+{
+    for (int gap_ms = 2000; gap_ms <= 40000; gap_ms += 38000) {
+        struct flow_summary *d = flow_summary_new(100, 10);
+        struct figures f;
+
+        feed_log(d, NOW - 3600000, "INFO", "tracker started", "{}");
+        feed_log(d, NOW - 700000, "ERROR", "Kafka is unavailable, retrying", "{}");
+        feed_log(d, NOW - 630000 - gap_ms, "INFO", "Kafka is available again", "{}");
+        feed_log(d, NOW - 630000, "ERROR", "Kafka is unavailable, retrying", "{}");
+        feed_log(d, NOW - 600000, "INFO", "Kafka is available again", "{}");
+        feed_delay(d);
+        f = take(d);
+        assert_non_null(strstr(f.health.findings[HEALTH_LATENCY].text,
+                               gap_ms > 2000 ? "unavailable at times from" : "unavailable from"));
+        flow_summary_free(d);
+    }
+}
+
 /* An order each second for half an hour, up to now. `latency_at` gets the seconds until now. */
 static const char *judge_flow(struct flow_summary *d, int64_t (*latency_at)(int ago_s))
 {

@@ -30,6 +30,7 @@ enum trouble {
     BAD_RELEASE,   /* all get 400 */
     QUOTA,         /* all get 429 */
     LONG_QUOTA,    /* likewise, and each answer asks for a wait of a minute */
+    SMALL_QUOTA,   /* 40 requests pass in each minute, and the others wait for the next */
     MAINTENANCE,   /* a person has paused the trackers */
     TWO_TROUBLES,  /* the provider is down for the first tracker, and the second one's is slow */
     SLOW,          /* each takes two seconds, two at a time */
@@ -56,6 +57,28 @@ static int64_t now_ms;
 
 /* ---- the shop ---- */
 
+static struct fake_answer over_quota(int64_t wait_ms)
+{
+    return (struct fake_answer){.later = true,
+                                .after_ms = 1,
+                                .kind = ATTEMPT_RETRY,
+                                .hint = HINT_BUSY,
+                                .is_over_quota = true,
+                                .retry_after_ms = wait_ms,
+                                .text = "answered 429: Too Many Requests"};
+}
+
+static bool is_over_small_quota(void)
+{
+    static int64_t minute;
+    static int requests;
+
+    if (minute != now_ms / MINUTE_MS)
+        requests = 0;
+    minute = now_ms / MINUTE_MS;
+    return ++requests > 40;
+}
+
 static struct fake_answer decide(void *ctx, const struct attempt *a)
 {
     int number = (int)strtol(a->order->id + strlen("A-"), NULL, 10);
@@ -73,11 +96,9 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
         answer.hint = HINT_NO_SERVICE;
         answer.text = "answered 502: Bad Gateway";
     } else if (trouble == QUOTA || trouble == LONG_QUOTA) {
-        answer.retry_after_ms = trouble == LONG_QUOTA ? MINUTE_MS : 0;
-        answer.kind = ATTEMPT_RETRY;
-        answer.hint = HINT_BUSY;
-        answer.is_over_quota = true;
-        answer.text = "answered 429: Too Many Requests";
+        answer = over_quota(trouble == LONG_QUOTA ? MINUTE_MS : 0);
+    } else if (trouble == SMALL_QUOTA && is_over_small_quota()) {
+        answer = over_quota(MINUTE_MS - now_ms % MINUTE_MS);
     } else if (trouble == BAD_RELEASE) {
         answer.kind = ATTEMPT_REJECT;
         answer.text = "answered 400: vat_id is required";
@@ -280,11 +301,12 @@ static const struct scene {
      "Requests; wait for the quota"},
     {"one with a long wait",
      WITH,
-     {{LONG_QUOTA, 90}},
-     LEVEL_CRIT,
-     LEVEL_CRIT,
+     {{LONG_QUOTA, 110}},
+     LEVEL_WARN,
+     LEVEL_WARN,
      HEALTH_PROCESSOR,
-     "answered 429"},
+     "429"},
+    {"one that stays", WITH, {{LONG_QUOTA, 140}}, LEVEL_CRIT, LEVEL_CRIT, HEALTH_PROCESSOR, "429"},
     {"a maintenance",
      BOTH,
      {{MAINTENANCE, 150}},
@@ -361,7 +383,7 @@ TEST(the_note_and_the_alarm_have_the_number_of_the_header)
 
     for (int i = 0; i < 4; i++) {
         open_shop(1 + i % 2, true);
-        live(i / 2 ? PROVIDER_DOWN : LONG_QUOTA, i / 2 ? 80 : 30);
+        live(i / 2 ? PROVIDER_DOWN : LONG_QUOTA, i / 2 ? 80 : 22);
         figures.inbox = &box;
         health_take(&figures);
         assert_true(retried_count(&figures) >= 777);
@@ -394,6 +416,45 @@ TEST(the_backlog_of_a_rate_is_a_warning_that_blames_no_order)
         assert_lacks(leading_text(), "A-");
         close_shop(NULL);
     }
+}
+
+TEST(an_outage_behind_a_low_rate_is_critical_soon_and_stays_so)
+{
+    static const enum trouble troubles[] = {QUOTA, LONG_QUOTA, DATABASE_DOWN};
+
+    for (int i = 0; i < 6; i++) {
+        open_shop(1 + i % 2, true);
+        for (int k = 0; k < tracker_count; k++)
+            trackers[k].world->c.env.pace.rate.gap_us = 3750000;
+        live(NONE, 40);
+        live(troubles[i / 2], 130);
+        for (int k = 0; k < 30; k++) {
+            live(troubles[i / 2], 7);
+            assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_CRIT);
+            assert_has(leading_text(), "answered ");
+        }
+        close_shop(NULL);
+    }
+}
+
+TEST(a_poison_order_behind_a_low_rate_is_no_outage)
+{
+    open_shop(1, true);
+    trackers[0].world->c.env.pace.rate.gap_us = 3750000;
+    assert_int_equal(live(POISON, 300), LEVEL_WARN);
+}
+
+TEST(a_quota_that_lets_some_orders_pass_is_one_steady_warning_that_blames_no_order)
+{
+    open_shop(1, true);
+    live(SMALL_QUOTA, 40);
+    for (int k = 0; k < 50; k++) {
+        assert_int_equal(live(SMALL_QUOTA, 5), LEVEL_WARN);
+        assert_has(leading_text(), "The endpoint's quota has held orders back");
+        assert_has(leading_text(), "answered 429");
+    }
+    live(NONE, 20);
+    assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_OK);
 }
 
 TEST(retrying_orders_do_not_hide_that_the_rate_holds_them_back)
