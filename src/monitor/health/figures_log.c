@@ -26,6 +26,17 @@ static bool is_overloaded(const struct lag_reading r[3], int64_t waiting)
            (r[2].at_ms - r[0].at_ms) * r[2].lag > BACKLOG_MS * (r[2].offsets - r[0].offsets);
 }
 
+/* With retry.keep_trying, the lag also drops when a stop defers records. */
+static bool grows_again(const struct tracker_log *log)
+{
+    const struct lag_reading *r = log->readings;
+    int last = log->reading_count - 1;
+
+    if (!log->keeps_trying || last < 2 || r[last].lag > r[0].lag)
+        return false;
+    return r[last].lag > r[last - 1].lag && r[last - 1].lag > r[last - 2].lag;
+}
+
 /* A backlog that has grown until a moment ago is measured from its peak. */
 static const struct lag_reading *begin_of_trend(const struct tracker_log *log)
 {
@@ -33,6 +44,8 @@ static const struct lag_reading *begin_of_trend(const struct tracker_log *log)
     int last = log->reading_count - 1;
     int peak = last;
 
+    if (grows_again(log))
+        return &r[last - 2];
     while (log->retry_report.is_known && peak > 0 && r[peak - 1].lag > r[peak].lag)
         peak--;
     return peak < last ? &r[peak] : &r[0];
@@ -67,8 +80,7 @@ static void take_trend(struct figure_lag *lag, const struct tracker_log *log)
                  : r[last].lag > from->lag ? TREND_GROWING
                                            : TREND_STEADY;
     per_second = (double)(from->lag - r[last].lag) * 1000.0 / (double)(r[last].at_ms - from->at_ms);
-    /* The lag also drops when a stop defers records, and may then grow as before. */
-    if (r[last].lag <= r[last - 1].lag && isfinite(per_second) && per_second > 0)
+    if (lag->trend == TREND_DRAINING && isfinite(per_second) && per_second > 0)
         lag->clear_seconds = (double)r[last].lag / per_second;
     lag->is_outpaced = last >= 2 && is_overloaded(&r[last - 2], log->metrics.processor.waiting);
     if (last < TRACKER_LOG_READINGS - 1)
@@ -241,7 +253,7 @@ static void take_handler(struct figures *f, const struct flow_summary *d)
         take_retry_report(f, d);
     else
         take_failing_by_journal(f, d);
-    /* One order may fail all night. Such a tracker says itself when its handler is down. */
+    /* One order may fail all night. The rule `processor` knows other signs of an outage. */
     if (log->keeps_trying)
         f->failing_ms = -1;
     f->may_be_deployment =

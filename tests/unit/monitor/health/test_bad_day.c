@@ -30,7 +30,7 @@ enum trouble {
     BAD_RELEASE,   /* all get 400 */
     QUOTA,         /* all get 429 */
     LONG_QUOTA,    /* likewise, and each answer asks for a wait of a minute */
-    SMALL_QUOTA,   /* 40 requests pass in each minute, and the others wait for the next */
+    SMALL_QUOTA,   /* 20 requests pass in each minute, and the others wait for the next */
     MAINTENANCE,   /* a person has paused the trackers */
     TWO_TROUBLES,  /* the provider is down for the first tracker, and the second one's is slow */
     SLOW,          /* each takes two seconds, two at a time */
@@ -68,15 +68,16 @@ static struct fake_answer over_quota(int64_t wait_ms)
                                 .text = "answered 429: Too Many Requests"};
 }
 
-static bool is_over_small_quota(void)
+/* Each tracker has its own, since the first of two would otherwise get all. */
+static bool is_over_small_quota(int tracker)
 {
-    static int64_t minute;
-    static int requests;
+    static int64_t minutes[2];
+    static int requests[2];
 
-    if (minute != now_ms / MINUTE_MS)
-        requests = 0;
-    minute = now_ms / MINUTE_MS;
-    return ++requests > 40;
+    if (minutes[tracker] != now_ms / MINUTE_MS)
+        requests[tracker] = 0;
+    minutes[tracker] = now_ms / MINUTE_MS;
+    return ++requests[tracker] > 20;
 }
 
 static struct fake_answer decide(void *ctx, const struct attempt *a)
@@ -97,7 +98,7 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
         answer.text = "answered 502: Bad Gateway";
     } else if (trouble == QUOTA || trouble == LONG_QUOTA) {
         answer = over_quota(trouble == LONG_QUOTA ? MINUTE_MS : 0);
-    } else if (trouble == SMALL_QUOTA && is_over_small_quota()) {
+    } else if (trouble == SMALL_QUOTA && is_over_small_quota(tracker_count > 1 ? number % 2 : 0)) {
         answer = over_quota(MINUTE_MS - now_ms % MINUTE_MS);
     } else if (trouble == BAD_RELEASE) {
         answer.kind = ATTEMPT_REJECT;
@@ -446,15 +447,29 @@ TEST(a_poison_order_behind_a_low_rate_is_no_outage)
 
 TEST(a_quota_that_lets_some_orders_pass_is_one_steady_warning_that_blames_no_order)
 {
-    open_shop(1, true);
-    live(SMALL_QUOTA, 40);
-    for (int k = 0; k < 50; k++) {
-        assert_int_equal(live(SMALL_QUOTA, 5), LEVEL_WARN);
-        assert_has(leading_text(), "The endpoint's quota has held orders back");
-        assert_has(leading_text(), "answered 429");
+    for (int count = 1; count <= 2; count++) {
+        open_shop(count, true);
+        live(SMALL_QUOTA, 60);
+        for (int k = 0; k < 50; k++) {
+            assert_int_equal(live(SMALL_QUOTA, 5), LEVEL_WARN);
+            assert_has(leading_text(), "The endpoint's quota has held orders back");
+            assert_has(leading_text(), "answered 429");
+        }
+        live(NONE, 70);
+        assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_OK);
+        close_shop(NULL);
     }
-    live(NONE, 20);
-    assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_OK);
+}
+
+TEST(a_quota_gets_no_blame_for_the_backlog_of_a_slow_handler)
+{
+    open_shop(1, true);
+    live(SLOW, 120);
+    feed_log_error(all, now_ms, "WARN", log_events[EVENT_RECORD_RETRIED].message, "answered 429",
+                   "{}");
+    live(SLOW, 1);
+    assert_true(figures.meets_quota);
+    assert_has(figures.health.findings[HEALTH_PROCESSOR].text, "has had a backlog");
 }
 
 TEST(retrying_orders_do_not_hide_that_the_rate_holds_them_back)
