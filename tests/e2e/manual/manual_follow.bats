@@ -43,7 +43,6 @@ has_caught_up() { # start.sh waits only 15 s for that
   grep -q '"caught_up":true' "$1"
 }
 
-# bats test_tags=short
 @test "trace.md: the example shop, and then a Kafka of one's own" {
   cd "$checkout"
   replaces 9464 "$(random_free_port)"

@@ -10,7 +10,6 @@ load ../../support/model
   check --first-seed 2 --seeds 1 --orders 120 views steps
 }
 
-# bats test_tags=short
 @test "each filter selects the same on the command line, in routes, CSV and previews, also with --since" {
   check --seeds 1 --orders 100 filters since
 }

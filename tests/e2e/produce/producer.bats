@@ -359,7 +359,6 @@ topic $DLQ_TOPIC: exists, 3 partitions" ]
   [[ $output == "sent 3000, "* ]]
 }
 
-# bats test_tags=short
 @test "Kafka unavailable for a while: the producer continues by itself, every order is there once and in order" {
   own_kafka
   start_producer -q --interval-ms 1 -s producer.flush_timeout_ms=60000

@@ -111,7 +111,6 @@ advised_commands() {
   sed -n '/^What to do:/,$s/^  //p' <<<"$output"
 }
 
-# bats test_tags=short
 @test "a topic with other orders: nothing is changed, and the advice leads to orders in the monitor" {
   KAFKA_DIR=$BATS_TEST_TMPDIR/kafka # without the topics of the test before
   start_kafka
@@ -203,7 +202,6 @@ each_processed_order_was_handled() {
     diff <(jq .offset "$checkout/handled" | sort -nu) -
 }
 
-# bats test_tags=short
 @test "a restart that forgets the handler is refused, and one with a Kafka that was started by hand leaves it running" {
   "$checkout/scripts/local_kafka.sh" start "$checkout/.kafka/local" 0
   "$checkout/scripts/local_kafka.sh" wait "$checkout/.kafka/local"
