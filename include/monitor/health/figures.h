@@ -12,9 +12,6 @@
 
 #define FIGURES_MINUTE 60 /* seconds */
 
-/* Most quotas are for a minute, so this is longer than their pause. */
-#define FIGURES_QUOTA_MS 120000
-
 /* Every figure that the monitor shows, computed once from the flow summary for the screen and all
  * reports. An unknown count or time is -1, an unknown rate or share NAN; never 0. Times are in
  * milliseconds, ages count back from `now_ms`. */
@@ -265,8 +262,8 @@ struct figures {
     bool may_be_deployment; /* that has only just begun, and the endpoint may be restarting */
     bool is_only_retrying;  /* the handler works, but the journal waits for retried orders */
     bool is_held_by_rate;   /* orders wait, because processor.max_rate is used up */
-    bool meets_quota;       /* with retry.keep_trying: the latest failure is a recent 429 */
-    int64_t failing_ms;     /* for how long all attempts have failed; -1: they have not */
+    bool is_held_by_quota; /* with retry.keep_trying: they wait, because the endpoint answers 429 */
+    int64_t failing_ms;    /* for how long all attempts have failed; -1: they have not */
 
     const struct pause_report *pause; /* NULL unless this one tracker runs and is paused */
 

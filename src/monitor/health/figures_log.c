@@ -9,6 +9,7 @@
 
 #define EVENT_FRESH_MS 60000
 #define DEPLOYMENT_MS  30000
+#define QUOTA_WAIT_MS  20000
 #define RESUMING_MS    60000 /* for the next try of a parked order, and for the metrics after it */
 #define MOVED_MS       2000
 #define STEADY_SECONDS 3    /* seconds with events, of 10 */
@@ -243,6 +244,15 @@ static void take_retry_report(struct figures *f, const struct flow_summary *d)
         f->is_only_retrying = serves_other_orders(f, r);
 }
 
+/* A few refusals are the usual answer to a burst. And if the handler or the rate is fully used, the
+ * records wait for that, and the quota may be that of a single merchant. */
+static bool waits_for_quota(const struct figures *f)
+{
+    if (f->processor.in_flight > 0 || f->is_held_by_rate)
+        return false;
+    return f->processor.head_ms >= QUOTA_WAIT_MS && fault_is_quota(retried_error(f));
+}
+
 static void take_handler(struct figures *f, const struct flow_summary *d)
 {
     const struct tracker_log *log = &d->log;
@@ -260,10 +270,9 @@ static void take_handler(struct figures *f, const struct flow_summary *d)
         f->is_handler_down && log->may_be_deployment && f->processor_down_ms < DEPLOYMENT_MS;
     f->is_held_by_rate = is_current && log->metrics.is_max_rate_used &&
                          (double)f->lag.messages > log->metrics.max_rate;
-    f->meets_quota = is_current && log->keeps_trying && fault_is_quota(log->retries.why) &&
-                     f->now_ms - log->retries.last_ms < FIGURES_QUOTA_MS;
+    f->is_held_by_quota = is_current && log->keeps_trying && waits_for_quota(f);
     /* The rule `processor` then says why no offset advances, and how bad that is. */
-    if (f->is_only_retrying || f->may_be_deployment || f->is_held_by_rate || f->meets_quota)
+    if (f->is_only_retrying || f->may_be_deployment || f->is_held_by_rate || f->is_held_by_quota)
         f->lag.is_frozen = false;
 }
 
@@ -365,7 +374,7 @@ static void add_tracker(struct figures *f, const struct figures *t)
     f->may_be_deployment |= t->may_be_deployment; /* each tracker is also judged by itself */
     f->is_only_retrying |= t->is_only_retrying;
     f->is_held_by_rate |= t->is_held_by_rate;
-    f->meets_quota |= t->meets_quota;
+    f->is_held_by_quota |= t->is_held_by_quota;
     f->is_excused |= t->is_excused;
 }
 
@@ -433,7 +442,7 @@ static enum flow_state state_of(const struct figures *f, const struct flow_summa
         return FLOW_QUIET;
     if (!log_fresh)
         return FLOW_STALE;
-    if (f->is_only_retrying || f->is_held_by_rate || f->meets_quota)
+    if (f->is_only_retrying || f->is_held_by_rate || f->is_held_by_quota)
         return FLOW_LIVE;
     if (f->lag.messages < 0)
         return f->is_part && d->log.metrics.has_no_partition ? FLOW_IDLE : FLOW_QUIET;

@@ -108,7 +108,7 @@ static bool has_known_cause(const struct figures *f)
     for (int i = 0; (t = figures_tracker(f, i)); i++) {
         if (t->retries && retry_report_holds_up(t->retries, t->flow->log.metrics_ms))
             return true;
-        if (t->flow->log.metrics.max_rate > 0 || t->meets_quota)
+        if (t->flow->log.metrics.max_rate > 0 || t->is_held_by_quota)
             return true;
     }
     if (f->is_excused || is_backlog_of_pause(f))

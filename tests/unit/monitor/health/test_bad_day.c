@@ -1,3 +1,4 @@
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -40,6 +41,7 @@ struct tracker {
     struct world *world;
     struct flow_summary *summary;
     size_t followed; /* batches of the journal */
+    int64_t retried_ms;
     bool is_killed;
 };
 
@@ -107,10 +109,18 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
     return answer;
 }
 
+/* As in the real log, only the first of a run of retries has a line with its error. */
 static void follow_log(void *self, const struct log_entry *entry)
 {
     struct tracker *t = self;
 
+    if (entry->event == &log_events[EVENT_RECORD_RETRIED] && t->world->policy.lane.keep_trying_ms) {
+        bool is_repeat = t->world->clock.wall - t->retried_ms < MINUTE_MS;
+
+        t->retried_ms = t->world->clock.wall;
+        if (is_repeat)
+            return;
+    }
     feed_log_entry(t->summary, t->world->clock.wall, entry);
 }
 
@@ -415,6 +425,9 @@ TEST(the_backlog_of_a_rate_is_a_warning_that_blames_no_order)
         assert_int_equal(live(NONE, 150), LEVEL_WARN);
         assert_has(leading_text(), "The limit on the rate has held orders back");
         assert_lacks(leading_text(), "A-");
+        figures.arriving = NAN; /* as just after a start */
+        health_take(&figures);
+        assert_lacks(leading_text(), "will be gone");
         close_shop(NULL);
     }
 }
@@ -465,11 +478,20 @@ TEST(a_quota_gets_no_blame_for_the_backlog_of_a_slow_handler)
 {
     open_shop(1, true);
     live(SLOW, 120);
-    feed_log_error(all, now_ms, "WARN", log_events[EVENT_RECORD_RETRIED].message, "answered 429",
-                   "{}");
-    live(SLOW, 1);
-    assert_true(figures.meets_quota);
+    strcpy(all->log.deferred.error, "answered 429");
+    figures_take(&figures, all, &usual_settings, now_ms);
+    health_take(&figures);
     assert_has(figures.health.findings[HEALTH_PROCESSOR].text, "has had a backlog");
+}
+
+TEST(a_quota_gets_no_blame_once_the_rate_is_below_it)
+{
+    open_shop(1, true);
+    live(SMALL_QUOTA, 100);
+    trackers[0].world->c.env.pace.rate.gap_us = 3750000;
+    live(NONE, 70);
+    assert_has(retried_error(&figures), "answered 429");
+    assert_lacks(leading_text(), "quota has held");
 }
 
 TEST(retrying_orders_do_not_hide_that_the_rate_holds_them_back)
