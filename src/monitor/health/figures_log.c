@@ -244,8 +244,8 @@ static void take_retry_report(struct figures *f, const struct flow_summary *d)
         f->is_only_retrying = serves_other_orders(f, r);
 }
 
-/* A few refusals are the usual answer to a burst. And if the handler or the rate is fully used, the
- * records wait for that, and the quota may be that of a single merchant. */
+/* A few refusals are the usual answer to a burst, so a record must have waited for some time. If
+ * the handler is busy or the rate is used up, the 429 may concern only a single merchant. */
 static bool waits_for_quota(const struct figures *f)
 {
     if (f->processor.in_flight > 0 || f->is_held_by_rate)
