@@ -87,6 +87,12 @@ SCENES: dict[str, tuple[list[str], list[str]]] = {
     "3277edf4/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
     "3277edf4/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
     "3277edf4/deferred": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D")),
+    "ce4bf109/stopped": ([], REPORTS + about_orders("o-3")),
+    "ce4bf109/crashed": ([], REPORTS),
+    "ce4bf109/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
+    "ce4bf109/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
+    "ce4bf109/deferred": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D")),
+    "ce4bf109/on_call": ([], REPORTS + VIEWS + about_orders("A", "B", "C")),
 }
 
 

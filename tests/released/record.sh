@@ -10,6 +10,7 @@
 #   inbox     a tracker's refusals in each state, with dismissals, actions and a compressed journal file
 #   trace     the same for a trace, with the settings that discovery wrote and the progress of a redrive
 #   deferred  retry.keep_trying: deferred and late lines, and a state file and a commit with deferred offsets
+#   on_call   a retry, a pause and a resume by hand, and a give-up that the stopped tracker has not read
 #
 # Then add COMMIT to RELEASES in released.bats, and the lines of names.sh and answers.py to names/ and answers. Replace
 # outputs.jsonl by what outputs.py prints for CHECKOUT, and empty `corrections`. Before that, give the new folder
@@ -209,6 +210,35 @@ record_deferred() {
   keep commits tracker.*
 }
 
+# A:paid is given up, and A:cancelled follows. B:paid and C:paid stay deferred, and B is given up after the stop.
+record_on_call() {
+  local -x KAFKA_TOPIC=$name-on_call DLQ_TOPIC=$name-on_call-dlq KAFKA_CONSUMER_GROUP=$name-on_call-group
+  local -x ORDER_FORMAT=json ORDER_ID_PATH=id ORDER_STATUS_PATH=status RETRY_KEEP_TRYING=6h
+  local -x PROCESSOR_KIND=command PROCESSOR_COMMAND='jq --unbuffered -c -f handler.jq'
+  scene=on_call
+  mkdir "$work/$scene"
+  cd "$work/$scene"
+  KAFKA_PARTITIONS=1 "$bin/producer" --init --quiet
+  jq -nc '$ARGS.positional[] | split(":") | {id: .[0], status: .[1]}' --args A:paid B:paid A:cancelled C:paid |
+    "$bin/producer" -q --interval-ms 0 --input -
+  echo '{id} + if .order.status == "paid" then {result: "retry", error: "the ledger is locked"} else {result: "ok"} end' >handler.jq
+  "$bin/tracker" -q &
+  child=$!
+  await has_lines tracker.events 4
+  "$bin/monitor" --retry-now --order C
+  "$bin/monitor" --pause 10m --note 'a new database'
+  "$bin/monitor" --resume
+  "$bin/monitor" --give-up --order A --note 'the card is blocked'
+  await grep -q '"outcome":"processed"' tracker.events
+  kill "$child"
+  wait "$child"
+  child=''
+  "$bin/monitor" --close --give-up --order B --note refunded
+  dump "$KAFKA_TOPIC" >topic.jsonl
+  print_commits >commits
+  keep commits tracker.*
+}
+
 # copies ERROR NUMBER...: prints what the service shipping writes about the payments of these orders.
 copies() {
   dump "$name-payments" | jq -c --arg topic "$name-payments" --arg group "$name-shipping" --arg error "$1" '
@@ -271,5 +301,6 @@ record_crashed
 record_handler
 record_inbox
 record_deferred
+record_on_call
 # The id of the boot would name the machine that has recorded the files.
 sed -i "s/$(</proc/sys/kernel/random/boot_id)/00000000-0000-4000-8000-000000000000/" "$folder"/*/*.state

@@ -9,7 +9,7 @@ bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
 load ../../support/deferring
 
-RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c a5b1a20a 3277edf4)
+RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c a5b1a20a 3277edf4 ce4bf109)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
@@ -255,10 +255,10 @@ keeps_ids() {
 
 # ---- their deferred orders
 
-# restore_deferred RELEASE: A:paid, A:shipped and D:paid are deferred at the offsets 2, 4 and 6. The other five records
-# are finished, three of them by late lines. The commit is not restored yet.
+# restore_deferred RELEASE [SCENE]: in the default scene, A:paid, A:shipped and D:paid are deferred at the offsets 2, 4
+# and 6. The other five records are finished, three of them by late lines. The commit is not restored yet.
 restore_deferred() {
-  use_files "$1" deferred
+  use_files "$1" "${2:-deferred}"
   begin_deferring
   fill_topic "$KAFKA_TOPIC" <topic.jsonl
   sed -i "s/$(jq -r .cluster_id tracker.events.state)/$(cluster_id)/" commits
@@ -311,6 +311,22 @@ has_one_outcome_each() {
   rm tracker.*
   finishes_only_the_deferred
   has_outcomes A:{paid,shipped,delivered} D:paid
+}
+
+@test "a tracker finishes the deferred orders of 0.11.0" {
+  restore_deferred ce4bf109
+  restore_commits
+  finishes_only_the_deferred
+  has_one_outcome_each
+}
+
+@test "a tracker carries out the give-up that 0.11.0 has recorded for the next start" {
+  restore_deferred ce4bf109 on_call
+  restore_commits
+  drain
+  [ "$(requested)" = C:paid ]
+  has_outcomes A:{paid,cancelled} B:paid C:paid
+  lines_are '.outcome == "dead_lettered"' A:paid B:paid
 }
 
 # ---- going back to 0.9.0, which does not know deferred orders

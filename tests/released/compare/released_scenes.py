@@ -14,7 +14,7 @@ from masks import OF_BROKER, OF_REAL_TIME
 from stage import Scene, Visit
 from with_kafka import with_kafka
 
-RELEASE = "3277edf4"
+RELEASE = "ce4bf109"
 # The embedded broker does not list its groups, and the producer waits this long for them.
 PATIENCE = {"KAFKA_CONNECT_TIMEOUT_MS": "8000"}
 MASKS = OF_BROKER | OF_REAL_TIME
