@@ -91,6 +91,60 @@ TEST(settings_are_taken_with_file_and_line)
     config_release(&cfg);
 }
 
+static const char *valid_text_for(const struct key *key)
+{
+    static const char *const texts[] = {"word",    "10m",        "paid 10m", "http://localhost/a",
+                                        "x-a=one", "2030-01-01", "x-a: one", "localhost:1"};
+    const char *found = NULL;
+    struct config cfg;
+
+    config_init(&cfg);
+    for (size_t i = 0; !found && i < sizeof(texts) / sizeof(*texts); i++)
+        if (key_store(key, &cfg, texts[i], &(struct err){0}) == 0)
+            found = texts[i];
+    config_release(&cfg);
+    if (!found)
+        fail_msg("add a text that %s accepts", key->name);
+    return found;
+}
+
+TEST(each_text_may_have_each_form_of_yaml)
+{
+    static const char *const forms[][2] = {
+        {"'", "'\n"},         {"\"", "\"\n"},     {"\n    ", "\n"},     {"!!str '", "'\n"},
+        {"|\n    ", "\n"},    {"|-\n    ", "\n"}, {"|+\n    ", "\n\n"}, {"|\n    ", ""},
+        {">\n    ", "\n"},    {">-\n    ", "\n"}, {">+\n    ", "\n\n"}, {">2\r\n    ", "\r\n"},
+        {"&a >\n    ", "\n"}, {"", " # why\n"},
+    };
+
+    (void)state;
+    for (const struct key *key = key_table; key < key_table + key_count; key++) {
+        for (size_t i = 0; key->type == KEY_TEXT && i < sizeof(forms) / sizeof(*forms); i++) {
+            const char *text = valid_text_for(key);
+            LOCAL_STRBUF file = {0};
+            struct config cfg;
+
+            if (!*forms[i][0] && strstr(text, ": ")) /* that would be no YAML */
+                continue;
+            strbuf_addf(&file, "%.*s:\n  %s: %s%s%s", (int)key_section_len(key), key->name,
+                        key_leaf(key), forms[i][0], text, forms[i][1]);
+            load_good(&cfg, file.data);
+            assert_string_equal(key_text(key, &cfg), text);
+            config_release(&cfg);
+        }
+    }
+}
+
+TEST(an_alias_may_stand_for_a_block)
+{
+    struct config cfg;
+
+    (void)state;
+    load_good(&cfg, "kafka:\n  topic: &name >\n    sales\n  consumer_group: *name\n");
+    assert_string_equal(cfg.kafka.consumer_group, "sales");
+    config_release(&cfg);
+}
+
 TEST(a_file_without_settings_changes_nothing)
 {
     static const char *const texts[] = {
