@@ -13,6 +13,7 @@ struct target {
     const char *log;     /* likewise; NULL: it has none */
     const char *group;   /* its consumer group */
     bool runs;           /* nothing says that it has ended */
+    bool has_command;    /* as its handler */
     bool is_behind;
     struct tracker_log known;
 };

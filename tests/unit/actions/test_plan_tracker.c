@@ -339,6 +339,22 @@ TEST(a_running_tracker_that_is_silent_for_five_seconds_has_failed)
     assert_true(tracker_reply_has_failed(result.reply));
 }
 
+static const char *pause_tracker_with(const char *processor)
+{
+    starts_with(0, processor, ALL_PARTITIONS);
+    act(ACTION_PAUSED, SELECT_SERVICE, NULL);
+    answers(0, "\"retried\":0",
+            ALL_PARTITIONS ",\"paused\":{\"until\":\"2099-01-01T00:00:00.000Z\"}");
+    return reply_after(0);
+}
+
+TEST(a_pause_says_that_a_command_works_off_its_requests)
+{
+    EVENT("A", "paid");
+    assert_lacks(pause_tracker_with("http"), "works off");
+    assert_has(pause_tracker_with("command"), "still works off the requests");
+}
+
 TEST(a_pause_that_the_metrics_lack_has_failed)
 {
     EVENT("A", "paid");
