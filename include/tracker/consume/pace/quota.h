@@ -16,6 +16,7 @@ struct quota_attempt {
 struct quota_run {
     size_t refusals;
     int64_t since_ms;     /* when the first of these attempts began */
+    bool is_lasting;      /* another one began at least a second later */
     int64_t half_ms;      /* when half of its wait is over */
     int64_t paused_to_ms; /* no repeat begins before; 0: there was no pause */
     int64_t trial_ms;     /* no first attempt begins before */

@@ -17,7 +17,7 @@ static void end_backoffs(struct slots *s, const struct lane_env *env, int64_t en
             continue;
         slot->breaker.had_last_chance = true;
         if (!slot->breaker.must_wait)
-            slot->deadline_ms = env->now_ms;
+            slots_sleep(s, slot, slot->state, env->now_ms);
     }
 }
 

@@ -47,6 +47,7 @@ void quota_note_refusal(struct quota *q, const struct quota_attempt *a, int64_t 
         r->gap_ms = FIRST_GAP_MS;
     }
     r->refusals++;
+    r->is_lasting |= a->started_ms >= r->since_ms + FIRST_GAP_MS;
     if (r->refusals < q->patience)
         return;
     /* If refused trials prolonged a pause, the refused orders would never have their turn. */

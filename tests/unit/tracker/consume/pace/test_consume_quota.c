@@ -90,6 +90,85 @@ TEST(a_burst_of_one_merchant_holds_up_the_next_orders_for_a_second)
     assert_int_equal(accepted, 10);
 }
 
+static struct fake_answer refuse_import(void *ctx, const struct attempt *a)
+{
+    if (a->message->offset < 2000)
+        return refusal;
+    ++*(int *)ctx;
+    return success;
+}
+
+TEST(an_import_that_is_longer_than_the_window_lets_other_orders_pass_if_they_keep_trying)
+{
+    struct world *w = *state;
+    int accepted = 0;
+
+    world_keep_trying(w, 3600000);
+    w->processor.decide = refuse_import;
+    w->processor.decide_ctx = &accepted;
+    begin(w, 2010);
+    world_run_for(w, 4000);
+    assert_int_equal(accepted, 10);
+}
+
+/* Accepts a request 100 ms after the last one that it has accepted, as nginx does. */
+static struct fake_answer allow_no_burst(void *ctx, const struct attempt *a)
+{
+    struct limiter *l = ctx;
+    struct fake_answer too_early = refusal;
+
+    (void)a;
+    too_early.retry_after_ms = 1000;
+    if (l->clock->mono < l->free_ms[0])
+        return too_early;
+    l->free_ms[0] = l->clock->mono + 100;
+    l->accepted++;
+    return success;
+}
+
+TEST(a_limiter_without_a_burst_gets_more_than_half_of_what_it_allows)
+{
+    struct world *w = *state;
+    struct limiter l = {.clock = &w->clock};
+
+    w->processor.decide = allow_no_burst;
+    w->processor.decide_ctx = &l;
+    begin(w, 1000);
+    world_run_for(w, 60000);
+    assert_in_range(l.accepted, 300, 600);
+}
+
+TEST(the_journal_keeps_up_behind_such_a_limiter_after_the_lane_has_read_on)
+{
+    struct world *w = *state;
+    struct limiter l = {.clock = &w->clock, .free_ms = {w->clock.mono + 3000}};
+
+    world_keep_trying(w, 3600000);
+    w->processor.decide = allow_no_burst;
+    w->processor.decide_ctx = &l;
+    begin(w, 4000);
+    world_run_for(w, 200000);
+    assert_in_range(l.accepted, 1000, 2000);
+    assert_in_range((size_t)l.accepted - w->processed, 0, 400);
+}
+
+/* ---- --retry-now ---- */
+
+TEST(a_retry_by_hand_ends_the_pause_and_the_waits_of_its_trials)
+{
+    struct world *w = *state;
+
+    world_keep_trying(w, 6 * 3600000);
+    w->processor.otherwise = refusal;
+    w->processor.otherwise.retry_after_ms = 3600000;
+    begin(w, ORDERS);
+    world_run_for(w, 20000);
+    w->processor.otherwise = success;
+    world_retry_now(w, 0, -1);
+    world_run_for(w, 2000);
+    assert_int_equal(w->processed, ORDERS);
+}
+
 /* ---- --drain ---- */
 
 TEST(a_drain_waits_through_the_pauses_and_makes_no_dead_letter)
