@@ -149,7 +149,7 @@ TEST(the_journal_keeps_up_behind_such_a_limiter_after_the_lane_has_read_on)
     begin(w, 4000);
     world_run_for(w, 200000);
     assert_in_range(l.accepted, 1000, 2000);
-    assert_in_range((size_t)l.accepted - w->processed, 0, 400);
+    assert_in_range((size_t)l.accepted - w->processed, 0, 2 * w->policy.lane.window);
 }
 
 /* ---- --retry-now ---- */
