@@ -18,7 +18,7 @@ struct files {
     struct journal *journal;
 };
 
-/* Opens the log, unless the path belongs to the journal. Returns 0, or -1 with `e`. */
+/* Opens the log and repairs its end, unless the path belongs to the journal. Returns 0, or -1 with `e`. */
 int files_open_log(struct files *f, struct config *cfg, struct err *e);
 
 /* Opens the journal and logs what its recovery found. While the disk is full, waits for space and
@@ -29,6 +29,9 @@ int files_open_journal(struct files *f, int wake_fd, struct console *console, st
 /* Call it in each turn. After a SIGHUP it reopens the files, and reads the secrets of the
  * librdkafka properties again. */
 void files_check(struct files *f);
+
+/* True if files_log_stop writes a line for this failure. */
+bool files_is_stop_logged(const struct files *f, const struct err *failure);
 
 /* Logs that the tracker has stopped, and why if `failure` is an error. `metrics` is a JSON object,
  * or empty. `remaining` counts the records without a line, and is -1 if that is not known. */

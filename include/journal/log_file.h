@@ -22,10 +22,16 @@ struct log_file_options {
     /* Unless this is NULL, an entry with the field "remedy" also goes to standard error, for
      * whoever started the program: as a plain line that begins with this name. */
     const char *echo_name;
+    /* Every line also goes to standard error (log_copy.h), in place of the echo. */
+    bool copies_to_stderr;
 };
 
 /* Returns NULL with `e` when the file cannot be opened. The texts of `options` are borrowed. */
 struct log_file *log_file_open(const struct log_file_options *options, struct err *e);
+
+/* Repairs a torn end of the file (log_repair.h) and logs that, unless another tracker has the file
+ * open. Call it before the first entry. */
+void log_file_repair(struct log_file *l);
 
 /* The port that writes to this file; valid until log_file_close. */
 struct log log_file_port(struct log_file *l);

@@ -658,6 +658,18 @@
      * Metadata: `lost` (the number of lines). */ \
     ROW(EVENT_LOG_LINES_LOST, "log.lines_lost", LOG_WARN, \
         "log lines were lost, the file could not be written") \
+    /* With `tracker.log_to_stderr`, the reader of standard error was too slow or has gone. The log
+     * file has these lines.
+     * Metadata: `lines`. */ \
+    ROW(EVENT_LOG_COPY_INCOMPLETE, "log.copy_incomplete", LOG_WARN, \
+        "log lines were left out of the copy on standard error") \
+    /* A crash or a power failure has left NUL bytes or a part of a line. Every whole line was kept.
+     * Metadata: `bytes` (the size of the damage). */ \
+    ROW(EVENT_LOG_TORN_END, "log.torn_end", LOG_WARN, "the damaged end of the log was repaired") \
+    /* The tracker continues, and appends to the log as it is.
+     * Remedy: Allow the tracker's user to read and write the file. */ \
+    ROW(EVENT_LOG_REPAIR_FAILED, "log.repair_failed", LOG_WARN, \
+        "the end of the log could not be checked or repaired") \
     /* This follows a SIGHUP, and is the normal end of a [rotation](operations.md#rotation). */ \
     ROW(EVENT_FILES_REOPENED, "files.reopened", LOG_INFO, "reopened the log and the journal")
 

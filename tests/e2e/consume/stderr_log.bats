@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
-# tracker.log_file: "-", as in a container. Standard error has only log lines, and the monitor uses the journal
-# alone.
+# The log on standard error, as in a container. With tracker.log_file: "-", the monitor uses the journal alone. With
+# tracker.log_to_stderr, it still has the file.
 
 # bats and the helpers set the variables that shellcheck reports as unset; another bash uses those in single
 # quotes.
@@ -69,4 +69,48 @@ is_a_log() { # FILE
       test("killed or has crashed")' watch
   }
   wait_for is_reported
+}
+
+@test "with log_to_stderr, standard error has the lines of the file and nothing else" {
+  export TRACKER_LOG_TO_STDERR=true
+  make_topics 1
+  produce -n 20
+  start_logging_tracker
+  wait_for has_lines "$journal" 20
+  # A second tracker must not write to the log of the first one, but it must say why it ends.
+  run ! "$ROOT/bin/tracker"
+  [[ $output == *"tracker: "*"$journal"* ]]
+  kill -TERM "$tracker"
+  ends_with 0 "$tracker"
+  cmp err "$TRACKER_LOG_FILE"
+  [ "$(tail -n 1 err | jq -r .event)" = tracker.stopped ]
+  [ ! -s out ]
+}
+
+@test "a reader of the copy who stalls stops neither an order nor the tracker's end" {
+  local reader
+  make_topics 1
+  produce -n 50 --seed 1 -s producer.invalid_rate=0.3
+  mkfifo err
+  exec {reader}<>err
+  run ! dd if=/dev/zero of=err bs=4096 oflag=nonblock # fails when the pipe is full
+  start_logging_tracker --drain -s tracker.log_to_stderr=true
+  ends_with 0 "$tracker"
+  exec {reader}<&-
+  journal_is_exact
+  [ "$(tail -n 1 "$TRACKER_LOG_FILE" | jq -r .event)" = tracker.stopped ]
+}
+
+@test "a start repairs a log that a power failure has torn, and the monitor reads the line after the damage" {
+  local line
+  make_topics 1
+  line=$(jq -nc '{timestamp: (now | todate | sub("Z"; ".000Z")), level: "ERROR", event: "log.reopen_failed",
+    message: "whole", service: "order-tracker", metadata: {env: "test"}}')
+  printf '{"time\0\0\0%s\n{"time\0\0\0' "$line" >"$TRACKER_LOG_FILE"
+  start_logging_tracker --drain
+  ends_with 0 "$tracker"
+  is_a_log "$TRACKER_LOG_FILE"
+  [ "$(logged log.torn_end | jq .metadata.bytes)" = 18 ]
+  MONITOR_NOW=$(date -d "$(jq -r .timestamp <<<"$line") + 30 seconds" +%s%3N) "$ROOT/bin/monitor" --json |
+    jq -e '.log_errors_60s == 1'
 }

@@ -16,6 +16,7 @@
 #include "base/mem.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
+#include "journal/log_copy.h"
 #include "journal/log_file.h"
 #include "record/log_event.h"
 #include "support/fake_clock.h"
@@ -722,4 +723,101 @@ TEST(a_file_that_the_rotation_created_keeps_its_mode)
     assert_int_equal(log_file_reopen(f->log), 0);
     assert_int_equal(stat(f->path, &st), 0);
     assert_int_equal(st.st_mode & 0777, 0600);
+}
+
+TEST(a_torn_end_is_repaired_unless_another_tracker_has_the_file_open)
+{
+    struct fixture *f = *state;
+    struct log_file *second = log_file_open(&f->options, NULL);
+    struct stat st;
+
+    assert_int_equal(truncate(f->path, 7), 0);
+    log_file_repair(second);
+    log_file_close(second);
+    assert_int_equal(stat(f->path, &st), 0);
+    assert_int_equal(st.st_size, 7);
+    log_file_repair(f->log);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 1);
+    assert_string_equal(text_of(f->lines[0], "event"), "log.torn_end");
+    assert_int_equal(field(f, 0, "bytes"), 7);
+}
+
+/* Makes `fd` standard error, and opens the log again with a copy. Returns the former one. */
+static int begin_copy(struct fixture *f, int fd)
+{
+    int saved = dup(STDERR_FILENO);
+
+    log_file_close(f->log);
+    dup2(fd, STDERR_FILENO);
+    close(fd);
+    f->options.echo_name = "tracker";
+    f->options.copies_to_stderr = true;
+    f->log = log_file_open(&f->options, NULL);
+    f->port = log_file_port(f->log);
+    return saved;
+}
+
+static void end_copy(struct fixture *f, int saved)
+{
+    log_file_close(f->log);
+    f->log = NULL;
+    dup2(saved, STDERR_FILENO);
+    close(saved);
+}
+
+TEST(a_log_that_is_standard_error_has_neither_copy_nor_echo)
+{
+    struct fixture *f = *state;
+    int saved = begin_copy(f, open(f->path, O_WRONLY | O_APPEND));
+
+    note_with(&f->port, LOG_INFO, "once", NULL, LOG_TEXT("remedy", "continue"));
+    end_copy(f, saved);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 1);
+}
+
+TEST(the_copy_has_each_line_once_while_the_disk_is_full)
+{
+    struct fixture *f = *state;
+    int saved;
+
+    f->options.path = "/dev/full";
+    saved = begin_copy(f, creat(f->other, 0600));
+    note(&f->port, LOG_INFO, "only in the copy", NULL);
+    log_file_tick(f->log);
+    log_file_tick(f->log);
+    end_copy(f, saved);
+    read_lines(f, f->other);
+    assert_int_equal(f->line_count, 1);
+}
+
+TEST(a_reader_who_catches_up_learns_that_the_copy_is_incomplete)
+{
+    struct fixture *f = *state;
+    LOCAL_STRBUF large = {0};
+    LOCAL_STRBUF copy = {0};
+    int fds[2];
+    int saved;
+
+    strbuf_addf(&large, "\"%*s\"", (int)LOG_COPY_WAITING_BYTES, "");
+    assert_int_equal(pipe2(fds, O_NONBLOCK), 0);
+    saved = begin_copy(f, fds[1]);
+    alarm(100); /* ends a test that waits */
+    for (int i = 0; i < 5; i++)
+        note_with(&f->port, LOG_INFO, "large", NULL, LOG_JSON("text", large.data));
+    while (!strstr(strbuf_text(&copy), "log.copy_incomplete")) {
+        char block[65536];
+        ssize_t len = read(fds[0], block, sizeof(block));
+
+        if (len > 0)
+            strbuf_add(&copy, block, (size_t)len);
+        log_file_tick(f->log);
+    }
+    alarm(0);
+    end_copy(f, saved);
+    close(fds[0]);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, 6);
+    assert_in_range(field(f, 5, "lines"), 3, 4);
 }
