@@ -18,7 +18,8 @@ struct files {
     struct journal *journal;
 };
 
-/* Opens the log and repairs its end, unless the path belongs to the journal. Returns 0, or -1 with `e`. */
+/* Opens the log and repairs its end, unless the path belongs to the journal.
+ * Returns 0, or -1 with `e`. */
 int files_open_log(struct files *f, struct config *cfg, struct err *e);
 
 /* Opens the journal and logs what its recovery found. While the disk is full, waits for space and
