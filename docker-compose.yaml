@@ -7,8 +7,12 @@
 # adds the retries and the details of ./start.sh.
 #   docker compose --profile suite up -d
 #   docker compose logs exporter            # has the address of the page, with this run's key
+#   docker compose logs tracker             # the tracker's log
 #   docker compose exec tracker monitor     # the screen
 #   docker compose --profile suite down
+#
+# The tracker deletes no old journal, and nothing restarts it. docs/operations.md#docker-compose shows how to change both,
+# and how to mount your own config.yaml.
 services:
   kafka:
     image: confluentinc/cp-kafka:8.1.0
@@ -77,6 +81,9 @@ services:
   tracker:
     <<: *suite
     command: [tracker, --quiet]
+    environment:
+      <<: *places
+      TRACKER_LOG_TO_STDERR: "true" # for docker compose logs
     depends_on: &topics
       topics:
         condition: service_completed_successfully

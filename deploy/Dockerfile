@@ -9,6 +9,7 @@
 #   COPY --from=order-tracker /usr/ /usr/
 #   COPY --from=order-tracker /etc/ssl/ /etc/ssl/
 #   COPY --from=order-tracker --chown=10001:10001 /var/lib/order-tracker/ /var/lib/order-tracker/
+#   COPY --from=order-tracker --chown=10001:10001 /var/cache/order-tracker/ /var/cache/order-tracker/
 #
 # then your program, and the lines of this file from ENV on.
 

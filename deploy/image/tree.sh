@@ -22,6 +22,8 @@ loader=$(ldd "${programs[0]}" | sed -n 's/^[[:space:]]*\(\/[^ ]*\) (.*/\1/p')
 install -D -m 755 "$loader" "$dest$loader"
 
 cp /etc/ssl/certs/ca-certificates.crt "$dest/etc/ssl/certs"
+# processor.ca_file replaces that bundle. The CA of a token server or a proxy is then looked up by the hash of its name.
+cp -L /etc/ssl/certs/????????.[0-9]* "$dest/etc/ssl/certs"
 cp -r /usr/share/zoneinfo "$dest/usr/share" # for TZ
 cp -r /usr/lib/locale/C.utf8 "$dest/usr/lib/locale"
 for terminal in linux screen screen-256color tmux tmux-256color vt100 xterm xterm-256color; do

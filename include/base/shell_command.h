@@ -5,6 +5,10 @@
 #include "base/err.h"
 #include "base/strbuf.h"
 
+/* Returns 0 if this system has a shell, or -1 with `e`. Our container image has none, and a command
+ * would only end with exit status 127 there. */
+int shell_command_check(struct err *e);
+
 /* Runs `command` with /bin/sh -c and fills `out`, an empty string, with its standard output. Its
  * standard input is empty, its standard error is that of this program. Returns 0, or -1 with `e`
  * when it exits with another status than 0, writes more than 64 KiB, or runs longer than 20 s; in

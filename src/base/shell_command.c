@@ -16,6 +16,7 @@
 #include "base/clock.h"
 #include "base/standard.h"
 
+#define SHELL       "/bin/sh"
 #define DEADLINE_MS 20000
 #define POLL_MS     10 /* between two checks for its end, once its output is closed */
 #define MAX_BYTES   65536
@@ -86,11 +87,21 @@ pid_t shell_command_start_program(const char *path, const char *const *argv,
     return pid;
 }
 
+int shell_command_check(struct err *e)
+{
+    if (access(SHELL, X_OK) == 0)
+        return 0;
+    return err_set(e, ERR_RUNTIME,
+                   "there is no shell (" SHELL ": %s); in a container, use an image that has one, "
+                   "as deploy/Dockerfile shows",
+                   strerror(errno));
+}
+
 pid_t shell_command_start(const char *command, int in, int out, int error)
 {
     const char *const argv[] = {"sh", "-c", command, NULL};
 
-    return start("/bin/sh", argv, (const char *const *)environ, in, out, error);
+    return start(SHELL, argv, (const char *const *)environ, in, out, error);
 }
 
 /* ---- reading ---- */
@@ -110,15 +121,18 @@ static void read_output(int fd, int64_t deadline, struct strbuf *out)
 int shell_command_output(const char *command, struct strbuf *out, struct err *e)
 {
     int64_t deadline = clock_now_ms() + DEADLINE_MS;
-    int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    int nothing;
     int fds[2] = {-1, -1};
     int status = 0;
     pid_t pid = -1, ended = 0;
 
+    if (shell_command_check(e) < 0)
+        return -1;
+    nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
     if (nothing >= 0 && pipe2(fds, O_CLOEXEC) == 0)
         pid = shell_command_start(command, nothing, fds[1], STDERR_FILENO);
     if (pid < 0)
-        err_set(e, ERR_RUNTIME, "/bin/sh: %s", strerror(errno));
+        err_set(e, ERR_RUNTIME, SHELL ": %s", strerror(errno));
     close(nothing);
     close(fds[1]);
     if (pid > 0)

@@ -40,6 +40,13 @@ setup_file() {
 
 in_image=$ROOT/tests/support/in_image.sh
 
+# make_volume: makes the folder `volume`, in which the image's user can write.
+make_volume() {
+  mkdir volume
+  chown 10001:10001 volume
+  chmod 755 "$BATS_RUN_TMPDIR" "$BATS_FILE_TMPDIR" . "$(dirname "$BATS_TEST_TMPDIR")"
+}
+
 teardown() {
   end_background
   umount engine-run/netns/default engine 2>/dev/null || : # the engine leaves them, the second when it cannot start
@@ -108,6 +115,36 @@ start_engine() {
   cmp "$IMAGE/usr/share/zoneinfo/Europe/Berlin" /usr/share/zoneinfo/Europe/Berlin
 }
 
+@test "the image finds a CA of the system by its hash, as it must beside processor.ca_file" {
+  openssl x509 -in "$IMAGE/etc/ssl/certs/ca-certificates.crt" -out first.pem
+  openssl verify -no_check_time -no-CAfile -no-CAstore -CApath "$IMAGE/etc/ssl/certs" first.pem
+  [ -z "$(find "$IMAGE/etc/ssl/certs" -type l)" ] # a link would lead out of the image
+}
+
+@test "the recipe for an image with a shell copies each folder that the programs write to" {
+  local folder
+  for folder in /var/{lib,cache}/order-tracker/; do
+    grep -qxF "#   COPY --from=order-tracker --chown=10001:10001 $folder $folder" "$DOCKERFILE"
+  done
+}
+
+@test "a command in the image is told that there is no shell, and its orders wait" {
+  can_mount || skip "nothing can be mounted here"
+  local command=(-s processor.kind=command -s processor.command=handler)
+  make_topics 1
+  produce -n 1
+  make_volume
+  run -1 "$in_image" "$IMAGE" volume tracker --preflight "${command[@]}"
+  [[ $output == *wrong*"there is no shell"* ]]
+  start_in_background log "$in_image" "$IMAGE" volume tracker "${command[@]}"
+  wait_for grep -q '"processor.unavailable".*there is no shell' log
+  kill_child "$started_pid"
+  run ! grep '"outcome"' volume/tracker.events
+  start_in_background login "$in_image" "$IMAGE" volume tracker -s kafka.oauth_token_command=token \
+    -X security.protocol=SASL_PLAINTEXT -X sasl.mechanism=OAUTHBEARER
+  wait_for grep -q 'oauth_token_command.*there is no shell' login
+}
+
 @test "the image has at most 35 MB, and all three programs with all features" {
   [ "$(du -sb "$IMAGE" | cut -f 1)" -le 35000000 ]
   for program in tracker producer monitor; do
@@ -120,9 +157,7 @@ start_engine() {
   can_mount || skip "nothing can be mounted here"
   local port
   make_topics 1
-  mkdir volume
-  chown 10001:10001 volume
-  chmod 755 "$BATS_RUN_TMPDIR" "$BATS_FILE_TMPDIR" . "$(dirname "$BATS_TEST_TMPDIR")"
+  make_volume
   start_in_background out bash -c 'exec "$@" 2>err' _ "$in_image" "$IMAGE" volume tracker
   tracker=$started_pid
   timeout "$WAIT_SECONDS" "$in_image" "$IMAGE" volume producer -q -n 100 --interval-ms 0 -s producer.flush_timeout_ms=60000
@@ -165,10 +200,11 @@ added = yaml.safe_load((root / "examples/demonstration.compose.yaml").read_text(
 of_start = dict(re.findall(r"\b((?:SIMULATE|RETRY|PRODUCER)_\w+)=(\S+)", (root / "start.sh").read_text()))
 of_page = yaml.safe_load((root / "examples/demonstration.yaml").read_text())["monitor"]
 for name in "tracker", "exporter":
-    assert set(services[name]["environment"]) == {"KAFKA_BROKER", "TRACKER_LOG_FILE"}, name
+    assert set(services[name]["environment"]) - {"TRACKER_LOG_TO_STDERR"} == {"KAFKA_BROKER", "TRACKER_LOG_FILE"}, name
     assert added[name]["environment"]["MONITOR_FIELDS"] == of_page["fields"]
 assert len(of_start) == 4 and of_start.items() <= (services["producer"]["environment"] | added["tracker"]["environment"]).items()
 assert services["exporter"]["tty"]
+assert services["tracker"]["environment"]["TRACKER_LOG_TO_STDERR"] == "true"
 END
 }
 
@@ -234,7 +270,7 @@ for c in tracker, exporter:
     assert c["securityContext"] == {"allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True,
                                     "capabilities": {"drop": ["ALL"]}}
     assert {m["name"] for m in c["volumeMounts"]} <= volumes
-assert all(m.get("readOnly") for m in exporter["volumeMounts"] if m["name"] != "index")
+assert all(m.get("readOnly") for m in exporter["volumeMounts"] if m["name"] not in ("index", "temporary"))
 assert kinds["Service"]["spec"]["ports"][0]["targetPort"] == exporter["ports"][0]["name"]
 open("settings.yaml", "w").write(kinds["ConfigMap"]["data"]["order-tracker.yaml"])
 END
