@@ -1,4 +1,4 @@
-# Attaches the archive and its checksum to the release of a tag such as v0.7.0.
+# Attaches the archive and its checksum to the release of a tag such as v0.7.0, if the tests and the linters pass.
 name: release
 
 on:
@@ -6,10 +6,16 @@ on:
     tags: ["v*"]
 
 permissions:
-  contents: write
+  contents: read
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+
   archive:
+    needs: test
+    permissions:
+      contents: write
     runs-on: ubuntu-latest
     container: debian:12 # its libraries need no newer glibc than that of RHEL 9
     defaults:

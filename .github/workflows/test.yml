@@ -1,0 +1,49 @@
+# Runs the tests and the linters on each push and pull request. release.yml calls it, too.
+name: test
+
+on:
+  push:
+  pull_request:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  check:
+    name: ${{ matrix.command }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include: # scripts/lib/packages.sh lists the packages for each use
+          - command: make test
+            packages: build unit e2e java
+          - command: make lint
+            packages: build unit lint
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    container:
+      image: debian:12 # other versions of the linters have other findings
+      options: --init # otherwise an orphan that has ended stays a zombie, and looks alive
+    defaults:
+      run:
+        shell: bash
+    env:
+      DEBIAN_FRONTEND: noninteractive
+      WERROR: "1"
+    steps:
+      # Without git, the checkout is no repository, and the linters would find no files.
+      - name: Install git
+        run: |
+          apt-get -q update
+          apt-get -q -y --no-install-recommends install ca-certificates git
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # some tests build a released version
+          persist-credentials: false
+      - name: Install the packages
+        run: |
+          . scripts/lib/packages.sh
+          missing_packages ${{ matrix.packages }} | xargs apt-get -q -y --no-install-recommends install
+      - run: ${{ matrix.command }}
