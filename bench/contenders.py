@@ -56,6 +56,13 @@ def tracker(bench, folder, row):
     return Job(words, os.path.join(folder, "tracker.events"), clean_environment())
 
 
+def tracker_with_limit(bench, folder, row):
+    """The limit is about a third of what it writes. It deletes its lines, so only its exit status vouches for them."""
+    words = tracker_words(bench, topic_of(row.partitions), f"tracker.keep_mb={max(bench.orders // 1000, 1)}")
+    return Job(words + ["--drain"], os.path.join(folder, "tracker.events"), clean_environment(),
+               written=lambda: bench.journal_bytes, is_lines=False)
+
+
 def kcat_reads(bench, folder, row):
     words = [tool("kcat", "package kcat"), "-C", "-b", bench.broker.address, "-t", topic_of(row.partitions), "-q",
              "-o", "beginning", "-e"]
@@ -201,6 +208,7 @@ def tracker_reads_protobuf(bench, folder, row):
 
 CONSUMERS = [
     Row("tracker", tracker),
+    Row("tracker, keep_mb", tracker_with_limit),
     Row("tracker, fsync: never", tracker, settings=["tracker.fsync=never"]),
     Row("tracker, events_payload: raw", tracker, settings=["tracker.events_payload=raw"]),
     Row("tracker, events_payload: failures", tracker, settings=["tracker.events_payload=failures"]),

@@ -70,7 +70,8 @@ static void offer_to_give_up(const struct monitor *m, const char *id, struct str
     strbuf_addc(out, '\n');
 }
 
-/* `reply` stays NULL if the tracker has got no line. */
+/* `reply` stays NULL if the tracker has got no line. Returns 0, 1 if the order is closed but may
+ * still be booked, or -1 with `e`. */
 static int act(const struct monitor *m, const char *id, struct tracker_reply **reply, struct err *e)
 {
     LOCAL_STRBUF user = {0};
@@ -95,7 +96,7 @@ static int act(const struct monitor *m, const char *id, struct tracker_reply **r
         on_call_warn(&preview.text);
     *reply = result.reply;
     result.reply = NULL;
-    return 0;
+    return preview.may_miss_events;
 }
 
 static int await_tracker(const struct monitor *m, const char *id, struct tracker_reply *reply,
@@ -117,9 +118,12 @@ static int act_on_all(const struct monitor *m, const struct arg_list *ids, struc
     int status = 0;
     int done = 0;
 
-    for (; status == 0 && done < ids->count; done++) {
+    for (; status >= 0 && done < ids->count; done++) {
+        int own;
+
         replies[done] = NULL;
-        status = act(m, ids->items[done], &replies[done], e);
+        own = act(m, ids->items[done], &replies[done], e);
+        status = own != 0 ? own : status;
         if (replies[done]) /* its patience begins now */
             tracker_reply_poll(replies[done], clock_mono_ms(m->clock));
     }

@@ -8,13 +8,16 @@
 #include "config/config.h"
 #include "console.h"
 #include "journal/journal.h"
+#include "journal/keeper.h"
 #include "journal/log_file.h"
 
 /* The log and the journal of the tracker. Events of the journal are logged. */
 struct files {
     struct config *cfg;
     struct log_file *log_file;
-    struct log log; /* writes to `log_file` */
+    struct log log;           /* writes to `log_file` */
+    struct keeper log_keeper; /* the journal has its own */
+    int64_t log_check_ms;     /* monotonic, when the keeper is asked next */
     struct journal *journal;
 };
 
@@ -27,7 +30,7 @@ int files_open_log(struct files *f, struct config *cfg, struct err *e);
  * Returns 1, 0 if a signal ended the wait, or -1 with `e`. */
 int files_open_journal(struct files *f, int wake_fd, struct console *console, struct err *e);
 
-/* Call it in each turn. After a SIGHUP it reopens the files, and reads the secrets of the
+/* Call it in each turn. It keeps the log within its limits. After a SIGHUP it reopens the files, and reads the secrets of the
  * librdkafka properties again. */
 void files_check(struct files *f);
 

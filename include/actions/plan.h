@@ -43,10 +43,11 @@ struct plan {
 
 /* What a plan would do. It begins zeroed, and its texts are not safe to print. */
 struct plan_preview {
-    int64_t refusals; /* that it would send, dismiss or reopen */
-    int64_t records;  /* of a send: fewer if several services have refused one record */
-    int64_t gone;     /* ticked refusals that are no longer open */
-    int64_t events;   /* that it would give up or retry; of a closing, the unfinished ones */
+    int64_t refusals;     /* that it would send, dismiss or reopen */
+    int64_t records;      /* of a send: fewer if several services have refused one record */
+    int64_t gone;         /* ticked refusals that are no longer open */
+    int64_t events;       /* that it would give up or retry; of a closing, the unfinished ones */
+    bool may_miss_events; /* a closing finds none to give up, but their lines may be deleted */
     int64_t outdated;
     int64_t earlier;             /* refusals that `with_earlier` adds, or would add */
     int64_t doubts[DOUBTS];      /* records, whether they are left out or not */

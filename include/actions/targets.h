@@ -14,6 +14,7 @@ struct target {
     const char *group;   /* its consumer group */
     bool runs;           /* nothing says that it has ended */
     bool has_command;    /* as its handler */
+    bool lacks_lines;    /* it has deleted files that its deferred events needed */
     bool is_behind;
     struct tracker_log known;
 };
@@ -53,3 +54,9 @@ void targets_warn_of_partitions(const struct targets *t, struct strbuf *out);
 
 /* Appends a warning if Kafka may have events of an order that are in no journal yet. */
 void targets_warn_of_unread(const struct targets *t, int64_t now_ms, struct strbuf *out);
+
+/* True if one of them may have deferred events that are no longer in its journal. */
+bool targets_lack_lines(const struct targets *t);
+
+/* Appends a warning if so. */
+void targets_warn_of_deleted(const struct targets *t, struct strbuf *out);

@@ -24,8 +24,9 @@ struct journal_options {
     bool keeps_trying;  /* records may be deferred, which the state file has to say beforehand */
     enum journal_fsync fsync;
     int64_t fsync_interval_ms;
-    int wake_fd;           /* an eventfd, for durable lines and a new state; -1: none */
-    const struct log *log; /* the journal's thread writes to it, too */
+    int64_t keep_mb, keep_days; /* the settings: see journal/keeper.h */
+    int wake_fd;                /* an eventfd, for durable lines and a new state; -1: none */
+    const struct log *log;      /* the journal's thread writes to it, too */
     const struct clock *clock;
 };
 
@@ -52,6 +53,10 @@ bool journal_had_order(const struct journal *j);
 
 /* Notes that the orders of the group are simulated. Code is noted by the marks of its lines. */
 void journal_note_simulation(struct journal *j);
+
+/* Names the partitions that the tracker has now, once it has read their deferred records again. Only their deferred records keep old files from
+ * being deleted. Until the first call, those of all partitions do. */
+void journal_note_partitions(struct journal *j, const int32_t *partitions, size_t count);
 
 /* Makes another instance_id, because another tracker uses this one. */
 void journal_renew_instance_id(struct journal *j);

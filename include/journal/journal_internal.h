@@ -11,6 +11,7 @@
 #include "base/strbuf.h"
 #include "journal/journal.h"
 #include "journal/journal_file.h"
+#include "journal/keeper.h"
 #include "port/journal.h"
 #include "record/checkpoint.h"
 
@@ -29,7 +30,8 @@ struct journal_batch {
 struct journal {
     /* Constant once the thread runs. */
     struct journal_options options;
-    bool has_marks; /* as in checkpoint_entry */
+    int64_t opened_ms; /* wall clock */
+    bool has_marks;    /* as in checkpoint_entry */
 
     /* Used only by the flow thread. */
     pthread_t thread;
@@ -52,6 +54,8 @@ struct journal {
     atomic_bool is_unsaved;    /* `written` has changed since the state file was saved */
     atomic_bool must_save;     /* before the next line */
 
+    ARRAY(int32_t) partitions; /* see journal_note_partitions */
+
     /* The status. */
     atomic_uint_least64_t durable; /* number of the last batch that the state file covers */
     atomic_size_t buffered_bytes;  /* submitted and not synced */
@@ -68,10 +72,19 @@ struct journal {
     uint64_t last_written;  /* number of the last batch of lines in the file */
     int64_t saved_ms;       /* when the state file was last saved */
     struct err unsaved_why; /* why that failed the last time; ERR_NONE if it did not */
+    struct keeper keeper;
+    int64_t rotate_from_ms; /* after a rotation has failed */
+    int64_t delete_due_ms;
 };
 
 /* A batch belongs to the journal's thread once it is in the queue. */
 void journal_batch_free(struct journal_batch *b);
+
+/* Call it after the recovery, and before the thread starts. */
+void journal_limits_begin(struct journal *j);
+
+/* Deletes the old files that are beyond the limits. For the journal's thread. */
+void journal_limits_delete(struct journal *j);
 
 /* The journal's thread. Runs until the journal is closing and all is written, or has failed. */
 void *journal_writer_run(void *journal);

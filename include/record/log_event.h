@@ -670,6 +670,29 @@
      * Remedy: Allow the tracker's user to read and write the file. */ \
     ROW(EVENT_LOG_REPAIR_FAILED, "log.repair_failed", LOG_WARN, \
         "the end of the log could not be checked or repaired") \
+    /* The tracker has renamed its journal or its log, to keep them within
+     * [their limits](operations.md#limit-the-files).
+     * Metadata: `file` (the new name). */ \
+    ROW(EVENT_FILES_ROTATED, "files.rotated", LOG_INFO, "rotated a file") \
+    /* A rotated file or a torn file was beyond `tracker.keep_mb` or `tracker.keep_days`.
+     * Metadata: `file`, `bytes` and `setting`. */ \
+    ROW(EVENT_FILES_DELETED, "files.deleted", LOG_INFO, "deleted an old file") \
+    /* Each start names the rotated files that the tracker has not both begun and rotated under
+     * `tracker.keep_mb`. They take room in addition to that limit.
+     * Remedy: Move them to your archive, or set `tracker.keep_days`.
+     * Metadata: `file` and `bytes`. */ \
+    ROW(EVENT_FILES_EARLIER, "files.earlier", LOG_INFO, \
+        "tracker.keep_mb neither counts nor deletes this earlier file") \
+    /* The files grow beyond `tracker.keep_mb` or `tracker.keep_days`. The tracker keeps trying.
+     * Remedy: Read `error`. The tracker must be allowed to change the folder, and the file must
+     * not be a symbolic link or be mounted by itself. */ \
+    ROW(EVENT_FILES_NOT_LIMITED, "files.not_limited", LOG_ERROR, \
+        "a file could not be rotated or deleted") \
+    /* The tracker still retries these orders, but the monitor may not know them, and a give-up
+     * exits with status 1 meanwhile.
+     * Remedy: Enlarge the disk. A restart writes the lines of the retrying events again. */ \
+    ROW(EVENT_FILES_RETRYING_DELETED, "files.retrying_deleted", LOG_WARN, \
+        "the disk is nearly full, so files with retrying orders were deleted") \
     /* This follows a SIGHUP, and is the normal end of a [rotation](operations.md#rotation). */ \
     ROW(EVENT_FILES_REOPENED, "files.reopened", LOG_INFO, "reopened the log and the journal")
 

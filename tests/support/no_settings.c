@@ -36,6 +36,7 @@ int no_settings_enter(void **state)
 {
     (void)state;
     no_settings();
+    strcpy(strrchr(folder, '.'), ".XXXXXX"); /* each test may have a folder of its own */
     return mkdtemp(folder) && chdir(folder) == 0 ? 0 : -1;
 }
 

@@ -30,6 +30,7 @@ struct reader {
     int64_t changed_ms; /* wall clock, when it was last written to; 0: unknown */
     int64_t disk_size;  /* of the file system that has the file; 0: unknown */
     int64_t disk_free;
+    bool fits_by_limit; /* the disk lacks room for a second such file, but tracker.keep_mb fits */
     int64_t behind;     /* unread bytes */
     int64_t behind_ms;  /* for how long there have been unread bytes; -1: there are none */
     int64_t unfinished; /* bytes of a last line without a newline */

@@ -9,6 +9,7 @@
 
 #include "base/disk.h"
 #include "base/mem.h"
+#include "journal/old_files.h"
 #include "journal/rotation.h"
 #include "journal/state_file.h"
 #include "record/journal_line.h"
@@ -74,6 +75,7 @@ struct unread {
 struct adding {
     struct journal_files *files;
     const char *journal;
+    const char *first_kept; /* see old_files_first_kept */
     ARRAY(struct unread) unread;
     struct arena arena;
     struct err *e;
@@ -118,11 +120,23 @@ static int add_rotated(struct adding *a, const char *plain, struct err *e)
     return note_unread(a, packed.data, e->text) ? -1 : 0;
 }
 
+static bool is_before_history(const struct adding *a, const char *plain, const char *packing)
+{
+    LOCAL_STRBUF path = {0};
+
+    if (!a->first_kept)
+        return false;
+    strbuf_addf(&path, "%s%s", plain, packing);
+    return rotation_is_older(a->journal, path.data, a->first_kept);
+}
+
 static void add_older(void *ctx, const char *path, const char *packing)
 {
     struct adding *a = ctx;
     struct err e = {0};
 
+    if (is_before_history(a, path, packing))
+        return;
     if (*packing && strcmp(packing, gzip_end) != 0)
         note_packed(a, path, packing);
     else if (add_rotated(a, path, &e) < 0)
@@ -146,7 +160,10 @@ int journal_files_add_rotated(struct journal_files *f, const char *journal, stru
 {
     struct adding a = {.files = f, .journal = journal, .e = e};
     struct err own = {0};
+    LOCAL_OLD_FILES old = {0};
 
+    if (old_files_find(&old, journal) == 0) /* else the search below fails, too */
+        a.first_kept = old_files_first_kept(&old);
     if (rotation_search(journal, add_older, &a) < 0) {
         err_set(&own, ERR_RUNTIME, "folder of %s: %s", journal, strerror(errno));
         holes_add(&f->holes, INT64_MAX, "%s", own.text);

@@ -154,6 +154,10 @@ order_rotated_files() {
   if [ "${FAULTS_ALL-}" ]; then one_fault_each kills power; else one_fault_each either; fi
 }
 
+@test "a kill or a failing call while the tracker renames or deletes its files costs no line" {
+  one_fault_each limits
+}
+
 @test "a kill of tracker or command at any step, or a call that fails, with orders in a command: each outcome is its answer" {
   one_fault_each command
 }

@@ -5,7 +5,7 @@
  *   FAULTS_DIR  watches all files whose path begins with this text
  *   FAULTS_LOG  logs each watched call to this file, one line each
  *
- *   FUNCTION  for files: open write fdatasync fsync ftruncate rename pread read;
+ *   FUNCTION  for files: open write fdatasync fsync ftruncate rename unlink pread read;
  *             for librdkafka: fetch (a record), produce (a dead letter), report (of its delivery),
  *             store (offsets for the next commit), commit (acknowledged), close (the consumer);
  *             for the user's command or endpoint: ask (a request), answer
@@ -464,6 +464,22 @@ int ftruncate(int fd, off_t length)
     if (fails(&f))
         return -1;
     rc = next(fd, length);
+    finish(&f);
+    return rc;
+}
+
+int unlink(const char *path)
+{
+    NEXT(unlink);
+    const char *name = watched_name(path);
+    struct fault f = {.what = PASS};
+    int rc;
+
+    if (name && !strstr(name, ".before")) /* those files are ours */
+        f = decide("unlink", name);
+    if (fails(&f))
+        return -1;
+    rc = next(path);
     finish(&f);
     return rc;
 }

@@ -10,6 +10,7 @@ several orders per key. GROUP is one of
     kills     the tracker is killed before or after each step of a record's path
     power     the same with a power failure: data that was not durable is lost, from some byte on or in some blocks
     either    kills, each with or without a power failure
+    limits    with tracker.keep_mb, a call fails or the tracker is killed while it renames or deletes its files
     command   tests/stress/soak/wild.py processes the orders as a command; a call fails, or the tracker or the command is killed
     http      the same with wild.py as an endpoint
     deferred  kills, power failures and full disks with retry.keep_trying, with either kind of wild.py, with and without dead
@@ -74,6 +75,8 @@ JOURNAL, STATE_FILE, TEMPORARY, LOG, TORN = (
     "tracker.log",
     "tracker.events.torn-*",
 )
+ROTATED = "tracker.events.[0-9]*Z.*"
+OLD_FILES = [f"tracker.events.2020010{day}T000000.000Z.{day}" for day in (1, 2, 3)]  # each is as large as the limit
 FOLDER = "files"  # of the journal
 ALL_UP_TO = 40
 LATER = 10
@@ -121,6 +124,7 @@ class Case:
     processor: str = "simulate"
     rates: str = RATES
     has_dlq: bool = True
+    has_limit: bool = False  # tracker.keep_mb
     has_actions: bool = False  # somebody gives up and retries deferred records
     is_any_call: bool = False  # an earlier call will do, too
     number: int = 0
@@ -198,6 +202,8 @@ class Runner:
         }
         if step.keep_trying_ms:
             settings["retry.keep_trying"] = f"{step.keep_trying_ms // 1000}s"
+        if case.has_limit:
+            settings["tracker.keep_mb"] = 1
         if not case.has_dlq:
             settings["dlq.enabled"] = "false"
         for key, value in settings.items():
@@ -351,6 +357,8 @@ class Runner:
         case.wrong = ""
         os.makedirs(os.path.join(case.folder, FOLDER))
         os.symlink(self.options.library, os.path.join(case.folder, "faults.so"))
+        if case.has_limit:
+            add_old_files(case)
         steps = list(case.steps)
         if steps[-1].status != (0,):
             steps.append(Step())
@@ -384,6 +392,8 @@ class Runner:
             )
 
     def judge(self, case, offsets):
+        if case.has_limit and not case.wrong:
+            case.wrong = number_rotated_files(case)
         if case.wrong:
             return
         topic = topic_of(case)
@@ -457,6 +467,23 @@ def sooner(faults):
 
 def topic_of(case):
     return "orders" if case.processor == "simulate" else "keyed"
+
+
+def add_old_files(case):
+    for name in OLD_FILES:
+        with open(os.path.join(case.folder, FOLDER, name), "wb") as f:
+            f.truncate(1000000)
+
+
+def number_rotated_files(case):
+    """Gives them the names that the oracle knows. Returns what is wrong, or ""."""
+    folder = os.path.join(case.folder, FOLDER)
+    names = sorted(fnmatch.filter(os.listdir(folder), ROTATED))
+    if not names or set(names) & set(OLD_FILES):
+        return f"the limit was not kept: {names}"
+    for number, name in enumerate(names, 1):
+        os.rename(os.path.join(folder, name), os.path.join(folder, f"{JOURNAL}.{number:04}"))
+    return ""
 
 
 def journal_size(case):
@@ -621,6 +648,20 @@ class Maker:
         renamed = f"{JOURNAL}.0001"
         step = Step(faults=f"{never} write@{renamed}:3:kill-within", status=KILLED, rotations=1, hangup=False)
         yield Case("one rotation, before SIGHUP: write kill-within", [step])
+
+    def limits(self):
+        """Two old files go at the start, and the third one after the first rotation."""
+        never = "store@-:1+0:fail"
+        points = [("rename", ROTATED, 1), ("open", JOURNAL, 2), ("unlink", ROTATED, 1), ("unlink", ROTATED, 3)]
+        saves = [(function, name, n) for function, name in (("rename", STATE_FILE), ("fsync", FOLDER)) for n in range(2, 5)]
+        for function, name, n in points + (saves if self.options.all else self.random.sample(saves, 1)):
+            for when in ("kill-before", "kill-after"):
+                step = Step(faults=f"{never} {function}@{name}:{n}:{when}", status=KILLED)
+                yield Case(f"limit: {function} {name} {when}", [step], has_limit=True)
+        for function, name, n in points:
+            says = "" if function == "open" else "could not be rotated or deleted"
+            step = Step(faults=f"{function}@{name}:{n}:EIO", says=says)
+            yield Case(f"limit: {function} {name} EIO", [step, Step()], has_limit=True)
 
     def others(self):
         yield from self.state_file()
@@ -798,7 +839,7 @@ class Maker:
                                    has_dlq=has_dlq or is_about_dlq, has_actions=has_actions)
 
 
-GROUPS = ("journal", "others", "kills", "power", "either", "command", "http", "deferred")
+GROUPS = ("journal", "others", "kills", "power", "either", "limits", "command", "http", "deferred")
 
 
 def main():

@@ -1,5 +1,5 @@
 /* Is there room for the journal? The rule warns while there is time to make room: when the disk has
- * none for another journal like this. */
+ * none for another journal like this, unless tracker.keep_mb ends the growth before. */
 
 #include "monitor/health/rules/shared.h"
 
@@ -8,12 +8,13 @@ enum kind { ENOUGH_ROOM, NO_FIGURE, NEARLY_FULL, JOURNAL_BLOCKED };
 static struct problem judge(const struct figures *f)
 {
     int64_t blocked_ms = f->flow->log.journal.first_ms;
+    bool can_grow = f->disk_free >= f->journal_bytes || f->events_reader.fits_by_limit;
 
     if (blocked_ms && f->state < FLOW_STOPPED)
         return problem_halt(f, JOURNAL_BLOCKED, LEVEL_CRIT, f->now_ms - blocked_ms);
     if (f->disk_free < 0)
         return problem_none(NO_FIGURE);
-    if (f->disk_free >= f->journal_bytes && f->disk_free >= f->events_reader.disk_size / 50)
+    if (can_grow && f->disk_free >= f->events_reader.disk_size / 50)
         return problem_none(ENOUGH_ROOM);
     return problem_alarm(NEARLY_FULL, f->disk_free > 0 ? LEVEL_WARN : LEVEL_CRIT, 0);
 }

@@ -458,6 +458,27 @@ TEST(the_hole_that_a_truncation_leaves_is_skipped)
 }
 
 /* As rsync does it, also within a line. */
+TEST(a_deleted_rotated_file_is_closed_at_once_so_that_the_disk_gets_its_room_back)
+{
+    struct stage *s = *state;
+    LOCAL_STRBUF oldest = {0};
+    LOCAL_STRBUF text = {0};
+
+    for (int i = 0; i < 3; i++) {
+        if (i > 0)
+            rename_to(s, i == 1 ? ".2" : ".1");
+        open_writer(s);
+        put_lines(s, 10);
+        let_pass(s, 1000);
+    }
+    assert_int_equal(tail_read_at(s->tail, 1, 0, 1, &text), 0);
+    strbuf_addf(&oldest, "%s.2", s->path);
+    assert_int_equal(unlink(oldest.data), 0);
+    read_now(s);
+    assert_int_equal(tail_read_at(s->tail, 1, 0, 1, &text), -1);
+    assert_all_read(s);
+}
+
 TEST(a_copy_that_is_updated_by_a_rename_is_read_on)
 {
     struct stage *s = *state;

@@ -1,0 +1,210 @@
+#include <fcntl.h>
+#include <glob.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/disk.h"
+#include "base/time_units.h"
+#include "journal/keeper.h"
+#include "journal/rotation.h"
+#include "journal/state_file.h"
+#include "support/fake_log.h"
+#include "support/no_settings.h"
+#include "support/test.h"
+
+#define JOURNAL "a.events"
+#define NOON_MS INT64_C(1798718400000) /* 2026-12-31 */
+#define NOTHING INT64_MAX              /* is needed */
+
+static struct fake_log logged;
+static struct log log_port;
+static struct keeper k;
+static int64_t now_ms;
+
+static int set_up(void **state)
+{
+    logged = (struct fake_log){0};
+    log_port = fake_log_port(&logged);
+    k = (struct keeper){.path = JOURNAL, .max_bytes = 1000, .log = &log_port};
+    now_ms = NOON_MS;
+    return no_settings_enter(state);
+}
+
+static int tear_down(void **state)
+{
+    glob_t all = {0};
+
+    glob("*", 0, NULL, &all);
+    for (size_t i = 0; i < all.gl_pathc; i++)
+        unlink(all.gl_pathv[i]);
+    globfree(&all);
+    fake_log_release(&logged);
+    return no_settings_leave(state);
+}
+
+EACH_TEST(set_up, tear_down)
+
+static void write_file(const char *path, int64_t bytes)
+{
+    const struct timespec now = {.tv_sec = now_ms / 1000};
+    LOCAL_FD fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+
+    assert_int_equal(ftruncate(fd, bytes), 0);
+    assert_int_equal(futimens(fd, (const struct timespec[]){now, now}), 0);
+}
+
+static size_t count(const char *pattern)
+{
+    glob_t found = {0};
+    size_t n;
+
+    glob(pattern, 0, NULL, &found);
+    n = found.gl_pathc;
+    globfree(&found);
+    return n;
+}
+
+static void begin_with(int64_t bytes)
+{
+    write_file(JOURNAL, bytes);
+    keeper_begin(&k, false);
+}
+
+/* One file in each minute. */
+static void rotate(int files, int64_t bytes)
+{
+    for (int i = 0; i < files; i++) {
+        now_ms += MINUTE_MS;
+        write_file(JOURNAL, bytes);
+        assert_int_equal(keeper_rename(&k, now_ms), 0);
+    }
+    write_file(JOURNAL, 0);
+}
+
+/* ---- the size ---- */
+
+TEST(a_file_is_due_at_a_tenth_of_the_limit)
+{
+    begin_with(0);
+    assert_false(keeper_is_due(&k, 99, now_ms + 2 * DAY_MS));
+    assert_true(keeper_is_due(&k, 100, now_ms));
+}
+
+TEST(the_oldest_files_make_room_for_the_next_one)
+{
+    begin_with(0);
+    rotate(12, 100);
+    assert_int_equal(keeper_delete(&k, NOTHING, now_ms), 0);
+    assert_int_equal(count(JOURNAL ".*Z.*"), 9);
+    assert_int_equal(count(JOURNAL ".20261231T120[123]00.000Z.*"), 0);
+    assert_int_equal(fake_log_count(&logged, EVENT_FILES_DELETED), 3);
+}
+
+TEST(the_newest_rotated_file_stays_beyond_both_limits)
+{
+    k.max_days = 1;
+    begin_with(0);
+    rotate(2, 5000);
+    keeper_delete(&k, NOTHING, now_ms + 9 * DAY_MS);
+    assert_int_equal(count(JOURNAL ".*"), 1);
+    assert_int_equal(count(JOURNAL ".20261231T120200.000Z.2"), 1);
+}
+
+TEST(files_from_before_the_limit_stay_with_their_torn_files_and_are_named_once)
+{
+    write_file(JOURNAL ".1", 5000);
+    write_file(JOURNAL ".20261230-080000", 5000);
+    write_file(JOURNAL ".torn-earlier", 1);
+    begin_with(1);
+    assert_true(keeper_is_due(&k, 1, now_ms));
+    rotate(2, 100);
+    write_file(JOURNAL ".torn-old", 1);
+    rotate(9, 100);
+    write_file(JOURNAL ".torn-new", 1);
+    keeper_delete(&k, NOTHING, now_ms);
+    keeper_delete(&k, NOTHING, now_ms);
+    assert_int_equal(count(JOURNAL ".*Z.*"), 9);
+    assert_int_equal(count(JOURNAL ".[0-9]*"), 9 + 3);
+    assert_int_equal(count(JOURNAL ".torn-*"), 2);
+    assert_int_equal(count(JOURNAL ".torn-old"), 0);
+    assert_int_equal(fake_log_count(&logged, EVENT_FILES_EARLIER), 3);
+}
+
+TEST(a_restart_continues_a_file_that_was_begun_under_the_limit)
+{
+    write_file(JOURNAL, 50);
+    keeper_begin(&k, true);
+    assert_false(keeper_is_due(&k, 50, now_ms));
+}
+
+TEST(names_keep_their_sequence_when_the_clock_is_set_back)
+{
+    const char *first = JOURNAL ".20261231T120100.000Z.1";
+    const char *second = JOURNAL ".20261231T120100.001Z.2";
+
+    begin_with(0);
+    rotate(1, 100);
+    now_ms -= HOUR_MS;
+    rotate(1, 100);
+    assert_int_equal(count(first) + count(second), 2);
+    assert_true(rotation_is_older(JOURNAL, first, second));
+}
+
+TEST(a_reader_learns_how_much_the_files_may_still_grow)
+{
+    begin_with(0);
+    rotate(2, 400000);
+    assert_int_equal(state_file_write(JOURNAL, &(struct checkpoint){0}, NULL), 0);
+    assert_int_equal(keeper_growth_left(JOURNAL, 1000), -1);
+    assert_int_equal(state_file_write(JOURNAL, &(struct checkpoint){.keep_mb = 1}, NULL), 0);
+    assert_int_equal(keeper_growth_left(JOURNAL, 1000), 99000);
+    rotate(1, 400000);
+    assert_int_equal(keeper_growth_left(JOURNAL, 1000), -1);
+}
+
+/* ---- the age ---- */
+
+TEST(a_file_with_lines_is_due_on_the_next_day)
+{
+    k.max_bytes = 0;
+    k.max_days = 30;
+    begin_with(5000);
+    assert_false(keeper_is_due(&k, 5000, now_ms + 11 * HOUR_MS));
+    assert_true(keeper_is_due(&k, 5000, now_ms + 12 * HOUR_MS));
+    assert_false(keeper_is_due(&k, 0, now_ms + 12 * HOUR_MS));
+}
+
+TEST(the_age_applies_to_all_rotated_files_and_to_nothing_else)
+{
+    static const char *const going[] = {"a.events.1", "a.events.2.gz", "a-20261201.events"};
+    static const char *const staying[] = {
+        "a.events.bak", "a.events.old.gz",  "a.events~",          "a.events.actions", "b.events.1",
+        "a.events.7",   "a.events.7.state", "a.events.8.actions", "a.events.state",   "a-2.events"};
+
+    k.max_days = 3;
+    for (size_t i = 0; i < sizeof(going) / sizeof(*going); i++)
+        write_file(going[i], 1);
+    for (size_t i = 0; i < sizeof(staying) / sizeof(*staying); i++)
+        write_file(staying[i], 1);
+    rotate(2, 1);
+    keeper_delete(&k, NOTHING, NOON_MS + 3 * DAY_MS);
+    assert_int_equal(fake_log_count(&logged, EVENT_FILES_DELETED), 0);
+    keeper_delete(&k, NOTHING, NOON_MS + 3 * DAY_MS + 1);
+    assert_int_equal(fake_log_count(&logged, EVENT_FILES_DELETED), 3);
+    for (size_t i = 0; i < sizeof(staying) / sizeof(*staying); i++)
+        assert_int_equal(count(staying[i]), 1);
+}
+
+/* ---- failures ---- */
+
+TEST(a_symbolic_link_stays_and_the_log_says_so_once)
+{
+    write_file("elsewhere", 100);
+    assert_int_equal(symlink("elsewhere", JOURNAL), 0);
+    assert_int_equal(keeper_rename(&k, now_ms), -1);
+    assert_int_equal(keeper_rename(&k, now_ms), -1);
+    assert_int_equal(fake_log_count(&logged, EVENT_FILES_NOT_LIMITED), 1);
+    assert_int_equal(count(JOURNAL), 1);
+}
