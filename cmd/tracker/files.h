@@ -30,8 +30,8 @@ int files_open_log(struct files *f, struct config *cfg, struct err *e);
  * Returns 1, 0 if a signal ended the wait, or -1 with `e`. */
 int files_open_journal(struct files *f, int wake_fd, struct console *console, struct err *e);
 
-/* Call it in each turn. It keeps the log within its limits. After a SIGHUP it reopens the files, and reads the secrets of the
- * librdkafka properties again. */
+/* Call it in each turn. It keeps the log within its limits. After a SIGHUP it reopens the files,
+ * and reads the secrets of the librdkafka properties again. */
 void files_check(struct files *f);
 
 /* True if files_log_stop writes a line for this failure. */

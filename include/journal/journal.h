@@ -54,8 +54,9 @@ bool journal_had_order(const struct journal *j);
 /* Notes that the orders of the group are simulated. Code is noted by the marks of its lines. */
 void journal_note_simulation(struct journal *j);
 
-/* Names the partitions that the tracker has now, once it has read their deferred records again. Only their deferred records keep old files from
- * being deleted. Until the first call, those of all partitions do. */
+/* Names the partitions that the tracker has now, once it has read their deferred records again.
+ * Only their deferred records keep old files from being deleted. Until the first call, those of all
+ * partitions do. */
 void journal_note_partitions(struct journal *j, const int32_t *partitions, size_t count);
 
 /* Makes another instance_id, because another tracker uses this one. */

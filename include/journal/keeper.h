@@ -42,7 +42,8 @@ bool keeper_is_due(const struct keeper *k, int64_t bytes, int64_t now_ms);
 int keeper_rename(struct keeper *k, int64_t now_ms);
 
 /* Deletes the files that are beyond the limits. Those with lines from `needed_ms` on go only if the
- * disk is nearly full. Returns when the newest such file was last written, or 0 if none has gone. */
+ * disk is nearly full. Returns when the newest such file was last written, or 0 if none has
+ * gone. */
 int64_t keeper_delete(struct keeper *k, int64_t needed_ms, int64_t now_ms);
 
 /* For a reader: returns by how much the files of the journal at `path` may still grow, or -1 if no

@@ -2,7 +2,7 @@
  *            when a new day begins in UTC. A file that was begun without tracker.keep_mb is renamed
  *            at once, so that the limit applies to all further lines, and to none before.
  *
- * Deleting   The oldest files go until the limit has room for a whole further file. Only the files
+ * Deleting   The oldest files go until the limit and the disk have room for one more. Only files
  *            that were begun and rotated under the limit count, because our manifests set it, and a
  *            new manifest must not delete a user's history. `max_days` applies to all files.
  *
@@ -95,27 +95,30 @@ int keeper_rename(struct keeper *k, int64_t now_ms)
 
 /* ---- deleting ---- */
 
-/* Returns how many bytes the disk lacks for the next file. It is nearly full if that is above 0. */
+/* Returns how many bytes the disk lacks for the rest of the present file, and for a reserve. The
+ * disk is nearly full if that is above 0. */
 static int64_t lacking_bytes(const struct keeper *k)
 {
+    int64_t file_bytes = k->max_bytes / KEEPER_FILES;
     struct statvfs disk;
-    int64_t spare;
+    struct stat present;
+    int64_t wanted;
 
-    if (statvfs(k->path, &disk) < 0 || disk.f_blocks == 0)
+    if (stat(k->path, &present) < 0 || statvfs(k->path, &disk) < 0 || disk.f_blocks == 0)
         return 0;
-    spare = (int64_t)(disk.f_blocks * disk.f_frsize) / 100 * SPARE_PERCENT;
-    return k->max_bytes / KEEPER_FILES + spare - (int64_t)(disk.f_bavail * disk.f_frsize);
+    wanted = (int64_t)(disk.f_blocks * disk.f_frsize) / 100 * SPARE_PERCENT;
+    if (file_bytes > 0) /* on a huge disk, that share may be more than the whole limit */
+        wanted = MIN(wanted, file_bytes) + MAX(file_bytes - present.st_size, 0);
+    return wanted - (int64_t)(disk.f_bavail * disk.f_frsize);
 }
 
-/* Returns the setting that the file is beyond, or NULL. */
-static const char *exceeded_setting(const struct keeper *k, const struct old_files *files,
-                                    const struct old_file *file, int64_t now_ms)
+/* Returns the setting by which the file may be deleted, or NULL. */
+static const char *exceeded_setting(const struct keeper *k, const struct old_file *file,
+                                    bool needs_room, int64_t now_ms)
 {
-    bool has_room = files->limited_bytes + k->max_bytes / KEEPER_FILES <= k->max_bytes;
-
     if (k->max_days > 0 && now_ms - file->written_ms > k->max_days * DAY_MS)
         return "tracker.keep_days";
-    if (k->max_bytes > 0 && file->number > 0 && !has_room)
+    if (k->max_bytes > 0 && file->number > 0 && needs_room)
         return "tracker.keep_mb";
     return NULL;
 }
@@ -165,7 +168,8 @@ int64_t keeper_delete(struct keeper *k, int64_t needed_ms, int64_t now_ms)
         name_earlier(k, &files);
     for (size_t i = 0; i + 1 < files.count; i++) {
         const struct old_file *file = &files.items[i];
-        const char *setting = exceeded_setting(k, &files, file, now_ms);
+        bool is_at_limit = files.limited_bytes + k->max_bytes / KEEPER_FILES > k->max_bytes;
+        const char *setting = exceeded_setting(k, file, is_at_limit || lacking > 0, now_ms);
         bool is_needed = file->written_ms >= needed_ms;
 
         if (!setting) {

@@ -12,6 +12,7 @@
 #include "base/disk.h"
 #include "base/regex.h"
 #include "journal/rotation.h"
+#include "journal/state_file.h"
 
 /* ---- names ---- */
 
@@ -89,12 +90,20 @@ static void add_file(const struct finder *finder, const char *name, const char *
         finder->files->limited_bytes += file->bytes;
 }
 
+/* orders.2.log may be the log of another tracker. Among journals, the state files tell that. */
+static bool may_be_foreign(const struct finder *finder, const char *name)
+{
+    bool has_whole_name = strncmp(name, finder->path, strlen(finder->path)) == 0;
+
+    return !has_whole_name && !state_file_exists(finder->path);
+}
+
 static void add_rotated(void *finder, const char *name, const char *packing)
 {
     static struct regex_kept backup = {.form = "(~|[._-](old|bak|orig|save))$"};
     static struct regex_kept compressed = {.form = "^[.](gz|xz|bz2|zst|lz4|Z)$"};
 
-    if (regex_kept_matches(name, &backup))
+    if (regex_kept_matches(name, &backup) || may_be_foreign(finder, name))
         return;
     if (!*packing || regex_kept_matches(packing, &compressed))
         add_file(finder, name, packing);

@@ -86,7 +86,7 @@ defer_a_payment() {
   send A:delivered
   drain
   touch -d '1 day ago' "$journal" "$log"
-  touch -d '4 days ago' "$journal".{1,2.gz,bak} "$log.1"
+  touch -d '4 days ago' "$journal".{1,2.gz,bak} "$log.1" "${log%.log}.2.log"
   TRACKER_KEEP_DAYS=3 drain
   [ ! -s "$journal" ]
   grep -q '"order_id":"A"' "$journal".*-*
@@ -122,6 +122,16 @@ defer_a_payment() {
   wait_for jq -e '.deleted_to_ms == null' "$journal.state"
   run -0 monitor --close --give-up --order A --note refunded
   [ "$(count_records "$DLQ_TOPIC")" -eq 2 ]
+}
+
+@test "orders go on if an earlier journal leaves less room than the limit" {
+  use_volume 5m
+  begin_deferring
+  head -c 3000000 /dev/zero >"$journal.1"
+  send_large 200
+  TRACKER_KEEP_MB=4 drain
+  [ "$(committed)" -eq 200 ]
+  [ -s "$journal.1" ]
 }
 
 @test "a disk with room for the limit, but not for a second journal file, raises no alarm" {

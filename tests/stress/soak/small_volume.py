@@ -110,7 +110,7 @@ class Run:
             with opener.open(f"http://127.0.0.1:{self.port}/json?key={PAGE_KEY}", timeout=PATIENCE_SECONDS) as answer:
                 report = json.load(answer)
             self.alarms |= {r["rule"]: r["text"] for r in report["reasons"] if r["level"] in ("warn", "crit")}
-            if (report["received_total"] or 0) >= len(self.outcomes):
+            if sum(p["offset"] + 1 for p in report["partitions"] if p["offset"] is not None) >= len(self.outcomes):
                 return
             time.sleep(0.1)
         sys.exit(f"the monitor has not counted {len(self.outcomes)} records")
