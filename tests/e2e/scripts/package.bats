@@ -111,6 +111,10 @@ id_in() { # FILE NAME
   done
 }
 
+@test "a handler that is killed for lack of memory does not take the tracker with it" {
+  [ "$(of_unit OOMPolicy)" = continue ] # `make test-vm` has the real kill
+}
+
 # filtered UNIT COMMAND...: runs a command under the system call filter of a unit, as systemd would.
 filtered() {
   /usr/bin/python3 - "$@" <<'END'
