@@ -1,6 +1,7 @@
 #include "choose_question.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -299,6 +300,23 @@ bool words_as_search(const struct options *o, const struct config *cfg, struct o
             arg_list_add(&search->events, *journal);
     }
     return true;
+}
+
+/* Choosing changes the words, so this tries it on a copy. The real choice reports any mistake. */
+bool words_name_journal(const struct options *o, const struct config *cfg)
+{
+    struct options copy = {.json = o->json};
+    struct options search = {0};
+    int count;
+
+    ARRAY_EACH (w, &o->words)
+        *array_add(&copy.words) = *w;
+    words_choose(&copy, cfg, &(struct err){0});
+    count = words_as_search(&copy, cfg, &search) ? search.events.count : copy.events.count;
+    free(search.words.items);
+    free(search.events.items);
+    options_release(&copy);
+    return count > 0;
 }
 
 const char *words_doubtful_journal(const struct options *o)

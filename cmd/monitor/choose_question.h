@@ -37,3 +37,6 @@ int words_refuse_action(const char *words, enum err_kind kind, struct err *e);
 
 /* Returns a word that is taken for a journal although it does not look like one, or NULL. */
 const char *words_doubtful_journal(const struct options *o);
+
+/* True if the command line names a journal. Call it before words_choose. */
+bool words_name_journal(const struct options *o, const struct config *cfg);

@@ -30,6 +30,17 @@ static void name_trace(struct monitor *m)
                   "For the trace in this folder, run monitor -c %s   Esc dismisses", settings);
 }
 
+/* The screen hides standard error. Its redrive gets only the settings that the user has named. */
+static void name_found_settings(struct monitor *m)
+{
+    const struct found_settings *found = &m->options->found;
+
+    if (found->problem.kind != ERR_NONE)
+        ui_notice(&m->ui, INT64_MAX, "Settings ignored: %s   Esc dismisses", found->problem.text);
+    else if (found->is_adopted && m->options->act)
+        ui_notice(&m->ui, INT64_MAX, "To send again, add -c %s   Esc dismisses", m->cfg->file);
+}
+
 /* A report would ignore a filter, and could not act. */
 static int run_without_screen(struct monitor *m, const struct err *why, struct err *e)
 {
@@ -66,6 +77,7 @@ int live_run(struct monitor *m, struct err *e)
     m->has_screen = true;
     m->ui.can_act = desk != NULL;
     name_trace(m);
+    name_found_settings(m);
     browse_filters(m, &m->options->selection);
     status = monitor_begin_notify(m, e) < 0 ? -1 : screen_loop_run(m, desk, &screen);
     term_close();

@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "config/instance_settings.h"
 #include "config/selection_args.h"
 #include "question.h"
 
@@ -43,6 +44,7 @@ struct options {
     struct arg_list settings;       /* see struct arg_program */
     struct tracker_source *sources; /* what to follow, from `events`, `logs` and the settings */
     int source_count;
+    struct found_settings found;
     struct arena arena;
 };
 

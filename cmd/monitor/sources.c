@@ -6,6 +6,8 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "choose_question.h"
+#include "instance/instance.h"
 #include "journal/tracker_paths.h"
 #include "text/plural.h"
 
@@ -61,22 +63,32 @@ static bool takes_log_setting(const struct options *o, const struct config *cfg)
             tracker_path_patterns_agree(cfg->monitor.events_file, cfg->monitor.log_file));
 }
 
-/* Where the tracker's systemd unit keeps its files. */
-#define SERVICE_FOLDER "/var/lib/order-tracker"
-#define SERVICE_EVENTS SERVICE_FOLDER "/*/tracker.events"
-#define SERVICE_LOG    "/var/log/order-tracker/*.log"
-
 /* Where start.sh --watch has them. */
 #define WATCH_EVENTS "watch-*.events"
 #define WATCH_LOG    "watch-*.log"
 
-/* True if nobody named files, and this folder has no journal of a tracker. */
+static const struct tracker_source all_instances = {.events = INSTANCE_ALL_JOURNALS,
+                                                    .log = INSTANCE_ALL_LOGS};
+
+static bool settings_name_files(const struct config *cfg)
+{
+    return config_is_set(cfg, "monitor.events_file") || config_is_set(cfg, "tracker.events_file") ||
+           config_is_set(cfg, "monitor.log_file") || config_is_set(cfg, "tracker.log_file");
+}
+
+static bool is_journal_here(const struct config *cfg)
+{
+    return access("tracker.events.state", F_OK) == 0 || access(cfg->monitor.events_file, F_OK) == 0;
+}
+
+/* True if nobody named files or an instance, and this folder has no journal of a tracker. */
 static bool has_no_journal(const struct options *o, const struct config *cfg)
 {
-    return !o->events.count && !o->logs.count && !config_is_set(cfg, "monitor.events_file") &&
-           !config_is_set(cfg, "tracker.events_file") && !config_is_set(cfg, "monitor.log_file") &&
-           !config_is_set(cfg, "tracker.log_file") && access("tracker.events.state", F_OK) < 0 &&
-           access(cfg->monitor.events_file, F_OK) < 0;
+    struct instance instance;
+
+    if (o->events.count || settings_name_files(cfg) || is_journal_here(cfg))
+        return false;
+    return !instance_of_journal(cfg->monitor.events_file, &instance);
 }
 
 static bool is_one_file(const char *pattern)
@@ -94,8 +106,40 @@ static void find_journal(struct tracker_source *s)
 {
     if (is_one_file(WATCH_EVENTS))
         *s = (struct tracker_source){.events = WATCH_EVENTS, .log = WATCH_LOG};
-    else if (access("config.yaml", F_OK) < 0 && access(SERVICE_FOLDER, F_OK) == 0)
-        *s = (struct tracker_source){.events = SERVICE_EVENTS, .log = SERVICE_LOG};
+    else if (access("config.yaml", F_OK) < 0 && access(INSTANCE_FOLDERS, F_OK) == 0)
+        *s = all_instances;
+}
+
+static bool find_instance(const struct config *cfg, struct instance *out)
+{
+    if (instance_of_journal(INSTANCE_JOURNAL, out))
+        return true;
+    if (is_journal_here(cfg) || is_one_file(WATCH_EVENTS))
+        return false;
+    return instance_find_only(out);
+}
+
+/* With --listen, found settings could turn on a page, and let its visitors act. */
+struct found_settings *sources_find_settings(void *options, const struct config *cfg)
+{
+    struct options *o = options;
+    struct instance *instance = &o->found.instance;
+
+    if (options_has(o, "listen") || settings_name_files(cfg) || words_name_journal(o, cfg))
+        return NULL;
+    if (!find_instance(cfg, instance) || !instance_has_settings(instance))
+        return NULL;
+    return &o->found;
+}
+
+/* Nobody looks at a repeated report, so it must not miss an instance that is added later. */
+static bool awaits_more_instances(const struct options *o)
+{
+    struct instance here;
+
+    if (!o->found.is_adopted || !o->watch_seconds || o->events.count)
+        return false;
+    return !instance_of_journal(INSTANCE_JOURNAL, &here);
 }
 
 /* Pairs the n-th --log with the n-th journal. Several ignore monitor.log_file: it names one log. */
@@ -130,6 +174,8 @@ int sources_choose(struct options *o, const struct config *cfg, struct err *e)
             s->log = o->logs.count ? o->logs.items[i] : NULL;
         if (has_no_journal(o, cfg))
             find_journal(s);
+        if (awaits_more_instances(o))
+            *s = all_instances;
         if (check_source(s, e) < 0)
             return -1;
     }

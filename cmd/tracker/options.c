@@ -1,5 +1,6 @@
 #include "options.h"
 
+#include "instance/instance.h"
 #include "kafka/kafka_conf.h"
 #include "processors.h"
 #include "tracker/format.h"
@@ -15,6 +16,9 @@ static int check(const struct options *o, struct config *cfg, struct err *e)
                        "--read-again: needs the settings of a trace, and no other command");
     if (o->topics && !o->discover)
         return err_set(e, ERR_USAGE, "--topics: needs --discover");
+    /* A service keeps the variables of its unit, which its handler inherits. */
+    if (finds_settings || o->preflight || o->drain)
+        instance_offer_secrets(cfg->file);
     if (processors_complete_settings(cfg, e) < 0 || processors_check(cfg, e) < 0)
         return -1;
     return format_check(cfg, e);

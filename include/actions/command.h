@@ -12,12 +12,24 @@
  * the settings of this monitor, and anybody may read it: on the page, or in the output of ps. So
  * its words never have a secret. */
 
+struct invocation;
+
+/* Fills `out` with the options for the installed instance that writes the journal with this number.
+ * Returns a number that is the same for all journals of its consumer group, or -1 if the journal
+ * belongs to no instance. */
+typedef int instance_options_fn(const void *self, int journal, struct invocation *out);
+
 /* What the commands have in common. A zeroed struct gives them no folder and no option. */
 struct invocation {
     const char *folder;
     ARRAY(const char *) words;
     ARRAY(const char *) secrets; /* "VARIABLE=value", for the environment of a started program */
     struct arena arena;
+
+    /* These are NULL if the user has named the settings. */
+    instance_options_fn *instance_options;
+    int (*journal_of_row)(const void *self, int row); /* see store_journal_of_row */
+    const void *self;
 };
 
 /* Takes the name by which the monitor was started. After ./bin/monitor, as in a checkout, the
@@ -25,7 +37,7 @@ struct invocation {
  * then they have none. */
 void invocation_set_name(struct invocation *i, const char *name);
 
-/* Adds an option such as -c or --events. */
+/* Adds an option such as -c or --events. The journals must come last. */
 void invocation_add(struct invocation *i, const char *option, const char *value);
 
 /* Adds the settings of this program. `given` has the words of its -c, -F, -s and -X. */
@@ -38,6 +50,13 @@ void invocation_release(struct invocation *i);
  * may be NULL. */
 void command_print(const struct invocation *i, const char *program, const char *arguments,
                    struct strbuf *out);
+
+/* The same for a command that needs the settings of the tracker which writes a journal. */
+void command_print_for(const struct invocation *i, int journal, const char *program,
+                       const char *arguments, struct strbuf *out);
+
+/* Returns the number that instance_options_fn has for the journal, or -1. */
+int command_group_of(const struct invocation *i, int journal);
 
 /* Appends a text for people that names commands such as "monitor refused", and gives each the
  * options that it needs. `i` may be NULL. */

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <stdbool.h>
+
 #include "base/err.h"
 #include "history/files/journal_search.h"
 
@@ -11,3 +13,6 @@
 
 /* Returns 0, or -1 with ERR_USAGE and two journals that differ. */
 int one_group_check(const struct found_journals *journals, struct err *e);
+
+/* True if both journals are known to belong to the same consumer group of the same cluster. */
+bool one_group_has_both(const char *journal, const char *other);

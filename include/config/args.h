@@ -137,6 +137,11 @@ struct arg_program {
     bool *porcelain;
     /* The place of a flag with which the program finds out order.format by itself; or NULL. */
     const bool *finds_format;
+    /* The program reads the journal of a tracker: see config/instance_settings.h. */
+    bool reads_journal;
+    /* Is asked if there is no settings file. It returns settings to adopt, or NULL. May be NULL. */
+    struct found_settings *(*find_settings)(void *self, const struct config *cfg);
+    void *self;
 };
 
 enum args_result {

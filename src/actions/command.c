@@ -119,15 +119,43 @@ static void print_word(const char *word, struct strbuf *out)
 void command_print(const struct invocation *i, const char *program, const char *arguments,
                    struct strbuf *out)
 {
+    bool takes_journals = strcmp(program, "tracker") != 0;
+
     if (i && i->folder)
         shell_word_add(out, i->folder);
     strbuf_adds(out, program);
     for (size_t at = 0; i && at < i->words.count; at++) {
+        if (!takes_journals && strncmp(i->words.items[at], "--events", strlen("--events")) == 0)
+            break; /* only journals follow */
         strbuf_addc(out, ' ');
         print_word(i->words.items[at], out);
     }
     if (*arguments)
         strbuf_addf(out, " %s", arguments);
+}
+
+static int find_instance(const struct invocation *i, int journal, struct invocation *out)
+{
+    return i && i->instance_options ? i->instance_options(i->self, journal, out) : -1;
+}
+
+void command_print_for(const struct invocation *i, int journal, const char *program,
+                       const char *arguments, struct strbuf *out)
+{
+    struct invocation own = {0};
+    bool is_instance = find_instance(i, journal, &own) >= 0;
+
+    command_print(is_instance ? &own : i, program, arguments, out);
+    invocation_release(&own);
+}
+
+int command_group_of(const struct invocation *i, int journal)
+{
+    struct invocation own = {0};
+    int group = find_instance(i, journal, &own);
+
+    invocation_release(&own);
+    return group;
 }
 
 #define HINT_MAX 200 /* bytes of a command in a sentence */

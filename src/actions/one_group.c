@@ -65,3 +65,15 @@ int one_group_check(const struct found_journals *journals, struct err *e)
     }
     return 0;
 }
+
+bool one_group_has_both(const char *journal, const char *other)
+{
+    struct agreement group = {.what = "consumer group"};
+    struct agreement cluster = {.what = "Kafka cluster"};
+    struct err difference = {0};
+
+    if (!state_file_exists(journal) || !state_file_exists(other))
+        return false;
+    return check_journal(journal, &group, &cluster, &difference) == 0 &&
+           check_journal(other, &group, &cluster, &difference) == 0;
+}

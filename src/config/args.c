@@ -16,6 +16,7 @@
 #include "base/utf8.h"
 #include "base/version.h"
 #include "config/trace_section.h"
+#include "config/instance_settings.h"
 #include "config/key.h"
 #include "config/suggest.h"
 #include "config/usage.h"
@@ -390,7 +391,7 @@ static bool is_regular(const char *path)
     return stat(path, &st) == 0 && S_ISREG(st.st_mode);
 }
 
-static int load_files(const struct command_line *cl, struct config *cfg, struct err *e)
+static int load_named_file(const struct command_line *cl, struct config *cfg, struct err *e)
 {
     const char *file = config_file(cl);
 
@@ -399,9 +400,7 @@ static int load_files(const struct command_line *cl, struct config *cfg, struct 
     cfg->is_file_of_variable = file && !cl->config_file && strcmp(file, DEFAULT_FILE) != 0;
     cfg->is_read_once =
         (file && !is_regular(file)) || (cl->properties_file && !is_regular(cl->properties_file));
-    if (file && load_file(cfg, file, e) < 0)
-        return -1;
-    return cl->properties_file ? load_properties(cfg, cl->properties_file, e) : 0;
+    return file ? load_file(cfg, file, e) : 0;
 }
 
 /* Sets what the options say, after files and environment, which they override. */
@@ -421,6 +420,50 @@ static int set_all(const struct command_line *cl, struct config *cfg, struct err
             config_set_property(cfg, name.data, value, origin);
         else if (config_set(cfg, name.data, value, origin, e) < 0)
             return err_wrap(e, "%s", o->name);
+    }
+    return 0;
+}
+
+/* Loads all that overrides the settings file, and checks the result. */
+static int load_overrides(const struct command_line *cl, struct config *cfg, struct err *e)
+{
+    if (cl->properties_file && load_properties(cfg, cl->properties_file, e) < 0)
+        return -1;
+    if (config_load_environment(cfg, e) < 0 || set_all(cl, cfg, e) < 0)
+        return -1;
+    return config_check(cfg, e);
+}
+
+/* Nobody has asked for these settings, so a mistake in them leaves `cfg` as it is. */
+static void adopt_settings(const struct command_line *cl, struct config *cfg)
+{
+    struct found_settings *found = cl->program->find_settings(cl->program->self, cfg);
+    struct config adopted;
+
+    if (!found)
+        return;
+    config_init(&adopted);
+    if (instance_settings_load_found(&adopted, found) < 0 ||
+        load_overrides(cl, &adopted, &found->problem) < 0) {
+        fprintf(stderr, "%s: the settings of the instance are ignored: %s\n", cl->program->name,
+                found->problem.text);
+        config_release(&adopted);
+        return;
+    }
+    config_release(cfg);
+    *cfg = adopted;
+    found->is_adopted = true;
+}
+
+static int load_settings(const struct command_line *cl, struct config *cfg, struct err *e)
+{
+    if (load_named_file(cl, cfg, e) < 0 || load_overrides(cl, cfg, e) < 0)
+        return -1;
+    if (cl->program->find_settings && !cfg->file && !cfg->is_read_once)
+        adopt_settings(cl, cfg);
+    if (cl->program->reads_journal) {
+        instance_settings_follow(cfg, cl->program->name);
+        instance_offer_secrets(cfg->file);
     }
     return 0;
 }
@@ -505,8 +548,7 @@ static int prepare(struct command_line *cl, const char *library_version, struct 
     else if (cl->wants_porcelain && !cl->wants_print)
         return err_set(e, ERR_USAGE, "--porcelain: needs --print-config");
     cfg->finds_format = cl->program->finds_format && *cl->program->finds_format;
-    if (load_files(cl, cfg, e) < 0 || config_load_environment(cfg, e) < 0 ||
-        set_all(cl, cfg, e) < 0 || config_check(cfg, e) < 0)
+    if (load_settings(cl, cfg, e) < 0)
         return -1;
     warn_of_variables(cl->program->name);
     warn_of_unread_files(cl->program->name, cfg);

@@ -9,6 +9,7 @@
 #include "base/array.h"
 #include "base/disk.h"
 #include "base/mem.h"
+#include "instance/instance.h"
 #include "journal/state_file.h"
 #include "journal/tracker_paths.h"
 
@@ -84,14 +85,27 @@ static bool is_known(const struct found_journals *found, const char *path)
     return false;
 }
 
+/* An installed instance does not have its log next to its journal. The caller frees the path. */
+static char *find_log(const struct tracker_source *source, const char *journal)
+{
+    char *log = tracker_path_log(source->events, journal, source->log);
+    struct instance instance;
+
+    if (source->log || !instance_of_journal(journal, &instance))
+        return log;
+    if (instance_has_own_log(&instance, log))
+        mem_replace(&log, instance.log);
+    return log;
+}
+
 static void add(struct found_journals *found, const struct tracker_source *source, const char *path)
 {
     if (found->count == JOURNALS_MAX) {
         found->left_out++;
         return;
     }
-    *array_add(found) = (struct found_journal){
-        .path = mem_strdup(path), .log = tracker_path_log(source->events, path, source->log)};
+    *array_add(found) =
+        (struct found_journal){.path = mem_strdup(path), .log = find_log(source, path)};
 }
 
 /* A rotated file of the journal, or its log? */

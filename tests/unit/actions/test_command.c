@@ -36,6 +36,18 @@ TEST(a_printed_command_has_the_settings_but_no_secret)
     invocation_release(&i);
 }
 
+TEST(a_command_for_the_tracker_has_the_settings_but_no_journal)
+{
+    struct invocation i = {0};
+    LOCAL_STRBUF text = {0};
+
+    invocation_add(&i, "-c", "a.yaml");
+    invocation_add(&i, "--events", "a.events");
+    command_print_for(&i, 0, "tracker", "--detect", &text);
+    assert_string_equal(text.data, "tracker -c a.yaml --detect");
+    invocation_release(&i);
+}
+
 TEST(each_command_in_a_hint_gets_the_options_but_other_words_do_not)
 {
     struct invocation i = {0};

@@ -1,0 +1,90 @@
+#include "config/instance_settings.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+static void set_default(struct config *cfg, const char *key, const char *value)
+{
+    config_set(cfg, key, value, "default", NULL);
+}
+
+/* The unit's variables override the paths in the settings file, so those say little. */
+static bool is_named_by_caller(const struct config *cfg, const char *key)
+{
+    const char *origin = config_origin(cfg, key);
+
+    return strncmp(origin, "env ", strlen("env ")) == 0 ||
+           strncmp(origin, "flag ", strlen("flag ")) == 0;
+}
+
+/* Somebody may also run a tracker with these settings by hand, in a folder of their own. */
+static bool is_journal_without_unit(const char *path)
+{
+    struct instance owner;
+    LOCAL_STRBUF state = {0};
+
+    if (instance_of_journal(path, &owner))
+        return false;
+    strbuf_addf(&state, "%s.state", path);
+    return access(path, F_OK) == 0 || access(state.data, F_OK) == 0;
+}
+
+/* In the folder of the instance the path stays relative, since scripts find it in the reports. */
+static void lead_to_journal(struct config *cfg, const struct instance *i)
+{
+    struct instance here;
+    bool is_here =
+        instance_of_journal(INSTANCE_JOURNAL, &here) && strcmp(here.folder, i->folder) == 0;
+
+    set_default(cfg, "monitor.events_file", is_here ? INSTANCE_JOURNAL : i->journal);
+}
+
+static void follow_to_journal(struct config *cfg, const char *program)
+{
+    struct instance i;
+
+    if (config_is_set(cfg, "monitor.events_file") || is_named_by_caller(cfg, "tracker.events_file"))
+        return;
+    if (!cfg->file || !instance_of_settings(cfg->file, &i))
+        return;
+    if (!is_journal_without_unit(cfg->monitor.events_file))
+        lead_to_journal(cfg, &i);
+    else if (access(i.journal, F_OK) == 0)
+        fprintf(stderr, "%s: the journal is %s; for that of the service, add --events %s\n",
+                program, cfg->monitor.events_file, i.journal);
+}
+
+static void follow_to_log(struct config *cfg)
+{
+    struct instance i;
+
+    if (config_is_set(cfg, "monitor.log_file") || is_named_by_caller(cfg, "tracker.log_file"))
+        return;
+    if (!instance_of_journal(cfg->monitor.events_file, &i))
+        return;
+    if (instance_has_own_log(&i, cfg->monitor.log_file))
+        set_default(cfg, "monitor.log_file", i.log);
+}
+
+void instance_settings_follow(struct config *cfg, const char *program)
+{
+    follow_to_journal(cfg, program);
+    follow_to_log(cfg);
+}
+
+int instance_settings_load_found(struct config *cfg, struct found_settings *found)
+{
+    const struct instance *i = &found->instance;
+
+    if (load_file(cfg, i->settings, &found->problem) < 0)
+        return -1;
+    found->names_journal =
+        config_is_set(cfg, "monitor.events_file") || config_is_set(cfg, "tracker.events_file");
+    cfg->file = i->settings;
+    set_default(cfg, "monitor.notify_url", "");
+    set_default(cfg, "monitor.producer_settings", "");
+    lead_to_journal(cfg, i);
+    set_default(cfg, "monitor.log_file", "");
+    return 0;
+}
