@@ -73,6 +73,14 @@ lint    pyflakes3             command pyflakes3
 lint    mypy                  command mypy
 lint    git                   command git
 fresh   debootstrap           file    /usr/sbin/debootstrap
+vm      build-essential       file    /usr/share/build-essential
+vm      debhelper             command dh
+vm      mmdebstrap            command mmdebstrap
+vm      e2fsprogs             file    /sbin/mkfs.ext4
+vm      qemu-system-x86       command qemu-system-x86_64
+vm      openssh-client        command ssh
+vm      socat                 command socat
+vm      python3-confluent-kafka python confluent_kafka
 cache   ccache                command ccache
 bench   kcat                  command kcat
 bench   python3               command python3

@@ -1,0 +1,169 @@
+"""The Debian packages under a real systemd, on a machine that can lose its power. run.sh starts these tests."""
+
+import json
+import re
+import signal
+import sys
+import unittest
+from contextlib import ExitStack
+from pathlib import Path
+
+from cluster import ROOT, wait_for
+from guest import PATIENCE
+from machine import Machine
+from power_cuts import PowerCuts
+
+CUTS = 4
+
+# tail keeps a line without an end in its memory.
+GREEDY_HANDLER = b"""#!/bin/sh
+while read -r line; do
+  case $line in *greedy*) exec tail /dev/zero ;; esac
+  printf '%s' "$line" | jq -c '{id, result: "ok"}'
+done
+"""
+
+
+class OnMachine(unittest.TestCase):
+    machine: Machine
+
+    def setUp(self) -> None:
+        self.guest, self.endpoint = self.machine.guest, self.machine.endpoint
+
+    def start(self, name: str, unit_lines: str = "", **sections: dict) -> None:
+        self.machine.start_instance(name, unit_lines, **sections)
+        self.addCleanup(self.machine.remove_instance, name)
+
+    def send(self, instance: str, order: str, answer: int = 200) -> None:
+        self.endpoint.answers[order] = answer
+        self.machine.kafka.send(instance, [(order, "paid")])
+
+    def await_handled(self, order: str) -> None:
+        wait_for(PATIENCE, f"the order {order}", lambda: (order, "paid") in self.endpoint.accepted)
+
+    def run_redrives(self, causes: str, *orders: str) -> None:
+        """Repairs the handler, and runs what `monitor refused --by-cause` has printed."""
+        self.endpoint.answers.clear()
+        for command in re.findall(r"send again +(.*)", causes):
+            self.guest.run(command)
+        for order in orders:
+            self.await_handled(order)
+
+
+class OnCall(OnMachine):
+    def setUp(self) -> None:
+        super().setUp()
+        self.typed: set[str] = set()
+
+    def type(self, command: str, order: str = "") -> str:
+        self.typed.add(command)
+        return self.guest.run(command.replace("ID", order))
+
+    def type_until(self, command: str, text: str) -> None:
+        self.typed.add(command)
+        self.machine.await_output(command, text)
+
+    def type_in_terminal(self, command: str, text: str) -> None:
+        self.typed.add(command)
+        tmux = f"tmux -L terminal-{len(self.typed)}"
+        self.guest.run(f"{tmux} new-session -d -x 120 -y 42 '{command}'")
+        self.machine.await_output(f"{tmux} capture-pane -p", text)
+        self.guest.run(f"{tmux} send-keys C-c")
+
+    def repair_bad_deployment(self) -> None:
+        self.send("orders", "rejected", 422)
+        self.type_until("monitor check", "refused")
+        self.type("monitor --pause 30m")
+        self.type("monitor --resume")
+        self.run_redrives(self.type("monitor refused --by-cause"), "rejected")
+
+    def end_retries(self) -> None:
+        for order in "poison", "delayed":
+            self.send("orders", order, 500)
+            self.type_until("monitor --retrying", order)
+        self.assertIn("1 event given up", self.type("monitor --give-up --order ID", "poison"))
+        self.type("monitor --retry-now")
+        self.endpoint.answers.clear()
+        self.await_handled("delayed")
+
+    def pause_for_maintenance(self) -> None:
+        self.type("monitor --pause 30m --note 'moving the database'")
+        self.send("orders", "waiting")
+        self.type_until("monitor report", "moving the database")
+        self.assertNotIn(("waiting", "paid"), self.endpoint.accepted)
+        self.type("monitor --resume")
+        self.await_handled("waiting")
+
+    def test_each_command_of_the_guide_works_without_options(self) -> None:
+        self.start("orders")
+        self.send("orders", "the-first")
+        self.type_in_terminal("monitor", "the-first")
+        self.type_in_terminal("monitor --listen 9464", "9464")
+        self.repair_bad_deployment()
+        self.end_retries()
+        self.pause_for_maintenance()
+        self.guest.run("systemctl stop order-tracker@orders")
+        self.machine.await_output("cd /var/lib/order-tracker/orders && monitor report", "was stopped")
+        in_guide = set(re.findall(r"`((?:monitor|producer|tracker)(?: [^`]*)?)`", Path(ROOT, "docs/on-call.md").read_text()))
+        self.assertEqual(in_guide - self.typed, set(), "this test must type these commands, too")
+
+    def test_printed_redrives_run_with_two_instances(self) -> None:
+        for name in "eu", "us":
+            self.start(name)
+            self.send(name, f"of-{name}", 422)
+            self.machine.await_commits(name, 1)
+        self.run_redrives(self.guest.run("monitor refused --by-cause"), "of-eu", "of-us")
+
+
+class Units(OnMachine):
+    def test_both_monitors_serve_from_their_sandboxes(self) -> None:
+        self.start("served")
+        self.machine.extend_unit("order-operator@served")
+        self.guest.run("systemctl start order-monitor order-operator@served")
+        self.addCleanup(self.guest.run, "systemctl stop order-monitor order-operator@served")
+        self.send("served", "counted")
+        for port in 9464, 9465:
+            self.machine.await_output(f"curl -sS 127.0.0.1:{port}/metrics", 'records_total{outcome="processed"} 1')
+
+    def test_a_handler_that_exceeds_the_memory_does_not_restart_the_tracker(self) -> None:
+        self.guest.write("/usr/local/bin/handler", GREEDY_HANDLER, "755")
+        self.start("memory", "MemoryMax=120M",
+                   processor={"kind": "command", "command": "/usr/local/bin/handler", "timeout_ms": 120000})
+        show_pid = "systemctl show --property MainPID order-tracker@memory"
+        pid = self.guest.run(show_pid)
+        self.send("memory", "greedy")
+        self.machine.await_output("journalctl -u order-tracker@memory", "OOM killer")
+        self.send("memory", "modest")
+        self.machine.await_output("grep modest /var/lib/order-tracker/memory/tracker.events", '"outcome":"processed"')
+        self.assertEqual(self.guest.run(show_pid), pid)
+
+
+class Power(OnMachine):
+    def test_cuts_between_rotations_lose_nothing(self) -> None:
+        self.start("synced", tracker={"keep_mb": 1})
+        cuts = PowerCuts(self.machine, "synced")
+        for number in range(CUTS):
+            files = cuts.journal_files() if number > 0 else []
+            cuts.play_round(with_logrotate=number == CUTS - 1)
+            self.assertEqual(cuts.count_faults(), {})
+            self.assertGreater(len(set(cuts.journal_files()) - set(files)), 1, "the journal was not rotated")
+            for line in cuts.read_log():
+                self.assertIn("event", json.loads(line))
+        self.assertLess(len(cuts.read_journal()), cuts.lines.total(), "no old file was deleted")
+        print(f"{CUTS} cuts, {len(cuts.sent)} records", end=" ", file=sys.stderr)
+
+    def test_without_fsync_a_cut_loses_lines(self) -> None:
+        """The control: if this cut loses nothing, the other cuts prove nothing."""
+        self.start("unsynced", tracker={"fsync": "never"})
+        cuts = PowerCuts(self.machine, "unsynced")
+        cuts.play_round()
+        faults = cuts.count_faults()
+        self.assertIn("without an outcome", faults)
+        print(f"{len(cuts.sent)} records, {faults}", end=" ", file=sys.stderr)
+
+
+if __name__ == "__main__":
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that QEMU and Kafka end, too
+    with ExitStack() as cleanup:
+        OnMachine.machine = Machine(cleanup)
+        unittest.main()
