@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/disk.h"
+#include "base/shell_command.h"
 #include "base/shell_word.h"
 #include "base/stop.h"
 #include "base/utf8.h"
@@ -103,6 +104,8 @@ static int run_editor(const char *path, struct err *e)
     LOCAL_STRBUF command = {0};
     int status;
 
+    if (shell_command_check(e) < 0)
+        return err_wrap(e, "the editor cannot start");
     strbuf_addf(&command, "%s ", editor);
     shell_word_add(&command, path);
     fflush(stdout);
