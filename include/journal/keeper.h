@@ -46,6 +46,13 @@ int keeper_rename(struct keeper *k, int64_t now_ms);
  * gone. */
 int64_t keeper_delete(struct keeper *k, int64_t needed_ms, int64_t now_ms);
 
-/* For a reader: returns by how much the files of the journal at `path` may still grow, or -1 if no
- * limit ends their growth. The present file has `bytes`. */
-int64_t keeper_growth_left(const char *path, int64_t bytes);
+/* ---- for readers ---- */
+
+enum keeper_outlook {
+    KEEPER_MAY_FILL_DISK,  /* as any journal without a limit */
+    KEEPER_FITS,           /* tracker.keep_mb ends the growth before the disk is full */
+    KEEPER_DELETED_NEEDED, /* a nearly full disk has cost the lines of retrying orders */
+};
+
+/* The present file of the journal at `path` has `bytes`, and its disk has `free_bytes`. */
+enum keeper_outlook keeper_outlook(const char *path, int64_t bytes, int64_t free_bytes);

@@ -25,7 +25,7 @@
 #include "journal/state_file.h"
 #include "record/log_event.h"
 
-#define SPARE_PERCENT 2 /* of the disk */
+#define SPARE_PERCENT 2 /* of the disk, to keep free if there is no limit on the size */
 
 /* Returns -1. */
 static int report(struct keeper *k, const char *doing, const char *path, const char *why)
@@ -95,7 +95,7 @@ int keeper_rename(struct keeper *k, int64_t now_ms)
 
 /* ---- deleting ---- */
 
-/* Returns how many bytes the disk lacks for the rest of the present file, and for a reserve. The
+/* Returns how many bytes the disk lacks for the rest of the present file, and for one more. The
  * disk is nearly full if that is above 0. */
 static int64_t lacking_bytes(const struct keeper *k)
 {
@@ -106,9 +106,10 @@ static int64_t lacking_bytes(const struct keeper *k)
 
     if (stat(k->path, &present) < 0 || statvfs(k->path, &disk) < 0 || disk.f_blocks == 0)
         return 0;
-    wanted = (int64_t)(disk.f_blocks * disk.f_frsize) / 100 * SPARE_PERCENT;
-    if (file_bytes > 0) /* on a huge disk, that share may be more than the whole limit */
-        wanted = MIN(wanted, file_bytes) + MAX(file_bytes - present.st_size, 0);
+    if (file_bytes > 0)
+        wanted = MAX(file_bytes - present.st_size, 0) + file_bytes;
+    else
+        wanted = (int64_t)(disk.f_blocks * disk.f_frsize) / 100 * SPARE_PERCENT;
     return wanted - (int64_t)(disk.f_bavail * disk.f_frsize);
 }
 
@@ -191,16 +192,20 @@ int64_t keeper_delete(struct keeper *k, int64_t needed_ms, int64_t now_ms)
 
 /* ---- for readers ---- */
 
-int64_t keeper_growth_left(const char *path, int64_t bytes)
+enum keeper_outlook keeper_outlook(const char *path, int64_t bytes, int64_t free_bytes)
 {
     __attribute__((cleanup(checkpoint_release))) struct checkpoint state = {0};
     LOCAL_OLD_FILES files = {0};
-    int64_t max_bytes;
+    int64_t growth;
 
-    if (state_file_read(path, &state, NULL) <= 0 || old_files_find(&files, path) < 0)
-        return -1;
-    max_bytes = state.keep_mb * KEEPER_JOURNAL_BYTES;
-    if (files.limited_bytes + bytes >= max_bytes) /* it has no limit, or cannot keep it */
-        return -1;
-    return max_bytes - files.limited_bytes - bytes;
+    if (state_file_read(path, &state, NULL) <= 0)
+        return KEEPER_MAY_FILL_DISK;
+    if (state.deleted_to_ms > 0)
+        return KEEPER_DELETED_NEEDED;
+    if (state.keep_mb <= 0 || old_files_find(&files, path) < 0)
+        return KEEPER_MAY_FILL_DISK;
+    growth = state.keep_mb * KEEPER_JOURNAL_BYTES - files.limited_bytes - bytes;
+    if (growth < 0) /* the tracker cannot keep the limit */
+        return KEEPER_MAY_FILL_DISK;
+    return growth <= free_bytes ? KEEPER_FITS : KEEPER_MAY_FILL_DISK;
 }

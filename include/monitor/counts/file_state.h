@@ -30,12 +30,15 @@ struct reader {
     int64_t changed_ms; /* wall clock, when it was last written to; 0: unknown */
     int64_t disk_size;  /* of the file system that has the file; 0: unknown */
     int64_t disk_free;
-    bool fits_by_limit; /* the disk lacks room for a second such file, but tracker.keep_mb fits */
-    int64_t behind;     /* unread bytes */
-    int64_t behind_ms;  /* for how long there have been unread bytes; -1: there are none */
-    int64_t unfinished; /* bytes of a last line without a newline */
+    bool fits_by_limit;  /* tracker.keep_mb ends the growth before the disk is full */
+    bool lacks_retrying; /* the tracker has deleted files with retrying orders */
+    int64_t behind;      /* unread bytes */
+    int64_t behind_ms;   /* for how long there have been unread bytes; -1: there are none */
+    int64_t unfinished;  /* bytes of a last line without a newline */
     enum writer_state writer;
     int64_t writer_gone_ms; /* for how long it has been gone; -1: it is not */
+    /* The number of the last rotated file before which others may have been deleted unread. */
+    uint32_t file_after_deleted;
     uint64_t rotations;
     uint64_t truncations;
     uint64_t oversized; /* lines too long to be read */

@@ -181,6 +181,17 @@ is_sent_again() { # NAME
   typed 'monitor refused --json' | jq -e '.state == "sent again"'
 }
 
+@test "a redrive by a user who may not write next to the journal still succeeds, as with 0.11.0" {
+  start_rejecting_endpoint
+  for mode in 750 700; do
+    refusing_instance "eu$mode" "shop$mode"
+    chown -R 12345 "root$LIB/eu$mode"
+    chmod "$mode" "root$LIB/eu$mode"
+    typed "setpriv --bounding-set -all --inh-caps -all producer -c $ETC/eu$mode.yaml --redrive"
+    is_sent_again "eu$mode"
+  done
+}
+
 @test "with two instances, each printed command has the right one" {
   start_rejecting_endpoint
   refusing_instance us us

@@ -81,6 +81,24 @@ defer_a_payment() {
   monitor order A --events "$journal".*-*
 }
 
+@test "a running monitor counts no gap for files that were deleted before it could read them" {
+  has_reported() { # OFFSET
+    tail -n 1 reports | jq -es --argjson offset "$1" '.[0].partitions[0].offset == $offset'
+  }
+  export TRACKER_KEEP_MB=1
+  begin_deferring
+  send A:delivered
+  drain
+  start_in_background reports "$ROOT/bin/monitor" --json --watch 1
+  wait_for has_reported 0
+  kill -STOP "$started_pid"
+  send_large 100
+  drain
+  kill -CONT "$started_pid"
+  wait_for has_reported 100
+  [ "$(grep '^{.*}$' reports | jq -s 'map(.gaps_total) | max')" -eq 0 ]
+}
+
 @test "with keep_days, yesterday's files are rotated, and older ones are deleted" {
   begin_deferring
   send A:delivered
@@ -112,6 +130,7 @@ defer_a_payment() {
   send A:cancelled
   wait_for has_line_of 201
   any_log_has files.retrying_deleted
+  [[ $(monitor --json) == *'Some retrying orders may be in no list'* ]]
   run -1 monitor --close --give-up --order A --note refunded
   [[ $output == *'has deleted journal files with retrying events'* ]]
 

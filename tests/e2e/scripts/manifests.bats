@@ -44,7 +44,7 @@ enter_pod() {
   produce -n 20
   start_in_background pod.log "${command[@]}"
   wait_for grep -q '"event":"processor.unavailable"' pod.log
-  is_unready() { ! "${probe[@]}"; }
+  is_unready() { ! "${probe[@]}" >probed && grep -q '^CRIT' probed; }
   wait_for is_unready
   kill -TERM "$started_pid"
   ends_with 0 "$started_pid"

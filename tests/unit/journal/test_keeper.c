@@ -152,16 +152,17 @@ TEST(names_keep_their_sequence_when_the_clock_is_set_back)
     assert_true(rotation_is_older(JOURNAL, first, second));
 }
 
-TEST(a_reader_learns_how_much_the_files_may_still_grow)
+TEST(a_reader_learns_whether_the_limit_fits_on_the_disk)
 {
     begin_with(0);
     rotate(2, 400000);
     assert_int_equal(state_file_write(JOURNAL, &(struct checkpoint){0}, NULL), 0);
-    assert_int_equal(keeper_growth_left(JOURNAL, 1000), -1);
+    assert_int_equal(keeper_outlook(JOURNAL, 1000, 99000), KEEPER_MAY_FILL_DISK);
     assert_int_equal(state_file_write(JOURNAL, &(struct checkpoint){.keep_mb = 1}, NULL), 0);
-    assert_int_equal(keeper_growth_left(JOURNAL, 1000), 99000);
+    assert_int_equal(keeper_outlook(JOURNAL, 1000, 99000), KEEPER_FITS);
+    assert_int_equal(keeper_outlook(JOURNAL, 1000, 98999), KEEPER_MAY_FILL_DISK);
     rotate(1, 400000);
-    assert_int_equal(keeper_growth_left(JOURNAL, 1000), -1);
+    assert_int_equal(keeper_outlook(JOURNAL, 1000, 99000), KEEPER_MAY_FILL_DISK);
 }
 
 /* ---- the age ---- */

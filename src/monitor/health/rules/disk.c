@@ -3,7 +3,7 @@
 
 #include "monitor/health/rules/shared.h"
 
-enum kind { ENOUGH_ROOM, NO_FIGURE, NEARLY_FULL, JOURNAL_BLOCKED };
+enum kind { ENOUGH_ROOM, NO_FIGURE, NEARLY_FULL, RETRYING_DELETED, JOURNAL_BLOCKED };
 
 static struct problem judge(const struct figures *f)
 {
@@ -14,6 +14,8 @@ static struct problem judge(const struct figures *f)
         return problem_halt(f, JOURNAL_BLOCKED, LEVEL_CRIT, f->now_ms - blocked_ms);
     if (f->disk_free < 0)
         return problem_none(NO_FIGURE);
+    if (f->events_reader.lacks_retrying && f->disk_free > 0)
+        return problem_alarm(RETRYING_DELETED, LEVEL_WARN, 0);
     if (can_grow && f->disk_free >= f->events_reader.disk_size / 50)
         return problem_none(ENOUGH_ROOM);
     return problem_alarm(NEARLY_FULL, f->disk_free > 0 ? LEVEL_WARN : LEVEL_CRIT, 0);
@@ -37,6 +39,11 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_addf(&w->cause, "%s free for %.400s, which has %s", left.text, f->events_reader.path,
                     format_bytes((double)f->journal_bytes).text);
         strbuf_adds(&w->remedy, "move or delete old files");
+        break;
+    case RETRYING_DELETED:
+        strbuf_adds(&w->what, "Some retrying orders may be in no list");
+        strbuf_adds(&w->cause, "the disk was nearly full, so their journal files were deleted");
+        strbuf_adds(&w->remedy, "restart the tracker, which records them again");
         break;
     case JOURNAL_BLOCKED:
         strbuf_adds(&w->what,
