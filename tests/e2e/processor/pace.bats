@@ -1,10 +1,12 @@
 #!/usr/bin/env bats
-# The pace, judged on a table of model endpoints. It needs no Kafka, and its clock is a fake.
+# The pace and the verdicts, judged on a table of model endpoints. It needs no Kafka, and its clock is a fake.
 
 load ../../support/common
 
-@test "each model endpoint gets the orders, repeats and refused requests that the file of figures has" {
-  "$ROOT/build/pace-table" >"$BATS_TEST_TMPDIR/figures"
-  diff "$ROOT/tests/stress/pace/figures" "$BATS_TEST_TMPDIR/figures" ||
-    fail "if the new figures are better, keep them: build/pace-table >tests/stress/pace/figures"
+@test "each model endpoint gets the requests and the verdicts that the two tables have" {
+  "$ROOT/build/pace-table" --write "$BATS_TEST_TMPDIR"
+  for table in figures verdicts; do
+    diff -U 4 "$ROOT/tests/stress/pace/$table" "$BATS_TEST_TMPDIR/$table" ||
+      fail "if the new $table are better, keep them: build/pace-table --write tests/stress/pace"
+  done
 }
