@@ -297,7 +297,7 @@ TEST(a_verdict_that_keeps_changing_improves_only_after_a_quarter_of_an_hour)
         find("printer")->finding.level = i % 2 ? LEVEL_WARN : LEVEL_CRIT;
         pass(2 * MINUTE);
     }
-    assert_int_equal(run.messages, ANNOUNCER_FLAPS);
+    assert_int_equal(run.messages, 2 * ANNOUNCER_OUTAGES + 2);
     assert_int_equal(run.announcer.last.level, LEVEL_CRIT);
     find("printer")->finding.level = LEVEL_WARN;
     assert_string_equal(pass(15 * MINUTE - 1), "");
@@ -355,7 +355,7 @@ TEST(a_fault_with_long_pauses_is_called_over_only_once_before_it_really_is)
     }
 }
 
-TEST(a_fault_that_changes_the_verdict_all_day_sends_five_messages)
+TEST(a_fault_that_changes_the_verdict_all_day_sends_nine_messages)
 {
     for (int i = 0; i < 300; i++) {
         begin(HEALTH_DLQ, "printer", LEVEL_WARN);
@@ -363,8 +363,36 @@ TEST(a_fault_that_changes_the_verdict_all_day_sends_five_messages)
         end("printer");
         pass(4 * MINUTE);
     }
-    assert_int_equal(run.messages, ANNOUNCER_FLAPS + 1);
+    assert_int_equal(run.messages, 2 * ANNOUNCER_OUTAGES + 1);
     assert_string_equal(pass(12 * MINUTE), "[WARN>OK printer over]");
+    assert_in_range(run.announcer.last.previous_ms, SECONDS(MINUTE), SECONDS(MINUTE + HOLD));
+}
+
+TEST(the_first_four_outages_of_an_hour_get_their_all_clear_whatever_levels_they_pass)
+{
+    for (int i = 0; i < 5; i++) {
+        announce(HEALTH_PROCESSOR, "down", LEVEL_WARN);
+        for (int k = 0; k < 4; k++) {
+            find("down")->finding.level = k % 2 ? LEVEL_WARN : LEVEL_CRIT;
+            pass(MINUTE);
+        }
+        end("down");
+        pass(HOLD + 1);
+        assert_int_equal(run.announcer.last.level == LEVEL_OK, i < 4);
+    }
+}
+
+TEST(neither_a_recovery_nor_a_count_of_other_things_is_growth)
+{
+    announce(HEALTH_PROCESSOR, "down", LEVEL_CRIT);
+    find("down")->finding.count = 60;
+    find("down")->finding.level = LEVEL_WARN;
+    assert_string_equal(pass(MINUTE), "[CRIT>WARN]");
+    find("down")->finding.count = 600;
+    find("down")->finding.waits = true;
+    assert_string_equal(pass(MINUTE), "");
+    find("down")->finding.count = 6000;
+    assert_string_equal(pass(MINUTE), "[WARN>WARN down grew]");
 }
 
 TEST(a_fault_with_ever_new_causes_sends_few_messages_and_hides_no_other)
@@ -499,7 +527,7 @@ static const char *outage(uint64_t fault, int seconds)
 
 static void flap_until_quiet(void)
 {
-    for (int i = 0; i < 3; i++)
+    for (int i = 0; i <= ANNOUNCER_OUTAGES; i++)
         assert_has(outage(1, MINUTE), "began");
     assert_string_equal(outage(1, MINUTE), "");
 }
