@@ -26,3 +26,6 @@ struct deferred_metrics {
 /* Writes, or reads, that member of the metadata. */
 void deferred_metrics_write(const struct deferred_metrics *m, struct json_writer *w);
 void deferred_metrics_read(struct deferred_metrics *m, const struct cJSON *metadata);
+
+/* True if so many orders are lasting that their failure is no matter of single orders. */
+bool deferred_metrics_are_many(const struct deferred_metrics *m);

@@ -17,13 +17,19 @@
 #define LOG_EVENTS(ROW) \
     /* The tracker has reached Kafka and begins to read.
      * Metadata: `broker`, `topic`, `group`, `cluster`, `librdkafka`, `processor` (the value of
-     * `processor.kind`, or `trace`), and `keep_trying` if that setting applies. A trace has
-     * `topics` (their number) instead of `topic` and `group`. */ \
+     * `processor.kind`, or `trace`), and `keep_trying` if that setting applies. `reports_holds`
+     * says whether this run writes `tracker.hold`. A trace has `topics` (their number) instead of
+     * `topic` and `group`. */ \
     ROW(EVENT_TRACKER_STARTED, "tracker.started", LOG_INFO, "tracker started") \
     /* The tracker writes its counters and its lag every `tracker.metrics_interval_seconds`. A
      * trace also writes this line as soon as it has caught up.
      * Metadata: See [the metrics in the log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_TRACKER_METRICS, "tracker.metrics", LOG_INFO, "periodic metrics") \
+    /* One of the [reasons](alarms.md#processor) `paused`, `journal`, `unreachable` and `failing`
+     * has begun or ended. Without `hold`, the tracker holds no orders any more.
+     * Metadata: `hold` and `last_hold`, as in [the metrics in the
+     * log](metrics.md#metrics-in-the-log). */ \
+    ROW(EVENT_TRACKER_HOLD, "tracker.hold", LOG_INFO, "the reason for holding orders has changed") \
     /* This is the last line of a run. If the tracker has failed, the level is ERROR, `error`
      * has the reason, and the exit status is 1, or 2 for a wrong setting.
      * Metadata: `drained`, `remaining`, and the other [metrics in the

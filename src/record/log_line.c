@@ -9,6 +9,7 @@
 #include "base/rfc3339.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
+#include "record/hold_report.h"
 
 /* Which metrics a summary shows, and how it calls them. */
 static const struct {
@@ -224,7 +225,11 @@ void log_line_summary(const struct log_line *line, char *out, size_t cap)
 {
     LOCAL_STRBUF text = {0};
     const cJSON *item;
+    struct hold_report holds;
+    const char *hold;
 
+    hold_report_read(&holds, line->metadata);
+    hold = hold_reason_name(holds.present.reason);
     strbuf_adds(&text, line->message);
     if (*line->error)
         strbuf_addf(&text, ": %s", line->error);
@@ -237,5 +242,7 @@ void log_line_summary(const struct log_line *line, char *out, size_t cap)
         strbuf_addf(&text, " %s=", label);
         add_value(&text, item);
     }
+    if (hold)
+        strbuf_addf(&text, " hold=%s", hold);
     utf8_copy(out, cap, strbuf_text(&text));
 }

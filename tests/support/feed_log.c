@@ -48,7 +48,7 @@ void feed_log_entry(struct flow_summary *d, int64_t at_ms, const struct log_entr
 {
     LOCAL_STRBUF metadata = {0};
     struct json_writer json = json_writer_on(&metadata);
-    bool is_metrics = entry->event == &log_events[EVENT_TRACKER_METRICS];
+    bool is_one_object = entry->field_count == 1 && !entry->fields[0].name;
 
     if (entry->event->level == LOG_DEBUG)
         return;
@@ -64,7 +64,7 @@ void feed_log_entry(struct flow_summary *d, int64_t at_ms, const struct log_entr
     json_end_object(&json);
     feed_log_error(d, at_ms, log_level_names[entry->event->level], entry->event->message,
                    entry->error ? entry->error : "",
-                   is_metrics ? entry->fields[0].text : metadata.data);
+                   is_one_object ? entry->fields[0].text : metadata.data);
 }
 
 void feed_journal(struct flow_summary *d, const struct fake_journal *j, size_t *followed,

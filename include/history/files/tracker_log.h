@@ -7,6 +7,7 @@
 #include "base/tally.h"
 #include "record/commit_room.h"
 #include "record/deferred_metrics.h"
+#include "record/hold_report.h"
 #include "record/log_line.h"
 #include "record/pause_report.h"
 #include "record/retry_report.h"
@@ -65,6 +66,8 @@ struct tracker_log {
     struct log_metrics metrics;
     struct retry_report retry_report; /* of the same line */
     struct deferred_metrics deferred; /* likewise */
+    struct hold_report holds;         /* of that line, or of a later one about them */
+    bool reports_holds;               /* this run does, by its start or by such a report */
     struct commit_rooms commit_rooms; /* of this run */
     struct pause_report pause;        /* it outlasts a stop */
     int64_t pause_ended_ms;           /* of the last pause that is over; 0: there was none */
@@ -89,3 +92,19 @@ void tracker_log_take(struct tracker_log *log, const struct log_line *line, cons
 /* Returns since when an open transaction has hidden records, if that has lasted for
  * OPEN_TRANSACTION_NOTE_MS by the last metrics of this run. Otherwise 0. */
 int64_t tracker_log_held_since(const struct tracker_log *log);
+
+/* Returns the time between the last two regular lines of metrics, or -1. */
+int64_t tracker_log_interval_ms(const struct tracker_log *log);
+
+/* True if the next line of metrics is overdue. Without an interval, that takes `stale_ms`. */
+bool tracker_log_is_outdated(const struct tracker_log *log, int64_t stale_ms, int64_t now_ms);
+
+/* True if the last metrics are of a run that goes on, and are not outdated. */
+bool tracker_log_is_current(const struct tracker_log *log, int64_t stale_ms, int64_t now_ms);
+
+/* True if there was lag over all readings, and no offset has advanced. */
+bool tracker_log_is_frozen(const struct tracker_log *log);
+
+/* Returns since when attempts have failed after the success at `success_ms`, or 0. */
+int64_t tracker_log_failing_since(const struct tracker_log *log, int64_t success_ms,
+                                  int64_t now_ms);

@@ -79,6 +79,8 @@ struct flow_summary {
     uint64_t failed_by[RECORD_REASON_COUNT]; /* RECORD_REASON_NONE: the line has no reason */
     int64_t largest_skew_ms;                 /* between the clocks of producer and tracker */
     int64_t processed_ms;                    /* of the latest record that did not fail; 0: none */
+    int64_t deferred_ended_ms;               /* of the latest outcome of a deferred record */
+    int64_t made_ms;                         /* of the latest order that was not deferred */
     struct period refused;                   /* dead letters */
     struct period assumed;                   /* records whose success is only assumed */
     struct period repeated;                  /* records that are processed again after a reset */

@@ -8,9 +8,6 @@
 /* The orders that trackers try again under retry.keep_trying, by their latest lines of metrics.
  * Pure. */
 
-/* From so many lasting orders on, their failure is no matter of single orders. */
-#define DEFERRED_ORDERS_ALARM 5
-
 #define DEFERRED_ORDERS_COMMAND "monitor refused --by-cause lists them"
 
 /* False if the tracker has ended or is silent. Its orders may have moved to another one. */

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A fault is a number for the cause of an outage. Two outages with the same cause have the same
@@ -11,6 +10,3 @@ uint64_t fault_of_error(const char *error);
 
 /* For an outage without an error: the kind of problem that its rule has found. */
 uint64_t fault_of_kind(int kind);
-
-/* True if the endpoint has answered 429. */
-bool fault_is_quota(const char *error);

@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "history/files/completeness.h"
+#include "history/files/liveness.h"
 #include "monitor/counts/flow_summary.h"
 #include "monitor/health/notes.h"
 #include "settings/settings.h"
@@ -76,7 +77,7 @@ struct health_finding {
     bool counts;        /* for the verdict */
     enum level at_once; /* up to this level the verdict rises without delay: struct verdict */
     int64_t since_ms;   /* wall clock; 0: unknown */
-    bool is_halt;       /* since then, orders wait */
+    bool is_unseen;     /* since then, the monitor cannot see what becomes of orders */
     bool is_over;       /* it was an alarm, and now is a note */
     bool is_symptom;    /* it has a cause, which another rule may find */
     bool is_repeat;     /* another finding says it better: screen and page leave this one out */
@@ -258,12 +259,9 @@ struct figures {
 
     /* The handler's present. `processor_down_ms` lasts for as long as any order is parked. */
     const struct retry_report *retries; /* NULL unless the tracker's latest metrics have it */
-    bool is_handler_down;   /* orders are parked or wait, and the handler has not recovered */
-    bool may_be_deployment; /* that has only just begun, and the endpoint may be restarting */
-    bool is_only_retrying;  /* the handler works, but the journal waits for retried orders */
-    bool is_held_by_rate;   /* orders wait, because processor.max_rate is used up */
-    bool is_held_by_quota; /* with retry.keep_trying: they wait, because the endpoint answers 429 */
-    int64_t failing_ms;    /* for how long all attempts have failed; -1: they have not */
+
+    /* That of several trackers has no hold: see figures_holder. */
+    struct liveness liveness;
 
     const struct pause_report *pause; /* NULL unless this one tracker runs and is paused */
 
@@ -309,6 +307,14 @@ const struct figures *figures_tracker(const struct figures *f, int i);
 
 /* The present pause of a tracker, or NULL. A stopped tracker counts only if none runs. */
 const struct pause_report *figures_any_pause(const struct figures *f);
+
+/* Returns the tracker whose hold is shown: that of the alarm about the handler, or else the one
+ * with the most important reason. NULL if no running tracker holds orders. */
+const struct figures *figures_holder(const struct figures *f);
+
+/* True if orders wait, and none has got an outcome in the last minute. Older successes then say
+ * nothing about the present. */
+bool figures_lack_outcomes(const struct figures *f);
 
 /* True if a refusal of that time or later is open; for a part, in its own journal. */
 bool figures_have_open_refusal(const struct figures *f, int64_t since_ms);

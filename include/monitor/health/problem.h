@@ -22,12 +22,13 @@ struct problem {
     int64_t until_ms; /* if it is over; else 0 */
     int64_t ends_ms;  /* if a person has planned its end; else 0 */
     int64_t count;    /* the orders concerned */
+    bool is_halt;     /* it keeps orders from being handled */
     bool waits;       /* they wait since then */
     bool is_minimum;  /* there may be more of them */
     int64_t records;  /* another number, if the words of the kind name one */
 
     /* As in struct health_finding. */
-    bool is_halt, is_over, is_symptom, is_repeat, is_unjudged, is_absent, is_blind;
+    bool is_unseen, is_over, is_symptom, is_repeat, is_unjudged, is_absent, is_blind;
 
     /* It has spread from a part of the shop to more of it. The chat gets one message about that. */
     bool has_widened;
@@ -60,6 +61,9 @@ struct problem problem_over(int kind, int64_t since_ms, int64_t until_ms);
 
 /* An alarm because of which orders have waited for `age_ms`. */
 struct problem problem_halt(const struct figures *f, int kind, enum level level, int64_t age_ms);
+
+/* The same if the monitor has been unable to see for so long whether they get on. */
+struct problem problem_unseen(const struct figures *f, int kind, enum level level, int64_t age_ms);
 
 /* For a rule that a hole in the history concerns: only an alarm remains certain. Otherwise it
  * returns a problem of this kind with LEVEL_UNKNOWN. */

@@ -16,10 +16,6 @@ void retried_add_failure(const struct retried_order *o, struct strbuf *out);
 /* Appends a line for each such record of the order that somebody has searched for. */
 void retried_add_found(const struct figures *f, const struct search *found, struct strbuf *out);
 
-/* Returns the error of such an order by the latest metrics, else the most frequent one of the
- * deferred orders, else "". The log's own lines do not do, since it only counts their repeats. */
-const char *retried_error(const struct figures *tracker);
-
 /* Returns how many orders are retrying: the deferred ones that the inbox has, and those that keep
  * the journal of a tracker waiting. No rate or total has them yet. */
 int64_t retried_count(const struct figures *f);

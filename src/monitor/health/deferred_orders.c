@@ -1,6 +1,7 @@
 #include "monitor/health/deferred_orders.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/utf8.h"
 #include "text/plural.h"
@@ -16,12 +17,6 @@ static bool counts(const struct figures *tracker, const struct figures *all)
     return deferred_orders_are_known(tracker) && (tracker == all || !tracker->flow->is_watched);
 }
 
-/* For times that are 0 while they are unknown. */
-static int64_t earlier(int64_t a_ms, int64_t b_ms)
-{
-    return a_ms == 0 || (b_ms > 0 && b_ms < a_ms) ? b_ms : a_ms;
-}
-
 static void add(struct deferred_metrics *sum, const struct deferred_metrics *m)
 {
     sum->is_known |= m->is_known;
@@ -30,8 +25,22 @@ static void add(struct deferred_metrics *sum, const struct deferred_metrics *m)
     sum->records += m->records;
     sum->orders += m->orders;
     sum->lasting += m->lasting;
-    sum->since_ms = earlier(sum->since_ms, m->since_ms);
-    sum->until_ms = earlier(sum->until_ms, m->until_ms);
+    sum->since_ms = liveness_earlier(sum->since_ms, m->since_ms);
+    sum->until_ms = liveness_earlier(sum->until_ms, m->until_ms);
+}
+
+/* The metrics are some seconds old. The store knows of the orders that have ended since. */
+static void leave_out_ended(struct deferred_metrics *m, const struct figures *f)
+{
+    const struct retrying_sum *left = &f->inbox->retrying.sum;
+
+    if (!f->flow->answers || !completeness_is_whole(&f->completeness) ||
+        f->completeness.is_recent_only)
+        return;
+    m->records = MIN(m->records, left->records);
+    m->orders = MIN(m->orders, left->orders);
+    m->lasting = MIN(m->lasting, left->orders);
+    m->until_ms = MAX(m->until_ms, left->expired > 0 ? 0 : left->until_ms);
 }
 
 struct deferred_metrics deferred_orders_of(const struct figures *f)
@@ -39,6 +48,7 @@ struct deferred_metrics deferred_orders_of(const struct figures *f)
     struct deferred_metrics sum = {0};
     const struct figures *tracker;
     int64_t most = 0;
+    bool have_some_ended = false;
 
     for (int i = 0; (tracker = figures_tracker(f, i)); i++) {
         const struct deferred_metrics *m = &tracker->flow->log.deferred;
@@ -46,11 +56,14 @@ struct deferred_metrics deferred_orders_of(const struct figures *f)
         if (!counts(tracker, f))
             continue;
         add(&sum, m);
+        have_some_ended |= tracker->flow->deferred_ended_ms >= tracker->flow->log.metrics_ms;
         if (*m->error && m->orders > most) {
             most = m->orders;
             memcpy(sum.error, m->error, sizeof(sum.error));
         }
     }
+    if (have_some_ended)
+        leave_out_ended(&sum, f);
     return sum;
 }
 

@@ -17,11 +17,6 @@ static uint64_t status_of(const char *error)
     return at ? strtoul(at + strlen(BEFORE_STATUS), NULL, 10) : 0;
 }
 
-bool fault_is_quota(const char *error)
-{
-    return status_of(error) == 429;
-}
-
 uint64_t fault_of_error(const char *error)
 {
     const char *remedy = strstr(error, "; ");

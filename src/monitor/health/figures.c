@@ -132,12 +132,11 @@ static void take_last(struct figures *f, const struct flow_summary *d)
     int kept = d->live < FLOW_SUMMARY_LAST ? (int)d->live : FLOW_SUMMARY_LAST;
     int64_t start_ms = last_started(d)->started_ms;
     int64_t from_ms = MAX(start_ms, figures_resumed_ms(f));
-    int newest = (int)((d->live + FLOW_SUMMARY_LAST - 1) % FLOW_SUMMARY_LAST);
     struct histogram latency = {0};
     int failed = 0;
 
     f->last_count = 0;
-    f->is_backlog = d->last[newest].at_ms - d->last[newest].latency_ms < start_ms;
+    f->is_backlog = d->made_ms < start_ms;
     for (int i = 0; i < kept; i++) {
         if (f->now_ms - d->last[i].at_ms > LAST_MS)
             continue;
@@ -426,6 +425,25 @@ const struct pause_report *figures_any_pause(const struct figures *f)
             return &log->pause;
     }
     return NULL;
+}
+
+const struct figures *figures_holder(const struct figures *f)
+{
+    const struct figures *alarmed = f->health.findings[HEALTH_PROCESSOR].tracker;
+    const struct figures *holder = NULL;
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++) {
+        enum hold_reason reason = t->liveness.hold.reason;
+
+        if (reason == HOLD_NONE || t->state >= FLOW_STOPPED || t->services || t->flow->is_watched)
+            continue;
+        if (t == alarmed)
+            return t;
+        if (!holder || reason < holder->liveness.hold.reason)
+            holder = t;
+    }
+    return holder;
 }
 
 void figures_release(struct figures *f)

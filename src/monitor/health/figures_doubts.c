@@ -55,3 +55,10 @@ bool figures_lack_recent_orders(const struct figures *f)
         return true;
     return c->hole_until_ms > f->now_ms - PROBLEM_RECENT_MS;
 }
+
+bool figures_lack_outcomes(const struct figures *f)
+{
+    if (f->minute.received > 0)
+        return false;
+    return figures_holder(f) || f->state == FLOW_STUCK || f->kafka_down_ms >= 0;
+}

@@ -4,19 +4,17 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "monitor/health/fault.h"
+#include "base/time_units.h"
+#include "monitor/health/deferred_orders.h"
 #include "monitor/health/retried.h"
 
 #define EVENT_FRESH_MS 60000
-#define DEPLOYMENT_MS  30000
-#define QUOTA_WAIT_MS  20000
 #define RESUMING_MS    60000 /* for the next try of a parked order, and for the metrics after it */
 #define MOVED_MS       2000
 #define STEADY_SECONDS 3    /* seconds with events, of 10 */
 #define MISSING_EVENTS 20   /* expected since the newest one, at the rate before it */
 #define QUEUE_MS       1000 /* so long a queue is no chance */
 #define BACKLOG_MS     INT64_C(30000)
-#define SAME_TIME_MS   1000 /* of a journal and a log line that are closer, either may be first */
 
 /* True if the lag has grown twice in a row while orders waited for the handler, which needs more
  * than half a minute for them. A burst may do the first, but is soon done. */
@@ -89,7 +87,7 @@ static void take_trend(struct figure_lag *lag, const struct tracker_log *log)
     lag->is_outpaced |= !shrank && r[0].lag > 0 && r[last].lag > r[0].lag &&
                         r[last].offsets > r[0].offsets; /* a rise from 0 is no trend yet */
     lag->is_outpaced &= !is_only_chance(log);
-    lag->is_frozen = r[last].lag > 0 && r[0].lag > 0 && r[last].offsets == r[0].offsets;
+    lag->is_frozen = tracker_log_is_frozen(log);
 }
 
 static void take_lag(struct figures *f, const struct tracker_log *log)
@@ -166,7 +164,6 @@ static void take_log(struct figures *f, const struct tracker_log *log)
     static const struct processor_metrics unknown = {-1, -1, -1, -1, -1, (double)NAN, -1,
                                                      -1, -1, -1, -1, "", false};
     int64_t now = f->now_ms / 1000;
-    int n = log->reading_count;
     const struct log_metrics *m = log->metrics_ms && !log->stopped_ms ? &log->metrics : NULL;
 
     f->log_age_ms = figures_age_or_unknown(f->now_ms, log->newest_ms);
@@ -177,7 +174,7 @@ static void take_log(struct figures *f, const struct tracker_log *log)
     f->gone_age_ms = -1;
     f->errors_60s =
         log->newest_ms ? tally_sum(&log->errors, now - FIGURES_MINUTE + 1, now + 1).count : -1;
-    f->log_interval_ms = n > 1 ? log->readings[n - 1].at_ms - log->readings[n - 2].at_ms : -1;
+    f->log_interval_ms = tracker_log_interval_ms(log);
     f->processor_down_ms = figures_age_or_unknown(f->now_ms, log->processor.first_ms);
     f->log_metrics = m;
     f->processor = m ? m->processor : unknown;
@@ -187,93 +184,11 @@ static void take_log(struct figures *f, const struct tracker_log *log)
                            QUEUE_MS * (double)f->processor.workers;
     f->arriving = m ? log->arriving : NAN;
     take_lag(f, log);
-    f->lag.is_outdated =
-        f->lag.age_ms > (f->log_interval_ms > 0 ? 2 * f->log_interval_ms : f->settings->stale_ms);
+    f->lag.is_outdated = tracker_log_is_outdated(log, f->settings->stale_ms, f->now_ms);
+    if (log->retry_report.is_known && tracker_log_is_current(log, f->settings->stale_ms, f->now_ms))
+        f->retries = &log->retry_report;
     if (f->needs_workers && f->lag.messages > f->processor.waiting) /* some are not read yet */
         f->processor.waiting = f->lag.messages;
-}
-
-/* ---- the handler ---- */
-
-/* Without a report of the tracker, only the journal shows that an order has succeeded. */
-static void take_failing_by_journal(struct figures *f, const struct flow_summary *d)
-{
-    const struct period *retries = &d->log.retries;
-    int64_t since_ms = MAX(retries->first_ms, d->processed_ms);
-    bool is_failing =
-        retries->last_ms > d->processed_ms && f->now_ms - retries->last_ms < PERIOD_GAP_MS;
-
-    f->failing_ms = is_failing ? figures_age(f->now_ms, since_ms) : -1;
-}
-
-/* A retry keeps new orders waiting only when the window behind it is full. */
-static bool serves_other_orders(const struct figures *f, const struct retry_report *r)
-{
-    int64_t unread =
-        f->lag.messages - f->lag.hidden - r->finished - r->count - f->processor.waiting;
-
-    return unread <= 0 || f->flow->log.metrics_ms - r->success_ms < EVENT_FRESH_MS;
-}
-
-/* The first orders of an outage become dead letters at once, so no report has them. */
-static bool has_only_refused(const struct figures *f, const struct flow_summary *d)
-{
-    int64_t success_ms = MAX(d->log.retry_report.success_ms, d->processed_ms);
-
-    if (d->log.retries.last_ms <= success_ms || f->last_failed_ms <= success_ms)
-        return false;
-    return f->has_dropped || figures_have_open_refusal(f, success_ms + 1);
-}
-
-static void take_retry_report(struct figures *f, const struct flow_summary *d)
-{
-    const struct tracker_log *log = &d->log;
-    const struct retry_report *r = &log->retry_report;
-    bool is_failing = retry_report_is_failing(r, log->metrics_ms);
-    bool has_ended;
-
-    f->retries = r;
-    has_ended = d->processed_ms > log->metrics_ms || log->resumed_ms > log->metrics_ms ||
-                (r->count > 0 && r->count == r->listed && !retried_oldest(f));
-    f->failing_ms = is_failing && !has_ended ? figures_age(f->now_ms, r->failing_ms) : -1;
-    if (f->failing_ms < 0 && has_only_refused(f, d))
-        take_failing_by_journal(f, d);
-    if (!is_failing && !log->is_registry_down && r->success_ms > log->processor_said_ms)
-        f->is_handler_down = false;
-    if (r->count > 0 && !is_failing && !f->is_handler_down)
-        f->is_only_retrying = serves_other_orders(f, r);
-}
-
-/* A few refusals are the usual answer to a burst, so a record must have waited for some time. If
- * the handler is busy or the rate is used up, the 429 may concern only a single merchant. */
-static bool waits_for_quota(const struct figures *f)
-{
-    if (f->processor.in_flight > 0 || f->is_held_by_rate)
-        return false;
-    return f->processor.head_ms >= QUOTA_WAIT_MS && fault_is_quota(retried_error(f));
-}
-
-static void take_handler(struct figures *f, const struct flow_summary *d)
-{
-    const struct tracker_log *log = &d->log;
-    bool is_current = f->log_metrics && log->metrics_ms >= log->started_ms && !f->lag.is_outdated;
-
-    f->is_handler_down = f->processor_down_ms >= 0;
-    if (is_current && log->retry_report.is_known)
-        take_retry_report(f, d);
-    else
-        take_failing_by_journal(f, d);
-    /* One order may fail all night. The rule `processor` knows other signs of an outage. */
-    if (log->keeps_trying)
-        f->failing_ms = -1;
-    f->may_be_deployment =
-        f->is_handler_down && log->may_be_deployment && f->processor_down_ms < DEPLOYMENT_MS;
-    f->is_held_by_rate = is_current && log->metrics.is_max_rate_used &&
-                         (double)f->lag.messages > log->metrics.max_rate;
-    f->is_held_by_quota = is_current && log->keeps_trying && waits_for_quota(f);
-    /* The rule `processor` then says why no offset advances, and how bad that is. */
-    if (f->is_only_retrying || f->may_be_deployment || f->is_held_by_rate || f->is_held_by_quota)
-        f->lag.is_frozen = false;
 }
 
 /* ---- a pause ---- */
@@ -296,21 +211,11 @@ static void add_known(int64_t *sum, int64_t value)
         *sum = value + (*sum < 0 ? 0 : *sum);
 }
 
-/* True if the state of each tracker is one from FLOW_STOPPED to `last`: it has ended. */
-static bool all_have_ended(const struct figures *f, enum flow_state last)
-{
-    for (int i = 0; i < f->tracker_count; i++) {
-        if (f->trackers[i].state < FLOW_STOPPED || f->trackers[i].state > last)
-            return false;
-    }
-    return true;
-}
-
 /* Sums the lag up, with the worst trend. The partitions of a tracker that ended have moved to the
  * others: its lag counts only if all have ended. */
 static void take_lag_of_all(struct figures *f)
 {
-    bool counts_ended = all_have_ended(f, FLOW_STALE);
+    bool counts_ended = f->liveness.run != TRACKER_RUNS;
     struct figure_lag *sum = &f->lag;
 
     for (int i = 0; i < f->tracker_count; i++) {
@@ -338,6 +243,8 @@ static void take_lag_of_all(struct figures *f)
 /* Adds what only the files of one tracker say to the figures of all. */
 static void add_tracker(struct figures *f, const struct figures *t)
 {
+    if (t->state != FLOW_WAITING)
+        liveness_add(&f->liveness, &t->liveness);
     add_known(&f->dups, t->dups);
     add_known(&f->rewinds, t->rewinds);
     f->is_rewound |= t->is_rewound;
@@ -370,32 +277,29 @@ static void add_tracker(struct figures *f, const struct figures *t)
     if (t->state >= FLOW_STOPPED) /* its log ends in the middle of an outage that may be over */
         return;
     f->processor_down_ms = MAX(f->processor_down_ms, t->processor_down_ms);
-    f->is_handler_down |= t->is_handler_down;
-    f->may_be_deployment |= t->may_be_deployment; /* each tracker is also judged by itself */
-    f->is_only_retrying |= t->is_only_retrying;
-    f->is_held_by_rate |= t->is_held_by_rate;
-    f->is_held_by_quota |= t->is_held_by_quota;
+    f->liveness.is_wait_explained |= t->liveness.is_wait_explained;
+    f->liveness.is_stuck |= t->liveness.is_stuck;
     f->is_excused |= t->is_excused;
 }
 
-/* ---- does the tracker live? ---- */
-
-static bool has_stopped(const struct figures *f, const struct flow_summary *d)
+static void take_trackers(struct figures *f)
 {
-    if (f->tracker_count)
-        return all_have_ended(f, FLOW_STOPPED);
-    return d->log.stopped_ms && d->newest_ms <= d->log.stopped_ms + SAME_TIME_MS;
+    f->liveness.run = TRACKER_STOPPED;
+    for (int i = 0; i < f->tracker_count; i++)
+        add_tracker(f, &f->trackers[i]);
+    take_lag_of_all(f);
 }
+
+/* ---- does the tracker live? ---- */
 
 /* The tracker released its lock. If events or metrics lines came after that, another tracker writes
  * the files, and its lock cannot be seen from here: then nothing is gone. */
 static int64_t gone_age(const struct figures *f, const struct flow_summary *d)
 {
-    int64_t end_ms = f->now_ms - d->events_reader.writer_gone_ms + SAME_TIME_MS;
+    int64_t end_ms = f->now_ms - d->events_reader.writer_gone_ms + LIVENESS_SAME_TIME_MS;
     bool is_log_read = d->log_reader.behind == 0;
 
-    if (has_stopped(f, d) || d->events_reader.writer != WRITER_GONE || !is_log_read ||
-        d->log.metrics_ms > end_ms)
+    if (d->events_reader.writer != WRITER_GONE || !is_log_read || d->log.metrics_ms > end_ms)
         return -1;
     return d->has_event && d->newest_ms > end_ms ? -1 : d->events_reader.writer_gone_ms;
 }
@@ -406,47 +310,72 @@ static bool is_log_late(const struct figures *f)
     return f->log_interval_ms > 0 && f->log_age_ms > 2 * f->log_interval_ms;
 }
 
-/* True if records wait, according to a metrics line that is newer than the last event. If it says
- * since when, or without an event, for instance after a rotation, it must be for some time. */
-static bool is_stuck(const struct figures *f)
+/* A trace has only one lag, which is taken for that of the partitions that it has just read. */
+static bool has_lag(const struct figures *f, const struct figure_partition *p)
 {
-    bool has_waited =
-        f->processor.head_ms >= 0 && f->processor.head_ms + f->lag.age_ms >= EVENT_FRESH_MS;
+    if (p->lag >= 0)
+        return p->lag > 0;
+    return f->lag.messages > 0 && p->partition->newest_ms > f->flow->newest_ms - MINUTE_MS;
+}
 
-    if (f->lag.messages <= f->lag.hidden || f->is_excused)
-        return false;
-    if (f->flow->log.has_watch_report)
-        return f->flow->log.watch.state != GROUP_KEEPS_UP;
-    return f->event_age_ms < 0
-               ? f->lag.is_frozen || has_waited
-               : f->lag.age_ms <= f->event_age_ms && (f->processor.head_ms < 0 || has_waited);
+static void take_liveness(struct figures *f, const struct flow_summary *d)
+{
+    struct tracker_signs s = {.log = &d->log,
+                              .now_ms = f->now_ms,
+                              .stale_ms = f->settings->stale_ms,
+                              .lag = f->lag.messages,
+                              .event_ms = d->has_event ? d->newest_ms : 0,
+                              .processed_ms = d->processed_ms,
+                              .is_locked = f->writer == WRITER_THERE,
+                              .is_alone = !f->is_part,
+                              .have_retries_ended =
+                                  f->retries && f->retries->listed > 0 && !retried_oldest(f)};
+
+    f->gone_age_ms = gone_age(f, d);
+    if (f->gone_age_ms >= 0)
+        s.gone_ms = MIN(f->now_ms - f->gone_age_ms, MAX(d->log.newest_ms, s.event_ms));
+    for (int i = 0; i < f->partition_count; i++) {
+        const struct partition *p = f->partitions[i].partition;
+
+        s.record_ms = MAX(s.record_ms, liveness_earlier(p->newest_ms, p->record_ms));
+        if (has_lag(f, &f->partitions[i]))
+            s.backlog_ms =
+                liveness_earlier(s.backlog_ms, liveness_backlog(p->newest_ms, p->record_ms));
+    }
+    f->liveness = liveness_judge(&s);
+    /* The rule `processor` then says why no offset advances, and how bad that is. */
+    if (f->liveness.is_wait_explained || hold_is_in_grace(&f->liveness.hold, f->now_ms))
+        f->lag.is_frozen = false;
+}
+
+/* The journal may show that all retried orders have ended since the tracker's report. */
+static void drop_ended_retries(struct figures *f)
+{
+    if (f->liveness.hold.reason != HOLD_RETRY || f->liveness.hold.waited_ms > 0)
+        return;
+    if (deferred_orders_of(f).orders == 0)
+        f->liveness.hold = (struct hold){0};
 }
 
 static enum flow_state state_of(const struct figures *f, const struct flow_summary *d)
 {
+    static const enum flow_state ends[] = {[TRACKER_STOPPED] = FLOW_STOPPED,
+                                           [TRACKER_GONE] = FLOW_GONE,
+                                           [TRACKER_SILENT] = FLOW_STALE};
     int64_t stale_ms = f->settings->stale_ms;
-    /* tracker.metrics_interval_seconds may be longer than that. */
-    bool is_in_time = f->writer == WRITER_THERE && f->log_interval_ms > 0 && !is_log_late(f);
-    bool log_fresh = f->log_age_ms >= 0 && (f->log_age_ms < stale_ms || is_in_time);
-    int64_t fresh_ms = log_fresh ? EVENT_FRESH_MS : stale_ms;
+    bool has_log = f->log_age_ms >= 0 && f->log_age_ms < MAX(stale_ms, 2 * f->log_interval_ms);
 
     if (f->event_age_ms < 0 && f->log_age_ms < 0)
         return FLOW_WAITING;
-    if (has_stopped(f, d))
-        return FLOW_STOPPED;
-    if (f->gone_age_ms >= 0)
-        return FLOW_GONE;
-    if (f->event_age_ms >= 0 && f->event_age_ms < fresh_ms)
+    if (f->liveness.run != TRACKER_RUNS)
+        return ends[f->liveness.run];
+    if (f->event_age_ms >= 0 && f->event_age_ms < (has_log ? EVENT_FRESH_MS : stale_ms))
         return FLOW_LIVE;
-    if (f->log_age_ms < 0 && f->writer == WRITER_THERE)
-        return FLOW_QUIET;
-    if (!log_fresh)
-        return FLOW_STALE;
-    if (f->is_only_retrying || f->is_held_by_rate || f->is_held_by_quota)
+    if (f->liveness.is_wait_explained)
         return FLOW_LIVE;
     if (f->lag.messages < 0)
         return f->is_part && d->log.metrics.has_no_partition ? FLOW_IDLE : FLOW_QUIET;
-    return is_stuck(f) ? FLOW_STUCK : FLOW_IDLE;
+    return f->liveness.is_stuck && !f->is_excused ? FLOW_STUCK : FLOW_IDLE;
 }
 
 /* A steady flow that breaks off, with no new log line either, means that the tracker hangs or is
@@ -457,7 +386,8 @@ static void take_silence(struct figures *f, const struct flow_summary *d)
     struct window_sum before = window_sum(&d->window, d->newest_ms, 10);
     bool is_steady = before.busy >= STEADY_SECONDS;
     double rate = before.seconds ? (double)before.records.received / before.seconds : NAN;
-    bool has_later_log = f->log_age_ms >= 0 && f->log_age_ms + SAME_TIME_MS < f->event_age_ms;
+    bool has_later_log =
+        f->log_age_ms >= 0 && f->log_age_ms + LIVENESS_SAME_TIME_MS < f->event_age_ms;
 
     f->silence_ms = -1;
     f->rate_before_silence = NAN;
@@ -476,20 +406,18 @@ static void take_silence(struct figures *f, const struct flow_summary *d)
 void figures_take_log(struct figures *f, const struct flow_summary *d)
 {
     take_log(f, &d->log); /* of several trackers, this one is empty */
-    take_handler(f, d);
     take_pause(f, &d->log);
     if (d->whole)
         leave_out_moved(&f->lag, d);
-    for (int i = 0; i < f->tracker_count; i++)
-        add_tracker(f, &f->trackers[i]);
-    if (f->tracker_count)
-        take_lag_of_all(f);
     f->writer = d->events_reader.writer;
-    if (!f->tracker_count)
-        f->gone_age_ms = gone_age(f, d);
-    else if (!all_have_ended(f, FLOW_GONE))
+    if (f->tracker_count)
+        take_trackers(f);
+    else
+        take_liveness(f, d);
+    if (f->liveness.run != TRACKER_GONE)
         f->gone_age_ms = -1;
     f->state = state_of(f, d);
+    drop_ended_retries(f);
     if (f->state >= FLOW_GONE && f->lag.messages == 0) /* others may have come since */
         f->lag.messages = -1;
     if (f->state >= FLOW_STOPPED) {

@@ -190,7 +190,7 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
                                    .count = p->count,
                                    .waits = p->waits,
                                    .is_minimum = p->is_minimum,
-                                   .is_halt = p->is_halt,
+                                   .is_unseen = p->is_unseen,
                                    .is_over = p->is_over,
                                    .is_symptom = p->is_symptom,
                                    .is_repeat = p->is_repeat,

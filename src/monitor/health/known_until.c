@@ -6,58 +6,12 @@
 
 #define PRESENT_MS (5 * MINUTE_MS)
 
-static int64_t newest_record_ms(const struct figures *t)
-{
-    int64_t newest_ms = 0;
-
-    for (int i = 0; i < t->partition_count; i++) {
-        const struct partition *p = t->partitions[i].partition;
-
-        newest_ms =
-            MAX(newest_ms, p->record_ms > 0 ? MIN(p->record_ms, p->newest_ms) : p->newest_ms);
-    }
-    return newest_ms;
-}
-
-/* In a steady flow, some records always wait. But old ones that were just read are a backlog. */
-static struct known_until while_records_wait(const struct figures *t)
-{
-    struct known_until h = {.until_ms = newest_record_ms(t),
-                            .is_behind = t->flow->log.metrics.is_catching_up};
-
-    for (int i = 0; i < t->partition_count; i++) {
-        const struct partition *p = t->partitions[i].partition;
-
-        if (p->record_ms > 0 && p->newest_ms > p->record_ms + MINUTE_MS &&
-            p->newest_ms > t->flow->newest_ms - MINUTE_MS) {
-            h.until_ms = MIN(h.until_ms, p->record_ms);
-            h.is_behind = true;
-        }
-    }
-    return h;
-}
-
-/* Only the log can say that nothing waited in Kafka at a time without records. */
 static struct known_until of_tracker(const struct figures *t)
 {
-    const struct tracker_log *log = &t->flow->log;
-    const struct lag_reading *last = &log->readings[MAX(log->reading_count - 1, 0)];
-    bool has_ended = t->state >= FLOW_STOPPED;
-    struct known_until h = {.until_ms = last->at_ms};
+    struct known_until h = {.until_ms = t->liveness.complete_ms,
+                            .is_behind = t->liveness.reads_backlog};
 
-    if (log->reading_count == 0 || (has_ended && t->flow->newest_ms > last->at_ms + MINUTE_MS))
-        h = (struct known_until){.until_ms = newest_record_ms(t),
-                                 .is_behind = !has_ended && t->log_age_ms >= 0};
-    else if (last->lag > 0)
-        h = while_records_wait(t);
-    else if (has_ended)
-        h.until_ms = MAX(h.until_ms, newest_record_ms(t));
-    if (log->metrics.open_transaction.partitions > 0)
-        h.until_ms = MIN(h.until_ms, log->metrics_ms - log->metrics.open_transaction.age_ms);
-    if (log->kafka.first_ms)
-        h.until_ms = MIN(h.until_ms, log->kafka.first_ms);
-    h.until_ms = MIN(h.until_ms, t->now_ms);
-    h.is_current = !h.is_behind && !has_ended && !t->is_catching_up &&
+    h.is_current = !h.is_behind && t->state < FLOW_STOPPED && !t->is_catching_up &&
                    t->now_ms - h.until_ms < MAX(PRESENT_MS, 2 * t->log_interval_ms);
     return h;
 }

@@ -1,5 +1,9 @@
 #include "monitor/health/problem.h"
 
+#include <sys/param.h>
+
+#include "monitor/health/deferred_orders.h"
+
 struct problem problem_none(int kind)
 {
     return (struct problem){.kind = kind, .level = LEVEL_OK};
@@ -32,19 +36,34 @@ struct problem problem_over(int kind, int64_t since_ms, int64_t until_ms)
         .kind = kind, .is_over = true, .since_ms = since_ms, .until_ms = until_ms};
 }
 
+/* The lag lacks the deferred records, and has finished ones that wait only for their lines. */
+static int64_t count_waiting(const struct figures *f)
+{
+    int64_t count = MAX(f->lag.messages, 0);
+
+    if (f->liveness.hold.records > 0 && f->state < FLOW_STOPPED)
+        return f->liveness.hold.records;
+    if (f->retries && f->retries->finished < count)
+        count -= f->retries->finished;
+    return count + deferred_orders_of(f).records;
+}
+
 struct problem problem_halt(const struct figures *f, int kind, enum level level, int64_t age_ms)
 {
     struct problem p = problem_alarm(kind, level, f->now_ms - age_ms);
 
     p.is_halt = true;
-    /* The lag of a trace keeps no order waiting. */
-    if (f->lag.messages > 0 && !f->services) {
-        p.waits = true;
-        p.count = f->lag.messages;
-        if (f->retries && f->retries->finished < p.count)
-            p.count -= f->retries->finished;
-        p.is_minimum = figures_may_lack_waiting(f);
-    }
+    p.count = f->services ? 0 : count_waiting(f); /* the lag of a trace keeps no order waiting */
+    p.waits = p.count > 0;
+    p.is_minimum = p.waits && figures_may_lack_waiting(f);
+    return p;
+}
+
+struct problem problem_unseen(const struct figures *f, int kind, enum level level, int64_t age_ms)
+{
+    struct problem p = problem_halt(f, kind, level, age_ms);
+
+    p.is_unseen = f->lag.messages != 0;
     return p;
 }
 

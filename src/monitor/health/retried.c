@@ -38,13 +38,6 @@ const struct retried_order *retried_oldest(const struct figures *tracker)
     return next_order(tracker, &i);
 }
 
-const char *retried_error(const struct figures *tracker)
-{
-    const struct retry_report *r = tracker->retries;
-
-    return r && r->listed > 0 ? r->orders[0].error : tracker->flow->log.deferred.error;
-}
-
 int64_t retried_count(const struct figures *f)
 {
     return retried_count_or(f, f->is_part ? deferred_orders_of(f).orders : 0);

@@ -229,6 +229,14 @@ static void add_outage(struct writer *w, const struct figures *t, int64_t ms)
     add_seconds(w, (double)(t->log_age_ms < 0 ? -1 : ms < 0 ? 0 : ms));
 }
 
+static void add_holds(struct writer *w, const struct figures *t)
+{
+    if (t->log_age_ms < 0 || t->state >= FLOW_STOPPED || t->services || t->flow->is_watched)
+        return;
+    for (enum hold_reason reason = HOLD_PAUSED; reason < HOLD_REASONS; reason++)
+        add_labelled(w, "reason", hold_reason_name(reason), reason == t->liveness.hold.reason);
+}
+
 static void write_logged(struct writer *w)
 {
     const struct figures *t;
@@ -269,6 +277,12 @@ static void write_logged(struct writer *w)
           "registry. It is 0 while orders can be processed. Labels: tracker.");
     while ((t = next_tracker(w)))
         add_outage(w, t, t->processor_down_ms);
+    begin(w, "hold", "gauge",
+          "1 for the reason for which the tracker holds orders, such as `quota`, and 0 for the "
+          "others. For a tracker up to 0.11.0, the reason is a guess. It is left out while the "
+          "tracker does not run. Labels: tracker, reason.");
+    while ((t = next_tracker(w)))
+        add_holds(w, t);
     begin(w, "handler_seconds", "gauge",
           "Average time that the handler needs for an order, not counting the time in the queue. "
           "Labels: tracker.");

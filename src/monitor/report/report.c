@@ -495,6 +495,27 @@ static void add_errors(struct json_writer *w, const struct figures *f)
     json_end_array(w);
 }
 
+static void add_hold(struct json_writer *w, const struct figures *f)
+{
+    const struct figures *holder = figures_holder(f);
+    const struct hold *hold;
+
+    if (!holder) {
+        json_null(w, "hold");
+        return;
+    }
+    hold = &holder->liveness.hold;
+    json_begin_object(w, "hold");
+    json_string(w, "reason", hold_reason_name(hold->reason));
+    json_bool(w, "is_guessed", holder->liveness.is_hold_guessed);
+    json_known_time(w, "since", hold->since_ms);
+    json_known_time(w, "until", hold->until_ms);
+    json_known(w, "records", hold->records > 0 ? hold->records : -1);
+    json_known(w, "status", hold->status > 0 ? hold->status : -1);
+    json_text(w, "error", *hold->error ? hold->error : NULL);
+    json_end_object(w);
+}
+
 void report_json(const struct figures *f, struct strbuf *out)
 {
     LOCAL_STRBUF text = {0};
@@ -520,6 +541,7 @@ void report_json(const struct figures *f, struct strbuf *out)
     add_object(&w, "latency_ms", figures_of_latency, f);
     add_object(&w, "lag", figures_of_lag, f);
     add_object(&w, "processor", figures_of_processor, f);
+    add_hold(&w, f);
     add_orders(&w, f);
     if (f->order_summary)
         add_order_summary(&w, "orders", f->order_summary);
@@ -533,8 +555,12 @@ void report_json(const struct figures *f, struct strbuf *out)
         json_null(&w, "trace");
     }
     json_begin_array(&w, "trackers");
-    for (int i = 0; (t = figures_tracker(f, i)); i++)
-        add_object(&w, NULL, figures_of_tracker, t);
+    for (int i = 0; (t = figures_tracker(f, i)); i++) {
+        json_begin_object(&w, NULL);
+        add_figures(&w, figures_of_tracker, t);
+        add_hold(&w, t);
+        json_end_object(&w);
+    }
     json_end_array(&w);
     json_begin_array(&w, "partitions");
     for (int i = 0; i < f->partition_count; i++)

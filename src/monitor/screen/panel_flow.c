@@ -33,9 +33,11 @@ static void add_rates(struct fields *t, const struct view *v)
     field_add(row, "%s/s in 15 min", format_rate(f->rate_15m).text);
 }
 
-/* Of the last minute; of the latest records if that had none. */
+/* Of the last minute; of the latest records if no order came in it. */
 static struct text_buffer success_rate(const struct figures *f)
 {
+    if (figures_lack_outcomes(f))
+        return format_percent(NAN);
     return format_percent(f->minute.received > 0 ? f->minute.success : f->success_last);
 }
 
@@ -72,15 +74,36 @@ void panel_flow_edge(struct screen *s, const struct view *v, struct rect r)
     screen_put_right(s, r.x + r.width - 2, r.y + r.height - 1, r.width - 4, STYLE_DIM, text.data);
 }
 
+static void add_hold(struct field *row, const struct figures *holder)
+{
+    static const char *const words[HOLD_REASONS] = {
+        [HOLD_PAUSED] = "paused",           [HOLD_JOURNAL] = "journal blocked",
+        [HOLD_UNREACHABLE] = "unreachable", [HOLD_FAILING] = "failing",
+        [HOLD_MEMORY] = "memory full",      [HOLD_QUOTA] = "over quota",
+        [HOLD_RATE] = "at max_rate",        [HOLD_BUSY] = "busy",
+        [HOLD_RETRY] = "retrying"};
+    const struct hold *hold = &holder->liveness.hold;
+    const struct tracker_log *log = &holder->flow->log;
+
+    if (hold->is_down && (log->is_unfit || log->is_registry_down)) /* the handler is not at fault */
+        return;
+    if (holder->liveness.is_hold_guessed)
+        field_add(row, "probably %s", words[hold->reason]);
+    else
+        field_add(row, "%s for %s", words[hold->reason],
+                  format_duration(figures_age(holder->now_ms, hold->since_ms)).text);
+}
+
 static void add_handler(struct fields *t, const struct view *v)
 {
     const struct figures *f = v->tiles;
+    const struct figures *holder = figures_holder(v->figures);
     /* The header says that the processing is simulated. */
     struct field *row = fields_add(t, f->is_simulated ? 5 : 8, "handler");
 
     row->style = f->needs_workers ? STYLE_WARN : judged(v, HEALTH_PROCESSOR);
-    if (f->is_handler_down && !f->flow->log.is_unfit)
-        field_add(row, "unavailable for %s", format_duration(f->processor_down_ms).text);
+    if (holder)
+        add_hold(row, holder);
     if (f->is_simulated)
         field_add(row, "simulated");
     if (isfinite(f->processor.handler_ms))

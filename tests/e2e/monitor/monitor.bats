@@ -290,12 +290,12 @@ screen_shows() { # TEXT
   journal 2000 3 | sed 's/"kafka_offset":/&1/; s/pending/paid/' >>tracker.events
   journal 1 1 | jq -c 'del(.outcome) + {event_type: "journal.skip", cause: "deferred", kafka_partition: 7,
     from: .kafka_offset, to: (.kafka_offset + 1), since: .timestamp, until: .timestamp, error: "down"}' >>tracker.events
-  metrics_line 37 >tracker.log
+  metrics_line 37 | jq -c '.metadata.hold = {reason: "busy", since: .timestamp}' >tracker.log
   run -0 --separate-stderr "$monitor" --json
   diff <(jq -S 'paths(type != "object" and type != "array") | map(if type == "number" then "*" else . end) | join(".") | select(test("retrying_orders.*value") | not) | sub("value[.].*"; "value")' <<<"$output" | sort -u) \
     <(jq -S 'def names: if .properties then .properties | to_entries[] | .key as $k | .value | names | [$k] + .
         elif .items then .items | names | ["*"] + . else [] end;
-      names | join(".")' "$ROOT/docs/monitor.schema.json" |
+      (.properties, .properties.trackers.items.properties).hold = ."$defs".hold | names | join(".")' "$ROOT/docs/monitor.schema.json" |
       grep -vE '(causes|retrying_orders).*value|retrying_orders.*(common|title)' | sort -u) # these depend on what the orders have
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "base/json_writer.h"
+#include "record/deferred_metrics.h"
 #include "tracker/consume/lane.h"
 
 /* What the log says about deferred records. Nothing here changes the flow. */
@@ -14,10 +14,10 @@ struct deferred_report {
     int64_t down_said_ms;   /* the time of that line */
 };
 
-/* Writes the member `deferred` of the metrics, if the tracker has retry.keep_trying or has
- * inherited such records. */
-void deferred_report_write(const struct deferred_report *logged, struct lane *const *lanes,
-                           size_t count, const struct lane_env *env, struct json_writer *w);
+/* Returns the member `deferred` of the metrics. That walks through all deferred records. */
+struct deferred_metrics deferred_report_count(const struct deferred_report *logged,
+                                              struct lane *const *lanes, size_t count,
+                                              const struct lane_env *env);
 
 /* Logs that the handler counts as down, or that the memory is full, when that begins and ends.
  * It logs the former again when the cause changes. */

@@ -21,14 +21,19 @@ static bool is_outage_over(const struct figures *f)
 
     if (!log->error_outage || has_lasted_until_stop)
         return false;
-    if (log->error_outage == &log->processor)
-        return !f->is_handler_down;
-    return log->error_outage->first_ms == 0;
+    if (log->error_outage != &log->processor)
+        return log->error_outage->first_ms == 0;
+    if (f->liveness.hold.is_down)
+        return false;
+    /* Parked orders may be left when the handler works again. */
+    return log->processor.first_ms == 0 || log->holds.ended.until_ms > log->processor_said_ms ||
+           log->retry_report.success_ms > log->processor_said_ms;
 }
 
 static struct problem judge(const struct figures *f)
 {
     const struct tracker_log *log = &f->flow->log;
+    bool is_down = f->liveness.hold.is_down && !hold_is_in_grace(&f->liveness.hold, f->now_ms);
 
     if (f->errors_60s < 0)
         return problem_unknown(NO_LOG);
@@ -40,8 +45,7 @@ static struct problem judge(const struct figures *f)
         return problem_none(ALL_OUTAGES_ARE_OVER);
     if (is_outage_over(f))
         return problem_none(OUTAGE_IS_OVER);
-    if (f->may_be_deployment &&
-        log->error_outage == &log->processor) /* a line for each partition */
+    if (log->error_outage == &log->processor && !is_down) /* a line for each partition */
         return problem_alarm(ONE_ERROR, LEVEL_WARN, 0);
     if (f->is_excused && log->is_error_of_handler)
         return problem_alarm(ONE_ERROR, LEVEL_WARN, 0);

@@ -10,7 +10,7 @@
 enum kind {
     /* It runs. */
     EVENT_IS_RECENT,
-    WAITS_FOR_RETRY,
+    WAITS_FOR_HOLD,
     CLOCKS_DISAGREE,
     LAG_IS_OLDER,
     IDLE,
@@ -63,7 +63,7 @@ static struct problem judge_waiting(const struct figures *f)
         return problem_unknown(JOURNAL_MISSING);
     /* Nobody writes to files that a rotation has created. */
     if (journal->writer != WRITER_THERE && empty_ms >= f->settings->stale_ms)
-        return problem_halt(f, JOURNAL_STAYS_EMPTY, LEVEL_CRIT, empty_ms);
+        return problem_unseen(f, JOURNAL_STAYS_EMPTY, LEVEL_CRIT, empty_ms);
     return problem_unknown(NOTHING_READ);
 }
 
@@ -73,7 +73,7 @@ static struct problem judge_live(const struct figures *f)
         return problem_unknown(CLOCKS_DISAGREE);
     if (f->ahead_ms > 0)
         return problem_none(CLOCKS_DISAGREE);
-    return problem_none(f->is_only_retrying ? WAITS_FOR_RETRY : EVENT_IS_RECENT);
+    return problem_none(f->liveness.is_wait_explained ? WAITS_FOR_HOLD : EVENT_IS_RECENT);
 }
 
 static struct problem judge_idle(const struct figures *f)
@@ -106,7 +106,7 @@ static struct problem judge_quiet(const struct figures *f)
         return problem_unknown(NO_LOG);
     if (f->log_age_ms < 0 || f->log_reader.state == READER_NONE)
         return problem_none(NO_LOG);
-    return problem_halt(f, QUIET_WITHOUT_LAG, LEVEL_WARN, f->event_age_ms);
+    return problem_unseen(f, QUIET_WITHOUT_LAG, LEVEL_WARN, f->event_age_ms);
 }
 
 static struct problem judge_stuck(const struct figures *f)
@@ -166,7 +166,7 @@ static struct problem judge_signs(const struct figures *f)
         return problem_none(WATCHED_GROUP_HAS_LAG);
     /* The tracker seems to be alive, but its flow broke off without any log line. */
     if (f->silence_ms >= 0 && f->state < FLOW_STUCK && !is_unreadable)
-        return problem_halt(f, FLOW_BROKE_OFF, LEVEL_WARN, f->event_age_ms);
+        return problem_unseen(f, FLOW_BROKE_OFF, LEVEL_WARN, f->event_age_ms);
     return judge_state(f);
 }
 
@@ -190,7 +190,7 @@ static struct problem judge(const struct figures *f)
 static const struct {
     const char *what, *remedy;
 } fixed_words[] = {
-    [WAITS_FOR_RETRY] = {"the journal waits for orders that are retried", ""},
+    [WAITS_FOR_HOLD] = {"the journal waits for orders that the tracker holds", ""},
     [WAITS_FOR_PAUSE] = {"orders wait because of a pause", ""},
     [STANDS_BY] = {"stands by: another tracker of the group gets all orders", ""},
     [TRACE_HAS_NO_RECORD] = {"no record yet", ""},

@@ -108,12 +108,14 @@ static bool has_known_cause(const struct figures *f)
     for (int i = 0; (t = figures_tracker(f, i)); i++) {
         if (t->retries && retry_report_holds_up(t->retries, t->flow->log.metrics_ms))
             return true;
-        if (t->flow->log.metrics.max_rate > 0 || t->is_held_by_quota)
+        if (t->flow->log.metrics.max_rate > 0 || t->liveness.hold.reason == HOLD_QUOTA)
+            return true;
+        if (t->liveness.hold.is_down && hold_is_in_grace(&t->liveness.hold, f->now_ms))
             return true;
     }
     if (f->is_excused || is_backlog_of_pause(f))
         return true;
-    return f->may_be_deployment || is_due_to_outage(f) || is_catching_up(f);
+    return is_due_to_outage(f) || is_catching_up(f);
 }
 
 static struct problem judge_present(const struct figures *f)

@@ -12,6 +12,7 @@ enum kind {
     OF_MINUTE,
     OF_LAST_ORDERS,
     TOO_FEW,
+    NO_OUTCOME,
     ALL_RECOVERED,
     ALL_CLOSED,
     REFUSALS_UNKNOWN
@@ -81,6 +82,8 @@ static struct problem choose(const struct figures *f, struct problem steady, str
         return problem_unknown(TOO_FEW);
     if (steady.kind == OF_LAST_ORDERS && steady.level > LEVEL_OK && are_last_failures_closed(f))
         return problem_none(ALL_CLOSED);
+    if (steady.level == LEVEL_OK && figures_lack_outcomes(f))
+        return problem_none(NO_OUTCOME);
     return steady;
 }
 
@@ -122,6 +125,9 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case TOO_FEW:
         strbuf_addf(&w->what, "too few records so far: %d", f->last_count);
+        break;
+    case NO_OUTCOME:
+        strbuf_adds(&w->what, "the journal has got no outcome in 60 s");
         break;
     case ALL_RECOVERED:
         strbuf_adds(&w->what, "all refused orders have been processed since");

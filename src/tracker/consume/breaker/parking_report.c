@@ -4,12 +4,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "record/hold_report.h"
 #include "record/log_event.h"
 #include "tracker/consume/breaker/parking.h"
 
-#define LOOK_MS    1000  /* no line about records that wait if it is over sooner */
-#define RESTART_MS 30000 /* after so long, failures are no longer put down to a deployment */
-#define CHANGE_MS  10000 /* between two lines about an outage whose errors keep changing */
+#define LOOK_MS   1000  /* no line about records that wait if it is over sooner */
+#define CHANGE_MS 10000 /* between two lines about an outage whose errors keep changing */
 
 /* The arguments of parking_report_log. */
 struct view {
@@ -55,7 +55,7 @@ static void log_parked(const struct view *v, const struct lane *lane, const stru
 {
     const struct breaker_order *o = &slot->breaker;
     bool may_be_deployment = breaker_may_be_deployment(&v->env->breaker, o, lane_up_ms(v->env)) &&
-                             v->env->now_ms - o->first_failure_ms < RESTART_MS;
+                             v->env->now_ms - o->first_failure_ms < HOLD_GRACE_MS;
     LOCAL_STRBUF remedy = {0};
 
     v->logged->said_ms = v->env->now_ms;
@@ -114,7 +114,7 @@ static void name_suspect(const struct view *v)
  * next. */
 static void name_new_cause(const struct view *v)
 {
-    const char *error = v->env->latest_error;
+    const char *error = v->env->answers.failures > 0 ? v->env->answers.error.text : "";
     char cause[sizeof(v->logged->why)];
     struct parked worst;
 

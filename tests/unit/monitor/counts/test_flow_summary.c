@@ -1333,12 +1333,12 @@ TEST(a_late_count_of_failed_attempts_does_not_bring_an_outage_back)
 
     (void)state;
     feed_log_error(d, NOW - 9000, "WARN", retried, "answered 503", "{}");
-    assert_int_equal(take(d).failing_ms, 9000);
+    assert_int_equal(take(d).liveness.hold.since_ms, NOW - 9000);
     feed(d, message(0, 1, NOW - 8000));
-    assert_int_equal(take(d).failing_ms, -1);
+    assert_int_equal(take(d).liveness.hold.reason, HOLD_NONE);
     feed_log_error(d, NOW - 1000, "WARN", retried, "answered 503",
                    "{\"similar_lines_omitted\":21}");
-    assert_int_equal(take(d).failing_ms, -1);
+    assert_int_equal(take(d).liveness.hold.reason, HOLD_NONE);
     flow_summary_free(d);
 }
 

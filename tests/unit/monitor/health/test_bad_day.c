@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "actions/command.h"
+#include "base/json_doc.h"
 #include "monitor/health/deferred_orders.h"
 #include "monitor/health/health.h"
 #include "monitor/health/retried.h"
@@ -32,6 +33,7 @@ enum trouble {
     QUOTA,         /* all get 429 */
     LONG_QUOTA,    /* likewise, and each answer asks for a wait of a minute */
     SMALL_QUOTA,   /* 20 requests pass in each minute, and the others wait for the next */
+    QUOTA_503,     /* likewise, with 503 */
     MAINTENANCE,   /* a person has paused the trackers */
     TWO_TROUBLES,  /* the provider is down for the first tracker, and the second one's is slow */
     SLOW,          /* each takes two seconds, two at a time */
@@ -56,6 +58,7 @@ static const struct inbox *inbox; /* for the chat; NULL: an empty one */
 static enum trouble trouble;
 static int placed, poison;
 static int64_t now_ms;
+static bool is_old; /* the logs are like those of 0.11.0, which report no hold */
 
 /* ---- the shop ---- */
 
@@ -102,11 +105,29 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
         answer = over_quota(trouble == LONG_QUOTA ? MINUTE_MS : 0);
     } else if (trouble == SMALL_QUOTA && is_over_small_quota(tracker_count > 1 ? number % 2 : 0)) {
         answer = over_quota(MINUTE_MS - now_ms % MINUTE_MS);
+    } else if (trouble == QUOTA_503 && is_over_small_quota(tracker_count > 1 ? number % 2 : 0)) {
+        answer = over_quota(MINUTE_MS - now_ms % MINUTE_MS);
+        answer.is_over_quota = false;
+        answer.status = 503;
+        answer.text = "answered 503";
     } else if (trouble == BAD_RELEASE) {
         answer.kind = ATTEMPT_REJECT;
         answer.text = "answered 400: vat_id is required";
     }
     return answer;
+}
+
+static void feed_old_metrics(const struct tracker *t, const char *metadata)
+{
+    cJSON *json = cJSON_Parse(metadata);
+    char *text;
+
+    cJSON_DeleteItemFromObject(json, "hold");
+    cJSON_DeleteItemFromObject(json, "last_hold");
+    text = cJSON_PrintUnformatted(json);
+    feed_log(t->summary, t->world->clock.wall, "INFO", "periodic metrics", text);
+    cJSON_free(text);
+    cJSON_Delete(json);
 }
 
 /* As in the real log, only the first of a run of retries has a line with its error. */
@@ -121,7 +142,10 @@ static void follow_log(void *self, const struct log_entry *entry)
         if (is_repeat)
             return;
     }
-    feed_log_entry(t->summary, t->world->clock.wall, entry);
+    if (is_old && entry->event == &log_events[EVENT_TRACKER_METRICS])
+        feed_old_metrics(t, entry->fields[0].text);
+    else if (!is_old || entry->event != &log_events[EVENT_TRACKER_HOLD])
+        feed_log_entry(t->summary, t->world->clock.wall, entry);
 }
 
 static void start_tracker(int number, bool keeps_trying)
@@ -129,6 +153,7 @@ static void start_tracker(int number, bool keeps_trying)
     static const char *const paths[ORDER_PATH_COUNT] = {
         [ORDER_PATH_ID] = "id", [ORDER_PATH_TIME] = "at"};
     struct tracker *t = &trackers[number];
+    const char *keep_trying = keeps_trying ? "6h" : NULL;
     struct world *w;
 
     *t = (struct tracker){.summary = flow_summary_new(10, 10)};
@@ -148,9 +173,9 @@ static void start_tracker(int number, bool keeps_trying)
     w->processor.decide = decide;
     w->log_port = (struct log){.write = follow_log, .self = t};
     now_ms = w->clock.wall;
-    feed_log(t->summary, now_ms, "INFO", "tracker started",
-             keeps_trying ? "{\"processor\":\"http\",\"keep_trying\":\"6h\"}"
-                          : "{\"processor\":\"http\"}");
+    log_with(&w->log_port, EVENT_TRACKER_STARTED, NULL, LOG_TEXT("processor", "http"),
+             LOG_JSON("reports_holds", is_old ? "false" : "true"),
+             LOG_TEXT_IF_ANY("keep_trying", keep_trying));
     world_begin(w);
     fake_source_assign(&w->source, number, tracker_count == 1 ? 1 : number);
     world_settle(w);
@@ -233,6 +258,7 @@ static int close_shop(void **state)
     announcer_release(&announcer);
     strbuf_release(&chat);
     inbox = NULL;
+    is_old = false;
     if (tracker_count > 1)
         flow_summary_free(all);
     for (; tracker_count > 0; tracker_count--) {
@@ -370,6 +396,60 @@ TEST(each_trouble_has_the_level_and_the_leading_alarm_that_a_person_needs)
     assert_int_equal(wrong, 0);
 }
 
+TEST(the_logs_of_an_older_tracker_get_the_same_levels)
+{
+    for (const struct scene *s = scenes; s < scenes + sizeof(scenes) / sizeof(*scenes); s++) {
+        for (enum setting setting = WITHOUT; setting <= WITH; setting++) {
+            is_old = true;
+            assert_false((s->setting & setting) && play(s, 1, setting));
+        }
+    }
+}
+
+TEST(each_output_has_the_same_reason_and_a_guess_is_marked)
+{
+    for (int i = 0; i < 2; i++) {
+        LOCAL_STRBUF out = {0};
+
+        is_old = i;
+        open_shop(1, true);
+        live(LONG_QUOTA, 100);
+        report_json(&figures, &out);
+        openmetrics_write(&figures, METRICS_CLASSIC, &out);
+        assert_has(out.data, is_old ? "\"reason\":\"quota\",\"is_guessed\":true"
+                                    : "\"reason\":\"quota\",\"is_guessed\":false");
+        assert_has(out.data, "order_tracker_hold{reason=\"quota\"} 1");
+        assert_has(out.data, "order_tracker_hold{reason=\"failing\"} 0");
+        assert_has(strbuf_text(&chat), "quota has held");
+        close_shop(NULL);
+    }
+}
+
+TEST(an_outage_counts_its_deferred_orders_and_claims_no_success)
+{
+    for (int i = 0; i < 4; i++) {
+        is_old = i / 2;
+        open_shop(1 + i % 2, true);
+        live(DATABASE_DOWN, 70);
+        assert_has(leading_text(), "280 records wait");
+        assert_lacks(figures.health.findings[HEALTH_SUCCESS].text, "100");
+        close_shop(NULL);
+    }
+}
+
+TEST(no_order_is_blamed_for_having_waited_through_a_pause_or_an_outage)
+{
+    for (int i = 0; i < 4; i++) {
+        open_shop(1, i % 2);
+        live(i / 2 ? MAINTENANCE : DEPLOYMENT, 93);
+        for (int k = 0; k < 20; k++) {
+            live(NONE, 1);
+            assert_lacks(figures.health.findings[HEALTH_PROCESSOR].text, "it is A-");
+        }
+        close_shop(NULL);
+    }
+}
+
 TEST(an_outage_is_as_old_as_its_first_failure)
 {
     static const enum trouble troubles[] = {QUOTA, LONG_QUOTA, DATABASE_DOWN};
@@ -460,13 +540,16 @@ TEST(a_poison_order_behind_a_low_rate_is_no_outage)
 
 TEST(a_quota_that_lets_some_orders_pass_is_one_steady_warning_that_blames_no_order)
 {
-    for (int count = 1; count <= 2; count++) {
-        open_shop(count, true);
-        live(SMALL_QUOTA, 60);
+    for (int i = 0; i < 8; i++) {
+        enum trouble quota = i / 4 ? QUOTA_503 : SMALL_QUOTA;
+
+        open_shop(1 + i % 2, i / 2 % 2);
+        live(quota, 60);
         for (int k = 0; k < 50; k++) {
-            assert_int_equal(live(SMALL_QUOTA, 5), LEVEL_WARN);
-            assert_has(leading_text(), "The endpoint's quota has held orders back");
-            assert_has(leading_text(), "answered 429");
+            assert_int_equal(live(quota, 5), LEVEL_WARN);
+            assert_has(leading_text(), i / 4 ? "The endpoint's quota or load has held orders back"
+                                             : "The endpoint's quota has held orders back");
+            assert_has(leading_text(), i / 4 ? "answered 503" : "answered 429");
         }
         live(NONE, 70);
         assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_OK);
@@ -490,7 +573,7 @@ TEST(a_quota_gets_no_blame_once_the_rate_is_below_it)
     live(SMALL_QUOTA, 100);
     trackers[0].world->c.env.pace.rate.gap_us = 3750000;
     live(NONE, 70);
-    assert_has(retried_error(&figures), "answered 429");
+    assert_has(all->log.deferred.error, "answered 429");
     assert_lacks(leading_text(), "quota has held");
 }
 

@@ -49,12 +49,23 @@ static struct figures healthy(void)
         .stop_age_ms = -1,
         .kafka_down_ms = -1,
         .processor_down_ms = -1,
-        .failing_ms = -1,
         .processor = {.p50 = -1, .p99 = -1, .handler_ms = NAN, .head_ms = -1, .head_partition = -1},
         .silence_ms = -1,
         .events_reader = {.path = "tracker.events", .state = READER_OPEN},
         .log_reader = {.path = "tracker.log", .state = READER_OPEN},
     };
+}
+
+static void let_fail(struct figures *f, int64_t age_ms)
+{
+    f->liveness.hold = (struct hold){.reason = HOLD_FAILING, .since_ms = f->now_ms - age_ms};
+}
+
+static void take_down(struct figures *f, int64_t age_ms)
+{
+    let_fail(f, age_ms);
+    f->liveness.hold.is_down = true;
+    f->processor_down_ms = age_ms;
 }
 
 static void judge_one(const char *name, int rule, const struct figures *f, enum level expected)
@@ -98,8 +109,7 @@ TEST(a_time_before_the_clock_change_is_that_of_the_clocks_then)
     (void)state;
     settings.offset_at = offset_at;
     f.settings = &settings;
-    f.processor_down_ms = 60000;
-    f.is_handler_down = true;
+    take_down(&f, 60000);
     health_judge(&h, &f);
     assert_non_null(strstr(h.findings[HEALTH_PROCESSOR].text, "since 18:03"));
 }
@@ -261,8 +271,10 @@ TEST(processor)
         f.processor.head_ms = cells[i].head_ms;
         f.processor.head_partition = 3;
         f.processor.head_offset = 17;
-        f.processor_down_ms = cells[i].processor_down_ms;
-        f.is_handler_down = f.processor_down_ms >= 0;
+        f.liveness.hold = (struct hold){
+            .reason = HOLD_BUSY, .waited_ms = cells[i].head_ms, .is_unanswered = true};
+        if (cells[i].processor_down_ms >= 0)
+            take_down(&f, cells[i].processor_down_ms);
         strcpy(flow.log.processor.why, "why");
         judge_one(cells[i].name, HEALTH_PROCESSOR, &f, cells[i].level);
         health_judge(&h, &f);
@@ -279,6 +291,7 @@ TEST(orders_that_wait_in_the_queue_do_not_mean_that_the_handler_hangs)
     f.processor = (struct processor_metrics){
         .in_flight = 64, .handler_ms = 1500, .workers = 1, .workers_busy = 1, .head_ms = 60000};
     f.needs_workers = true;
+    f.liveness.hold = (struct hold){.reason = HOLD_BUSY, .waited_ms = 60000};
     f.arriving = 10;
     f.lag.messages = 602;
     health_judge(&h, &f);
@@ -296,7 +309,7 @@ TEST(an_outage_has_the_fault_of_its_error)
     (void)state;
     health_judge(&h, &f);
     assert_int_equal(h.findings[HEALTH_PROCESSOR].fault, 0);
-    f.is_handler_down = true;
+    take_down(&f, 0);
     strcpy(flow.log.processor.why, "answered 401");
     health_judge(&h, &f);
     assert_int_equal(h.findings[HEALTH_PROCESSOR].fault, fault_of_error("answered 401"));
@@ -312,8 +325,7 @@ TEST(an_alarm_that_repeats_its_cause_is_marked)
     f.state = FLOW_STUCK;
     f.event_age_ms = 70000;
     f.lag.messages = 5;
-    f.processor_down_ms = 70000;
-    f.is_handler_down = true;
+    take_down(&f, 70000);
     health_judge(&h, &f);
     assert_true(h.findings[HEALTH_FRESHNESS].is_repeat);
     assert_false(h.findings[HEALTH_PROCESSOR].is_repeat);
@@ -367,48 +379,13 @@ TEST(what_is_over_and_matters_is_a_warning_for_15_minutes)
     judge_one("records lost", HEALTH_PROGRESS, &f, LEVEL_WARN);
 }
 
-/* Else "there is no such order" would be a wrong answer. */
-TEST(what_is_known_of_orders_is_old_while_they_wait)
-{
-    static const struct {
-        enum flow_state state;
-        int64_t lag, kafka_down_ms, failing_ms, waited_ms, old_ms;
-    } cases[] = {
-        {FLOW_LIVE, 5, -1, -1, 0, 0},           {FLOW_STUCK, 5, -1, -1, 0, 70000},
-        {FLOW_STOPPED, 0, -1, -1, 0, 80000},    {FLOW_LIVE, 0, 90000, -1, 0, 90000},
-        {FLOW_LIVE, 5, -1, 40000, 0, 40000},    {FLOW_LIVE, 0, -1, 40000, 0, 0},
-        {FLOW_LIVE, 5, -1, -1, 600000, 670000}, {FLOW_LIVE, 0, -1, -1, 600000, 0},
-    };
-
-    (void)state;
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct figures f = healthy();
-        struct partition p = {.newest_ms = f.now_ms - 70000,
-                              .record_ms = f.now_ms - 70000 - cases[i].waited_ms};
-        struct figure_partition shown = {.partition = &p, .lag = cases[i].lag};
-        struct health h;
-
-        f.state = cases[i].state;
-        f.lag.messages = cases[i].lag;
-        f.event_age_ms = 70000;
-        f.stop_age_ms = 80000;
-        f.kafka_down_ms = cases[i].kafka_down_ms;
-        f.failing_ms = cases[i].failing_ms;
-        f.partitions = &shown;
-        f.partition_count = 1;
-        health_judge(&h, &f);
-        if (h.stale_since_ms != (cases[i].old_ms ? f.now_ms - cases[i].old_ms : 0))
-            fail_msg("case %zu: old by %lld ms", i, (long long)(f.now_ms - h.stale_since_ms));
-    }
-}
-
 TEST(a_handler_that_processes_nothing_is_named_until_an_order_succeeds)
 {
     struct figures f = healthy();
 
-    f.failing_ms = 30000;
+    let_fail(&f, 30000);
     judge_one("it begins", HEALTH_PROCESSOR, &f, LEVEL_WARN);
-    f.failing_ms = 92000;
+    let_fail(&f, 92000);
     judge_one("no order waits", HEALTH_PROCESSOR, &f, LEVEL_WARN);
     f.lag.messages = 5;
     judge_one("orders wait", HEALTH_PROCESSOR, &f, LEVEL_CRIT);

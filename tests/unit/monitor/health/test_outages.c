@@ -1,6 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "monitor/health/deferred_orders.h"
 #include "monitor/health/health.h"
 #include "monitor/health/problems.h"
 #include "monitor/health/retried.h"
@@ -75,7 +76,8 @@ EACH_TEST(set_up, tear_down)
 
 static void begin(int partitions)
 {
-    feed_log(summary, w->clock.wall, "INFO", "tracker started", "{\"processor\":\"http\"}");
+    feed_log(summary, w->clock.wall, "INFO", "tracker started",
+             "{\"processor\":\"http\",\"reports_holds\":true}");
     world_begin(w);
     fake_source_assign(&w->source, 0, partitions - 1);
     world_settle(w);
@@ -515,4 +517,21 @@ TEST(a_rejection_beside_a_failing_order_does_not_blame_the_handler)
     live(1, 1);
     live(40, 0);
     assert_int_equal(finding(HEALTH_PROCESSOR)->level, LEVEL_OK);
+}
+
+TEST(an_order_that_was_just_given_up_is_no_longer_called_retrying)
+{
+    static const struct answers none_retrying = {.inbox = {.is_complete = true, .problem = ""}};
+
+    begin_keeping();
+    place_bad(1);
+    live(12, 0);
+    assert_has(note_of_retries(), "1 order is being retried");
+    world_give_up(w, 0, 10);
+    live(1, 0);
+    assert_int_equal(summary->log.deferred.orders, 1);
+    summary->answers = &none_retrying;
+    figures_take(&figures, summary, &usual_settings, w->clock.wall);
+    assert_int_equal(deferred_orders_of(&figures).orders, 0);
+    assert_null(figures_holder(&figures));
 }

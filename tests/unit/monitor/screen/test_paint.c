@@ -892,6 +892,24 @@ TEST(the_success_rate_is_in_every_view_even_if_nothing_has_failed)
     stage_release(&s);
 }
 
+TEST(an_outage_has_its_reason_in_the_row_of_the_handler_and_no_success_rate)
+{
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 120000, 0);
+    feed_log(s.flow, NOW, "INFO", "periodic metrics", "{\"lag\":0}");
+    assert_says(&s, 80, 24, "success rate 100.00 %");
+    feed_log(s.flow, NOW, "INFO", "periodic metrics", "{\"lag\":0,\"processor_unavailable\":true}");
+    assert_says(&s, 120, 40, "handler probably failing");
+    feed_log(
+        s.flow, NOW, "INFO", log_events[EVENT_TRACKER_HOLD].message,
+        "{\"hold\":{\"reason\":\"unreachable\",\"since\":\"2026-11-22T17:02:30Z\",\"down\":true}}");
+    assert_says(&s, 120, 40, "handler unreachable for 2m");
+    assert_says(&s, 80, 24, "success rate -");
+    stage_release(&s);
+}
+
 TEST(the_number_of_open_refusals_is_in_every_view)
 {
     struct stage s;

@@ -1,0 +1,83 @@
+#include "tracker/consume/gate.h"
+
+#include "tracker/consume/failure.h"
+
+static bool needs_handler(const struct slot *slot)
+{
+    return slot->state <= SLOT_PARKED && slot->state != SLOT_HELD;
+}
+
+static bool is_full_with_backlog(const struct lane *lane, const struct lane_env *env)
+{
+    if (lane_window_has_room(lane, env))
+        return false;
+    return env->source->high_watermark(env->source->self, lane->partition) > lane->position;
+}
+
+struct gate_queue gate_survey(struct lane *const *lanes, size_t count, const struct lane_env *env)
+{
+    struct gate_queue q = {0};
+
+    for (size_t i = 0; i < count; i++) {
+        const struct slots *s = &lanes[i]->slots;
+        const struct slot *first = s->count > 0 ? slots_at(s, 0) : NULL;
+
+        q.untried += s->counts[SLOT_READY] - s->ready_repeats;
+        q.repeats += s->ready_repeats;
+        q.sleeping += s->counts[SLOT_WAITING] + s->counts[SLOT_PARKED];
+        if (!first || !needs_handler(first))
+            continue;
+        if (!q.oldest || first->taken_ms < q.oldest->taken_ms)
+            q.oldest = first;
+        if (first->failures > 0 && !q.is_blocked)
+            q.is_blocked = is_full_with_backlog(lanes[i], env);
+    }
+    return q;
+}
+
+/* True if the tracker holds back because attempts have failed. */
+static bool is_throttled(const struct gate_queue *q, const struct lane_env *env)
+{
+    if (env->now_ms < env->pace.spaced_to_ms || env->schedule.down_ms > 0)
+        return true;
+    return !pace_has_credit(&env->pace, q->untried == 0, env->now_ms);
+}
+
+static enum hold_reason gate_of_ready(const struct gate_queue *q, const struct lane_env *env)
+{
+    size_t limit = pace_limit(&env->pace);
+
+    if (env->now_ms < rate_due_ms(&env->pace.rate) && !quota_is_used_up(&env->pace.quota))
+        return HOLD_RATE;
+    if (limit > 0 && env->in_flight >= limit)
+        return HOLD_BUSY;
+    if (!is_throttled(q, env))
+        return HOLD_BUSY;
+    return recent_answers_show_quota(&env->answers, env->now_ms) ? HOLD_QUOTA : HOLD_RETRY;
+}
+
+/* A few orders that are always refused while the others pass are only retried. */
+static bool sleeps_for_quota(const struct gate_queue *q, const struct lane_env *env)
+{
+    bool has_waiting_helped = env->pace.loaded_to_ms > 0 &&
+                              pace_is_loaded(&env->pace, env->now_ms - RECENT_ANSWERS_QUOTA_MS);
+
+    if (!recent_answers_show_quota(&env->answers, env->now_ms))
+        return false;
+    if (quota_is_used_up(&env->pace.quota) || env->schedule.down_ms > 0)
+        return true;
+    if (!q->oldest || q->oldest->line.processor_status != env->answers.quota_error.status)
+        return false;
+    return q->is_blocked || has_waiting_helped || failure_is_since_success(q->oldest, env);
+}
+
+enum hold_reason gate_find(const struct gate_queue *q, const struct lane_env *env)
+{
+    bool has_oldest_failed = q->oldest && q->oldest->failures > 0;
+
+    if (q->untried + q->repeats > 0)
+        return gate_of_ready(q, env);
+    if (has_oldest_failed || q->sleeping + env->deferred.count > 0)
+        return sleeps_for_quota(q, env) ? HOLD_QUOTA : HOLD_RETRY;
+    return q->oldest ? HOLD_BUSY : HOLD_NONE;
+}
