@@ -18,7 +18,10 @@ struct credit {
 void credit_set_most(struct credit *c, size_t most);
 
 /* Returns the time from which a request may begin, which is 0 while there is credit. */
-int64_t credit_due_ms(const struct credit *c);
+static inline int64_t credit_due_ms(const struct credit *c)
+{
+    return c->most == 0 || c->spent < c->most ? 0 : c->next_ms;
+}
 
 /* A request begins. */
 void credit_spend(struct credit *c, int64_t now_ms);

@@ -37,7 +37,10 @@ bool quota_is_used_up(const struct quota *q);
 bool quota_is_for_all(const struct quota *q);
 
 /* Returns the time from which an attempt may begin, which is 0 while the quota is not used up. */
-int64_t quota_due_ms(const struct quota *q, bool is_repeat);
+static inline int64_t quota_due_ms(const struct quota *q, bool is_repeat)
+{
+    return is_repeat ? q->run.paused_to_ms : q->run.trial_ms;
+}
 
 /* The endpoint has refused the attempt, and asks for a wait. */
 void quota_note_refusal(struct quota *q, const struct quota_attempt *a, int64_t wait_ms,

@@ -10,11 +10,6 @@ void credit_set_most(struct credit *c, size_t most)
     c->spent = MIN(c->spent, most);
 }
 
-int64_t credit_due_ms(const struct credit *c)
-{
-    return c->most == 0 || c->spent < c->most ? 0 : c->next_ms;
-}
-
 void credit_spend(struct credit *c, int64_t now_ms)
 {
     c->spent = MIN(c->spent + 1, c->most);

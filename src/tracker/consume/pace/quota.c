@@ -23,11 +23,6 @@ bool quota_is_for_all(const struct quota *q)
     return q->patience == PATIENCE_MIN && !quota_is_used_up(q);
 }
 
-int64_t quota_due_ms(const struct quota *q, bool is_repeat)
-{
-    return is_repeat ? q->run.paused_to_ms : q->run.trial_ms;
-}
-
 /* The trial at the end of a pause follows the oldest refused order. Otherwise a limiter that needs
  * a little more time would refuse that order in each round, and accept the newest ones. */
 static void plan_trial(struct quota_run *r, int64_t wait_ms, int64_t now_ms)
