@@ -49,6 +49,7 @@ struct deferred_metrics deferred_orders_of(const struct figures *f)
     const struct figures *tracker;
     int64_t most = 0;
     bool have_some_ended = false;
+    bool are_some_unlisted = false;
 
     for (int i = 0; (tracker = figures_tracker(f, i)); i++) {
         const struct deferred_metrics *m = &tracker->flow->log.deferred;
@@ -56,13 +57,14 @@ struct deferred_metrics deferred_orders_of(const struct figures *f)
         if (!counts(tracker, f))
             continue;
         add(&sum, m);
+        are_some_unlisted |= tracker->events_reader.lacks_retrying;
         have_some_ended |= tracker->flow->deferred_ended_ms >= tracker->flow->log.metrics_ms;
         if (*m->error && m->orders > most) {
             most = m->orders;
             memcpy(sum.error, m->error, sizeof(sum.error));
         }
     }
-    if (have_some_ended)
+    if (have_some_ended && !are_some_unlisted)
         leave_out_ended(&sum, f);
     return sum;
 }

@@ -534,4 +534,6 @@ TEST(an_order_that_was_just_given_up_is_no_longer_called_retrying)
     figures_take(&figures, summary, &usual_settings, w->clock.wall);
     assert_int_equal(deferred_orders_of(&figures).orders, 0);
     assert_null(figures_holder(&figures));
+    figures.events_reader.lacks_retrying = true; /* an empty list proves nothing then */
+    assert_int_equal(deferred_orders_of(&figures).orders, 1);
 }
