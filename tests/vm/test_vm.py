@@ -148,6 +148,7 @@ class Power(OnMachine):
             self.assertEqual(cuts.count_faults(), {})
             self.assertGreater(len(set(cuts.journal_files()) - set(files)), 1, "the journal was not rotated")
             for line in cuts.read_log():
+                self.assertEqual(line.count("\0"), 0, "the log has NUL bytes")
                 self.assertIn("event", json.loads(line))
         self.assertLess(len(cuts.read_journal()), cuts.lines.total(), "no old file was deleted")
         print(f"{CUTS} cuts, {len(cuts.sent)} records", end=" ", file=sys.stderr)
