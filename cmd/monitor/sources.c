@@ -132,14 +132,18 @@ struct found_settings *sources_find_settings(void *options, const struct config 
     return &o->found;
 }
 
-/* Nobody looks at a repeated report, so it must not miss an instance that is added later. */
-static bool awaits_more_instances(const struct options *o)
+/* Nobody looks at a page for Prometheus or at a repeated report, so settings must not make it miss
+ * another instance. The journal's path is absolute only outside of the instance's folder. */
+static bool watches_all_instances(const struct options *o, const struct config *cfg)
 {
-    struct instance here;
+    const char *journal = cfg->monitor.events_file;
+    struct instance instance;
 
-    if (!o->found.is_adopted || !o->watch_seconds || o->events.count)
+    if (!o->watch_seconds && !options_has(o, "listen"))
         return false;
-    return !instance_of_journal(INSTANCE_JOURNAL, &here);
+    if (o->events.count || (!o->found.is_adopted && settings_name_files(cfg)))
+        return false;
+    return *journal == '/' && instance_of_journal(journal, &instance);
 }
 
 /* Pairs the n-th --log with the n-th journal. Several ignore monitor.log_file: it names one log. */
@@ -174,7 +178,7 @@ int sources_choose(struct options *o, const struct config *cfg, struct err *e)
             s->log = o->logs.count ? o->logs.items[i] : NULL;
         if (has_no_journal(o, cfg))
             find_journal(s);
-        if (awaits_more_instances(o))
+        if (watches_all_instances(o, cfg))
             *s = all_instances;
         if (check_source(s, e) < 0)
             return -1;

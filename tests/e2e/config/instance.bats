@@ -149,6 +149,12 @@ is_sent_again() { # NAME
   has_setting "monitor -c $ETC/eu.yaml" monitor.notify_url '********'
 }
 
+@test "a monitor that keeps running with the settings of one instance still watches all" {
+  idle_instance eu
+  idle_instance us
+  typed "monitor -c $ETC/eu.yaml --json --watch 1 | head -n 1" | jq -es '.[0].trackers | length == 2'
+}
+
 @test "the screen gives its producer only settings that the user has named" {
   idle_instance eu
   cp "$ROOT/bin/monitor" .
