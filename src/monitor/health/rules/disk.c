@@ -10,6 +10,8 @@ static struct problem judge(const struct figures *f)
     int64_t blocked_ms = f->flow->log.journal.first_ms;
     bool can_grow = f->disk_free >= f->journal_bytes || f->events_reader.fits_by_limit;
 
+    if (!blocked_ms && f->liveness.hold.reason == HOLD_JOURNAL) /* the log has lost the error */
+        blocked_ms = f->liveness.hold.since_ms;
     if (blocked_ms && f->state < FLOW_STOPPED)
         return problem_halt(f, JOURNAL_BLOCKED, LEVEL_CRIT, f->now_ms - blocked_ms);
     if (f->disk_free < 0)

@@ -79,3 +79,16 @@ TEST(only_the_end_of_all_trackers_counts)
     assert_int_equal(all.run, TRACKER_RUNS);
     assert_int_equal(all.behind_ms, 0);
 }
+
+TEST(a_run_that_logs_no_metrics_is_not_judged_by_the_report_of_the_run_before)
+{
+    struct tracker_signs s = running(5);
+
+    logged.metrics_ms = ago(200000);
+    logged.holds.present.reason = HOLD_UNREACHABLE;
+    assert_int_equal(liveness_judge(&s).hold.reason, HOLD_NONE);
+    logged.holds.present.reason = HOLD_NONE;
+    logged.processor.first_ms = ago(70000);
+    assert_int_equal(liveness_judge(&s).hold.reason, HOLD_FAILING);
+    assert_true(liveness_judge(&s).is_hold_guessed);
+}

@@ -537,3 +537,13 @@ TEST(an_order_that_was_just_given_up_is_no_longer_called_retrying)
     figures.events_reader.lacks_retrying = true; /* an empty list proves nothing then */
     assert_int_equal(deferred_orders_of(&figures).orders, 1);
 }
+
+TEST(a_blocked_journal_is_critical_even_if_the_log_has_lost_its_error)
+{
+    begin(1);
+    w->journal.state = JOURNAL_BLOCKED;
+    live(1, 0);
+    summary->log.journal.first_ms = 0;
+    live(12, 0);
+    assert_int_equal(finding(HEALTH_DISK)->level, LEVEL_CRIT);
+}

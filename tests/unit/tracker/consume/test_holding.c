@@ -134,3 +134,26 @@ TEST(a_backlog_is_no_hold_while_the_handler_is_quick)
     w->processor.otherwise.after_ms = -1;
     assert_true(after(w, 80000).is_unanswered);
 }
+
+TEST(a_429_does_not_end_an_outage)
+{
+    struct world *w = *state;
+
+    world_keep_trying(w, HOUR_MS);
+    begin(w, fails, 50);
+    assert_int_equal(after(w, 11000).reason, HOLD_FAILING);
+    w->processor.otherwise = asks_to_wait(429, 1000);
+    assert_int_equal(after(w, 30000).reason, HOLD_FAILING);
+    assert_int_equal(fake_log_count(&w->log, EVENT_TRACKER_HOLD), 1);
+}
+
+TEST(a_full_memory_stays_the_reason_however_long_orders_wait_behind_it)
+{
+    struct world *w = *state;
+
+    world_keep_trying(w, HOUR_MS);
+    w->policy.max_buffered_bytes = 8000;
+    begin(w, fails, 50);
+    assert_int_equal(after(w, 31000).reason, HOLD_MEMORY);
+    assert_int_equal(after(w, 5 * MINUTE_MS).reason, HOLD_MEMORY);
+}
