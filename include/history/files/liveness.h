@@ -47,6 +47,9 @@ struct liveness {
 
 struct liveness liveness_judge(const struct tracker_signs *s);
 
+/* True if the last metrics still show the waits of a pause or an outage that has ended. */
+bool liveness_has_just_resumed(const struct tracker_log *log);
+
 /* Takes the times of a partition's latest line and of its record. Returns the second if the record
  * has waited so long that it is part of a backlog, or else 0. */
 int64_t liveness_backlog(int64_t line_ms, int64_t record_ms);

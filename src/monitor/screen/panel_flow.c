@@ -94,6 +94,14 @@ static void add_hold(struct field *row, const struct figures *holder)
                   format_duration(figures_age(holder->now_ms, hold->since_ms)).text);
 }
 
+/* The count of the metrics lacks the orders of an outage, and is outdated right after one. */
+static bool knows_waiting(const struct figures *f, const struct figures *holder)
+{
+    if (holder && hold_stops_all(holder->liveness.hold.reason))
+        return false;
+    return f->processor.waiting >= 0 && !liveness_has_just_resumed(&f->flow->log);
+}
+
 static void add_handler(struct fields *t, const struct view *v)
 {
     const struct figures *f = v->tiles;
@@ -110,7 +118,7 @@ static void add_handler(struct fields *t, const struct view *v)
         field_add(row, "%s each", format_latency((int64_t)ceil(f->processor.handler_ms)).text);
     if (f->needs_workers)
         field_add(row, "all busy");
-    else if (f->processor.waiting >= 0)
+    else if (knows_waiting(f, holder))
         field_add(row, "%s wait for it",
                   f->processor.waiting ? format_count(f->processor.waiting).text : "none");
     if (!*row->value)

@@ -894,14 +894,18 @@ TEST(the_success_rate_is_in_every_view_even_if_nothing_has_failed)
 
 TEST(an_outage_has_its_reason_in_the_row_of_the_handler_and_no_success_rate)
 {
+    LOCAL_STRBUF screen = {0};
     struct stage s;
 
     stage_init(&s);
     feed_traffic(&s, 120000, 0);
     feed_log(s.flow, NOW, "INFO", "periodic metrics", "{\"lag\":0}");
     assert_says(&s, 80, 24, "success rate 100.00 %");
-    feed_log(s.flow, NOW, "INFO", "periodic metrics", "{\"lag\":0,\"processor_unavailable\":true}");
+    feed_log(s.flow, NOW, "INFO", "periodic metrics",
+             "{\"lag\":0,\"processor_unavailable\":true,\"processor_waiting\":0}");
     assert_says(&s, 120, 40, "handler probably failing");
+    paint_text(&s, 120, 40, false, &screen);
+    assert_null(strstr(screen.data, "none wait for it"));
     feed_log(
         s.flow, NOW, "INFO", log_events[EVENT_TRACKER_HOLD].message,
         "{\"hold\":{\"reason\":\"unreachable\",\"since\":\"2026-11-22T17:02:30Z\",\"down\":true}}");

@@ -157,3 +157,14 @@ TEST(a_full_memory_stays_the_reason_however_long_orders_wait_behind_it)
     assert_int_equal(after(w, 31000).reason, HOLD_MEMORY);
     assert_int_equal(after(w, 5 * MINUTE_MS).reason, HOLD_MEMORY);
 }
+
+TEST(the_wait_of_a_pause_does_not_make_the_handler_busy)
+{
+    struct world *w = *state;
+
+    world_pause(w, HOUR_MS);
+    begin(w, works, 50);
+    assert_int_equal(after(w, 2 * MINUTE_MS + 500).reason, HOLD_PAUSED);
+    world_pause(w, 0);
+    assert_int_equal(after(w, 2000).reason, HOLD_NONE);
+}
