@@ -147,14 +147,21 @@ TEST(a_429_does_not_end_an_outage)
     assert_int_equal(fake_log_count(&w->log, EVENT_TRACKER_HOLD), 1);
 }
 
+static struct fake_answer fail_every_second(void *ctx, const struct attempt *a)
+{
+    (void)ctx;
+    return a->message->offset % 2 ? fails : works;
+}
+
 TEST(a_full_memory_stays_the_reason_however_long_orders_wait_behind_it)
 {
     struct world *w = *state;
 
     world_keep_trying(w, HOUR_MS);
-    w->policy.max_buffered_bytes = 8000;
-    begin(w, fails, 50);
-    assert_int_equal(after(w, 31000).reason, HOLD_MEMORY);
+    w->policy.max_buffered_bytes = 200000;
+    w->processor.decide = fail_every_second;
+    begin(w, fails, 2000);
+    assert_int_equal(after(w, 2 * MINUTE_MS).reason, HOLD_MEMORY);
     assert_int_equal(after(w, 5 * MINUTE_MS).reason, HOLD_MEMORY);
 }
 
