@@ -691,7 +691,8 @@
         "tracker.keep_mb neither counts nor deletes this earlier file") \
     /* The files grow beyond `tracker.keep_mb` or `tracker.keep_days`. The tracker keeps trying.
      * Remedy: Read `error`. The tracker must be allowed to change the folder, and the file must
-     * not be a symbolic link or be mounted by itself. */ \
+     * not be a symbolic link or be mounted by itself.
+     * Metadata: `remedy`. */ \
     ROW(EVENT_FILES_NOT_LIMITED, "files.not_limited", LOG_ERROR, \
         "a file could not be rotated or deleted") \
     /* The tracker still retries these orders, but the monitor may not know them, and a give-up
