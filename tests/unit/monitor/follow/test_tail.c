@@ -1007,3 +1007,16 @@ TEST(looking_for_the_lock_never_takes_it)
     assert_int_equal(journal_lock_is_held(s->fd), 0); /* a descriptor's own lock does not count */
     close(reader);
 }
+
+TEST(deleted_retrying_orders_are_noticed_however_much_room_the_disk_has)
+{
+    struct stage *s = *state;
+
+    s->status.disk_free = s->status.disk_size = 1000; /* without an open file, they stay so */
+    assert_int_equal(state_file_write(s->path, &(struct checkpoint){.deleted_to_ms = 1}, NULL), 0);
+    let_pass(s, 1000);
+    assert_true(s->status.lacks_retrying);
+    assert_int_equal(state_file_write(s->path, &(struct checkpoint){0}, NULL), 0);
+    let_pass(s, 6000);
+    assert_false(s->status.lacks_retrying);
+}
