@@ -146,7 +146,7 @@ static const struct episode *find_cause_of_verdict(const struct draft *d)
 
         if (verdict == LEVEL_OK || e->finding.level != verdict)
             continue;
-        if (e->sighting == SEEN_PRESENT)
+        if (e->sighting == SEEN_PRESENT && e->is_open)
             return e;
         if (e->sighting == SEEN_REPEAT && !repeat)
             repeat = e;
@@ -376,6 +376,15 @@ static void add_notes(struct chat_message *m, const struct figures *f)
     }
 }
 
+/* The verdict is right, but an all-clear must not hide what may become the next alarm. */
+static void add_quota(struct chat_message *m, const struct figures *f)
+{
+    const struct figures *holder = figures_holder(f);
+
+    if (m->verdict == LEVEL_OK && holder && holder->liveness.hold.reason == HOLD_QUOTA)
+        add_line(m, "Note", "Some orders wait at the moment, because the endpoint asks for fewer");
+}
+
 void chat_message_of_news(struct chat_message *m, const struct announcer *h,
                           const struct figures *f, struct chat_sender from)
 {
@@ -393,6 +402,7 @@ void chat_message_of_news(struct chat_message *m, const struct announcer *h,
     add_lead(&d);
     add_refusals(&d);
     add_episodes(&d);
+    add_quota(m, f);
     add_notes(m, f);
     if (f->settings->contact && (has_open(h) || m->verdict != LEVEL_OK))
         add_line(m, "Who helps", f->settings->contact);

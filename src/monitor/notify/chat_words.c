@@ -60,12 +60,13 @@ static void add_tracker(const struct episode *e, struct strbuf *out)
         strbuf_addf(out, "%s: ", e->finding.trackers);
 }
 
-/* Says why a problem that the chat knows has a message again. */
+/* Says why a problem that the chat knows has a message again. The troubles of one rule share an
+ * episode, but differ in the words for their ends. */
 static const char *remark_of(const struct episode *e)
 {
     if (e->news == NEWS_BEGAN && e->has_other_fault)
         return "this is a new outage, with another cause";
-    if (e->news == NEWS_BEGAN && e->calm_ms)
+    if (e->news == NEWS_BEGAN && e->last_end && strcmp(e->last_end, e->end) == 0)
         return "this has gone wrong again";
     if (e->news == NEWS_WIDENED)
         return "it has spread";

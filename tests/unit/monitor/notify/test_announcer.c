@@ -584,3 +584,24 @@ TEST(eight_other_causes_do_not_wait_for_a_busy_source_but_further_ones_do)
         assert_has(outage(2 + i, MINUTE), "began");
     assert_string_equal(outage(100, MINUTE), "");
 }
+
+TEST(a_short_problem_that_a_message_gives_as_the_cause_of_its_verdict_gets_its_end)
+{
+    announce(HEALTH_PROCESSOR, "down", LEVEL_CRIT);
+    run.unlisted = LEVEL_WARN;
+    end("down");
+    pass(20);
+    begin(HEALTH_PROCESSOR, "pause", LEVEL_WARN);
+    assert_string_equal(pass(15), "[CRIT>WARN down over pause began]");
+    end("pause");
+    assert_string_equal(pass(MINUTE), "[WARN>WARN pause over]");
+}
+
+TEST(a_problem_does_not_wait_for_its_own_rise_since_it_may_end_meanwhile)
+{
+    announce(HEALTH_DLQ, "printer", LEVEL_WARN);
+    begin(HEALTH_PROCESSOR, "down", LEVEL_WARN);
+    pass(10);
+    find("down")->finding.level = LEVEL_CRIT;
+    assert_string_equal(pass(HOLD - 9), "[WARN>CRIT down began]");
+}
