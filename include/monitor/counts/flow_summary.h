@@ -89,11 +89,13 @@ struct flow_summary {
     struct delays delays;                    /* when more than a few orders were late */
     int64_t in_time;                         /* orders in a row that were not late, up to now */
     int64_t late_run, late_run_ms; /* the latest run of late orders, and when its first was made */
-    bool is_simulated;             /* no code of the user's processed the latest processed order */
-    bool is_watched;               /* the tracker watches another consumer group */
-    int64_t taken_ms;              /* of the newest order that such a group has only committed */
-    bool knows_outcome;            /* the journal's lines have the keys outcome and attempts */
-    uint64_t with_whole_second;    /* orders whose timestamp is a whole second */
+    int64_t late_run_end_ms;       /* when its last was made */
+    int64_t relapse_ms;         /* the start of the latest run that came after a clear recovery */
+    bool is_simulated;          /* no code of the user's processed the latest processed order */
+    bool is_watched;            /* the tracker watches another consumer group */
+    int64_t taken_ms;           /* of the newest order that such a group has only committed */
+    bool knows_outcome;         /* the journal's lines have the keys outcome and attempts */
+    uint64_t with_whole_second; /* orders whose timestamp is a whole second */
     struct {
         int64_t at_ms;
         int64_t latency_ms; /* -1: unknown */

@@ -4,6 +4,7 @@
 #include "monitor/health/rules/shared.h"
 
 #include <math.h>
+#include <sys/param.h>
 
 #define LATENCY_MS ((FIGURES_MINUTE + 1) * INT64_C(1000)) /* so old is the oldest latency in p99 */
 
@@ -143,7 +144,7 @@ static struct problem judge_present(const struct figures *f)
     delay = delays_latest(&f->flow->delays, f->now_ms, 0);
     if (!delay.first_ms)
         return problem_halt(f, DELAYED, level, latency_ms);
-    return problem_halt(f, DELAYED, level, f->now_ms - delay.first_ms);
+    return problem_halt(f, DELAYED, level, f->now_ms - MAX(delay.first_ms, f->flow->relapse_ms));
 }
 
 /* True if the period is recent, was no mere moment, and has made orders late. */
@@ -207,6 +208,7 @@ static struct problem judge(const struct figures *f)
 static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
 {
     struct text_buffer latency = format_latency(latency_of(f));
+    bool has_caught_up = p->is_over && f->liveness.hold.reason == HOLD_NONE;
 
     switch ((enum kind)p->kind) {
     case IN_TIME:
@@ -234,15 +236,17 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case WERE_DELAYED:
         strbuf_adds(&w->what, "Orders were delayed");
-        strbuf_adds(&w->cause,
-                    p->is_over ? CAUGHT_UP : "the warning ends when new orders are in time");
+        if (has_caught_up)
+            strbuf_adds(&w->cause, CAUGHT_UP);
+        else if (!p->is_over)
+            strbuf_adds(&w->cause, "the warning ends when new orders are in time");
         break;
     case WAS_OUTAGE:
         strbuf_adds(&w->what, f->flow->log.outage.why);
         if (f->flow->log.outage.count > 1)
             strbuf_adds(&w->what, " at times");
         strbuf_adds(&w->cause, "orders were delayed afterwards");
-        if (p->is_over)
+        if (has_caught_up)
             strbuf_adds(&w->cause, ", but " CAUGHT_UP);
         break;
     }
