@@ -56,6 +56,9 @@ const char *hold_reason_name(enum hold_reason reason);
 /* True for the reasons that stop all orders. The tracker reports them at once. */
 bool hold_stops_all(enum hold_reason reason);
 
+/* True for those of them that are the fault of the handler. */
+bool hold_is_outage(enum hold_reason reason);
+
 /* True if new orders wait for something other than their turn at a handler that works. */
 bool hold_keeps_new_orders(const struct hold *h);
 

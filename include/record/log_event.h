@@ -26,7 +26,7 @@
      * Metadata: See [the metrics in the log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_TRACKER_METRICS, "tracker.metrics", LOG_INFO, "periodic metrics") \
     /* One of the [reasons](alarms.md#processor) `paused`, `journal`, `unreachable` and `failing`
-     * has begun or ended. Without `hold`, the tracker holds no orders any more.
+     * has begun or ended, or `quota` has begun. Without `hold`, no orders are held any more.
      * Metadata: `hold` and `last_hold`, as in [the metrics in the
      * log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_TRACKER_HOLD, "tracker.hold", LOG_INFO, "the reason for holding orders has changed") \

@@ -22,6 +22,11 @@ bool hold_stops_all(enum hold_reason reason)
     return reason >= HOLD_PAUSED && reason <= HOLD_FAILING;
 }
 
+bool hold_is_outage(enum hold_reason reason)
+{
+    return reason == HOLD_UNREACHABLE || reason == HOLD_FAILING;
+}
+
 bool hold_keeps_new_orders(const struct hold *h)
 {
     if (h->reason == HOLD_QUOTA)

@@ -19,6 +19,7 @@ struct tracker_signs {
     int64_t record_ms;    /* the timestamp of the newest record that has a line */
     int64_t backlog_ms;   /* the oldest liveness_backlog of the partitions that have lag */
     int64_t gone_ms;      /* the last sign of a tracker whose process is known to have ended */
+    int64_t refused_ms;   /* of the newest refusal, unless the latest ones are all closed */
     bool is_locked;       /* a process holds the lock of the journal */
     bool is_alone;        /* the files of no other tracker are read */
     bool have_retries_ended; /* each retried order that the metrics list has got its line since */
@@ -31,13 +32,23 @@ enum tracker_run {
     TRACKER_SILENT,
 };
 
+/* Does the log get the lines of a tracker that runs? The best answer is the last. */
+enum log_pulse {
+    PULSE_NO_LOG,
+    PULSE_SILENT, /* it is late, and has had no line for `stale_ms` */
+    PULSE_LATE,   /* two lines of metrics are missing */
+    PULSE_IN_TIME,
+};
+
 struct liveness {
     enum tracker_run run;
+    enum log_pulse pulse;
     int64_t behind_ms; /* what has happened to orders since then may be unknown */
 
     struct hold hold;
-    bool is_hold_guessed;   /* the tracker has not reported it, and it has no `records` */
+    bool is_hold_guessed;   /* the tracker has not reported it, and it may have no `records` */
     bool is_wait_explained; /* by the hold, so a journal that stands still is no further fault */
+    bool are_metrics_past;  /* they show the waits of a run or a hold that has ended since */
     bool is_stuck;          /* records wait, and for a minute none has got its line */
 
     /* The other side of `behind_ms`: the journal is proven to have all records up to then. */
@@ -47,14 +58,11 @@ struct liveness {
 
 struct liveness liveness_judge(const struct tracker_signs *s);
 
-/* True if the last metrics still show the waits of a pause or an outage that has ended. */
-bool liveness_has_just_resumed(const struct tracker_log *log);
-
 /* Takes the times of a partition's latest line and of its record. Returns the second if the record
  * has waited so long that it is part of a backlog, or else 0. */
 int64_t liveness_backlog(int64_t line_ms, int64_t record_ms);
 
-/* Adds a tracker to `run` and `behind_ms` of `all`, which begins with only TRACKER_STOPPED.
+/* Adds a tracker to `run`, `pulse` and `behind_ms` of `all`, which begins as TRACKER_STOPPED.
  * The partitions of a tracker that has ended go to the others, so only the end of all counts. */
 void liveness_add(struct liveness *all, const struct liveness *one);
 

@@ -67,7 +67,8 @@ struct tracker_log {
     struct retry_report retry_report; /* of the same line */
     struct deferred_metrics deferred; /* likewise */
     struct hold_report holds;         /* of that line, or of a later one about them */
-    bool reports_holds;               /* this run does, by its start or by such a report */
+    struct hold interrupted; /* the outage in which an earlier run ended, until a report ends it */
+    bool reports_holds;      /* this run does, by its start or by such a report */
     struct commit_rooms commit_rooms; /* of this run */
     struct pause_report pause;        /* it outlasts a stop */
     int64_t pause_ended_ms;           /* of the last pause that is over; 0: there was none */

@@ -11,6 +11,7 @@ struct gate_queue {
     const struct slot *oldest; /* of those that are the first of their windows; or NULL */
     size_t untried, repeats;   /* those that are ready */
     size_t sleeping;           /* in a backoff, or parked */
+    bool has_due_deferred;     /* a deferred record waits only for its turn */
     bool is_blocked;           /* a window is full behind an order that has failed */
 };
 

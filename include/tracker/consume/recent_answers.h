@@ -17,6 +17,7 @@ struct recent_error {
 struct recent_answers {
     int64_t success_ms;
     int64_t failures;          /* attempts since then */
+    int64_t first_ms, last_ms; /* of those attempts */
     struct recent_error error; /* of the latest failure, also after a success */
     bool is_absent;            /* it was a 429, 502 or 503, as in a deployment */
     bool is_quota;             /* it was the answer of a quota */

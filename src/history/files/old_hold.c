@@ -121,6 +121,17 @@ static bool serves_other_orders(const struct tracker_log *log, const struct clue
     return unread <= r->finished + r->count || log->metrics_ms - r->success_ms < MINUTE_MS;
 }
 
+/* Without retry.keep_trying, the first orders of an outage are refused. Returns since when that has
+ * been all that happened, or 0. */
+static int64_t find_refusing(const struct tracker_signs *s)
+{
+    int64_t success_ms = MAX(s->log->retry_report.success_ms, s->processed_ms);
+
+    if (s->log->keeps_trying || s->refused_ms <= success_ms)
+        return 0;
+    return tracker_log_failing_since(s->log, success_ms, s->now_ms);
+}
+
 void old_hold_guess(struct liveness *l, const struct tracker_signs *s)
 {
     const struct tracker_log *log = s->log;
@@ -130,10 +141,13 @@ void old_hold_guess(struct liveness *l, const struct tracker_signs *s)
         l->hold = hold_of(HOLD_FAILING, log->processor.first_ms, log->processor.why);
     else if (find_failing(s, &c))
         l->hold = hold_of(HOLD_FAILING, find_failing(s, &c), log->retries.why);
+    else if (find_refusing(s))
+        l->hold = hold_of(HOLD_FAILING, find_refusing(s), log->retries.why);
     else if (!log->stopped_ms)
         l->hold = guess_delay(s, &c, l->run == TRACKER_RUNS);
     if (l->hold.reason != HOLD_NONE)
         l->hold.waited_ms = MAX(log->metrics.processor.head_ms, 0);
+    l->is_hold_guessed = true;
     l->hold.is_down = c.is_down;
     l->hold.may_be_deployment = c.is_down && log->may_be_deployment;
     l->hold.is_unanswered = l->hold.reason == HOLD_BUSY && log->metrics.processor.waiting <= 0;

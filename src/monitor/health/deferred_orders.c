@@ -85,8 +85,11 @@ struct commit_rooms deferred_orders_rooms(const struct figures *f)
 
 void deferred_orders_add_count(const struct deferred_metrics *m, struct strbuf *out)
 {
-    strbuf_addf(out, "%s order%s being retried", format_count(m->orders).text,
-                ONE_OR_MANY(m->orders, " is", "s are"));
+    if (m->orders == 0) /* a hold can be newer than the metrics that count its orders */
+        strbuf_adds(out, "Orders are being retried");
+    else
+        strbuf_addf(out, "%s order%s being retried", format_count(m->orders).text,
+                    ONE_OR_MANY(m->orders, " is", "s are"));
 }
 
 static void add_end(const struct deferred_metrics *m, int64_t now_ms, struct strbuf *out)

@@ -5,7 +5,6 @@
 #include <sys/param.h>
 
 #include "base/time_units.h"
-#include "monitor/health/deferred_orders.h"
 #include "monitor/health/retried.h"
 
 #define EVENT_FRESH_MS 60000
@@ -278,6 +277,7 @@ static void add_tracker(struct figures *f, const struct figures *t)
         return;
     f->processor_down_ms = MAX(f->processor_down_ms, t->processor_down_ms);
     f->liveness.is_wait_explained |= t->liveness.is_wait_explained;
+    f->liveness.are_metrics_past |= t->liveness.are_metrics_past;
     f->liveness.is_stuck |= t->liveness.is_stuck;
     f->is_excused |= t->is_excused;
 }
@@ -304,12 +304,6 @@ static int64_t gone_age(const struct figures *f, const struct flow_summary *d)
     return d->has_event && d->newest_ms > end_ms ? -1 : d->events_reader.writer_gone_ms;
 }
 
-/* A tracker that runs would have written a metrics line by now. */
-static bool is_log_late(const struct figures *f)
-{
-    return f->log_interval_ms > 0 && f->log_age_ms > 2 * f->log_interval_ms;
-}
-
 /* A trace has only one lag, which is taken for that of the partitions that it has just read. */
 static bool has_lag(const struct figures *f, const struct figure_partition *p)
 {
@@ -331,6 +325,9 @@ static void take_liveness(struct figures *f, const struct flow_summary *d)
                               .have_retries_ended =
                                   f->retries && f->retries->listed > 0 && !retried_oldest(f)};
 
+    if (f->last_failed_ms > d->processed_ms &&
+        (f->has_dropped || figures_have_open_refusal(f, d->processed_ms + 1)))
+        s.refused_ms = f->last_failed_ms;
     f->gone_age_ms = gone_age(f, d);
     if (f->gone_age_ms >= 0)
         s.gone_ms = MIN(f->now_ms - f->gone_age_ms, MAX(d->log.newest_ms, s.event_ms));
@@ -346,15 +343,8 @@ static void take_liveness(struct figures *f, const struct flow_summary *d)
     /* The rule `processor` then says why no offset advances, and how bad that is. */
     if (f->liveness.is_wait_explained || hold_is_in_grace(&f->liveness.hold, f->now_ms))
         f->lag.is_frozen = false;
-}
-
-/* The journal may show that all retried orders have ended since the tracker's report. */
-static void drop_ended_retries(struct figures *f)
-{
-    if (f->liveness.hold.reason != HOLD_RETRY || f->liveness.hold.waited_ms > 0)
-        return;
-    if (deferred_orders_of(f).orders == 0)
-        f->liveness.hold = (struct hold){0};
+    if (f->liveness.are_metrics_past && d->log.reports_holds)
+        f->lag.is_outpaced = false;
 }
 
 static enum flow_state state_of(const struct figures *f, const struct flow_summary *d)
@@ -362,14 +352,13 @@ static enum flow_state state_of(const struct figures *f, const struct flow_summa
     static const enum flow_state ends[] = {[TRACKER_STOPPED] = FLOW_STOPPED,
                                            [TRACKER_GONE] = FLOW_GONE,
                                            [TRACKER_SILENT] = FLOW_STALE};
-    int64_t stale_ms = f->settings->stale_ms;
-    bool has_log = f->log_age_ms >= 0 && f->log_age_ms < MAX(stale_ms, 2 * f->log_interval_ms);
+    int64_t fresh_ms = f->liveness.pulse > PULSE_SILENT ? EVENT_FRESH_MS : f->settings->stale_ms;
 
     if (f->event_age_ms < 0 && f->log_age_ms < 0)
         return FLOW_WAITING;
     if (f->liveness.run != TRACKER_RUNS)
         return ends[f->liveness.run];
-    if (f->event_age_ms >= 0 && f->event_age_ms < (has_log ? EVENT_FRESH_MS : stale_ms))
+    if (f->event_age_ms >= 0 && f->event_age_ms < fresh_ms)
         return FLOW_LIVE;
     if (f->liveness.is_wait_explained)
         return FLOW_LIVE;
@@ -386,6 +375,7 @@ static void take_silence(struct figures *f, const struct flow_summary *d)
     struct window_sum before = window_sum(&d->window, d->newest_ms, 10);
     bool is_steady = before.busy >= STEADY_SECONDS;
     double rate = before.seconds ? (double)before.records.received / before.seconds : NAN;
+    bool lacks_metrics = f->log_interval_ms > 0 && f->liveness.pulse != PULSE_IN_TIME;
     bool has_later_log =
         f->log_age_ms >= 0 && f->log_age_ms + LIVENESS_SAME_TIME_MS < f->event_age_ms;
 
@@ -395,7 +385,7 @@ static void take_silence(struct figures *f, const struct flow_summary *d)
         return;
     if (!d->has_event || f->event_age_ms < f->settings->silence_ms || !is_steady || has_later_log ||
         f->is_catching_up || f->events_reader.behind + f->log_reader.behind > 0 ||
-        (f->writer == WRITER_THERE && !is_log_late(f)))
+        (f->writer == WRITER_THERE && !lacks_metrics))
         return;
     if (rate * (double)f->event_age_ms >= MISSING_EVENTS * 1000.0) {
         f->silence_ms = f->event_age_ms;
@@ -417,7 +407,6 @@ void figures_take_log(struct figures *f, const struct flow_summary *d)
     if (f->liveness.run != TRACKER_GONE)
         f->gone_age_ms = -1;
     f->state = state_of(f, d);
-    drop_ended_retries(f);
     if (f->state >= FLOW_GONE && f->lag.messages == 0) /* others may have come since */
         f->lag.messages = -1;
     if (f->state >= FLOW_STOPPED) {

@@ -99,7 +99,7 @@ static bool knows_waiting(const struct figures *f, const struct figures *holder)
 {
     if (holder && hold_stops_all(holder->liveness.hold.reason))
         return false;
-    return f->processor.waiting >= 0 && !liveness_has_just_resumed(&f->flow->log);
+    return f->processor.waiting >= 0 && !f->liveness.are_metrics_past;
 }
 
 static void add_handler(struct fields *t, const struct view *v)

@@ -25,6 +25,8 @@ struct gate_queue gate_survey(struct lane *const *lanes, size_t count, const str
         q.untried += s->counts[SLOT_READY] - s->ready_repeats;
         q.repeats += s->ready_repeats;
         q.sleeping += s->counts[SLOT_WAITING] + s->counts[SLOT_PARKED];
+        if (env->deferred.count > 0)
+            q.has_due_deferred |= waitlist_due_ms(lanes[i]->deferred.waitlist) <= env->now_ms;
         if (!first || !needs_handler(first))
             continue;
         if (!q.oldest || first->taken_ms < q.oldest->taken_ms)
@@ -43,11 +45,16 @@ static bool is_throttled(const struct gate_queue *q, const struct lane_env *env)
     return !pace_has_credit(&env->pace, q->untried == 0, env->now_ms);
 }
 
+static bool waits_for_rate(const struct lane_env *env)
+{
+    return env->now_ms < rate_due_ms(&env->pace.rate) && !quota_is_used_up(&env->pace.quota);
+}
+
 static enum hold_reason gate_of_ready(const struct gate_queue *q, const struct lane_env *env)
 {
     size_t limit = pace_limit(&env->pace);
 
-    if (env->now_ms < rate_due_ms(&env->pace.rate) && !quota_is_used_up(&env->pace.quota))
+    if (waits_for_rate(env))
         return HOLD_RATE;
     if (limit > 0 && env->in_flight >= limit)
         return HOLD_BUSY;
@@ -77,6 +84,8 @@ enum hold_reason gate_find(const struct gate_queue *q, const struct lane_env *en
 
     if (q->untried + q->repeats > 0)
         return gate_of_ready(q, env);
+    if (q->has_due_deferred && waits_for_rate(env))
+        return HOLD_RATE;
     if (has_oldest_failed || q->sleeping + env->deferred.count > 0)
         return sleeps_for_quota(q, env) ? HOLD_QUOTA : HOLD_RETRY;
     return q->oldest ? HOLD_BUSY : HOLD_NONE;

@@ -36,7 +36,9 @@ void recent_answers_note_success(struct recent_answers *a, int64_t now_ms)
 void recent_answers_note_failure(struct recent_answers *a, const struct attempt_result *r,
                                  bool does_waiting_help, int64_t now_ms)
 {
-    a->failures++;
+    if (a->failures++ == 0)
+        a->first_ms = now_ms;
+    a->last_ms = now_ms;
     a->error.status = r->status;
     utf8_copy(a->error.text, sizeof(a->error.text), answer_logged_text(r));
     a->is_absent = r->hint == HINT_BUSY || r->hint == HINT_NO_SERVICE;

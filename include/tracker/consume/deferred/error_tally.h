@@ -10,6 +10,7 @@
 
 /* Begins zeroed. */
 struct error_tally {
+    size_t records; /* of all causes */
     struct error_tally_cause {
         uint64_t hash;
         size_t count;

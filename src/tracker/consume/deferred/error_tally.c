@@ -39,14 +39,17 @@ int error_tally_add(struct error_tally *c, const char *error)
         return 0;
     cause->hash = hash;
     cause->count++;
+    c->records++;
     utf8_copy(cause->error, sizeof(cause->error), error);
     return (int)(cause - c->all) + 1;
 }
 
 void error_tally_remove(struct error_tally *c, int cause)
 {
-    if (cause > 0)
-        c->all[cause - 1].count--;
+    if (cause == 0)
+        return;
+    c->all[cause - 1].count--;
+    c->records--;
 }
 
 const char *error_tally_top(const struct error_tally *c)

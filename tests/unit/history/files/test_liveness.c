@@ -92,3 +92,14 @@ TEST(a_run_that_logs_no_metrics_is_not_judged_by_the_report_of_the_run_before)
     assert_int_equal(liveness_judge(&s).hold.reason, HOLD_FAILING);
     assert_true(liveness_judge(&s).is_hold_guessed);
 }
+
+TEST(a_hold_does_not_explain_a_much_longer_wait_of_another_record)
+{
+    struct tracker_signs s = running(5);
+
+    logged.holds.present = (struct hold){.reason = HOLD_RATE, .waited_ms = 70000};
+    logged.metrics.processor.head_ms = 70000;
+    assert_true(liveness_judge(&s).is_wait_explained);
+    logged.metrics.processor.head_ms = 130000;
+    assert_false(liveness_judge(&s).is_wait_explained);
+}

@@ -34,6 +34,7 @@ enum trouble {
     LONG_QUOTA,    /* likewise, and each answer asks for a wait of a minute */
     SMALL_QUOTA,   /* 20 requests pass in each minute, and the others wait for the next */
     QUOTA_503,     /* likewise, with 503 */
+    ASKS_TO_WAIT,  /* all get 503, with a wait of a minute */
     MAINTENANCE,   /* a person has paused the trackers */
     TWO_TROUBLES,  /* the provider is down for the first tracker, and the second one's is slow */
     SLOW,          /* each takes two seconds, two at a time */
@@ -110,6 +111,10 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
         answer.is_over_quota = false;
         answer.status = 503;
         answer.text = "answered 503";
+    } else if (trouble == ASKS_TO_WAIT) {
+        answer = over_quota(MINUTE_MS);
+        answer.is_over_quota = false;
+        answer.text = "answered 503";
     } else if (trouble == BAD_RELEASE) {
         answer.kind = ATTEMPT_REJECT;
         answer.text = "answered 400: vat_id is required";
@@ -148,12 +153,24 @@ static void follow_log(void *self, const struct log_entry *entry)
         feed_log_entry(t->summary, t->world->clock.wall, entry);
 }
 
+static void begin_run(int number)
+{
+    struct world *w = trackers[number].world;
+    const char *keep_trying = w->policy.lane.keep_trying_ms ? "6h" : NULL;
+
+    log_with(&w->log_port, EVENT_TRACKER_STARTED, NULL, LOG_TEXT("processor", "http"),
+             LOG_JSON("reports_holds", is_old ? "false" : "true"),
+             LOG_TEXT_IF_ANY("keep_trying", keep_trying));
+    world_begin(w);
+    fake_source_assign(&w->source, number, tracker_count == 1 ? 1 : number);
+    world_settle(w);
+}
+
 static void start_tracker(int number, bool keeps_trying)
 {
     static const char *const paths[ORDER_PATH_COUNT] = {
         [ORDER_PATH_ID] = "id", [ORDER_PATH_TIME] = "at"};
     struct tracker *t = &trackers[number];
-    const char *keep_trying = keeps_trying ? "6h" : NULL;
     struct world *w;
 
     *t = (struct tracker){.summary = flow_summary_new(10, 10)};
@@ -168,17 +185,27 @@ static void start_tracker(int number, bool keeps_trying)
     w->policy.lane.window = 256;
     w->policy.lane.max_in_flight = (size_t)(2 / tracker_count);
     w->policy.lane.retry.initial_delay_ms = 100;
-    w->policy.lane.keep_trying_ms = keeps_trying ? 6 * HOUR_MS : 0;
+    if (keeps_trying)
+        world_keep_trying(w, 6 * HOUR_MS);
+    w->policy.topic_partitions = 2;
     w->policy.max_buffered_bytes = 64 << 20;
     w->processor.decide = decide;
     w->log_port = (struct log){.write = follow_log, .self = t};
     now_ms = w->clock.wall;
-    log_with(&w->log_port, EVENT_TRACKER_STARTED, NULL, LOG_TEXT("processor", "http"),
-             LOG_JSON("reports_holds", is_old ? "false" : "true"),
-             LOG_TEXT_IF_ANY("keep_trying", keep_trying));
-    world_begin(w);
-    fake_source_assign(&w->source, number, tracker_count == 1 ? 1 : number);
-    world_settle(w);
+    begin_run(number);
+}
+
+static void restart(int number)
+{
+    struct world *w = trackers[number].world;
+
+    consume_stop(&w->c);
+    world_run_to_end(w, MINUTE_MS);
+    world_end(w);
+    fake_source_leave(&w->source);
+    log_with(&w->log_port, EVENT_TRACKER_STOPPED, NULL, LOG_INT("uptime_seconds", 1));
+    now_ms = w->clock.wall;
+    begin_run(number);
 }
 
 static void place(void)
@@ -586,6 +613,76 @@ TEST(retrying_orders_do_not_hide_that_the_rate_holds_them_back)
     assert_has(leading_text(), "they share processor.max_rate with a backlog");
 }
 
+TEST(the_errors_of_a_quota_never_lead)
+{
+    open_shop(1, true);
+    for (int i = 0; i < 100; i++)
+        place();
+    for (int i = 0; i < 20; i++) {
+        live(ASKS_TO_WAIT, 1);
+        assert_lacks(leading_text(), "reports an error");
+    }
+}
+
+TEST(no_alarm_about_waiting_orders_outlasts_them)
+{
+    static const enum trouble troubles[] = {SLOW, DEPLOYMENT, MAINTENANCE};
+
+    for (int i = 0; i < 6; i++) {
+        open_shop(1, i % 2);
+        live(troubles[i / 2], 121);
+        live(NONE, 6);
+        assert_null(figures_holder(&figures));
+        assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_OK);
+        assert_int_equal(figures.health.findings[HEALTH_PROGRESS].level, LEVEL_OK);
+        close_shop(NULL);
+    }
+}
+
+TEST(a_second_delay_is_not_dated_from_the_first)
+{
+    int64_t began_ms;
+
+    open_shop(1, false);
+    live(SLOW, 40);
+    live(NONE, 25);
+    began_ms = now_ms;
+    live(SLOW, 20);
+    assert_has(figures.health.findings[HEALTH_LATENCY].text, "Orders are delayed");
+    assert_in_range(figures.health.findings[HEALTH_LATENCY].since_ms, began_ms, began_ms + 2000);
+}
+
+/* ---- a restart ---- */
+
+TEST(only_a_success_ends_an_outage_and_no_restart_does)
+{
+    int64_t began_ms;
+
+    open_shop(1, true);
+    began_ms = now_ms;
+    live(DATABASE_DOWN, 45);
+    for (int i = 0; i < 30; i++) {
+        if (i % 15 == 0)
+            restart(0);
+        assert_int_equal(live(DATABASE_DOWN, 1), LEVEL_CRIT);
+        assert_in_range(figures.health.findings[HEALTH_PROCESSOR].since_ms, began_ms - 1000,
+                        began_ms + 1000);
+        assert_null(notes_find(&figures.health.notes, NOTE_PAST_DELAY));
+    }
+    restart(0);
+    assert_true(live(NONE, 20) < LEVEL_CRIT);
+}
+
+TEST(the_growing_lag_of_the_run_before_is_no_alarm)
+{
+    open_shop(1, true);
+    live(SLOW, 70);
+    assert_int_equal(figures.health.findings[HEALTH_PROGRESS].level, LEVEL_WARN);
+    restart(0);
+    live(NONE, 5);
+    assert_int_equal(figures.health.findings[HEALTH_PROGRESS].level, LEVEL_OK);
+}
+
 /* ---- two trackers ---- */
 
 static int count_of(const char *text, const char *part)
@@ -750,4 +847,25 @@ TEST(a_problem_whose_end_is_held_back_is_not_called_open)
     live(NONE, 60);
     assert_has(chat.data, "The tracker was killed");
     assert_lacks(chat.data, "orders wait to be processed");
+}
+
+TEST(only_the_same_trouble_has_gone_wrong_again)
+{
+    for (int i = 0; i < 2; i++) {
+        open_shop(1, true);
+        live(DATABASE_DOWN, 60);
+        live(NONE, 60);
+        live(i ? DATABASE_DOWN : SMALL_QUOTA, 120);
+        assert_int_equal(count_of(chat.data, "gone wrong again"), i);
+        close_shop(NULL);
+    }
+}
+
+TEST(an_all_clear_names_a_quota_that_has_just_begun)
+{
+    open_shop(1, true);
+    live(DATABASE_DOWN, 60);
+    live(NONE, 22);
+    live(LONG_QUOTA, 12);
+    assert_has(chat.data, "Orders are processed again / Note: Some orders wait");
 }

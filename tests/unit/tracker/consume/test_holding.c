@@ -68,13 +68,14 @@ TEST(an_outage_and_its_end_are_reported_at_once_and_leave_nothing_in_later_lines
     assert_int_equal(r.present.status, 500);
     assert_string_equal(r.present.error, "no database");
     w->processor.otherwise = works;
-    world_run_for(w, 3000);
+    while (w->c.env.successes == 0)
+        world_run_for(w, 1);
     r = reported(w, EVENT_TRACKER_HOLD);
     assert_int_equal(r.ended.reason, HOLD_FAILING);
     assert_in_range(r.ended.until_ms - r.ended.since_ms, 2000, 6000);
     world_run_for(w, 2 * MINUTE_MS);
     assert_null(strstr(fake_log_last(&w->log, EVENT_TRACKER_METRICS)->fields, "hold"));
-    assert_int_equal(fake_log_count(&w->log, EVENT_TRACKER_HOLD), 2);
+    assert_int_equal(fake_log_count(&w->log, EVENT_TRACKER_HOLD), 3); /* one for the last retry */
 }
 
 TEST(a_pause_outranks_the_journal_which_outranks_the_handler)
@@ -102,7 +103,7 @@ TEST(a_429_is_a_quota_until_no_order_has_passed_for_two_minutes)
     assert_int_equal(h.status, 429);
     assert_true(h.until_ms > w->clock.wall);
     assert_int_equal(after(w, 100000).since_ms, h.since_ms);
-    assert_int_equal(fake_log_count(&w->log, EVENT_TRACKER_HOLD), 0);
+    assert_int_equal(fake_log_count(&w->log, EVENT_TRACKER_HOLD), 1);
     assert_int_equal(after(w, 20000).reason, HOLD_FAILING);
 }
 
@@ -174,4 +175,61 @@ TEST(the_wait_of_a_pause_does_not_make_the_handler_busy)
     assert_int_equal(after(w, 2 * MINUTE_MS + 500).reason, HOLD_PAUSED);
     world_pause(w, 0);
     assert_int_equal(after(w, 2000).reason, HOLD_NONE);
+}
+
+TEST(a_429_that_names_an_hour_is_no_quota_for_so_long)
+{
+    world_keep_trying(*state, 6 * HOUR_MS);
+    begin(*state, asks_to_wait(429, HOUR_MS), 100);
+    assert_int_equal(after(*state, 140000).reason, HOLD_FAILING);
+}
+
+/* An earlier run has deferred the first `count` orders, five minutes ago. */
+static void begin_after_run(struct world *w, struct fake_answer answer, int count)
+{
+    struct deferred_set set = {0};
+
+    world_keep_trying(w, HOUR_MS);
+    world_add_orders(w, 0, count);
+    for (int i = 0; i < count; i++)
+        deferred_set_change(&set, (struct deferred_offset){i, w->clock.wall - 5 * MINUTE_MS});
+    world_inherit(w, 0, count, &set);
+    deferred_set_release(&set);
+    begin(w, answer, 0);
+}
+
+TEST(inherited_orders_and_the_share_of_other_trackers_count_for_an_outage)
+{
+    static const struct {
+        int partitions, inherited, fresh;
+        enum hold_reason reason;
+    } cases[] = {
+        {1, 0, 19, HOLD_RETRY}, {2, 0, 9, HOLD_RETRY},  {2, 0, 10, HOLD_FAILING},
+        {50, 0, 4, HOLD_RETRY}, {1, 40, 4, HOLD_RETRY}, {1, 40, 5, HOLD_FAILING},
+        {1, 3, 5, HOLD_RETRY},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct world *w = *state;
+
+        w->policy.topic_partitions = cases[i].partitions;
+        begin_after_run(w, fails, cases[i].inherited);
+        world_add_orders(w, 0, cases[i].fresh);
+        if (after(w, 21000).reason != cases[i].reason)
+            fail_msg("case %zu", i);
+        world_tear_down(state);
+        world_set_up(state);
+    }
+}
+
+TEST(inherited_orders_that_only_wait_for_the_rate_are_not_blamed_on_an_error)
+{
+    struct world *w = *state;
+
+    begin_after_run(w, fails, 60);
+    w->c.env.pace.rate.gap_us = 3000000;
+    world_run_for(w, 4000);
+    w->processor.otherwise = works;
+    for (int i = 0; i < 15; i++)
+        assert_int_equal(after(w, 10000).reason, HOLD_RATE);
 }
