@@ -64,6 +64,8 @@ static int check_store(const struct monitor *m, struct err *e)
         return -1;
     if (needs_trace(m) && !m->figures.services)
         return report_no_trace(m, e);
+    if (monitor_has_trait(m, NEEDS_WATCHER) && store_check_watcher(m->store, e) < 0)
+        return -1;
     if (!monitor_has_trait(m, NEEDS_JOURNALS))
         return 0;
     if (trackers_check(&m->trackers, is_kept ? "--index" : "search for orders", e) < 0)
@@ -121,6 +123,10 @@ static void report_gaps(const struct monitor *m, const struct err *e)
         fprintf(stderr, "monitor: %s\n", status->dismissals.text);
     if (status->actions.kind != ERR_NONE)
         fprintf(stderr, "monitor: %s\n", status->actions.text);
+    if (store_lacks_watcher(m->store) && e->kind == ERR_NONE && !monitor_has_trait(m, IGNORES_LAG))
+        fputs("monitor: only the group's watcher knows what other trackers and people have done "
+              "since\n",
+              stderr);
     if (m->figures.completeness.is_recent_only)
         fputs("monitor: with --no-history, only the latest orders are counted\n", stderr);
     if (status->bad_lines > 0)

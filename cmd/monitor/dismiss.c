@@ -131,6 +131,25 @@ static void add_result(const struct options *o, const char *noun, int64_t count,
                 o->reopen ? "" : "; --reopen instead of --dismiss takes this back");
 }
 
+/* The refusals belong to the watcher, but only a tracker knows which events are unconfirmed. */
+static int change_without_watcher(const struct monitor *m, const struct inbox *box,
+                                  struct action what, int64_t assumed, struct err *e)
+{
+    int64_t open = store_answers(m->store)->inbox.unconfirmed;
+    LOCAL_STRBUF out = {0};
+
+    if (assumed == 0)
+        return store_check_watcher(m->store, e);
+    if (action_write_assumptions(m->store, box, what, e) < 0)
+        return -1;
+    add_result(m->options, "unconfirmed event", assumed, open, &out);
+    if (standard_print(&out, e) < 0)
+        return -1;
+    if (box->refusals.count > 0 && store_check_watcher(m->store, e) < 0)
+        return err_wrap(e, "the refusals are unchanged");
+    return 0;
+}
+
 int dismiss_run(struct monitor *m, struct err *e)
 {
     const struct options *o = m->options;
@@ -147,6 +166,10 @@ int dismiss_run(struct monitor *m, struct err *e)
     LOCAL_PLAN_RESULT result = {0};
     int rc;
 
+    if (store_lacks_watcher(m->store)) {
+        hash_table_release(&matches.values);
+        return change_without_watcher(m, box, what, assumed, e);
+    }
     name_unmatched(m, box, &matches);
     rc = change_refusals(m, box, what, assumed > 0, &result, e);
     already_sent_write(&result.late, "monitor: ", &warning);

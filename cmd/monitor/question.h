@@ -38,6 +38,7 @@ enum question_trait {
     NEEDS_DISMISSALS = 1 << 1,
     NEEDS_TRACE = 1 << 2,
     NEEDS_KEPT_STORE = 1 << 3,
+    NEEDS_WATCHER = 1 << 12, /* if the trackers have one: see store_lacks_watcher */
 
     /* It answers, but the exit status is 1 if the history has a hole. */
     FAILS_WITH_HOLE = 1 << 4,

@@ -61,6 +61,10 @@ static void serve(struct site *site, const struct httpd_request *r, const char *
     int days = 0;
 
     monitor_take(m);
+    if ((q->filters & FOR_REFUSALS) && store_check_watcher(m->store, &e) < 0) {
+        httpd_refuse(answer, 409, e.text);
+        return;
+    }
     if (q->filters && list_request_read(&list, site, r, purpose, m->figures.now_ms, &e) < 0) {
         httpd_refuse(answer, 400, e.text);
         return;

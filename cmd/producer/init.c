@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "base/stop.h"
+#include "kafka/action_topic.h"
 #include "kafka/kafka_admin.h"
 #include "text/plural.h"
 
@@ -33,6 +34,23 @@ static int report_topics(const struct kafka_cluster *cluster, bool is_quiet, str
     return 0;
 }
 
+/* No tracker with that setting starts without this topic, so here its lack is a failure. */
+static int prepare_actions(const struct config *cfg, bool is_quiet, struct err *e)
+{
+    struct err why = {0};
+    int created;
+
+    if (!*cfg->tracker.actions_topic || config_is_trace(cfg))
+        return 0;
+    created = action_topic_prepare(cfg, &why);
+    if (created < 0)
+        return err_set(e, ERR_RUNTIME, "tracker.actions_topic: %s", why.text);
+    if (!is_quiet)
+        printf("topic %s: %s\n", cfg->tracker.actions_topic,
+               created ? "created, 1 partition" : "exists");
+    return 0;
+}
+
 int init_run(const struct config *cfg, const struct options *o, const struct log *log,
              struct err *e)
 {
@@ -45,7 +63,7 @@ int init_run(const struct config *cfg, const struct options *o, const struct log
     rc = kafka_admin_reach(admin, o->timeout_ms, false, &cluster, e);
     kafka_admin_close(admin);
     if (rc == 0)
-        return report_topics(&cluster, o->quiet, e);
+        return report_topics(&cluster, o->quiet, e) < 0 ? -1 : prepare_actions(cfg, o->quiet, e);
     if (stop_count() > 0)
         return err_wrap(e, "%s: stopped", cfg->kafka.broker);
     return err_wrap(e, "%s within %" PRId64 " ms", cfg->kafka.broker, o->timeout_ms);

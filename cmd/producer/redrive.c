@@ -144,14 +144,20 @@ static int ask(struct redrive_job search, struct redrive_policy *policy,
     return stop_count() > 0 ? err_set(e, ERR_RUNTIME, "stopped; nothing was sent") : rc;
 }
 
-static int prepare(const struct redrive_job *job, struct redrive_policy *policy, struct edit *edit,
+static int prepare(struct redrive_job *job, struct redrive_policy *policy, struct edit *edit,
                    struct questions *questions, struct err *e)
 {
     if (check_options(job->cfg, job->options, e) < 0)
         return -1;
     if (job->options->edit && prepare_edit(*job, policy, edit, e) < 0)
         return -1;
-    return options_will_ask(job->options) ? ask(*job, policy, questions, e) : 0;
+    job->follows_search = job->options->edit;
+    if (!options_will_ask(job->options))
+        return 0;
+    if (ask(*job, policy, questions, e) < 0)
+        return -1;
+    job->follows_search = true;
+    return 0;
 }
 
 int redrive_run(const struct config *cfg, const struct options *o, const struct log *log,

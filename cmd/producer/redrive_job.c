@@ -31,6 +31,36 @@ static int await_turn(struct redrive_job *job, struct err *e)
     return 0;
 }
 
+/* Only a tracker's own journal has copies of the records, so named ones may be sent from there. */
+static int check_without_watcher(const struct options *o, struct strbuf *warning, struct err *e)
+{
+    bool names_records =
+        selection_uses(&o->selection, SELECT_ORDER) || selection_uses(&o->selection, SELECT_PLACE);
+
+    if (!o->from_journal)
+        return err_set(e, ERR_RUNTIME, "nothing was sent: " INBOX_GO_TO_WATCHER);
+    if (!names_records || !(o->ask || o->dry_run))
+        return err_set(e, ERR_RUNTIME,
+                       "nothing was sent: with tracker.actions_topic, --from-journal needs --ask, "
+                       "and --order or --refusals; the group's watcher lists the open refusals");
+    strbuf_adds(warning, "warning: only the group's watcher knows whether these orders are closed, "
+                         "outdated or sent already\n");
+    return 0;
+}
+
+static int check_other_trackers(const struct redrive_job *job, struct err *e)
+{
+    LOCAL_STRBUF warning = {0};
+
+    if (history_lacks_watcher(job->history) && check_without_watcher(job->options, &warning, e) < 0)
+        return -1;
+    if (job->options->skip_outdated)
+        history_warn_of_partitions(job->history, &warning);
+    if (warning.len > 0 && !job->follows_search)
+        fprintf(stderr, "producer: %s", warning.data);
+    return 0;
+}
+
 static int open_journal(struct redrive_job *job, struct redrive_policy *policy, struct err *e)
 {
     const struct options *o = job->options;
@@ -38,6 +68,8 @@ static int open_journal(struct redrive_job *job, struct redrive_policy *policy, 
 
     job->history = history_open(job->cfg, &o->events);
     if ((!o->dry_run && await_turn(job, e) < 0) || history_read(job->history, &o->selection, e) < 0)
+        return -1;
+    if (check_other_trackers(job, e) < 0)
         return -1;
     can_record = history_check_actions(job->history, o->dry_run, &job->unrecorded) == 0;
     if (!can_record && policy->must_save)

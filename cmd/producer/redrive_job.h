@@ -22,6 +22,7 @@ struct redrive_job {
     struct strbuf group;          /* that has the progress */
     struct trace_settings topics; /* that a running trace has taken up */
     struct err unrecorded;        /* why the sends cannot be recorded at all */
+    bool follows_search;          /* a dry job has given the warnings about the journals */
     bool has_warned;              /* about that */
 
     struct kafka_sink *kafka;

@@ -54,7 +54,7 @@ static void set_locale_of_command(void)
         setenv("LANG", "C.UTF-8", 1);
 }
 
-/* A tracker that watches writes nothing to Kafka, and reads in a group of its own. */
+/* A tracker that watches creates no topic, and reads in a group of its own. */
 static void complete_watch(struct config *cfg)
 {
     struct strbuf group = {0};

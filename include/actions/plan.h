@@ -47,7 +47,7 @@ struct plan_preview {
     int64_t records;      /* of a send: fewer if several services have refused one record */
     int64_t gone;         /* ticked refusals that are no longer open */
     int64_t events;       /* that it would give up or retry; of a closing, the unfinished ones */
-    bool may_miss_events; /* a closing finds none to give up, but their lines may be deleted */
+    bool may_miss_events; /* a closing cannot give up all: `text` says why */
     int64_t outdated;
     int64_t earlier;             /* refusals that `with_earlier` adds, or would add */
     int64_t doubts[DOUBTS];      /* records, whether they are left out or not */

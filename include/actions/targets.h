@@ -2,19 +2,22 @@
 
 #include "history/files/tracker_log.h"
 #include "history/store/store.h"
+#include "journal/relay_file.h"
 
 /* The trackers to which an action goes: one for each journal, as its state file and the end of its
- * log describe it. Watchers and traces take no actions, and are left out. The store only names the
- * files, and need not be open. Texts that are appended are safe to print. */
+ * log describe it. A watcher with tracker.actions_topic passes actions on to its group. Other
+ * watchers and traces are left out. The store only names the files, and need not be open. Texts
+ * that are appended are safe to print. */
 
 struct target {
     size_t number;       /* of its journal in the store */
     const char *journal; /* the path */
     const char *log;     /* likewise; NULL: it has none */
     const char *group;   /* its consumer group */
-    bool runs;           /* nothing says that it has ended */
-    bool has_command;    /* as its handler */
-    bool lacks_lines;    /* it has deleted files that its deferred events needed */
+    enum relay_role role;
+    bool runs;        /* nothing says that it has ended */
+    bool has_command; /* as its handler */
+    bool lacks_lines; /* it has deleted files that its deferred events needed */
     bool is_behind;
     struct tracker_log known;
 };
@@ -48,6 +51,14 @@ int targets_check_dead_letters(const struct targets *t, struct err *e);
 
 /* Returns when the pause of a running tracker ends, or 0 if none is paused. */
 int64_t targets_paused_until(const struct targets *t, int64_t now_ms);
+
+bool targets_have_role(const struct targets *t, enum relay_role role);
+
+/* Returns the time of the newest line for one of them that shares its actions, or 0. */
+int64_t targets_newest_shared_ms(const struct targets *t);
+
+/* Appends the warning for a redrive that relies on these journals alone to find outdated events. */
+void targets_warn_of_outdated(const struct targets *t, struct strbuf *out);
 
 /* Appends a warning for each group of which other trackers have partitions. */
 void targets_warn_of_partitions(const struct targets *t, struct strbuf *out);

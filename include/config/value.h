@@ -30,6 +30,7 @@ int value_check_duration(const char *text, struct err *e);
 
 /* Accepts a valid name of a Kafka topic: 1 to 249 of a-z A-Z 0-9 . _ - but not "." or "..". */
 int value_check_topic(const char *text, struct err *e);
+int value_check_optional_topic(const char *text, struct err *e);
 
 /* Accepts one or more of [protocol://]host[:port], comma-separated. */
 int value_check_brokers(const char *text, struct err *e);

@@ -14,14 +14,14 @@
 /* Set `journal` and `log`, which are borrowed, and zero the rest. */
 struct action_feed {
     const char *journal;
-    const struct log *log;
-    int64_t due_ms;     /* of the next look; 0 before the first one */
-    uint64_t version;   /* see action_file_version */
-    struct stat file;   /* as it was read last */
-    int64_t offset;     /* after the last line that was read */
-    struct strbuf tail; /* the last bytes before it */
-    bool is_edited;     /* the next look reads the whole file */
-    bool has_failed;    /* the file cannot be read, as logged */
+    const struct log *log; /* may be NULL */
+    int64_t due_ms;        /* of the next look; 0 before the first one */
+    uint64_t version;      /* see action_file_version */
+    struct stat file;      /* as it was read last */
+    int64_t offset;        /* after the last line that was read */
+    struct strbuf tail;    /* the last bytes before it */
+    bool is_edited;        /* the next look reads the whole file */
+    bool has_failed;       /* the file cannot be read, as logged */
 };
 
 void action_feed_release(struct action_feed *f);
@@ -29,3 +29,6 @@ void action_feed_release(struct action_feed *f);
 /* Brings `d` up to date, unless it has just done so. The first call ignores all retries. What
  * cannot be read is logged, and changes nothing. `now_ms` is monotonic. */
 void action_feed_read(struct action_feed *f, struct directives *d, int64_t now_ms);
+
+/* The same, even if it has just done so. Returns true if `d` now has all lines of the file. */
+bool action_feed_catch_up(struct action_feed *f, struct directives *d, int64_t now_ms);

@@ -11,6 +11,7 @@ int kafka_left_ms(int64_t deadline);
 /* Makes a consumer for a few questions, of any thread. It logs nothing: only the flow thread may
  * write to the log. Takes `conf`, which may be NULL with `e`. Returns NULL with `e` on an error. */
 rd_kafka_t *kafka_helper_new(rd_kafka_conf_t *conf, struct err *e);
+rd_kafka_t *kafka_helper_new_producer(rd_kafka_conf_t *conf, struct err *e);
 
 /* Makes such a consumer that asks for the commits of `group`, or reads partitions that it assigns
  * to itself, and never joins. Returns NULL with `e`. */

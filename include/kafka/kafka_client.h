@@ -68,6 +68,9 @@ bool kafka_client_has_failed(const struct kafka_client *c);
 rd_kafka_event_t *kafka_client_await(struct kafka_client *c, rd_kafka_queue_t *queue,
                                      int64_t deadline);
 
+/* Returns the error in the answer to a request for one new topic, with the text in `why`. */
+rd_kafka_resp_err_t kafka_client_read_creation(rd_kafka_event_t *answer, char *why, size_t size);
+
 /* Creates a topic with the partitions and replication factor of the settings; with `is_dry` the
  * broker only checks the request. Waits like kafka_client_await. Returns 0, or the error with the
  * broker's text in `why`, which is "" when no answer came. */

@@ -55,6 +55,9 @@ bool kafka_source_take_cluster(const struct kafka_source *s, char *id, size_t si
  * source. Change that text then, before the next turn: or the two replace each other for ever. */
 bool kafka_source_take_fenced(struct kafka_source *s);
 
+/* Copies the id that the group has given to this tracker, or "" while it has none. */
+void kafka_source_member_id(const struct kafka_source *s, char *id, size_t size);
+
 /* Commits the stored offsets and leaves the group; waits up to about `timeout_ms`. Returns 0, or -1
  * when the broker did not answer in time: the last offsets may not be committed, and their records
  * would be processed again. Then the client's memory may stay in use until the process ends, which

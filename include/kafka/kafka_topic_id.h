@@ -18,3 +18,7 @@ bool kafka_topic_id_read(int level, const char *text);
 
 /* True from the moment on when a topic of any client in this process was replaced. */
 bool kafka_topic_id_has_changed(void);
+
+/* The same, but not for the topic that was set apart. Name that one before any client exists. */
+bool kafka_topic_id_may_concern_orders(void);
+void kafka_topic_id_set_apart(const char *topic);

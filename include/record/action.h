@@ -40,6 +40,7 @@ struct action {
     int64_t at_ms;
     const char *by, *note;
     bool is_name_typed; /* nothing has checked `by` */
+    bool is_received;   /* it was written on another machine: see tracker.actions_topic */
     const char *id;     /* of the order */
 
     /* Of an action about a refused record. For the places, see dismissal_place. */
@@ -95,6 +96,20 @@ int action_check(struct action *a, size_t note_max, struct err *e);
 
 /* Appends the line and its newline. */
 void action_write(const struct action *a, struct strbuf *out);
+
+/* Reads a line of either file. The texts of `a` point into it. Returns 1, 0 for a kind that this
+ * version does not know, or -1 if the line is damaged or NULL. */
+struct cJSON;
+int action_read(const struct cJSON *line, struct action *a);
+
+enum action_file action_file_of(enum action_kind kind);
+
+/* False if this text is certainly no line for the tracker. Most lines are those of redrives, and
+ * parsing them all would take seconds. */
+bool action_may_be_for_tracker(const char *line, size_t len);
+
+/* Returns a hash that all copies of an action share, even after its note was edited. */
+uint64_t action_identity(const struct action *a);
 
 /* Returns a copy with all its texts in the arena; NULL for NULL. */
 const struct action *action_copy(const struct action *a, struct arena *arena);

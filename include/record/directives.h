@@ -16,6 +16,12 @@ struct directive_record {
     int64_t partition, offset, timestamp_ms;
 };
 
+/* The deferred records that some lines have hit. */
+struct directive_hits {
+    int64_t given_up;
+    int64_t retried;
+};
+
 /* Set `group` and `topic`, which are borrowed, and zero the rest. */
 struct directives {
     const char *group, *topic;

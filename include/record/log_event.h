@@ -302,7 +302,7 @@
     /* A member has joined or left the tracker's group, or the group that it watches.
      * Metadata: `others` (the names of the other members). */ \
     ROW(EVENT_GROUP_MEMBERS, "group.members", LOG_INFO, "other members of the group have changed") \
-    /* See [Watch a group](operations.md#watch-a-group).
+    /* See [Watch a group](machines.md#watch-a-group).
      * Metadata: `watched`, as in [the metrics in the log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_GROUP_CHECKED, "group.checked", LOG_INFO, \
         "the state of the watched group has changed") \
@@ -378,6 +378,36 @@
      * Metadata: `path`, `lines` (their number). */ \
     ROW(EVENT_ACTIONS_SKIPPED, "actions.skipped", LOG_WARN, \
         "cannot use some lines in the file of actions") \
+    /* A pause, a resume, a give-up or a retry is in `tracker.actions_topic`. A watcher repeats the
+     * line while the trackers answer. The monitor waits for it.
+     * Metadata: `newest` (the timestamp of the newest such action). A watcher adds `members` (their
+     * number), `answered`, `paused` (how many of these are), `silent` (who has not answered, or why
+     * that is unknown), and `given_up` and `retried` as in `actions.read`. */ \
+    ROW(EVENT_RELAY_SENT, "relay.sent", LOG_INFO, "Kafka has an action for the other trackers") \
+    /* A tracker that starts waits, and one that runs goes on. Both keep trying.
+     * Remedy: Correct what `error` reports. `tracker --preflight` checks the topic.
+     * Metadata: `relay`, as in [the metrics in the log](metrics.md#metrics-in-the-log), and
+     * `remedy`. */ \
+    ROW(EVENT_RELAY_UNAVAILABLE, "relay.unavailable", LOG_WARN, \
+        "actions cannot be shared through tracker.actions_topic") \
+    /* This ends `relay.unavailable`.
+     * Metadata: `relay`. */ \
+    ROW(EVENT_RELAY_AVAILABLE, "relay.available", LOG_INFO, "actions are shared again") \
+    /* The tracker reads the new topic from its beginning. A new tracker does not learn of the
+     * actions that were in the old one.
+     * Remedy: If the group is paused, repeat the pause.
+     * Metadata: `relay`, `remedy`. */ \
+    ROW(EVENT_RELAY_RECREATED, "relay.recreated", LOG_WARN, "the topic of actions was recreated") \
+    /* The records have the key of this group, but are damaged or too large.
+     * Remedy: Find out which other program writes to the topic.
+     * Metadata: `records` (their number), `offset` (of the last one). */ \
+    ROW(EVENT_RELAY_SKIPPED, "relay.skipped", LOG_WARN, \
+        "skipped some records in the topic of actions") \
+    /* If the file is damaged, the tracker sends and reads all actions again. If it is from another
+     * cluster, group or topic of orders, the existing actions are not sent.
+     * Metadata: `path`. */ \
+    ROW(EVENT_RELAY_RESET, "relay.reset", LOG_WARN, \
+        "the positions in the topic of actions do not apply") \
     /* Remedy: `monitor --resume` ends the pause sooner.
      * Metadata: `until`, `by`. */ \
     ROW(EVENT_TRACKER_PAUSED, "tracker.paused", LOG_INFO, "paused, no attempt begins") \

@@ -189,6 +189,11 @@ int value_check_topic(const char *text, struct err *e)
                    value_quote(text).text, TOPIC_MAX_BYTES);
 }
 
+int value_check_optional_topic(const char *text, struct err *e)
+{
+    return *text ? value_check_topic(text, e) : 0;
+}
+
 /* Returns true if the text is [protocol://]host[:port], with a protocol of Kafka. An IPv6
  * address is in brackets; no other host contains a colon. */
 static bool is_broker(const char *text)

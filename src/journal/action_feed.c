@@ -29,17 +29,6 @@ void action_feed_release(struct action_feed *f)
 
 /* ---- lines ---- */
 
-static bool has(const char *line, size_t len, const char *text)
-{
-    return memmem(line, len, text, strlen(text)) != NULL;
-}
-
-/* Most lines are those of redrives. Parsing them would hold up the orders for seconds. */
-static bool may_be_for_tracker(const char *line, size_t len)
-{
-    return has(line, len, "\"retry.") || has(line, len, "\"tracker.");
-}
-
 /* Returns how many of the lines are damaged. */
 static size_t add_lines(const struct reading *r, const char *text, size_t len)
 {
@@ -60,7 +49,7 @@ static size_t add_block(struct reading *r, struct line_reader *block)
     size_t len, taken;
 
     while (line_reader_next(block, &line, &len)) {
-        if (!may_be_for_tracker(line, len))
+        if (!action_may_be_for_tracker(line, len))
             continue;
         strbuf_add(&ours, line, len);
         strbuf_addc(&ours, '\n');
@@ -163,10 +152,18 @@ void action_feed_read(struct action_feed *f, struct directives *d, int64_t now_m
         return;
     f->version = version;
     error = read_file(f, &r, action_file_path(f->journal, FILE_OF_ACTIONS, &path));
-    if ((error && !f->has_failed) || r.damaged > 0)
+    if (f->log && ((error && !f->has_failed) || r.damaged > 0))
         log_with(f->log, EVENT_ACTIONS_SKIPPED, error, LOG_TEXT("path", path.data),
                  LOG_INT("lines", (int64_t)r.damaged));
     f->has_failed = error != NULL;
     if (f->is_edited)
         f->due_ms = now_ms + EDIT_MS;
+}
+
+bool action_feed_catch_up(struct action_feed *f, struct directives *d, int64_t now_ms)
+{
+    if (!f->is_edited)
+        f->due_ms = MIN(f->due_ms, now_ms);
+    action_feed_read(f, d, now_ms);
+    return !f->is_edited && !f->has_failed;
 }

@@ -33,13 +33,23 @@ static void read_log(const rd_kafka_t *rk, int level, const char *facility, cons
     kafka_topic_id_read(level, text);
 }
 
-rd_kafka_t *kafka_helper_new(rd_kafka_conf_t *conf, struct err *e)
+static rd_kafka_t *helper_new(rd_kafka_type_t type, rd_kafka_conf_t *conf, struct err *e)
 {
     if (!conf)
         return NULL;
     rd_kafka_conf_set_log_cb(conf, read_log);
     rd_kafka_conf_set(conf, "log.queue", "false", NULL, 0);
-    return kafka_new(RD_KAFKA_CONSUMER, conf, NULL, e);
+    return kafka_new(type, conf, NULL, e);
+}
+
+rd_kafka_t *kafka_helper_new(rd_kafka_conf_t *conf, struct err *e)
+{
+    return helper_new(RD_KAFKA_CONSUMER, conf, e);
+}
+
+rd_kafka_t *kafka_helper_new_producer(rd_kafka_conf_t *conf, struct err *e)
+{
+    return helper_new(RD_KAFKA_PRODUCER, conf, e);
 }
 
 /* Both texts may be NULL. */

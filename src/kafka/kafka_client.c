@@ -181,7 +181,7 @@ rd_kafka_event_t *kafka_client_await(struct kafka_client *c, rd_kafka_queue_t *q
     return event;
 }
 
-static rd_kafka_resp_err_t read_refusal(rd_kafka_event_t *answer, char *why, size_t size)
+rd_kafka_resp_err_t kafka_client_read_creation(rd_kafka_event_t *answer, char *why, size_t size)
 {
     rd_kafka_resp_err_t err = rd_kafka_event_error(answer);
     const char *text = rd_kafka_event_error_string(answer);
@@ -215,7 +215,7 @@ rd_kafka_resp_err_t kafka_client_create_topic(struct kafka_client *c, const char
     *why = '\0';
     answer = kafka_client_await(c, answers, deadline);
     if (answer)
-        err = read_refusal(answer, why, size);
+        err = kafka_client_read_creation(answer, why, size);
     rd_kafka_event_destroy(answer);
     rd_kafka_queue_destroy(answers);
     rd_kafka_AdminOptions_destroy(options);

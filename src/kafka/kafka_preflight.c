@@ -10,10 +10,12 @@
 #include "base/standard.h"
 #include "base/stop.h"
 #include "config/suggest.h"
+#include "kafka/action_topic_setup.h"
 #include "kafka/kafka_ask.h"
 #include "kafka/kafka_client.h"
 #include "kafka/kafka_internal.h"
 #include "kafka/kafka_scan.h"
+#include "text/format.h"
 #include "text/plural.h"
 
 #define METADATA_MS   5000 /* for one request, which a stop cannot interrupt */
@@ -125,8 +127,16 @@ static rd_kafka_resp_err_t ask_creation(struct preflight *p, void *arg)
 {
     struct topic_check *t = arg;
 
+    if (t->name == p->client.cfg->tracker.actions_topic)
+        return action_topic_create(p->client.rk, p->client.cfg, true, t->why, sizeof(t->why));
     return kafka_client_create_topic(&p->client, t->name, true, p->deadline, t->why,
                                      sizeof(t->why));
+}
+
+static bool is_in_settings(const struct config *cfg, const char *topic)
+{
+    return strcmp(topic, cfg->kafka.topic) == 0 || strcmp(topic, cfg->dlq.topic) == 0 ||
+           strcmp(topic, cfg->tracker.actions_topic) == 0;
 }
 
 static void note_similar(rd_kafka_t *rk, const struct config *cfg, const char *name,
@@ -141,7 +151,7 @@ static void note_similar(rd_kafka_t *rk, const struct config *cfg, const char *n
     for (int i = 0; i < md->topic_cnt; i++) {
         const char *other = md->topics[i].topic;
 
-        if (strcmp(other, cfg->kafka.topic) != 0 && strcmp(other, cfg->dlq.topic) != 0)
+        if (!is_in_settings(cfg, other))
             suggest_consider(&s, other, strlen(other));
     }
     strbuf_addf(&resource, "topic %s", name);
@@ -412,17 +422,75 @@ static rd_kafka_resp_err_t try_writing(struct preflight *p, char *topic)
     return err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ? ask(p, ask_producer_id, NULL) : err;
 }
 
-static void check_writing(struct preflight *p, const char *resource)
+static void check_writing(struct preflight *p, const char *check, char *topic, const char *resource)
 {
     bool can_ask = find_api();
     const char *why = NULL;
-    rd_kafka_resp_err_t err = try_writing(p, p->client.cfg->dlq.topic);
+    rd_kafka_resp_err_t err = try_writing(p, topic);
 
     if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
         why = can_ask ? "the topic does not exist yet"
                       : "that needs librdkafka 2.3.0 or newer; this user may write to some topic, "
                         "maybe not to this one";
-    report_permission(p, "dlq.write", "WRITE", resource, err, why ? why : rd_kafka_err2str(err));
+    report_permission(p, check, "WRITE", resource, err, why ? why : rd_kafka_err2str(err));
+}
+
+/* ---- the topic of actions ---- */
+
+static void check_reading_actions(struct preflight *p, const char *resource)
+{
+    const struct config *cfg = p->client.cfg;
+    rd_kafka_t *consumer = kafka_guest_new(cfg, cfg->kafka.consumer_group, NULL);
+    rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR__FAIL;
+
+    if (consumer) {
+        err = ask(p, ask_commit, &(struct commit_check){consumer, cfg->tracker.actions_topic});
+        rd_kafka_destroy_flags(consumer, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    }
+    if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+        err = RD_KAFKA_RESP_ERR_NO_ERROR;
+    if (err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
+        report_permission(p, "actions.read", "READ", resource, RD_KAFKA_RESP_ERR__FAIL,
+                          "that takes READ on the group");
+    else
+        report_permission(p, "actions.read", "READ", resource, err, rd_kafka_err2str(err));
+}
+
+static void check_cleanup_of_actions(struct preflight *p, const char *resource)
+{
+    const struct config *cfg = p->client.cfg;
+    const struct kafka_cleanup own = kafka_read_cleanup(p->client.rk, cfg->tracker.actions_topic);
+    const char *check = "actions.retention";
+
+    if (own.compacts)
+        preflight_say(p->report, PREFLIGHT_WRONG, check, resource, ACTION_TOPIC_COMPACTED);
+    else if (!own.is_known)
+        preflight_say(p->report, PREFLIGHT_UNKNOWN, check, resource,
+                      "its retention cannot be checked without DESCRIBE_CONFIGS");
+    else if (own.retention_ms < action_topic_needed_cleanup(p->client.rk, cfg).retention_ms)
+        preflight_say(p->report, PREFLIGHT_WRONG, check, resource,
+                      "keeps its records for only %s; raise retention.ms to that of the dead "
+                      "letter topic, and to at least a day",
+                      format_wait(own.retention_ms).text);
+    else
+        preflight_say(p->report, PREFLIGHT_OK, check, resource, "keeps its records long enough");
+}
+
+static void check_actions(struct preflight *p)
+{
+    char *name = p->client.cfg->tracker.actions_topic;
+    struct topic_check topic = {.name = name,
+                                .exists = "actions.exists",
+                                .access = "actions.describe",
+                                .similar = "actions.similar"};
+    LOCAL_STRBUF resource = {0};
+
+    strbuf_addf(&resource, "topic %s", name);
+    check_topic(p, &topic, resource.data);
+    check_reading_actions(p, resource.data);
+    check_writing(p, "actions.write", name, resource.data);
+    if (topic.partitions > 0 && stop_count() == 0)
+        check_cleanup_of_actions(p, resource.data);
 }
 
 /* ---- all ---- */
@@ -452,7 +520,9 @@ static void check_all(struct preflight *p)
     if (of_letters.partitions > 0)
         note_compacted(p->client.rk, cfg->dlq.topic, p->report);
     if (cfg->dlq.enabled && cfg->processor.kind != PROCESSOR_WATCH)
-        check_writing(p, letters);
+        check_writing(p, "dlq.write", cfg->dlq.topic, letters);
+    if (*cfg->tracker.actions_topic)
+        check_actions(p);
 }
 
 static int open_client(struct preflight *p, struct err *e)

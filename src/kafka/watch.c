@@ -430,12 +430,27 @@ static const struct watch_report *report(void *self)
     return &((struct watch *)self)->rules.report;
 }
 
+static void note_error(void *self, const struct deferred_error *error)
+{
+    watcher_note_error(&((struct watch *)self)->rules, error);
+}
+
+static const struct deferred_error *take_error(void *self, const struct message *m)
+{
+    return watcher_take_error(&((struct watch *)self)->rules, m);
+}
+
 /* ---- life ---- */
 
 struct watch *watch_open(const struct config *cfg, int wake_fd, const struct log *log,
                          struct processor *port, struct err *e)
 {
-    static const struct watch_port watches = {note_journaled, take_finished, group_lag, report};
+    static const struct watch_port watches = {.note_journaled = note_journaled,
+                                              .take_finished = take_finished,
+                                              .group_lag = group_lag,
+                                              .report = report,
+                                              .note_error = note_error,
+                                              .take_error = take_error};
     struct watch *w = mem_alloc(sizeof(*w));
 
     *w = (struct watch){.cfg = cfg,

@@ -51,6 +51,11 @@ const char *action_kind_name(enum action_kind kind)
     return kinds[kind].name;
 }
 
+enum action_file action_file_of(enum action_kind kind)
+{
+    return kinds[kind].file;
+}
+
 static int check_length(const char *what, const char *text, size_t max, struct err *e)
 {
     size_t count = 0;
@@ -133,8 +138,21 @@ void action_write(const struct action *a, struct strbuf *out)
         json_text(&w, "only_for", a->only_for);
     if (a->kind == ACTION_CLOSED)
         json_known_time(&w, "latest_event", a->event_ms);
+    if (a->is_received)
+        json_bool(&w, "received", true);
     json_end_object(&w);
     strbuf_addc(out, '\n');
+}
+
+uint64_t action_identity(const struct action *a)
+{
+    struct action bare = *a;
+    LOCAL_STRBUF line = {0};
+
+    bare.note = NULL;
+    bare.is_received = false;
+    action_write(&bare, &line);
+    return stable_hash(0, line.data, line.len);
 }
 
 const struct action *action_copy(const struct action *a, struct arena *arena)
@@ -186,6 +204,7 @@ static bool read_line(const struct cJSON *line, enum action_kind kind, struct ac
                          .by = json_doc_text(line, "by"),
                          .note = json_doc_text(line, "note"),
                          .is_name_typed = cJSON_IsTrue(json_doc_get(line, "name_typed")),
+                         .is_received = cJSON_IsTrue(json_doc_get(line, "received")),
                          .id = json_doc_text(line, "id"),
                          .record = json_doc_text(line, "record"),
                          .dead_letter = json_doc_text(line, "dead_letter"),
@@ -205,6 +224,38 @@ static bool read_line(const struct cJSON *line, enum action_kind kind, struct ac
         return false;
     return read_time(line, "timestamp", &a->at_ms) &&
            (kinds[kind].is_about_record ? a->record || a->dead_letter : a->id != NULL);
+}
+
+/* Returns false if the line has no kind that this version knows. */
+static bool read_kind(const struct cJSON *line, enum action_kind *kind)
+{
+    const char *type = json_doc_text(line, "event_type");
+
+    for (size_t i = 0; type && i < sizeof(kinds) / sizeof(*kinds); i++) {
+        *kind = (enum action_kind)i;
+        if (strcmp(type, kinds[i].event_type) == 0)
+            return true;
+    }
+    return false;
+}
+
+int action_read(const struct cJSON *line, struct action *a)
+{
+    enum action_kind kind;
+
+    if (!read_kind(line, &kind))
+        return json_doc_text(line, "event_type") ? 0 : -1;
+    return read_line(line, kind, a) ? 1 : -1;
+}
+
+static bool has(const char *line, size_t len, const char *text)
+{
+    return memmem(line, len, text, strlen(text)) != NULL;
+}
+
+bool action_may_be_for_tracker(const char *line, size_t len)
+{
+    return has(line, len, "\"retry.") || has(line, len, "\"tracker.");
 }
 
 /* A UUID is the same id in capitals and in small letters. */
@@ -253,9 +304,9 @@ static bool is_known(const struct actions *all, const struct action *a)
 /* An action for the tracker is in the file of each journal of its group. `earlier` lines are from
  * other files. Within one file each line counts, since the last pause or resume decides. Returns
  * true if the line is to be added. */
-static bool note_for_tracker(struct actions *all, const char *text, size_t len, size_t earlier)
+static bool note_for_tracker(struct actions *all, const struct action *a, size_t earlier)
 {
-    uint64_t hash = stable_hash(0, text, len);
+    uint64_t hash = action_identity(a);
     size_t known = all->for_trackers.count;
     size_t *first = hash_table_get(&all->for_trackers, &hash, sizeof(hash), sizeof(*first));
 
@@ -276,26 +327,28 @@ static void add_action(struct actions *all, const struct action *a)
     all->newest_ms = MAX(all->newest_ms, a->at_ms);
 }
 
+static void add_if_new(struct actions *all, struct action a, const char *text, size_t len,
+                       size_t earlier)
+{
+    a.hash =
+        stable_hash(all->lines.count ? all->lines.items[all->lines.count - 1]->hash : 0, text, len);
+    a.present_group = all->present_group;
+    if (action_is_for_tracker(a.kind) ? note_for_tracker(all, &a, earlier) : !is_known(all, &a))
+        add_action(all, action_copy(&a, &all->arena));
+}
+
 static bool add_line(struct actions *all, enum action_file file, const char *text, size_t len,
                      size_t earlier)
 {
     struct cJSON *line = json_doc_read(text, len);
-    const char *type = json_doc_text(line, "event_type");
-    bool is_read = type && file == FILE_OF_ACTIONS;
+    bool is_read = file == FILE_OF_ACTIONS && json_doc_text(line, "event_type");
+    enum action_kind kind;
     struct action a;
 
-    for (size_t kind = 0; type && kind < sizeof(kinds) / sizeof(*kinds); kind++) {
-        if (kinds[kind].file != file || strcmp(type, kinds[kind].event_type) != 0)
-            continue;
-        is_read = read_line(line, (enum action_kind)kind, &a);
-        a.hash = stable_hash(all->lines.count ? all->lines.items[all->lines.count - 1]->hash : 0,
-                             text, len);
-        a.present_group = all->present_group;
-        if (!is_read)
-            continue;
-        if (action_is_for_tracker(a.kind) ? note_for_tracker(all, text, len, earlier)
-                                          : !is_known(all, &a))
-            add_action(all, action_copy(&a, &all->arena));
+    if (read_kind(line, &kind) && kinds[kind].file == file) {
+        is_read = read_line(line, kind, &a);
+        if (is_read)
+            add_if_new(all, a, text, len, earlier);
     }
     cJSON_Delete(line);
     return is_read;

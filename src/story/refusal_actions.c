@@ -34,6 +34,18 @@ static bool is_about_another(const struct action *a, const struct refusal *r)
     return a->status && *a->status && strcmp(a->status, r->status) != 0;
 }
 
+/* Returns the earliest time that an action may give for this refusal. An action from another
+ * machine has the time of the tracker's line, or of a former watcher's. The line of this watcher is
+ * later, perhaps by days, so only the record's own time can be compared. */
+static int64_t earliest_ms(const struct refusal *r, const struct action *a)
+{
+    bool is_watched = r->is_foreign && !r->refused_by;
+
+    if (!a->is_received || !is_watched)
+        return r->refused_ms;
+    return MIN(r->refused_ms, r->written_ms - FACT_SKEW_MS);
+}
+
 /* ---- dismissals ---- */
 
 /* A tracker's lines do not name its group, so all of them count for the present one. */
@@ -68,7 +80,7 @@ const struct action *refusal_find_dismissal(const struct refusal *r, const struc
 
     if (r->dead_letter.topic)
         own = newest_at(all, r, r->dead_letter, true);
-    if (own && own->failed_ms >= r->refused_ms)
+    if (own && own->failed_ms >= earliest_ms(r, own))
         return own->kind == ACTION_DISMISSED ? own : NULL;
     /* A new group reads the old records again, and refuses the dismissed one once more. */
     if (!of_record || of_record->kind != ACTION_DISMISSED || !is_of_former_group(of_record, r))
@@ -95,7 +107,7 @@ static const struct action *find_own_send(const struct refusal *r, const struct 
         const struct action *a = l->action;
 
         if (action_sends_for(a, place, group, r->service) && !is_about_another(a, r))
-            return MAX(a->at_ms, a->failed_ms) >= r->refused_ms ? a : NULL;
+            return MAX(a->at_ms, a->failed_ms) >= earliest_ms(r, a) ? a : NULL;
     }
     return NULL;
 }

@@ -105,7 +105,9 @@ static struct fact *join_repeat(struct story *s, struct fact *before, struct fac
     struct fact_detail *detail;
 
     if (fact_is(repeat, FACT_IS_WATCHED) && !fact_is(before, FACT_IS_WATCHED))
-        return before; /* a watcher knows neither */
+        return before; /* a watcher knows less */
+    if (fact_is(repeat, FACT_IS_WATCHED) && before->detail->error && !repeat->detail->error)
+        return before; /* it has restarted, and the tracker has not changed anything */
     if (repeat->detail->error || !before->detail->error)
         return repeat;
     detail = arena_alloc(&s->arena, sizeof(*detail));

@@ -10,6 +10,7 @@
 #include "record/hold_report.h"
 #include "record/log_line.h"
 #include "record/pause_report.h"
+#include "record/relay_report.h"
 #include "record/retry_report.h"
 #include "record/watch_report.h"
 
@@ -85,6 +86,7 @@ struct tracker_log {
     char others[120];      /* members of the group, such as "order-tracker on 10.0.0.5"; "": none */
     bool has_watch_report; /* the tracker watches, and has reported on the group in this run: */
     struct watch_report watch;
+    struct relay_report relay; /* of this run */
 };
 
 /* Takes the next line of the log. `summary` is what log_line_summary makes of it. */

@@ -48,6 +48,15 @@ size_t store_journal_count(const struct store *s);
 const char *store_journal_path(const struct store *s, size_t number);
 const char *store_journal_log(const struct store *s, size_t number); /* NULL: it has none */
 
+/* Both are about tracker.actions_topic, as of the last update. A tracker with that setting does not
+ * learn what becomes of an order after its partition has moved, nor what people have dismissed. So
+ * the first is true if one of them is here without its watcher. */
+bool store_lacks_watcher(const struct store *s);
+bool store_has_watcher(const struct store *s, const char *group);
+
+/* Returns 0, or -1 with ERR_IN_USE if the store lacks a watcher. */
+int store_check_watcher(const struct store *s, struct err *e);
+
 /* The facts and refusals of a story have the row of their journal. Returns its number. */
 int store_journal_of_row(const struct store *s, int row);
 

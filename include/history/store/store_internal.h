@@ -3,6 +3,7 @@
 #include "base/packing.h"
 #include "history/store/sqlite/db.h"
 #include "history/store/store.h"
+#include "journal/relay_file.h"
 #include "record/checkpoint.h"
 #include "story/id_collisions.h"
 
@@ -26,9 +27,10 @@ _Static_assert(SHOPS_MAX == 64 && FACT_RECORD == 1 && FACT_COPY == 2, "the SQL h
 struct store_journal {
     char *path, *group; /* as the caller has named them */
     char *absolute;
-    char *log;               /* NULL if it is unknown, or there is none */
-    uint64_t versions[2];    /* of its files, by enum action_file */
-    struct checkpoint state; /* its state file; may be empty */
+    char *log;                /* NULL if it is unknown, or there is none */
+    uint64_t versions[2];     /* of its files, by enum action_file */
+    struct checkpoint state;  /* its state file; may be empty */
+    struct relay_state relay; /* likewise */
 
     /* What searches of the log for a change of the consumer group have found last; or 0. */
     int64_t group_changed_ms;

@@ -53,6 +53,11 @@ struct assumption {
 #define INBOX_LATEST_ASSUMPTIONS 5
 
 /* A zeroed struct is empty. It owns all that it points to. */
+#define INBOX_IS_AT_WATCHER "the group's watcher has the refused and the retrying orders"
+#define INBOX_GO_TO_WATCHER                                                                        \
+    "do this at the group's watcher; with tracker.actions_topic, only its journal has all orders " \
+    "and actions (docs/machines.md)"
+
 struct inbox {
     ARRAY(struct refusal *) refusals;     /* see enum store_scope; the latest first */
     ARRAY(struct assumption) assumptions; /* the latest first */
@@ -61,7 +66,8 @@ struct inbox {
     int64_t dismissed;
     bool is_complete; /* as completeness_is_whole says */
     bool is_trace;
-    char problem[400]; /* why dismissals are missing; "" if none are */
+    bool is_at_watcher; /* see store_lacks_watcher; nothing then counts as open or retrying */
+    char problem[400];  /* why dismissals are missing; "" if none are */
 
     /* Set by inbox_sum_up. */
     int64_t open;

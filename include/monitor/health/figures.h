@@ -312,6 +312,9 @@ const struct pause_report *figures_any_pause(const struct figures *f);
  * with the most important reason. NULL if no running tracker holds orders. */
 const struct figures *figures_holder(const struct figures *f);
 
+/* True for a watcher to which the trackers do not say why they hold orders. */
+bool figures_lack_reasons(const struct figures *tracker);
+
 /* True if orders wait, and none has got an outcome in the last minute. Older successes then say
  * nothing about the present. */
 bool figures_lack_outcomes(const struct figures *f);

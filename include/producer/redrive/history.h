@@ -56,3 +56,9 @@ void history_read_checkpoints(const struct history *h, struct checkpoint *out);
 /* Adds to `out` the dead letter and retry topics that a running trace has taken up, and that the
  * settings lack. */
 void history_add_topics(const struct history *h, struct trace_settings *out);
+
+/* True if the group has tracker.actions_topic, but its watcher's journal is not among these. */
+bool history_lacks_watcher(const struct history *h);
+
+/* Appends a warning about --skip-outdated if other trackers have partitions of the group. */
+void history_warn_of_partitions(const struct history *h, struct strbuf *out);

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "port/processor.h"
 #include "record/watch_report.h"
+#include "tracker/watch/member_errors.h"
 #include "tracker/watch/sighting.h"
 #include "tracker/watch/watched_group.h"
 #include "tracker/watch/watched_letters.h"
@@ -32,7 +33,7 @@ struct watcher_partition {
     int64_t answered_to;        /* the offset after that record; 0: there is none */
     int64_t lost_from, lost_to; /* records that Kafka deleted before the group took them */
     int64_t logged_to;          /* the end of those in the log */
-    bool has_news;              /* a round has ended since watcher_take_finished */
+    bool has_news;              /* a round or an error since watcher_take_finished */
 };
 
 /* The caller sets the first part, the names in `letters`, and `must_begin`. */
@@ -55,6 +56,7 @@ struct watcher {
     bool has_doubt;      /* a record was older than that */
     int64_t failing_ms;  /* since when the rounds have failed; 0: they do not */
     bool is_unavailable; /* says so for the next record that waits */
+    struct member_errors errors;
     struct watch_report report;
     int64_t late_logged;
     bool is_without_place_logged;
@@ -78,8 +80,12 @@ void watcher_note_journaled(struct watcher *w, int32_t partition, int64_t offset
 bool watcher_answer(struct watcher *w, const struct attempt *a, int64_t now_ms,
                     struct attempt_result *r);
 
-/* Returns the records that were answered as deferred, and that the group has finished since. Only
- * the first call after a round has any. The caller releases the set. */
+/* As `note_error` and `take_error` of struct watch_port. Both may be called during a round. */
+void watcher_note_error(struct watcher *w, const struct deferred_error *error);
+const struct deferred_error *watcher_take_error(struct watcher *w, const struct message *m);
+
+/* Returns the records that were answered as deferred, and that have been finished or got another
+ * error since. Only the first call after a round or an error has any. The caller releases them. */
 struct deferred_set watcher_take_finished(struct watcher *w, int32_t partition);
 
 /* Returns true with the offsets between which the group's lag lies, if they are known. */

@@ -49,7 +49,7 @@ struct deferred_metrics deferred_orders_of(const struct figures *f)
     const struct figures *tracker;
     int64_t most = 0;
     bool have_some_ended = false;
-    bool are_some_unlisted = false;
+    bool are_some_unlisted = f->inbox->is_at_watcher;
 
     for (int i = 0; (tracker = figures_tracker(f, i)); i++) {
         const struct deferred_metrics *m = &tracker->flow->log.deferred;

@@ -106,6 +106,8 @@ static void take_failure(struct figures *f, int64_t at_ms, bool is_dead_letter)
 
 bool figures_have_open_refusal(const struct figures *f, int64_t since_ms)
 {
+    if (f->inbox->is_at_watcher) /* nothing here says that they are closed */
+        return f->last_failed_ms >= since_ms;
     ARRAY_EACH (r, &f->inbox->refusals) {
         if ((*r)->refused_ms < since_ms)
             break;
@@ -427,6 +429,11 @@ const struct pause_report *figures_any_pause(const struct figures *f)
     return NULL;
 }
 
+bool figures_lack_reasons(const struct figures *tracker)
+{
+    return tracker->flow->is_watched && !tracker->flow->log.reports_holds;
+}
+
 const struct figures *figures_holder(const struct figures *f)
 {
     const struct figures *alarmed = f->health.findings[HEALTH_PROCESSOR].tracker;
@@ -436,7 +443,8 @@ const struct figures *figures_holder(const struct figures *f)
     for (int i = 0; (t = figures_tracker(f, i)); i++) {
         enum hold_reason reason = t->liveness.hold.reason;
 
-        if (reason == HOLD_NONE || t->state >= FLOW_STOPPED || t->services || t->flow->is_watched)
+        if (reason == HOLD_NONE || t->state >= FLOW_STOPPED || t->services ||
+            figures_lack_reasons(t))
             continue;
         if (t == alarmed)
             return t;

@@ -40,7 +40,8 @@ const struct retried_order *retried_oldest(const struct figures *tracker)
 
 int64_t retried_count(const struct figures *f)
 {
-    return retried_count_or(f, f->is_part ? deferred_orders_of(f).orders : 0);
+    return retried_count_or(f, f->is_part || f->inbox->is_at_watcher ? deferred_orders_of(f).orders
+                                                                     : 0);
 }
 
 int64_t retried_count_or(const struct figures *f, int64_t deferred)

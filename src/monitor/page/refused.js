@@ -27,6 +27,7 @@ const KINDS = { refused: 'crit', 'sent again': 'warn', processed: 'ok', correcte
 function whyNone({ report: { coverage, refusals, notes, trace } }, none) {
   if (coverage.level === 'reading') return 'The refusals are being counted.';
   if (coverage.level !== 'whole') return `No refusal is known, but history is missing: ${coverage.why}.`;
+  if (refusals.at_watcher) return 'The group\'s watcher has the refused and the retrying orders.';
   if (!refusals.is_known) return trace ? 'Refusals are unknown without a dead letter topic.' : 'Refusals may be unknown.';
   const blind = notes.find((n) => n.note === 'unknown_refusals');
   return blind ? `No refusal is known. ${blind.text}.` : none;
@@ -117,6 +118,7 @@ function refusedOrder(row) {
  * @returns {Promise<Child[]>}
  */
 export async function refusedView(shop) {
+  if (shop.report.refusals.at_watcher) return [h('div.title', null, h('h1', null, 'Refused'), h('p', null, whyNone(shop, '')))];
   const query = asked();
   const service = query.get('service');
   const key = query.get('like') ?? query.get('summary') ?? query.get('cause');

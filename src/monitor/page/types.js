@@ -19,7 +19,7 @@
  * @property {{topic: string}[]} partitions
  * @property {{level: 'whole'|'hole'|'reading'|'missing', why: ?string}} coverage
  * @property {Orders} orders
- * @property {{open: number, is_complete: boolean, is_known: boolean}} refusals
+ * @property {{open: number, is_complete: boolean, is_known: boolean, at_watcher?: boolean}} refusals
  * @property {{orders: number, expired: number, cause_count: number, causes: RetryingCause[]}} retrying_orders
  * @property {?{services: Service[], former_services: {name: string, remark: string}[]}} trace
  */

@@ -231,7 +231,7 @@ static void add_outage(struct writer *w, const struct figures *t, int64_t ms)
 
 static void add_holds(struct writer *w, const struct figures *t)
 {
-    if (t->log_age_ms < 0 || t->state >= FLOW_STOPPED || t->services || t->flow->is_watched)
+    if (t->log_age_ms < 0 || t->state >= FLOW_STOPPED || t->services || figures_lack_reasons(t))
         return;
     for (enum hold_reason reason = HOLD_PAUSED; reason < HOLD_REASONS; reason++)
         add_labelled(w, "reason", hold_reason_name(reason), reason == t->liveness.hold.reason);
@@ -417,7 +417,7 @@ static int64_t open_refusals_of(const struct figures *f)
 {
     if (f->completeness.is_recent_only || (f->services && !f->totals_complete))
         return -1;
-    return completeness_count(&f->completeness, f->inbox->open);
+    return f->inbox->is_at_watcher ? -1 : completeness_count(&f->completeness, f->inbox->open);
 }
 
 /* Only the members of a group do not depend on the history. */

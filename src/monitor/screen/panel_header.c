@@ -96,7 +96,7 @@ static int put_refused(struct screen *s, const struct figures *f, int end)
                     is_unknown ? "?" : format_count(inbox->open).text);
     int width = (int)strlen(text.text);
 
-    if (f->state == FLOW_WAITING || width > end)
+    if (f->state == FLOW_WAITING || inbox->is_at_watcher || width > end)
         return end;
     screen_put(s, end - width, 0, width, inbox->open ? STYLE_CRIT : STYLE_DIM, text.text);
     return end - width - 2;

@@ -44,7 +44,9 @@ static void say_none_open(const struct view *v, struct strbuf *out)
 {
     const struct inbox *inbox = v->figures->inbox;
 
-    if (inbox->cause_count || inbox->retrying.cause_count)
+    if (inbox->is_at_watcher)
+        strbuf_adds(out, INBOX_IS_AT_WATCHER);
+    else if (inbox->cause_count || inbox->retrying.cause_count)
         strbuf_addf(out, "no cause with \"%s\"   Esc shows all", v->ui->filter);
     else if (!inbox->is_complete)
         strbuf_adds(out, "none so far; not all of the journal is counted");

@@ -114,6 +114,8 @@ void routes_causes(struct site *site, const struct httpd_request *r, struct http
     answer->type = "application/json";
     if (list_request_read(&request, site, r, LIST_OF_REFUSALS, now_ms, &e) < 0)
         httpd_refuse(answer, 400, e.text);
+    else if (store_check_watcher(site->store, &e) < 0)
+        httpd_refuse(answer, 409, e.text);
     else
         overview_report_causes(inbox_select(&a->inbox, &request.spec.selection, &part),
                                a->orders.midnight_ms, &answer->body);
@@ -128,6 +130,11 @@ static const char *name_csv(bool of_refusals, const struct completeness *complet
     return of_refusals ? "attachment; filename=refused.csv" : "attachment; filename=orders.csv";
 }
 
+static bool is_list_of_inbox(const struct list_spec *spec)
+{
+    return spec->of_refusals || spec->retrying;
+}
+
 static void answer_list(struct site *site, const struct httpd_request *r, bool is_csv,
                         struct httpd_answer *answer)
 {
@@ -140,6 +147,10 @@ static void answer_list(struct site *site, const struct httpd_request *r, bool i
 
     if (list_request_read(&request, site, r, is_csv ? LIST_AS_CSV : LIST_EITHER, now_ms, &e) < 0) {
         httpd_refuse(answer, 400, e.text);
+        return;
+    }
+    if (is_list_of_inbox(&request.spec) && store_check_watcher(site->store, &e) < 0) {
+        httpd_refuse(answer, 409, e.text);
         return;
     }
     a->list(a->self, &request.spec, &list);

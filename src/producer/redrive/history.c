@@ -7,6 +7,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "actions/targets.h"
 #include "base/clock.h"
 #include "base/disk.h"
 #include "base/mem.h"
@@ -358,4 +359,23 @@ void history_write_retrying(struct history *h, const struct still_retrying *acti
 {
     if (h->missing.kind == ERR_NONE)
         still_retrying_write(h->store, action, out);
+}
+
+/* ---- other trackers ---- */
+
+bool history_lacks_watcher(const struct history *h)
+{
+    if (store_lacks_watcher(h->store))
+        return true;
+    if (!*h->cfg->tracker.actions_topic || config_is_trace(h->cfg))
+        return false;
+    return !store_has_watcher(h->store, h->cfg->kafka.consumer_group);
+}
+
+void history_warn_of_partitions(const struct history *h, struct strbuf *out)
+{
+    LOCAL_TARGETS targets = {0};
+
+    targets_find(&targets, h->store, clock_wall_ms(clock_system()));
+    targets_warn_of_outdated(&targets, out);
 }

@@ -41,8 +41,69 @@ void watcher_release(struct watcher *w)
         release_partition(&w->partitions[i]);
     watched_letters_release(&w->letters);
     watched_group_release(&w->group);
+    member_errors_release(&w->errors);
     free(w->partitions);
     *w = (struct watcher){0};
+}
+
+static bool has_passed(const struct watcher *w, int32_t partition, int64_t offset)
+{
+    const struct group_commit *commit = &w->group.partitions[partition].commit;
+
+    return offset < MIN(w->partitions[partition].covered.offset, commit->offset) &&
+           !group_commit_is_beyond(commit);
+}
+
+static bool has_finished(const struct watcher *w, int32_t partition, int64_t offset)
+{
+    return has_passed(w, partition, offset) &&
+           !deferred_set_has(&w->partitions[partition].covered.deferred, offset);
+}
+
+/* ---- the errors of deferred records ---- */
+
+/* Until the first round, nothing is known about any record. */
+static bool is_outdated(const struct watcher *w, const struct deferred_error *error)
+{
+    const struct directive_record *r = &error->record;
+
+    return r->partition < w->group.partition_count &&
+           has_finished(w, (int32_t)r->partition, r->offset);
+}
+
+void watcher_note_error(struct watcher *w, const struct deferred_error *error)
+{
+    if (is_outdated(w, error))
+        return;
+    member_errors_add(&w->errors, error);
+    if (error->record.partition < w->group.partition_count)
+        w->partitions[error->record.partition].has_news = true;
+}
+
+const struct deferred_error *watcher_take_error(struct watcher *w, const struct message *m)
+{
+    struct member_error *found = member_errors_find(&w->errors, m->partition, m->offset);
+
+    if (!found)
+        return NULL;
+    found->is_new = false;
+    return found->error.record.timestamp_ms == m->timestamp_ms ? &found->error : NULL;
+}
+
+static bool has_new_error(const struct watcher *w, int32_t partition, int64_t offset)
+{
+    const struct member_error *found = member_errors_find(&w->errors, partition, offset);
+
+    return found && found->is_new;
+}
+
+static void drop_outdated_errors(struct watcher *w)
+{
+    for (struct member_error *m = w->errors.all.first, *next; m; m = next) {
+        next = m->link.next;
+        if (is_outdated(w, &m->error))
+            member_errors_remove(&w->errors, m);
+    }
 }
 
 /* ---- the report ---- */
@@ -308,6 +369,7 @@ void watcher_note(struct watcher *w, const struct sighting *s)
         w->letters_state = s->letters;
         w->deleted_ms = s->letters_deleted_ms;
         log_sighting(w, s);
+        drop_outdated_errors(w);
     }
     /* A permission can be granted, and the journal of trackers is worth waiting for. */
     w->can_answer = !*s->error && !waits_for_permission(w);
@@ -390,20 +452,6 @@ static void fill_answer(struct watcher *w, const struct message *m, bool is_lost
         *r = (struct attempt_result){.kind = ATTEMPT_OK};
         r->is_taken = !is_by_tracker || has_doubt || w->letters_state >= LETTERS_DISABLED;
     }
-}
-
-static bool has_passed(const struct watcher *w, int32_t partition, int64_t offset)
-{
-    const struct group_commit *commit = &w->group.partitions[partition].commit;
-
-    return offset < MIN(w->partitions[partition].covered.offset, commit->offset) &&
-           !group_commit_is_beyond(commit);
-}
-
-static bool has_finished(const struct watcher *w, int32_t partition, int64_t offset)
-{
-    return has_passed(w, partition, offset) &&
-           !deferred_set_has(&w->partitions[partition].covered.deferred, offset);
 }
 
 /* Returns false if the dead letters have to be read again for the record. */
@@ -519,7 +567,7 @@ struct deferred_set watcher_take_finished(struct watcher *w, int32_t partition)
         return finished;
     w->partitions[partition].has_news = false;
     DEFERRED_EACH (d, &w->letters.windows[partition].awaited.records)
-        if (has_finished(w, partition, d->offset))
+        if (has_finished(w, partition, d->offset) || has_new_error(w, partition, d->offset))
             deferred_set_change(&finished, *d);
     return finished;
 }

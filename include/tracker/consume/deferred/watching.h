@@ -13,3 +13,7 @@ void watching_refuse(struct lane *lane, struct slot *slot, const struct attempt_
 
 /* Makes the deferred records due that the group has finished. Call it after each turn's answers. */
 void watching_wake(struct lane *lane, const struct lane_env *env);
+
+/* Gives a deferred record the error that its tracker has sent, if there is one. Returns until when
+ * that tracker tries it, or -1. */
+int64_t watching_take_error(struct slot *slot, const struct lane_env *env);

@@ -136,25 +136,33 @@ static void take_retrying(struct store *s, struct retrying *r)
     r->store = s;
 }
 
-void store_take_inbox(struct store *s, enum store_scope scope)
+static void take_refusals(struct store *s, enum store_scope scope, struct inbox *box)
 {
-    struct inbox *box = &s->asker->answers.inbox;
-    struct db_rows rows;
-
-    if (scope == STORE_NO_REFUSALS)
-        return;
-    rows = db_select(
+    struct db_rows rows = db_select(
         &s->db,
         "SELECT " REFUSAL_COLUMNS " FROM refusal_rows r WHERE state < 2"
         " OR refused_ms >= ?",
         DB_INT(scope == STORE_RECENT_REFUSALS ? s->asker->now_ms - RECENT_MS : INT64_MIN));
+
     while (db_next(&rows))
         *array_add(&box->refusals) = store_refusal_load(s, &rows, &box->arena);
     refusals_link(box->refusals.items, box->refusals.count);
     if (scope == STORE_WHOLE_REFUSALS)
         read_orders(s, box);
+}
+
+void store_take_inbox(struct store *s, enum store_scope scope)
+{
+    struct inbox *box = &s->asker->answers.inbox;
+
+    box->is_at_watcher = store_lacks_watcher(s);
+    if (scope == STORE_NO_REFUSALS)
+        return;
+    if (!box->is_at_watcher || scope >= STORE_ALL_REFUSALS) /* that is a history, and no inbox */
+        take_refusals(s, scope, box);
     take_unconfirmed(s, scope >= STORE_ALL_REFUSALS, box);
-    take_retrying(s, &box->retrying);
+    if (!box->is_at_watcher)
+        take_retrying(s, &box->retrying);
     box->fields = s->options.fields;
     box->find_common = store_compare_of_refusals;
     box->store = s;

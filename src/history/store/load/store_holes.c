@@ -314,6 +314,7 @@ void store_holes_read_states(struct store *s)
         /* Perhaps only its owner has the right to read it. */
         if (state_file_read(j->path, &j->state, NULL) < 0 || is_ahead_of_journal(j))
             checkpoint_release(&j->state);
+        relay_file_read(j->path, &j->relay, NULL);
     }
 }
 

@@ -124,6 +124,10 @@ static struct problem judge_tracker(const struct figures *f)
     bool is_flood = !is_over && (is_burst || is_flood_of_minute(f));
     struct problem p;
 
+    if (f->inbox->is_at_watcher && is_flood)
+        return problem_alarm(DLQ_FLOOD_AT_MEMBER, LEVEL_CRIT, f->flow->refused.first_ms);
+    if (f->inbox->is_at_watcher)
+        return problem_unjudged(DLQ_AT_WATCHER);
     if (f->minute.dlq < 0)
         return judge_old(f, problem_unknown(DLQ_NOT_COUNTED));
     if (is_over && !period_is_recent(&f->flow->refused, f->now_ms))

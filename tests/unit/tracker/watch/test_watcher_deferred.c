@@ -105,11 +105,17 @@ static const struct watch_report *report(void *self)
     return &((struct watcher *)self)->report;
 }
 
+static const struct deferred_error *take_error(void *self, const struct message *m)
+{
+    return watcher_take_error(self, m);
+}
+
 /* ---- the watcher ---- */
 
 static int set_up(void **state)
 {
-    static const struct watch_port port = {note_journaled, take_finished, group_lag, report};
+    static const struct watch_port port = {note_journaled, take_finished, group_lag,
+                                           report,         NULL,          take_error};
 
     world_set_up(state);
     w = *state;
@@ -426,4 +432,52 @@ TEST(thousands_in_several_partitions_get_their_outcomes_at_once_and_in_order)
     run(2 * ROUND_MS);
     assert_int_equal(lines(LATE), 2000);
     assert_non_null(strstr(story(), expected.data));
+}
+
+/* ---- errors that the trackers send ---- */
+
+static void hear_error(int64_t offset, int64_t later_ms, const char *text)
+{
+    const struct deferral *d = w->c.lane_of[0]->deferred.waitlist->all.first;
+
+    watcher_note_error(&g.rules,
+                       &(struct deferred_error){.record = {0, offset, d->timestamp_ms + later_ms},
+                                                .text = text,
+                                                .summary = "no \"stock\"",
+                                                .until_ms = SINCE_MS + HOUR_MS});
+    run(SETTLE_MS);
+}
+
+TEST(each_error_of_a_tracker_gets_one_deferred_line_even_if_it_is_the_same_again)
+{
+    begin_with_one_deferred();
+    for (size_t count = 1; count <= 15; count++) {
+        hear_error(1, 0, "answered 503");
+        assert_int_equal(lines("\"error\":\"answered 503\""), count);
+    }
+    assert_int_equal(lines("\"until\":\"2026-11-22T18:03:20.000Z\""), 15);
+    assert_int_equal(lines("no \\\"stock\\\""), 15);
+    finish(0, 1);
+    run(SETTLE_MS);
+    assert_non_null(strstr(story(), "1 late processed"));
+    assert_int_equal(lines("answered 503"), 15);
+}
+
+TEST(an_error_about_the_record_of_a_former_topic_gets_no_line)
+{
+    begin_with_one_deferred();
+    hear_error(1, -DAY_MS, "answered 503");
+    assert_int_equal(lines(DEFERRED), 1);
+}
+
+TEST(only_the_errors_of_unfinished_records_stay_in_memory)
+{
+    begin_with_one_deferred();
+    for (int64_t offset = 0; offset < 4; offset++)
+        hear_error(offset, 0, "answered 503");
+    assert_int_equal(g.rules.errors.by_place.count, 2); /* one is deferred, one not committed */
+    finish(0, 1);
+    send(0, 1);
+    run(SETTLE_MS);
+    assert_int_equal(g.rules.errors.bytes, 0);
 }

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/json_writer.h"
+#include "record/directives.h"
+
+/* What the log says about tracker.actions_topic. Times are wall clock. Pure. */
+
+struct cJSON;
+
+/* The member `relay` of the metrics, and of the lines about a change in it. */
+struct relay_report {
+    int64_t foreign, damaged; /* records that this run has skipped */
+    int64_t recreated_ms;     /* when it has found the topic to be a new one; 0: never */
+    int64_t failing_ms;       /* since when actions cannot be shared; 0: they can */
+    char error[400];          /* why */
+    bool waits;               /* the tracker does not start because of that */
+};
+
+void relay_report_write(const struct relay_report *r, struct json_writer *w);
+
+/* Leaves `r` as it is if the metadata lack that member. */
+void relay_report_read(struct relay_report *r, const struct cJSON *metadata);
+
+/* The metadata of the event relay.sent: how far an action has come. */
+struct relay_receipt {
+    int64_t newest_ms; /* Kafka has the actions up to this one */
+
+    /* Only a watcher knows the rest. */
+    bool knows_members;
+    int64_t members, answered, paused;
+    char silent[200];           /* who has not answered, or why the members are not known */
+    struct directive_hits hits; /* since the last receipt */
+};
+
+void relay_receipt_write(const struct relay_receipt *r, struct json_writer *w);
+void relay_receipt_read(struct relay_receipt *r, const struct cJSON *metadata);
+
+/* True if all members of the group have answered. */
+bool relay_receipt_is_complete(const struct relay_receipt *r);

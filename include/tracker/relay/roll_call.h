@@ -1,0 +1,46 @@
+#pragma once
+
+#include "port/action_topic.h"
+#include "record/relay_report.h"
+
+/* What a watcher has heard from the trackers of its group: who has answered its last action, and
+ * why they hold orders. Times are wall clock. Pure. */
+
+#define ROLL_CALL_HOLD_MS 180000 /* a tracker repeats its reason once a minute */
+
+struct heard_member {
+    struct member_status status; /* its latest */
+    int64_t heard_ms;
+    bool has_left; /* a list of the members that was made after that lacks it */
+};
+
+/* A zeroed struct has heard nothing. */
+struct roll_call {
+    ARRAY(struct heard_member) heard;
+    struct group_members members;
+    int64_t listed_ms;
+
+    int64_t called_ms; /* when the action was sent; 0: no answer is awaited */
+    int64_t called_to; /* the offset after it */
+    struct relay_receipt receipt;
+    bool has_news; /* for the receipt */
+};
+
+/* Afterwards it has heard nothing. */
+void roll_call_release(struct roll_call *r);
+
+/* Kafka has the actions up to the one of `newest_ms`, before the offset `to`. */
+void roll_call_begin(struct roll_call *r, int64_t newest_ms, int64_t to, int64_t now_ms);
+
+void roll_call_note_status(struct roll_call *r, const struct member_status *s, int64_t heard_ms);
+
+/* If it wants the members, give it the list, or the error. */
+bool roll_call_wants_members(const struct roll_call *r, int64_t now_ms);
+void roll_call_note_members(struct roll_call *r, const struct group_members *members,
+                            const struct err *error, int64_t now_ms);
+
+/* Returns true, and fills `out`, if there is news about the last action. */
+bool roll_call_take_receipt(struct roll_call *r, int64_t now_ms, struct relay_receipt *out);
+
+/* Returns the worst reason of all trackers, with the records of all that have it. */
+struct hold roll_call_worst_hold(const struct roll_call *r, int64_t now_ms);

@@ -1,0 +1,70 @@
+#include "record/relay_report.h"
+
+#include "base/json_doc.h"
+#include "base/utf8.h"
+#include "record/log_member.h"
+
+void relay_report_write(const struct relay_report *r, struct json_writer *w)
+{
+    json_begin_object(w, "relay");
+    json_int(w, "skipped_foreign", r->foreign);
+    json_int(w, "skipped_damaged", r->damaged);
+    if (r->recreated_ms > 0)
+        json_time(w, "recreated", r->recreated_ms);
+    if (r->failing_ms > 0) {
+        json_time(w, "failing_since", r->failing_ms);
+        json_text(w, "error", r->error);
+        json_bool(w, "waits", r->waits);
+    }
+    json_end_object(w);
+}
+
+void relay_report_read(struct relay_report *r, const cJSON *metadata)
+{
+    const cJSON *relay = json_doc_get(metadata, "relay");
+    const char *error = json_doc_text(relay, "error");
+
+    if (!relay)
+        return;
+    *r = (struct relay_report){.foreign = log_member_count(relay, "skipped_foreign"),
+                               .damaged = log_member_count(relay, "skipped_damaged"),
+                               .recreated_ms = log_member_time(relay, "recreated"),
+                               .failing_ms = log_member_time(relay, "failing_since"),
+                               .waits = cJSON_IsTrue(json_doc_get(relay, "waits"))};
+    utf8_copy(r->error, sizeof(r->error), error ? error : "");
+}
+
+void relay_receipt_write(const struct relay_receipt *r, struct json_writer *w)
+{
+    json_time(w, "newest", r->newest_ms);
+    if (r->knows_members) {
+        json_int(w, "members", r->members);
+        json_int(w, "answered", r->answered);
+        json_int(w, "paused", r->paused);
+    }
+    if (*r->silent)
+        json_text(w, "silent", r->silent);
+    if (r->hits.given_up > 0)
+        json_int(w, "given_up", r->hits.given_up);
+    if (r->hits.retried > 0)
+        json_int(w, "retried", r->hits.retried);
+}
+
+void relay_receipt_read(struct relay_receipt *r, const cJSON *metadata)
+{
+    const char *silent = json_doc_text(metadata, "silent");
+
+    *r = (struct relay_receipt){.newest_ms = log_member_time(metadata, "newest"),
+                                .knows_members = json_doc_get(metadata, "members") != NULL,
+                                .members = log_member_count(metadata, "members"),
+                                .answered = log_member_count(metadata, "answered"),
+                                .paused = log_member_count(metadata, "paused"),
+                                .hits.given_up = log_member_count(metadata, "given_up"),
+                                .hits.retried = log_member_count(metadata, "retried")};
+    utf8_copy(r->silent, sizeof(r->silent), silent ? silent : "");
+}
+
+bool relay_receipt_is_complete(const struct relay_receipt *r)
+{
+    return r->knows_members && r->answered == r->members;
+}

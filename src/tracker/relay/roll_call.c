@@ -1,0 +1,173 @@
+#include "tracker/relay/roll_call.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/utf8.h"
+
+#define CALL_MS      15000 /* no command waits longer for the answers */
+#define CALL_LIST_MS 1000  /* between two lists of the members meanwhile */
+#define HOLD_LIST_MS 10000 /* likewise, while a tracker holds orders */
+#define HEARD_MAX    1000
+
+void roll_call_release(struct roll_call *r)
+{
+    free(r->heard.items);
+    free(r->members.items);
+    *r = (struct roll_call){0};
+}
+
+/* ---- what is heard ---- */
+
+/* Trackers come and go for years, so a new one takes the place of one that is long silent. */
+static struct heard_member *place_of(struct roll_call *r, const char *tracker, int64_t now_ms)
+{
+    struct heard_member *oldest = r->heard.items;
+
+    ARRAY_EACH (h, &r->heard) {
+        if (strcmp(h->status.tracker, tracker) == 0)
+            return h;
+        if (h->heard_ms < oldest->heard_ms)
+            oldest = h;
+    }
+    if (oldest && (r->heard.count == HEARD_MAX || oldest->heard_ms < now_ms - ROLL_CALL_HOLD_MS))
+        return oldest;
+    return array_add(&r->heard);
+}
+
+void roll_call_note_status(struct roll_call *r, const struct member_status *s, int64_t heard_ms)
+{
+    *place_of(r, s->tracker, heard_ms) = (struct heard_member){.status = *s, .heard_ms = heard_ms};
+    if (r->called_ms == 0 || heard_ms < r->called_ms - CALL_MS)
+        return;
+    r->receipt.hits.given_up += s->hits.given_up;
+    r->receipt.hits.retried += s->hits.retried;
+    r->has_news = true;
+}
+
+static bool is_listed(const struct group_members *members, const char *id)
+{
+    ARRAY_EACH (m, members) {
+        if (strcmp(m->id, id) == 0)
+            return true;
+    }
+    return false;
+}
+
+bool roll_call_wants_members(const struct roll_call *r, int64_t now_ms)
+{
+    int64_t age_ms = llabs(now_ms - r->listed_ms);
+
+    if (r->called_ms > 0)
+        return age_ms >= CALL_LIST_MS;
+    return age_ms >= HOLD_LIST_MS && roll_call_worst_hold(r, now_ms).reason != HOLD_NONE;
+}
+
+void roll_call_note_members(struct roll_call *r, const struct group_members *members,
+                            const struct err *error, int64_t now_ms)
+{
+    r->listed_ms = now_ms;
+    r->has_news = true;
+    if (error->kind != ERR_NONE) {
+        utf8_copy(r->receipt.silent, sizeof(r->receipt.silent), error->text);
+        return;
+    }
+    r->receipt.knows_members = true;
+    r->members.count = 0;
+    ARRAY_EACH (m, members)
+        *array_add(&r->members) = *m;
+    ARRAY_EACH (h, &r->heard)
+        h->has_left = !is_listed(members, h->status.member);
+}
+
+/* ---- the answers to an action ---- */
+
+/* Only a list from after the action has each tracker that may have missed it at its start. */
+void roll_call_begin(struct roll_call *r, int64_t newest_ms, int64_t to, int64_t now_ms)
+{
+    r->called_ms = now_ms;
+    r->called_to = to;
+    r->listed_ms = 0;
+    r->receipt = (struct relay_receipt){.newest_ms = newest_ms};
+    r->has_news = true;
+    ARRAY_EACH (h, &r->heard)
+        h->status.obeys_to = 0; /* that may be an offset of a former topic */
+}
+
+static const struct member_status *find_answer(const struct roll_call *r, const char *member)
+{
+    ARRAY_EACH (h, &r->heard) {
+        if (h->status.obeys_to >= r->called_to && strcmp(h->status.member, member) == 0)
+            return &h->status;
+    }
+    return NULL;
+}
+
+static void count_answers(const struct roll_call *r, struct relay_receipt *out)
+{
+    LOCAL_STRBUF silent = {0};
+
+    out->members = (int64_t)r->members.count;
+    ARRAY_EACH (m, &r->members) {
+        const struct member_status *answer = find_answer(r, m->id);
+
+        if (!answer) {
+            strbuf_addf(&silent, "%s%s", silent.len > 0 ? ", " : "", m->name);
+            continue;
+        }
+        out->answered++;
+        out->paused += answer->is_paused;
+    }
+    utf8_copy(out->silent, sizeof(out->silent), strbuf_text(&silent));
+}
+
+bool roll_call_take_receipt(struct roll_call *r, int64_t now_ms, struct relay_receipt *out)
+{
+    if (r->called_ms == 0 || !r->has_news)
+        return false;
+    *out = r->receipt;
+    if (out->knows_members)
+        count_answers(r, out);
+    r->receipt.hits = (struct directive_hits){0};
+    r->has_news = false;
+    if (relay_receipt_is_complete(out) || now_ms - r->called_ms >= CALL_MS)
+        r->called_ms = 0;
+    return true;
+}
+
+/* ---- the reasons ---- */
+
+static bool holds(const struct heard_member *h, int64_t now_ms)
+{
+    if (h->has_left || h->status.hold.reason == HOLD_NONE)
+        return false;
+    return h->heard_ms > now_ms - ROLL_CALL_HOLD_MS;
+}
+
+static bool is_worse(const struct hold *a, const struct hold *b)
+{
+    if (a->reason != b->reason)
+        return b->reason == HOLD_NONE || a->reason < b->reason;
+    if (a->is_down != b->is_down)
+        return a->is_down;
+    return a->since_ms < b->since_ms;
+}
+
+struct hold roll_call_worst_hold(const struct roll_call *r, int64_t now_ms)
+{
+    struct hold worst = {0};
+
+    ARRAY_EACH (h, &r->heard) {
+        if (holds(h, now_ms) && is_worse(&h->status.hold, &worst))
+            worst = h->status.hold;
+    }
+    worst.records = 0;
+    ARRAY_EACH (h, &r->heard) {
+        if (!holds(h, now_ms) || h->status.hold.reason != worst.reason)
+            continue;
+        worst.records += h->status.hold.records;
+        worst.waited_ms = MAX(worst.waited_ms, h->status.hold.waited_ms);
+    }
+    return worst;
+}
