@@ -1,0 +1,61 @@
+#!/usr/bin/env bats
+# Trackers in separate folders, with tracker.actions_topic and a watcher. The scenes are in machines/scenes.py.
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+load ../../support/kafka
+
+setup_file() {
+  use_kafka
+}
+
+teardown_file() {
+  stop_kafka
+}
+
+scene() { # NAME [ARGUMENT]
+  cd "$BATS_TEST_TMPDIR" || return
+  run /usr/bin/python3 -B "$BATS_TEST_DIRNAME/machines/scenes.py" "$@"
+  [ "$status" -eq 0 ] || fail "$(tail -n 40 <<<"$output" | tac)" # a report shows the first lines
+}
+
+# bats test_tags=short
+@test "the watcher acts for the whole group, and a tracker refers to it" {
+  scene on_call
+}
+
+@test "without the setting, a watcher's give-up and a tracker's --skip-outdated say what they lack" {
+  scene without_setting
+}
+
+@test "the watcher reports a failing handler, a pause, and a group that has died in the pause" {
+  scene verdicts
+}
+
+@test "without permissions a new tracker waits, a running one goes on, and actions take effect later" {
+  scene permissions
+}
+
+@test "a topic of actions that is missing, short-lived or compacted is named" {
+  scene unfit_topic
+}
+
+@test "a recreated topic is read from its beginning, with a warning, and costs no order" {
+  scene recreated
+}
+
+@test "the trackers act while the watcher is down, and a new watcher gets the actions back" {
+  scene watcher_down
+}
+
+@test "the actions on a volume of another group or cluster are not sent" {
+  scene foreign_volume
+}
+
+@test "the files hold when version 0.11.0 returns, or the setting goes" {
+  scene going_back "$("$ROOT/tests/released/build.sh" ce4bf109 tracker)"
+}
+
+@test "confirmed actions hold through kills, new trackers and lost volumes, and no order is lost" {
+  scene random_day "${SEED:-1}"
+}

@@ -1,0 +1,179 @@
+"""Trackers and a watcher, each in a folder of its own, and the endpoint that they call."""
+
+import http.server
+import json
+import os
+import pathlib
+import shutil
+import signal
+import subprocess
+import sys
+import threading
+import time
+import uuid
+
+import confluent_kafka
+
+ROOT = pathlib.Path(__file__).resolve().parents[4]
+sys.path.insert(0, str(ROOT / "tests/support"))
+
+import kafka_admin  # noqa: E402
+
+BROKER = os.environ["KAFKA_BROKER"]
+PARTITIONS = 6
+
+
+def wait_for(condition, what):
+    deadline = time.monotonic() + float(os.environ.get("WAIT_SECONDS", 180))
+    while not (result := condition()):
+        assert time.monotonic() < deadline, f"waited in vain for {what}"
+        time.sleep(0.2)
+    return result
+
+
+class Endpoint(http.server.ThreadingHTTPServer):
+    """`failing` has the status for each (id, status) that is not to be booked."""
+
+    request_queue_size = 256
+
+    def __init__(self):
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.failing, self.requests, self.booked = {}, [], []
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def handle_error(self, request, client_address):
+        """A killed tracker leaves half a request."""
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        order = json.loads(self.rfile.read(int(self.headers["content-length"])))
+        event = order["id"], order["status"]
+        status = self.server.failing.get(event, 200)
+        self.server.requests.append(event)
+        if status == 200:
+            self.server.booked.append(event)
+        body = b"{}" if status == 200 else json.dumps({"error": f"no stock for {order['customer']}"}).encode()
+        self.send_response(status)
+        self.send_header("content-type", "application/json")
+        self.send_header("content-length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_):
+        pass
+
+
+class Machine:
+    def __init__(self, group, name, **variables):
+        self.group, self.folder, self.process = group, pathlib.Path(group.name, name), None
+        self.variables = {"TRACKER_ACTIONS_TOPIC": group.actions, "XDG_CACHE_HOME": str(self.folder.resolve()), **variables}
+        self.lose_volume()
+        group.machines.append(self)
+
+    def lose_volume(self):
+        shutil.rmtree(self.folder, ignore_errors=True)
+        self.folder.mkdir(parents=True)
+        (self.folder / "config.yaml").write_text(json.dumps(self.group.settings))
+
+    def start(self, program=ROOT / "bin/tracker"):
+        self.starts = len(self.logged("tracker.started"))
+        with open(self.folder / "output", "a") as output:
+            self.process = subprocess.Popen([program, "--quiet"], cwd=self.folder, env=self.variables, stdout=output, stderr=output)
+        return self
+
+    def await_start(self):
+        wait_for(lambda: len(self.logged("tracker.started")) > self.starts, f"the start of {self.folder}")
+        return self
+
+    def stop(self, how=signal.SIGTERM):
+        if self.process:
+            self.process.send_signal(how)
+            assert self.process.wait(120) in (0, -how), (self.folder / "output").read_text()
+        self.process = None
+
+    def run(self, program, *words):
+        done = subprocess.run([ROOT / "bin" / program, *words], cwd=self.folder, env=self.variables, text=True, timeout=180,
+                              input="\n" * 5, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        print(f"{self.folder.name}$ {program} {' '.join(words)} -> {done.returncode}\n{done.stdout}", flush=True)
+        return done
+
+    def says(self, command, status, *parts):
+        done = self.run(*command.split())
+        return done.returncode == status and all(part in done.stdout for part in parts)
+
+    def expect(self, command, status, *parts):
+        assert self.says(command, status, *parts), f"{command}: expected {status} with {parts}"
+
+    def insist(self, command, status, *parts):
+        """For what takes a while, and for an action that a rebalance or a busy machine leaves unconfirmed."""
+        wait_for(lambda: self.says(command, status, *parts) or time.sleep(0.5), f"{command}: {status} with {parts}")
+
+    def lines(self, name):
+        path = self.folder / name
+        return [json.loads(line) for line in path.read_text().split("\n")[:-1]] if path.exists() else []
+
+    def logged(self, event):
+        return [line for line in self.lines("tracker.log") if line["event"] == event]
+
+    def is_paused(self):
+        return "paused" in (self.logged("tracker.metrics") or [{"metadata": {}}])[-1]["metadata"]
+
+    def failing(self):
+        return {line["order_id"] for line in self.lines("tracker.events") if line.get("cause") == "deferred" and line.get("error")}
+
+    def refused(self):
+        return {line["order_id"] for line in self.lines("tracker.events") if line.get("outcome") == "dead_lettered"}
+
+
+class Group:
+    def __init__(self):
+        self.name = f"shop-{uuid.uuid4().hex[:8]}"
+        self.actions, self.endpoint, self.machines, self.sent = f"{self.name}-actions", Endpoint(), [], set()
+        self.settings = {
+            "kafka": {"broker": BROKER, "topic": self.name, "consumer_group": self.name,
+                      "properties": {"session.timeout.ms": 6000, "heartbeat.interval.ms": 500}},
+            "dlq": {"topic": f"{self.name}-dlq"},
+            "order": {"format": "json", "id_path": "id", "status_path": "status"},
+            "processor": {"kind": "http", "url": f"http://127.0.0.1:{self.endpoint.server_port}/"},
+            "retry": {"keep_trying": "6h"},
+            "tracker": {"metrics_interval_seconds": 2, "drain_timeout_ms": 1000},
+        }
+        kafka_admin.create(BROKER, self.name, [[1]] * PARTITIONS)
+        self.producer = confluent_kafka.Producer({"bootstrap.servers": BROKER, "enable.idempotence": True})
+        self.watcher = Machine(self, "watcher", PROCESSOR_KIND="watch")
+
+    def add(self, **variables):
+        return Machine(self, f"tracker-{len(self.machines)}", **variables)
+
+    def start(self, count, **variables):
+        trackers = [self.add(**variables).start() for _ in range(count)]
+        wait_for(lambda: all(t.logged("partition.assigned") for t in trackers), "partitions for each tracker")
+        self.watcher.variables.update(variables)
+        self.watcher.start().await_start()
+        return trackers
+
+    def send(self, numbers, status, answer=200):
+        for n in numbers:
+            self.endpoint.failing[f"A-{n}", status] = answer
+            self.sent.add((f"A-{n}", status))
+            order = {"id": f"A-{n}", "status": status, "customer": "Customer Example"}
+            self.producer.produce(self.name, json.dumps(order), order["id"], n % PARTITIONS)
+        assert self.producer.flush(120) == 0
+
+    def fail_payments(self, answer):
+        """Each partition gets an order whose payment has this answer."""
+        self.send(range(PARTITIONS), "created")
+        self.send(range(PARTITIONS), "paid", answer)
+
+    def await_booked(self, *but):
+        wait_for(lambda: self.sent - set(but) <= set(self.endpoint.booked), "the orders")
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        for machine in self.machines:
+            if machine.process:
+                machine.process.kill()
+                machine.process.wait()

@@ -1,0 +1,283 @@
+"""The scenes of machines.bats: scenes.py NAME [ARGUMENT]. Each works below the current folder."""
+
+import itertools
+import json
+import random
+import signal
+import subprocess
+import sys
+
+from group import BROKER, PARTITIONS, ROOT, Group, kafka_admin, wait_for
+
+ALONE = {"TRACKER_ACTIONS_TOPIC": ""}
+ALL = {f"A-{n}" for n in range(PARTITIONS)}
+
+
+def deny(topic, operation):
+    for rule in ((kafka_admin.ALL, kafka_admin.ALLOW), (kafka_admin.OPERATIONS[operation], kafka_admin.DENY)):
+        rules = kafka_admin.array([kafka_admin.acl(topic, *rule)])
+        kafka_admin.check(kafka_admin.ask(BROKER, kafka_admin.CREATE_ACLS, 1, rules), "deny")
+
+
+def on_call(g):
+    one, _ = g.start(2)
+    g.fail_payments(500)
+    wait_for(lambda: g.watcher.failing() == ALL, "the errors at the watcher")
+    g.watcher.expect("monitor --retrying", 0, "A-0", "A-5", "no stock for")
+    assert not any("Example" in line.get("error", "") for line in g.watcher.lines("tracker.events"))
+    for command in ("monitor --retrying", "monitor refused --by-cause", "monitor --dismiss A-1", "monitor --close A-1 --note x",
+                    "monitor --order A-1 --note x", "producer --redrive", "producer --redrive --from-journal --order A-1"):
+        one.expect(command, 1, "watcher")
+    one.expect(f"monitor order {min(one.failing())}", 0, "paid")
+
+    g.watcher.run("monitor", "--close", "--give-up", "--order", "A-1", "--note", "refunded")
+    g.watcher.run("monitor", "--give-up", "--order", "A-2")
+    wait_for(lambda: g.watcher.refused() == {"A-1", "A-2"}, "the dead letters")
+    g.watcher.insist("monitor --pause 30m", 0, "2 trackers are paused")
+    g.watcher.insist("monitor report", 0, "paused by")
+    g.endpoint.failing.clear()
+    g.watcher.insist("monitor --resume", 0, "2 trackers are no longer paused")
+    g.watcher.insist("monitor --retry-now", 0)
+    g.watcher.expect("producer --redrive", 0)
+    g.await_booked(("A-1", "paid"))
+    assert [a["id"] for a in g.watcher.lines("tracker.events.actions") if "sent_to" in a] == ["A-2"]
+
+
+def without_setting(g):
+    one, _ = g.start(2, **ALONE)
+    g.fail_payments(500)
+    g.watcher.insist("monitor --retrying", 0, "6 retrying events are left out")
+    g.watcher.expect("monitor --close --give-up --order A-3 --note refunded", 1, "A-3 closed", "tracker.actions_topic")
+    g.watcher.expect("monitor --close --order A-4 --note refunded", 0)
+    one.insist("producer --redrive --skip-outdated --quiet", 0, "only 3 of the 6 partitions")
+    assert "partitions" not in one.run("producer", "--redrive").stdout
+    assert not list(one.folder.glob("*.relay")) and kafka_admin.partitions(BROKER, g.actions) is None
+
+
+def permissions(g):
+    one = g.add()
+    one.expect("producer --init", 0, f"{g.actions}: created")
+    deny(g.actions, "read")
+    one.insist("tracker --preflight", 1, f"{g.actions}: no READ permission")
+    g.send([0], "created")
+    one.expect("tracker --drain", 1, "tracker.actions_topic", "no READ permission")
+    one.start().insist("monitor check", 2, "waited for tracker.actions_topic", "no READ permission")
+    assert not g.endpoint.requests
+    kafka_admin.allow(BROKER, g.actions)
+    g.await_booked()
+    g.watcher.start().await_start()
+
+    deny(g.actions, "read")
+    one.insist("monitor check", 1, "cannot be shared", "no READ permission")
+    g.watcher.insist("monitor --pause 30m", 1, "has not answered")
+    g.send([1], "created")
+    g.await_booked()
+    kafka_admin.allow(BROKER, g.actions)
+    wait_for(one.is_paused, "the pause")
+
+    deny(g.actions, "write")
+    one.insist("monitor --pause 30m", 1, "no WRITE permission")
+    g.watcher.insist("monitor --resume", 1, "no WRITE permission")
+    assert one.is_paused()
+    kafka_admin.allow(BROKER, g.actions)
+    wait_for(lambda: not one.is_paused(), "the end of the pause")
+    wait_for(lambda: "cannot be shared" not in one.run("monitor", "check").stdout, "the end of the alarm")
+
+
+def unfit_topic(g):
+    one = g.add(KAFKA_CREATE_TOPICS="false")
+    one.expect("tracker --drain", 1, f"{g.actions} does not exist")
+    kafka_admin.create(BROKER, g.actions, [[1]], {"retention.ms": 3600000})
+    one.insist("tracker --preflight", 1, "raise retention.ms")
+    kafka_admin.set_config(BROKER, g.actions, "cleanup.policy=compact")
+    one.insist("tracker --drain", 1, "is compacted")
+
+
+def recreated(g):
+    (one,) = g.start(1)
+    g.fail_payments(500)
+    wait_for(lambda: g.watcher.failing() == ALL, "the errors at the watcher")
+    g.watcher.insist("monitor --pause 30m", 0)
+    kafka_admin.delete(BROKER, g.actions)
+    one.insist("producer --init", 0, f"{g.actions}: created")
+    for machine in (one, g.watcher):
+        machine.insist("monitor report", 0, "was recreated")
+    for value in (None, b"\xff\x00", b"x" * 900000):
+        g.producer.produce(g.actions, value, f"{g.name}/{g.name}", 0)
+    g.producer.flush(120)
+    g.watcher.insist("monitor --pause 30m", 0, "is paused")
+    two = g.add().start()
+    wait_for(two.is_paused, "the pause at a new tracker")
+    assert two.logged("tracker.metrics")[-1]["metadata"]["relay"] == {"skipped_foreign": 0, "skipped_damaged": 3}
+    assert "recreated" not in g.watcher.run("monitor", "check").stdout
+    assert not one.refused()
+
+
+def watcher_down(g):
+    one, two = g.start(2)
+    g.fail_payments(422)
+    wait_for(lambda: g.watcher.refused() == ALL, "the refusals")
+    g.watcher.expect("monitor --dismiss A-1", 0)
+    g.watcher.expect("monitor --close A-2 --note refunded", 0)
+    wait_for(lambda: g.watcher.lines("tracker.events.relay")[0]["sent_others"]["newest_ms"], "Kafka to have the closing")
+    g.watcher.stop()
+    g.watcher.expect("monitor --pause 1h", 1, "the watcher is stopped")
+    g.watcher.lose_volume()
+
+    g.send(range(6, 12), "created", 500)
+    given_up = min(wait_for(one.failing, "a failure"))
+    one.run("monitor", "--give-up", "--order", given_up)
+    one.insist("monitor --pause 30m", 0, "Kafka has the action")
+    wait_for(two.is_paused, "the pause")
+    one.expect(f"producer --redrive --from-journal --order {given_up} --ask --dry-run", 0, "only the group's watcher knows")
+    report = json.loads(one.run("monitor", "--json").stdout)
+    assert report["refusals"]["at_watcher"] and report["refusals"]["open"] == 0
+
+    g.watcher.start()
+    wait_for(lambda: g.watcher.is_paused() and g.watcher.refused() == ALL | {given_up}, "the new watcher")
+    assert json.loads(g.watcher.run("monitor", "--json").stdout)["refusals"]["open"] == 5
+
+
+def foreign_volume(g):
+    """One volume had another group, and one has the state file of another cluster."""
+    (one,) = g.start(1)
+    g.send([0], "created")
+    for former in (f"{g.name}-test", g.name):
+        other = g.add(KAFKA_CONSUMER_GROUP=former, **ALONE).start().await_start()
+        other.stop()
+        other.expect("monitor --pause 30m --note foreign", 0)
+        state = other.folder / "tracker.events.state"
+        if former == g.name:
+            state.write_text(state.read_text().replace(other.logged("tracker.started")[0]["metadata"]["cluster"], "another"))
+        other.variables = one.variables
+        other.start().await_start().insist("monitor --resume --note own", 0)
+        other.stop()
+        assert other.logged("relay.reset")
+    records = subprocess.check_output(["kcat", "-b", BROKER, "-m", "60", "-Cqe", "-t", g.actions], text=True)
+    assert '"own"' in records and '"foreign"' not in records
+
+
+def going_back(g, released):
+    (one,) = g.start(1)
+    g.watcher.insist("monitor --pause 30m", 0)
+    g.send([0], "created")
+    for program in (released, ROOT / "bin/tracker"):
+        one.stop()
+        pauses = len(one.logged("tracker.paused"))
+        one.start(program)
+        wait_for(lambda: len(one.logged("tracker.paused")) > pauses, "the pause in the file")
+        g.watcher.insist("monitor --resume", 1, "has not answered")
+        one.variables.update(ALONE)
+    one.expect("monitor --retrying", 0)
+    assert not g.endpoint.requests
+    one.stop()
+    one.variables["TRACKER_ACTIONS_TOPIC"] = g.actions
+    one.start()
+    g.await_booked()
+
+
+def verdicts(g):
+    (one,) = g.start(1)
+    g.send([0], "created")
+    g.await_booked()
+    g.send(range(1, 40), "created", 500)
+    g.watcher.insist("monitor check", 2, "Orders cannot be processed", "answered 500")
+    ahead = {"timestamp": subprocess.check_output(["date", "-ud", "+1 hour", "+%FT%TZ"], text=True).strip(),
+             "event_type": "tracker.paused", "until": "2099-01-01T00:00:00Z", "group": g.name}
+    g.producer.produce(g.actions, json.dumps(ahead), f"{g.name}/{g.name}", 0)
+    g.watcher.insist("monitor check", 1, "paused")
+    g.watcher.insist("monitor --resume", 0, "no longer paused")  # in spite of that fast clock
+    g.watcher.insist("monitor --pause 30m", 0)
+    g.send([40], "created")
+    one.stop()
+    g.watcher.insist("monitor check", 2, "no members")
+
+
+class RandomDay:
+    """Whatever is confirmed must hold, while trackers and their volumes come and go."""
+
+    def __init__(self, g, seed):
+        self.g, self.random, self.numbers = g, random.Random(seed), itertools.count()
+        self.trackers, self.closed, self.given_up = g.start(3), set(), set()
+        self.held = None  # in a confirmed pause: the events that have come since
+        self.requests = {}  # of each closed order's payment, when its dead letter was there
+
+    def orders(self):
+        numbers = list(itertools.islice(self.numbers, PARTITIONS))
+        self.g.send(numbers, "created")
+        self.g.send(numbers[:2], "paid", 500)
+        if self.held is not None:
+            self.held.update((f"A-{n}", "created") for n in numbers)
+
+    def pause(self):
+        self.g.watcher.insist("monitor --pause 30m", 0)
+        self.held = set()
+        self.orders()
+        self.random.choice([self.lose_volume, self.replace])()
+        newest = self.trackers[-1]
+        wait_for(lambda: any(m["metadata"]["lag"] for m in newest.logged("tracker.metrics")), "orders at the new tracker")
+        assert not self.held & set(self.g.endpoint.requests), "an attempt has begun in a confirmed pause"
+        self.held = None
+        self.random.choice([self.g.watcher, newest]).insist("monitor --resume", 0)
+
+    def give_up(self, *more):
+        order = self.random.choice(sorted(wait_for(lambda: self.g.watcher.failing() - self.given_up, "a failing order")))
+        self.given_up.add(order)
+        self.g.watcher.run("monitor", "--give-up", "--order", order, "--note", "refunded", *more)
+        wait_for(lambda: order in self.g.watcher.refused(), "the dead letter")
+        return order
+
+    def close(self):
+        order = self.give_up("--close")
+        self.closed.add((order, "paid"))
+        self.requests[order, "paid"] = self.g.endpoint.requests.count((order, "paid"))
+
+    def retry(self):
+        self.g.watcher.run("monitor", "--retry-now")
+
+    def take_one(self, how):
+        tracker = self.trackers.pop(self.random.randrange(3))
+        tracker.stop(how)
+        return tracker
+
+    def kill(self):
+        self.trackers.append(self.take_one(signal.SIGKILL).start())
+
+    def lose_volume(self):
+        tracker = self.take_one(signal.SIGKILL)
+        tracker.lose_volume()
+        self.trackers.append(tracker.start())
+
+    def replace(self):
+        self.take_one(signal.SIGTERM)
+        self.trackers.append(self.g.add().start())
+
+    def lose_watcher(self):
+        watcher = self.g.watcher
+        watcher.stop(signal.SIGKILL)
+        watcher.lose_volume()
+        watcher.start().await_start()
+        wait_for(lambda: watcher.refused() == self.given_up, "the new watcher")
+
+    def run(self):
+        steps = [self.pause, self.close] * 2 + [self.give_up, self.retry, self.kill, self.lose_volume, self.replace, self.lose_watcher]
+        for step in self.random.sample(steps, len(steps)):
+            print("---", step.__name__, flush=True)
+            self.orders()
+            step()
+        self.g.endpoint.failing.clear()
+        self.g.watcher.insist("monitor --retry-now", 0)
+        self.g.watcher.expect("producer --redrive", 0)
+        self.g.send(range(next(self.numbers)), "shipped")  # these follow all that was sent again
+        self.g.await_booked(*self.closed)
+        assert self.requests == {event: self.g.endpoint.requests.count(event) for event in self.closed}
+        assert not self.closed & set(self.g.endpoint.booked)
+
+
+def random_day(g, seed):
+    RandomDay(g, int(seed)).run()
+
+
+if __name__ == "__main__":
+    with Group() as group:
+        globals()[sys.argv[1]](group, *sys.argv[2:])
