@@ -234,10 +234,12 @@ def merge(old, new):  # as kubectl patch does
         return list(merge(*({e.get("mountPath", e["name"]): e for e in side} for side in (old, new))).values())
     return new
 acting = merge(trace[-1], yaml.safe_load(open(root + "/deploy/kubernetes/patches/trace-operator.yaml")))
-for deployment, writable in (trace[-1], []), (acting, ["trace.events.actions", "trace.events.dismissed"]):
+acting_watch = merge(watch[-1], yaml.safe_load(open(root + "/deploy/kubernetes/patches/watch-operator.yaml")))
+for deployment, writable in ((trace[-1], []), (acting, ["trace.events.actions", "trace.events.dismissed"]),
+                             (watch[-1], []), (acting_watch, ["tracker.events.actions", "tracker.events.dismissed"])):
     mounts = deployment["spec"]["template"]["spec"]["containers"][1]["volumeMounts"]
     assert [m.get("subPath") for m in mounts if m["name"] == "journal" and not m.get("readOnly")] == writable
-for m in manifests + watch + trace + [acting]:
+for m in manifests + watch + trace + [acting, acting_watch]:
     errors = [e.message for e in Draft202012Validator(schema).iter_errors(m)]
     assert not errors, (m["kind"], errors)
 bad = json.loads(json.dumps(manifests[-1]))

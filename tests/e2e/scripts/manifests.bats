@@ -77,7 +77,7 @@ enter_pod() {
 
 @test "the ConfigMap has no setting that version 0.11.0 would refuse after a rollback" {
   enter_pod
-  run -1 grep -E '^ *(keep_mb|keep_days|log_to_stderr):' order-tracker.yaml
+  run -1 grep -E '^ *(keep_mb|keep_days|log_to_stderr|actions_topic):' order-tracker.yaml
 }
 
 @test "a rolling update watches each pod for two minutes, also where Kubernetes ignores minReadySeconds" {
@@ -93,4 +93,21 @@ enter_pod() {
       (.metadata.labels[$wanted.key] | IN($wanted.values[])) and
       (.spec.containers[1].ports[0].name | IN($monitor.spec.podMetricsEndpoints[].port))'
   done
+}
+
+@test "only the kustomization gives the trackers and their watcher a topic of actions" {
+  local file
+  each_container_has '$variables | has("TRACKER_ACTIONS_TOPIC") | not'
+  manifest ../kustomization >kustomization
+  jq -e '.resources == ["kubernetes/order-tracker.yaml", "kubernetes/watch.yaml"] and
+    (.patches[0].patch | test("containers/0/env/-\\s+value:\\s+name: TRACKER_ACTIONS_TOPIC"))' kustomization
+  for file in order-tracker watch; do
+    manifest "$file" | jq -es --argjson all "$(<kustomization)" '.[-1] |
+      (.kind | test($all.patches[0].target.kind)) and .spec.template.spec.containers[0].name == "tracker"'
+  done
+}
+
+@test "the commands at the watcher have the store and the time zone of its page" {
+  manifest watch | jq -es '.[-1].spec.template.spec.containers |
+    map([(.env | from_entries | .TZ, .MONITOR_INDEX_MAX_MB), (.volumeMounts[] | select(.name == "index"))]) | .[0] == .[1]'
 }
