@@ -174,7 +174,7 @@ finally:
 END
 }
 
-@test "operations.md: several trackers, and a watcher that has the orders of both" {
+@test "machines.md: several trackers, and a watcher that has the orders of both" {
   rm bin
   copy_checkout "$checkout"
   make_topics 4
@@ -187,7 +187,7 @@ END
   before '* refused' 'wait_for has_lines "watch-$KAFKA_CONSUMER_GROUP.events" 100'
   prints '* refused' "refused by $KAFKA_CONSUMER_GROUP .* orders refused"
   not_run '*--act' 'it needs a terminal; the page acts for both trackers below'
-  follow docs/operations.md 'Several trackers'
+  follow docs/machines.md 'Several trackers'
   outcomes() { jq -c 'select(.outcome) | [.kafka_partition, .kafka_offset, .outcome]' "$@" | sort; }
   diff <(outcomes all.jsonl) <(outcomes watch-*.events)
   send_all_from_page
