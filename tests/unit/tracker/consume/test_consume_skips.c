@@ -85,16 +85,17 @@ TEST(offsets_committed_beyond_the_journal_are_another_trackers)
 }
 
 /* The tracker had the partition twice, and got no record the first time. */
-TEST(offsets_of_others_count_until_the_next_line)
+static void own_it_twice(struct world *w)
 {
-    struct world *w = *state;
-
     w->journal.next[0] = 1;
     w->source.partitions[0].committed = 4;
     w->source.partitions[0].author = COMMIT_BY_TRACKER;
     fake_source_skip(&w->source, 0, 4);
     world_begin(w);
     fake_source_assign(&w->source, 0, 0);
+    world_settle(w);
+    if (w->policy.lane.keep_trying_ms > 0) /* Kafka also acknowledges the same offset again */
+        w->source.partitions[0].acknowledged = -1;
     world_settle(w);
     fake_source_revoke(&w->source, 0, 0, false);
     world_settle(w);
@@ -103,6 +104,20 @@ TEST(offsets_of_others_count_until_the_next_line)
     w->source.partitions[0].committed = 6;
     fake_source_assign(&w->source, 0, 0);
     world_settle(w);
+}
+
+TEST(offsets_of_others_count_until_the_next_line)
+{
+    own_it_twice(*state);
+    assert_line_has(*state, 6, "offsets_elsewhere", 5);
+}
+
+TEST(they_also_do_if_a_takeover_has_committed_its_start)
+{
+    struct world *w = *state;
+
+    w->policy.lane.keep_trying_ms = 3600000;
+    own_it_twice(w);
     assert_line_has(w, 6, "offsets_elsewhere", 5);
 }
 
