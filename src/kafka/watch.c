@@ -41,7 +41,7 @@ struct watch {
     int wake_fd;
     struct watcher rules;
     struct async_call *round; /* NULL between two rounds */
-    int64_t round_ms;         /* monotonic, when the last one began */
+    int64_t round_ms;         /* monotonic, from when the time until the next one counts */
     int64_t wall_ms;          /* of this turn */
 
     /* The rest belongs to the round. */
@@ -382,7 +382,7 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
     return ATTEMPT_ANSWERED;
 }
 
-/* Between two rounds there is a turn in which records are answered. */
+/* Records are answered only between two rounds, so even a long round is followed by a break. */
 static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
 {
     struct watch *w = self;
@@ -392,8 +392,10 @@ static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
     (void)r;
     w->wall_ms = clock_wall_ms(clock_system());
     if (w->round) {
-        if (async_call_is_over(&w->round, 0))
-            watcher_note(&w->rules, &w->seen);
+        if (!async_call_is_over(&w->round, 0))
+            return 0;
+        watcher_note(&w->rules, &w->seen);
+        w->round_ms = MAX(w->round_ms, now_ms - BUSY_ROUND_MS / 2);
         return 0;
     }
     if (w->round_ms > 0 &&

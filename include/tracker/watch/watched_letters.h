@@ -17,6 +17,7 @@
 
 struct letter_window {
     int64_t first;
+    int64_t needed_from;                 /* no record before it is waiting for its answer */
     int64_t journaled;                   /* the offset of the last record with a line; -1: none */
     bool has_moved;                      /* since the dead letters were last read */
     const struct deferred_set *deferred; /* by the group; borrowed for one round; may be NULL */
@@ -46,7 +47,8 @@ struct watched_letters {
 
 void watched_letters_release(struct watched_letters *l);
 
-/* Forgets the dead letters in the windows, before they are read again. */
+/* Forgets the dead letters in the windows, before they are read again. Each window moves up to its
+ * next record, so that one reading serves all partitions. */
 void watched_letters_begin(struct watched_letters *l, int partition_count);
 
 /* Takes a dead letter with its headers. `is_new`: it was written while the tracker was running, and

@@ -85,9 +85,13 @@ void watched_letters_begin(struct watched_letters *l, int partition_count)
     if (partition_count > l->window_count)
         l->windows = mem_realloc_array(l->windows, (size_t)partition_count, sizeof(*l->windows));
     for (int i = 0; i < partition_count; i++) {
+        struct letter_window *w = &l->windows[i];
+
         if (i >= l->window_count)
-            l->windows[i] = (struct letter_window){.journaled = -1};
-        l->windows[i].has_moved = false;
+            *w = (struct letter_window){.journaled = -1};
+        if (!w->has_moved)
+            w->first = MAX(w->first, w->needed_from);
+        w->has_moved = false;
     }
     l->window_count = partition_count;
 }
@@ -227,6 +231,7 @@ bool watched_letters_reach(struct watched_letters *l, const struct message *m)
 {
     struct letter_window *w = &l->windows[m->partition];
 
+    w->needed_from = MIN(w->needed_from, m->offset);
     if (!w->has_moved && find_place(l, m->partition, m->offset))
         return true;
     if (!w->has_moved || m->offset < w->first)
@@ -273,7 +278,7 @@ bool watched_letters_take(struct watched_letters *l, const struct message *m, bo
     if (awaited_has(&w->awaited, m->offset))
         return awaited_take(&w->awaited, m->offset, r);
     found = *find_place(l, m->partition, m->offset);
-    w->journaled = m->offset;
+    w->journaled = w->needed_from = m->offset;
     if (found)
         *r = *found;
     return found || (by_value && take_by_value(l, m, r));

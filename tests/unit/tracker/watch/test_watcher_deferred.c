@@ -481,3 +481,21 @@ TEST(only_the_errors_of_unfinished_records_stay_in_memory)
     run(SETTLE_MS);
     assert_int_equal(g.rules.errors.bytes, 0);
 }
+
+/* ---- a busy group ---- */
+
+TEST(one_reading_of_the_dead_letters_moves_the_windows_of_all_partitions)
+{
+    begin_with_one_deferred();
+    g.scans = 0;
+    for (int step = 0; step < 12; step++) { /* a window has ten such steps */
+        for (int32_t partition = 0; partition < PARTITIONS; partition++) {
+            fake_source_skip(&w->source, partition, 5000);
+            g.partitions[partition].end += 5000;
+            send(partition, 1);
+            run(SETTLE_MS);
+        }
+    }
+    assert_int_equal(lines("\"outcome\":\"processed\""), 26);
+    assert_int_equal(g.scans, 1);
+}
