@@ -123,7 +123,8 @@ static void report_gaps(const struct monitor *m, const struct err *e)
         fprintf(stderr, "monitor: %s\n", status->dismissals.text);
     if (status->actions.kind != ERR_NONE)
         fprintf(stderr, "monitor: %s\n", status->actions.text);
-    if (store_lacks_watcher(m->store) && e->kind == ERR_NONE && !monitor_has_trait(m, IGNORES_LAG))
+    if (store_lacks_watcher(m->store) && e->kind != ERR_IN_USE &&
+        !monitor_has_trait(m, IGNORES_LAG))
         fputs("monitor: only the group's watcher knows what other trackers and people have done "
               "since\n",
               stderr);

@@ -41,6 +41,15 @@ void sharing_note_origin(struct sharing *s, const struct config *cfg)
         utf8_copy(s->state.group, sizeof(s->state.group), former.group);
 }
 
+/* A full disk must not end the tracker. The courier, or else the next start, writes it again. */
+static void save(const struct session *session, const struct relay_state *state)
+{
+    struct err why = {0};
+
+    if (relay_file_write(session->cfg->tracker.events_file, state, &why) < 0)
+        log_plain(&session->files.log, EVENT_RELAY_NOT_SAVED, why.text);
+}
+
 static int adopt(struct sharing *s, const struct session *session, const char *cluster,
                  struct err *e)
 {
@@ -50,19 +59,20 @@ static int adopt(struct sharing *s, const struct session *session, const char *c
     if (adoption_apply(&s->state, &now, journal, clock_wall_ms(clock_system()), &session->files.log,
                        e) < 0)
         return -1;
-    return relay_file_write(journal, &s->state, e);
+    save(session, &s->state);
+    return 0;
 }
 
 /* The positions stay, so that no erased line returns if the setting does. */
-static int leave_files(const char *journal, struct err *e)
+static void leave_files(const struct session *session)
 {
     struct relay_state stored;
 
-    relay_file_read(journal, &stored, NULL);
+    relay_file_read(session->cfg->tracker.events_file, &stored, NULL);
     if (stored.role == ROLE_ALONE)
-        return 0;
+        return;
     stored.role = ROLE_ALONE;
-    return relay_file_write(journal, &stored, e);
+    save(session, &stored);
 }
 
 int sharing_claim_files(struct sharing *s, const struct session *session, struct err *e)
@@ -72,8 +82,10 @@ int sharing_claim_files(struct sharing *s, const struct session *session, struct
     struct relay_state stored;
     struct err why = {0};
 
-    if (!*session->cfg->tracker.actions_topic)
-        return leave_files(journal, e);
+    if (!*session->cfg->tracker.actions_topic) {
+        leave_files(session);
+        return 0;
+    }
     if (relay_file_read(journal, &stored, &why) > 0)
         s->state = stored;
     else if (why.kind != ERR_NONE)

@@ -58,7 +58,7 @@ struct plan_preview {
      * plan_trackers and plan_closing: all that they have to say. */
     struct strbuf text;
     struct strbuf remarks;   /* for the screen, `text` has only the topics, and this has the rest */
-    struct strbuf unmatched; /* a line for each value of the selection that selects nothing */
+    struct strbuf unmatched; /* a line for each selected order or value that it cannot act on */
 };
 
 /* What it has done. It begins zeroed. */

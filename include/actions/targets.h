@@ -66,6 +66,9 @@ void targets_warn_of_partitions(const struct targets *t, struct strbuf *out);
 /* Appends a warning if Kafka may have events of an order that are in no journal yet. */
 void targets_warn_of_unread(const struct targets *t, int64_t now_ms, struct strbuf *out);
 
+/* True if a watcher is stopped or behind, so that its trackers may try events that it lacks. */
+bool targets_have_stale_watcher(const struct targets *t);
+
 /* True if one of them may have deferred events that are no longer in its journal. */
 bool targets_lack_lines(const struct targets *t);
 

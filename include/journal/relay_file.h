@@ -42,6 +42,7 @@ struct relay_state {
     char group[TOPIC_SIZE]; /* of the trackers, also in the file of their watcher */
     char cluster[64];       /* "": not known */
     struct read_position read;
+    bool is_complete; /* it has come to the end of the topic once, so the files lack nothing old */
     int64_t recreated_ms; /* when the topic was last found to be a new one; 0: never */
     struct sent_position sent[RELAY_STREAMS];
 };

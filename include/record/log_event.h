@@ -408,6 +408,10 @@
      * Metadata: `path`. */ \
     ROW(EVENT_RELAY_RESET, "relay.reset", LOG_WARN, \
         "the positions in the topic of actions do not apply") \
+    /* Until it is written, the monitor does not know that `tracker.actions_topic` has changed.
+     * Remedy: Make room on the disk, or let the tracker create files in the journal's folder. */ \
+    ROW(EVENT_RELAY_NOT_SAVED, "relay.not_saved", LOG_WARN, \
+        "cannot write the file with the positions in the topic of actions") \
     /* Remedy: `monitor --resume` ends the pause sooner.
      * Metadata: `until`, `by`. */ \
     ROW(EVENT_TRACKER_PAUSED, "tracker.paused", LOG_INFO, "paused, no attempt begins") \

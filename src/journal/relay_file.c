@@ -69,6 +69,7 @@ static bool read_state(const struct cJSON *document, struct relay_state *s)
     utf8_copy(s->cluster, sizeof(s->cluster), read_text(document, "cluster"));
     s->read.next = read_number(document, "read_to");
     s->read.newest_ms = read_number(document, "read_newest_ms");
+    s->is_complete = cJSON_IsTrue(json_doc_get(document, "complete"));
     s->recreated_ms = read_number(document, "recreated_ms");
     for (int i = 0; i < RELAY_STREAMS; i++)
         s->sent[i] = read_sent(json_doc_get(document, stream_names[i]));
@@ -125,6 +126,7 @@ int relay_file_write(const char *journal, const struct relay_state *s, struct er
     json_text(&w, "cluster", s->cluster);
     json_int(&w, "read_to", s->read.next);
     json_int(&w, "read_newest_ms", s->read.newest_ms);
+    json_bool(&w, "complete", s->is_complete);
     json_int(&w, "recreated_ms", s->recreated_ms);
     for (int i = 0; i < RELAY_STREAMS; i++)
         write_sent(&s->sent[i], stream_names[i], &w);

@@ -9,6 +9,8 @@ void relay_report_write(const struct relay_report *r, struct json_writer *w)
     json_begin_object(w, "relay");
     json_int(w, "skipped_foreign", r->foreign);
     json_int(w, "skipped_damaged", r->damaged);
+    if (r->unpaused > 0)
+        json_int(w, "unpaused", r->unpaused);
     if (r->recreated_ms > 0)
         json_time(w, "recreated", r->recreated_ms);
     if (r->failing_ms > 0) {
@@ -28,6 +30,7 @@ void relay_report_read(struct relay_report *r, const cJSON *metadata)
         return;
     *r = (struct relay_report){.foreign = log_member_count(relay, "skipped_foreign"),
                                .damaged = log_member_count(relay, "skipped_damaged"),
+                               .unpaused = log_member_count(relay, "unpaused"),
                                .recreated_ms = log_member_time(relay, "recreated"),
                                .failing_ms = log_member_time(relay, "failing_since"),
                                .waits = cJSON_IsTrue(json_doc_get(relay, "waits"))};

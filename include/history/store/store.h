@@ -54,6 +54,9 @@ const char *store_journal_log(const struct store *s, size_t number); /* NULL: it
 bool store_lacks_watcher(const struct store *s);
 bool store_has_watcher(const struct store *s, const char *group);
 
+/* True if a new watcher is among the journals that has not got all earlier actions yet. */
+bool store_lacks_actions(const struct store *s);
+
 /* Returns 0, or -1 with ERR_IN_USE if the store lacks a watcher. */
 int store_check_watcher(const struct store *s, struct err *e);
 

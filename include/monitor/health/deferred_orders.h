@@ -8,7 +8,8 @@
 /* The orders that trackers try again under retry.keep_trying, by their latest lines of metrics.
  * Pure. */
 
-#define DEFERRED_ORDERS_COMMAND "monitor refused --by-cause lists them"
+/* Returns where people find them: "monitor refused --by-cause lists them". */
+const char *deferred_orders_hint(const struct figures *f);
 
 /* False if the tracker has ended or is silent. Its orders may have moved to another one. */
 bool deferred_orders_are_known(const struct figures *tracker);

@@ -25,8 +25,8 @@ struct relay {
     bool has_read; /* once, to the end of the topic */
 
     struct relay_report report;
-    int64_t trouble_ms; /* wall clock, since when rounds have failed; 0: they do not */
-    int64_t logged_ms;  /* monotonic, when the log last said so */
+    int64_t failed_ms; /* wall clock, since when rounds have failed; 0: they do not */
+    int64_t logged_ms; /* monotonic, when the log last said so */
 
     /* Of a member. */
     struct strbuf errors;        /* records for the next round */
@@ -45,7 +45,7 @@ void relay_init(struct relay *r, const char *journal, const struct relay_state *
                 struct action_topic topic, const struct clock *clock, const struct log *log);
 void relay_release(struct relay *r);
 
-/* `flow` says how a member's flow is now, with all its hits so far. It is NULL unless that flow
+/* `flow` says how the flow is now, with all its hits so far. It is NULL unless that flow
  * runs, and has seen the whole file of actions since the last round. */
 void relay_begin_round(struct relay *r, const struct member_status *flow);
 void relay_end_round(struct relay *r);

@@ -19,6 +19,9 @@ struct roll_call {
     ARRAY(struct heard_member) heard;
     struct group_members members;
     int64_t listed_ms;
+    bool is_paused;         /* by the watcher's own file; the caller sets it */
+    uint64_t unpaused_hash; /* of the members that do not say so, */
+    int64_t unpaused_ms;    /* and since when these are the same */
 
     int64_t called_ms; /* when the action was sent; 0: no answer is awaited */
     int64_t called_to; /* the offset after it */
@@ -41,6 +44,9 @@ void roll_call_note_members(struct roll_call *r, const struct group_members *mem
 
 /* Returns true, and fills `out`, if there is news about the last action. */
 bool roll_call_take_receipt(struct roll_call *r, int64_t now_ms, struct relay_receipt *out);
+
+/* Returns how many members do not obey the pause, once that has lasted longer than a rebalance. */
+int64_t roll_call_follow_pause(struct roll_call *r, int64_t now_ms);
 
 /* Returns the worst reason of all trackers, with the records of all that have it. */
 struct hold roll_call_worst_hold(const struct roll_call *r, int64_t now_ms);

@@ -111,3 +111,10 @@ void deferred_orders_add_cause(const struct deferred_metrics *m, int64_t now_ms,
         strbuf_adds(out, "; ");
     add_end(m, now_ms, out);
 }
+
+const char *deferred_orders_hint(const struct figures *f)
+{
+    if (f->inbox->is_at_watcher)
+        return "the group's watcher lists them";
+    return "monitor refused --by-cause lists them";
+}

@@ -41,6 +41,8 @@ static int64_t count_waiting(const struct figures *f)
 {
     int64_t count = MAX(f->lag.messages, 0);
 
+    if (f->flow->is_watched) /* its hold is that of only some trackers, and up to a minute old */
+        return count + deferred_orders_of(f).records;
     if (f->liveness.hold.records > 0 && f->state < FLOW_STOPPED)
         return f->liveness.hold.records;
     if (f->retries && f->retries->finished < count)

@@ -43,6 +43,7 @@ int adoption_apply(struct relay_state *s, const struct relay_state *now, const c
         return 0;
     }
     s->read = before.read;
+    s->is_complete = before.is_complete;
     s->recreated_ms = before.recreated_ms;
     return 0;
 }

@@ -262,6 +262,10 @@ static int receive(struct courier *c, int wait_ms, struct err *e)
         c->reading = (struct courier_task){0};
         c->has_read |= c->next >= c->end;
     }
+    if (c->has_read && !c->state.is_complete) {
+        c->state.is_complete = true;
+        save_in_this_round(c);
+    }
     return answered;
 }
 

@@ -63,7 +63,8 @@ int outbox_fill(struct outbox *o, int64_t wall_ms, struct err *e)
 
     do {
         switch (action_cursor_read(&o->position.cursor, &reading, e)) {
-        case CURSOR_AT_END:
+        case CURSOR_AT_END: /* of a file that an editor may still be writing */
+            o->position.is_edited &= o->position.passed < o->position.newest_count;
             return 0;
         case CURSOR_FAILED:
             return -1;

@@ -97,11 +97,11 @@ static void note_failure(struct relay *r, const struct err *error)
     bool is_logged = report->failing_ms > 0 && report->waits == waits(r);
     LOCAL_STRBUF text = {0};
 
-    if (r->trouble_ms == 0)
-        r->trouble_ms = wall_ms;
-    if (error->kind != ERR_USAGE && wall_ms - r->trouble_ms < GRACE_MS)
+    if (r->failed_ms == 0)
+        r->failed_ms = wall_ms;
+    if (error->kind != ERR_USAGE && wall_ms - r->failed_ms < GRACE_MS)
         return;
-    report->failing_ms = r->trouble_ms;
+    report->failing_ms = r->failed_ms;
     report->waits = waits(r);
     utf8_copy(report->error, sizeof(report->error), error->text);
     if (is_logged && (!waits(r) || clock_mono_ms(r->clock) - r->logged_ms < REPEAT_MS))
@@ -115,7 +115,7 @@ static void note_success(struct relay *r)
 {
     LOCAL_STRBUF text = {0};
 
-    r->trouble_ms = 0;
+    r->failed_ms = 0;
     if (r->report.failing_ms == 0)
         return;
     r->report.failing_ms = 0;
@@ -221,6 +221,7 @@ static void end_watcher_round(struct relay *r, const struct courier_news *news)
         r->watch->watch->note_error(r->watch->self, error);
     if (r->has_read)
         follow_holds(r, wall_ms);
+    r->report.unpaused = roll_call_follow_pause(&r->roll_call, wall_ms);
     if (roll_call_take_receipt(&r->roll_call, wall_ms, &receipt))
         log_receipt(r, &receipt);
 }
@@ -231,6 +232,8 @@ void relay_begin_round(struct relay *r, const struct member_status *flow)
 {
     if (r->role == ROLE_MEMBER)
         hand_over_reports(r, flow);
+    else if (flow)
+        r->roll_call.is_paused = flow->is_paused;
     r->courier.wants_members =
         !r->courier.is_last && roll_call_wants_members(&r->roll_call, clock_wall_ms(r->clock));
 }

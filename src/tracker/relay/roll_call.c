@@ -4,11 +4,13 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/stable_hash.h"
 #include "base/utf8.h"
 
 #define CALL_MS      15000 /* no command waits longer for the answers */
 #define CALL_LIST_MS 1000  /* between two lists of the members meanwhile */
 #define HOLD_LIST_MS 10000 /* likewise, while a tracker holds orders */
+#define JOINING_MS   20000 /* until the list and the statuses agree again */
 #define HEARD_MAX    1000
 
 void roll_call_release(struct roll_call *r)
@@ -61,7 +63,9 @@ bool roll_call_wants_members(const struct roll_call *r, int64_t now_ms)
 
     if (r->called_ms > 0)
         return age_ms >= CALL_LIST_MS;
-    return age_ms >= HOLD_LIST_MS && roll_call_worst_hold(r, now_ms).reason != HOLD_NONE;
+    if (age_ms < HOLD_LIST_MS)
+        return false;
+    return r->is_paused || roll_call_worst_hold(r, now_ms).reason != HOLD_NONE;
 }
 
 void roll_call_note_members(struct roll_call *r, const struct group_members *members,
@@ -134,6 +138,35 @@ bool roll_call_take_receipt(struct roll_call *r, int64_t now_ms, struct relay_re
     if (relay_receipt_is_complete(out) || now_ms - r->called_ms >= CALL_MS)
         r->called_ms = 0;
     return true;
+}
+
+/* ---- a pause that lasts ---- */
+
+static bool is_paused(const struct roll_call *r, const char *member)
+{
+    ARRAY_EACH (h, &r->heard) {
+        if (strcmp(h->status.member, member) == 0)
+            return h->status.is_paused;
+    }
+    return false;
+}
+
+/* Only the same members count, since a rollout has a new one at any time. */
+int64_t roll_call_follow_pause(struct roll_call *r, int64_t now_ms)
+{
+    int64_t unpaused = 0;
+    uint64_t who = 0;
+
+    ARRAY_EACH (m, &r->members) {
+        if (!r->is_paused || is_paused(r, m->id))
+            continue;
+        unpaused++;
+        who ^= stable_hash(0, m->id, strlen(m->id));
+    }
+    if (who != r->unpaused_hash)
+        r->unpaused_ms = now_ms;
+    r->unpaused_hash = who;
+    return now_ms - r->unpaused_ms >= JOINING_MS ? unpaused : 0;
 }
 
 /* ---- the reasons ---- */

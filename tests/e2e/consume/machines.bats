@@ -40,6 +40,10 @@ scene() { # NAME [ARGUMENT]
   scene unfit_topic
 }
 
+@test "a tracker that cannot save its positions warns, and processes orders" {
+  scene unwritable_file
+}
+
 @test "a recreated topic is read from its beginning, with a warning, and costs no order" {
   scene recreated
 }

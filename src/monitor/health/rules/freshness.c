@@ -207,9 +207,9 @@ static const struct {
     [STUCK] = {UNHANDLED, ""},
     [TRACE_STUCK] = {"The trace has read nothing", ""},
     [JOURNAL_STAYS_EMPTY] = {"The journal has been empty", START},
-    [KILLED] = {"The tracker was killed or has crashed and has not run", START},
+    [KILLED] = {"", START},
     [STOPPED] = {"", START},
-    [NO_SIGN] = {"There has been no sign of the tracker", START},
+    [NO_SIGN] = {"", START},
 };
 
 #define RUNS_AGAIN "The tracker runs again"
@@ -247,6 +247,7 @@ static const char *why_idle(const struct figures *f)
 static void word_figures(const struct figures *f, enum kind kind, struct strbuf *what)
 {
     struct text_buffer age = format_duration(f->event_age_ms);
+    const char *who = f->flow->is_watched ? "watcher" : "tracker";
 
     if (kind == EVENT_IS_RECENT)
         strbuf_addf(what, "last event %s ago", age.text);
@@ -270,8 +271,12 @@ static void word_figures(const struct figures *f, enum kind kind, struct strbuf 
     if (kind == JOURNAL_MISSING)
         strbuf_addf(what, "%.400s not found", f->events_reader.path);
     if (kind == STOPPED)
-        strbuf_adds(what, f->has_failed ? "The tracker has ended with an error and has not run"
-                                        : "The tracker was stopped and has not run");
+        strbuf_addf(what, "The %s %s and has not run", who,
+                    f->has_failed ? "has ended with an error" : "was stopped");
+    if (kind == KILLED)
+        strbuf_addf(what, "The %s was killed or has crashed and has not run", who);
+    if (kind == NO_SIGN)
+        strbuf_addf(what, "There has been no sign of the %s", who);
 }
 
 static void word(const struct figures *f, const struct problem *p, struct problem_words *w)

@@ -48,6 +48,7 @@ def without_setting(g):
     g.fail_payments(500)
     g.watcher.insist("monitor --retrying", 0, "6 retrying events are left out")
     g.watcher.expect("monitor --close --give-up --order A-3 --note refunded", 1, "A-3 closed", "tracker.actions_topic")
+    g.watcher.expect("monitor --give-up --order A-4", 1, "tracker.actions_topic")
     g.watcher.expect("monitor --close --order A-4 --note refunded", 0)
     one.insist("producer --redrive --skip-outdated --quiet", 0, "only 3 of the 6 partitions")
     assert "partitions" not in one.run("producer", "--redrive").stdout
@@ -93,6 +94,17 @@ def unfit_topic(g):
     one.insist("tracker --drain", 1, "is compacted")
 
 
+def unwritable_file(g):
+    one = g.add()
+    (one.folder / "tracker.events.relay.tmp").mkdir()
+    g.send([0], "created")
+    one.start()
+    g.await_booked()
+    one.insist("monitor report", 0, "cannot be shared", "tracker.events.relay")
+    (one.folder / "tracker.events.relay.tmp").rmdir()
+    wait_for(lambda: one.lines("tracker.events.relay"), "the file")
+
+
 def recreated(g):
     (one,) = g.start(1)
     g.fail_payments(500)
@@ -122,6 +134,7 @@ def watcher_down(g):
     wait_for(lambda: g.watcher.lines("tracker.events.relay")[0]["sent_others"]["newest_ms"], "Kafka to have the closing")
     g.watcher.stop()
     g.watcher.expect("monitor --pause 1h", 1, "the watcher is stopped")
+    g.watcher.expect("monitor --close --give-up --order A-3 --note refunded", 1, "is stopped")
     g.watcher.lose_volume()
 
     g.send(range(6, 12), "created", 500)
@@ -133,7 +146,10 @@ def watcher_down(g):
     report = json.loads(one.run("monitor", "--json").stdout)
     assert report["refusals"]["at_watcher"] and report["refusals"]["open"] == 0
 
-    g.watcher.start()
+    deny(g.actions, "read")
+    one.insist("monitor report", 0, "no READ permission")
+    g.watcher.start().await_start().expect("producer --redrive", 1, "has not read tracker.actions_topic")
+    kafka_admin.allow(BROKER, g.actions)
     wait_for(lambda: g.watcher.is_paused() and g.watcher.refused() == ALL | {given_up}, "the new watcher")
     assert json.loads(g.watcher.run("monitor", "--json").stdout)["refusals"]["open"] == 5
 
@@ -181,16 +197,23 @@ def verdicts(g):
     g.send([0], "created")
     g.await_booked()
     g.send(range(1, 40), "created", 500)
-    g.watcher.insist("monitor check", 2, "Orders cannot be processed", "answered 500")
+    g.watcher.insist("monitor check", 2, "Orders cannot be processed", "39 records wait", "answered 500")
     ahead = {"timestamp": subprocess.check_output(["date", "-ud", "+1 hour", "+%FT%TZ"], text=True).strip(),
              "event_type": "tracker.paused", "until": "2099-01-01T00:00:00Z", "group": g.name}
     g.producer.produce(g.actions, json.dumps(ahead), f"{g.name}/{g.name}", 0)
     g.watcher.insist("monitor check", 1, "paused")
     g.watcher.insist("monitor --resume", 0, "no longer paused")  # in spite of that fast clock
     g.watcher.insist("monitor --pause 30m", 0)
+    deaf = g.add(**ALONE).start()
+    g.watcher.insist("monitor check", 2, "in spite of the pause")
+    deaf.stop()
     g.send([40], "created")
     one.stop()
     g.watcher.insist("monitor check", 2, "no members")
+    g.watcher.insist("monitor --resume", 0)
+    g.watcher.expect("monitor check", 2, "no members")
+    g.watcher.stop()
+    g.watcher.expect("monitor report", 0, "The watcher was stopped")
 
 
 class RandomDay:
@@ -199,38 +222,54 @@ class RandomDay:
     def __init__(self, g, seed):
         self.g, self.random, self.numbers = g, random.Random(seed), itertools.count()
         self.trackers, self.closed, self.given_up = g.start(3), set(), set()
-        self.held = None  # in a confirmed pause: the events that have come since
-        self.requests = {}  # of each closed order's payment, when its dead letter was there
 
     def orders(self):
         numbers = list(itertools.islice(self.numbers, PARTITIONS))
         self.g.send(numbers, "created")
         self.g.send(numbers[:2], "paid", 500)
-        if self.held is not None:
-            self.held.update((f"A-{n}", "created") for n in numbers)
+        return {(f"A-{n}", "created") for n in numbers}
 
     def pause(self):
         self.g.watcher.insist("monitor --pause 30m", 0)
-        self.held = set()
-        self.orders()
+        held = self.orders()
         self.random.choice([self.lose_volume, self.replace])()
         newest = self.trackers[-1]
         wait_for(lambda: any(m["metadata"]["lag"] for m in newest.logged("tracker.metrics")), "orders at the new tracker")
-        assert not self.held & set(self.g.endpoint.requests), "an attempt has begun in a confirmed pause"
-        self.held = None
+        assert not held & set(self.g.endpoint.requests), "an attempt has begun in a confirmed pause"
         self.random.choice([self.g.watcher, newest]).insist("monitor --resume", 0)
 
     def give_up(self, *more):
+        """Returns the event, and whether the command has confirmed it."""
         order = self.random.choice(sorted(wait_for(lambda: self.g.watcher.failing() - self.given_up, "a failing order")))
         self.given_up.add(order)
-        self.g.watcher.run("monitor", "--give-up", "--order", order, "--note", "refunded", *more)
-        wait_for(lambda: order in self.g.watcher.refused(), "the dead letter")
-        return order
+        done = self.g.watcher.run("monitor", "--give-up", "--order", order, "--note", "refunded", *more)
+        return (order, "paid"), done.returncode == 0
 
     def close(self):
-        order = self.give_up("--close")
-        self.closed.add((order, "paid"))
-        self.requests[order, "paid"] = self.g.endpoint.requests.count((order, "paid"))
+        """After the confirmation, the endpoint would book the payment."""
+        is_confirmed = False
+        while not is_confirmed:  # a rebalance may leave it unconfirmed
+            assert len(self.closed) < 20, "no give-up is confirmed"
+            self.orders()
+            event, is_confirmed = self.give_up("--close")
+            self.closed.add(event)
+        del self.g.endpoint.failing[event]
+
+    def close_without_trackers(self):
+        """Only the topic can bring this give-up to the next owner of the record."""
+        wait_for(lambda: self.g.watcher.failing() - self.given_up, "a failing order")
+        for tracker in self.trackers:
+            tracker.stop()
+            tracker.lose_volume()
+        event, _ = self.give_up("--close")
+        self.g.watcher.insist("monitor --resume", 0, "no tracker of the group runs")  # it follows the give-up
+        self.closed.add(event)
+        del self.g.endpoint.failing[event]
+        for tracker in self.trackers:
+            tracker.start()
+
+    def await_dead_letters(self):
+        wait_for(lambda: self.g.watcher.refused() == self.given_up, "the dead letters at the watcher")
 
     def retry(self):
         self.g.watcher.run("monitor", "--retry-now")
@@ -254,23 +293,24 @@ class RandomDay:
 
     def lose_watcher(self):
         watcher = self.g.watcher
+        self.await_dead_letters()
         watcher.stop(signal.SIGKILL)
         watcher.lose_volume()
         watcher.start().await_start()
-        wait_for(lambda: watcher.refused() == self.given_up, "the new watcher")
 
     def run(self):
-        steps = [self.pause, self.close] * 2 + [self.give_up, self.retry, self.kill, self.lose_volume, self.replace, self.lose_watcher]
+        steps = [self.pause, self.close] * 2 + [self.close_without_trackers, self.give_up, self.retry]
+        steps += [self.kill, self.lose_volume, self.replace, self.lose_watcher]
         for step in self.random.sample(steps, len(steps)):
             print("---", step.__name__, flush=True)
             self.orders()
             step()
+        self.await_dead_letters()
         self.g.endpoint.failing.clear()
         self.g.watcher.insist("monitor --retry-now", 0)
-        self.g.watcher.expect("producer --redrive", 0)
+        self.g.watcher.insist("producer --redrive", 0)
         self.g.send(range(next(self.numbers)), "shipped")  # these follow all that was sent again
         self.g.await_booked(*self.closed)
-        assert self.requests == {event: self.g.endpoint.requests.count(event) for event in self.closed}
         assert not self.closed & set(self.g.endpoint.booked)
 
 

@@ -95,7 +95,7 @@ static void run(int64_t ms)
         {
             if (!m->runs)
                 continue;
-            m->flow.is_paused = m != watcher && is_paused(m);
+            m->flow.is_paused = is_paused(m);
             relay_begin_round(&m->relay, &m->flow);
             courier_run_round(&m->relay.courier);
             relay_end_round(&m->relay);
@@ -309,6 +309,17 @@ TEST(an_edit_in_the_middle_of_a_large_command_loses_and_repeats_no_line)
     assert_int_equal(fake_action_topic_count(&topic, "sent_again"), 10000);
 }
 
+TEST(a_line_is_sent_after_an_edit_even_if_the_clock_was_set_back)
+{
+    act(watcher, ACTION_NOTED);
+    run(SETTLE_MS);
+    edit(watcher, "private", "x");
+    run(SETTLE_MS);
+    act_on(watcher, ACTION_SENT, now.wall - HOUR_MS, 1);
+    run(SETTLE_MS);
+    assert_int_equal(fake_action_topic_count(&topic, "sent_again"), 1);
+}
+
 TEST(a_pause_overtakes_the_lines_of_a_redrive)
 {
     act_on(watcher, ACTION_SENT, now.wall, 20000);
@@ -480,6 +491,20 @@ TEST(only_the_answer_of_each_member_confirms_a_pause)
     act(watcher, ACTION_PAUSED);
     run(SETTLE_MS);
     assert_logged(watcher, EVENT_RELAY_SENT, "Z\",\"silent\":\"no DESCRIBE permission\"}");
+}
+
+TEST(a_member_that_joins_in_a_pause_and_stays_silent_is_counted)
+{
+    act(watcher, ACTION_PAUSED);
+    run(MINUTE_MS);
+    *array_add(&topic.members) = (struct group_member){"m3", "an old version"};
+    run(2 * SETTLE_MS);
+    assert_int_equal(watcher->relay.report.unpaused, 0);
+    run(2 * SETTLE_MS);
+    assert_int_equal(watcher->relay.report.unpaused, 1);
+    act(watcher, ACTION_RESUMED);
+    run(ROUND_MS);
+    assert_int_equal(watcher->relay.report.unpaused, 0);
 }
 
 TEST(the_watcher_has_the_worst_reason_for_as_long_as_its_tracker_has_it)
