@@ -92,13 +92,18 @@ static void show_facts(struct console *c, const struct order_facts *o)
         console_say(c, "%s", text.data);
 }
 
-static void show_order(struct console *c, const struct order *o)
+/* Scripts may read the line, so only a terminal gets the status. */
+static void show_order(struct console *c, const struct order *o, const char *status)
 {
-    const char *email = o->customer.email;
+    LOCAL_STRBUF head = {0};
 
-    console_say(c, "  order %.200s #%" PRId64 "  %.200s%s%.200s%s", or_dash(o->order_id),
-                o->sequence, or_dash(o->customer.name), email ? " <" : "", email ? email : "",
-                email ? ">" : "");
+    strbuf_addf(&head, "  order %.200s #%" PRId64, or_dash(o->order_id), o->sequence);
+    if (c->is_terminal && status)
+        strbuf_addf(&head, "  %.200s", status);
+    strbuf_addf(&head, "  %.200s", or_dash(o->customer.name));
+    if (o->customer.email)
+        strbuf_addf(&head, " <%.200s>", o->customer.email);
+    console_say(c, "%s", head.data);
     for (size_t i = 0; i < o->item_count && i < 10; i++)
         console_say(c, "    %" PRId64 " x %.200s  %.2f %.200s", o->items[i].quantity,
                     or_dash(o->items[i].item_name), (double)o->items[i].total_price / 100,
@@ -133,7 +138,7 @@ void console_settled(void *console, const struct record_line *r)
         return;
     show_record(c, r);
     if (o->order)
-        show_order(c, o->order);
+        show_order(c, o->order, o->status);
     else
         show_facts(c, o);
 }

@@ -7,9 +7,10 @@
 
 /* Shows the orders on the terminal: a block of lines for each order, or one line with counters per
  * second if there are many orders. Never waits for the terminal, but drops the rest. Begins zeroed,
- * but for `fd`. */
+ * but for `fd` and `is_terminal`. */
 struct console {
     int fd;                                 /* -1: nowhere */
+    bool is_terminal;                       /* and not a pipe or a file */
     int64_t second;                         /* the current one of the wall clock */
     int64_t in_second;                      /* orders in it */
     bool was_busy;                          /* the second before had too many orders for blocks */
