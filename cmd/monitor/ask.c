@@ -10,17 +10,17 @@
 #include "base/standard.h"
 #include "base/stop.h"
 #include "base/time_units.h"
+#include "journal_hint.h"
 #include "monitor/health/held_back.h"
 #include "text/format.h"
 #include "text/plural.h"
-#include "trace_hint.h"
 
 /* ---- what keeps an answer from being right ---- */
 
 static int report_no_trace(const struct monitor *m, struct err *e)
 {
     const struct reader *r = &m->figures.events_reader;
-    bool has_hint = trace_hint_settings(m->cfg, m->options); /* that gives better advice */
+    bool has_hint = journal_hint_settings(m->cfg, m->options); /* that gives better advice */
 
     if (r->state == READER_WAITING)
         return err_set(e, ERR_RUNTIME, "%s not found%s", r->path,

@@ -326,18 +326,35 @@ const char *words_doubtful_journal(const struct options *o)
     return w ? w->value : NULL;
 }
 
+/* In `monitor --retrying 2026/17`, the word is a missing journal, and was meant as an order. */
+static const struct arg_word *find_id_of_retrying(const struct options *o, const struct config *cfg)
+{
+    if (o->question != question_of_option("retrying"))
+        return NULL;
+    ARRAY_EACH (w, &o->words) {
+        if (!w->option && is_id_for_action(w->value, cfg))
+            return w;
+    }
+    return NULL;
+}
+
 void words_warn_of_journals(const struct options *o, const struct config *cfg)
 {
-    const struct arg_word *w = find_plain(o, cfg);
+    const struct arg_word *id = find_id_of_retrying(o, cfg);
+    const struct arg_word *w = id ? id : find_plain(o, cfg);
     const struct question *q = o->question;
     LOCAL_STRBUF advice = {0};
 
     if (!w || (q->traits & IS_PLUGIN))
         return;
-    if (question_named(w->value) || question_of_option(w->value))
+    if (question_named(w->value))
         strbuf_addf(&advice, "see `monitor help %s`", w->value);
+    else if (question_of_option(w->value))
+        strbuf_addf(&advice, "see `monitor help %s` for the option --%s", w->value, w->value);
     else if (follows_text(o, w) && (q->json || q->act))
         strbuf_adds(&advice, "a value with spaces needs quotes");
+    else if (id)
+        strbuf_adds(&advice, "for one order, write `monitor --retrying --order ID`");
     else if (q->json)
         strbuf_adds(&advice, "`monitor order ID` searches for an order");
     else
@@ -346,28 +363,38 @@ void words_warn_of_journals(const struct options *o, const struct config *cfg)
             advice.data);
 }
 
-const char *words_near_question(const struct options *o)
+const struct question *words_near_question(const struct options *o)
 {
+    const struct question *retrying = question_of_option("retrying");
     struct suggestion s = {.asked = o->searched_word};
 
+    if (!s.asked || question_of_option(s.asked)) /* see words_refuse_option */
+        return NULL;
     EACH_QUESTION (q) {
-        if (s.asked && q->name)
+        if (q->name)
             suggest_consider(&s, q->name, strlen(q->name));
     }
-    return s.asked && suggest_is_near(&s) ? s.word : NULL;
+    suggest_consider(&s, retrying->option, strlen(retrying->option));
+    if (!suggest_is_near(&s))
+        return NULL;
+    return s.word == retrying->option ? retrying : question_named(s.word);
 }
 
-int words_refuse_action(const char *words, enum err_kind kind, struct err *e)
+int words_refuse_option(const char *words, enum err_kind kind, struct err *e)
 {
     LOCAL_STRBUF first = {0};
     const struct question *q;
+    const char *program;
 
     if (!words)
         return 0;
     strbuf_add(&first, words, strcspn(words, " "));
     q = question_of_option(first.data);
-    if (!q || !q->act)
-        return 0;
-    return err_set(e, kind, "an action needs its dashes: --%s; see monitor help %s", q->option,
-                   q->option);
+    if (q)
+        return err_set(e, kind, "%s needs its dashes: --%s; see monitor help %s",
+                       q->act ? "an action" : "this option", q->option, q->option);
+    program = suggest_program_of(first.data);
+    if (program)
+        return err_set(e, kind, "no order was found; did you mean `%s --%s`?", program, first.data);
+    return 0;
 }

@@ -45,31 +45,27 @@ static const char *help_of_act(const struct arg *args)
 
 /* ---- the kinds of help ---- */
 
-/* It must fit on a screen of 24 rows. */
+/* It must fit on a screen of 24 rows, so it has only the actions of the person on call. */
 static void add_overview(const struct arg_program *program, const struct arg *args,
                          struct strbuf *out)
 {
-    LOCAL_STRBUF more = {0};
+    static const char *const actions[] = {"retry-now", "give-up", "pause", "resume", "dismiss"};
 
     usage_add_synopsis(program, out);
-    strbuf_adds(out,
-                "Shows where your orders are. Without a question, it shows a live screen.\n\n");
-    strbuf_adds(&more, "`monitor help NAME` has examples for each question, and for --" ACT ",");
+    strbuf_adds(out, "Shows where your orders are. Without a question, it shows a live screen.\n");
     EACH_QUESTION (q) {
-        if (q->name)
+        if (q->name || q == question_of_option("retrying"))
             add_question(q, out);
-        else if (q->option)
-            strbuf_addf(&more, " --%s,", q->option);
     }
-    more.data[more.len - 1] = '.';
-    strbuf_adds(&more, " `monitor --help all` lists everything.");
-    usage_add_brief("  ID", "Search for this order, customer or name.", QUESTION_COLUMN, out);
-    usage_add_brief("  -c FILE", "Read these settings, such as trace.yaml.", QUESTION_COLUMN, out);
-    usage_add_brief("  --" ACT, help_of_act(args), QUESTION_COLUMN, out);
     add_question(question_of_option("listen"), out);
-    usage_add_brief("  --json", "Print JSON.", QUESTION_COLUMN, out);
-    strbuf_addc(out, '\n');
-    help_add_text(more.data, 0, out);
+    strbuf_adds(out,
+                "Any other word is searched for as an ID or a name. Actions are always options:\n");
+    for (size_t i = 0; i < sizeof(actions) / sizeof(*actions); i++)
+        add_question(question_of_option(actions[i]), out);
+    usage_add_brief("  --" ACT, help_of_act(args), QUESTION_COLUMN, out);
+    strbuf_adds(
+        out, "`producer --redrive` sends refused orders again. `monitor help NAME` has\n"
+             "examples. `monitor --help all` has the rest: -c FILE, --json, --close and more.\n");
 }
 
 static void add_details(const struct arg_program *program, const struct question *q,

@@ -6,10 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "journal_hint.h"
 #include "monitor/control/browse.h"
 #include "monitor/control/screen_loop.h"
 #include "monitor/screen/term.h"
-#include "trace_hint.h"
 
 static bool has_color(const char *option)
 {
@@ -20,14 +20,18 @@ static bool has_color(const char *option)
     return !no_color || !*no_color;
 }
 
-/* Whoever has forgotten -c would otherwise wait for a journal that never comes. */
-static void name_trace(struct monitor *m)
+/* Whoever has forgotten an option would otherwise wait for a journal that never comes. */
+static void name_other_journals(struct monitor *m)
 {
-    const char *settings = trace_hint_settings(m->cfg, m->options);
+    const char *settings = journal_hint_settings(m->cfg, m->options);
+    const char *pattern = journal_hint_pattern(m->cfg, m->options);
 
     if (settings)
         ui_notice(&m->ui, INT64_MAX,
                   "For the trace in this folder, run monitor -c %s   Esc dismisses", settings);
+    else if (pattern)
+        ui_notice(&m->ui, INT64_MAX, "For the journals here, add --events '%s'   Esc dismisses",
+                  pattern);
 }
 
 /* The screen hides standard error. Its redrive gets only the settings that the user has named. */
@@ -76,7 +80,7 @@ int live_run(struct monitor *m, struct err *e)
     }
     m->has_screen = true;
     m->ui.can_act = desk != NULL;
-    name_trace(m);
+    name_other_journals(m);
     name_found_settings(m);
     browse_filters(m, &m->options->selection);
     status = monitor_begin_notify(m, e) < 0 ? -1 : screen_loop_run(m, desk, &screen);

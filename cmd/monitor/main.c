@@ -14,10 +14,10 @@
 #include "base/clock.h"
 #include "base/process.h"
 #include "choose_question.h"
+#include "journal_hint.h"
 #include "monitor/health/health.h"
 #include "run.h"
 #include "sources.h"
-#include "trace_hint.h"
 
 static int64_t fixed_ms;
 
@@ -74,7 +74,7 @@ static int run(const struct config *cfg, const struct options *o, struct err *e)
         return status;
     words_warn_of_journals(o, cfg);
     status = run_question(cfg, o, e);
-    trace_hint_print(cfg, o);
+    journal_hint_print(cfg, o);
     return status;
 }
 

@@ -46,7 +46,7 @@ int check_has_order(const struct options *o, struct err *e)
 
     if (options_has(o, "order"))
         return 0;
-    if (words_refuse_action(word, ERR_USAGE, e) < 0)
+    if (words_refuse_option(word, ERR_USAGE, e) < 0)
         return -1;
     if (word)
         return err_set(e, ERR_USAGE, "--%s needs --order before %s: an ID alone only searches",

@@ -35,7 +35,7 @@ static int report_miss(const struct monitor *m, const struct search *found,
         strbuf_adds(remarks, retried->data);
         return err_set(e, ERR_RUNTIME, "the journal has no line of this order yet");
     }
-    if (words_refuse_action(m->options->searched_word, ERR_RUNTIME, e) < 0)
+    if (words_refuse_option(m->options->searched_word, ERR_RUNTIME, e) < 0)
         return -1;
     store_add_paths(m->store, &paths);
     miss_report_error(found, strbuf_text(&paths), clock_utc_offset, &text);
@@ -45,7 +45,7 @@ static int report_miss(const struct monitor *m, const struct search *found,
 static int search(struct monitor *m, const struct request *r, bool as_json, struct reply *out,
                   struct err *e)
 {
-    const char *meant = words_near_question(m->options);
+    const struct question *meant = words_near_question(m->options);
     LOCAL_STRBUF retried = {0};
     struct search found;
     int rc = 0;
@@ -66,7 +66,8 @@ static int search(struct monitor *m, const struct request *r, bool as_json, stru
         story_report_cut(&found, "monitor: ", &out->remarks);
     miss_report_matches(&found, clock_utc_offset, &out->remarks);
     if (rc < 0 && meant)
-        strbuf_addf(&out->remarks, "monitor: did you mean the question `%s`?\n", meant);
+        strbuf_addf(&out->remarks, "monitor: did you mean the question `%s%s`?\n",
+                    meant->name ? "" : "--", meant->name ? meant->name : meant->option);
     search_release(&found);
     return rc;
 }

@@ -34,3 +34,7 @@ bool suggest_is_near(const struct suggestion *s);
 /* Fills `e` with "WHAT (did you mean PREFIXWORD?)", or only with WHAT if no word is near. Returns
  * -1. */
 int suggest_refuse(const struct suggestion *s, const char *what, const char *prefix, struct err *e);
+
+/* For a command that people give to the wrong program, such as "redrive", returns the program that
+ * has this option. Otherwise returns NULL. */
+const char *suggest_program_of(const char *option);

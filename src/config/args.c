@@ -130,9 +130,14 @@ static int refuse_long(const struct command_line *cl, const char *word, size_t l
 {
     LOCAL_STRBUF text = {0};
     struct suggestion s = {0};
+    const char *program;
 
     strbuf_add(&text, word, len);
     s.asked = text.data + strspn(text.data, "-");
+    program = suggest_program_of(s.asked);
+    if (program && strcmp(program, cl->program->name) != 0)
+        return err_set(e, ERR_USAGE, "%s: unknown option (did you mean `%s --%s`?)", text.data,
+                       program, s.asked);
     for (const struct arg *arg = cl->args; arg->name; arg++)
         suggest_consider(&s, arg->name, strlen(arg->name));
     suggest_refuse(&s, suggest_is_near(&s) ? "unknown option" : "unknown option, see --help", "--",

@@ -5,6 +5,8 @@
 #include <strings.h>
 #include <sys/param.h>
 
+#include "base/list.h"
+
 enum {
     LONGEST = 64,  /* only so many letters of a word are compared */
     BEGINNING = 3, /* fewer letters do not count as the beginning of a word */
@@ -92,4 +94,15 @@ int suggest_refuse(const struct suggestion *s, const char *what, const char *pre
         return err_set(e, ERR_USAGE, "%s", what);
     return err_set(e, ERR_USAGE, "%s (did you mean %s%.*s?)", what, prefix, (int)s->word_len,
                    s->word);
+}
+
+const char *suggest_program_of(const char *option)
+{
+    if (strcmp(option, "redrive") == 0)
+        return "producer";
+    if (list_has("preflight, drain, detect, discover", option))
+        return "tracker";
+    if (list_has("retrying, retry-now, give-up, pause, resume, dismiss", option))
+        return "monitor";
+    return NULL;
 }

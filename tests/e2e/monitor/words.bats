@@ -190,14 +190,18 @@ END
   for words in "refused --help" "--refused -h" "--help refused" "help --refused"; do
     same "$words" "help refused"
   done
-  monitor --help | grep -e '^  --act  '
-  monitor help act | grep -F 'asks for a confirmation'
+  for name in act retrying retry-now give-up pause resume; do
+    monitor --help | grep -e "^  --$name "
+  done
+  monitor --help | grep 'Actions are always options'
+  monitor help act | paste -s -d ' ' | grep -F 'asks for a confirmation'
   same "--act --help" "help act"
   run -2 monitor help refusd
   [ "$output" = 'monitor: help "refusd": unknown question (did you mean refused?)' ]
   rm config.yaml
-  for name in $(monitor --help | sed -n 's/^  \([a-z]\+\) .*/\1/p') $(monitor --help | sed -n '/^`/,$p' | grep -oe '--[a-z-]*[,.]'); do
-    monitor help "${name%[,.]}" >help.txt
+  for name in $(monitor --help | sed -n 's/^  \([a-z]\+\) .*/\1/p') --act \
+    $(monitor --help all | sed -n '/^Choose what/,/^$/s/^ \{2,6\}\(--[a-z-]*\).*/\1/p'); do
+    monitor help "$name" >help.txt
     [ "$(wc -L <help.txt)" -le 80 ]
     sed -n 's/^  \(monitor [^>]*\).*/\1/p' help.txt | sed 's/  .*//' | grep . >>examples.txt
   done
@@ -207,7 +211,7 @@ END
     [[ $example != *--listen* && $example != *--test-message* && $example != *--act* ]] || continue
     run env MONITOR_FIELDS=Country=country bash -c "${example/ --watch [0-9]*/}"
     [ "$status" -ne 2 ] || [[ $output == CRIT* || $output == *settings* ]] || fail "$example: $output"
-  done <examples.txt
+  done < <(awk '!seen[$0]++' examples.txt)
 }
 
 @test "of a repeated --status only the last one counts, and the monitor says so" {
@@ -234,6 +238,51 @@ END
   [[ $output == *"saved.csv: line 3: this row fits several refusals"* ]]
   run -2 producer --redrive --dry-run --refusals saved.csv
   [[ $output == *"saved.csv: line 3: this row fits several refusals"* ]]
+}
+
+@test "a command in the wrong form names the right one, and keeps its exit status" {
+  local expected typed form
+  while IFS='|' read -r expected typed form; do
+    # shellcheck disable=SC2086 # several words
+    run "-$expected" --separate-stderr $typed
+    [[ $stderr == *"$form"* ]] || fail "$typed: $stderr"
+  done <<'END'
+1|monitor retrying|--retrying
+1|monitor retrying 1007|--retrying
+1|monitor retry|`--retrying`
+0|monitor retrying --json|--retrying
+1|monitor listen 9464|--listen
+1|monitor pause 30m|--pause
+1|monitor --retrying 1007|`monitor --retrying --order ID`
+1|monitor --retrying 2026/17|`monitor --retrying --order ID`
+2|monitor --redrive --order 1009|`producer --redrive`
+1|monitor redrive|`producer --redrive`
+2|tracker --pause 30m|`monitor --pause`
+2|producer --preflight|`tracker --preflight`
+2|tracker -s handler.kind=http|processor.kind
+END
+  [ ! -e tracker.events.actions ]
+  event 3 retrying redrive >>tracker.events
+  for typed in retrying redrive; do
+    run -0 monitor "$typed"
+    [[ $output != *"--$typed"* ]]
+  done
+}
+
+@test "without the default journal, the monitor names the pattern for the others" {
+  cp tracker.events a.events
+  run --separate-stderr monitor check
+  [[ $stderr != *--events* ]]
+  mv tracker.events b.events
+  run -3 --separate-stderr monitor check
+  [[ $stderr == *"add --events '*.events'" ]]
+  run -3 --separate-stderr monitor check c.events
+  [[ $stderr != *--events* ]]
+  mkdir a
+  mv a.events a/tracker.events
+  rm b.events
+  run -1 monitor refused
+  [[ $output == *"add --events '*/tracker.events'"* ]]
 }
 
 @test "a slip gets advice that fits it" {

@@ -1,5 +1,6 @@
-#include "trace_hint.h"
+#include "journal_hint.h"
 
+#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -18,11 +19,16 @@ static bool is_for_programs(const struct options *o)
     return o->json || options_has(o, "check") || options_has(o, "metrics");
 }
 
+static bool reads_default_journal(const struct options *o)
+{
+    return !o->events.count && o->source_count == 1 &&
+           strcmp(o->sources[0].events, "tracker.events") == 0;
+}
+
 /* Returns why the user may have meant traces[i] instead of the default journal, or NULL. */
 static const char *why_trace(const struct config *cfg, const struct options *o, size_t i)
 {
-    if (cfg->named_file || config_is_trace(cfg) || o->events.count || o->source_count != 1 ||
-        strcmp(o->sources[0].events, "tracker.events") != 0 ||
+    if (cfg->named_file || config_is_trace(cfg) || !reads_default_journal(o) ||
         access(traces[i].settings, F_OK) != 0)
         return NULL;
     if (access("tracker.events", F_OK) != 0)
@@ -33,7 +39,7 @@ static const char *why_trace(const struct config *cfg, const struct options *o, 
     return "no tracker is writing tracker.events, but another tracker runs in this folder";
 }
 
-const char *trace_hint_settings(const struct config *cfg, const struct options *o)
+const char *journal_hint_settings(const struct config *cfg, const struct options *o)
 {
     for (size_t i = 0; i < TRACES; i++)
         if (why_trace(cfg, o, i))
@@ -41,8 +47,37 @@ const char *trace_hint_settings(const struct config *cfg, const struct options *
     return NULL;
 }
 
-void trace_hint_print(const struct config *cfg, const struct options *o)
+static bool matches_file(const char *pattern)
 {
+    glob_t found = {0};
+    bool matches = glob(pattern, GLOB_NOSORT, NULL, &found) == 0;
+
+    globfree(&found);
+    return matches;
+}
+
+const char *journal_hint_pattern(const struct config *cfg, const struct options *o)
+{
+    static const char *const patterns[] = {"*.events", "*/tracker.events"};
+
+    if (!reads_default_journal(o) || journal_hint_settings(cfg, o))
+        return NULL;
+    if (matches_file("tracker.events*")) /* after a rotation, its other files answer */
+        return NULL;
+    for (size_t i = 0; i < sizeof(patterns) / sizeof(*patterns); i++)
+        if (matches_file(patterns[i]))
+            return patterns[i];
+    return NULL;
+}
+
+void journal_hint_print(const struct config *cfg, const struct options *o)
+{
+    const char *pattern = journal_hint_pattern(cfg, o);
+
+    if (pattern)
+        fprintf(stderr,
+                "monitor: this folder has no tracker.events; for its journals, add --events '%s'\n",
+                pattern);
     for (size_t i = 0; i < TRACES; i++) {
         const char *why = why_trace(cfg, o, i);
 
