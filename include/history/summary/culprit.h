@@ -3,6 +3,7 @@
 #include <stdbool.h>
 
 #include "base/arena.h"
+#include "base/strbuf.h"
 #include "record/journal_line.h"
 
 /* The text of a cause has # for the values of orders. If all its failures have the same value
@@ -51,3 +52,7 @@ static inline bool culprit_needs_customers(const struct culprit *c)
 
 /* Releases `c`. Returns the title, which is in `arena`, or NULL if it would equal the text. */
 const char *culprit_finish(struct culprit *c, struct arena *arena);
+
+/* Appends the summary of one failure with the values that its error has. `error` may be NULL. The
+ * result may be personal, so it is only for a reader who may see that order. */
+void culprit_unmask(const char *summary, const char *error, struct strbuf *out);

@@ -313,20 +313,38 @@ void culprit_add_customer(struct culprit *c, const char *customer)
     c->customer_count++;
 }
 
+static void add_filled(const char *text, const struct culprit_values *values, struct strbuf *out)
+{
+    int number = 0;
+
+    for (const char *at = text; *at; at++) {
+        if (*at == '#' && number < CULPRIT_VALUES_MAX && *values->of[number])
+            printable_adds(out, values->of[number]);
+        else
+            strbuf_addc(out, *at);
+        number += *at == '#';
+    }
+}
+
 const char *culprit_finish(struct culprit *c, struct arena *arena)
 {
     LOCAL_STRBUF title = {0};
-    int number = 0;
 
     arena_release(&c->arena);
     if (culprit_needs_customers(c))
         return NULL;
-    for (const char *at = c->text; *at; at++) {
-        if (*at == '#' && number < CULPRIT_VALUES_MAX && *c->shared.of[number])
-            printable_adds(&title, c->shared.of[number]);
-        else
-            strbuf_addc(&title, *at);
-        number += *at == '#';
-    }
+    add_filled(c->text, &c->shared, &title);
     return strcmp(strbuf_text(&title), c->text) == 0 ? NULL : arena_strdup(arena, title.data);
+}
+
+/* ---- one failure ---- */
+
+void culprit_unmask(const char *summary, const char *error, struct strbuf *out)
+{
+    struct culprit c = {.text = summary};
+
+    if (error && strcmp(error, summary) != 0)
+        culprit_add(&c, (struct culprit_sample){.quote = error, .is_answer = true});
+    add_filled(summary, &c.shared, out);
+    arena_release(&c.arena);
 }

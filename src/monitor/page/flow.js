@@ -262,13 +262,25 @@ function roomFor(shop) {
 }
 
 /**
- * @param {Shop} shop
- * @returns {string} what the counts leave out
+ * A small shop often has no event for ten seconds, so its rate is that of the last minute.
+ * @param {Shop['report']} report
+ * @returns {string} nothing if the rate is not known
  */
-function caveats({ report }) {
+function presentRate({ rate_10s: rate, received_60s: inMinute }) {
+  if (rate === null || inMinute === null) return '';
+  if (rate < 1) return `${plural(inMinute, 'event')} in the last minute.`;
+  return `${plural(Number(rate.toFixed(rate < 10 ? 1 : 0)), 'event')} per second now.`;
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {string} the present rate, and what the counts leave out
+ */
+function flowNote({ report }) {
   const { orders, lag, rate_10s: rate, stale_since: isStale } = report;
   const waiting = lag.messages ?? 0;
   return [
+    !isStale && presentRate(report),
     // Fewer wait for less than a second.
     waiting > (rate ?? 0) && `${isStale ? 'At least ' : ''}${plural(waiting, 'event waits', 'events wait')} in Kafka.`,
     orders.lacks && `This monitor lacks ${orders.lacks}.`,
@@ -282,15 +294,15 @@ function caveats({ report }) {
 export function flowCard(shop) {
   const { orders, open, statuses } = shop.report.orders;
   if (!orders && shop.report.coverage.level === 'reading') return card('flow', 'Orders', null, empty('The orders are being counted.'));
-  if (!orders) return card('flow', 'No orders yet', caveats(shop), empty('Orders appear here as soon as the tracker has read them from Kafka.'));
+  if (!orders) return card('flow', 'No orders yet', flowNote(shop), empty('Orders appear here as soon as the tracker has read them from Kafka.'));
   if (!statuses.length) {
-    return card('flow', link(address({ orders: true }), soFar(shop, plural(orders, 'order'))), caveats(shop),
+    return card('flow', link(address({ orders: true }), soFar(shop, plural(orders, 'order'))), flowNote(shop),
       empty('These orders have no life cycle: all have the same status, or none.'));
   }
   // Each way begins a row, so that a stray status cannot push the end of the main way into the next one.
   const ways = connect(shop).map(mainWay);
   const rows = [...ways.filter((way) => way.length > 1), ways.filter((way) => way.length === 1).flat()].filter((row) => row.length);
-  return card('flow', link(address({ orders: true, open: true }), soFar(shop, plural(open, 'open order'))), caveats(shop),
+  return card('flow', link(address({ orders: true, open: true }), soFar(shop, plural(open, 'open order'))), flowNote(shop),
     ...rows.map((row) => h(`ol.stages.${roomFor(shop)}`, null, ...row.map((box) => stageOf(shop, box)))),
     endingsLine(shop), guessedLine(shop));
 }

@@ -13,7 +13,7 @@ import { csvLink, listCard, rowKey, sortBy } from './list.js';
 import { askIncident, askList } from './monitor.js';
 import { badge, card, chip, link, orderCell, orderLink, soft, table } from './parts.js';
 import { refusalBadges } from './refused.js';
-import { retryingCard, retryingCommands, retryRemark } from './retrying.js';
+import { failureRemark, retryingCard, retryingCommands } from './retrying.js';
 import { countOverdue } from './banner.js';
 import { age, capital, duration, money, number, plural, statusLabel, sum, time } from './words.js';
 
@@ -29,13 +29,14 @@ function limitOf({ limit_ms: limitMs, limit_working_days: days }) {
 }
 
 /**
+ * @param {Shop} shop
  * @param {Row} row
  * @returns {Child[]}
  */
-function remark(row) {
+function remark(shop, row) {
   const { refusal, is_overdue: isOverdue, lacks_beginning: lacksBeginning } = row;
   if (refusal) return [...refusalBadges(refusal), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.summary)];
-  if (row.retry) return retryRemark(row.retry);
+  if (row.retry) return failureRemark(row.retry, row.retry.status && statusLabel(shop, row.retry.status));
   if (lacksBeginning) return [soft('its beginning is no longer known')];
   return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${limitOf(row)}`)] : [];
 }
@@ -141,7 +142,7 @@ export async function ordersView(shop) {
         { title: 'In status since', kind: 'time.named', sort: sortBy('since', true), cell: (o) => time(o.since) },
         { title: 'Waiting', kind: 'number.named', cell: (o) => o.is_open && age(o.since) },
         { title: 'Value', kind: 'number', sort: sortBy('total', true), cell: (o) => money(o.total, o.currency) },
-        { title: 'Remark', kind: 'long', cell: remark },
+        { title: 'Remark', kind: 'long', cell: (o) => remark(shop, o) },
         retryingColumn(shop, retryingOf),
       ],
       chips: chips(shop),

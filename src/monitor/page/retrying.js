@@ -36,22 +36,29 @@ function nextAttempt({ next_attempt: at }) {
  * @param {Retry} retry
  * @returns {string}
  */
-export function retryingSince({ since, summary }) {
-  return withStop(`Retrying${since ? ` since ${time(since)}` : ''}: ${summary}`);
+export function retryingSince({ since, summary, title }) {
+  return withStop(`Retrying${since ? ` since ${time(since)}` : ''}: ${title ?? summary}`);
 }
 
 /**
- * @param {Retry} [retry]
- * @param {OrderEvent[]} [events] of its order
- * @returns {Child[]} for a row of a list, or for an event
+ * @param {Retry} retry
+ * @param {string} [label] of the event that fails, if nothing else names it
+ * @returns {Child[]}
  */
-export function retryRemark(retry, events = []) {
-  if (!retry) return [];
-  if (retry.waits_for) {
-    const earlier = events.find((e) => e.retry?.record === retry.waits_for);
-    return [badge('warn', `waits for ${earlier?.label || 'an earlier event'}`)];
-  }
-  return [badge('warn', 'retrying'), ' ', soft(retry.summary, nextAttempt(retry) && ` (${nextAttempt(retry)})`)];
+export function failureRemark(retry, label = '') {
+  const next = nextAttempt(retry);
+  return [badge('warn', 'retrying'), ' ', soft(label && `${label}: `, retry.title ?? retry.summary, next && ` (${next})`)];
+}
+
+/**
+ * @param {Retry} retry of an event
+ * @param {OrderEvent[]} events of its order
+ * @returns {Child[]}
+ */
+export function retryRemark(retry, events) {
+  if (!retry.waits_for) return failureRemark(retry);
+  const earlier = events.find((e) => e.retry?.record === retry.waits_for);
+  return [badge('warn', `waits for ${earlier?.label || 'an earlier event'}`)];
 }
 
 /**
@@ -62,7 +69,7 @@ export function retryCard({ retry, error, message, group }) {
   if (!retry || retry.waits_for) return null;
   return h('section.card.commands.refusal.retry', { 'data-key': `retry ${retry.record} ${group}` },
     h('div.head', null, h('h2', null, 'Retrying'), h('p', null, retry.record)),
-    h('p', null, h('strong', null, retry.summary)),
+    h('p', null, h('strong', null, retry.title ?? retry.summary)),
     nextAttempt(retry) && h('p', null, withStop(`The handler has asked for a wait: ${nextAttempt(retry)}`)),
     h('p', null, ending(retry)),
     error && error !== retry.summary && fold('The whole error', h('pre', null, saidOnce(error))),

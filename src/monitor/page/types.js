@@ -15,6 +15,7 @@
  * @property {?string} contact
  * @property {?string} stale_since
  * @property {?number} rate_10s
+ * @property {?number} received_60s
  * @property {{messages: ?number}} lag
  * @property {{topic: string}[]} partitions
  * @property {{level: 'whole'|'hole'|'reading'|'missing', why: ?string}} coverage
@@ -116,7 +117,7 @@
  * @typedef {{cause: string, title?: string, key: string, orders: number, value: Amount[], until: ?string, example: string,
  *   common: Common[], postponed: number, next_attempt: ?string, list?: string, retry_now?: string, give_up?: string}} RetryingCause
  * @typedef {{record: string, summary: string, since: ?string, until: ?string, next_attempt?: string, waits_for?: ?string,
- *   detail?: string}} Retry
+ *   detail?: string, title?: string, status?: string}} Retry
  */
 
 /**

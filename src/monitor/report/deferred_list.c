@@ -7,6 +7,7 @@
 
 #include "base/json_writer.h"
 #include "base/utf8.h"
+#include "history/summary/culprit.h"
 #include "monitor/report/money_report.h"
 #include "monitor/report/report.h"
 #include "monitor/report/retrying_report.h"
@@ -64,7 +65,8 @@ static void add_head(const struct deferred_event *d, bool names_group, struct st
     strbuf_adds(&line, d->place);
     if (names_group && d->group)
         strbuf_addf(&line, " at %s", d->group);
-    strbuf_addf(&line, ": %s", d->summary);
+    strbuf_adds(&line, ": ");
+    culprit_unmask(d->summary, d->error, &line);
     printable_adds(out, line.data);
     strbuf_addc(out, '\n');
 }
@@ -119,7 +121,7 @@ static void add_sum(const struct deferred_events *all, bool is_narrowed, struct 
     if (count > 0)
         strbuf_addf(out, "%zu event%s failing", count, ONE_OR_MANY(count, " is", "s are"));
     else
-        strbuf_addf(out, "No deferred event is failing%s", is_narrowed ? " in this selection" : "");
+        strbuf_addf(out, "No event is failing%s", is_narrowed ? " in this selection" : "");
     if (behind > 0)
         strbuf_addf(out, ", and %" PRId64 " %s behind %s", behind,
                     ONE_OR_MANY(behind, "waits", "wait"), ONE_OR_MANY(count, "it", "them"));

@@ -6,6 +6,7 @@
 #include "actions/inbox_commands.h"
 #include "base/time_units.h"
 #include "base/utf8.h"
+#include "history/summary/culprit.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/money_report.h"
 #include "monitor/report/refusal_report.h"
@@ -99,8 +100,9 @@ void retrying_report_cause(const struct inbox *box, const struct retrying_cause 
     retrying_find_common(r, c, &common);
     fields_report_common(&common, "    in common   ", out);
     strbuf_reset(&text);
-    strbuf_addf(&text, "%s%s%s: %s", retrying_name(example), *example->status ? " " : "",
-                example->status, example->wording);
+    strbuf_addf(&text, "%s%s%s: ", retrying_name(example), *example->status ? " " : "",
+                example->status);
+    culprit_unmask(example->wording, example->answer, &text);
     refusal_report_row(out, "example", text.data);
     if (retrying_has_error(c))
         add_commands(box, c, out);
@@ -196,12 +198,23 @@ static void put_retry(struct json_writer *w, const char *record, const char *sum
         json_time(w, "next_attempt", next_attempt_ms);
 }
 
+static void put_title(struct json_writer *w, const char *summary, const char *error)
+{
+    LOCAL_STRBUF title = {0};
+
+    culprit_unmask(summary, error, &title);
+    if (strcmp(strbuf_text(&title), summary) != 0)
+        json_text(w, "title", title.data);
+}
+
 void retrying_report_put_order(struct json_writer *w, const struct retrying_order *o)
 {
     if (!o)
         return;
     json_begin_object(w, "retry");
     put_retry(w, o->place, o->wording, o->since_ms, o->until_ms, o->next_attempt_ms);
+    put_title(w, o->wording, o->answer);
+    json_text(w, "status", o->status);
     json_end_object(w);
 }
 
@@ -216,6 +229,7 @@ void retrying_report_put_event(struct json_writer *w, const struct fact *f, int6
     json_begin_object(w, "retry");
     put_retry(w, record_place_text(place, fact_place(f)), retrying_summary(f), f->detail->since_ms,
               f->detail->until_ms, retrying_next_attempt_ms(f->detail->next_attempt_ms, now_ms));
+    put_title(w, retrying_summary(f), f->detail->error);
     json_text(w, "waits_for",
               f->waits_for ? record_place_text(place, fact_place(f->waits_for)) : NULL);
     if (shows_messages && detail->kind == JSON_STRING)
@@ -245,11 +259,13 @@ static void add_deferred(const struct fact *f, int64_t now_ms, int (*offset_at)(
                          bool is_on_screen, struct strbuf *out)
 {
     char place[DISMISSAL_PLACE_SIZE];
+    LOCAL_STRBUF title = {0};
 
+    culprit_unmask(retrying_summary(f), f->detail->error, &title);
     strbuf_adds(out, "\nretrying ");
     printable_adds(out, record_place_text(place, fact_place(f)));
     strbuf_adds(out, ": ");
-    printable_adds(out, retrying_summary(f));
+    printable_adds(out, strbuf_text(&title));
     strbuf_addc(out, '\n');
     add_end(f->detail, now_ms, offset_at, out);
     refusal_report_evidence(f, retrying_summary(f), f->detail->error, is_on_screen, out);

@@ -8,6 +8,7 @@
 #include "base/rfc3339.h"
 #include "base/time_units.h"
 #include "base/utf8.h"
+#include "history/summary/culprit.h"
 #include "history/summary/overdue.h"
 #include "monitor/report/action_report.h"
 #include "monitor/report/refusal_report.h"
@@ -124,7 +125,10 @@ static void add_failure(struct table *t, const struct fact *f)
 static void add_deferred(struct table *t, const struct fact *f)
 {
     if (!f->waits_for) {
-        add_printable(begin_remark(t), retrying_summary(f));
+        LOCAL_STRBUF title = {0};
+
+        culprit_unmask(retrying_summary(f), f->detail->error, &title);
+        add_printable(begin_remark(t), strbuf_text(&title));
         return;
     }
     strbuf_adds(begin_remark(t), "waits for ");

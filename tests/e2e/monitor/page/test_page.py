@@ -232,6 +232,25 @@ class Questions(PageTest):
         self.open("orders&retrying=true")
         self.tab.wait(".title", "1 order")
 
+    def test_the_row_of_a_retrying_order_names_the_failing_event_and_the_value_in_its_error(self):
+        self.event(8, "SO-1", "paid", "answered 500: Sunpay is down")
+        self.event(7, "SO-1", "shipped")
+        lines = map(json.loads, Path("tracker.events").read_text().splitlines())
+        paid, shipped = (deferred(line, round(self.now + HOUR) * 1000) for line in lines)
+        Path("tracker.events").write_text(text_of({"error_summary": "# is down"} | paid, shipped))
+        self.listen()
+        self.open("orders&retrying=true")
+        self.tab.wait(".list", "paid: Sunpay is down")
+        self.tab.click(".list a", "SO-1")
+        self.tab.wait(".retry strong", "Sunpay is down")
+
+    def test_the_overview_has_the_present_rate(self):
+        for n, minutes in enumerate((1.2, 0.7, 0.4, 0.1)):
+            self.event(minutes, f"SO-{n}", "paid")
+        self.listen(MONITOR_NOW=str(round(self.now * 1000)))
+        self.open()
+        self.tab.wait(".flow", "3 events in the last minute")
+
     def test_what_is_the_most_frequent_reason_for_refusals_today(self):
         for n in range(5):
             self.event(2 * 24 * 60, f"OLD-{n}", "paid", "no VAT number")

@@ -56,6 +56,23 @@ TEST(a_value_is_found_in_each_kind_of_answer)
         assert_string_equal(title_of(cases[i][0], cases[i][1], NULL), cases[i][2]);
 }
 
+TEST(a_single_failure_shows_the_values_that_its_error_has)
+{
+    static const char *const cases[][3] = {
+        {"# is down", MESSAGE("Sunpay is down"), "Sunpay is down"},
+        {"# is down", MESSAGE("something else"), "# is down"},
+        {"# is down", NULL, "# is down"},
+        {"rule #7: rule #8", "rule #7: rule #8", "rule #7: rule #8"},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        LOCAL_STRBUF title = {0};
+
+        culprit_unmask(cases[i][0], cases[i][1], &title);
+        assert_string_equal(title.data, cases[i][2]);
+    }
+}
+
 TEST(a_value_that_the_error_does_not_show_for_certain_stays_hidden)
 {
     static const char *const cases[][2] = {
