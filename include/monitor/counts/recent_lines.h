@@ -35,8 +35,11 @@ struct row {
         struct journal_order order; /* instead, with `has_order` */
     };
 
-    enum log_level level; /* only of a log line; all members below: only of a journal line */
+    /* Only of a log line. */
+    enum log_level level;
+    bool is_metrics;
 
+    /* Only of a journal line. */
     enum row_kind kind;
     char topic[ROW_TOPIC_SIZE];
     int32_t partition;

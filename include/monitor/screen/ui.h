@@ -72,7 +72,7 @@ enum ui_action {
 
 #define UI_FILTER_MAX WORKLIST_FILTER_MAX
 
-/* The position in a list. While a list of lines is paused or has a cursor, it shows a copy of the
+/* The position in a list. While a list of lines is frozen or has a cursor, it shows a copy of the
  * rows, to which no new ones come. */
 struct ui_list {
     struct row *held; /* the copy, the newest first; NULL: the list follows the newest row */
@@ -94,7 +94,7 @@ struct ui {
     enum panel panel; /* the active list, which gets the keys */
     struct ui_list lists[PANEL_COUNT];
     bool is_trace; /* set by the caller: the layouts and the help are those of a trace */
-    bool is_paused;
+    bool is_frozen;
     bool is_zoomed;
     enum ui_sheet sheet;
     int sheet_scroll;
@@ -181,6 +181,9 @@ bool ui_chosen_order(const struct ui *ui, const struct flow_summary *d, char id[
  * of the chosen one, or -1. Returns their number. */
 int ui_rows(const struct ui *ui, const struct flow_summary *d, bool is_log, const struct row **rows,
             int height, int *chosen);
+
+/* How many rows a list of lines has without a filter. */
+int ui_line_count(const struct ui *ui, const struct flow_summary *d, bool is_log);
 
 /* The place of the chosen line, or of the newest one shown if none is chosen; NULL if the list is
  * empty or a table. */

@@ -45,6 +45,7 @@ static void add_success(struct fields *t, const struct view *v)
 {
     struct field *row = fields_add(t, 10, "success rate");
     int64_t retrying = retried_count(v->figures);
+    int64_t retries = v->tiles->quarter.retried;
 
     row->style = judged(v, HEALTH_SUCCESS);
     if (retrying > 0 && row->style == STYLE_TEXT)
@@ -54,6 +55,9 @@ static void add_success(struct fields *t, const struct view *v)
         field_add(row, "%s retrying", format_count(retrying).text);
     if (figures_only_takes(v->tiles))
         field_add(row, "as far as is known");
+    if (retries > 0 && retrying == 0) /* "1 retrying, 45 retries" would read as one order */
+        field_add(row, "%s %s in 15 min", format_count(retries).text,
+                  ONE_OR_MANY(retries, "retry", "retries"));
 }
 
 void panel_flow_edge(struct screen *s, const struct view *v, struct rect r)
@@ -155,9 +159,6 @@ static void add_refused(struct fields *t, const struct view *v)
     field_add(row, "%s in 15 min", format_count(w->failed).text);
     if (w->failed > w->dlq)
         field_add(row, "%s not in the DLQ", format_count(w->failed - w->dlq).text);
-    if (w->retried > 0)
-        field_add(row, "%s %s", format_count(w->retried).text,
-                  ONE_OR_MANY(w->retried, "retry", "retries"));
 }
 
 /* The row stays while nothing waits, or the rows below it would jump. */

@@ -40,7 +40,7 @@ enum {
 
     /* The rest holds only on the lists. */
     RUNNING = 1 << 20,
-    PAUSED = 1 << 21,
+    FROZEN = 1 << 21,
     HELD = 1 << 22,         /* the active list is neither paused nor follows the newest row */
     READING = 1 << 23,      /* the monitor reads history */
     SEVERAL = 1 << 24,      /* there are several trackers */
@@ -59,6 +59,7 @@ enum {
 #define TRACKER_PAUSED     (UINT64_C(1) << 34) /* or resume it */
 #define UNFINISHED         (UINT64_C(1) << 35) /* the dialog closes an order with such events */
 #define DURATION           (UINT64_C(1) << 36) /* the dialog pauses or resumes */
+#define ONLY_RETRYING      (UINT64_C(1) << 37) /* the inbox has retrying orders, and no refusal */
 
 /* The bar shows as many keys as fit, the most important first. */
 static const struct {
@@ -93,7 +94,7 @@ static const struct {
     {"P", "Resume tracker", TRACKER_PAUSED},
     {"j k", "Scroll", ON_PAGE},
     {"b", "Skip history", READING},
-    {"Space", "Resume", PAUSED},
+    {"Space", "Unfreeze", FROZEN},
     {"G", "Follow", HELD},
     {"/", "Search", ON_LISTS},
     {"Enter", "Open", ON_ROWS},
@@ -101,6 +102,7 @@ static const struct {
     {"o", "Sort", SORTS},
     {"/", "Search", ON_WORKLIST},
     {"x", "Refused", REFUSALS},
+    {"x", "Retrying", ONLY_RETRYING},
     {"P", "Pause tracker", TRACKER_RUNS},
     {"h", "This order", ON_LISTS | ON_DETAIL},
     {"i", "Incidents", INCIDENT},
@@ -110,7 +112,7 @@ static const struct {
     {"a", "Verdict", ON_LISTS},
     {"i", "Incidents", NO_INCIDENT},
     {"f", "Only refused", ON_LISTS},
-    {"Space", "Pause", RUNNING},
+    {"Space", "Freeze", RUNNING},
     {"Tab", "List", ON_LISTS},
     {"t", "Trackers", SEVERAL},
     {"n N", "Next", ON_DETAIL | ON_STORY},
@@ -182,13 +184,18 @@ static uint64_t in_story(const struct ui *ui)
     return now;
 }
 
-static bool leads_to_refusals(const struct view *v)
+static uint64_t with_inbox(const struct view *v)
 {
     const struct inbox *inbox = v->figures->inbox;
+    bool is_active = v->ui->panel == PANEL_REFUSED;
 
-    if (v->ui->panel == PANEL_REFUSED || !inbox)
-        return false;
-    return inbox->entry_count > 0 || inbox->retrying.cause_count > 0;
+    if (!inbox)
+        return NO_REFUSALS;
+    if (inbox->entry_count > 0)
+        return is_active ? NO_REFUSALS : REFUSALS;
+    if (inbox->retrying.cause_count > 0)
+        return is_active ? 0 : ONLY_RETRYING;
+    return NO_REFUSALS;
 }
 
 static bool has_incident(const struct figures *f)
@@ -206,7 +213,7 @@ static uint64_t in_shop(const struct view *v)
     uint64_t now = 0;
 
     now |= has_incident(f) ? INCIDENT : NO_INCIDENT;
-    now |= leads_to_refusals(v) ? REFUSALS : NO_REFUSALS;
+    now |= with_inbox(v);
     if (v->ui->is_trace)
         now |= TRACE;
     if (f->tracker_count > 1)
@@ -230,8 +237,8 @@ static uint64_t in_active_list(const struct ui *ui)
         now |= SORTS;
     if (ui->panel == PANEL_REFUSED || ui->panel == PANEL_SERVICES)
         now |= DETAILS;
-    if (ui->is_paused)
-        return now | PAUSED;
+    if (ui->is_frozen)
+        return now | FROZEN;
     if (ui->lists[ui->panel].held)
         now |= HELD;
     return now | RUNNING;

@@ -71,7 +71,7 @@ static void put_empty(struct screen *s, const struct view *v, struct rect r, enu
     else if (panel == PANEL_REFUSED)
         say_none_open(v, &text);
     else if (rows && v->ui->lists[panel].held && !v->ui->lists[panel].held_count)
-        strbuf_adds(&text, "paused before anything came   Space resumes");
+        strbuf_adds(&text, "frozen before anything came   Space unfreezes");
     else if (rows)
         say_hidden(v->ui, is_log, rows, &text);
     else
@@ -112,7 +112,7 @@ int panel_list_rows(const struct view *v, enum panel panel)
     int count;
 
     if (panel <= PANEL_LOGS) { /* a filter does not count, or each letter would move the rows */
-        count = (int)recent_lines_ring(v->figures->flow, panel == PANEL_LOGS)->count;
+        count = ui_line_count(v->ui, v->figures->flow, panel == PANEL_LOGS);
         return MAX(count + (panel == PANEL_EVENTS || count > LOG_UNTITLED), 1);
     }
     t = ui_table(v->ui, v->figures, panel);
@@ -150,7 +150,7 @@ static struct text_buffer position(const struct view *v, bool is_log)
 
     if (!list->held)
         return format_text("following");
-    return format_text("%s %s new", v->ui->is_paused ? "PAUSED" : "held,",
+    return format_text("%s %s new", v->ui->is_frozen ? "FROZEN" : "held,",
                        format_count((int64_t)fresh).text);
 }
 
@@ -190,8 +190,17 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
                     position(v, panel == PANEL_LOGS).text);
 }
 
-static const char *const names[] = {"e Events",   "l Log",    "x Refused (DLQ)", "p Partitions",
-                                    "t Trackers", "v Orders", "s Services"};
+/* Returns the key and the name of a list. Retrying orders are not in the DLQ. */
+static const char *name_of(const struct view *v, int panel)
+{
+    static const char *const names[] = {"e Events",   "l Log",    "x Refused (DLQ)", "p Partitions",
+                                        "t Trackers", "v Orders", "s Services"};
+    const struct inbox *inbox = v->figures->inbox;
+
+    if (panel != PANEL_REFUSED || !inbox || inbox->retrying.cause_count == 0)
+        return names[panel];
+    return inbox->cause_count > 0 ? "x Retrying, refused" : "x Retrying";
+}
 
 /* The lists in this place, each with its key; brackets mark the active one. */
 static void add_title(const struct view *v, enum panel panel, unsigned placed, struct strbuf *out)
@@ -201,31 +210,33 @@ static void add_title(const struct view *v, enum panel panel, unsigned placed, s
 
         if (is_here && ui_has_list(v->figures->flow, (enum panel)i))
             strbuf_addf(out, i == (int)v->ui->panel ? "%s[%s]" : "%s%s", out->len ? "  " : "",
-                        names[i] + (i == (int)v->ui->panel ? 2 : 0));
+                        name_of(v, i) + (i == (int)v->ui->panel ? 2 : 0));
     }
 }
 
 /* The frame has put the title in one style. This marks the keys, and dims the hidden lists. */
-static void mark_keys(struct screen *s, int x, int y, const char *title, enum panel shown)
+static void mark_keys(struct screen *s, const struct view *v, int x, int y, const char *title,
+                      enum panel shown)
 {
     for (int i = 0; i < PANEL_COUNT && y < s->height; i++) {
-        const char *at = strstr(title, names[i]);
+        const char *name = name_of(v, i);
+        const char *at = strstr(title, name);
         int from = at ? x + (int)(at - title) : s->width;
 
-        for (int k = 0; names[i][k] && from + k < s->width; k++) {
+        for (int k = 0; name[k] && from + k < s->width; k++) {
             struct cell *c = screen_at(s, from + k, y);
 
-            if (c->codes[0] == (uint32_t)names[i][k])
+            if (c->codes[0] == (uint32_t)name[k])
                 c->style = k == 0 ? STYLE_KEY : i == (int)shown ? STYLE_TITLE : STYLE_DIM;
         }
     }
 }
 
-/* The names of the hidden lists give way to that of the shown one, and to a filter or a pause. */
+/* The names of the hidden lists give way to that of the shown one, and to a filter or FROZEN. */
 static bool fits_all_names(const struct view *v, const struct strbuf *title,
                            const struct strbuf *note, int width)
 {
-    bool needs_note = v->ui->is_typing || v->ui->filter[0] || v->ui->is_paused;
+    bool needs_note = v->ui->is_typing || v->ui->filter[0] || v->ui->is_frozen;
 
     return (int)(title->len + (needs_note ? note->len + 2 : 0)) + TITLE_MARGIN <= width;
 }
@@ -248,7 +259,7 @@ void panel_list(struct screen *s, const struct view *v, struct rect r, enum pane
     inside = panel_frame(s, r, shown == v->ui->panel ? STYLE_TITLE : STYLE_FRAME,
                          strbuf_text(&title), strbuf_text(&note));
     if (inside.y > r.y)
-        mark_keys(s, inside.x == r.x + 1 ? r.x + 1 : r.x + 3, r.y, strbuf_text(&title), shown);
+        mark_keys(s, v, inside.x == r.x + 1 ? r.x + 1 : r.x + 3, r.y, strbuf_text(&title), shown);
     if (inside.width > 0 && inside.height > 0)
         put_rows(s, v, inside, shown);
 }

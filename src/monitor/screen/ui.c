@@ -100,11 +100,18 @@ static bool wants_log(const struct ui *ui, const struct row *row)
     return strcasestr(row->text, ui->filter) || strcasestr(log_level_names[row->level], ui->filter);
 }
 
+/* The metrics come every few seconds, and would push a retry out of the small log. */
+static bool hides_old_metrics(const struct ui *ui)
+{
+    return ui->panel != PANEL_LOGS;
+}
+
 /* Fills `rows`, unless it is NULL, with up to `max` matching rows after the first `skip`. */
 static int collect(const struct ui *ui, const struct flow_summary *d, bool is_log, int skip,
                    const struct row **rows, int max)
 {
     const struct ui_list *list = &ui->lists[is_log];
+    bool has_metrics = false;
     size_t at = 0;
     int count = 0;
 
@@ -115,7 +122,14 @@ static int collect(const struct ui *ui, const struct flow_summary *d, bool is_lo
 
         if (!row)
             break;
-        if (!(is_log ? wants_log : wants_event)(ui, row) || skip-- > 0)
+        if (!(is_log ? wants_log : wants_event)(ui, row))
+            continue;
+        if (is_log && row->is_metrics) {
+            if (has_metrics && hides_old_metrics(ui))
+                continue;
+            has_metrics = true;
+        }
+        if (skip-- > 0)
             continue;
         if (rows)
             rows[count] = row;
@@ -187,23 +201,23 @@ static void move(struct ui *ui, const struct flow_summary *d, int step)
     }
 }
 
-/* Chooses no row, and lets the list follow the newest line again, unless it is paused. */
+/* Chooses no row, and lets the list follow the newest line again, unless it is frozen. */
 static void follow(struct ui *ui)
 {
     struct ui_list *list = &ui->lists[ui->panel];
 
-    if (ui->is_paused && !has_table(ui))
+    if (ui->is_frozen && !has_table(ui))
         list->cursor = 0;
     else
         release(list);
 }
 
-static void pause_or_resume(struct ui *ui, const struct flow_summary *d)
+static void freeze_or_unfreeze(struct ui *ui, const struct flow_summary *d)
 {
-    ui->is_paused = !ui->is_paused;
+    ui->is_frozen = !ui->is_frozen;
     for (int is_log = 0; is_log <= 1; is_log++) {
         release(&ui->lists[is_log]);
-        if (ui->is_paused)
+        if (ui->is_frozen)
             hold(&ui->lists[is_log], d, is_log);
     }
 }
@@ -221,7 +235,7 @@ static void escape(struct ui *ui, const struct flow_summary *d)
         ui->filter[0] = '\0', ui->only_failures = false;
     else if (ui->is_zoomed)
         ui->is_zoomed = false;
-    else if (ui->lists[ui->panel].cursor > 0 || (ui->lists[ui->panel].held && !ui->is_paused))
+    else if (ui->lists[ui->panel].cursor > 0 || (ui->lists[ui->panel].held && !ui->is_frozen))
         follow(ui);
     else
         choose_panel(ui, d, PANEL_EVENTS);
@@ -444,7 +458,7 @@ static void press_in_lists(struct ui *ui, const struct flow_summary *d, int key,
             move(ui, d, TO_THE_END);
         break;
     case ' ':
-        pause_or_resume(ui, d);
+        freeze_or_unfreeze(ui, d);
         break;
     case '/':
         begin_typing(ui, d);
@@ -603,12 +617,26 @@ enum ui_action ui_press(struct ui *ui, const struct flow_summary *d, int key, in
 int ui_rows(const struct ui *ui, const struct flow_summary *d, bool is_log, const struct row **rows,
             int height, int *chosen)
 {
-    int cursor = ui->lists[is_log].cursor;
+    /* The cursor counts the rows of the whole log. */
+    int cursor = is_log && hides_old_metrics(ui) ? -1 : ui->lists[is_log].cursor;
     int first = cursor >= height ? cursor - height + 1 : 0;
     int count = collect(ui, d, is_log, first, rows, height);
 
     *chosen = cursor < 0 || count == 0 ? -1 : MIN(cursor - first, count - 1);
     return count;
+}
+
+int ui_line_count(const struct ui *ui, const struct flow_summary *d, bool is_log)
+{
+    int count = (int)recent_lines_ring(d, is_log)->count;
+    int metrics = 0;
+    size_t at = 0;
+
+    if (!is_log || !hides_old_metrics(ui))
+        return count;
+    for (const struct row *row; (row = recent_lines_next(d, true, &at));)
+        metrics += row->is_metrics;
+    return count - MAX(metrics - 1, 0);
 }
 
 /* ---- the rows of the tables ---- */

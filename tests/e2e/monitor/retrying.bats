@@ -19,6 +19,7 @@ def line(offset, order, status, minute=0, **members):
 
 first = [line(0, "A", "paid", error="bad gateway"), line(1, "A", "cancelled"), line(2, "B", "paid", error="bad gateway"),
          line(3, "retrying", "paid", error="-it's no tax code X1 at all")]
+append("masked.events", line(0, "A", "paid", error='answered 500: {"error":"Sunpay is down"}', error_summary="# is down"))
 append("first.events", *first)
 append("shop.events", *first,
        line(0, "A", "paid", 5, late=True, error="-it's no tax code X1", next_attempt=stamp(START + 270 * MINUTE)),
@@ -85,4 +86,29 @@ ids() {
   [[ $output == *"order B is retrying"* && $output != *"order A"* ]]
   run -1 monitor --dismiss --order Z shop.events
   [[ $output != *retrying* ]]
+}
+
+@test "a single order shows the values of its error, but its cause and the output for programs keep the mask" {
+  monitor --retrying masked.events | grep -F '@0: Sunpay is down'
+  monitor report --size 120x40 masked.events | grep ' A  *retrying: Sunpay is down'
+  run -0 monitor order A masked.events
+  [[ $output == *'@0: Sunpay is down'* && $output != *'# is down'* ]]
+  run -0 monitor refused --by-cause masked.events
+  [[ $output == *'1 retrying: # is down'*'A paid: Sunpay is down'*"--summary '# is down'"* ]]
+  monitor --retrying masked.events --json | jq -e '.summary == "# is down"'
+  monitor --retrying masked.events --csv | grep -F ',"# is down",'
+  monitor orders masked.events --csv | grep -F ',"# is down"'
+}
+
+@test "the screen does not call retrying orders refused" {
+  run -0 monitor report --size 120x40 shop.events
+  [[ $output == *'x Retrying'* && $output != *'x Refused'* ]]
+}
+
+@test "the screen counts retries next to the success rate, and not next to the refusals" {
+  jq -nc '{timestamp: "2026-11-22T10:59:50.000Z", event_type: "message.received", kafka_topic: "orders", kafka_partition: 0,
+    kafka_offset: 0, deserialized: true, outcome: "processed", attempts: 3, end: "0/0"}' >done.events
+  monitor report --size 120x40 done.events >screen
+  grep 'success rate .*, 2 retries in 15 min' screen
+  grep 'refused (DLQ)  0 in 15 min  ' screen
 }

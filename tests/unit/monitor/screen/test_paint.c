@@ -1368,7 +1368,7 @@ TEST(the_keys_are_those_of_use)
     ui_press(&s.ui, s.flow, 'j', 8);
     assert_shows(&s, 80, 24, " G Follow  / Search ");
     ui_press(&s.ui, s.flow, ' ', 8);
-    assert_shows(&s, 80, 24, " Space Resume");
+    assert_shows(&s, 80, 24, " Space Unfreeze");
     ui_press(&s.ui, s.flow, ' ', 8);
     s.flow->history.is_reading = true;
     assert_shows(&s, 80, 24, " b Skip history ");

@@ -105,7 +105,7 @@ static int64_t chosen_offset(void)
 
 EACH_TEST(set_up, tear_down)
 
-TEST(the_list_follows_until_it_is_paused)
+TEST(the_list_follows_until_it_is_frozen)
 {
     feed(1, 20);
     assert_int_equal(newest_shown(), 20);
@@ -116,7 +116,7 @@ TEST(the_list_follows_until_it_is_paused)
     assert_int_equal(newest_shown(), 27);
 }
 
-TEST(an_empty_list_stays_empty_while_it_is_paused)
+TEST(an_empty_list_stays_empty_while_it_is_frozen)
 {
     press(" ");
     feed(1, 20);
@@ -126,6 +126,38 @@ TEST(an_empty_list_stays_empty_while_it_is_paused)
     assert_int_equal(chosen_offset(), -1);
     press(" ");
     assert_int_equal(newest_shown(), 20);
+}
+
+static void feed_log(const char *event)
+{
+    LOCAL_STRBUF text = {0};
+    struct log_line line;
+
+    strbuf_addf(&text,
+                "{\"timestamp\":\"2026-11-22T17:04:31.402Z\",\"level\":\"INFO\","
+                "\"event\":\"%s\",\"message\":\"%s\"}",
+                event, event);
+    assert_int_equal(log_line_parse(&line, text.data, text.len), 0);
+    flow_summary_log_line(flow, &line, &(struct place){0});
+}
+
+TEST(the_small_log_has_only_the_newest_metrics_and_the_large_one_has_all)
+{
+    const struct row *rows[PAGE];
+    int chosen;
+
+    feed_log("tracker.metrics");
+    feed_log("record.retry");
+    feed_log("tracker.metrics");
+    feed_log("tracker.metrics");
+    assert_int_equal(ui_rows(&ui, flow, true, rows, PAGE, &chosen), 2);
+    assert_non_null(strstr(rows[1]->text, "record.retry"));
+    assert_int_equal(ui_line_count(&ui, flow, true), 2);
+    press("l");
+    assert_int_equal(ui_rows(&ui, flow, true, rows, PAGE, &chosen), 4);
+    assert_int_equal(ui_line_count(&ui, flow, true), 4);
+    press("jjjje");
+    assert_int_equal(ui_rows(&ui, flow, true, rows, 2, &chosen), 2);
 }
 
 TEST(the_cursor_pins_the_rows_it_moves_over)
