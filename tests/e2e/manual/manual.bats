@@ -74,11 +74,28 @@ links_of() { # PAGE
     progress prometheus-alerts reader services success && echo docs/trace.md released)
 }
 
-@test "the README, or its list of the reference, links to each page" {
-  cd "$ROOT"
-  for page in docs/*.md; do
-    grep -qF "]($page)" README.md || part_of docs/concepts.md 'The reference' | grep -qF "](${page#docs/})" || fail "$page"
+@test "the front page of the manual gives each page a line" {
+  cd "$ROOT/docs"
+  for page in *.md; do
+    [ "$page" = README.md ] || grep -q "^- \[.*\]($page): " README.md || fail "$page"
   done
+}
+
+@test "the words that Kafka's users search for are on the front page, and where it leads" {
+  local word page
+  cd "$ROOT/docs"
+  while IFS='|' read -r word page; do
+    grep -i "$word" README.md | grep -qF "]($page" || fail "README.md: $word"
+    grep -qi "$word" "$page" || fail "$page: $word"
+  done <<'END'
+throughput|handlers.md
+concurrency|handlers.md
+exactly-once|consumer.md
+backpressure|consumer.md
+rebalance|consumer.md
+runbook|on-call.md
+poison pill|dead-letters.md
+END
 }
 
 @test "each page with commands has a test that types them, and no command hides in another kind of block" {

@@ -93,6 +93,41 @@ use_whole_checkout() {
   grep -q ^order_tracker_records_total "$BATS_TEST_TMPDIR/orders.prom"
 }
 
+@test "consumer.md: a new group starts at the latest offset, and a restart skips nothing" {
+  make_topics 1
+  produce -n 5
+  replaces ./bin/tracker './bin/tracker --drain'
+  follow docs/consumer.md 'Start at the latest offset'
+  produce -n 2
+  drain -X auto.offset.reset=latest
+  [ "$(jq 'select(.outcome) | .kafka_offset' "$journal" | xargs)" = '5 6' ]
+}
+
+# Kafka's own tool. The jars of the local Kafka lack it, so Maven fetches that of the same version.
+kafka-consumer-groups() {
+  local jars
+  jars=$("$ROOT/scripts/local_kafka.sh" jars)
+  mvn -q -B -f "$ROOT/scripts/kafka/pom.xml" dependency:copy -DoutputDirectory="$PWD/tools" \
+    -Dartifact="org.apache.kafka:kafka-tools:${jars##*-}" || return
+  java "${LIGHT_JAVA[@]}" -cp "$jars/*:tools/*" org.apache.kafka.tools.consumer.group.ConsumerGroupCommand "$@"
+}
+
+@test "consumer.md: the orders from a given time on come again, with the same ids" {
+  local from_ms
+  export PROCESSOR_KIND=command PROCESSOR_COMMAND='tee -a requests | jq --unbuffered -c "{id, result: \"ok\"}"'
+  make_topics 1
+  produce -n 3
+  produce -n 2
+  drain
+  from_ms=$(jq 'select(.kafka_offset == 3) | .kafka_timestamp_ms' "$journal")
+  replaces 2026-12-26T14:00:00.000 "$(date -u -d "@${from_ms%???}.${from_ms: -3}" +%FT%T.%3N)"
+  replaces HOST:PORT "$KAFKA_BROKER"
+  replaces 'order-tracker-group --topic orders' "$KAFKA_CONSUMER_GROUP --topic $KAFKA_TOPIC"
+  follow docs/consumer.md 'Process orders again from a given time'
+  [ "$(jq 'select(.outcome and .replay) | .kafka_offset' "$journal" | xargs)" = '3 4' ]
+  [ "$(jq .id requests | sort | uniq -d | wc -l)" -eq 2 ]
+}
+
 @test "options.md" {
   prints '*--porcelain*' '^3$'
   follow docs/options.md

@@ -66,17 +66,3 @@ has_status() { # STATUS
   prints 'jq -r *' $'\n3\t1002\tcreated\tprocessed\n4\t1001\tshipped\tprocessed$'
   follow docs/handlers.md 'Write a handler' 'Connect it' 'Send orders' 'Repair a refused order' 'Kill the tracker'
 }
-
-@test "operations.md: the programs by hand" {
-  cd "$checkout"
-  use_demonstration "demonstration-$$"
-  not_run 'docker *' 'it needs Docker; start_failures.bats checks the names in docker-compose.yaml'
-  not_run 'scripts/local_kafka.sh *' 'it needs port 9092; the Kafka of this test was started with this script'
-  endless './bin/tracker *'
-  unset PRODUCER_LIFE_CYCLE # the guide must say it
-  endless '*./bin/producer *'
-  before './bin/monitor *' 'wait_for has_status paid'
-  endless 'tail -f *'
-  prints 'tail -f *' '"event": '
-  follow docs/operations.md 'Run the programs by hand'
-}
