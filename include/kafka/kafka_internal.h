@@ -36,6 +36,13 @@ struct kafka_property {
     bool is_optional; /* ignored by a librdkafka that does not know it */
 };
 
+/* A row for each consumer that joins no group, and so has librdkafka's long session. The user's
+ * value may be right for the tracker's session, and still be refused as too short for that one. */
+#define KAFKA_WITHOUT_POLL_LIMIT                                            \
+    {                                                                       \
+        .name = "max.poll.interval.ms", .value = "86400000", .is_own = true \
+    }
+
 /* Creates a configuration from the properties of all our clients, then those of `role`, then the
  * user's. Returns NULL with ERR_USAGE when one of the user's is unknown, invalid or fixed. The
  * caller owns it until rd_kafka_new takes it. */

@@ -27,6 +27,7 @@ struct reader_topic {
 static const struct kafka_property role[] = {
     {.name = "allow.auto.create.topics", .value = "false", .is_own = true},
     {.name = "enable.auto.commit", .value = "false", .is_own = true},
+    KAFKA_WITHOUT_POLL_LIMIT,
     {.name = "enable.auto.offset.store", .value = "false", .is_own = true},
     {.name = "auto.offset.reset", .value = "error", .is_own = true},
     {.name = "enable.partition.eof", .value = "true", .is_own = true},

@@ -21,6 +21,7 @@ static const struct kafka_property role[] = {
     {.name = "group.id", .value = "order-tracker-unused", .is_own = true}, /* see new_client */
     {.name = "group.instance.id", .value = "", .is_own = true},
     {.name = "enable.auto.commit", .value = "false", .is_own = true},
+    KAFKA_WITHOUT_POLL_LIMIT,
     {0},
 };
 

@@ -464,6 +464,7 @@ static rd_kafka_conf_t *make_conf(const struct config *cfg, const char *group, s
         {.name = "fetch.queue.backoff.ms", .value = "10", .is_optional = true},
         {.name = "group.id", .value = group, .is_own = true},
         {.name = "enable.auto.commit", .value = "false", .is_own = true},
+        KAFKA_WITHOUT_POLL_LIMIT,
         {.name = "enable.auto.offset.store", .value = "false", .is_own = true},
         {.name = "enable.partition.eof", .value = "true", .is_own = true},
         /* If retention deletes records before they are read, continue with the first one left. */

@@ -57,6 +57,7 @@ static void open_client(struct offset_probe *p)
         {.name = "statistics.interval.ms", .value = "0"},
         {.name = "isolation.level", .value = "read_uncommitted", .is_own = true},
         {.name = "enable.auto.commit", .value = "false", .is_own = true},
+        KAFKA_WITHOUT_POLL_LIMIT,
         {.name = "enable.partition.eof", .value = "true", .is_own = true},
         {.name = "auto.offset.reset", .value = "error", .is_own = true},
         {0},

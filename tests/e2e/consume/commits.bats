@@ -104,3 +104,14 @@ skipped() { # [CAUSE]: how many offsets the journal reports as skipped
   drain -X auto.offset.reset=latest
   [ "$(line_count "$journal")" -eq 100 ]
 }
+
+@test "a short max.poll.interval.ms keeps no helping consumer from starting" {
+  make_topics 1
+  for _ in first second; do
+    produce -n 5
+    drain -X max.poll.interval.ms=30000
+  done
+  [ "$(count_where '.event_type == "message.received"')" -eq 10 ]
+  "$ROOT/bin/producer" --redrive --ask -X max.poll.interval.ms=30000 </dev/null
+  run -1 grep max.poll.interval.ms "$log"
+}
