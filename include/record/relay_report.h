@@ -14,6 +14,8 @@ struct cJSON;
 struct relay_report {
     int64_t foreign, damaged; /* records that this run has skipped */
     int64_t unpaused;         /* at a watcher, in a pause: members that do not say that they obey */
+    int64_t vanished_ms;      /* at a watcher: when a tracker has left without a word, or 0, */
+    char vanished[100];       /* and its name */
     int64_t recreated_ms;     /* when it has found the topic to be a new one; 0: never */
     int64_t failing_ms;       /* since when actions cannot be shared; 0: they can */
     char error[400];          /* why */

@@ -11,6 +11,10 @@ void relay_report_write(const struct relay_report *r, struct json_writer *w)
     json_int(w, "skipped_damaged", r->damaged);
     if (r->unpaused > 0)
         json_int(w, "unpaused", r->unpaused);
+    if (r->vanished_ms > 0) {
+        json_time(w, "vanished_since", r->vanished_ms);
+        json_text(w, "vanished", r->vanished);
+    }
     if (r->recreated_ms > 0)
         json_time(w, "recreated", r->recreated_ms);
     if (r->failing_ms > 0) {
@@ -25,16 +29,19 @@ void relay_report_read(struct relay_report *r, const cJSON *metadata)
 {
     const cJSON *relay = json_doc_get(metadata, "relay");
     const char *error = json_doc_text(relay, "error");
+    const char *vanished = json_doc_text(relay, "vanished");
 
     if (!relay)
         return;
     *r = (struct relay_report){.foreign = log_member_count(relay, "skipped_foreign"),
                                .damaged = log_member_count(relay, "skipped_damaged"),
                                .unpaused = log_member_count(relay, "unpaused"),
+                               .vanished_ms = log_member_time(relay, "vanished_since"),
                                .recreated_ms = log_member_time(relay, "recreated"),
                                .failing_ms = log_member_time(relay, "failing_since"),
                                .waits = cJSON_IsTrue(json_doc_get(relay, "waits"))};
     utf8_copy(r->error, sizeof(r->error), error ? error : "");
+    utf8_copy(r->vanished, sizeof(r->vanished), vanished ? vanished : "");
 }
 
 void relay_receipt_write(const struct relay_receipt *r, struct json_writer *w)

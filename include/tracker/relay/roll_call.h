@@ -12,6 +12,11 @@ struct heard_member {
     struct member_status status; /* its latest */
     int64_t heard_ms;
     bool has_left; /* a list of the members that was made after that lacks it */
+
+    /* It has left without a last status, so it was killed or cut off. */
+    int64_t vanished_ms; /* 0: it has not, or another one has taken its place */
+    size_t members_before;
+    struct group_member was;
 };
 
 /* A zeroed struct has heard nothing. */
@@ -47,6 +52,9 @@ bool roll_call_take_receipt(struct roll_call *r, int64_t now_ms, struct relay_re
 
 /* Returns how many members do not obey the pause, once that has lasted longer than a rebalance. */
 int64_t roll_call_follow_pause(struct roll_call *r, int64_t now_ms);
+
+/* Returns a tracker that has vanished lately, or NULL. */
+const struct heard_member *roll_call_find_vanished(const struct roll_call *r, int64_t now_ms);
 
 /* Returns the worst reason of all trackers, with the records of all that have it. */
 struct hold roll_call_worst_hold(const struct roll_call *r, int64_t now_ms);

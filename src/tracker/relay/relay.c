@@ -205,6 +205,15 @@ static void follow_holds(struct relay *r, int64_t wall_ms)
         log_holds(r);
 }
 
+static void follow_members(struct relay *r, int64_t wall_ms)
+{
+    const struct heard_member *gone = roll_call_find_vanished(&r->roll_call, wall_ms);
+
+    r->report.unpaused = roll_call_follow_pause(&r->roll_call, wall_ms);
+    r->report.vanished_ms = gone ? gone->vanished_ms : 0;
+    utf8_copy(r->report.vanished, sizeof(r->report.vanished), gone ? gone->was.name : "");
+}
+
 /* In the sequence of the round: it has listed the members, then sent, and then received. */
 static void end_watcher_round(struct relay *r, const struct courier_news *news)
 {
@@ -221,7 +230,7 @@ static void end_watcher_round(struct relay *r, const struct courier_news *news)
         r->watch->watch->note_error(r->watch->self, error);
     if (r->has_read)
         follow_holds(r, wall_ms);
-    r->report.unpaused = roll_call_follow_pause(&r->roll_call, wall_ms);
+    follow_members(r, wall_ms);
     if (roll_call_take_receipt(&r->roll_call, wall_ms, &receipt))
         log_receipt(r, &receipt);
 }
@@ -230,9 +239,11 @@ static void end_watcher_round(struct relay *r, const struct courier_news *news)
 
 void relay_begin_round(struct relay *r, const struct member_status *flow)
 {
-    if (r->role == ROLE_MEMBER)
+    if (r->role == ROLE_MEMBER) {
         hand_over_reports(r, flow);
-    else if (flow)
+        return;
+    }
+    if (flow)
         r->roll_call.is_paused = flow->is_paused;
     r->courier.wants_members =
         !r->courier.is_last && roll_call_wants_members(&r->roll_call, clock_wall_ms(r->clock));

@@ -7,11 +7,13 @@
 #include "base/stable_hash.h"
 #include "base/utf8.h"
 
-#define CALL_MS      15000 /* no command waits longer for the answers */
-#define CALL_LIST_MS 1000  /* between two lists of the members meanwhile */
-#define HOLD_LIST_MS 10000 /* likewise, while a tracker holds orders */
-#define JOINING_MS   20000 /* until the list and the statuses agree again */
-#define HEARD_MAX    1000
+#define CALL_MS      15000  /* no command waits longer for the answers */
+#define CALL_LIST_MS 1000   /* between two lists of the members meanwhile */
+#define LIST_MS      10000  /* and at other times */
+#define FAREWELL_MS  5000   /* between leaving the group and the last status */
+#define VANISHED_MS  900000 /* after which a smaller group counts as intended */
+#define JOINING_MS   20000  /* until the list and the statuses agree again */
+#define HEARD_MAX    1000   /* trackers come and go for years */
 
 void roll_call_release(struct roll_call *r)
 {
@@ -22,8 +24,7 @@ void roll_call_release(struct roll_call *r)
 
 /* ---- what is heard ---- */
 
-/* Trackers come and go for years, so a new one takes the place of one that is long silent. */
-static struct heard_member *place_of(struct roll_call *r, const char *tracker, int64_t now_ms)
+static struct heard_member *place_of(struct roll_call *r, const char *tracker)
 {
     struct heard_member *oldest = r->heard.items;
 
@@ -33,14 +34,12 @@ static struct heard_member *place_of(struct roll_call *r, const char *tracker, i
         if (h->heard_ms < oldest->heard_ms)
             oldest = h;
     }
-    if (oldest && (r->heard.count == HEARD_MAX || oldest->heard_ms < now_ms - ROLL_CALL_HOLD_MS))
-        return oldest;
-    return array_add(&r->heard);
+    return oldest && r->heard.count == HEARD_MAX ? oldest : array_add(&r->heard);
 }
 
 void roll_call_note_status(struct roll_call *r, const struct member_status *s, int64_t heard_ms)
 {
-    *place_of(r, s->tracker, heard_ms) = (struct heard_member){.status = *s, .heard_ms = heard_ms};
+    *place_of(r, s->tracker) = (struct heard_member){.status = *s, .heard_ms = heard_ms};
     if (r->called_ms == 0 || heard_ms < r->called_ms - CALL_MS)
         return;
     r->receipt.hits.given_up += s->hits.given_up;
@@ -48,24 +47,33 @@ void roll_call_note_status(struct roll_call *r, const struct member_status *s, i
     r->has_news = true;
 }
 
-static bool is_listed(const struct group_members *members, const char *id)
+static const struct group_member *find_member(const struct group_members *members, const char *id)
 {
     ARRAY_EACH (m, members) {
         if (strcmp(m->id, id) == 0)
-            return true;
+            return m;
     }
-    return false;
+    return NULL;
 }
 
 bool roll_call_wants_members(const struct roll_call *r, int64_t now_ms)
 {
-    int64_t age_ms = llabs(now_ms - r->listed_ms);
+    return llabs(now_ms - r->listed_ms) >= (r->called_ms > 0 ? CALL_LIST_MS : LIST_MS);
+}
 
-    if (r->called_ms > 0)
-        return age_ms >= CALL_LIST_MS;
-    if (age_ms < HOLD_LIST_MS)
-        return false;
-    return r->is_paused || roll_call_worst_hold(r, now_ms).reason != HOLD_NONE;
+static void compare_lists(struct heard_member *h, const struct group_members *before,
+                          const struct group_members *now, int64_t now_ms)
+{
+    const struct group_member *was = find_member(before, h->status.member);
+
+    h->has_left = !find_member(now, h->status.member);
+    if (was && h->has_left) {
+        h->vanished_ms = now_ms;
+        h->members_before = before->count;
+        h->was = *was;
+    }
+    if (now->count >= h->members_before)
+        h->vanished_ms = 0;
 }
 
 void roll_call_note_members(struct roll_call *r, const struct group_members *members,
@@ -78,11 +86,22 @@ void roll_call_note_members(struct roll_call *r, const struct group_members *mem
         return;
     }
     r->receipt.knows_members = true;
+    ARRAY_EACH (h, &r->heard)
+        compare_lists(h, &r->members, members, now_ms);
     r->members.count = 0;
     ARRAY_EACH (m, members)
         *array_add(&r->members) = *m;
-    ARRAY_EACH (h, &r->heard)
-        h->has_left = !is_listed(members, h->status.member);
+}
+
+const struct heard_member *roll_call_find_vanished(const struct roll_call *r, int64_t now_ms)
+{
+    ARRAY_EACH (h, &r->heard) {
+        int64_t age_ms = now_ms - h->vanished_ms;
+
+        if (age_ms >= FAREWELL_MS && age_ms < VANISHED_MS)
+            return h;
+    }
+    return NULL;
 }
 
 /* ---- the answers to an action ---- */

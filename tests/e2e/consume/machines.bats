@@ -32,6 +32,10 @@ scene() { # NAME [ARGUMENT]
   scene verdicts
 }
 
+@test "the watcher names a tracker that was killed, until it is back" {
+  scene killed
+}
+
 @test "without permissions a new tracker waits, a running one goes on, and actions take effect later" {
   scene permissions
 }

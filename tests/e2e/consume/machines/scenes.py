@@ -216,6 +216,15 @@ def verdicts(g):
     g.watcher.expect("monitor report", 0, "The watcher was stopped")
 
 
+def killed(g):
+    one, _ = g.start(2)
+    g.watcher.insist("monitor --resume", 0, "2 trackers")
+    one.stop(signal.SIGKILL)
+    g.watcher.insist("monitor check", 1, "A tracker was killed", "order-tracker on 127.0.0.1")
+    one.start()
+    g.watcher.insist("monitor check", 0)
+
+
 class RandomDay:
     """Whatever is confirmed must hold, while trackers and their volumes come and go."""
 

@@ -507,6 +507,23 @@ TEST(a_member_that_joins_in_a_pause_and_stays_silent_is_counted)
     assert_int_equal(watcher->relay.report.unpaused, 0);
 }
 
+TEST(a_tracker_that_leaves_without_a_last_status_is_named_until_another_one_comes)
+{
+    const struct relay_report *report = &watcher->relay.report;
+
+    topic.members.count = 1;
+    run(MINUTE_MS);
+    assert_string_equal(report->vanished, "two on b");
+    *array_add(&topic.members) = (struct group_member){"m3", "a new one"};
+    run(2 * SETTLE_MS);
+    assert_int_equal(report->vanished_ms, 0);
+
+    *one->flow.member = '\0'; /* it stops in good order */
+    array_remove(&topic.members, topic.members.items);
+    run(MINUTE_MS);
+    assert_int_equal(report->vanished_ms, 0);
+}
+
 TEST(the_watcher_has_the_worst_reason_for_as_long_as_its_tracker_has_it)
 {
     const struct hold *worst = &watcher->relay.holds.present;
