@@ -6,8 +6,8 @@
 #include "config/config.h"
 #include "kafka/watch.h"
 #include "port/processor.h"
-#include "tracker/processor/command.h"
-#include "tracker/processor/http.h"
+#include "tracker/processor/command/command.h"
+#include "tracker/processor/http/http.h"
 #include "tracker/processor/simulate.h"
 
 /* The processor that processor.kind selects. Zero it before processors_open. */

@@ -143,8 +143,8 @@ struct processor_settings {
     char *cert_file;
     char *key_file;
     char *method;   /* POST, PUT or PATCH */
-    char *path;     /* see tracker/processor/http_path.h */
-    char *statuses; /* see tracker/processor/http_statuses.h */
+    char *path;     /* see tracker/processor/http/http_path.h */
+    char *statuses; /* see tracker/processor/answer/http_statuses.h */
     char *max_rate; /* see settings/max_rate.h */
     char *proxy;
     char *oauth_token_url;

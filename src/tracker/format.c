@@ -6,7 +6,7 @@
 
 #include "base/strbuf.h"
 #include "config/reference.h"
-#include "tracker/processor/http.h"
+#include "tracker/processor/http/http.h"
 
 #define DESCRIPTORS_MAX ((size_t)64 << 20) /* bytes */
 

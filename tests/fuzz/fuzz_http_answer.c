@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "tracker/processor/http.h"
+#include "tracker/processor/http/http.h"
 
 #include "expect.h"
-#include "tracker/processor/http_answer.h"
+#include "tracker/processor/answer/http_answer.h"
 
 #define INTERIM_MAX 200
 

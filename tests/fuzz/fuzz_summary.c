@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "tracker/processor/http_explain.h"
+#include "tracker/processor/answer/http_explain.h"
 
 #include "expect.h"
 

@@ -4,7 +4,7 @@
 #include "base/strbuf.h"
 #include "config/config.h"
 #include "kafka/kafka_preflight.h"
-#include "tracker/processor/http_path.h"
+#include "tracker/processor/http/http_path.h"
 
 /* What --preflight can find out about an endpoint without calling it. */
 

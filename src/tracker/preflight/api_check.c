@@ -5,7 +5,7 @@
 
 #include "base/url.h"
 #include "config/reference.h"
-#include "tracker/processor/http.h"
+#include "tracker/processor/http/http.h"
 
 /* ---- the settings ---- */
 

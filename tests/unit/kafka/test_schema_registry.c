@@ -19,7 +19,7 @@
 #include "order/order_format.h"
 #include "support/fake_log.h"
 #include "support/test.h"
-#include "tracker/processor/http.h"
+#include "tracker/processor/http/http.h"
 
 #define PATIENCE_MS 20000 /* limit for steps that take milliseconds */
 

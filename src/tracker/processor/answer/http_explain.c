@@ -1,0 +1,216 @@
+/* All texts come from the whole body, and are masked before they are cut. Neither a secret nor a
+ * string of the order could be recognized afterwards.
+ *
+ *   body --> complaint, or else the error with its whole body --> mask --> cut --> summary, masked
+ *       \--> without secrets --> shortened in the middle --> detail */
+
+#include "tracker/processor/answer/http_explain.h"
+
+#include <ctype.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/url.h"
+#include "base/utf8.h"
+#include "tracker/processor/answer/answer_text.h"
+#include "tracker/processor/answer/complaint.h"
+
+#define SEARCHED_BYTES 4096 /* of a line, for the order's strings; much less is shown */
+
+struct explaining {
+    const struct http_secrets *secrets;
+    struct order_echo *order;
+    bool is_complaint; /* otherwise the line is the error, and its body may be cut off */
+};
+
+/* ---- masks ---- */
+
+static void hide_secrets(const struct explaining *x, const struct strbuf *text, struct strbuf *out)
+{
+    LOCAL_STRBUF masked = {0};
+
+    http_secrets_mask(&masked, strbuf_text(text), text->len, x->secrets);
+    url_mask_in_text(out, strbuf_text(&masked));
+}
+
+static void hide_order(const struct explaining *x, enum echo_mask mask, const struct strbuf *text,
+                       struct strbuf *out)
+{
+    LOCAL_STRBUF line = {0};
+    bool is_long;
+
+    answer_text_add_line(&line, strbuf_text(text), text->len, false);
+    is_long = line.len > SEARCHED_BYTES;
+    if (is_long)
+        strbuf_cut(&line, SEARCHED_BYTES);
+    order_echo_mask(x->order, mask, strbuf_text(&line), is_long || !x->is_complaint, out);
+    strbuf_adds(out, is_long ? CUT_MARK : "");
+}
+
+static void hide_both(const struct explaining *x, enum echo_mask mask, struct strbuf *text)
+{
+    LOCAL_STRBUF safe = {0};
+
+    hide_secrets(x, text, &safe);
+    strbuf_reset(text);
+    hide_order(x, mask, &safe, text);
+}
+
+/* An answer may quote a value with escapes, or even twice so, as JSON in a string of JSON. The text
+ * is only decoded if it has something to hide, because a backslash may also be just that. */
+static void hide(const struct explaining *x, enum echo_mask mask, struct strbuf *text)
+{
+    LOCAL_STRBUF decoded = {0}, safe = {0}, line = {0};
+
+    if (!strpbrk(strbuf_text(text), "\\&%")) {
+        hide_both(x, mask, text);
+        return;
+    }
+    strbuf_adds(&decoded, text->data);
+    for (int round = 0; round < 2; round++) {
+        strbuf_reset(&safe);
+        hide_secrets(x, &decoded, &safe);
+        answer_text_unescape(&safe, ESCAPES_OF_ALL);
+        strbuf_reset(&decoded);
+        strbuf_adds(&decoded, safe.data);
+    }
+    answer_text_add_line(&line, decoded.data, decoded.len, false);
+    hide_both(x, mask, &decoded);
+    if (strcmp(strbuf_text(&line), strbuf_text(&decoded)) == 0 &&
+        !strstr(strbuf_text(&line), SECRET_MASK)) {
+        hide_both(x, mask, text);
+        return;
+    }
+    strbuf_reset(text);
+    strbuf_adds(text, decoded.data);
+}
+
+/* ---- the summary ---- */
+
+/* Returns the length of "[3]", or of ".3" before ".name", at the beginning of the text; or 0. */
+static size_t index_len(const char *text)
+{
+    size_t digits = strchr("[./", *text) ? strspn(text + 1, "0123456789") : 0;
+    const char *after = text + 1 + digits;
+
+    if (digits == 0)
+        return 0;
+    if (*text == '[')
+        return *after == ']' ? digits + 2 : 0;
+    return (*after == '.' || *after == '/') && isalpha((unsigned char)after[1]) ? digits + 1 : 0;
+}
+
+/* The same fault in the first item and in the third is one fault. */
+static void drop_indexes(struct strbuf *text)
+{
+    size_t to = 0;
+
+    for (size_t from = 0; from < text->len;) {
+        size_t len = index_len(text->data + from);
+
+        if (len > 0)
+            from += len;
+        else
+            text->data[to++] = text->data[from++];
+    }
+    strbuf_cut(text, to);
+}
+
+/* The result lives as long as the order's strings. */
+static const char *shorten(const struct explaining *x, const struct strbuf *text)
+{
+    LOCAL_STRBUF shown = {0};
+
+    printable_adds(&shown, strbuf_text(text));
+    if (utf8_prefix_len(strbuf_text(&shown), HTTP_SUMMARY_CHARACTERS) < shown.len) {
+        strbuf_cut(&shown, utf8_prefix_len(shown.data, HTTP_SUMMARY_CHARACTERS - 1));
+        strbuf_adds(&shown, CUT_MARK);
+    }
+    return arena_strdup(&x->order->arena, strbuf_text(&shown));
+}
+
+static const char *summarize(const struct explaining *x, enum echo_mask mask, const char *complaint)
+{
+    LOCAL_STRBUF text = {0};
+
+    strbuf_adds(&text, complaint);
+    hide(x, mask, &text);
+    drop_indexes(&text);
+    return shorten(x, &text);
+}
+
+static void explain_complaint(const struct explaining *x, const char *complaint, const char *head,
+                              struct attempt_result *r)
+{
+    const char *summary = summarize(x, MASK_FOR_INBOX, complaint);
+    const char *masked = summarize(x, MASK_FOR_ANYONE, complaint);
+    const char *shown_body = r->text + strnlen(r->text, strlen(head) + strlen(": "));
+    LOCAL_STRBUF logged = {0};
+
+    strbuf_addf(&logged, "%s: %s", head, masked);
+    r->logged = arena_strdup(&x->order->arena, logged.data);
+    if (*masked && strcmp(masked, summary) != 0)
+        r->explanation.masked = masked;
+    /* A trace masks only what has a summary. */
+    if (*summary && (r->explanation.masked || strcmp(summary, shown_body) != 0))
+        r->explanation.summary = summary;
+}
+
+/* Without a complaint, the inbox has the error, and only other readers get a masked text. */
+static void explain_error(const struct explaining *x, const char *head, const struct strbuf *text,
+                          struct attempt_result *r)
+{
+    LOCAL_STRBUF whole = {0}, hidden = {0};
+
+    strbuf_adds(&whole, head);
+    strbuf_adds(&whole, text->len > 0 ? ": " : "");
+    strbuf_add(&whole, strbuf_text(text), MIN(text->len, SEARCHED_BYTES / 2));
+    strbuf_adds(&hidden, whole.data);
+    hide(x, MASK_FOR_ANYONE, &hidden);
+    if (strcmp(strbuf_text(&hidden), whole.data) != 0)
+        r->explanation.masked = r->logged = shorten(x, &hidden);
+}
+
+/* ---- the detail ---- */
+
+static const char *detail_of(const struct explaining *x, const struct strbuf *text, bool is_cut)
+{
+    LOCAL_STRBUF safe = {0}, detail = {0};
+
+    hide_secrets(x, text, &safe);
+    strbuf_adds(&safe, is_cut ? CUT_MARK : "");
+    explanation_add_detail(&detail, strbuf_text(&safe), safe.len);
+    return arena_strdup(&x->order->arena, strbuf_text(&detail));
+}
+
+/* ---- all texts ---- */
+
+static void add_body(const struct http_answer *a, struct strbuf *out)
+{
+    strbuf_add(out, strbuf_text(&a->body), a->body.len);
+    strbuf_add(out, strbuf_text(&a->more), a->more.len);
+    for (size_t i = 0; i < out->len; i++)
+        if (out->data[i] == '\0')
+            out->data[i] = '?';
+}
+
+void http_explain(const struct http_answer *a, const struct http_secrets *secrets,
+                  struct order_echo *order, struct attempt_result *r)
+{
+    LOCAL_STRBUF head = {0}, body = {0}, line = {0}, complaint = {0};
+    struct explaining x = {.secrets = secrets, .order = order};
+    bool is_page = answer_text_is_page(strbuf_text(&a->body));
+
+    http_answer_add_head(a, secrets, &head);
+    add_body(a, &body);
+    answer_text_add_line(&line, strbuf_text(&body), body.len, is_page);
+    if (!a->is_cut && a->status / 100 != 3) /* the reason of a redirect is its address */
+        complaint_find(&body, order, &complaint);
+    x.is_complaint = complaint.len > 0;
+    if (x.is_complaint)
+        explain_complaint(&x, complaint.data, head.data, r);
+    else
+        explain_error(&x, head.data, &line, r);
+    if (!strstr(r->text, strbuf_text(&line)))
+        r->explanation.detail = detail_of(&x, is_page ? &line : &body, a->is_cut);
+}

@@ -1,0 +1,75 @@
+#include "tracker/processor/answer/http_statuses.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "settings/header_list.h"
+
+static bool is_about_login(int status)
+{
+    return status == 401 || status == 403 || status == 407 || status == 511;
+}
+
+static bool is_about_moment(int status)
+{
+    return status == 408 || status == 429 || (status >= 502 && status <= 504);
+}
+
+/* Returns MEANING_USUAL for an unknown word. */
+static enum http_meaning meaning_of(const char *word)
+{
+    if (strcasecmp(word, "retry") == 0)
+        return MEANING_RETRY;
+    if (strcasecmp(word, "reject") == 0)
+        return MEANING_REJECT;
+    return strcasecmp(word, "ok") == 0 ? MEANING_OK : MEANING_USUAL;
+}
+
+/* Returns 0 unless the name is three digits. */
+static int status_of(const char *name)
+{
+    return strlen(name) == 3 && strspn(name, "0123456789") == 3 ? (int)strtol(name, NULL, 10) : 0;
+}
+
+static int add(struct http_statuses *s, int status, enum http_meaning meaning, struct err *e)
+{
+    if (status < HTTP_STATUS_FIRST || status > HTTP_STATUS_LAST)
+        return err_set(e, ERR_USAGE,
+                       "each entry needs one status from 400 to 599, as in \"400: retry\"; "
+                       "a flag or a variable has no braces");
+    if (meaning == MEANING_USUAL)
+        return err_set(e, ERR_USAGE, "%d: has no known meaning (allowed: retry, reject, ok)",
+                       status);
+    if (is_about_login(status) || is_about_moment(status))
+        return err_set(e, ERR_USAGE,
+                       "%d: cannot be listed, because its rule protects the orders %s", status,
+                       is_about_login(status) ? "while a login fails" : "during an outage");
+    if (meaning == MEANING_OK && status != 409 && status != 412)
+        return err_set(e, ERR_USAGE,
+                       "%d: cannot be ok, because a wrong address or an outage would then lose all "
+                       "orders (allowed: 409, 412)",
+                       status);
+    if (http_statuses_find(s, status) != MEANING_USUAL)
+        return err_set(e, ERR_USAGE, "%d: given twice", status);
+    s->of[status - HTTP_STATUS_FIRST] = meaning;
+    return 0;
+}
+
+int http_statuses_read(struct http_statuses *s, const char *text, struct err *e)
+{
+    LOCAL_LISTED_HEADER pair = {0};
+
+    *s = (struct http_statuses){0};
+    while (header_list_next(&text, &pair))
+        if (add(s, status_of(strbuf_text(&pair.name)), meaning_of(strbuf_text(&pair.value)), e) < 0)
+            return -1;
+    return 0;
+}
+
+enum http_meaning http_statuses_find(const struct http_statuses *s, int status)
+{
+    if (status < HTTP_STATUS_FIRST || status > HTTP_STATUS_LAST)
+        return MEANING_USUAL;
+    return s->of[status - HTTP_STATUS_FIRST];
+}

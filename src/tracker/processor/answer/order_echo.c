@@ -1,0 +1,173 @@
+#include "tracker/processor/answer/order_echo.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/json_embedded.h"
+#include "base/utf8.h"
+#include "tracker/processor/answer/answer_text.h"
+#include "tracker/processor/answer/line_search.h"
+
+#define ORDER_MAX_DEPTH 200
+#define MASKED_MIN      3  /* characters; a shorter string is too often a word of the answer */
+#define LOOSE_MIN       10 /* bytes; a shorter string in another case may be the name of a field */
+
+/* ---- the strings of an order ---- */
+
+/* A form has a + for each blank. */
+static void replace_pluses(char *text)
+{
+    while ((text = strchr(text, '+')))
+        *text = ' ';
+}
+
+static void add_once(struct order_echo *e, const struct strbuf *line)
+{
+    bool *is_known = hash_table_get(&e->texts, line->data, strlen(line->data), sizeof(bool));
+    LOCAL_STRBUF folded = {0};
+
+    if (*is_known)
+        return;
+    *is_known = true;
+    line_search_fold(&folded, line->data);
+    *array_add(&e->strings) = (struct echo_string){arena_strdup(&e->arena, line->data),
+                                                   arena_strdup(&e->arena, strbuf_text(&folded))};
+}
+
+/* An answer is also searched without its escapes, and a string may only seem to have some. */
+static void add_spellings(struct order_echo *e, struct strbuf *line)
+{
+    add_once(e, line);
+    for (int round = 0; round < 2 && strpbrk(line->data, "\\&%"); round++) {
+        size_t len = line->len;
+
+        answer_text_unescape(line, ESCAPES_OF_ALL);
+        if (line->len < len)
+            add_once(e, line);
+    }
+    if (strchr(line->data, '+') && strchr(line->data, ' ')) { /* "+49 30 1234" in a form */
+        replace_pluses(line->data);
+        add_once(e, line);
+    }
+}
+
+static void add_strings(struct order_echo *e, const struct json_node *n, struct strbuf *line)
+{
+    for (const struct json_node *child = n->child; child; child = child->next)
+        add_strings(e, child, line);
+    if (n->kind != JSON_STRING || n->child)
+        return;
+    strbuf_reset(line);
+    answer_text_add_line(line, n->text, n->text_len, false);
+    if (line->len > 0 && strcmp(line->data, e->status) != 0)
+        add_spellings(e, line);
+}
+
+void order_echo_read(struct order_echo *e, const char *order, size_t len)
+{
+    LOCAL_STRBUF line = {0};
+    struct json_tree tree;
+
+    e->strings.count = 0;
+    hash_table_release(&e->texts);
+    arena_reset(&e->arena);
+    if (!json_tree_read(&tree, order, len, JSON_ANY, ORDER_MAX_DEPTH, &e->arena, NULL))
+        return;
+    json_embedded_open_all(tree.root, &e->arena);
+    add_strings(e, tree.root, &line);
+}
+
+void order_echo_release(struct order_echo *e)
+{
+    free(e->strings.items);
+    hash_table_release(&e->texts);
+    arena_release(&e->arena);
+    *e = (struct order_echo){0};
+}
+
+bool order_echo_is(const struct order_echo *e, const char *text, size_t len)
+{
+    LOCAL_STRBUF line = {0};
+
+    answer_text_add_line(&line, text, len, false);
+    return hash_table_find(&e->texts, strbuf_text(&line), strlen(strbuf_text(&line))) != NULL;
+}
+
+/* ---- masking ---- */
+
+static bool is_masked(const struct order_echo *e, enum echo_mask mask, const char *string)
+{
+    if (string[utf8_prefix_len(string, MASKED_MIN - 1)] == '\0')
+        return false;
+    if (mask == MASK_FOR_ANYONE)
+        return strcmp(string, e->id) != 0;
+    return !strpbrk(string, "0123456789") || strpbrk(string, " @()[]{}<>\"'`=;");
+}
+
+/* Sets the bytes of `marks` at which the line has the string. Marks let strings overlap. An
+ * endpoint may tidy a value before it complains: an IBAN without blanks, a name in capitals. */
+static void mark_each(struct line_search *search, const struct echo_string *string,
+                      struct strbuf *marks)
+{
+    bool is_loose = strlen(string->text) >= LOOSE_MIN;
+    struct line_span match;
+
+    line_search_find(search, string->folded);
+    while (line_search_next(search, &match))
+        if (is_loose || line_search_is_exact(search, match, string->text))
+            memset(marks->data + match.from, 1, match.to - match.from);
+}
+
+static void mark_beginning_at_end(const char *line, const char *string, struct strbuf *marks)
+{
+    for (size_t len = strnlen(string, marks->len); len >= MASKED_MIN; len--) {
+        const char *at = line + marks->len - len;
+
+        if (*at == *string && memcmp(at, string, len) == 0 &&
+            !line_search_is_within_word(line, at)) {
+            memset(marks->data + marks->len - len, 1, len);
+            return;
+        }
+    }
+}
+
+static void mark_all(const struct order_echo *e, enum echo_mask mask, const char *line, bool is_cut,
+                     struct strbuf *marks)
+{
+    struct line_search search = {0};
+
+    line_search_open(&search, line);
+    ARRAY_EACH (string, &e->strings) {
+        if (!is_masked(e, mask, string->text))
+            continue;
+        mark_each(&search, string, marks);
+        if (is_cut)
+            mark_beginning_at_end(line, string->text, marks);
+    }
+    line_search_release(&search);
+}
+
+static void mark_as_form(const struct order_echo *e, enum echo_mask mask, const char *line,
+                         bool is_cut, struct strbuf *marks)
+{
+    LOCAL_STRBUF plain = {0};
+
+    strbuf_adds(&plain, line);
+    replace_pluses(plain.data);
+    mark_all(e, mask, plain.data, is_cut, marks);
+}
+
+void order_echo_mask(const struct order_echo *e, enum echo_mask mask, const char *line, bool is_cut,
+                     struct strbuf *out)
+{
+    LOCAL_STRBUF marks = {0};
+
+    if (!*line)
+        return;
+    strbuf_adds(&marks, line);
+    memset(marks.data, 0, marks.len);
+    mark_all(e, mask, line, is_cut, &marks);
+    if (strchr(line, '+'))
+        mark_as_form(e, mask, line, is_cut, &marks);
+    answer_text_add_masked(out, line, &marks, "#");
+}

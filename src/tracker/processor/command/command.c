@@ -1,0 +1,660 @@
+/* Runs the workers of the user's command, and turns what they do into results:
+ *
+ *   start --> pending --take_answer--> the result that the command gave
+ *                     --take_failed--> a failure, if no answer came
+ *
+ * A slow start:       the time limit does not run before a new process reads, see `await_start`.
+ *                     If it reads at once and answers late, every second timeout doubles the time
+ *                     for its first answer. Both end at START_LIMITS times the limit. A deferred
+ *                     order loses that extra time when a new order waits behind it.
+ * No answer in time:  `maintain` kills the worker. Its oldest order has failed an attempt; for the
+ *                     others the processor was unavailable.
+ * The process ends:   `finish` reads its last output. For its orders the processor was unavailable,
+ *                     and the result of the oldest says that this order may be the cause.
+ *
+ * worker.c has the processes and pipes, framing.c cuts their output into answers, and pending.c
+ * finds the request of an answer. */
+
+#include "tracker/processor/command/command.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "base/mem.h"
+#include "base/rng.h"
+#include "base/stop.h"
+#include "base/utf8.h"
+#include "record/log_event.h"
+#include "record/message.h"
+#include "tracker/processor/command/crash_cause.h"
+#include "tracker/processor/command/exchange.h"
+#include "tracker/processor/command/framing.h"
+#include "tracker/processor/command/pending.h"
+#include "tracker/processor/command/queue_time.h"
+#include "tracker/processor/command/stderr_budget.h"
+#include "tracker/processor/command/worker.h"
+
+#define LOG_TEXT_BYTES 1024
+#define CLOSE_TURN_MS  20
+#define TERM_MS        2000 /* from SIGTERM to SIGKILL */
+#define LATE_READS     8    /* enough to empty a full pipe */
+#define TURN_READS     32   /* most reads in one call of next_result */
+#define TURN_LINES     100  /* most ignored answers that it logs */
+#define START_KILLS    2    /* see `kills` */
+#define START_MOST     (4 * START_KILLS)
+#define START_LIMITS   16 /* so many time limits may pass before a new process reads */
+
+#define ANSWER_RULE "an answer needs \"result\" and the \"id\" of the request, not of the order"
+
+/* A worker and its requests without an answer. */
+struct worker_queue {
+    struct worker worker;
+    struct pending_queue pending;
+    struct queue_time time;
+    int64_t head_since_ms; /* when the oldest request became the oldest: its time limit starts */
+    int64_t answered_ms;   /* the last answer; or when a request came while there was none */
+    int64_t withheld_ms;   /* it gets so much more time, since it may have waited for a batch */
+    int64_t new_order_ms;  /* when this process first got an order that is not deferred, or 0 */
+    int late_reads;        /* reads since that time limit was over */
+    struct crash_cause cause;
+    bool has_answered; /* one of its processes */
+    int kills; /* START_KILLS of them double the time limit for the first answer of a process */
+    bool is_starting;   /* at the last check, the process had not read its first request */
+    bool is_finished;   /* the process has ended: its requests fail */
+    bool is_logged;     /* the log has this end */
+    bool is_suspicious; /* it may have ended because of its oldest request */
+};
+
+struct command {
+    struct processor_options o;
+    int epoll_fd; /* watches the pipes of the workers */
+    struct worker_queue *queues;
+    size_t workers;
+    size_t next;           /* the queue whose answers are read next */
+    struct strbuf receipt; /* of the last result */
+    struct stderr_budget budget;
+    int64_t answers_ignored;
+    char ignored[120]; /* the beginning of the last one */
+    int logged;        /* lines in this turn */
+    bool has_answered; /* any of its workers */
+    bool is_closing;
+};
+
+/* True if the command has printed something, but never an answer. */
+static bool prints_no_answers(const struct command *c)
+{
+    return !c->has_answered && *c->ignored;
+}
+
+/* Other output, such as a greeting, says nothing about why an answer is missing. */
+static bool prints_wrong_answers(const struct command *c)
+{
+    return prints_no_answers(c) && *c->ignored == '{';
+}
+
+/* ---- the log ---- */
+
+/* `line` is NULL if it was too long. */
+static void log_line(struct command *c, enum log_event_id event, size_t worker, const char *line,
+                     size_t len)
+{
+    LOCAL_STRBUF text = {0};
+
+    if (!line)
+        strbuf_adds(&text, "(a line longer than processor.max_answer_bytes)");
+    else if (printable_add(&text, line, len, LOG_TEXT_BYTES) < len)
+        strbuf_adds(&text, "...");
+    log_with(c->o.log, event, strbuf_text(&text), LOG_INT("worker", (int64_t)worker));
+}
+
+static void ignore_answer(struct command *c, size_t worker, const char *line, size_t len)
+{
+    if (line && (len == 0 || (len == 1 && *line == '\r')))
+        return;
+    c->answers_ignored++;
+    if (line)
+        snprintf(c->ignored, sizeof(c->ignored), "%.*s", (int)len, line);
+    utf8_trim(c->ignored);
+    if (++c->logged <= TURN_LINES) /* a command may write a million lines in one turn */
+        log_line(c, EVENT_PROCESSOR_ANSWER_IGNORED, worker, line, len);
+}
+
+static void take_error_lines(struct command *c, size_t i, int64_t now_ms)
+{
+    const char *line;
+    size_t len;
+    int rc;
+
+    while ((rc = worker_next_line(&c->queues[i].worker.errors, &line, &len)) != 0) {
+        if (stderr_budget_take(&c->budget, rc > 0 ? MIN(len, LOG_TEXT_BYTES) : 0, c->o.log))
+            log_line(c, EVENT_PROCESSOR_STDERR, i, rc > 0 ? line : NULL, len);
+        if (rc > 0)
+            crash_cause_note(&c->queues[i].cause, line, len, false, now_ms);
+    }
+}
+
+static void log_end(struct command *c, size_t i)
+{
+    struct worker_queue *q = &c->queues[i];
+    struct worker *w = &q->worker;
+    size_t len = strlen(w->ended);
+    const struct pending *p = pending_oldest(&q->pending);
+    char oldest[64] = "";
+    struct log_field remedy = LOG_JSON(NULL, "{}"); /* no field */
+
+    if (w->was_killed && prints_wrong_answers(c))
+        remedy = LOG_TEXT("remedy", ANSWER_RULE);
+    if (*q->cause.text && !w->was_killed)
+        snprintf(w->ended + len, sizeof(w->ended) - len, ": %s", q->cause.text);
+    *q->cause.text = '\0';
+    if (p)
+        snprintf(oldest, sizeof(oldest), "partition %" PRId32 " offset %" PRId64, p->partition,
+                 p->offset);
+    log_with(c->o.log, EVENT_PROCESSOR_ENDED, w->ended, LOG_INT("worker", (int64_t)i),
+             LOG_INT("in_progress", (int64_t)pending_count(&q->pending)),
+             LOG_TEXT("oldest", oldest), LOG_INT("delay_ms", w->restart_ms - w->checked_ms),
+             remedy);
+}
+
+/* ---- requests ---- */
+
+/* The oldest request is a new one: its time limit starts. */
+static void begin_head(struct worker_queue *q, int64_t now_ms)
+{
+    q->head_since_ms = now_ms;
+    q->withheld_ms = 0;
+    q->late_reads = 0;
+}
+
+static void add_request(struct worker_queue *q, const struct attempt *a, int64_t now_ms)
+{
+    if (pending_count(&q->pending) == 0) {
+        begin_head(q, now_ms);
+        q->answered_ms = now_ms;
+    }
+    if (!a->is_late && q->new_order_ms == 0)
+        q->new_order_ms = now_ms;
+    pending_add(&q->pending, a);
+}
+
+static void remove_request(struct worker_queue *q, struct pending *p, int64_t now_ms)
+{
+    if (p == pending_oldest(&q->pending))
+        begin_head(q, now_ms);
+    pending_remove(&q->pending, p);
+}
+
+/* Records without a key are spread over all workers. */
+static size_t worker_of(const struct command *c, const struct message *m)
+{
+    uint64_t place = (uint64_t)m->offset ^ (uint64_t)m->partition << 48;
+
+    return (size_t)((m->key ? message_key_hash(m->key, m->key_len) : rng_mix(place)) % c->workers);
+}
+
+/* A worker that stays silent may be collecting a batch, so it gets more before its time is over. */
+static bool has_enough_to_do(const struct command *c, const struct worker_queue *q,
+                             const struct attempt *a, int64_t now_ms)
+{
+    size_t count = pending_count(&q->pending);
+    int64_t most_of_stop_ms = 2 * c->o.queue_ms * 95 / 100;
+
+    if (c->o.queue_ms == 0 || count == 0 ||
+        now_ms - q->head_since_ms >= c->o.settings->timeout_ms / 2)
+        return false;
+    count += a->held_before / c->workers; /* a stop would have to finish these, too */
+    /* While one queue is full, the other workers get nothing. So it may use most of a stop,
+     * unless further records wait, of which this worker may get more than its share. */
+    if (c->workers > 1 && a->held_before == 0 &&
+        queue_time_surely_fits(&q->time, count + 1, most_of_stop_ms))
+        return false;
+    return !queue_time_has_room(&q->time, count, c->o.queue_ms, c->o.settings->timeout_ms);
+}
+
+static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
+                                struct attempt_result *r)
+{
+    struct command *c = self;
+    struct worker_queue *q = &c->queues[worker_of(c, a->message)];
+
+    /* The failed requests of the last process are returned first (take_failed). */
+    if (q->worker.state == WORKER_DOWN && !q->is_finished) {
+        *r = (struct attempt_result){.tag = a->tag, .kind = ATTEMPT_UNAVAILABLE};
+        snprintf(r->text, sizeof(r->text), "command %s", q->worker.ended);
+        return ATTEMPT_ANSWERED;
+    }
+    if (!worker_has_room(&q->worker))
+        return ATTEMPT_FULL;
+    if (has_enough_to_do(c, q, a, now_ms)) {
+        if (q->time.answers == 0)
+            q->withheld_ms = c->o.settings->timeout_ms / 2;
+        return ATTEMPT_NOT_YET;
+    }
+    exchange_write(a, c->o.settings->timeout_ms, &q->worker.out);
+    add_request(q, a, now_ms);
+    return ATTEMPT_TAKEN;
+}
+
+static void flush(void *self)
+{
+    struct command *c = self;
+
+    for (size_t i = 0; i < c->workers; i++)
+        worker_flush(&c->queues[i].worker);
+}
+
+/* ---- answers ---- */
+
+static void fill_result(struct command *c, const struct exchange_answer *answer,
+                        struct attempt_result *r)
+{
+    char result[60];
+
+    r->kind = answer->has_kind ? answer->kind : ATTEMPT_RETRY;
+    r->retry_after_ms = answer->retry_after_ms;
+    if (answer->receipt.kind != JSON_NONE) {
+        strbuf_reserve(&c->receipt, answer->receipt.len + 1);
+        r->receipt = c->receipt.data;
+        r->receipt_len = scan_text(&answer->receipt, c->receipt.data, answer->receipt.len + 1);
+    }
+    if (r->kind == ATTEMPT_OK)
+        return;
+    r->reason = RECORD_PROCESS;
+    scan_text(&answer->error, r->text, sizeof(r->text));
+    scan_text(&answer->result, result, sizeof(result));
+    if (!answer->has_kind)
+        snprintf(r->text, sizeof(r->text),
+                 "the answer's result is \"%s\" and not ok, retry or reject", result);
+    else if (!*r->text)
+        snprintf(r->text, sizeof(r->text), "the command answered %s", result);
+}
+
+/* A process may read at once and still need long to start, for example behind `docker run -i`. It
+ * gets more time until its first answer. */
+static int64_t time_limit_ms(const struct command *c, const struct worker_queue *q)
+{
+    return c->o.settings->timeout_ms << (q->worker.has_answered ? 0 : q->kills / START_KILLS);
+}
+
+/* The next process may need as long for its first answer as this one. */
+static void learn_start(const struct command *c, struct worker_queue *q, int64_t now_ms)
+{
+    q->kills = 0;
+    while (q->kills < START_MOST && now_ms - q->head_since_ms >= time_limit_ms(c, q))
+        q->kills += START_KILLS;
+    q->has_answered = q->worker.has_answered = true;
+}
+
+/* Returns true with the result in `r`, or false if the text answers no open request. A line with an
+ * id and no result is mostly of a logger. If it has an error, or if a quote in one makes it no
+ * JSON, the result may still follow. */
+static bool take_answer(struct command *c, size_t i, const struct exchange_answer *answer,
+                        const char *text, size_t len, int64_t now_ms, struct attempt_result *r)
+{
+    struct worker_queue *q = &c->queues[i];
+    uint64_t id = answer->id ? answer->id : answer->broken_id;
+    struct pending *p = id ? pending_find(&q->pending, id) : NULL;
+
+    if (!p || !answer->id || answer->result.kind == JSON_NONE) {
+        ignore_answer(c, i, text, len);
+        crash_cause_note(&q->cause, text, len, true, now_ms);
+        if (p && !p->error_ms && (!answer->id || answer->error.kind != JSON_NONE))
+            p->error_ms = now_ms;
+        return false;
+    }
+    *r = (struct attempt_result){.tag = p->tag, .handler_ms = now_ms - q->answered_ms};
+    q->answered_ms = now_ms;
+    c->has_answered = true;
+    if (q->worker.has_answered)
+        queue_time_note(&q->time, r->handler_ms, p == pending_oldest(&q->pending));
+    else
+        learn_start(c, q, now_ms);
+    fill_result(c, answer, r);
+    remove_request(q, p, now_ms);
+    return true;
+}
+
+static bool take_line(struct command *c, int64_t now_ms, struct attempt_result *r)
+{
+    struct exchange_answer answer;
+    const char *text;
+    size_t len;
+    int rc;
+
+    for (size_t n = 0; n < c->workers; n++) {
+        while ((rc = framing_next_answer(&c->queues[c->next].worker.answers, &answer, &text,
+                                         &len)) != 0) {
+            if (rc < 0)
+                ignore_answer(c, c->next, NULL, 0);
+            else if (take_answer(c, c->next, &answer, text, len, now_ms, r))
+                return true;
+        }
+        c->next = (c->next + 1) % c->workers;
+    }
+    return false;
+}
+
+/* When the oldest request of a worker, if it has any, must have its answer. A deferred order may
+ * well hang again. Only a new one can show that the process is slow to start. */
+static int64_t due_ms(const struct command *c, const struct worker_queue *q)
+{
+    const struct pending *p = pending_oldest(&q->pending);
+    int64_t due = q->head_since_ms + time_limit_ms(c, q);
+
+    if (q->worker.state != WORKER_RUNNING || !p)
+        return INT64_MAX;
+    if (p->error_ms)
+        return p->error_ms + time_limit_ms(c, q);
+    if (p->is_deferred && q->new_order_ms > 0)
+        due = MIN(due, MAX(q->head_since_ms, q->new_order_ms) + c->o.settings->timeout_ms);
+    return due + q->withheld_ms;
+}
+
+/* The oldest request has no answer. Only an order that timed out has failed; for the others the
+ * processor was unavailable. */
+static void fail_oldest(const struct command *c, struct worker_queue *q, int64_t now_ms,
+                        struct attempt_result *r)
+{
+    struct pending *p = pending_oldest(&q->pending);
+
+    *r = (struct attempt_result){.tag = p->tag, .kind = ATTEMPT_UNAVAILABLE};
+    if (q->worker.has_finished)
+        r->kind = ATTEMPT_AGAIN; /* it takes only so many orders */
+    if (q->is_suspicious) {
+        r->is_alone = true;
+        r->may_be_broken = !c->has_answered;
+        r->hint = HINT_NO_ANSWER;
+        r->reason = RECORD_PROCESS;
+        q->is_suspicious = false;
+    }
+    if (p->has_timed_out) {
+        r->kind = ATTEMPT_RETRY;
+        r->hint = HINT_NO_ANSWER;
+        r->reason = p->error_ms ? RECORD_PROCESS : RECORD_TIMEOUT;
+        r->handler_ms = c->o.settings->timeout_ms;
+        snprintf(r->text, sizeof(r->text), "no %s in %" PRId64 " ms%s",
+                 p->error_ms ? "result" : "answer", c->o.settings->timeout_ms,
+                 p->error_ms               ? ": see processor.answer_ignored in the log"
+                 : prints_wrong_answers(c) ? ": the command's output was ignored; " ANSWER_RULE
+                                           : "");
+    } else {
+        snprintf(r->text, sizeof(r->text), "command %s", q->worker.ended);
+    }
+    remove_request(q, p, now_ms);
+}
+
+/* Returns true with a request that has an error, or that a worker left when it ended; all its
+ * answers have been taken by now. */
+static bool take_failed(struct command *c, int64_t now_ms, struct attempt_result *r)
+{
+    for (size_t i = 0; i < c->workers; i++) {
+        struct worker_queue *q = &c->queues[i];
+        const struct pending *oldest = pending_oldest(&q->pending);
+
+        if (q->is_finished && !q->is_logged)
+            log_end(c, i);
+        q->is_logged = q->is_finished;
+        if (oldest && (q->is_finished || (oldest->has_timed_out && oldest->error_ms))) {
+            fail_oldest(c, q, now_ms, r);
+            return true;
+        }
+        q->is_finished = false;
+    }
+    return false;
+}
+
+/* ---- processes ---- */
+
+static bool wait_for_pipes(const struct command *c, int timeout_ms)
+{
+    struct epoll_event event;
+
+    return epoll_wait(c->epoll_fd, &event, 1, timeout_ms) > 0;
+}
+
+/* A command that cannot run never answers. But after a restart, a deferred order that crashes the
+ * command is the first request of each process, so none of them would ever answer. */
+static bool may_order_be_to_blame(const struct worker_queue *q)
+{
+    const struct pending *oldest = pending_oldest(&q->pending);
+
+    if (q->worker.was_killed || q->worker.has_finished)
+        return false;
+    return q->has_answered || (oldest && oldest->is_deferred && q->worker.has_begun);
+}
+
+/* Reads what the process wrote before its end. The number of reads is limited, since a process that
+ * has left the group may still write to the pipe. */
+static void finish(struct command *c, size_t i, int64_t now_ms)
+{
+    struct worker_queue *q = &c->queues[i];
+    const char *advice = "; it must read line by line, and flush each answer";
+    bool has_strange = prints_no_answers(c);
+    bool is_cut;
+
+    for (int n = 0; n < LATE_READS && worker_read(&q->worker); n++)
+        ;
+    is_cut = framing_end_line(&q->worker.answers.reader);
+    framing_end_line(&q->worker.errors.reader);
+    take_error_lines(c, i, now_ms);
+    q->is_finished = true;
+    q->new_order_ms = 0;
+    q->is_suspicious = may_order_be_to_blame(q);
+    if (q->is_suspicious && pending_count(&q->pending) > 0)
+        q->worker.restart_ms = now_ms; /* the pauses between its orders are enough */
+    if (has_strange)
+        advice = "; what it writes is no answer: ";
+    else if (!q->worker.has_begun)
+        advice = "; it has not read its standard input";
+    else if (c->has_answered && !q->has_answered && q->kills > START_KILLS)
+        advice = "; it has never answered, others have: does it wait for them?";
+    else if (c->has_answered && !is_cut)
+        advice = "";
+    if (q->worker.was_killed)
+        snprintf(q->worker.ended, sizeof(q->worker.ended),
+                 "did not answer an order within %" PRId64 " ms, so the tracker killed it%s%s",
+                 c->o.settings->timeout_ms, advice, has_strange ? c->ignored : "");
+}
+
+/* An order that the process has not read is not the reason why it is slow, and a kill would only
+ * make it start again. So the time limit of the first request begins when the process reads. */
+static void await_start(const struct command *c, struct worker_queue *q, int64_t now_ms)
+{
+    struct worker *w = &q->worker;
+    bool was_starting = q->is_starting;
+
+    q->is_starting = w->state == WORKER_RUNNING && !worker_has_begun(w);
+    if ((q->is_starting || was_starting) &&
+        now_ms - w->started_ms <= START_LIMITS * c->o.settings->timeout_ms)
+        begin_head(q, now_ms);
+}
+
+/* Kills the worker if it is late, and starts it again when due. Returns true if it has ended. */
+static bool maintain(struct command *c, size_t i, bool has_read, int64_t now_ms)
+{
+    struct worker_queue *q = &c->queues[i];
+    struct worker *w = &q->worker;
+    struct pending *oldest = pending_oldest(&q->pending);
+    struct err e = {0};
+
+    if (oldest)
+        await_start(c, q, now_ms);
+    /* An answer that is already in the pipe is in time, however late the tracker reads it, so the
+     * pipe is emptied first. At the end no answer counts, and command_close limits the time. */
+    if (oldest && !c->is_closing && now_ms >= due_ms(c, q) &&
+        (!has_read || ++q->late_reads > LATE_READS)) {
+        oldest->has_timed_out = true;
+        if (oldest->error_ms)
+            return true;
+        /* If one has answered before, the order may be at fault, or this start took longer. */
+        if (!w->has_answered && q->kills < START_MOST)
+            q->kills += q->has_answered ? 1 : START_KILLS;
+        worker_kill(w);
+    }
+    /* First its answers are taken: how it is judged depends on them. */
+    if ((!has_read || w->was_killed) && worker_has_ended(w, now_ms)) {
+        finish(c, i, now_ms);
+        return true;
+    }
+    if (w->state == WORKER_DOWN && !c->is_closing && now_ms >= w->restart_ms &&
+        worker_start(w, now_ms, &e) < 0)
+        log_end(c, i);
+    return false;
+}
+
+/* Reads and writes the pipes once and checks all workers. Returns true if there may be new results:
+ * something was read, or a process has ended. */
+static bool serve(struct command *c, int64_t now_ms)
+{
+    bool more = wait_for_pipes(c, 0);
+
+    stderr_budget_renew(&c->budget, now_ms, c->o.log);
+    for (size_t i = 0; i < c->workers; i++) {
+        bool has_read = false;
+
+        if (more) {
+            has_read = worker_read(&c->queues[i].worker);
+            worker_flush(&c->queues[i].worker);
+            take_error_lines(c, i, now_ms);
+        }
+        if (maintain(c, i, has_read, now_ms))
+            more = true;
+    }
+    return more;
+}
+
+/* ---- the port ---- */
+
+static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
+{
+    struct command *c = self;
+    int reads = 0;
+
+    c->logged = 0;
+    do {
+        if (take_line(c, now_ms, r) || take_failed(c, now_ms, r))
+            return 1;
+    } while (serve(c, now_ms) && ++reads < TURN_READS);
+    return 0;
+}
+
+static int64_t deadline_ms(void *self)
+{
+    const struct command *c = self;
+    int64_t due = INT64_MAX;
+
+    for (size_t i = 0; i < c->workers; i++) {
+        const struct worker_queue *q = &c->queues[i];
+
+        due = MIN(due, MIN(worker_due_ms(&q->worker), due_ms(c, q)));
+    }
+    return due;
+}
+
+static struct processor_load load(void *self)
+{
+    const struct command *c = self;
+    struct processor_load l = {.workers = (int64_t)c->workers,
+                               .answers_ignored = c->answers_ignored};
+
+    for (size_t i = 0; i < c->workers; i++)
+        l.busy += pending_count(&c->queues[i].pending) > 0;
+    return l;
+}
+
+int command_wake_fd(const struct command *c)
+{
+    return c ? c->epoll_fd : -1;
+}
+
+/* ---- life ---- */
+
+struct command *command_open(const struct processor_options *options, struct processor *port,
+                             struct err *e)
+{
+    int epoll_fd = epoll_create1(EPOLL_CLOEXEC);
+    struct command *c;
+
+    if (epoll_fd < 0) {
+        err_set(e, ERR_RUNTIME, "processor.command: %s", strerror(errno));
+        return NULL;
+    }
+    c = mem_alloc(sizeof(*c));
+    *port = (struct processor){
+        .self = c,
+        .start = start,
+        .flush = flush,
+        .next_result = next_result,
+        .deadline_ms = deadline_ms,
+        .load = load,
+    };
+    c->o = *options;
+    c->epoll_fd = epoll_fd;
+    c->workers = (size_t)options->settings->workers;
+    c->queues = mem_alloc_array(c->workers, sizeof(*c->queues));
+    for (size_t i = 0; i < c->workers; i++)
+        worker_init(&c->queues[i].worker, options->settings, epoll_fd);
+    /* Starts the workers: all are down, and their restart is due. */
+    serve(c, clock_mono_ms(options->clock));
+    return c;
+}
+
+void command_close_input(struct command *c)
+{
+    if (!c)
+        return;
+    c->is_closing = true;
+    for (size_t i = 0; i < c->workers; i++)
+        worker_close_input(&c->queues[i].worker);
+}
+
+/* Waits until all workers have ended, and drops their answers. Returns false if some still run at
+ * the deadline or, with `may_hurry`, when another stop signal comes. */
+static bool wait_until(struct command *c, int64_t deadline_ms, bool may_hurry)
+{
+    int stops = stop_count() < 2 ? stop_count() : 1; /* the second signal may have come before */
+
+    for (;;) {
+        int64_t now_ms = clock_mono_ms(c->o.clock);
+        bool all = true;
+
+        serve(c, now_ms);
+        for (size_t i = 0; i < c->workers; i++) {
+            line_reader_reset(&c->queues[i].worker.answers.reader);
+            all &= c->queues[i].worker.state == WORKER_DOWN;
+        }
+        if (all || now_ms >= deadline_ms || (may_hurry && stop_count() > stops))
+            return all;
+        wait_for_pipes(c, CLOSE_TURN_MS);
+    }
+}
+
+void command_close(struct command *c, int64_t deadline_ms)
+{
+    static const int signals[] = {SIGTERM, SIGKILL};
+
+    if (!c)
+        return;
+    command_close_input(c);
+    for (size_t n = 0; !wait_until(c, deadline_ms, n == 0) && n < 2; n++) {
+        for (size_t i = 0; i < c->workers; i++)
+            worker_signal(&c->queues[i].worker, signals[n]);
+        deadline_ms = clock_mono_ms(c->o.clock) + TERM_MS;
+    }
+    for (size_t i = 0; i < c->workers; i++) {
+        worker_release(&c->queues[i].worker);
+        pending_release(&c->queues[i].pending);
+    }
+    stderr_budget_report(&c->budget, c->o.log);
+    free(c->queues);
+    strbuf_release(&c->receipt);
+    close(c->epoll_fd);
+    free(c);
+}

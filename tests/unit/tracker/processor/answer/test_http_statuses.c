@@ -1,0 +1,61 @@
+#include "tracker/processor/answer/http_statuses.h"
+
+#include <string.h>
+
+#include "support/test.h"
+#include "tracker/processor/answer/http_answer.h"
+
+TEST(a_meaning_that_could_lose_orders_is_refused)
+{
+    static const char *const cases[][2] = {
+        {"404: ok", "cannot be ok"},          {"401: reject", "while a login fails"},
+        {"503: reject", "during an outage"},  {"429: retry", "during an outage"},
+        {"200: retry", "from 400 to 599"},    {"4xx: retry", "from 400 to 599"},
+        {"400", "from 400 to 599"},           {"400: again", "no known meaning"},
+        {"400: retry, 400: reject", "twice"},
+    };
+    struct http_statuses s;
+    struct err e;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        assert_int_equal(http_statuses_read(&s, cases[i][0], &e), -1);
+        assert_non_null(strstr(e.text, cases[i][1]));
+    }
+}
+
+TEST(a_listed_status_has_its_meaning_unless_the_header_says_otherwise)
+{
+    static const struct {
+        int status;
+        bool has_accepted;
+        const char *head;
+        enum result_kind kind;
+        enum result_hint hint;
+    } cases[] = {
+        {400, false, "", ATTEMPT_RETRY, HINT_NONE},
+        {400, true, "order-result: reject\r\n", ATTEMPT_REJECT, HINT_NONE},
+        {404, true, "", ATTEMPT_REJECT, HINT_NONE},
+        {404, false, "", ATTEMPT_RETRY, HINT_NONE},
+        {409, true, "", ATTEMPT_REJECT, HINT_NONE},
+        {409, false, "", ATTEMPT_RETRY, HINT_NONE}, /* and no assumed success */
+        {412, false, "", ATTEMPT_OK, HINT_SAYS_FAILED},
+        {422, true, "", ATTEMPT_REJECT, HINT_NONE},
+    };
+    struct http_statuses s;
+
+    assert_int_equal(http_statuses_read(&s, "400: retry,404:reject, 409: Reject, 412: ok", NULL),
+                     0);
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        const struct http_context context = {.secrets = {"", "", ""},
+                                             .has_accepted = cases[i].has_accepted,
+                                             .listed = http_statuses_find(&s, cases[i].status)};
+        struct http_answer a = {.status = cases[i].status};
+        struct attempt_result r = {0};
+
+        strbuf_adds(&a.head, cases[i].head);
+        http_answer_judge(&a, &context, &r);
+        strbuf_release(&a.head);
+        assert_int_equal(r.kind, cases[i].kind);
+        assert_int_equal(r.hint, cases[i].hint);
+    }
+}
