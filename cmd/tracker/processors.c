@@ -21,6 +21,7 @@
 #include <locale.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "base/list.h"
@@ -29,6 +30,8 @@
 #include "config/value.h"
 #include "policy.h"
 #include "settings/max_rate.h"
+
+#define FAR_CONNECT_MS 4000
 
 static int resolve(const char *key, char **value, struct err *e)
 {
@@ -68,8 +71,20 @@ static void complete_watch(struct config *cfg)
     cfg->kafka.consumer_group = strbuf_take(&group);
 }
 
+/* A company's proxy often needs more than a second for a tunnel. A fifth of the attempt's time is
+ * kept for the answer. */
+static int64_t far_connect_ms(const struct config *cfg)
+{
+    const struct processor_settings *s = &cfg->processor;
+
+    if (config_is_set(cfg, "processor.connect_timeout_ms"))
+        return s->connect_timeout_ms;
+    return MAX(s->connect_timeout_ms, MIN(FAR_CONNECT_MS, s->timeout_ms * 4 / 5));
+}
+
 static int complete_http(struct config *cfg, struct err *e)
 {
+    cfg->processor.far_connect_ms = far_connect_ms(cfg);
     if (resolve("processor.url", &cfg->processor.url, e) < 0 ||
         resolve("processor.proxy", &cfg->processor.proxy, e) < 0 ||
         resolve("processor.oauth_token_url", &cfg->processor.oauth_token_url, e) < 0 ||

@@ -5,7 +5,9 @@
 
 #include "base/url.h"
 #include "config/reference.h"
+#include "settings/header_list.h"
 #include "tracker/processor/http/http.h"
+#include "tracker/processor/http/http_origin.h"
 
 /* ---- the settings ---- */
 
@@ -23,6 +25,42 @@ static void check_token(const struct config *cfg, struct preflight_report *r)
                       "%s; check the settings processor.oauth_*", why.text);
 }
 
+static void check_reference(const char *setting, const char *value, struct preflight_report *r)
+{
+    if (reference_is_misspelt(value))
+        preflight_say(
+            r, PREFLIGHT_NOTE, "endpoint.secret", setting,
+            "its ${ begins no reference, and is sent as it is; for a variable, write ${env:NAME}");
+}
+
+/* The start has refused a secret that cannot be read, and a header with a line break. */
+static void check_secrets(const struct processor_settings *s, struct preflight_report *r)
+{
+    LOCAL_STRBUF secret = {0};
+
+    check_reference("processor.headers", s->headers, r);
+    check_reference("processor.proxy", s->proxy, r);
+    check_reference("processor.oauth_client_id", s->oauth_client_id, r);
+    check_reference("processor.oauth_client_secret", s->oauth_client_secret, r);
+    check_reference("processor.oauth_params", s->oauth_params, r);
+    reference_read_secret(s->oauth_client_secret, &secret, NULL);
+    if (secret.len > 0 && strchr("\r\n", secret.data[secret.len - 1]))
+        preflight_say(
+            r, PREFLIGHT_NOTE, "endpoint.secret", "processor.oauth_client_secret",
+            "it ends in a line break, which is sent with it; remove that from the variable");
+}
+
+static void check_tunnel(const char *setting, const char *url, struct preflight_report *r)
+{
+    int port = http_origin_port(url);
+
+    if (port != 0 && port != 443)
+        preflight_say(r, PREFLIGHT_NOTE, "endpoint.tunnel", "processor.proxy",
+                      "%s needs a tunnel (CONNECT) to port %d; check that the proxy allows that, "
+                      "since Squid allows only 443 by default",
+                      setting, port);
+}
+
 void api_check_settings(const struct config *cfg, struct preflight_report *r)
 {
     const struct processor_settings *s = &cfg->processor;
@@ -31,6 +69,12 @@ void api_check_settings(const struct config *cfg, struct preflight_report *r)
         return;
     if (*s->oauth_token_url)
         check_token(cfg, r);
+    check_secrets(s, r);
+    if (*s->proxy) {
+        check_tunnel("processor.url", s->url, r);
+        if (http_origin_port(s->oauth_token_url) != http_origin_port(s->url))
+            check_tunnel("processor.oauth_token_url", s->oauth_token_url, r);
+    }
     if (strchr(s->url, '{'))
         preflight_say(r, PREFLIGHT_NOTE, "endpoint.braces", "processor.url",
                       "its braces are sent as they are; placeholders belong in processor.path");

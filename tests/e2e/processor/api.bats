@@ -112,6 +112,11 @@ keeps_secrets() { # FILE...
   send_paid <<<A-1
   run -1 "$ROOT/bin/tracker" --preflight -s "processor.proxy=http://shop:other-phrase@127.0.0.1:$proxy"
   [[ $output == *'wrong'*'through processor.proxy'* && $output != *other-phrase* ]]
+  [[ $output == *"processor.url needs a tunnel (CONNECT) to port $gateway"* ]]
+  run -1 "$ROOT/bin/tracker" --preflight -s "processor.oauth_client_secret=\${PHRASE}"
+  [[ $output == *'note '*'oauth_client_secret: its '*'begins no reference'* ]]
+  PHRASE=$SECRET$'\n' run -1 "$ROOT/bin/tracker" --preflight -s "processor.oauth_client_secret=\${env:PHRASE}"
+  [[ $output == *'note '*'oauth_client_secret: it ends in a line break'* ]]
   echo 'the old secret' >secret
   run -1 "$ROOT/bin/tracker" --preflight -s 'processor.path=/orders/{order.nmber}'
   [[ $output == *'answered 401: invalid_client'*'usable value for {order.nmber}'* ]]

@@ -111,6 +111,8 @@ struct http_login {
     struct oauth_grant grant;
     struct oauth_fetch fetch;
     struct http_queue unsent, refused; /* these wait until the fetch ends */
+    int32_t refused_partition;         /* of the last record whose 401 has caused a fetch */
+    int64_t refused_offset;
 };
 
 struct http {

@@ -14,6 +14,7 @@ struct oauth_fetch {
     struct curl_slist *headers;
     struct strbuf secret, basic; /* of the request */
     struct strbuf body;          /* of the answer */
+    bool has_connected;
     char error[CURL_ERROR_SIZE];
 };
 

@@ -19,6 +19,8 @@ struct oauth_grant {
     char why[256];        /* it has failed */
     int64_t after_401_ms; /* no earlier 401 causes a fetch */
     int64_t after_403_ms; /* likewise */
+    bool is_for_401;      /* the fetch in progress */
+    int64_t wait_401_ms;  /* after the last token that a 401 has fetched; 0: that one has helped */
 };
 
 bool oauth_grant_is_valid(const struct oauth_grant *g, int64_t now_ms);
@@ -27,6 +29,10 @@ bool oauth_grant_is_valid(const struct oauth_grant *g, int64_t now_ms);
  * about to be sent, and the second for one that has got 401 or 403 with the newest token. */
 bool oauth_grant_note_request(struct oauth_grant *g, int64_t now_ms);
 bool oauth_grant_note_refusal(struct oauth_grant *g, int status, int64_t now_ms);
+
+/* The order whose 401 has caused the last fetch has got past the login. Until then, each such fetch
+ * doubles the wait for the next one. */
+void oauth_grant_note_help(struct oauth_grant *g);
 
 /* The fetch has ended. With a `life_ms` of 0, the token lasts until it is refused. */
 void oauth_grant_take(struct oauth_grant *g, const char *token, int64_t life_ms, int64_t now_ms);

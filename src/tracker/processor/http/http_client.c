@@ -15,6 +15,7 @@
 #include "base/utf8.h"
 #include "base/wake.h"
 #include "tracker/processor/answer/http_answer.h"
+#include "tracker/processor/http/http_connection.h"
 #include "tracker/processor/http/http_proxy.h"
 #include "tracker/processor/http/http_request.h"
 
@@ -40,6 +41,11 @@ static bool is_https(const struct http_endpoint *ep)
 static const char *proxy_of(const struct http_endpoint *ep)
 {
     return ep->socket ? "" : ep->o->settings->proxy;
+}
+
+static int64_t connect_ms(const struct http_endpoint *ep)
+{
+    return *proxy_of(ep) ? ep->o->settings->far_connect_ms : ep->o->settings->connect_timeout_ms;
 }
 
 /* ---- retiring connections ---- */
@@ -158,7 +164,7 @@ static int on_connected(void *ctx, char *ip, char *local_ip, int port, int local
 static void open_easy(struct http_call *c, struct http_endpoint *ep)
 {
     const struct processor_settings *s = ep->o->settings;
-    CURL *easy = web_open((long)s->connect_timeout_ms, (long)s->timeout_ms, s->ca_file);
+    CURL *easy = web_open((long)connect_ms(ep), (long)s->timeout_ms, s->ca_file);
 
     c->endpoint = ep;
     c->easy = easy;
@@ -188,10 +194,7 @@ static void open_easy(struct http_call *c, struct http_endpoint *ep)
     }
     if (*s->ca_file) /* and none of the system */
         curl_easy_setopt(easy, CURLOPT_CAPATH, (char *)NULL);
-    if (*s->cert_file)
-        curl_easy_setopt(easy, CURLOPT_SSLCERT, s->cert_file);
-    if (*s->key_file)
-        curl_easy_setopt(easy, CURLOPT_SSLKEY, s->key_file);
+    http_connection_use_certificate(easy, s);
 }
 
 /* Links the header lines to a list without copying them. libcurl only reads it. */
@@ -357,6 +360,10 @@ static void describe_end(struct http_call *c, CURLcode code)
     if (a->end == HTTP_TIMED_OUT)
         snprintf(a->why, sizeof(a->why), "no answer in %" PRId64 " ms",
                  c->endpoint->o->settings->timeout_ms);
+    else if (code == CURLE_OPERATION_TIMEDOUT)
+        snprintf(a->why, sizeof(a->why), "no connection%s within %s: %.160s",
+                 lacks_tunnel(c) ? " through processor.proxy" : "",
+                 http_connection_limit(c->endpoint->o->settings, connect_ms(c->endpoint)), error);
     else if (lacks_tunnel(c))
         snprintf(a->why, sizeof(a->why), "no connection through processor.proxy: %.160s%s", error,
                  advice);

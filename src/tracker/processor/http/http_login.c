@@ -107,6 +107,29 @@ static void judge_refusal(const struct http *h, struct http_call *c)
     utf8_copy(c->answer.why, sizeof(c->answer.why), g->why);
 }
 
+static void note_refusal(struct http *h, const struct http_call *c)
+{
+    struct http_login *l = &h->login;
+
+    if (!oauth_grant_note_refusal(&l->grant, c->answer.status, clock_mono_ms(h->o.clock)))
+        return;
+    if (c->answer.status == 401) {
+        l->refused_partition = c->partition;
+        l->refused_offset = c->offset;
+    }
+    begin_fetch(h);
+}
+
+/* The success of another order proves nothing, since an API may refuse each token for one tenant
+ * only. A 429 or 5xx may come before the check of the token. */
+static bool shows_that_token_helped(const struct http_login *l, const struct http_call *c,
+                                    int status)
+{
+    if (c->partition != l->refused_partition || c->offset != l->refused_offset)
+        return false;
+    return status > 0 && status < 500 && status != 401 && status != 429;
+}
+
 bool http_login_keeps(struct http *h, struct http_call *c)
 {
     struct http_login *l = &h->login;
@@ -114,11 +137,12 @@ bool http_login_keeps(struct http *h, struct http_call *c)
 
     if (status == 401 || status == 403 || status == 407)
         strbuf_reset(&l->file.text); /* the file may have a new one */
+    if (shows_that_token_helped(l, c, status))
+        oauth_grant_note_help(&l->grant);
     if (!has_oauth(h) || (status != 401 && status != 403))
         return false;
     if (has_newest_token(h, c)) {
-        if (oauth_grant_note_refusal(&l->grant, status, clock_mono_ms(h->o.clock)))
-            begin_fetch(h);
+        note_refusal(h, c);
         if (l->grant.is_fetching) {
             http_put(&l->refused, c);
             return true;

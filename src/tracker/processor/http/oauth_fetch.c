@@ -3,6 +3,8 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "base/version.h"
+#include "tracker/processor/http/http_connection.h"
+#include "tracker/processor/http/http_origin.h"
 #include "tracker/processor/http/http_proxy.h"
 #include "tracker/processor/answer/http_secrets.h"
 #include "tracker/processor/http/oauth_message.h"
@@ -18,6 +20,18 @@ static size_t on_body(char *bytes, size_t size, size_t count, void *ctx)
         return 0;
     strbuf_add(body, bytes, len);
     return len;
+}
+
+static int on_connected(void *ctx, char *ip, char *local_ip, int port, int local_port)
+{
+    struct oauth_fetch *f = ctx;
+
+    (void)ip;
+    (void)local_ip;
+    (void)port;
+    (void)local_port;
+    f->has_connected = true;
+    return CURL_PREREQFUNC_OK;
 }
 
 static void add_header(struct oauth_fetch *f, const char *beginning, const char *end)
@@ -49,8 +63,12 @@ static void open_easy(struct oauth_fetch *f, const struct processor_settings *s)
     add_header(f, "accept: ", "application/json");
     if (f->basic.len > 0)
         add_header(f, "authorization: Basic ", f->basic.data);
-    f->easy = web_open((long)s->connect_timeout_ms, (long)s->timeout_ms, s->ca_file);
+    f->easy = web_open((long)s->far_connect_ms, (long)s->timeout_ms, s->ca_file);
     http_proxy_use(f->easy, s->proxy, s->ca_file);
+    if (http_origin_is_same(s->oauth_token_url, s->url))
+        http_connection_use_certificate(f->easy, s);
+    curl_easy_setopt(f->easy, CURLOPT_PREREQFUNCTION, on_connected);
+    curl_easy_setopt(f->easy, CURLOPT_PREREQDATA, f);
     curl_easy_setopt(f->easy, CURLOPT_URL, s->oauth_token_url);
     curl_easy_setopt(f->easy, CURLOPT_HTTPHEADER, f->headers);
     curl_easy_setopt(f->easy, CURLOPT_COPYPOSTFIELDS, form.data);
@@ -87,8 +105,21 @@ static void hide(struct strbuf *text, const char *url, const struct strbuf *secr
     strbuf_adds(text, strbuf_text(&masked));
 }
 
-static void read_answer(const struct oauth_fetch *f, CURLcode code, bool has_proxy,
-                        struct oauth_answer *a)
+static void describe_silence(const struct oauth_fetch *f, CURLcode code,
+                             const struct processor_settings *s, struct strbuf *out)
+{
+    strbuf_adds(out, "gave no answer");
+    if (*s->proxy)
+        strbuf_adds(out, " through processor.proxy");
+    if (code == CURLE_OPERATION_TIMEDOUT)
+        strbuf_addf(out, " within %s",
+                    f->has_connected ? "processor.timeout_ms"
+                                     : http_connection_limit(s, s->far_connect_ms));
+    strbuf_addf(out, ": %s", *f->error ? f->error : curl_easy_strerror(code));
+}
+
+static void read_answer(const struct oauth_fetch *f, CURLcode code,
+                        const struct processor_settings *s, struct oauth_answer *a)
 {
     long status = 0;
 
@@ -98,8 +129,7 @@ static void read_answer(const struct oauth_fetch *f, CURLcode code, bool has_pro
     else if (code == CURLE_WRITE_ERROR)
         strbuf_addf(&a->error, "answered with more than %zu KiB", OAUTH_ANSWER_MAX >> 10);
     else
-        strbuf_addf(&a->error, "gave no answer%s: %s", has_proxy ? " through processor.proxy" : "",
-                    *f->error ? f->error : curl_easy_strerror(code));
+        describe_silence(f, code, s, &a->error);
 }
 
 void oauth_fetch_end(struct oauth_fetch *f, CURLcode code, const struct processor_options *o,
@@ -109,7 +139,7 @@ void oauth_fetch_end(struct oauth_fetch *f, CURLcode code, const struct processo
     struct oauth_answer a = {0};
     LOCAL_STRBUF why = {0};
 
-    read_answer(f, code, *s->proxy, &a);
+    read_answer(f, code, s, &a);
     if (a.token.len > 0) {
         oauth_grant_take(g, a.token.data, a.life_ms, clock_mono_ms(o->clock));
     } else {

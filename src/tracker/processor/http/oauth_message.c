@@ -136,17 +136,24 @@ static int64_t life_ms_of(const cJSON *item)
 /* The body is never quoted, because it may have a token in a form that is not understood. */
 static void explain(const cJSON *doc, int status, struct strbuf *out)
 {
-    const char *error = json_doc_text(doc, "error");
-    const char *description = json_doc_text(doc, "error_description");
+    static const char *const members[] = {
+        "error",     "error_description", /* RFC 6749 */
+        "errorCode", "errorSummary",      /* Okta */
+        "ErrorCode", "Error",             /* Apigee */
+    };
+    bool has_reason = false;
 
     strbuf_addf(out, "answered %d", status);
-    if (error)
-        strbuf_addf(out, ": %s", error);
-    if (description)
-        strbuf_addf(out, ": %s", description);
+    for (size_t i = 0; i < sizeof(members) / sizeof(*members); i++) {
+        const char *text = json_doc_text(doc, members[i]);
+
+        if (text)
+            strbuf_addf(out, ": %s", text);
+        has_reason |= text != NULL;
+    }
     if (status / 100 == 3)
         strbuf_adds(out, ", a redirect, which the tracker does not follow");
-    if (!error && !description && status / 100 == 2)
+    if (!has_reason && status / 100 == 2)
         strbuf_adds(out, ", but not with JSON that has a usable access_token");
 }
 

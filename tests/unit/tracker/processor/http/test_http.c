@@ -183,6 +183,7 @@ static int set_up(void **state)
         .oauth_scope = "",
         .oauth_params = "",
         .connect_timeout_ms = PATIENCE_MS,
+        .far_connect_ms = PATIENCE_MS,
         .timeout_ms = PATIENCE_MS,
         .max_in_flight = 64,
         .max_answer_bytes = 1000,
@@ -517,7 +518,21 @@ TEST(no_time_to_connect_is_no_fault_of_the_order)
     f->settings.connect_timeout_ms = 100;
     open_http(f);
     ask(f, 1);
-    assert_answer(f, 1, ATTEMPT_UNAVAILABLE, RECORD_REASON_NONE);
+    assert_non_null(strstr(assert_answer(f, 1, ATTEMPT_UNAVAILABLE, RECORD_REASON_NONE),
+                           "no connection within processor.connect_timeout_ms: "));
+}
+
+TEST(a_tunnel_has_a_time_limit_of_its_own)
+{
+    struct fixture *f = *state;
+
+    open_endpoint(f, NULL);
+    f->settings.proxy = f->url;
+    f->settings.far_connect_ms = 100;
+    open_http(f);
+    ask(f, 1);
+    assert_non_null(strstr(assert_answer(f, 1, ATTEMPT_UNAVAILABLE, RECORD_REASON_NONE),
+                           "through processor.proxy within processor.connect_timeout_ms: "));
 }
 
 TEST(an_answer_that_is_none_is_tried_again)
@@ -984,6 +999,31 @@ TEST(a_refused_order_goes_again_with_a_new_token_but_only_once)
     ask(f, 2);
     assert_int_equal(next_kind(f), ATTEMPT_UNAVAILABLE);
     assert_non_null(strstr(f->endpoint.request, "Bearer second-token"));
+}
+
+static void send_with_login(struct fixture *f, uint64_t tag, const char *login)
+{
+    f->endpoint.login = login;
+    ask(f, tag);
+    next_kind(f);
+}
+
+TEST(only_the_success_of_the_refused_order_shows_that_a_new_token_has_helped)
+{
+    struct fixture *f = *state;
+    const struct endpoint *server = open_with_oauth(f, TOKEN("the-token"));
+
+    for (int i = 0; i < 6; i++) {
+        ahead_s += 300;
+        send_with_login(f, 1, "another audience");
+        send_with_login(f, 2, NULL);
+    }
+    ahead_s += 11;
+    send_with_login(f, 1, "another audience");
+    assert_int_equal(server->connections, 7);
+    send_with_login(f, 1, NULL);
+    send_with_login(f, 3, "a token that is not revoked");
+    assert_int_equal(server->connections, 8);
 }
 
 TEST(a_token_server_that_repeats_the_secret_does_not_give_it_away)

@@ -79,6 +79,8 @@ TEST(an_answer_has_a_token_or_an_error_that_quotes_no_body)
         {201, "\xef\xbb\xbf{\"access_token\":\"t\"}", "t", 0, ""},
         {200, "{\"error\":\"no\",\"error_description\":\"why\"}", "", 0, "answered 200: no: why"},
         {200, "{\"access_token\":\"t\\r\\nhost: x\"}", "", 0, UNUSABLE},
+        {400, "{\"errorCode\":\"no\",\"errorSummary\":\"why\"}", "", 0, "answered 400: no: why"},
+        {401, "{\"ErrorCode\":\"no\",\"Error\":\"why\"}", "", 0, "answered 401: no: why"},
         {200, "access_token=t", "", 0, UNUSABLE},
         {500, "{\"access_token\":\"t\"}", "", 0, "answered 500"},
     };
@@ -117,7 +119,7 @@ TEST(a_token_is_renewed_once_after_three_quarters_and_used_until_its_end)
 
 TEST(refusals_cost_few_tokens)
 {
-    static const int cases[][2] = {{401, 60}, {403, 2}};
+    static const int cases[][2] = {{401, 6}, {403, 2}};
 
     for (size_t i = 0; i < 2; i++) {
         struct oauth_grant g = {0};
@@ -132,4 +134,30 @@ TEST(refusals_cost_few_tokens)
         assert_int_equal(fetches, cases[i][1]);
         strbuf_release(&g.token);
     }
+}
+
+TEST(the_wait_after_a_401_doubles_with_each_token_that_does_not_help)
+{
+    enum outcome { USELESS, NO_TOKEN, HELPS };
+    static const struct {
+        enum outcome outcome;
+        int64_t wait_s;
+    } fetches[] = {{USELESS, 10}, {USELESS, 20},  {NO_TOKEN, 10}, {USELESS, 40},
+                   {USELESS, 80}, {USELESS, 160}, {USELESS, 300}, {USELESS, 300},
+                   {HELPS, 10},   {USELESS, 10},  {USELESS, 20}};
+    struct oauth_grant g = {0};
+    int64_t ms = NOW;
+
+    for (size_t i = 0; i < sizeof(fetches) / sizeof(*fetches); i++) {
+        assert_true(oauth_grant_note_refusal(&g, 401, ms));
+        if (fetches[i].outcome == NO_TOKEN)
+            oauth_grant_note_failure(&g, "down", ms);
+        else
+            oauth_grant_take(&g, "t", 0, ms);
+        if (fetches[i].outcome == HELPS)
+            oauth_grant_note_help(&g);
+        ms += fetches[i].wait_s * 1000;
+        assert_false(oauth_grant_note_refusal(&g, 401, ms - 1));
+    }
+    strbuf_release(&g.token);
 }
