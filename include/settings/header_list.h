@@ -33,6 +33,9 @@ bool header_list_next(const char **rest, struct listed_header *h);
 /* Returns true if the list has a header of this name, in any case. */
 bool header_list_has(const char *list, const char *name);
 
+/* True for the few names whose value is never a secret. */
+bool header_list_is_public(const char *name);
+
 /* Appends a header so that header_list_next gives this value, whatever commas it has. Returns 0, or
  * -1 with ERR_USAGE if the tracker cannot send the header, or the list has no room for it. */
 int header_list_add(struct strbuf *list, const char *name, const char *value, struct err *e);

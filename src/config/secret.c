@@ -75,7 +75,8 @@ static void mask_headers(struct strbuf *out, const char *list)
 
     for (const char *rest = list; header_list_next(&rest, &h);) {
         const char *value = strbuf_text(&h.value);
-        bool is_secret = !reference_is_whole(value) && !is_scheme_with_reference(value);
+        bool is_reference = reference_is_whole(value) || is_scheme_with_reference(value);
+        bool is_secret = !is_reference && !header_list_is_public(strbuf_text(&h.name));
 
         strbuf_addf(&shown, "%s%s: %s", shown.len > 0 ? ", " : "", strbuf_text(&h.name),
                     is_secret ? SECRET_MASK : value);

@@ -12,9 +12,8 @@ static const char name_letters[] =
 
 /* These describe the order, or how its bytes travel. */
 static const char *const owned_names[] = {
-    "connection",  "content-encoding", "content-length", "content-type",
-    "expect",      "idempotency-key",  "keep-alive",     "te",
-    "traceparent", "tracestate",       "trailer",        "transfer-encoding",
+    "connection", "content-encoding", "content-length", "expect",  "keep-alive",
+    "te",         "traceparent",      "tracestate",     "trailer", "transfer-encoding",
     "upgrade"};
 static const char *const owned_prefixes[] = {"ce-", "order-"};
 
@@ -87,6 +86,11 @@ bool header_list_has(const char *list, const char *name)
     return false;
 }
 
+bool header_list_is_public(const char *name)
+{
+    return strcasecmp(name, "content-type") == 0 || strcasecmp(name, "idempotency-key") == 0;
+}
+
 static int count_headers(const char *list)
 {
     LOCAL_LISTED_HEADER h = {0};
@@ -128,6 +132,8 @@ static bool has_control_character(const char *text)
 static int check_header(const char *list, const char *name, const char *value, struct err *e)
 {
     int number = count_headers(list) + 1;
+    bool is_empty = value[blank_at_start(value, strlen(value))] == '\0';
+    bool is_key = strcasecmp(name, "idempotency-key") == 0;
 
     if (number > HEADER_LIST_MAX)
         return err_set(e, ERR_USAGE, "too many headers (allowed: up to %d)", HEADER_LIST_MAX);
@@ -135,7 +141,11 @@ static int check_header(const char *list, const char *name, const char *value, s
         return err_set(e, ERR_USAGE,
                        "header %d has no valid name (allowed: Name: value, as in x-api-key: abc)",
                        number);
-    if (value[blank_at_start(value, strlen(value))] == '\0')
+    if (is_key && !is_empty)
+        return err_set(
+            e, ERR_USAGE,
+            "%s: belongs to the protocol, and cannot be set; an empty value leaves it out", name);
+    if (!is_key && is_empty)
         return err_set(e, ERR_USAGE, "header %d has no value", number);
     if (is_owned(name))
         return err_set(e, ERR_USAGE, "%.64s: belongs to the protocol, and cannot be set", name);

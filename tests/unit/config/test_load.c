@@ -695,8 +695,8 @@ TEST(a_wrong_header_is_refused_with_its_line_and_without_its_value)
 #define AT(line) FILE_NAME ":" #line ": processor.headers: "
     assert_refused("processor.headers:\n  a: b\n  c: \"s3cret\\nd: e\"\n",
                    AT(3) "c: the value has a line break or another control character in it");
-    assert_refused("processor.headers:\n  - a: b\n  - 'Content-Type: s3cret'\n",
-                   AT(3) "Content-Type: belongs to the protocol, and cannot be set");
+    assert_refused("processor.headers:\n  - a: b\n  - 'Content-Length: s3cret'\n",
+                   AT(3) "Content-Length: belongs to the protocol, and cannot be set");
     assert_refused("processor.headers: {a: b,s3cret}\n", AT(1) "header 2 has no value");
     assert_refused("processor.headers:\n  a: !s3cret\n",
                    AT(2) "a value that begins with ! needs quotes");

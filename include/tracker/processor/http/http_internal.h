@@ -132,6 +132,7 @@ struct http {
 
     /* Used by the flow thread only. */
     struct strbuf common_headers; /* the lines with which each request begins */
+    struct http_overrides overrides;
     struct http_path path;
     struct http_statuses statuses;
     int rejected_in_a_row; /* as in struct http_context */

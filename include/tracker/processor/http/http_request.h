@@ -10,12 +10,19 @@
 #define HTTP_OTHERS_MAX_BYTES  4096
 #define HTTP_REQUEST_MAX_LINES (16 + HEADER_LIST_MAX + HTTP_OTHERS_MAX_BYTES / 16)
 
+/* What processor.headers changes about the lines of the protocol. */
+struct http_overrides {
+    bool has_content_type;
+    bool omits_idempotency_key;
+};
+
 /* A request has the lines of both functions, at most HTTP_REQUEST_MAX_LINES. Each line has a NUL at
  * its end. docs/protocol.md lists them. Pure. */
 
 /* Appends the lines of `headers`, which is processor.headers, and those that it could replace. */
-void http_request_common_headers(const char *headers, struct strbuf *out);
+struct http_overrides http_request_common_headers(const char *headers, struct strbuf *out);
 
 /* Appends the lines that belong to the protocol. `left_out` begins empty, and gets the first names
  * of the record's headers that are too large, with commas between them. */
-void http_request_headers(const struct attempt *a, struct strbuf *out, struct strbuf *left_out);
+void http_request_headers(const struct attempt *a, struct http_overrides overrides,
+                          struct strbuf *out, struct strbuf *left_out);

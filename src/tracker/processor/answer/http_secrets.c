@@ -122,7 +122,8 @@ static void mark_all(const struct strbuf *text, const struct http_secrets *secre
     strbuf_add(marks, text->data, text->len);
     memset(marks->data, 0, text->len);
     while (header_list_next(&headers, &h))
-        mark_value(text->data, marks, strbuf_text(&h.value));
+        if (!header_list_is_public(strbuf_text(&h.name)))
+            mark_value(text->data, marks, strbuf_text(&h.value));
     mark_url(text->data, marks, secrets->url);
     if (*secrets->token)
         mark(text->data, marks, secrets->token, strlen(secrets->token));

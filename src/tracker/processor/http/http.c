@@ -107,7 +107,7 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
     c->is_cancelled = false;
     strbuf_reset(&c->headers);
     strbuf_add(&c->headers, h->common_headers.data, h->common_headers.len);
-    http_request_headers(a, &c->headers, &left_out);
+    http_request_headers(a, h->overrides, &c->headers, &left_out);
     if (left_out.len > 0)
         log_omitted(h, c, left_out.data);
     strbuf_reset(&c->body);
@@ -367,7 +367,7 @@ struct http *http_open(const struct processor_options *options, struct processor
     };
     h->o = *options;
     h->has_secret_url = has_secret(options->settings->url);
-    http_request_common_headers(options->settings->headers, &h->common_headers);
+    h->overrides = http_request_common_headers(options->settings->headers, &h->common_headers);
     pthread_mutex_init(&h->asked.lock, NULL);
     pthread_mutex_init(&h->answered.lock, NULL);
     if (http_client_open(h) < 0)

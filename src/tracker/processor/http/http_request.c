@@ -140,7 +140,7 @@ static void add_plain(struct strbuf *out, const char *name, const char *value)
  * failed validation only if Accept prefers JSON, and otherwise redirects. Rails takes a client for
  * a browser if a comma is next to the wildcard, so the wildcard comes first, with its weight.
  * Slim overlooks a type that has a blank in front of it. */
-void http_request_common_headers(const char *headers, struct strbuf *out)
+struct http_overrides http_request_common_headers(const char *headers, struct strbuf *out)
 {
     LOCAL_LISTED_HEADER h = {0};
 
@@ -148,13 +148,28 @@ void http_request_common_headers(const char *headers, struct strbuf *out)
         add_plain(out, "User-Agent", "order-tracker/" SUITE_VERSION);
     if (!header_list_has(headers, "Accept"))
         add_plain(out, "Accept", "*/*;q=0.1,application/json");
-    while (header_list_next(&headers, &h))
-        add_plain(out, strbuf_text(&h.name), strbuf_text(&h.value));
+    for (const char *rest = headers; header_list_next(&rest, &h);)
+        if (h.value.len > 0)
+            add_plain(out, strbuf_text(&h.name), strbuf_text(&h.value));
+    return (struct http_overrides){
+        .has_content_type = header_list_has(headers, "content-type"),
+        .omits_idempotency_key = header_list_has(headers, "idempotency-key"),
+    };
+}
+
+static void add_content_type(const struct message *m, const struct order_facts *o,
+                             struct strbuf *out)
+{
+    if (o->is_json)
+        add_line(out, "content-type: ", NULL, "application/json");
+    else if (!add_own(out, "content-type: ", find_own(m, "content-type"), ' '))
+        add_line(out, "content-type: ", NULL, "application/octet-stream");
 }
 
 /* An empty `expect` header stops libcurl from asking the endpoint (100-continue) before it sends a
  * large body. */
-void http_request_headers(const struct attempt *a, struct strbuf *out, struct strbuf *left_out)
+void http_request_headers(const struct attempt *a, struct http_overrides overrides,
+                          struct strbuf *out, struct strbuf *left_out)
 {
     static const char fixed[] = "expect:\0ce-specversion: 1.0";
     const struct message *m = a->message;
@@ -167,10 +182,8 @@ void http_request_headers(const struct attempt *a, struct strbuf *out, struct st
     char time[RFC3339_SIZE], traceparent[TRACEPARENT_SIZE];
 
     strbuf_add(out, fixed, sizeof(fixed));
-    if (o->is_json)
-        add_line(out, "content-type: ", NULL, "application/json");
-    else if (!add_own(out, "content-type: ", find_own(m, "content-type"), ' '))
-        add_line(out, "content-type: ", NULL, "application/octet-stream");
+    if (!overrides.has_content_type)
+        add_content_type(m, o, out);
     add_line(out, "ce-id: ", NULL, a->id->text);
     add_line(out, source ? "ce-source: " : "ce-source: kafka:", source, m->topic);
     add_line(out, "ce-type: ", find_own(m, "ce_type"), has_type ? o->event_type : "order");
@@ -178,7 +191,8 @@ void http_request_headers(const struct attempt *a, struct strbuf *out, struct st
         rfc3339_format(m->timestamp_ms, time);
         add_line(out, "ce-time: ", NULL, time);
     }
-    add_line(out, "idempotency-key: ", NULL, a->id->text);
+    if (!overrides.omits_idempotency_key)
+        add_line(out, "idempotency-key: ", NULL, a->id->text);
     /* An outbox may publish an event twice: then two records have one event id. */
     if (event_id || (event_id = find_own(m, "id")))
         add_line(out, "order-event-id: ", event_id, "");

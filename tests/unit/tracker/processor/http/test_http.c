@@ -724,6 +724,21 @@ TEST(the_headers_of_the_settings_are_sent_and_replace_the_defaults)
     assert_null(strstr(f->endpoint.request, "127.0.0.1"));
 }
 
+TEST(the_settings_can_set_the_content_type_and_drop_the_idempotency_key)
+{
+    struct fixture *f = *state;
+
+    f->settings.headers = "Idempotency-Key: , Content-Type: application/merge-patch+json";
+    open_endpoint(f, "HTTP/1.1 415 No\r\n\r\nnot application/merge-patch+json");
+    open_http(f);
+    ask(f, 1);
+    assert_string_equal(assert_answer(f, 1, ATTEMPT_REJECT, RECORD_PROCESS),
+                        "answered 415: not application/merge-patch+json");
+    assert_non_null(strstr(f->endpoint.request, "Content-Type: application/merge-patch+json\r\n"));
+    assert_null(strstr(f->endpoint.request, "content-type"));
+    assert_null(strcasestr(f->endpoint.request, "idempotency-key"));
+}
+
 TEST(only_an_accepted_order_ends_the_doubt_about_a_400_with_a_web_page)
 {
     static const char page[] = "HTTP/1.1 400 Bad\r\ncontent-length: 6\r\n\r\n<html>";

@@ -23,7 +23,7 @@ static void add_headers(const struct attempt *a, struct strbuf *lines)
 {
     LOCAL_STRBUF names = {0};
 
-    http_request_headers(a, lines, &names);
+    http_request_headers(a, (struct http_overrides){0}, lines, &names);
     snprintf(left_out, sizeof(left_out), "%s", strbuf_text(&names));
 }
 
