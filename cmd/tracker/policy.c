@@ -5,6 +5,7 @@
 
 #include "config/key.h"
 #include "settings/max_rate.h"
+#include "tracker/processor/answer/http_statuses.h"
 
 #define HANDOVER_MAX_MS 30000
 
@@ -35,6 +36,11 @@ static int64_t gap_us(const struct config *cfg)
     return us;
 }
 
+static bool sends_once(const struct processor_settings *s)
+{
+    return s->kind == PROCESSOR_HTTP && http_statuses_no_answer(s->statuses) == MEANING_REJECT;
+}
+
 struct consume_policy policy_of(const struct config *cfg, bool had_order)
 {
     enum processor_kind kind = cfg->processor.kind;
@@ -49,6 +55,7 @@ struct consume_policy policy_of(const struct config *cfg, bool had_order)
         .lane.max_in_flight = (size_t)cfg->processor.max_in_flight,
         .lane.timeout_ms = kind == PROCESSOR_HTTP ? cfg->processor.timeout_ms : 0,
         .lane.gap_us = gap_us(cfg),
+        .lane.sends_once = sends_once(&cfg->processor),
         .lane.retry = cfg->retry,
         .lane.keep_trying_ms = config_deferring_ms(cfg),
         .lane.trusts_any_conflict = cfg->processor.assume_success == ASSUME_ANY_409,

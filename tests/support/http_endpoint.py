@@ -8,7 +8,7 @@ JSON list, which is read for each request. The first rule applies whose `offset`
 the request, and whose `token` the request lacks. It sets `status`, `headers` and `body` of the answer, and a delay of
 `sleep` seconds; `close` closes the connection without an answer. With $HANDSHAKE_SECONDS, a TLS handshake takes that
 long, and the endpoint does one at a time. $BACKLOG connections may wait to be accepted, 128 without it. If no rule
-applies, the answer is 200 with a receipt.
+applies, the answer is 200 with a receipt. The path /token gives a token of OAuth.
 """
 import json
 import os
@@ -52,6 +52,9 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_POST(self):
         body = self.rfile.read(int(self.headers["content-length"]))
+        if self.path == "/token":
+            self.wfile.write(b'HTTP/1.1 200 OK\r\ncontent-length: 20\r\n\r\n{"access_token":"t"}')
+            return
         id, attempt = self.headers["ce-id"], int(self.headers["order-attempt"])
         note = {"id": id, "attempt": attempt, "path": self.path, "body": body.decode(),
                 "headers": {name.lower(): value for name, value in self.headers.items()}}

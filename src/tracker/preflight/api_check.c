@@ -6,6 +6,7 @@
 #include "base/url.h"
 #include "config/reference.h"
 #include "settings/header_list.h"
+#include "tracker/processor/answer/http_statuses.h"
 #include "tracker/processor/http/http.h"
 #include "tracker/processor/http/http_origin.h"
 
@@ -61,6 +62,33 @@ static void check_tunnel(const char *setting, const char *url, struct preflight_
                       setting, port);
 }
 
+/* These settings suggest an API that was not written for the tracker. */
+static bool may_store_twice(const struct processor_settings *s)
+{
+    if (http_overwrites(s))
+        return false;
+    return *s->path || header_list_has(s->headers, "idempotency-key");
+}
+
+static void check_repeats(const struct config *cfg, struct preflight_report *r)
+{
+    enum http_meaning no_answer = http_statuses_no_answer(cfg->processor.statuses);
+
+    if (no_answer == MEANING_USUAL && may_store_twice(&cfg->processor))
+        preflight_say(r, PREFLIGHT_NOTE, "endpoint.repeats", "processor.statuses",
+                      "a POST without an answer is sent again; if the API would store it twice, "
+                      "list no_answer: reject, and otherwise no_answer: retry");
+    if (no_answer != MEANING_REJECT)
+        return;
+    if (config_deferring_ms(cfg) == 0)
+        preflight_say(r, PREFLIGHT_NOTE, "endpoint.stop", "retry.keep_trying",
+                      "it is not set, so a stop can send an order twice despite no_answer: reject");
+    if (cfg->processor.timeout_ms >= cfg->tracker.drain_timeout_ms)
+        preflight_say(r, PREFLIGHT_NOTE, "endpoint.stop", "tracker.drain_timeout_ms",
+                      "a stop may not wait for an answer, and can then send the order twice "
+                      "despite no_answer: reject; set it above processor.timeout_ms");
+}
+
 void api_check_settings(const struct config *cfg, struct preflight_report *r)
 {
     const struct processor_settings *s = &cfg->processor;
@@ -70,6 +98,7 @@ void api_check_settings(const struct config *cfg, struct preflight_report *r)
     if (*s->oauth_token_url)
         check_token(cfg, r);
     check_secrets(s, r);
+    check_repeats(cfg, r);
     if (*s->proxy) {
         check_tunnel("processor.url", s->url, r);
         if (http_origin_port(s->oauth_token_url) != http_origin_port(s->url))

@@ -279,6 +279,36 @@ END
   [ "$(jq -s 'map(.attempts_total) | add' "$journal")" -eq "$(wc -l <requests)" ]
 }
 
+@test "with no_answer: reject, an order without an answer is sent once, and is a dead letter that may be booked" {
+  make_topics 1
+  produce -n 5
+  answer_with '[{"offset": 0, "status": 504}, {"offset": 2, "close": true}, {"offset": 3, "status": 524},
+    {"offset": 4, "attempt": 1, "status": 503}]'
+  start_endpoint 0
+  use_endpoint
+  run -0 "$ROOT/bin/tracker" --preflight -s processor.headers=idempotency-key:
+  [[ $output == *'note '*'list no_answer: reject'* ]]
+  export PROCESSOR_STATUSES='no_answer: reject'
+  run -0 "$ROOT/bin/tracker" --preflight -s tracker.drain_timeout_ms=60000
+  [[ $output == *'retry.keep_trying: it is not set, so a stop'*'set it above processor.timeout_ms'* ]]
+  drain -s processor.ordering=partition
+  [ "$(wc -l <requests)" -eq 6 ]
+  [ "$(count_where '.outcome == "dead_lettered" and (.error | endswith("; the order may be booked"))')" -eq 3 ]
+  matches_schema journal <"$journal"
+}
+
+@test "a token server gets the client certificate only if it is the endpoint's server" {
+  need_certificates
+  make_topics 1
+  start_endpoint 0 "$CERTIFICATES/server.crt" "$CERTIFICATES/server.key" "$CERTIFICATES/ca.pem"
+  use_endpoint "https://127.0.0.1:$where/orders"
+  export PROCESSOR_CA_FILE=$CERTIFICATES/ca.pem PROCESSOR_CERT_FILE=$CERTIFICATES/client.crt PROCESSOR_KEY_FILE=$CERTIFICATES/client.key
+  export PROCESSOR_OAUTH_TOKEN_URL=https://127.0.0.1:$where/token PROCESSOR_OAUTH_CLIENT_ID=tracker PROCESSOR_OAUTH_CLIENT_SECRET=phrase
+  run -0 "$ROOT/bin/tracker" --preflight -s processor.connect_timeout_ms=60000
+  run -1 "$ROOT/bin/tracker" --preflight -s "processor.url=http://127.0.0.1:$where/orders"
+  [[ $output == *'the token server gave no answer'* ]]
+}
+
 @test "a request that is repeated because its connection closed counts, and its order may be booked" {
   make_topics 1
   produce -n 2

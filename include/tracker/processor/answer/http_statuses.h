@@ -13,6 +13,7 @@ enum http_meaning { MEANING_USUAL, MEANING_RETRY, MEANING_REJECT, MEANING_OK };
 /* In a zeroed struct, each status has its usual meaning. */
 struct http_statuses {
     enum http_meaning of[HTTP_STATUS_LAST - HTTP_STATUS_FIRST + 1];
+    enum http_meaning no_answer; /* a timeout or a lost connection after sending, 504 or 524 */
 };
 
 /* Returns 0, or -1 with ERR_USAGE, also for a meaning that would lose orders. */
@@ -20,3 +21,6 @@ int http_statuses_read(struct http_statuses *s, const char *text, struct err *e)
 
 /* Takes any status. */
 enum http_meaning http_statuses_find(const struct http_statuses *s, int status);
+
+/* Returns `no_answer` of a text that http_statuses_read accepts. */
+enum http_meaning http_statuses_no_answer(const char *text);

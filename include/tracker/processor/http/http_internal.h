@@ -13,6 +13,7 @@
 #include "tracker/processor/answer/http_answer.h"
 #include "tracker/processor/http/http_path.h"
 #include "tracker/processor/http/http_request.h"
+#include "tracker/processor/http/http_silence.h"
 #include "tracker/processor/http/http_token.h"
 #include "tracker/processor/http/oauth_fetch.h"
 #include "tracker/processor/answer/order_echo.h"
@@ -29,6 +30,7 @@ struct http_endpoint {
     char *url_texts[2];   /* the same, for processor.path */
     bool is_literal;      /* the second was accepted last; see base/url.h */
     char *socket;         /* path of a Unix domain socket, or NULL */
+    bool sends_once;      /* no_answer: reject */
     bool without_http2;   /* HTTP/2 failed and HTTP/1.1 worked */
     int64_t answered_ms;  /* when a call was answered last; monotonic, 0: never */
     int64_t timed_out_ms; /* when one timed out last, and no other was answered meanwhile */
@@ -136,6 +138,8 @@ struct http {
     struct http_path path;
     struct http_statuses statuses;
     int rejected_in_a_row; /* as in struct http_context */
+    struct http_silence silence;
+    const struct http_call *trial; /* in progress during such a silence, or NULL */
     bool has_secret_url;
     struct order_echo echo;   /* of the last failure; it has the texts of that result */
     bool has_accepted;        /* the endpoint has accepted an order */

@@ -329,6 +329,20 @@ static void judge_answer(const struct http_answer *a, const struct http_context 
         r->retry_after_ms = a->retry_after_ms;
 }
 
+/* Unlike a listed status, this needs no evidence that other orders succeed: a second request could
+ * store the order twice. */
+static void reject_unanswered(const struct http_answer *a, struct attempt_result *r)
+{
+    if (r->kind == ATTEMPT_OK)
+        return;
+    if (r->hint != HINT_NO_ANSWER && a->status != PROXY_TIMEOUT)
+        return;
+    r->kind = ATTEMPT_REJECT;
+    r->hint = HINT_NO_ANSWER;
+    r->has_lost_request = false; /* the hint says it, and there was no earlier one */
+    r->retry_after_ms = 0;
+}
+
 void http_answer_judge(const struct http_answer *a, const struct http_context *context,
                        struct attempt_result *r)
 {
@@ -347,6 +361,8 @@ void http_answer_judge(const struct http_answer *a, const struct http_context *c
         r->hint = a->end == HTTP_UNREACHABLE ? HINT_NONE : HINT_NO_ANSWER;
         snprintf(r->text, sizeof(r->text), "%s", a->why);
     }
+    if (context->sends_once)
+        reject_unanswered(a, r);
     if (r->kind == ATTEMPT_UNAVAILABLE && a->has_new_token)
         r->kind = ATTEMPT_AGAIN;
     r->is_alone = r->kind == ATTEMPT_UNAVAILABLE && a->end == HTTP_ANSWERED;

@@ -32,12 +32,13 @@ static int status_of(const char *name)
     return strlen(name) == 3 && strspn(name, "0123456789") == 3 ? (int)strtol(name, NULL, 10) : 0;
 }
 
-static int add(struct http_statuses *s, int status, enum http_meaning meaning, struct err *e)
+static int add_status(struct http_statuses *s, int status, enum http_meaning meaning, struct err *e)
 {
     if (status < HTTP_STATUS_FIRST || status > HTTP_STATUS_LAST)
-        return err_set(e, ERR_USAGE,
-                       "each entry needs one status from 400 to 599, as in \"400: retry\"; "
-                       "a flag or a variable has no braces");
+        return err_set(
+            e, ERR_USAGE,
+            "each entry needs one status from 400 to 599 or no_answer, as in \"400: retry\"; "
+            "a flag or a variable has no braces");
     if (meaning == MEANING_USUAL)
         return err_set(e, ERR_USAGE, "%d: has no known meaning (allowed: retry, reject, ok)",
                        status);
@@ -56,13 +57,26 @@ static int add(struct http_statuses *s, int status, enum http_meaning meaning, s
     return 0;
 }
 
+static int add(struct http_statuses *s, const char *name, enum http_meaning meaning, struct err *e)
+{
+    if (strcasecmp(name, "no_answer") != 0)
+        return add_status(s, status_of(name), meaning, e);
+    if (meaning != MEANING_RETRY && meaning != MEANING_REJECT)
+        return err_set(e, ERR_USAGE,
+                       "no_answer: cannot have this meaning (allowed: retry, reject)");
+    if (s->no_answer != MEANING_USUAL)
+        return err_set(e, ERR_USAGE, "no_answer: given twice");
+    s->no_answer = meaning;
+    return 0;
+}
+
 int http_statuses_read(struct http_statuses *s, const char *text, struct err *e)
 {
     LOCAL_LISTED_HEADER pair = {0};
 
     *s = (struct http_statuses){0};
     while (header_list_next(&text, &pair))
-        if (add(s, status_of(strbuf_text(&pair.name)), meaning_of(strbuf_text(&pair.value)), e) < 0)
+        if (add(s, strbuf_text(&pair.name), meaning_of(strbuf_text(&pair.value)), e) < 0)
             return -1;
     return 0;
 }
@@ -72,4 +86,12 @@ enum http_meaning http_statuses_find(const struct http_statuses *s, int status)
     if (status < HTTP_STATUS_FIRST || status > HTTP_STATUS_LAST)
         return MEANING_USUAL;
     return s->of[status - HTTP_STATUS_FIRST];
+}
+
+enum http_meaning http_statuses_no_answer(const char *text)
+{
+    struct http_statuses s;
+
+    http_statuses_read(&s, text, NULL);
+    return s.no_answer;
 }

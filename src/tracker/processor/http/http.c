@@ -41,6 +41,8 @@ static void put_spare(struct http *h, struct http_call *c)
 {
     if (c->body.cap > SPARE_BYTES)
         strbuf_release(&c->body);
+    if (c == h->trial)
+        h->trial = NULL;
     c->next = h->spare;
     h->spare = c;
 }
@@ -85,15 +87,19 @@ static void reject_unsent(const struct http *h, const struct attempt *a, const c
     utf8_copy(r->text, sizeof(r->text), why);
 }
 
-static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
-                                struct attempt_result *r)
+static void answer_unavailable(uint64_t tag, const char *why, struct attempt_result *r)
 {
-    struct http *h = self;
+    *r = (struct attempt_result){.tag = tag, .kind = ATTEMPT_UNAVAILABLE, .is_unsent = true};
+    utf8_copy(r->text, sizeof(r->text), why);
+}
+
+static enum attempt_start start_call(struct http *h, const struct attempt *a,
+                                     struct attempt_result *r)
+{
     struct http_call *c = take_spare(h);
     LOCAL_STRBUF left_out = {0};
     struct err why;
 
-    (void)now_ms;
     if (make_path(h, a, &c->path, &why) < 0) {
         put_spare(h, c);
         reject_unsent(h, a, why.text, r);
@@ -114,9 +120,24 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
     strbuf_add(&c->body, a->order->body, a->order->body_len);
     keep_text(&c->id, a->order->id);
     keep_text(&c->status, a->order->status);
+    if (http_silence_is_outage(&h->silence))
+        h->trial = c;
     http_put(&h->asked, c);
     h->has_asked = true;
     return ATTEMPT_TAKEN;
+}
+
+static enum attempt_start start(void *self, const struct attempt *a, int64_t now_ms,
+                                struct attempt_result *r)
+{
+    struct http *h = self;
+
+    if (h->trial)
+        return ATTEMPT_FULL;
+    if (http_silence_allows_request(&h->silence, now_ms))
+        return start_call(h, a, r);
+    answer_unavailable(a->tag, HTTP_SILENCE_ERROR, r);
+    return ATTEMPT_ANSWERED;
 }
 
 static void flush(void *self)
@@ -171,6 +192,7 @@ static void judge(struct http *h, const struct http_call *c, struct attempt_resu
         .has_accepted = h->has_accepted,
         .listed = http_statuses_find(&h->statuses, c->answer.status),
         .rejected_in_a_row = h->rejected_in_a_row,
+        .sends_once = h->statuses.no_answer == MEANING_REJECT,
     };
 
     r->tag = c->tag;
@@ -190,7 +212,6 @@ static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
     struct http *h = self;
     struct http_call *c;
 
-    (void)now_ms;
     if (h->judged)
         put_spare(h, h->judged);
     while ((c = http_take(&h->answered)) && c->is_cancelled)
@@ -199,6 +220,7 @@ static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
     if (!c)
         return 0;
     judge(h, c, r);
+    http_silence_note(&h->silence, r, now_ms);
     return 1;
 }
 
@@ -224,6 +246,7 @@ static int open_endpoint(struct http_endpoint *ep, const struct processor_option
     *ep = (struct http_endpoint){.o = o, .urls = {curl_url()}};
     if (!ep->urls[0])
         mem_die();
+    ep->sends_once = http_statuses_no_answer(o->settings->statuses) == MEANING_REJECT;
     if (strncasecmp(rest, scheme, strlen(scheme)) == 0) {
         const char *path = rest + strlen(scheme);
         size_t len = strcspn(path, ":");

@@ -242,8 +242,10 @@ static void begin(struct http_call *c, bool needs_new_connection)
                      needs_new_connection || timed_out_s == 0 ? 1L : 0L);
     curl_easy_setopt(c->easy, CURLOPT_MAXLIFETIME_CONN,
                      timed_out_s < LIFE_S ? timed_out_s : LIFE_S);
-    curl_easy_setopt(c->easy, CURLOPT_FORBID_REUSE, 0L);
-    c->is_retired = c->has_connected = false;
+    /* If a used connection is lost, libcurl or begin_again repeats the request. */
+    c->is_retired = ep->sends_once;
+    curl_easy_setopt(c->easy, CURLOPT_FORBID_REUSE, (long)c->is_retired);
+    c->has_connected = false;
     set_connecting(c, true);
     strbuf_reset(&c->answer.head);
     strbuf_reset(&c->answer.body);
@@ -277,7 +279,7 @@ static void prepare(struct http_call *c, struct http_endpoint *ep, const char *t
     c->is_literal = ep->is_literal;
     c->tried_both = false;
     c->answer.requests = c->answer.answers = 0;
-    c->without_http2 = ep->without_http2;
+    c->without_http2 = ep->without_http2 || ep->sends_once; /* its errors cause a repeat */
     begin(c, replaces_retired(c, ep));
 }
 
@@ -328,12 +330,21 @@ static bool is_endless(const struct http_call *c)
     return c->received > 0 && !has_end;
 }
 
+/* An alert mostly refuses the client certificate, and then nothing has read the request. Where a
+ * repeat is harmful, only the alerts of a handshake count as that (RFC 8446, section 6). */
+static bool was_refused_by_alert(const struct http_call *c)
+{
+    if (!c->endpoint->sends_once)
+        return c->alert != 0;
+    return (c->alert >= 40 && c->alert <= 49) || c->alert == 51 || c->alert == 116;
+}
+
 static enum http_end end_of(const struct http_call *c, CURLcode code)
 {
     if (code == CURLE_OK || (code == CURLE_WRITE_ERROR && c->is_cut) ||
         code == CURLE_BAD_CONTENT_ENCODING || (code == CURLE_OPERATION_TIMEDOUT && is_endless(c)))
         return HTTP_ANSWERED;
-    if (is_unreachable(code) || !was_sent(c) || c->alert)
+    if (is_unreachable(code) || !was_sent(c) || was_refused_by_alert(c))
         return HTTP_UNREACHABLE;
     return code == CURLE_OPERATION_TIMEDOUT ? HTTP_TIMED_OUT : HTTP_LOST;
 }

@@ -8,11 +8,17 @@
 TEST(a_meaning_that_could_lose_orders_is_refused)
 {
     static const char *const cases[][2] = {
-        {"404: ok", "cannot be ok"},          {"401: reject", "while a login fails"},
-        {"503: reject", "during an outage"},  {"429: retry", "during an outage"},
-        {"200: retry", "from 400 to 599"},    {"4xx: retry", "from 400 to 599"},
-        {"400", "from 400 to 599"},           {"400: again", "no known meaning"},
+        {"404: ok", "cannot be ok"},
+        {"401: reject", "while a login fails"},
+        {"503: reject", "during an outage"},
+        {"429: retry", "during an outage"},
+        {"200: retry", "from 400 to 599"},
+        {"4xx: retry", "from 400 to 599"},
+        {"400", "from 400 to 599"},
+        {"400: again", "no known meaning"},
         {"400: retry, 400: reject", "twice"},
+        {"no_answer: ok", "allowed: retry, reject"},
+        {"no_answer: retry, no_answer: reject", "twice"},
     };
     struct http_statuses s;
     struct err e;
@@ -57,5 +63,30 @@ TEST(a_listed_status_has_its_meaning_unless_the_header_says_otherwise)
         strbuf_release(&a.head);
         assert_int_equal(r.kind, cases[i].kind);
         assert_int_equal(r.hint, cases[i].hint);
+    }
+}
+
+TEST(no_answer_reject_needs_no_evidence_and_changes_no_other_result)
+{
+    static const struct {
+        enum http_end end;
+        int status;
+        enum result_kind kind;
+    } cases[] = {
+        {HTTP_TIMED_OUT, 0, ATTEMPT_REJECT},  {HTTP_LOST, 200, ATTEMPT_REJECT},
+        {HTTP_ANSWERED, 504, ATTEMPT_REJECT}, {HTTP_ANSWERED, 524, ATTEMPT_REJECT},
+        {HTTP_ANSWERED, 500, ATTEMPT_RETRY},  {HTTP_ANSWERED, 502, ATTEMPT_RETRY},
+        {HTTP_ANSWERED, 408, ATTEMPT_RETRY},  {HTTP_UNREACHABLE, 0, ATTEMPT_UNAVAILABLE},
+    };
+    const struct http_context context = {
+        .secrets = {"", "", ""}, .rejected_in_a_row = 100, .sends_once = true};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        const struct http_answer a = {.end = cases[i].end, .status = cases[i].status};
+        struct attempt_result r = {0};
+
+        http_answer_judge(&a, &context, &r);
+        assert_int_equal(r.kind, cases[i].kind);
+        assert_int_equal(r.hint == HINT_NO_ANSWER, r.kind == ATTEMPT_REJECT);
     }
 }

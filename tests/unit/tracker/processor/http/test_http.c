@@ -53,6 +53,7 @@ struct fixture {
     struct fake_log log;
     struct log log_port;
     struct clock clock;
+    int64_t flow_ms;              /* the time that the port gets */
     int attempt;                  /* the number of the next ones */
     bool was_refused;             /* likewise */
     struct fixture *token_server; /* or NULL */
@@ -227,7 +228,7 @@ static void open_http(struct fixture *f)
     assert_non_null(f->http);
 }
 
-static void ask(struct fixture *f, uint64_t tag)
+static enum attempt_start offer(struct fixture *f, uint64_t tag, struct attempt_result *r)
 {
     const struct message m = {.topic = "orders",
                               .offset = (int64_t)tag,
@@ -244,9 +245,15 @@ static void ask(struct fixture *f, uint64_t tag)
                               .id = &id,
                               .number = f->attempt,
                               .was_refused = f->was_refused};
+
+    return f->port.start(f->port.self, &a, f->flow_ms, r);
+}
+
+static void ask(struct fixture *f, uint64_t tag)
+{
     struct attempt_result r;
 
-    assert_int_equal(f->port.start(f->port.self, &a, 0, &r), ATTEMPT_TAKEN);
+    assert_int_equal(offer(f, tag, &r), ATTEMPT_TAKEN);
 }
 
 static void wait_result(struct fixture *f, struct attempt_result *r)
@@ -254,7 +261,7 @@ static void wait_result(struct fixture *f, struct attempt_result *r)
     int64_t until = clock_now_ms() + PATIENCE_MS;
 
     f->port.flush(f->port.self);
-    while (!f->port.next_result(f->port.self, 0, r)) {
+    while (!f->port.next_result(f->port.self, f->flow_ms, r)) {
         assert_true(clock_now_ms() < until);
         stop_wait(f->options.wake_fd, -1, 1000);
     }
@@ -965,6 +972,55 @@ TEST(a_refused_tunnel_is_an_outage_and_no_lost_request)
     assert_false(r.is_alone || r.has_lost_request);
     assert_non_null(strstr(r.text, "processor.proxy"));
     assert_memory_equal(f->endpoint.request, "CONNECT ", 8);
+}
+
+/* ---- no_answer: reject ---- */
+
+TEST(a_request_that_must_not_be_repeated_never_meets_a_used_connection)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    f->settings.statuses = "no_answer: reject";
+    f->endpoint.drops_next = true;
+    open_endpoint(f, OK_ANSWER);
+    open_http(f);
+    for (uint64_t tag = 1; tag <= 3; tag++) {
+        ask(f, tag);
+        wait_result(f, &r);
+        assert_int_equal(r.kind, ATTEMPT_OK);
+        assert_int_equal(r.repeats, 0);
+    }
+}
+
+TEST(after_ten_requests_without_an_answer_only_one_in_30_seconds_is_sent)
+{
+    static const char *const trials[] = {"", "HTTP/1.1 504 No\r\n\r\n", "HTTP/1.1 503 No\r\n\r\n",
+                                         "HTTP/1.1 422 No\r\n\r\n"};
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    f->settings.statuses = "no_answer: reject";
+    open_endpoint(f, "");
+    open_http(f);
+    for (uint64_t tag = 1; tag <= 10; tag++) {
+        ask(f, tag);
+        assert_answer(f, tag, ATTEMPT_REJECT, RECORD_PROCESS);
+    }
+    for (size_t i = 0; i < sizeof(trials) / sizeof(*trials); i++) {
+        f->endpoint.answer = trials[i];
+        f->endpoint.answer_len = strlen(trials[i]);
+        f->flow_ms += 29999;
+        assert_int_equal(offer(f, 11, &r), ATTEMPT_ANSWERED);
+        assert_int_equal(r.kind, ATTEMPT_UNAVAILABLE);
+        f->flow_ms++;
+        ask(f, 11);
+        assert_int_equal(offer(f, 12, &r), ATTEMPT_FULL);
+        wait_result(f, &r);
+        assert_int_equal(f->port.next_result(f->port.self, f->flow_ms, &r), 0);
+    }
+    ask(f, 12);
+    ask(f, 13);
 }
 
 /* ---- OAuth ---- */
