@@ -230,6 +230,9 @@ prepare() {
     export CONFIG_FILE=$own_settings
   fi
   read_settings
+  if [ "$(setting processor.kind)" = http ] && [ "$(setting processor.body)" ]; then
+    need_packages .kafka/run/packages.log "$may_install" filter || die "$install_error" "install it, or jq 1.7 or newer: processor.body needs one"
+  fi
   [ "$no_producer" ] || [ "$(setting order.format)" = builtin ] ||
     no_producer="since order.format is $(setting order.format): it only makes demonstration orders"
   if running tracker.pid tracker . >/dev/null; then

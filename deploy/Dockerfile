@@ -19,7 +19,7 @@ WORKDIR /src
 COPY scripts/lib/packages.sh scripts/lib/
 RUN apt-get -q update; \
     . scripts/lib/packages.sh; \
-    apt-get -q -y --no-install-recommends install ca-certificates tzdata $(missing_packages build)
+    apt-get -q -y --no-install-recommends install ca-certificates jq tzdata $(missing_packages build)
 COPY Makefile ./
 COPY include/ include/
 COPY src/ src/

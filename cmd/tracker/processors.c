@@ -126,6 +126,10 @@ int processors_check(const struct config *cfg, struct err *e)
     /* The error of value_check_url could show a secret. */
     if (!*cfg->processor.url || value_check_url(cfg->processor.url, NULL) < 0)
         return err_set(e, ERR_USAGE, "processor.url: what it refers to makes no URL");
+    if (*cfg->processor.body && cfg->order.format == ORDER_BYTES)
+        return err_set(
+            e, ERR_USAGE,
+            "processor.body: a filter needs JSON, so it cannot be used with order.format: bytes");
     return http_check(&options, e);
 }
 

@@ -10,6 +10,15 @@ set -euo pipefail
 programs=("$1"/{tracker,producer,monitor})
 dest=$2
 
+# For processor.body. The jq 1.6 of Debian 12 changes long ids. gojq has no shared libraries, but is larger.
+jq=gojq
+if [ "$(/usr/bin/jq . <<<820982911946154508)" = 820982911946154508 ]; then
+  jq=jq
+  programs+=(/usr/bin/jq)
+else
+  install -D -m 755 -t "$dest/usr/bin" /usr/bin/gojq
+fi
+
 mkdir -p "$dest"/{etc/ssl/certs,proc,tmp,usr/bin,usr/lib/locale,usr/share/terminfo,var/{lib/dpkg/status.d,tmp}}
 install -s -m 755 -t "$dest/usr/bin" "${programs[@]}"
 
@@ -43,6 +52,6 @@ for library in "${libraries[@]}"; do
 done | sed 's/: .*//' | sort -u | while read -r package; do
   dpkg-query -s "$package" >"$dest/var/lib/dpkg/status.d/${package%:*}"
 done
-for package in ca-certificates tzdata; do
+for package in ca-certificates "$jq" tzdata; do
   dpkg-query -s "$package" >"$dest/var/lib/dpkg/status.d/$package"
 done

@@ -23,3 +23,7 @@ pid_t shell_command_start(const char *command, int in, int out, int error);
  * "NAME=value". Both arrays end with NULL. */
 pid_t shell_command_start_program(const char *path, const char *const *argv,
                                   const char *const *variables, int in, int out, int error);
+
+/* The same, but the program has only the variables of `environment`. */
+pid_t shell_command_spawn(const char *path, const char *const *argv, const char *const *environment,
+                          int in, int out, int error);

@@ -46,6 +46,9 @@ int value_check_page_url(const char *text, struct err *e);
 /* Accepts a text for /bin/sh -c, which may have several lines. */
 int value_check_command(const char *text, struct err *e);
 
+/* The same for a jq filter, which may be longer. Its syntax is not checked. */
+int value_check_filter(const char *text, struct err *e);
+
 /* Accepts an empty text and a list for json_path_next. That of the status may have more than
  * paths: see order/status/status_path.h. */
 int value_check_path(const char *text, struct err *e);

@@ -447,6 +447,10 @@
      * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_RECORD_HEADERS_OMITTED, "record.headers_omitted", LOG_WARN, \
         "the endpoint does not get all headers of the record") \
+    /* This is written at the start if `processor.body` is set.
+     * Metadata: `program` (the path of jq or gojq). */ \
+    ROW(EVENT_PROCESSOR_FILTER, "processor.filter", LOG_INFO, \
+        "a jq filter makes the body of each request") \
     /* The tracker cannot connect to the endpoint, or cannot run the command. All orders wait
      * and use up no attempts. The line is written again when the reason changes.
      * Remedy: Repair the handler, or correct the settings in the section `processor`. The

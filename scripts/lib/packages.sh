@@ -21,11 +21,14 @@ build   libsqlite3-dev        library sqlite3
 java    default-jre-headless  java    17
 java    maven                 command mvn
 shop    python3-confluent-kafka python confluent_kafka
+filter  gojq                  jq      exact
+unit    gojq                  command gojq
 unit    libcmocka-dev         library cmocka
 perf    valgrind              command valgrind
 perf    python3               command python3
 e2e     bats                  command bats
 e2e     jq                    command jq
+e2e     gojq                  command gojq
 e2e     kcat                  command kcat
 e2e     tmux                  command tmux
 all     locales               file    /usr/share/i18n/locales/de_DE
@@ -87,6 +90,7 @@ bench   python3               command python3
 rivals  rsyslog-kafka         rsyslog imkafka
 rivals  nginx-light           file    /usr/sbin/nginx
 rivals  jq                    command jq
+rivals  gojq                  jq      exact
 rivals  wrk                   command wrk
 rivals  golang-go             command go
 '
@@ -113,6 +117,11 @@ have_header() { echo "#include <$1>" | cc -E - >/dev/null 2>&1; }
 have_python() { /usr/bin/python3 -c "import $1" 2>/dev/null; } # Debian's, even if $PATH has another
 have_rsyslog() { compgen -G "/usr/lib*/*/rsyslog/$1.so" >/dev/null; }
 
+# processor.body needs a program that keeps long ids as they are. The jq 1.6 of Debian 12 does not.
+have_jq() {
+  [ "$(jq . <<<820982911946154508 2>/dev/null)" = 820982911946154508 ] || gojq --version >/dev/null 2>&1
+}
+
 # Java prints 'openjdk version "17.0.15" ...' ("1.8.0" before Java 9). If $JAVA_TOOL_OPTIONS or the like is set,
 # another line comes before it.
 have_java() {
@@ -126,6 +135,7 @@ missing_packages() {
   local use package kind what missing=''
   while read -r use package kind what; do
     case " $* " in *" $use "*) ;; *) continue ;; esac
+    case " $missing " in *" $package "*) continue ;; esac
     "have_$kind" "$what" || missing+="${missing:+ }$package"
   done < <(sed '/^$/d' <<<"$PACKAGES")
   printf '%s' "$missing"

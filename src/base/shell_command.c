@@ -49,8 +49,8 @@ static const char **environment_with(const char *const *variables)
 }
 
 /* The program has threads, so the child may only make async-signal-safe calls. */
-static pid_t start(const char *path, const char *const *argv, const char *const *environment,
-                   int in, int out, int error)
+pid_t shell_command_spawn(const char *path, const char *const *argv, const char *const *environment,
+                          int in, int out, int error)
 {
     pid_t pid = fork();
     sigset_t none;
@@ -81,7 +81,7 @@ pid_t shell_command_start_program(const char *path, const char *const *argv,
                                   const char *const *variables, int in, int out, int error)
 {
     const char **environment = environment_with(variables);
-    pid_t pid = start(path, argv, environment, in, out, error);
+    pid_t pid = shell_command_spawn(path, argv, environment, in, out, error);
 
     free(environment);
     return pid;
@@ -101,7 +101,7 @@ pid_t shell_command_start(const char *command, int in, int out, int error)
 {
     const char *const argv[] = {"sh", "-c", command, NULL};
 
-    return start(SHELL, argv, (const char *const *)environ, in, out, error);
+    return shell_command_spawn(SHELL, argv, (const char *const *)environ, in, out, error);
 }
 
 /* ---- reading ---- */

@@ -10,6 +10,7 @@
 #include "config/config.h"
 #include "config/key.h"
 #include "config/reference.h"
+#include "config/value.h"
 #include "settings/header_list.h"
 
 /* Prefixes of librdkafka properties, none of which is secret. */
@@ -89,6 +90,8 @@ void secret_mask_setting(struct strbuf *out, const struct key *key, const char *
 {
     if (key_is_headers(key))
         mask_headers(out, value);
+    else if (key->check == value_check_filter) /* {a:.b|@uri} looks like the login of a URL */
+        strbuf_adds(out, value);
     else
         secret_mask(out, value, key->is_secret);
 }

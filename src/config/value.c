@@ -27,6 +27,7 @@ enum {
     URL_LONGEST = 4095,
     LIST_LONGEST = 4095,
     COMMAND_LONGEST = 4095,
+    FILTER_LONGEST = 65536,
     QUOTED_LONGEST = 90,
 };
 
@@ -259,13 +260,23 @@ int value_check_page_url(const char *text, struct err *e)
                    PAGE_URL_LONGEST);
 }
 
-int value_check_command(const char *text, struct err *e)
+static int check_lines(const char *text, int64_t max, struct err *e)
 {
     LOCAL_STRBUF line = {0};
 
     for (const char *p = text; *p; p++)
         strbuf_addc(&line, *p == '\n' || *p == '\t' ? ' ' : *p);
-    return value_check_text(strbuf_text(&line), 0, COMMAND_LONGEST, e);
+    return value_check_text(strbuf_text(&line), 0, max, e);
+}
+
+int value_check_command(const char *text, struct err *e)
+{
+    return check_lines(text, COMMAND_LONGEST, e);
+}
+
+int value_check_filter(const char *text, struct err *e)
+{
+    return check_lines(text, FILTER_LONGEST, e);
 }
 
 #define CHOICE_LONGEST   16384

@@ -6,7 +6,7 @@
 set -euo pipefail
 
 release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
-packages=(linux-image-cloud-amd64 tiny-initramfs systemd-sysv dbus kmod iproute2 openssh-server logrotate curl jq tmux "${@:2}")
+packages=(linux-image-cloud-amd64 tiny-initramfs systemd-sysv dbus kmod iproute2 openssh-server logrotate curl gojq jq tmux "${@:2}")
 recipe="$(sha256sum <"$0") $release ${packages[*]}"
 
 mkdir -p "$1"

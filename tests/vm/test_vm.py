@@ -9,7 +9,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from cluster import ROOT, wait_for
-from guest import PATIENCE
+from guest import HOST, PATIENCE
 from machine import Machine
 from power_cuts import PowerCuts
 
@@ -124,6 +124,12 @@ class Units(OnMachine):
         self.send("served", "counted")
         for port in 9464, 9465:
             self.machine.await_output(f"curl -sS 127.0.0.1:{port}/metrics", 'records_total{outcome="processed"} 1')
+
+    def test_a_filter_runs_in_the_sandbox(self) -> None:
+        self.start("filter", processor={"kind": "http", "url": f"http://{HOST}:{self.endpoint.server_port}/", "timeout_ms": 60000,
+                                        "body": '{id: (.id + "-filtered"), status}'})
+        self.send("filter", "order")
+        self.await_handled("order-filtered")
 
     def test_a_handler_that_exceeds_the_memory_does_not_restart_the_tracker(self) -> None:
         self.guest.write("/usr/local/bin/handler", GREEDY_HANDLER, "755")

@@ -67,7 +67,7 @@ static bool may_store_twice(const struct processor_settings *s)
 {
     if (http_overwrites(s))
         return false;
-    return *s->path || header_list_has(s->headers, "idempotency-key");
+    return *s->path || *s->body || header_list_has(s->headers, "idempotency-key");
 }
 
 static void check_repeats(const struct config *cfg, struct preflight_report *r)
@@ -99,6 +99,9 @@ void api_check_settings(const struct config *cfg, struct preflight_report *r)
         check_token(cfg, r);
     check_secrets(s, r);
     check_repeats(cfg, r);
+    if (*s->path && !*s->body)
+        preflight_say(r, PREFLIGHT_OK, "endpoint.body", "processor.body",
+                      "it is not set, so the whole record is sent, with any envelope");
     if (*s->proxy) {
         check_tunnel("processor.url", s->url, r);
         if (http_origin_port(s->oauth_token_url) != http_origin_port(s->url))
@@ -120,11 +123,13 @@ void api_check_settings(const struct config *cfg, struct preflight_report *r)
 /* ---- the orders ---- */
 
 /* The start has refused a path that cannot be read. */
-void api_survey_init(struct api_survey *s, const struct config *cfg)
+void api_survey_init(struct api_survey *s, const struct config *cfg, struct preflight_report *r)
 {
     *s = (struct api_survey){0};
-    if (cfg->processor.kind == PROCESSOR_HTTP)
-        http_path_read(&s->path, cfg->processor.path, NULL);
+    if (cfg->processor.kind != PROCESSOR_HTTP)
+        return;
+    body_survey_init(&s->bodies, cfg->processor.body, r);
+    http_path_read(&s->path, cfg->processor.path, NULL);
     while (s->is_filled.count < s->path.placeholders.count)
         *array_add(&s->is_filled) = false;
 }
@@ -134,7 +139,10 @@ void api_survey_add(struct api_survey *s, const struct message *m, const struct 
     struct arena arena = {0};
     LOCAL_STRBUF path = {0};
 
-    if (!s->path.end || !m->value)
+    if (!m->value)
+        return;
+    body_survey_add(&s->bodies, order);
+    if (!s->path.end)
         return;
     s->orders++;
     for (size_t i = 0; i < s->is_filled.count; i++)
@@ -169,11 +177,13 @@ void api_survey_report(const struct api_survey *s, const struct config *cfg,
                           "none of the newest %d orders has a usable value for {%s}, so such "
                           "orders will be refused",
                           s->orders, s->path.placeholders.items[i].name);
+    body_survey_report(&s->bodies, r);
 }
 
 void api_survey_release(struct api_survey *s)
 {
     http_path_release(&s->path);
+    body_survey_release(&s->bodies);
     free(s->is_filled.items);
     strbuf_release(&s->example);
 }

@@ -7,37 +7,11 @@
 
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
+load ../../support/http_endpoint
 load ../../support/secure_kafka
 
 matches_schema() { # NAME <LINES
   /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/$1.schema.json"
-}
-
-# start_endpoint LISTEN [CERT KEY CLIENT_CA]: starts an endpoint that answers according to the file `rules`. Sets
-# $endpoint to its pid and $where to its port or socket.
-start_endpoint() {
-  [ -f rules ] || echo '[]' >rules
-  rm -f requests.port
-  start_in_background endpoint.out /usr/bin/python3 "$ROOT/tests/support/http_endpoint.py" "$1" rules requests "${@:2}"
-  endpoint=$started_pid
-  wait_for test -f requests.port
-  where=$(<requests.port)
-}
-
-stop_endpoint() {
-  kill_child "$endpoint"
-}
-
-# use_endpoint [URL]: sets the endpoint of the tracker; default: the one that start_endpoint started. It may take a
-# minute to answer, since a late answer counts as a failed attempt.
-use_endpoint() {
-  export PROCESSOR_KIND=http PROCESSOR_URL=${1:-http://127.0.0.1:$where/orders} PROCESSOR_TIMEOUT_MS=60000
-}
-
-# answer_with RULES: applies to all later requests.
-answer_with() {
-  echo "$1" >rules.new
-  mv rules.new rules
 }
 
 unavailable_because() { # TEXT

@@ -10,6 +10,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
+load ../../support/http_endpoint
 
 DOCKERFILE=$ROOT/deploy/Dockerfile
 IMAGE=$BATS_FILE_TMPDIR/image
@@ -143,6 +144,12 @@ start_engine() {
   start_in_background login "$in_image" "$IMAGE" volume tracker -s kafka.oauth_token_command=token \
     -X security.protocol=SASL_PLAINTEXT -X sasl.mechanism=OAUTHBEARER
   wait_for grep -q 'oauth_token_command.*there is no shell' login
+}
+
+@test "a filter works in the image" {
+  can_mount || skip "nothing can be mounted here"
+  make_volume
+  assert_filter_works timeout "$WAIT_SECONDS" "$in_image" "$IMAGE" volume tracker
 }
 
 @test "the image has at most 35 MB, and all three programs with all features" {

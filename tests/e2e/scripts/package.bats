@@ -6,6 +6,7 @@
 
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
+load ../../support/http_endpoint
 
 # No test here is short: the packages take a second build of everything.
 has_tools() {
@@ -146,6 +147,10 @@ END
   [ "$(cat file)" = two ]
   filtered "$unit" gzip file
   [ "$(filtered "$unit" nice -n 5 zcat file.gz)" = two ]
+}
+
+@test "a filter and its limits work with the system calls that the tracker's unit allows" {
+  assert_filter_works filtered "$unit" timeout "$WAIT_SECONDS" "$ROOT/bin/tracker"
 }
 
 # runs_script PACKAGE SCRIPT ARGUMENT...: runs a maintainer script as dpkg does on a machine with systemd. The commands

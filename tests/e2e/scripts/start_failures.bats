@@ -211,6 +211,16 @@ first_build() {
   says "installed: librdkafka-dev"
 }
 
+@test "a program for processor.body is a missing package only if that setting is used" {
+  fake jq 'echo 820982911946154500'
+  fake gojq 'exit 127'
+  PROCESSOR_KIND=http PROCESSOR_URL=http://127.0.0.1:$(random_free_port) PROCESSOR_BODY=. start --kafka embedded --no-install
+  failed_with 1
+  says "missing: gojq"
+  start --kafka embedded --no-install
+  succeeded
+}
+
 # bats test_tags=short
 @test "wrong usage is one line and exit status 2" {
   for arguments in --bogus "--kafka" "--kafka nonsense" "--kafka host:99999" extra; do

@@ -17,6 +17,9 @@ int64_t rate_due_ms(const struct rate *r);
 
 void rate_begin(struct rate *r, int64_t now_ms);
 
+/* The last attempt has made no request after all. */
+void rate_take_back(struct rate *r);
+
 /* True if the attempts of the present period have used most of what the rate allows. A backlog is
  * then due to the rate, and not to the handler. */
 bool rate_is_used(const struct rate *r, int64_t period_ms, int64_t now_ms);

@@ -25,6 +25,10 @@ struct order_echo {
 
 /* Takes the strings of an order instead of the last one's. An order that is no JSON has none. */
 void order_echo_read(struct order_echo *e, const char *order, size_t len);
+
+/* Adds the strings of what a filter has made of that order: JSON, a form, or XML. */
+void order_echo_add_body(struct order_echo *e, const char *body, size_t len);
+
 void order_echo_release(struct order_echo *e);
 
 /* True if the whole text is a string of the order. */

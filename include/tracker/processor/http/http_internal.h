@@ -9,6 +9,7 @@
 #include "base/strbuf.h"
 #include "base/web.h"
 #include "port/processor.h"
+#include "tracker/processor/http/body_filter.h"
 #include "tracker/processor/http/http.h"
 #include "tracker/processor/answer/http_answer.h"
 #include "tracker/processor/http/http_path.h"
@@ -18,7 +19,7 @@
 #include "tracker/processor/http/oauth_fetch.h"
 #include "tracker/processor/answer/order_echo.h"
 
-/* Shared by http.c (the flow thread), and http_client.c and http_login.c (the thread of
+/* Shared by http.c (the flow thread), http_body.c (the thread that waits for jq), and http_client.c and http_login.c (the thread of
  * libcurl). */
 
 #define HTTP_RETIRED_PER_S 10 /* connections; opening one costs a busy endpoint much time */
@@ -57,6 +58,10 @@ struct http_call {
     struct strbuf id, status; /* of its order */
     struct strbuf token;      /* that was sent with it */
     struct http_answer answer;
+
+    /* With processor.body. */
+    struct strbuf record;         /* its JSON */
+    enum body_result body_result; /* if there is no body, `answer` has only `why` */
 
     /* Used by the libcurl thread only. */
     struct http_endpoint *endpoint;
@@ -117,6 +122,22 @@ struct http_login {
     int64_t refused_offset;
 };
 
+struct http_bodies {
+    bool is_running; /* processor.body is set */
+    pthread_t thread;
+    struct http_queue waiting;
+    int wake_fd;
+    int64_t gap_us; /* of processor.max_rate; 0: no limit */
+
+    /* With a rate, the flow begins no other call until this one is passed on, or has come back
+     * without a body. So none pile up here, and one without a body can give its turn back. */
+    const struct http_call *_Atomic only_call;
+
+    /* Used by its thread only. */
+    struct body_filter filter;
+    int64_t next_ms; /* no call is passed on before */
+};
+
 struct http {
     struct processor_options o;
     pthread_t thread;
@@ -124,6 +145,7 @@ struct http {
     struct http_queue asked;    /* to the libcurl thread */
     struct http_queue answered; /* to the flow thread */
     int asked_fd;               /* an eventfd that wakes the libcurl thread */
+    struct http_bodies bodies;
 
     /* Used by the libcurl thread only. */
     struct http_endpoint endpoint;
@@ -156,6 +178,16 @@ static inline void http_answer_call(struct http *h, struct http_call *c)
     http_put(&h->answered, c);
     h->has_answers = true;
 }
+
+/* ---- http_body.c ---- */
+
+/* Starts the thread if processor.body is set. Returns 0, or -1 with `e`. Close in both cases, and
+ * before http_client_close. */
+int http_body_open(struct http *h, struct err *e);
+void http_body_close(struct http *h);
+
+/* Queues a call that has its `record`. The caller wakes the thread. */
+void http_body_ask(struct http *h, struct http_call *c);
 
 /* ---- http_client.c ---- */
 

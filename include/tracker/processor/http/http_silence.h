@@ -21,5 +21,5 @@ struct http_silence {
 bool http_silence_is_outage(const struct http_silence *s);
 bool http_silence_allows_request(const struct http_silence *s, int64_t now_ms);
 
-/* Call it for each request that has ended. */
+/* Call it for each result. */
 void http_silence_note(struct http_silence *s, const struct attempt_result *r, int64_t now_ms);

@@ -24,6 +24,12 @@ void rate_begin(struct rate *r, int64_t now_ms)
     r->begun++;
 }
 
+void rate_take_back(struct rate *r)
+{
+    r->next_us -= r->gap_us;
+    r->begun -= r->begun > 0;
+}
+
 /* A gap may be longer than the period, so one that is still running counts, too. */
 bool rate_is_used(const struct rate *r, int64_t period_ms, int64_t now_ms)
 {

@@ -51,30 +51,63 @@ static void add_spellings(struct order_echo *e, struct strbuf *line)
     }
 }
 
-static void add_strings(struct order_echo *e, const struct json_node *n, struct strbuf *line)
+static void add_string(struct order_echo *e, const char *text, size_t len, struct strbuf *line)
 {
-    for (const struct json_node *child = n->child; child; child = child->next)
-        add_strings(e, child, line);
-    if (n->kind != JSON_STRING || n->child)
-        return;
     strbuf_reset(line);
-    answer_text_add_line(line, n->text, n->text_len, false);
+    answer_text_add_line(line, text, len, false);
     if (line->len > 0 && strcmp(line->data, e->status) != 0)
         add_spellings(e, line);
 }
 
-void order_echo_read(struct order_echo *e, const char *order, size_t len)
+static void add_strings(struct order_echo *e, const struct json_node *n, struct strbuf *line)
+{
+    for (const struct json_node *child = n->child; child; child = child->next)
+        add_strings(e, child, line);
+    if (n->kind == JSON_STRING && !n->child)
+        add_string(e, n->text, n->text_len, line);
+}
+
+/* Returns false if the text is not JSON. */
+static bool add_json(struct order_echo *e, const char *text, size_t len)
 {
     LOCAL_STRBUF line = {0};
     struct json_tree tree;
 
+    if (!json_tree_read(&tree, text, len, JSON_ANY, ORDER_MAX_DEPTH, &e->arena, NULL))
+        return false;
+    json_embedded_open_all(tree.root, &e->arena);
+    add_strings(e, tree.root, &line);
+    return true;
+}
+
+static void add_between(struct order_echo *e, const char *text, char before, const char *after)
+{
+    LOCAL_STRBUF line = {0};
+
+    while ((text = strchr(text, before))) {
+        size_t len = strcspn(++text, after);
+
+        add_string(e, text, len, &line);
+        text += len;
+    }
+}
+
+void order_echo_read(struct order_echo *e, const char *order, size_t len)
+{
     e->strings.count = 0;
     hash_table_release(&e->texts);
     arena_reset(&e->arena);
-    if (!json_tree_read(&tree, order, len, JSON_ANY, ORDER_MAX_DEPTH, &e->arena, NULL))
+    add_json(e, order, len);
+}
+
+void order_echo_add_body(struct order_echo *e, const char *body, size_t len)
+{
+    if (add_json(e, body, len))
         return;
-    json_embedded_open_all(tree.root, &e->arena);
-    add_strings(e, tree.root, &line);
+    if (*body == '<')
+        add_between(e, body, '>', "<");
+    else
+        add_between(e, body, '=', "&");
 }
 
 void order_echo_release(struct order_echo *e)

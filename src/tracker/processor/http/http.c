@@ -41,6 +41,10 @@ static void put_spare(struct http *h, struct http_call *c)
 {
     if (c->body.cap > SPARE_BYTES)
         strbuf_release(&c->body);
+    if (c->record.cap > SPARE_BYTES)
+        strbuf_release(&c->record);
+    if (c == h->bodies.only_call)
+        h->bodies.only_call = NULL;
     if (c == h->trial)
         h->trial = NULL;
     c->next = h->spare;
@@ -59,27 +63,30 @@ static void log_omitted(const struct http *h, const struct http_call *c, const c
              LOG_INT("offset", c->offset));
 }
 
-/* The body of a tombstone is `null`, and would overwrite the stored order. */
+/* The body of a tombstone is `null`, and would overwrite the stored order. A filter would make an order of nulls from it. */
 static int make_path(const struct http *h, const struct attempt *a, struct strbuf *out,
                      struct err *e)
 {
+    bool overwrites = http_overwrites(h->o.settings);
+
     strbuf_reset(out);
-    if (!a->message->value && http_overwrites(h->o.settings))
+    if (!a->message->value && (overwrites || h->bodies.is_running))
         return err_set(e, ERR_RUNTIME,
-                       "a tombstone is not sent with PUT or PATCH; to leave tombstones out, set "
-                       "order.skip_statuses: (tombstone)");
+                       "a tombstone is not sent with %s; to leave tombstones out, set "
+                       "order.skip_statuses: (tombstone)",
+                       overwrites ? "PUT or PATCH" : "processor.body");
     if (http_path_fill(&h->path, a->message, a->order, out, e) < 0)
         return err_wrap(e, "processor.path");
     return 0;
 }
 
-/* Until the endpoint has accepted an order, the placeholder may simply be misspelt. */
-static void reject_unsent(const struct http *h, const struct attempt *a, const char *why,
+/* Until the endpoint has accepted an order, a placeholder or the filter may simply be misspelt. */
+static void reject_unsent(const struct http *h, uint64_t tag, bool is_tombstone, const char *why,
                           struct attempt_result *r)
 {
-    bool is_certain = h->has_accepted || !a->message->value;
+    bool is_certain = h->has_accepted || is_tombstone;
 
-    *r = (struct attempt_result){.tag = a->tag,
+    *r = (struct attempt_result){.tag = tag,
                                  .kind = ATTEMPT_REJECT,
                                  .hint = is_certain ? HINT_NONE : HINT_DOUBTFUL_REFUSAL,
                                  .reason = RECORD_PROCESS,
@@ -93,6 +100,19 @@ static void answer_unavailable(uint64_t tag, const char *why, struct attempt_res
     utf8_copy(r->text, sizeof(r->text), why);
 }
 
+static void queue_call(struct http *h, struct http_call *c, const struct order_facts *order)
+{
+    struct strbuf *copy = h->bodies.is_running ? &c->record : &c->body;
+
+    strbuf_reset(copy);
+    strbuf_add(copy, order->body, order->body_len);
+    if (h->bodies.is_running)
+        http_body_ask(h, c);
+    else
+        http_put(&h->asked, c);
+    h->has_asked = true;
+}
+
 static enum attempt_start start_call(struct http *h, const struct attempt *a,
                                      struct attempt_result *r)
 {
@@ -102,7 +122,7 @@ static enum attempt_start start_call(struct http *h, const struct attempt *a,
 
     if (make_path(h, a, &c->path, &why) < 0) {
         put_spare(h, c);
-        reject_unsent(h, a, why.text, r);
+        reject_unsent(h, a->tag, !a->message->value, why.text, r);
         return ATTEMPT_ANSWERED;
     }
     c->tag = a->tag;
@@ -116,14 +136,11 @@ static enum attempt_start start_call(struct http *h, const struct attempt *a,
     http_request_headers(a, h->overrides, &c->headers, &left_out);
     if (left_out.len > 0)
         log_omitted(h, c, left_out.data);
-    strbuf_reset(&c->body);
-    strbuf_add(&c->body, a->order->body, a->order->body_len);
     keep_text(&c->id, a->order->id);
     keep_text(&c->status, a->order->status);
     if (http_silence_is_outage(&h->silence))
         h->trial = c;
-    http_put(&h->asked, c);
-    h->has_asked = true;
+    queue_call(h, c, a->order);
     return ATTEMPT_TAKEN;
 }
 
@@ -132,7 +149,7 @@ static enum attempt_start start(void *self, const struct attempt *a, int64_t now
 {
     struct http *h = self;
 
-    if (h->trial)
+    if (h->trial || h->bodies.only_call)
         return ATTEMPT_FULL;
     if (http_silence_allows_request(&h->silence, now_ms))
         return start_call(h, a, r);
@@ -145,7 +162,7 @@ static void flush(void *self)
     struct http *h = self;
 
     if (h->has_asked)
-        wake_up(h->asked_fd);
+        wake_up(h->bodies.is_running ? h->bodies.wake_fd : h->asked_fd);
     h->has_asked = false;
 }
 
@@ -154,7 +171,12 @@ static void explain(struct http *h, const struct http_call *c, const struct http
 {
     h->echo.id = strbuf_text(&c->id);
     h->echo.status = strbuf_text(&c->status);
-    order_echo_read(&h->echo, strbuf_text(&c->body), c->body.len);
+    if (h->bodies.is_running) {
+        order_echo_read(&h->echo, strbuf_text(&c->record), c->record.len);
+        order_echo_add_body(&h->echo, strbuf_text(&c->body), c->body.len);
+    } else {
+        order_echo_read(&h->echo, strbuf_text(&c->body), c->body.len);
+    }
     http_explain(&c->answer, secrets, &h->echo, r);
 }
 
@@ -207,6 +229,18 @@ static void judge(struct http *h, const struct http_call *c, struct attempt_resu
                     "the endpoint has answered 431, so the request has none of " HTTP_OTHERS "*");
 }
 
+static void judge_without_body(const struct http *h, const struct http_call *c,
+                               struct attempt_result *r)
+{
+    if (c->body_result == BODY_NO_PROGRAM)
+        answer_unavailable(c->tag, c->answer.why, r);
+    else
+        reject_unsent(h, c->tag, false, c->answer.why, r);
+    if (c->body_result ==
+        BODY_FAILED) /* jq cuts the values that it quotes, so no mask finds them */
+        r->explanation.masked = r->logged = "processor.body: the filter fails for this order";
+}
+
 static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
 {
     struct http *h = self;
@@ -219,7 +253,10 @@ static int next_result(void *self, int64_t now_ms, struct attempt_result *r)
     h->judged = c;
     if (!c)
         return 0;
-    judge(h, c, r);
+    if (c->body_result == BODY_MADE)
+        judge(h, c, r);
+    else
+        judge_without_body(h, c, r);
     http_silence_note(&h->silence, r, now_ms);
     return 1;
 }
@@ -336,6 +373,8 @@ int http_check(const struct processor_options *o, struct err *e)
         rc = read_request_settings(o->settings, &path, &statuses, e);
     if (rc == 0)
         rc = check_files(o, e);
+    if (rc == 0 && *o->settings->body && body_filter_check(o->settings->body, e) < 0)
+        rc = err_wrap(e, "processor.body");
     http_path_release(&path);
     release_endpoint(&endpoint);
     return rc;
@@ -350,6 +389,7 @@ const char *http_library_version(void)
 
 static void release(struct http *h)
 {
+    http_body_close(h);
     http_client_close(h);
     while (h->newest) {
         struct http_call *c = h->newest;
@@ -358,6 +398,7 @@ static void release(struct http *h)
         strbuf_release(&c->headers);
         strbuf_release(&c->path);
         strbuf_release(&c->body);
+        strbuf_release(&c->record);
         strbuf_release(&c->answer.head);
         strbuf_release(&c->answer.body);
         strbuf_release(&c->answer.more);
@@ -396,7 +437,8 @@ struct http *http_open(const struct processor_options *options, struct processor
     if (http_client_open(h) < 0)
         rc = errno;
     if (open_endpoint(&h->endpoint, &h->o, e) == 0 &&
-        read_request_settings(options->settings, &h->path, &h->statuses, e) == 0) {
+        read_request_settings(options->settings, &h->path, &h->statuses, e) == 0 &&
+        http_body_open(h, e) == 0) {
         if (rc == 0)
             rc = pthread_create(&h->thread, NULL, http_client_run, h);
         if (rc == 0)

@@ -118,8 +118,8 @@ TEST(a_stop_leaves_the_backlog)
 static struct fake_answer reject_unsent(void *ctx, const struct attempt *a)
 {
     (void)ctx;
-    (void)a;
-    return (struct fake_answer){.kind = ATTEMPT_REJECT, .is_unsent = true};
+    return (struct fake_answer){
+        .kind = ATTEMPT_REJECT, .is_unsent = true, .later = a->message->offset % 2};
 }
 
 TEST(an_order_that_makes_no_request_uses_none_of_the_rate)

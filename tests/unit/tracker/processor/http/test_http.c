@@ -175,6 +175,7 @@ static int set_up(void **state)
         .key_file = "",
         .method = "POST",
         .path = "",
+        .body = "",
         .statuses = "",
         .proxy = "",
         .max_rate = "",
@@ -972,6 +973,49 @@ TEST(a_refused_tunnel_is_an_outage_and_no_lost_request)
     assert_false(r.is_alone || r.has_lost_request);
     assert_non_null(strstr(r.text, "processor.proxy"));
     assert_memory_equal(f->endpoint.request, "CONNECT ", 8);
+}
+
+/* ---- processor.body ---- */
+
+TEST(the_flow_does_not_wait_for_a_filter_and_with_a_rate_no_calls_pile_up_behind_it)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    f->settings.body = "until(false; .)";
+    f->settings.max_rate = "5/s";
+    open_endpoint(f, OK_ANSWER);
+    open_http(f);
+    ask(f, 1);
+    assert_int_equal(offer(f, 2, &r), ATTEMPT_FULL);
+    wait_result(f, &r);
+    assert_true(r.is_unsent);
+    assert_int_equal(r.hint, HINT_DOUBTFUL_REFUSAL);
+    assert_int_equal(f->port.next_result(f->port.self, 0, &r), 0);
+    assert_non_null(strstr(start_unsent(f, NULL).text, "not sent with processor.body"));
+    ask(f, 2);
+    f->port.flush(f->port.self);
+    assert_int_equal(f->endpoint.connections, 0);
+}
+
+TEST(the_log_does_not_get_a_text_that_only_the_body_has)
+{
+    static char *const filters[] = {"{to: \"ANN LEE\"}", "\"to=ANN%20LEE&b=}\"",
+                                    "\"<to>ANN LEE</to>}\""};
+    struct fixture *f = *state;
+    struct attempt_result r;
+
+    f->endpoint.request_end = "}";
+    f->settings.max_rate = "1000/s";
+    open_endpoint(f, "HTTP/1.1 422 No\r\n\r\nwe do not know ANN LEE");
+    for (size_t i = 0; i < sizeof(filters) / sizeof(*filters); i++) {
+        http_close(f->http);
+        f->settings.body = filters[i];
+        open_http(f);
+        ask(f, 1);
+        wait_result(f, &r);
+        assert_string_equal(r.logged, "answered 422: we do not know #");
+    }
 }
 
 /* ---- no_answer: reject ---- */

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <stddef.h>
+
+#include "base/err.h"
+#include "base/strbuf.h"
+#include "tracker/processor/http/jq_process.h"
+
+/* processor.body: a jq filter that makes the body of a request from the JSON of a record. The
+ * functions wait for jq. Their errors do not name the setting. Needs no libcurl. */
+
+/* Begin with `= {0}`. */
+struct body_filter {
+    struct strbuf program; /* the path of jq or gojq */
+    struct strbuf script;  /* the user's filter, and ours around it */
+    struct jq_process process;
+};
+
+enum body_result {
+    BODY_MADE,
+    BODY_UNUSABLE,   /* a wrong result, or a limit; the error quotes nothing of the order */
+    BODY_FAILED,     /* the error is jq's own, and may quote the order */
+    BODY_NO_PROGRAM, /* that is not about the order */
+};
+
+/* Chooses the program, and leaves no process running. Returns 0, or -1 with ERR_USAGE if PATH has
+ * no usable one. Release `f` in both cases. */
+int body_filter_init(struct body_filter *f, const char *filter, struct err *e);
+void body_filter_release(struct body_filter *f);
+
+/* Returns 0, or -1 with ERR_USAGE if there is no usable program, or it does not accept the filter. */
+int body_filter_check(const char *filter, struct err *e);
+
+/* `record` is valid JSON. Replaces the text of `body`, or fills `e`. */
+enum body_result body_filter_apply(struct body_filter *f, const char *record, size_t len,
+                                   struct strbuf *body, struct err *e);

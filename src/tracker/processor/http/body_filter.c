@@ -1,0 +1,193 @@
+/* One process serves all orders, one after the other, so a failure always belongs to one order:
+ *
+ *   tracker   820982911946154508     The first line. jq 1.6 would change such an id.
+ *   jq        820982911946154508
+ *   tracker   [RECORD]
+ *   jq        TEXT and a letter      B: the body, U: why the result is unusable, E: jq's error */
+
+#include "tracker/processor/http/body_filter.h"
+
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/json_reader.h"
+#include "base/utf8.h"
+#include "tracker/processor/answer/answer_text.h"
+
+#define LONG_NUMBER   "820982911946154508"
+#define PROCESSES_MAX 2   /* for one order; the first may have ended for another reason */
+#define ERROR_MAX     256 /* bytes */
+
+static const char before_filter[] =
+    "def _refuse(f): error(f + \" cannot be used, since each attempt must have the same body\");"
+    "def now: _refuse(\"now\");"
+    "def input: _refuse(\"input\");"
+    "def inputs: _refuse(\"inputs\");"
+    "def env: {};"
+    "def _body: {} as $ENV | (";
+
+/* The line breaks end a comment, also one that ends with a backslash. */
+static const char after_filter[] =
+    "\n\n);"
+    "def _unusable: . + \" (allowed: an object, a list, or a text that is not empty)U\";"
+    "def _judge:"
+    "  if type == \"object\" or type == \"array\" then tojson + \"B\""
+    "  elif . == \"\" then \"an empty text\" | _unusable"
+    "  elif type == \"string\" then . + \"B\""
+    "  elif . == null then \"null\" | _unusable"
+    "  else \"a \" + type | _unusable end;"
+    "def _reply: [limit(2; _body)] |"
+    "  if length == 1 then .[0] | _judge"
+    "  elif length == 0 then \"no value; to leave events out, set order.skip_statusesU\""
+    "  else \"several values; for a list, write [ ] around themU\" end;"
+    "if type == \"number\" then tojson else try (.[0] | _reply) catch (tostring + \"E\") end"
+    "| \"\\(utf8bytelength)\\n\" + .";
+
+/* ---- the program ---- */
+
+static void set_script(struct body_filter *f, const char *filter)
+{
+    strbuf_reset(&f->script);
+    strbuf_addf(&f->script, "%s%s%s", before_filter, filter, after_filter);
+}
+
+static int start(struct body_filter *f, struct err *e)
+{
+    LOCAL_STRBUF reply = {0};
+
+    if (jq_process_start(&f->process, f->program.data, f->script.data, e) < 0)
+        return -1;
+    if (jq_process_ask(&f->process, LONG_NUMBER "\n", &reply) != JQ_REPLIED)
+        return err_set(e, ERR_RUNTIME, "%s does not start", f->program.data);
+    if (strcmp(reply.data, LONG_NUMBER) == 0)
+        return 0;
+    jq_process_release(&f->process);
+    return err_set(e, ERR_RUNTIME, "%s changes long numbers, such as ids", f->program.data);
+}
+
+static bool find_in_path(const char *name, struct strbuf *path)
+{
+    const char *rest = getenv("PATH");
+
+    for (rest = rest ? rest : "/usr/local/bin:/usr/bin:/bin"; *rest; rest += strspn(rest, ":")) {
+        size_t len = strcspn(rest, ":");
+
+        strbuf_reset(path);
+        strbuf_addf(path, "%.*s/%s", (int)len, rest, name);
+        if (len > 0 && access(path->data, X_OK) == 0)
+            return true;
+        rest += len;
+    }
+    return false;
+}
+
+int body_filter_init(struct body_filter *f, const char *filter, struct err *e)
+{
+    static const char *const names[] = {"jq", "gojq"};
+    struct err why = {.text = "PATH has neither"};
+
+    set_script(f, ".");
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+        if (!find_in_path(names[i], &f->program) || start(f, &why) < 0)
+            continue;
+        jq_process_release(&f->process);
+        set_script(f, filter);
+        return 0;
+    }
+    return err_set(e, ERR_USAGE,
+                   "needs jq 1.7 or newer, or gojq, but %s; on Debian, run: apt-get install gojq",
+                   why.text);
+}
+
+void body_filter_release(struct body_filter *f)
+{
+    jq_process_release(&f->process);
+    strbuf_release(&f->program);
+    strbuf_release(&f->script);
+}
+
+/* ---- the filter ---- */
+
+/* Within our script, an error would quote that script, and a stray parenthesis might pass. */
+static int compile_alone(struct body_filter *f, const char *filter, struct err *e)
+{
+    LOCAL_STRBUF script = {0}, reply = {0}, line = {0};
+
+    strbuf_addf(&script, " %s", filter); /* a minus at its beginning would make it an option */
+    if (jq_process_start(&f->process, f->program.data, script.data, e) < 0)
+        return -1;
+    jq_process_ask(&f->process, NULL, &reply);
+    if (f->process.errors.len == 0)
+        return 0;
+    answer_text_add_line(&line, f->process.errors.data, f->process.errors.len, false);
+    return err_set(e, ERR_USAGE, "%s", strbuf_text(&line));
+}
+
+int body_filter_check(const char *filter, struct err *e)
+{
+    struct body_filter f = {0};
+    int rc = body_filter_init(&f, filter, e);
+
+    if (rc == 0)
+        rc = compile_alone(&f, filter, e);
+    if (rc == 0 && start(&f, NULL) < 0)
+        rc = err_set(e, ERR_USAGE, "must be one jq filter, without import or include");
+    body_filter_release(&f);
+    return rc;
+}
+
+/* ---- an order ---- */
+
+static enum body_result read_reply(struct strbuf *reply, struct err *e)
+{
+    size_t len = reply->len > 0 ? reply->len - 1 : 0;
+    char letter = reply->data[len];
+    LOCAL_STRBUF line = {0};
+
+    strbuf_cut(reply, len);
+    if (letter == 'B')
+        return BODY_MADE;
+    printable_add(&line, reply->data, len, ERROR_MAX);
+    err_set(e, ERR_RUNTIME, "%s%s", letter == 'U' ? "the filter gives " : "", strbuf_text(&line));
+    return letter == 'U' ? BODY_UNUSABLE : BODY_FAILED;
+}
+
+static enum body_result judge(enum jq_end end, struct strbuf *reply, struct err *e)
+{
+    switch (end) {
+    case JQ_REPLIED:
+        return read_reply(reply, e);
+    case JQ_ENDED:
+        err_set(e, ERR_RUNTIME,
+                "jq has ended twice at this order; the filter may need more than %d MiB",
+                JQ_MEMORY_MIB);
+        break;
+    case JQ_TOO_SLOW:
+        err_set(e, ERR_RUNTIME, "the filter needs more than %d ms of CPU time", JQ_CPU_MS);
+        break;
+    case JQ_TOO_LONG:
+        err_set(e, ERR_RUNTIME, "the filter gives more than %d MiB", JQ_REPLY_MIB);
+        break;
+    }
+    strbuf_release(reply);
+    return BODY_UNUSABLE;
+}
+
+enum body_result body_filter_apply(struct body_filter *f, const char *record, size_t len,
+                                   struct strbuf *body, struct err *e)
+{
+    LOCAL_STRBUF line = {0};
+    enum jq_end end = JQ_ENDED;
+
+    strbuf_addc(&line, '[');
+    json_minify(record, len, &line); /* jq would end at half an emoji */
+    strbuf_adds(&line, "]\n");
+    for (int i = 0; i < PROCESSES_MAX && end == JQ_ENDED; i++) {
+        if (f->process.pid == 0 && start(f, e) < 0)
+            return BODY_NO_PROGRAM;
+        end = jq_process_ask(&f->process, line.data, body);
+    }
+    return judge(end, body, e);
+}
