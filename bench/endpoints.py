@@ -1,6 +1,6 @@
 """Compares the tracker at its default settings with a bare consumer in Go, for endpoints that answer at different speeds.
 
-The tracker also runs with retry.keep_trying, with the settings for an existing API, and with processor.max_rate.
+The tracker also runs with retry.keep_trying, with the settings for an existing API, with a filter, and with processor.max_rate.
 The consumer and the endpoint are in go/. The key of an order is its id, so no order waits for another one.
 """
 
@@ -8,6 +8,7 @@ import contextlib
 import functools
 import json
 import os
+import re
 from collections.abc import Callable, Iterator
 from datetime import datetime
 from typing import TYPE_CHECKING, NamedTuple
@@ -25,9 +26,12 @@ GROUP = "endpoints"
 TRACKER = "tracker"
 TRYING = "tracker with retry.keep_trying"
 API = "tracker with a token, a path and statuses"
+FILTERED = "tracker with processor.body"
 LIMITED = "tracker with processor.max_rate"
 RELEASED = "released tracker"
 GO = "Go consumer"
+FILTER = """{number: .order_id, customer: .customer_info.customer_id,
+  lines: [.items[] | {type: "Item", sku: .item_id, quantity, price: .unit_price}]}"""
 BUILD_SECONDS = 600  # the first build downloads the client of Kafka
 
 
@@ -109,6 +113,12 @@ def api_tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Jo
     return job
 
 
+def filtered_tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
+    job = tracker(bench, folder, endpoint, url)
+    job.argv.append(f"-sprocessor.body={FILTER}")
+    return job
+
+
 def limited_tracker(rate: int, bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
     job = tracker(bench, folder, endpoint, url)
     job.argv.append(f"-sprocessor.max_rate={rate}/s")
@@ -167,8 +177,11 @@ def endpoints(bench: "Bench") -> None:
     if os.environ.get("RELEASED"):
         contenders[RELEASED] = released_tracker
     runs = [(endpoint, name, contender) for endpoint in ENDPOINTS
-            for name, contender in (contenders | ({API: api_tracker} if endpoint in QUICK else {})).items()]
+            for name, contender in (contenders | ({API: api_tracker, FILTERED: filtered_tracker} if endpoint in QUICK else {})).items()]
     runs += [(endpoint, LIMITED, functools.partial(limited_tracker, rate)) for rate, endpoint in RATES.items()]
+    runs = [(endpoint, name, contender) for endpoint, name, contender in runs if re.search(os.environ.get("ROWS", ""), endpoint.row(name))]
+    if not runs:
+        raise Failed("ROWS matches no row")
     rows = []
     for endpoint, name, contender in runs:
         fill(bench, endpoint)

@@ -144,6 +144,8 @@ GOALS = [
        +1, 0.95, "{:.2f}") for endpoint in endpoints.ENDPOINTS),
     *((f"a token, a path and statuses, endpoint {endpoint.name}, of the rate without them",
        against_default_settings(endpoint, endpoints.API), +1, 0.95, "{:.2f}") for endpoint in endpoints.QUICK),
+    ("processor.body, endpoint 20 ms, of the rate without it", against_default_settings(endpoints.STEADY, endpoints.FILTERED),
+     +1, 0.9, "{:.2f}"),
     *((f"processor.max_rate of {rate}/s, the share that is used", used_of(rate), +1, 0.9, "{:.2f}") for rate in (5, 100)),
     ("p99 to durable line at 1,000 a second, ms", value("latency", "1,000 a second", "p99_ms"), -1,
      FSYNC_INTERVAL_MS + 20, "{:.0f}"),
