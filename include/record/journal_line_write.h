@@ -38,6 +38,7 @@ struct record_line {
     int64_t latency_ms;
     int64_t
         next_attempt_ms; /* of a deferred record: the end of a long wait that was asked for, or 0 */
+    bool may_be_booked;  /* likewise: the handler may have done the work in one of the attempts */
     const char *dlq_topic; /* NULL unless dead-lettered */
     int32_t dlq_partition;
     int64_t dlq_offset;
@@ -82,6 +83,7 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_SINCE, "since") \
     ROW(JOURNAL_KEY_UNTIL, "until") \
     ROW(JOURNAL_KEY_NEXT_ATTEMPT, "next_attempt") \
+    ROW(JOURNAL_KEY_MAY_BE_BOOKED, "may_be_booked") \
     ROW(JOURNAL_KEY_RECREATED, "recreated") \
     ROW(JOURNAL_KEY_SIZE, "message_size") \
     ROW(JOURNAL_KEY_DESERIALIZED, "deserialized") \

@@ -27,6 +27,7 @@ struct retrying_order {
     const char *currency;        /* may be "" */
     int64_t records;             /* all deferred ones of the order */
     int64_t since_ms, until_ms, next_attempt_ms; /* see struct fact_detail */
+    bool may_be_booked;                          /* any of its deferred records */
 };
 
 /* Returns the first deferred record that has failed, or else the first one, or NULL. */

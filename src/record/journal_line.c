@@ -181,6 +181,7 @@ static void read_deferred(struct journal_line *line,
     line->since_ms = MAX(time_or(&found[JOURNAL_KEY_SINCE], line->timestamp_ms), 0);
     line->until_ms = time_or(&found[JOURNAL_KEY_UNTIL], -1);
     line->next_attempt_ms = time_or(&found[JOURNAL_KEY_NEXT_ATTEMPT], 0);
+    line->may_be_booked = found[JOURNAL_KEY_MAY_BE_BOOKED].kind == JSON_TRUE;
 }
 
 #define SHORT_KEY 8 /* as base64; it could be taken for the id of another order */

@@ -272,6 +272,8 @@ void journal_line_write_deferred(const struct record_line *r, int64_t since_ms, 
         json_time(&w, KEY(UNTIL), until_ms);
     if (r->next_attempt_ms > 0)
         json_time(&w, KEY(NEXT_ATTEMPT), r->next_attempt_ms);
+    if (r->may_be_booked)
+        json_bool(&w, KEY(MAY_BE_BOOKED), true);
     write_received(&w, r);
     write_result(&w, &open);
     journal_line_write_payload(&w, r);

@@ -99,11 +99,14 @@ static bool has_ended(const struct fact *deferred, const struct lines *all)
 }
 
 /* A tracker that takes a record over does not know its error yet, but may have another limit. It
- * does not keep a wait that the handler has asked for. */
+ * does not keep a wait that the handler has asked for, and does not know of an attempt without an answer. */
 static struct fact *join_repeat(struct story *s, struct fact *before, struct fact *repeat)
 {
+    unsigned doubt = (before->flags | repeat->flags) & FACT_MAY_BE_BOOKED;
     struct fact_detail *detail;
 
+    before->flags |= doubt;
+    repeat->flags |= doubt;
     if (fact_is(repeat, FACT_IS_WATCHED) && !fact_is(before, FACT_IS_WATCHED))
         return before; /* a watcher knows less */
     if (fact_is(repeat, FACT_IS_WATCHED) && before->detail->error && !repeat->detail->error)
@@ -253,7 +256,9 @@ bool story_retrying_order(const struct story *s, struct arena *arena, struct ret
                                    .until_ms = f->detail->until_ms,
                                    .next_attempt_ms = f->detail->next_attempt_ms};
     take_cause(out, f, arena);
-    ARRAY_EACH (each, &s->facts)
+    ARRAY_EACH (each, &s->facts) {
         out->records += is_deferred(*each);
+        out->may_be_booked |= fact_is(*each, FACT_MAY_BE_BOOKED);
+    }
     return true;
 }

@@ -78,6 +78,7 @@ void tracked_write(const struct tracked_event *e)
                                .error = e->error,
                                .explanation = {.summary = e->summary, .masked = e->masked},
                                .next_attempt_ms = e->next_attempt_ms,
+                               .may_be_booked = e->may_be_booked,
                                .assumed = e->assumed,
                                .processor = "http",
                                .processor_ms = -1,

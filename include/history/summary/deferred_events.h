@@ -33,6 +33,7 @@ struct deferred_event {
     const char *cause;   /* of that text, as the inbox and --summary have it */
 
     int64_t since_ms, until_ms, next_attempt_ms; /* see struct fact_detail */
+    bool may_be_booked;
 
     /* The events that only wait, and whose key has this one as its first deferred event. They may
      * be of other orders. `behind` is the next to go to the handler, and its `next` the one after

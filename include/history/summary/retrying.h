@@ -16,7 +16,8 @@
 /* Some retrying orders. */
 struct retrying_sum {
     int64_t orders, records;
-    int64_t expired; /* orders whose time has passed: see retrying_is_expired */
+    int64_t expired;       /* orders whose time has passed: see retrying_is_expired */
+    int64_t may_be_booked; /* orders */
     struct money_sum value;
     int64_t first_ms, latest_ms; /* when the first and the latest of them began */
     int64_t until_ms; /* when the next one will be given up; 0: not known, or all are expired */

@@ -6,6 +6,9 @@
 
 /* What the monitor says about retrying orders, in the inbox and in the story of an order. Pure. */
 
+#define RETRYING_MAY_BE_BOOKED \
+    "may be booked: a request had no final answer, so the handler may have stored it"
+
 /* The entries of the inbox, each with an empty line after it. */
 void retrying_report_causes(const struct inbox *box, int (*offset_at)(int64_t ms),
                             struct strbuf *out);

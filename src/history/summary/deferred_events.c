@@ -98,6 +98,7 @@ void deferred_events_add(struct deferred_events *all, const struct story *story,
         .since_ms = f->detail->since_ms,
         .until_ms = f->detail->until_ms,
         .next_attempt_ms = f->detail->next_attempt_ms,
+        .may_be_booked = fact_is(f, FACT_MAY_BE_BOOKED),
         .log = f->log->number,
         .key = f->key ? f->key : stable_hash(0, story->key, strlen(story->key)),
         .turn = turn_of(f)};

@@ -29,6 +29,7 @@ static void add_to_sum(struct retrying_sum *sum, const struct retrying_order *o,
     sum->first_ms = sum->orders > 0 ? MIN(sum->first_ms, o->since_ms) : o->since_ms;
     sum->latest_ms = MAX(sum->latest_ms, o->since_ms);
     sum->orders++;
+    sum->may_be_booked += o->may_be_booked;
     sum->records += o->records;
     money_sum_add(&sum->value, money_of(o->total, o->currency), arena);
     if (retrying_is_expired(o->until_ms, now_ms))

@@ -47,7 +47,8 @@ export function retryingSince({ since, summary, title }) {
  */
 export function failureRemark(retry, label = '') {
   const next = nextAttempt(retry);
-  return [badge('warn', 'retrying'), ' ', soft(label && `${label}: `, retry.title ?? retry.summary, next && ` (${next})`)];
+  return [badge('warn', retry.may_be_booked ? 'retrying, may be booked' : 'retrying'), ' ',
+    soft(label && `${label}: `, retry.title ?? retry.summary, next && ` (${next})`)];
 }
 
 /**
@@ -71,11 +72,20 @@ export function retryCard({ retry, error, message, group }) {
     h('div.head', null, h('h2', null, 'Retrying'), h('p', null, retry.record)),
     h('p', null, h('strong', null, retry.title ?? retry.summary)),
     nextAttempt(retry) && h('p', null, withStop(`The handler has asked for a wait: ${nextAttempt(retry)}`)),
+    retry.may_be_booked && h('p', null, 'The order may be booked: a request had no final answer, so the handler may have stored it.'),
     h('p', null, ending(retry)),
     error && error !== retry.summary && fold('The whole error', h('pre', null, saidOnce(error))),
     message === undefined ? h('p.blind', null, 'The record is shown only if monitor.show_message is set, and the journal has it.')
       : fold('The record', h('pre', null, indented(message))),
     retry.detail && fold('The detail', h('pre', null, saidOnce(retry.detail))));
+}
+
+/**
+ * @param {RetryingCause} cause
+ * @returns {Child}
+ */
+function mayBeBooked({ may_be_booked: orders }) {
+  return orders && h('div.soft', null, `${number(orders)} may be booked, since a request had no final answer`);
 }
 
 /**
@@ -116,7 +126,8 @@ export function retryingCard(shop, rows = Infinity) {
   const list = (/** @type {RetryingCause} */ c) => address({ orders: true, retrying: c.key });
   return card('retrying', 'Retrying by cause', link(address({ orders: true, retrying: true }), soFar(shop, plural(all.orders, 'order'))),
     table([
-      { title: 'Cause', kind: 'long', cell: (c) => [link(list(c), c.title ?? c.cause), postponed(c), ...commonLines(c.common, list(c))] },
+      { title: 'Cause', kind: 'long', cell: (c) => [link(list(c), c.title ?? c.cause), mayBeBooked(c), postponed(c),
+        ...commonLines(c.common, list(c))] },
       { title: 'Orders', kind: 'number.named', cell: (c) => countLink(list(c), c.orders) },
       { title: 'Value', kind: 'number.named', cell: (c) => roughSum(c.value) },
       { title: 'First is given up at', kind: 'time.named', cell: (c) => c.until && time(c.until) },

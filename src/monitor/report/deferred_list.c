@@ -135,6 +135,8 @@ void deferred_list_text(const struct deferred_events *all, bool is_narrowed, int
 
     ARRAY_EACH (d, &all->failing) {
         add_head(*d, names_groups, out);
+        if ((*d)->may_be_booked)
+            strbuf_adds(out, "    " RETRYING_MAY_BE_BOOKED "\n");
         add_times(*d, now_ms, offset_at, out);
         if (!(*d)->behind)
             continue;
@@ -166,6 +168,8 @@ static void put_event(struct json_writer *w, const struct deferred_event *d, int
     json_known_time(w, "since", d->since_ms);
     json_known_time(w, "until", d->until_ms);
     json_known_time(w, "next_attempt", retrying_next_attempt_ms(d->next_attempt_ms, now_ms));
+    if (d->may_be_booked)
+        json_bool(w, "may_be_booked", true);
     json_text(w, "customer", d->customer);
     money_report_put_in(w, "total", d->total, d->currency);
     json_text(w, "currency", *d->currency ? d->currency : NULL);

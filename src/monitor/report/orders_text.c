@@ -260,6 +260,8 @@ void orders_text_add_order(const struct list_row *order, int64_t now_ms, int utc
                 order->refusal ? "   refused" : "");
     if (order->retrying)
         strbuf_adds(&line, "   retrying");
+    if (order->retrying && order->retrying->may_be_booked)
+        strbuf_adds(&line, ", may be booked");
     if (order->retrying && order->retrying->next_attempt_ms)
         strbuf_addf(
             &line, ", %s",

@@ -95,6 +95,9 @@ void retrying_report_cause(const struct inbox *box, const struct retrying_cause 
     strbuf_addc(out, '\n');
     money_report_text(&c->sum.value, &text);
     refusal_report_row(out, "value", strbuf_text(&text));
+    if (c->sum.may_be_booked > 0)
+        strbuf_addf(out, "    warning     %" PRId64 " " RETRYING_MAY_BE_BOOKED "\n",
+                    c->sum.may_be_booked);
     add_times(&c->sum, offset_at, out);
     add_postponed(&c->sum, r->now_ms, offset_at, out);
     retrying_find_common(r, c, &common);
@@ -137,6 +140,8 @@ static void put_sum(struct json_writer *w, const struct retrying_sum *sum)
     json_known_time(w, "since", sum->first_ms);
     json_known_time(w, "until", sum->until_ms);
     json_int(w, "postponed", sum->postponed);
+    if (sum->may_be_booked > 0)
+        json_int(w, "may_be_booked", sum->may_be_booked);
     json_known_time(w, "next_attempt", sum->next_attempt_ms);
 }
 
@@ -212,6 +217,8 @@ void retrying_report_put_order(struct json_writer *w, const struct retrying_orde
     if (!o)
         return;
     json_begin_object(w, "retry");
+    if (o->may_be_booked)
+        json_bool(w, "may_be_booked", true);
     put_retry(w, o->place, o->wording, o->since_ms, o->until_ms, o->next_attempt_ms);
     put_title(w, o->wording, o->answer);
     json_text(w, "status", o->status);
@@ -232,6 +239,8 @@ void retrying_report_put_event(struct json_writer *w, const struct fact *f, int6
     put_title(w, retrying_summary(f), f->detail->error);
     json_text(w, "waits_for",
               f->waits_for ? record_place_text(place, fact_place(f->waits_for)) : NULL);
+    if (fact_is(f, FACT_MAY_BE_BOOKED))
+        json_bool(w, "may_be_booked", true);
     if (shows_messages && detail->kind == JSON_STRING)
         json_raw(w, "detail", detail->text - 1, detail->len + 2);
     json_end_object(w);
@@ -267,6 +276,8 @@ static void add_deferred(const struct fact *f, int64_t now_ms, int (*offset_at)(
     strbuf_adds(out, ": ");
     printable_adds(out, strbuf_text(&title));
     strbuf_addc(out, '\n');
+    if (fact_is(f, FACT_MAY_BE_BOOKED))
+        strbuf_adds(out, "    warning     " RETRYING_MAY_BE_BOOKED "\n");
     add_end(f->detail, now_ms, offset_at, out);
     refusal_report_evidence(f, retrying_summary(f), f->detail->error, is_on_screen, out);
 }

@@ -253,6 +253,21 @@ END
   [ "$(jq -s 'map(.attempts_total) | add' "$journal")" -eq "$(wc -l <requests)" ]
 }
 
+@test "the lists say that a retrying order may be booked if one of its requests had no answer" {
+  make_topics 1
+  produce -n 2
+  answer_with '[{"offset": 0, "attempt": 1, "status": 504}, {"status": 500}]'
+  start_endpoint 0
+  use_endpoint
+  drain -s retry.keep_trying=1h
+  matches_schema journal <"$journal"
+  [ "$("$ROOT/bin/monitor" --retrying | grep -c 'may be booked')" -eq 1 ]
+  [ "$("$ROOT/bin/monitor" orders --open | grep -c 'retrying, may be booked')" -eq 1 ]
+  [ "$("$ROOT/bin/monitor" --retrying --json | grep -c '"may_be_booked":true')" -eq 1 ]
+  "$ROOT/bin/monitor" --json | jq -ce 'select(.retrying_orders.may_be_booked == 1)' >report
+  matches_schema monitor <report
+}
+
 @test "with no_answer: reject, an order without an answer is sent once, and is a dead letter that may be booked" {
   make_topics 1
   produce -n 5

@@ -251,6 +251,25 @@ TEST(a_long_wait_is_shown_until_it_ends_or_a_later_line_lacks_it)
     }
 }
 
+TEST(an_order_that_may_be_booked_stays_so_after_a_takeover_and_another_error)
+{
+    struct tracked_event e = DEFERRED("A", "paid", .error = DOWN);
+
+    EACH_VIEW(i)
+    {
+        assert_lacks(views[i](), "booked");
+    }
+    e.may_be_booked = true;
+    again(e, "no answer", UNTIL);
+    e.may_be_booked = false;
+    again(e, NULL, UNTIL);
+    again(e, DOWN, UNTIL);
+    assert_has(inbox_text(), "1 may be booked");
+    assert_has(history_text(), "may be booked");
+    assert_has(history_json(), "\"may_be_booked\":true");
+    assert_has(list_json(), "\"may_be_booked\":true");
+}
+
 TEST(a_next_attempt_on_another_day_has_its_date)
 {
     DEFERRED("A", "paid", .error = DOWN, .next_attempt_ms = SHOP_START_MS + MINUTES(900));

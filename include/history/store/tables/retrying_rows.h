@@ -12,7 +12,7 @@ void retrying_rows_remove(struct store *s, int64_t order);
 /* Reads these columns of the table `retrying_rows`. The texts last until the next row. */
 #define RETRYING_COLUMNS                                                                        \
     "id, place, status, cause, wording, total, currency, records, since_ms, until_ms, answer, " \
-    "customer, next_attempt_ms"
+    "customer, next_attempt_ms, may_be_booked"
 struct retrying_order retrying_rows_read(struct db_rows *rows);
 
 /* Returns a copy in the arena, or NULL if the order is not retrying. It has no next attempt that is

@@ -24,11 +24,11 @@ void retrying_rows_save(struct store *s, int64_t order, const struct story *stor
     }
     if (story_retrying_order(story, &arena, &o))
         db_run(&s->db,
-               "REPLACE INTO retrying_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+               "REPLACE INTO retrying_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
                DB_INT(order), DB_TEXT(o.id), DB_TEXT(o.place), DB_TEXT(o.status), DB_TEXT(o.cause),
                DB_TEXT(o.wording), DB_REAL(o.total), DB_TEXT(o.currency), DB_INT(o.records),
                DB_INT(o.since_ms), DB_INT(o.until_ms), DB_TEXT(o.answer), DB_TEXT(o.customer),
-               DB_INT(o.next_attempt_ms));
+               DB_INT(o.next_attempt_ms), DB_INT(o.may_be_booked));
     arena_release(&arena);
 }
 
@@ -61,6 +61,7 @@ struct retrying_order retrying_rows_read(struct db_rows *rows)
     o.answer = db_text(rows);
     o.customer = db_text(rows);
     o.next_attempt_ms = db_int(rows);
+    o.may_be_booked = db_int(rows) != 0;
     return o;
 }
 
