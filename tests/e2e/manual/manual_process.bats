@@ -67,7 +67,7 @@ drain() {
   [ "$(grep -c '"receipt":"booked ' tracker.events)" -eq 3 ]
 }
 
-@test "handlers.md: an existing API is the handler" {
+@test "existing-api.md: each recipe stores its order in a real API" {
   "$ROOT/tests/support/npm_install.sh" "$ROOT/tests/e2e/processor/api"
   port=$(random_free_port)
   unset KAFKA_TOPIC DLQ_TOPIC KAFKA_CONSUMER_GROUP
@@ -75,10 +75,17 @@ drain() {
   replaces 'npx --yes json-server@0.17.4' "$ROOT/tests/e2e/processor/api/node_modules/.bin/json-server"
   keeps_running 'npx *'
   before '*--preflight' "wait_for curl -so /dev/null http://127.0.0.1:$port/orders"
-  prints '*--preflight' "a recent order would go to PATCH http://127.0.0.1:$port/orders/100"
-  prints 'curl *' '"status": "paid"'
+  prints '*erp.yaml --preflight' "a recent order would go to PATCH http://127.0.0.1:$port/orders/100"
+  has_status() { [ "$(curl -sS "http://127.0.0.1:$port/orders/1001" | jq -c .)" = "{\"id\":\"1001\",\"status\":\"$1\"}" ]; }
+  before 'cat >changes.yaml*' 'has_status paid'
+  before 'cat >cloud.yaml*' 'has_status packed'
+  before 'cat >sales.yaml*' 'has_status shipped'
+  prints '*sales.yaml --preflight' '"article":"#","quantity":2'
+  prints 'curl */sales' '"number": "820982911946154508"'
+  prints 'curl */sales' '"article": "LAMP-9"'
+  prints 'curl */payments' '"cents": "1999",.*"email": "buyer[+]7@example.com"'
   prints '*refused' '1002.*answered 404'
-  follow docs/handlers.md 'Use an API that exists already'
+  follow docs/existing-api.md
 }
 
 # refuse_orders: fills the inbox that the guide shows. Afterwards, the handler knows the product LAMP-9.
