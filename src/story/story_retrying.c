@@ -99,7 +99,8 @@ static bool has_ended(const struct fact *deferred, const struct lines *all)
 }
 
 /* A tracker that takes a record over does not know its error yet, but may have another limit. It
- * does not keep a wait that the handler has asked for, and does not know of an attempt without an answer. */
+ * does not keep a wait that the handler has asked for, and does not know of an attempt without an
+ * answer. */
 static struct fact *join_repeat(struct story *s, struct fact *before, struct fact *repeat)
 {
     unsigned doubt = (before->flags | repeat->flags) & FACT_MAY_BE_BOOKED;

@@ -3,9 +3,9 @@
 #include "base/strbuf.h"
 #include "order/order_format.h"
 
-/* Shows what processor.body makes of an order, without the texts of its customer. A filter can change
- * such a text, so each word is replaced by # unless it is the id, the status, or a word of the filter.
- * Numbers and the names of members stay. The result is not safe to print. Pure. */
+/* Shows what processor.body makes of an order, without the texts of its customer. A filter can
+ * change such a text, so each word is replaced by # unless it is the id, the status, or a word of
+ * the filter. Numbers and the names of members stay. The result is not safe to print. Pure. */
 
 #define BODY_SAMPLE_MAX 1600 /* bytes; a sample ends soon after that */
 #define BODY_MAX_DEPTH  200

@@ -122,9 +122,10 @@ static void try_order(struct body_survey *s, const struct order_facts *order)
     const struct body_source source = {s->text, order};
     LOCAL_STRBUF body = {0};
     struct err why;
-    enum body_result result =
-        body_filter_apply(&s->filter, order->body, order->body_len, &body, &why);
+    enum body_result result;
 
+    body_filter_add(&s->filter, order->body, order->body_len);
+    result = body_filter_take(&s->filter, &body, &why);
     s->orders++;
     if (result == BODY_MADE) {
         strbuf_reset(&s->sample);

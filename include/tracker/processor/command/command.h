@@ -6,8 +6,8 @@
 
 /* A processor that sends each order to the user's own program. It runs several workers, that is,
  * processes of the same command. A worker reads requests from its standard input and writes answers
- * to its standard output, one JSON object per line (tracker/processor/command/exchange.h). All records with
- * the same key go to the same worker.
+ * to its standard output, one JSON object per line (tracker/processor/command/exchange.h). All
+ * records with the same key go to the same worker.
  *
  * The time limit of an attempt starts when its worker has answered all earlier requests. So if the
  * worker handles one order at a time, the orders that wait do not time out. */

@@ -14,6 +14,8 @@ struct body_filter {
     struct strbuf program; /* the path of jq or gojq */
     struct strbuf script;  /* the user's filter, and ours around it */
     struct jq_process process;
+    struct strbuf lines;   /* of the records whose results are not taken yet */
+    unsigned added, taken; /* all records so far */
 };
 
 enum body_result {
@@ -28,9 +30,14 @@ enum body_result {
 int body_filter_init(struct body_filter *f, const char *filter, struct err *e);
 void body_filter_release(struct body_filter *f);
 
-/* Returns 0, or -1 with ERR_USAGE if there is no usable program, or it does not accept the filter. */
+/* Returns 0, or -1 with ERR_USAGE if there is no usable program, or it does not accept the
+ * filter. */
 int body_filter_check(const char *filter, struct err *e);
 
-/* `record` is valid JSON. Replaces the text of `body`, or fills `e`. */
-enum body_result body_filter_apply(struct body_filter *f, const char *record, size_t len,
-                                   struct strbuf *body, struct err *e);
+/* Queues a record, which is valid JSON. With several in the queue, jq need not wait for the
+ * caller. */
+void body_filter_add(struct body_filter *f, const char *record, size_t len);
+
+/* Waits for the result of the oldest record in the queue. Replaces the text of `body`, or fills
+ * `e`. */
+enum body_result body_filter_take(struct body_filter *f, struct strbuf *body, struct err *e);

@@ -1,13 +1,14 @@
-/* One process serves all orders, one after the other, so a failure always belongs to one order:
+/* One process serves all orders, one after the other, so a failure belongs to the oldest one:
  *
  *   tracker   820982911946154508     The first line. jq 1.6 would change such an id.
  *   jq        820982911946154508
- *   tracker   [RECORD]
- *   jq        TEXT and a letter      B: the body, U: why the result is unusable, E: jq's error */
+ *   tracker   [RECORD, NUMBER]       The number counts the records.
+ *   jq        TEXT, a letter, NUMBER B: the body, U: why the result is unusable, E: jq's error */
 
 #include "tracker/processor/http/body_filter.h"
 
 #include <stdbool.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -17,7 +18,9 @@
 #include "tracker/processor/answer/answer_text.h"
 
 #define LONG_NUMBER   "820982911946154508"
-#define PROCESSES_MAX 2   /* for one order; the first may have ended for another reason */
+#define PROCESSES_MAX 2 /* for one order; the first may have ended for another reason */
+#define NUMBER_FORMAT "%08x"
+#define NUMBER_LEN    8
 #define ERROR_MAX     256 /* bytes */
 
 static const char before_filter[] =
@@ -42,7 +45,8 @@ static const char after_filter[] =
     "  if length == 1 then .[0] | _judge"
     "  elif length == 0 then \"no value; to leave events out, set order.skip_statusesU\""
     "  else \"several values; for a list, write [ ] around themU\" end;"
-    "if type == \"number\" then tojson else try (.[0] | _reply) catch (tostring + \"E\") end"
+    "if type == \"number\" then tojson"
+    "  else (try (.[0] | _reply) catch (tostring + \"E\")) + .[1] end"
     "| \"\\(utf8bytelength)\\n\" + .";
 
 /* ---- the program ---- */
@@ -59,9 +63,10 @@ static int start(struct body_filter *f, struct err *e)
 
     if (jq_process_start(&f->process, f->program.data, f->script.data, e) < 0)
         return -1;
-    if (jq_process_ask(&f->process, LONG_NUMBER "\n", &reply) != JQ_REPLIED)
+    jq_process_send(&f->process, LONG_NUMBER "\n");
+    if (jq_process_wait(&f->process, &reply) != JQ_REPLIED)
         return err_set(e, ERR_RUNTIME, "%s does not start", f->program.data);
-    if (strcmp(reply.data, LONG_NUMBER) == 0)
+    if (strcmp(strbuf_text(&reply), LONG_NUMBER) == 0)
         return 0;
     jq_process_release(&f->process);
     return err_set(e, ERR_RUNTIME, "%s changes long numbers, such as ids", f->program.data);
@@ -106,6 +111,7 @@ void body_filter_release(struct body_filter *f)
     jq_process_release(&f->process);
     strbuf_release(&f->program);
     strbuf_release(&f->script);
+    strbuf_release(&f->lines);
 }
 
 /* ---- the filter ---- */
@@ -118,7 +124,8 @@ static int compile_alone(struct body_filter *f, const char *filter, struct err *
     strbuf_addf(&script, " %s", filter); /* a minus at its beginning would make it an option */
     if (jq_process_start(&f->process, f->program.data, script.data, e) < 0)
         return -1;
-    jq_process_ask(&f->process, NULL, &reply);
+    jq_process_end_input(&f->process);
+    jq_process_wait(&f->process, &reply);
     if (f->process.errors.len == 0)
         return 0;
     answer_text_add_line(&line, f->process.errors.data, f->process.errors.len, false);
@@ -142,7 +149,7 @@ int body_filter_check(const char *filter, struct err *e)
 
 static enum body_result read_reply(struct strbuf *reply, struct err *e)
 {
-    size_t len = reply->len > 0 ? reply->len - 1 : 0;
+    size_t len = reply->len - NUMBER_LEN - 1;
     char letter = reply->data[len];
     LOCAL_STRBUF line = {0};
 
@@ -175,19 +182,55 @@ static enum body_result judge(enum jq_end end, struct strbuf *reply, struct err 
     return BODY_UNUSABLE;
 }
 
-enum body_result body_filter_apply(struct body_filter *f, const char *record, size_t len,
-                                   struct strbuf *body, struct err *e)
+/* After `halt`, some versions go on with the next record, whose body must not be sent for this
+ * one. */
+static enum jq_end wait_for_oldest(struct body_filter *f, struct strbuf *reply)
 {
-    LOCAL_STRBUF line = {0};
+    enum jq_end end = jq_process_wait(&f->process, reply);
+    char number[NUMBER_LEN + 1];
+
+    if (end != JQ_REPLIED)
+        return end;
+    snprintf(number, sizeof(number), NUMBER_FORMAT, f->taken);
+    if (reply->len > NUMBER_LEN && strcmp(reply->data + reply->len - NUMBER_LEN, number) == 0)
+        return JQ_REPLIED;
+    jq_process_release(&f->process);
+    return JQ_ENDED;
+}
+
+static enum body_result run_oldest(struct body_filter *f, struct strbuf *body, struct err *e)
+{
     enum jq_end end = JQ_ENDED;
 
-    strbuf_addc(&line, '[');
-    json_minify(record, len, &line); /* jq would end at half an emoji */
-    strbuf_adds(&line, "]\n");
     for (int i = 0; i < PROCESSES_MAX && end == JQ_ENDED; i++) {
-        if (f->process.pid == 0 && start(f, e) < 0)
-            return BODY_NO_PROGRAM;
-        end = jq_process_ask(&f->process, line.data, body);
+        if (f->process.pid == 0) {
+            if (start(f, e) < 0)
+                return BODY_NO_PROGRAM;
+            jq_process_send(&f->process, f->lines.data);
+        }
+        end = wait_for_oldest(f, body);
     }
     return judge(end, body, e);
+}
+
+void body_filter_add(struct body_filter *f, const char *record, size_t len)
+{
+    size_t begin = f->lines.len;
+
+    strbuf_addc(&f->lines, '[');
+    json_minify(record, len, &f->lines); /* jq would end at half an emoji */
+    strbuf_addf(&f->lines, ",\"" NUMBER_FORMAT "\"]\n", f->added++);
+    if (f->process.pid != 0)
+        jq_process_send(&f->process, f->lines.data + begin);
+}
+
+enum body_result body_filter_take(struct body_filter *f, struct strbuf *body, struct err *e)
+{
+    enum body_result result = run_oldest(f, body, e);
+    size_t len = strcspn(f->lines.data, "\n") + 1;
+
+    memmove(f->lines.data, f->lines.data + len, f->lines.len - len);
+    strbuf_cut(&f->lines, f->lines.len - len);
+    f->taken++;
+    return result;
 }

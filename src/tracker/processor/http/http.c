@@ -63,7 +63,8 @@ static void log_omitted(const struct http *h, const struct http_call *c, const c
              LOG_INT("offset", c->offset));
 }
 
-/* The body of a tombstone is `null`, and would overwrite the stored order. A filter would make an order of nulls from it. */
+/* The body of a tombstone is `null`, and would overwrite the stored order. A filter would make an
+ * order of nulls from it. */
 static int make_path(const struct http *h, const struct attempt *a, struct strbuf *out,
                      struct err *e)
 {

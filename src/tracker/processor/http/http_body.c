@@ -18,6 +18,8 @@
 #include "record/log_event.h"
 #include "settings/max_rate.h"
 
+#define AHEAD_BYTES 65536 /* of records that jq gets before it has replied */
+
 /* ---- its thread ---- */
 
 static void wait_for_wake(const struct http_bodies *b, int timeout_ms)
@@ -44,8 +46,7 @@ static bool make_body(struct http *h, struct http_call *c)
 {
     struct err why;
 
-    c->body_result = body_filter_apply(&h->bodies.filter, strbuf_text(&c->record), c->record.len,
-                                       &c->body, &why);
+    c->body_result = body_filter_take(&h->bodies.filter, &c->body, &why);
     if (c->body_result == BODY_MADE)
         return true;
     err_wrap(&why, "processor.body");
@@ -55,7 +56,7 @@ static bool make_body(struct http *h, struct http_call *c)
 
 static void pass_on(struct http *h, struct http_call *c)
 {
-    if (c->is_cancelled || !make_body(h, c)) {
+    if (!make_body(h, c)) {
         http_put(&h->answered, c);
         wake_up(h->o.wake_fd);
         return;
@@ -69,14 +70,26 @@ static void pass_on(struct http *h, struct http_call *c)
     wake_up(h->asked_fd);
 }
 
+static void feed_filter(struct http_bodies *b, struct http_queue *fed)
+{
+    struct http_call *c;
+
+    while (b->filter.lines.len < AHEAD_BYTES && (c = http_take(&b->waiting))) {
+        body_filter_add(&b->filter, strbuf_text(&c->record), c->record.len);
+        http_put(fed, c);
+    }
+}
+
 static void *run(void *http)
 {
     struct http *h = http;
+    struct http_queue fed = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
     while (!h->is_closing) {
-        struct http_call *c = http_take(&h->bodies.waiting);
+        struct http_call *c;
 
-        if (c)
+        feed_filter(&h->bodies, &fed);
+        if ((c = http_take(&fed)))
             pass_on(h, c);
         else
             wait_for_wake(&h->bodies, -1);

@@ -33,6 +33,8 @@ static void stop(struct jq_process *p)
         continue;
     close(p->fd);
     close(p->error_fd);
+    strbuf_release(&p->unsent);
+    strbuf_release(&p->unread);
     p->pid = 0;
 }
 
@@ -61,14 +63,14 @@ static int set_limits(pid_t pid)
 }
 
 /* gojq never buffers its output, and does not know that option. Without HOME, jq would still find
- * and read ~/.jq. The variables of Go make gojq collect its garbage before it reaches the limit,
- * and on one processor only. */
+ * and read ~/.jq. The variables of Go make gojq collect its garbage rarely, but before it reaches
+ * the limit, and on one processor only. */
 static pid_t spawn(const char *path, const char *script, int fd, int error_fd)
 {
     const char *const of_jq[] = {"jq", "--unbuffered", "-j", script, NULL};
     const char *const of_gojq[] = {"gojq", "-j", script, NULL};
-    const char *const environment[] = {"HOME=/nonexistent", "TZ=UTC", "GOMEMLIMIT=160MiB",
-                                       "GOMAXPROCS=1", NULL};
+    const char *const environment[] = {"HOME=/nonexistent", "TZ=UTC",       "GOMEMLIMIT=160MiB",
+                                       "GOGC=400",          "GOMAXPROCS=1", NULL};
     bool is_gojq = strcmp(strrchr(path, '/'), "/gojq") == 0;
 
     return shell_command_spawn(path, is_gojq ? of_gojq : of_jq, environment, fd, fd, error_fd);
@@ -140,12 +142,22 @@ static void update_usage(struct usage *u, pid_t pid)
 
 /* ---- a line and its reply ---- */
 
-/* Returns how many bytes were sent. If the process has ended, the next read says so. */
-static size_t send_some(int fd, const char *bytes, size_t len)
+static void drop_beginning(struct strbuf *text, size_t len)
 {
-    ssize_t n = len > 0 ? send(fd, bytes, len, MSG_DONTWAIT | MSG_NOSIGNAL) : 0;
+    memmove(text->data, text->data + len, text->len - len);
+    strbuf_cut(text, text->len - len);
+}
 
-    return (size_t)MAX(n, 0);
+/* If the process has ended, the next read says so. */
+static void send_some(struct jq_process *p)
+{
+    ssize_t n;
+
+    if (p->unsent.len == 0)
+        return;
+    n = send(p->fd, p->unsent.data, p->unsent.len, MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (n > 0)
+        drop_beginning(&p->unsent, (size_t)n);
 }
 
 /* Keeps up to `max` bytes in `out`. Returns false at the end of the output. */
@@ -160,60 +172,67 @@ static bool read_some(int fd, struct strbuf *out, size_t max)
 }
 
 /* Returns false when the process has ended, and all its errors are read. */
-static bool wait_and_read(struct jq_process *p, bool has_unsent, struct strbuf *reply)
+static bool wait_and_read(struct jq_process *p)
 {
-    struct pollfd fds[] = {{.fd = p->fd, .events = has_unsent ? POLLIN | POLLOUT : POLLIN},
+    struct pollfd fds[] = {{.fd = p->fd, .events = p->unsent.len > 0 ? POLLIN | POLLOUT : POLLIN},
                            {.fd = p->error_fd, .events = POLLIN}};
 
     if (poll(fds, 2, CHECK_MS) <= 0)
         return true;
     if (fds[1].revents && read_some(p->error_fd, &p->errors, ERRORS_MAX))
         return true;
-    return !(fds[0].revents & ~POLLOUT) || read_some(p->fd, reply, SIZE_MAX);
+    return !(fds[0].revents & ~POLLOUT) || read_some(p->fd, &p->unread, SIZE_MAX);
 }
 
-/* Removes the length from a reply that is complete. Returns false if it is not. */
-static bool unwrap(struct strbuf *reply)
+/* Returns false if the next reply is not complete. */
+static bool take_reply(struct strbuf *unread, struct strbuf *reply)
 {
+    const char *text = strbuf_text(unread);
     char *end;
-    size_t len = strtoul(strbuf_text(reply), &end, 10);
+    size_t len = strtoul(text, &end, 10);
+    size_t head = (size_t)(end - text) + 1;
 
-    if (*end != '\n' || reply->len - (size_t)(end + 1 - reply->data) != len)
+    if (*end != '\n' || unread->len - head < len)
         return false;
-    memmove(reply->data, end + 1, len);
-    strbuf_cut(reply, len);
+    strbuf_reset(reply);
+    strbuf_add(reply, text + head, len);
+    drop_beginning(unread, head + len);
     return true;
 }
 
-static enum jq_end exchange(struct jq_process *p, const char *line, struct strbuf *reply)
+static enum jq_end exchange(struct jq_process *p, struct strbuf *reply)
 {
     struct usage usage = {.checked_ms = clock_now_ms(), .first_us = -1, .last_us = -1};
-    size_t len = strlen(line);
-    size_t sent = 0;
 
-    while (usage.idle_checks < IDLE_CHECKS_MAX && !(p->is_cancelled && *p->is_cancelled)) {
-        sent += send_some(p->fd, line + sent, len - sent);
-        if (!wait_and_read(p, sent < len, reply))
-            return JQ_ENDED;
-        if (unwrap(reply))
-            return JQ_REPLIED;
-        if (reply->len > (size_t)JQ_REPLY_MIB << 20)
+    while (!take_reply(&p->unread, reply)) {
+        if (p->unread.len > (size_t)JQ_REPLY_MIB << 20)
             return JQ_TOO_LONG;
         update_usage(&usage, p->pid);
         if ((usage.last_us - usage.first_us) / 1000 >= JQ_CPU_MS)
             return JQ_TOO_SLOW;
+        if (usage.idle_checks == IDLE_CHECKS_MAX || (p->is_cancelled && *p->is_cancelled))
+            return JQ_ENDED;
+        send_some(p);
+        if (!wait_and_read(p))
+            return JQ_ENDED;
     }
-    return JQ_ENDED;
+    return JQ_REPLIED;
 }
 
-enum jq_end jq_process_ask(struct jq_process *p, const char *line, struct strbuf *reply)
+void jq_process_send(struct jq_process *p, const char *lines)
 {
-    enum jq_end end;
+    strbuf_adds(&p->unsent, lines);
+}
 
-    strbuf_reset(reply);
-    if (!line)
-        shutdown(p->fd, SHUT_WR);
-    end = exchange(p, line ? line : "", reply);
+void jq_process_end_input(const struct jq_process *p)
+{
+    shutdown(p->fd, SHUT_WR);
+}
+
+enum jq_end jq_process_wait(struct jq_process *p, struct strbuf *reply)
+{
+    enum jq_end end = exchange(p, reply);
+
     if (end != JQ_REPLIED)
         stop(p);
     return end;

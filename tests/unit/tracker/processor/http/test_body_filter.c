@@ -52,18 +52,24 @@ static bool choose_program(int round)
 }
 
 /* `text` is the whole body, or a part of the error. */
-static void assert_gives(struct body_filter *f, const char *record, enum body_result wanted,
-                         const char *text)
+static void assert_next(struct body_filter *f, enum body_result wanted, const char *text)
 {
     LOCAL_STRBUF body = {0};
     struct err e = {0};
-    enum body_result result = body_filter_apply(f, record, strlen(record), &body, &e);
+    enum body_result result = body_filter_take(f, &body, &e);
 
     if (result != wanted || (result != BODY_MADE && !strstr(e.text, text)))
         fail_msg("%s: result %d with \"%s\" instead of \"%.80s\"", f->program.data, result, e.text,
                  text);
     if (result == BODY_MADE)
         assert_string_equal(body.data, text);
+}
+
+static void assert_gives(struct body_filter *f, const char *record, enum body_result wanted,
+                         const char *text)
+{
+    body_filter_add(f, record, strlen(record));
+    assert_next(f, wanted, text);
 }
 
 EACH_TEST(set_up, tear_down)
@@ -86,6 +92,7 @@ TEST(a_filter_gives_one_body_or_costs_only_its_own_order)
         {".total", BODY_UNUSABLE, "gives a number"},
         {"false", BODY_UNUSABLE, "gives a boolean"},
         {"\"\"", BODY_UNUSABLE, "gives an empty text"},
+        {"halt", BODY_UNUSABLE, "ended twice"},
         {"empty", BODY_UNUSABLE, "gives no value"},
         {"repeat(.)", BODY_UNUSABLE, "gives several values"},
         {"until(false; .)", BODY_UNUSABLE, "the filter "},
@@ -106,8 +113,12 @@ TEST(a_filter_gives_one_body_or_costs_only_its_own_order)
 
             strbuf_addf(&filter, "if . == 5 then [.] else (%s) end # a comment", cases[i].filter);
             assert_int_equal(body_filter_init(&f, filter.data, NULL), 0);
-            assert_gives(&f, ORDER, cases[i].result, cases[i].text);
-            assert_gives(&f, "5", BODY_MADE, "[5]");
+            body_filter_add(&f, "5", 1);
+            body_filter_add(&f, ORDER, strlen(ORDER));
+            body_filter_add(&f, "5", 1);
+            assert_next(&f, BODY_MADE, "[5]");
+            assert_next(&f, cases[i].result, cases[i].text);
+            assert_next(&f, BODY_MADE, "[5]");
             body_filter_release(&f);
         }
     }
