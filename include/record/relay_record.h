@@ -22,6 +22,7 @@ struct deferred_error {
     const char *summary;     /* may be NULL */
     int64_t until_ms;        /* 0: not known */
     int64_t next_attempt_ms; /* 0: soon */
+    bool may_be_booked;
 };
 
 /* A tracker's answer to the actions, and its reason for holding orders. A plain value. */

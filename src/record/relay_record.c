@@ -58,6 +58,7 @@ void relay_record_write_error(const struct deferred_error *error, struct strbuf 
     json_text(&w, "summary", error->summary);
     json_known_time(&w, "until", error->until_ms);
     json_known_time(&w, "next_attempt", error->next_attempt_ms);
+    json_bool(&w, "may_be_booked", error->may_be_booked);
     end(&w);
 }
 
@@ -98,6 +99,7 @@ static bool read_error(struct deferred_error *error, const struct cJSON *documen
                                      .summary = json_doc_text(document, "summary"),
                                      .until_ms = log_member_time(document, "until"),
                                      .next_attempt_ms = log_member_time(document, "next_attempt")};
+    error->may_be_booked = cJSON_IsTrue(json_doc_get(document, "may_be_booked"));
     if (error->record.partition < 0 || error->record.offset < 0)
         return false;
     return error->text && *error->text;

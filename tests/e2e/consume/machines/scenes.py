@@ -21,9 +21,9 @@ def deny(topic, operation):
 
 def on_call(g):
     one, _ = g.start(2)
-    g.fail_payments(500)
+    g.fail_payments(504)
     wait_for(lambda: g.watcher.failing() == ALL, "the errors at the watcher")
-    g.watcher.expect("monitor --retrying", 0, "A-0", "A-5", "no stock for")
+    g.watcher.expect("monitor --retrying", 0, "A-0", "A-5", "no stock for", "may be booked")
     assert not any("Example" in line.get("error", "") for line in g.watcher.lines("tracker.events"))
     for command in ("monitor --retrying", "monitor refused --by-cause", "monitor --dismiss A-1", "monitor --close A-1 --note x",
                     "monitor --order A-1 --note x", "producer --redrive", "producer --redrive --from-journal --order A-1"):
