@@ -55,6 +55,16 @@ static void mark(void *self, const struct refusal *r, bool is_on_its_way)
 
 /* ---- reading ---- */
 
+/* A watcher's state file has its own group, while a monitor names the watched one. With two names,
+ * the programs would take turns at working out all refusals in their common store again. */
+static const char *group_of(const struct checkpoint *state)
+{
+    const char *ending = state->group ? strrchr(state->group, '-') : NULL;
+    bool is_watcher = ending && strcmp(ending, "-watch") == 0 && !*state->processor;
+
+    return state->group && !is_watcher ? state->group : "";
+}
+
 /* Perhaps only its owner may read a state file. The group and the cluster are unknown then. */
 static void add_journal(struct history *h, const struct found_journal *journal)
 {
@@ -63,7 +73,7 @@ static void add_journal(struct history *h, const struct found_journal *journal)
     bool has_state = state_file_read(path, &state, NULL) > 0;
     const char *cluster = has_state ? state.cluster_id : "";
 
-    store_name_journal(h->store, path, has_state && state.group ? state.group : "");
+    store_name_journal(h->store, path, has_state ? group_of(&state) : "");
     store_name_log(h->store, path, journal->log);
     trace_names_add(&h->journals, path, strlen(path));
     trace_names_add(&h->clusters, cluster, strlen(cluster));

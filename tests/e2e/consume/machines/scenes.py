@@ -4,6 +4,7 @@ import itertools
 import json
 import random
 import signal
+import sqlite3
 import subprocess
 import sys
 
@@ -41,6 +42,8 @@ def on_call(g):
     g.watcher.expect("producer --redrive", 0)
     g.await_booked(("A-1", "paid"))
     assert [a["id"] for a in g.watcher.lines("tracker.events.actions") if "sent_to" in a] == ["A-2"]
+    (store,) = g.watcher.folder.glob("order-tracker/**/*.db")
+    assert sqlite3.connect(store).execute("SELECT service FROM journals").fetchall() == [(g.name,)], "the redrive upsets a page's store"
 
 
 def without_setting(g):
