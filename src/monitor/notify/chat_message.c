@@ -382,7 +382,7 @@ static void add_quota(struct chat_message *m, const struct figures *f)
     const struct figures *holder = figures_holder(f);
 
     if (m->verdict == LEVEL_OK && holder && holder->liveness.hold.reason == HOLD_QUOTA)
-        add_line(m, "Note", "Some orders wait at the moment, because the endpoint asks for fewer");
+        add_line(m, "Note", "Some orders wait at the moment, because of the endpoint's quota");
 }
 
 void chat_message_of_news(struct chat_message *m, const struct announcer *h,

@@ -121,7 +121,7 @@ static void add_sum(const struct deferred_events *all, bool is_narrowed, struct 
     if (count > 0)
         strbuf_addf(out, "%zu event%s failing", count, ONE_OR_MANY(count, " is", "s are"));
     else
-        strbuf_addf(out, "No event is failing%s", is_narrowed ? " in this selection" : "");
+        strbuf_addf(out, "No deferred event is failing%s", is_narrowed ? " in this selection" : "");
     if (behind > 0)
         strbuf_addf(out, ", and %" PRId64 " %s behind %s", behind,
                     ONE_OR_MANY(behind, "waits", "wait"), ONE_OR_MANY(count, "it", "them"));

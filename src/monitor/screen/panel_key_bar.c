@@ -41,7 +41,7 @@ enum {
     /* The rest holds only on the lists. */
     RUNNING = 1 << 20,
     FROZEN = 1 << 21,
-    HELD = 1 << 22,         /* the active list is neither paused nor follows the newest row */
+    HELD = 1 << 22,         /* the active list is neither frozen nor follows the newest row */
     READING = 1 << 23,      /* the monitor reads history */
     SEVERAL = 1 << 24,      /* there are several trackers */
     HAS_STATUSES = 1 << 25, /* orders have a life cycle */

@@ -107,8 +107,8 @@ use_whole_checkout() {
 kafka-consumer-groups() {
   local jars
   jars=$("$ROOT/scripts/local_kafka.sh" jars)
-  mvn -q -B -f "$ROOT/scripts/kafka/pom.xml" dependency:copy -DoutputDirectory="$PWD/tools" \
-    -Dartifact="org.apache.kafka:kafka-tools:${jars##*-}" || return
+  timeout 900 mvn -q -B -f "$ROOT/scripts/kafka/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:copy \
+    -DoutputDirectory="$PWD/tools" -Dartifact="org.apache.kafka:kafka-tools:${jars##*-}" || return
   java "${LIGHT_JAVA[@]}" -cp "$jars/*:tools/*" org.apache.kafka.tools.consumer.group.ConsumerGroupCommand "$@"
 }
 

@@ -38,7 +38,7 @@ static struct problem judge(const struct figures *f)
     if (f->errors_60s < 0)
         return problem_unknown(NO_LOG);
     if (log->fatal_ms && f->now_ms - log->fatal_ms < MINUTE_MS)
-        return problem_alarm(FATAL, LEVEL_CRIT, 0);
+        return problem_alarm(FATAL, LEVEL_CRIT, 0); /* only another program's log has this level */
     if (f->errors_60s == 0)
         return problem_none(NO_ERROR);
     if (f->tracker_count) /* the alarm of any tracker replaces this: see joint_alarm.h */

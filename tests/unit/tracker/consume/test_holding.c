@@ -68,7 +68,7 @@ TEST(an_outage_and_its_end_are_reported_at_once_and_leave_nothing_in_later_lines
     assert_int_equal(r.present.status, 500);
     assert_string_equal(r.present.error, "no database");
     w->processor.otherwise = works;
-    while (w->c.env.successes == 0)
+    for (int ms = 0; ms < MINUTE_MS && w->c.env.successes == 0; ms++)
         world_run_for(w, 1);
     r = reported(w, EVENT_TRACKER_HOLD);
     assert_int_equal(r.ended.reason, HOLD_FAILING);
@@ -220,6 +220,19 @@ TEST(inherited_orders_and_the_share_of_other_trackers_count_for_an_outage)
         world_tear_down(state);
         world_set_up(state);
     }
+}
+
+TEST(one_order_that_is_left_of_a_few_bad_ones_is_no_outage)
+{
+    struct world *w = *state;
+
+    w->policy.topic_partitions = 50;
+    world_keep_trying(w, HOUR_MS);
+    begin(w, fails, 5);
+    assert_int_equal(after(w, 21000).reason, HOLD_FAILING);
+    for (int offset = 0; offset < 4; offset++)
+        world_give_up(w, 0, offset);
+    assert_int_equal(after(w, 21000).reason, HOLD_RETRY);
 }
 
 TEST(inherited_orders_that_only_wait_for_the_rate_are_not_blamed_on_an_error)
