@@ -13,7 +13,7 @@ void wind_down_revoke(struct lane *lane, struct lane_env *env, bool is_lost, int
 
 /* Call it in each turn for a lane that is leaving. It abandons the records that cannot get their
  * lines any more. */
-void wind_down_leave(struct lane *lane, struct lane_env *env);
+void wind_down_leave(struct lane *lane, struct lane_env *env, int64_t end_ms);
 
 /* The flow ends now. Writes the lines that can still be written, and abandons the other records. */
 void wind_down_end(struct lane *lane, struct lane_env *env);
