@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/strbuf.h"
+#include "config/config.h"
 #include "kafka/kafka_preflight.h"
 #include "order/order_format.h"
 #include "tracker/processor/http/body_filter.h"
@@ -18,12 +19,15 @@ struct body_survey {
     struct body_filter filter;
     int64_t spent_ms;
     int orders, failures;
+    bool has_content_type; /* in processor.headers */
+    bool has_other_than_json;
     struct strbuf sample, error; /* of the last order that has one */
     ARRAY(struct body_member) members;
 };
 
-/* Reports which program runs the filter. `text` may be "", and is borrowed. */
-void body_survey_init(struct body_survey *s, const char *text, struct preflight_report *r);
+/* Reports which program runs the filter. `settings` may have none, and is borrowed. */
+void body_survey_init(struct body_survey *s, const struct processor_settings *settings,
+                      struct preflight_report *r);
 void body_survey_add(struct body_survey *s, const struct order_facts *order);
 void body_survey_report(const struct body_survey *s, struct preflight_report *r);
 void body_survey_release(struct body_survey *s);

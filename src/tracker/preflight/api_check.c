@@ -85,8 +85,8 @@ static void check_repeats(const struct config *cfg, struct preflight_report *r)
                       "it is not set, so a stop can send an order twice despite no_answer: reject");
     if (cfg->processor.timeout_ms >= cfg->tracker.drain_timeout_ms)
         preflight_say(r, PREFLIGHT_NOTE, "endpoint.stop", "tracker.drain_timeout_ms",
-                      "a stop may not wait for an answer, and can then send the order twice "
-                      "despite no_answer: reject; set it above processor.timeout_ms");
+                      "a stop may not wait for an answer, and no_answer: reject then refuses the "
+                      "order; set it above processor.timeout_ms");
 }
 
 void api_check_settings(const struct config *cfg, struct preflight_report *r)
@@ -128,7 +128,7 @@ void api_survey_init(struct api_survey *s, const struct config *cfg, struct pref
     *s = (struct api_survey){0};
     if (cfg->processor.kind != PROCESSOR_HTTP)
         return;
-    body_survey_init(&s->bodies, cfg->processor.body, r);
+    body_survey_init(&s->bodies, &cfg->processor, r);
     http_path_read(&s->path, cfg->processor.path, NULL);
     while (s->is_filled.count < s->path.placeholders.count)
         *array_add(&s->is_filled) = false;

@@ -9,13 +9,17 @@
 #include "base/utf8.h"
 #include "record/explanation.h"
 #include "tracker/preflight/body_sample.h"
+#include "tracker/processor/http/http_request.h"
 
 #define SETTING     "processor.body"
 #define SURVEY_MS   5000 /* a filter that loops would need a second for each order */
 #define MEMBERS_MAX 1000
 
-void body_survey_init(struct body_survey *s, const char *text, struct preflight_report *r)
+void body_survey_init(struct body_survey *s, const struct processor_settings *settings,
+                      struct preflight_report *r)
 {
+    const char *text = settings->body;
+    LOCAL_STRBUF headers = {0};
     struct err why;
 
     *s = (struct body_survey){0};
@@ -28,6 +32,7 @@ void body_survey_init(struct body_survey *s, const char *text, struct preflight_
     preflight_say(r, PREFLIGHT_OK, "endpoint.filter", SETTING, "%s runs the filter",
                   s->filter.program.data);
     s->text = text;
+    s->has_content_type = http_request_common_headers(settings->headers, &headers).has_content_type;
 }
 
 void body_survey_release(struct body_survey *s)
@@ -91,10 +96,12 @@ static void note_members(struct body_survey *s, const struct strbuf *body)
     struct arena arena = {0};
     struct json_tree tree;
 
-    if (json_tree_read(&tree, body->data, body->len, JSON_ANY, BODY_MAX_DEPTH, &arena, NULL))
+    if (json_tree_read(&tree, body->data, body->len, JSON_ANY, BODY_MAX_DEPTH, &arena, NULL)) {
         note_children(s, tree.root, &path);
-    else
+    } else {
         note_fields(s, body->data);
+        s->has_other_than_json = true;
+    }
     arena_release(&arena);
 }
 
@@ -166,4 +173,8 @@ void body_survey_report(const struct body_survey *s, struct preflight_report *r)
                       "%d of %d recent orders would be refused: %s", s->failures, s->orders,
                       strbuf_text(&s->error));
     report_nulls(s, r);
+    if (s->has_other_than_json && !s->has_content_type)
+        preflight_say(r, PREFLIGHT_NOTE, "endpoint.content_type", SETTING,
+                      "the filter gives a text that is not JSON; if that is intended, set its "
+                      "content-type in processor.headers");
 }

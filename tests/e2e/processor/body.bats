@@ -52,6 +52,10 @@ use_filter() { # FILTER
   "$ROOT/bin/monitor" check >>shown || :
   grep -q 'the filter fails for this order' "$log"
   run -1 grep Longmea "$log" shown
+  grep -q 'the filter fails' shown
+  "$ROOT/bin/monitor" order A-2 | grep Longmea
+  # A watcher takes the text of its alarms from this header.
+  kcat -b "$KAFKA_BROKER" -t "$DLQ_TOPIC" -C -e -q -f '%h' | grep 'dlq.summary=processor.body: the filter fails'
 }
 
 @test "--preflight shows a body without the customer, the failures, and what is always null" {
@@ -61,7 +65,9 @@ use_filter() { # FILTER
   [[ $output == *'jq runs the filter'*'{"house":7,"id":"A-1","mail":"#","state":null}'*'1 of 2 recent orders'*'recent bodies: .state'* ]]
   [[ $output != *Longmea* ]]
   run -0 "$ROOT/bin/tracker" --preflight -s 'processor.body=@uri "to=\(.mail)&state=\(.staus)"'
-  [[ $output == *'sent as to=#&state=null'*'recent bodies: state'* ]]
+  [[ $output == *'sent as to=#&state=null'*'recent bodies: state'*'not JSON'* ]]
+  run -0 "$ROOT/bin/tracker" --preflight -s processor.body=.id -s 'processor.headers=Content-Type: text/plain'
+  [[ $output != *'not JSON'* ]]
   run -0 "$ROOT/bin/tracker" --preflight -s processor.body= -s processor.path=/sales
   [[ $output == *'the whole record is sent'* ]]
   [ ! -s requests ]

@@ -92,6 +92,15 @@ static void add_between(struct order_echo *e, const char *text, char before, con
     }
 }
 
+static void add_form(struct order_echo *e, const char *form)
+{
+    char *spaced = arena_strdup(&e->arena, form);
+
+    replace_pluses(spaced);
+    add_between(e, form, '=', "&");
+    add_between(e, spaced, '=', "&");
+}
+
 void order_echo_read(struct order_echo *e, const char *order, size_t len)
 {
     e->strings.count = 0;
@@ -107,7 +116,7 @@ void order_echo_add_body(struct order_echo *e, const char *body, size_t len)
     if (*body == '<')
         add_between(e, body, '>', "<");
     else
-        add_between(e, body, '=', "&");
+        add_form(e, body);
 }
 
 void order_echo_release(struct order_echo *e)

@@ -237,9 +237,11 @@ static void judge_without_body(const struct http *h, const struct http_call *c,
         answer_unavailable(c->tag, c->answer.why, r);
     else
         reject_unsent(h, c->tag, false, c->answer.why, r);
-    if (c->body_result ==
-        BODY_FAILED) /* jq cuts the values that it quotes, so no mask finds them */
-        r->explanation.masked = r->logged = "processor.body: the filter fails for this order";
+    if (c->body_result != BODY_FAILED)
+        return;
+    /* jq cuts the values that it quotes, so no mask finds them. */
+    r->logged = "processor.body: the filter fails for this order";
+    r->explanation = (struct explanation){.summary = r->logged, .detail = c->answer.why};
 }
 
 static int next_result(void *self, int64_t now_ms, struct attempt_result *r)

@@ -1001,7 +1001,7 @@ TEST(the_flow_does_not_wait_for_a_filter_and_with_a_rate_no_calls_pile_up_behind
 TEST(the_log_does_not_get_a_text_that_only_the_body_has)
 {
     static char *const filters[] = {"{to: \"ANN LEE\"}", "\"to=ANN%20LEE&b=}\"",
-                                    "\"<to>ANN LEE</to>}\""};
+                                    "\"to=ANN+LEE&b=}\"", "\"<to>ANN LEE</to>}\""};
     struct fixture *f = *state;
     struct attempt_result r;
 
