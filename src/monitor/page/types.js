@@ -20,7 +20,7 @@
  * @property {{topic: string}[]} partitions
  * @property {{level: 'whole'|'hole'|'reading'|'missing', why: ?string}} coverage
  * @property {Orders} orders
- * @property {{open: number, is_complete: boolean, is_known: boolean, at_watcher?: boolean}} refusals
+ * @property {{open: number, is_complete: boolean, is_known: boolean, at_watcher: boolean}} refusals
  * @property {{orders: number, expired: number, cause_count: number, causes: RetryingCause[]}} retrying_orders
  * @property {?{services: Service[], former_services: {name: string, remark: string}[]}} trace
  */
@@ -116,7 +116,7 @@
  * @typedef {{from: string, to: string, count: number, usual_ms: ?number, is_history_short?: boolean}} Step
  * @typedef {{cause: string, title?: string, key: string, orders: number, value: Amount[], until: ?string, example: string,
  *   common: Common[], postponed: number, next_attempt: ?string, list?: string, retry_now?: string, give_up?: string,
- *   may_be_booked?: number}} RetryingCause
+ *   may_be_booked: number}} RetryingCause
  * @typedef {{record: string, summary: string, since: ?string, until: ?string, next_attempt?: string, waits_for?: ?string,
  *   detail?: string, title?: string, status?: string, may_be_booked?: boolean}} Retry
  */

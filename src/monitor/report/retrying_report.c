@@ -140,8 +140,7 @@ static void put_sum(struct json_writer *w, const struct retrying_sum *sum)
     json_known_time(w, "since", sum->first_ms);
     json_known_time(w, "until", sum->until_ms);
     json_int(w, "postponed", sum->postponed);
-    if (sum->may_be_booked > 0)
-        json_int(w, "may_be_booked", sum->may_be_booked);
+    json_int(w, "may_be_booked", sum->may_be_booked);
     json_known_time(w, "next_attempt", sum->next_attempt_ms);
 }
 

@@ -580,11 +580,12 @@ TEST(every_key_with_a_variable_takes_it)
         const char *some = key_table[i].check == value_check_durations ||
                                    key_table[i].check == value_check_duration
                                ? "2h"
-                           : key_table[i].check == value_check_fields ? "A=a"
-                           : key_table[i].check == date_list_check    ? "12-25"
-                           : key_is_headers(&key_table[i])            ? "a: b"
-                           : key_table[i].check                       ? "http://a"
-                                                                      : "a";
+                           : key_table[i].check == value_check_fields         ? "A=a"
+                           : key_table[i].check == date_list_check            ? "12-25"
+                           : key_is_headers(&key_table[i])                    ? "a: b"
+                           : key_table[i].check == value_check_optional_topic ? "a"
+                           : key_table[i].check                               ? "http://a"
+                                                                              : "a";
 
         if (key_table[i].type != KEY_MAP)
             setenv(key_variable(&key_table[i]).name,

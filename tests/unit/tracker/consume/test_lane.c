@@ -1275,7 +1275,7 @@ TEST(what_waits_is_dropped_with_all_after_it)
         take_keyed(f, "a");
     answer_at(f, 1, ATTEMPT_OK);
     answer_at(f, 2, ATTEMPT_RETRY);
-    wind_down_leave(&f->lane, &f->env);
+    wind_down_leave(&f->lane, &f->env, INT64_MAX);
     assert_int_equal(f->lane.slots.count, 2);
     assert_int_equal(f->lane.position, 2);
     assert_int_equal(f->processor.cancels, 1);
