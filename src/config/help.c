@@ -30,7 +30,7 @@ static const struct {
                  "trace.topics.NAME.final, trace.topics.NAME.sets_status, "
                  "trace.topics.NAME.follows, trace.tolerate_skew, "
                  "tracker.events_file, retry.keep_trying, dlq.enabled, dlq.topic, "
-                 "monitor.events_file, "
+                 "tracker.actions_topic, monitor.events_file, "
                  "trace.topics, trace.topics.NAME.format, trace.topics.NAME.id_path, "
                  "trace.topics.NAME.time_path, trace.dead_letter_topics, "
                  "trace.dead_letter_topics.NAME.source, trace.dead_letter_topics.NAME.service, "
