@@ -139,6 +139,7 @@ static void feed_log(const char *event)
                 event, event);
     assert_int_equal(log_line_parse(&line, text.data, text.len), 0);
     flow_summary_log_line(flow, &line, &(struct place){0});
+    log_line_release(&line);
 }
 
 TEST(the_small_log_has_only_the_newest_metrics_and_the_large_one_has_all)
