@@ -346,7 +346,8 @@ END
       sed -n "/^  ${key//./\\.} = /,/Used by:/p" <<<"$output" | grep -q "Used by:.*$program" || fail "$program does not use $key"
       count=$((count + 1))
     done < <(grep -rohE 'cfg->[a-z]+\.[a-z_]+' "$ROOT"/{cmd,src}/"$program" |
-      sed 's/cfg->//; s/order.paths/order.id_path/; s/property_count/properties/; s/topic_count/topics/; s/has_guessed_//; s/confirmed$/&_statuses/' | sort -u)
+      sed 's/cfg->//; s/order.paths/order.id_path/; s/property_count/properties/; s/far_connect/connect_timeout/
+        s/topic_count/topics/; s/has_guessed_//; s/confirmed$/&_statuses/' | sort -u)
     [ "$count" -gt 10 ] || fail "$program reads only $count settings?"
   done
 }
