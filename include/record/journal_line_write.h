@@ -38,17 +38,17 @@ struct record_line {
     int64_t latency_ms;
     int64_t
         next_attempt_ms; /* of a deferred record: the end of a long wait that was asked for, or 0 */
-    bool may_be_booked;  /* likewise: the handler may have done the work in one of the attempts */
     const char *dlq_topic; /* NULL unless dead-lettered */
     int32_t dlq_partition;
     int64_t dlq_offset;
-    bool replay;       /* the record is reprocessed after a rewind */
-    int64_t skipped;   /* how many offsets right before this one are known to hold no record */
-    int64_t elsewhere; /* how many before those another tracker of the group has processed */
-    bool is_late;      /* the record's place in the order of the offsets has a deferred line */
-    bool with_raw;     /* write raw_message */
-    bool with_order;   /* write order_full, if the value is a JSON object */
-    bool with_fields;  /* write order_fields; with raw_message, it has only headers and the key */
+    bool replay;        /* the record is reprocessed after a rewind */
+    int64_t skipped;    /* how many offsets right before this one are known to hold no record */
+    int64_t elsewhere;  /* how many before those another tracker of the group has processed */
+    bool is_late;       /* the record's place in the order of the offsets has a deferred line */
+    bool may_be_booked; /* of a deferred record: an attempt may have done the work */
+    bool with_raw;      /* write raw_message */
+    bool with_order;    /* write order_full, if the value is a JSON object */
+    bool with_fields;   /* write order_fields; with raw_message, it has only headers and the key */
     const struct field_list *fields; /* may be NULL */
 };
 
