@@ -27,7 +27,7 @@ settings of librdkafka; each record has a key and seven headers, about 280 bytes
 Environment: RDKAFKA_PERFORMANCE=path of librdkafka's program, else it is searched in $PATH or compiled from the example
 in Debian's librdkafka-dev; PEER_TRACKER=path of another tracker, which reads KAFKA_BROKER, KAFKA_TOPIC and
 KAFKA_CONSUMER_GROUP and writes logs/tracker.events or tracker.events; RELEASED=path of a built checkout, whose tracker
-runs beside ours in the part endpoints; ROWS, a regular expression for the rows of that part that are run;
+runs next to ours in the part endpoints; ROWS, a regular expression for the rows of that part that are run;
 NO_INSTALL=1: missing programs are not installed.
 
 Exit status: 0 all was measured, 1 one of our programs could not be measured, 2 wrong usage.
