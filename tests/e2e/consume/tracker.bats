@@ -546,12 +546,11 @@ END
 }
 
 @test "a terminal shows the status of each event, and a pipe gets the line without it" {
-  local status_of_order
   make_topics 1
   produce -n 1
   script -qec "$(printf %q "$ROOT/bin/tracker") --drain" /dev/null >shown </dev/null
-  status_of_order=$(jq -r .order_status "$journal")
-  grep -E "^  order .* #[0-9]+  $status_of_order  [A-Z]" shown
+  grep -F "$(jq -r '.order_full | " #\(.sequence)  \(.status)  \(.customer_info.name) <"' "$journal")" shown
   produce -n 1
-  "$ROOT/bin/tracker" --drain | grep -E '^  order .* #[0-9]+  [^ ]+( [^ ]+)+>$'
+  "$ROOT/bin/tracker" --drain >piped
+  grep -F "$(jq -rs 'last.order_full | " #\(.sequence)  \(.customer_info.name) <"' "$journal")" piped
 }

@@ -26,12 +26,13 @@ END
 }
 
 @test "whatever shape orders have: --detect proposes settings, and with them each order is processed as it was" {
+  local own=$KAFKA_TOPIC # other files have their topics on the same Kafka
   keep_requests
   for shape in $(shapes list); do
     mkdir "$shape"
     cd "$shape"
     cp ../handler.py .
-    export KAFKA_TOPIC=shop-$shape KAFKA_CONSUMER_GROUP=$shape TRACKER_EVENTS_FILE=tracker.events TRACKER_LOG_FILE=tracker.log
+    export KAFKA_TOPIC=$own-$shape KAFKA_CONSUMER_GROUP=$own-$shape TRACKER_EVENTS_FILE=tracker.events TRACKER_LOG_FILE=tracker.log
     shapes make "$shape" 100 | fill "$KAFKA_TOPIC"
     printf 'retry:\n  max_attempts: 3' >config.yaml # the last line has no end
     "$ROOT/bin/tracker" --detect >>config.yaml
@@ -39,7 +40,8 @@ END
     shapes judge "$shape" tracker.events handled
     cd ..
   done
-  [ "$(kcat -b "$KAFKA_BROKER" -L -J | jq '[.topics[].topic | select(startswith("shop-") and endswith("-dlq"))] | length')" -eq 0 ]
+  kcat -b "$KAFKA_BROKER" -L >topics
+  run -1 grep "topic \"$own-.*-dlq\"" topics
   run ! has_records "$DLQ_TOPIC" 1
 }
 
