@@ -37,6 +37,7 @@ struct fake_partition {
     uint64_t run;              /* of the lane that reads it */
     int64_t short_id_end;      /* likewise */
     int64_t acknowledged;      /* the offset reported last by SOURCE_COMMITTED */
+    bool acknowledges_again;   /* once, even if the partition is no longer ours */
     /* What was stored and is not committed yet. */
     bool has_stored;
     struct commit_text stored; /* its `offset` is the position */

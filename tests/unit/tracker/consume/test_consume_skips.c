@@ -84,8 +84,15 @@ TEST(offsets_committed_beyond_the_journal_are_another_trackers)
     assert_line_has(w, 6, "offsets_elsewhere", 0);
 }
 
+/* When Kafka acknowledges a commit of the offset that it had already. */
+enum acknowledgement {
+    NEVER,
+    BEFORE_RELEASE,
+    AFTER_RELEASE,
+};
+
 /* The tracker had the partition twice, and got no record the first time. */
-static void own_it_twice(struct world *w)
+static void own_it_twice(struct world *w, enum acknowledgement when)
 {
     w->journal.next[0] = 1;
     w->source.partitions[0].committed = 4;
@@ -94,10 +101,11 @@ static void own_it_twice(struct world *w)
     world_begin(w);
     fake_source_assign(&w->source, 0, 0);
     world_settle(w);
-    if (w->policy.lane.keep_trying_ms > 0) /* Kafka also acknowledges the same offset again */
-        w->source.partitions[0].acknowledged = -1;
+    w->source.partitions[0].acknowledges_again = when == BEFORE_RELEASE;
     world_settle(w);
     fake_source_revoke(&w->source, 0, 0, false);
+    world_settle(w);
+    w->source.partitions[0].acknowledges_again = when == AFTER_RELEASE;
     world_settle(w);
     fake_source_skip(&w->source, 0, 2);
     world_add_orders(w, 0, 1);
@@ -108,7 +116,7 @@ static void own_it_twice(struct world *w)
 
 TEST(offsets_of_others_count_until_the_next_line)
 {
-    own_it_twice(*state);
+    own_it_twice(*state, NEVER);
     assert_line_has(*state, 6, "offsets_elsewhere", 5);
 }
 
@@ -117,7 +125,16 @@ TEST(they_also_do_if_a_takeover_has_committed_its_start)
     struct world *w = *state;
 
     w->policy.lane.keep_trying_ms = 3600000;
-    own_it_twice(w);
+    own_it_twice(w, BEFORE_RELEASE);
+    assert_line_has(w, 6, "offsets_elsewhere", 5);
+}
+
+TEST(they_also_do_if_that_commit_is_acknowledged_after_the_partition_has_gone)
+{
+    struct world *w = *state;
+
+    w->policy.lane.keep_trying_ms = 3600000;
+    own_it_twice(w, AFTER_RELEASE);
     assert_line_has(w, 6, "offsets_elsewhere", 5);
 }
 
