@@ -62,6 +62,7 @@ struct http_call {
     /* With processor.body. */
     struct strbuf record;         /* its JSON */
     enum body_result body_result; /* if there is no body, `answer` has only `why` */
+    size_t held_bytes;            /* its part of those in struct http_bodies */
 
     /* Used by the libcurl thread only. */
     struct http_endpoint *endpoint;
@@ -127,7 +128,8 @@ struct http_bodies {
     pthread_t thread;
     struct http_queue waiting;
     int wake_fd;
-    int64_t gap_us; /* of processor.max_rate; 0: no limit */
+    int64_t gap_us;           /* of processor.max_rate; 0: no limit */
+    atomic_size_t held_bytes; /* of the bodies of all calls in progress */
 
     /* With a rate, the flow begins no other call until this one is passed on, or has come back
      * without a body. So none pile up here, and one without a body can give its turn back. */
@@ -188,6 +190,9 @@ void http_body_close(struct http *h);
 
 /* Queues a call that has its `record`. The caller wakes the thread. */
 void http_body_ask(struct http *h, struct http_call *c);
+
+/* The call has ended, which makes room for others. */
+void http_body_end(struct http_bodies *b, struct http_call *c);
 
 /* ---- http_client.c ---- */
 

@@ -43,8 +43,8 @@ static void put_spare(struct http *h, struct http_call *c)
         strbuf_release(&c->body);
     if (c->record.cap > SPARE_BYTES)
         strbuf_release(&c->record);
-    if (c == h->bodies.only_call)
-        h->bodies.only_call = NULL;
+    if (h->bodies.is_running)
+        http_body_end(&h->bodies, c);
     if (c == h->trial)
         h->trial = NULL;
     c->next = h->spare;

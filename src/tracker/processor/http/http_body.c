@@ -20,6 +20,9 @@
 
 #define AHEAD_BYTES 65536 /* of records that jq gets before it has replied */
 
+/* A body can be far larger than its record, which is all that the flow counts. */
+#define HELD_MAX_BYTES ((size_t)32 << 20)
+
 /* ---- its thread ---- */
 
 static void wait_for_wake(const struct http_bodies *b, int timeout_ms)
@@ -61,6 +64,8 @@ static void pass_on(struct http *h, struct http_call *c)
         wake_up(h->o.wake_fd);
         return;
     }
+    c->held_bytes = c->body.len;
+    h->bodies.held_bytes += c->held_bytes;
     if (h->bodies.gap_us > 0) {
         keep_distance(h);
         h->bodies.only_call = NULL;
@@ -89,7 +94,7 @@ static void *run(void *http)
         struct http_call *c;
 
         feed_filter(&h->bodies, &fed);
-        if ((c = http_take(&fed)))
+        if (h->bodies.held_bytes < HELD_MAX_BYTES && (c = http_take(&fed)))
             pass_on(h, c);
         else
             wait_for_wake(&h->bodies, -1);
@@ -104,6 +109,17 @@ void http_body_ask(struct http *h, struct http_call *c)
     if (h->bodies.gap_us > 0)
         h->bodies.only_call = c;
     http_put(&h->bodies.waiting, c);
+}
+
+void http_body_end(struct http_bodies *b, struct http_call *c)
+{
+    bool was_full = atomic_fetch_sub(&b->held_bytes, c->held_bytes) >= HELD_MAX_BYTES;
+
+    c->held_bytes = 0;
+    if (c == b->only_call)
+        b->only_call = NULL;
+    if (was_full)
+        wake_up(b->wake_fd);
 }
 
 static int start_thread(struct http *h, struct err *e)

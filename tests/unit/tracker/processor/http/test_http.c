@@ -998,6 +998,27 @@ TEST(the_flow_does_not_wait_for_a_filter_and_with_a_rate_no_calls_pile_up_behind
     assert_int_equal(f->endpoint.connections, 0);
 }
 
+TEST(huge_bodies_are_not_all_held_at_once)
+{
+    struct fixture *f = *state;
+    struct attempt_result r;
+    int64_t first_ms;
+
+    f->settings.body = "\"x\" * 1000 * 12000";
+    f->settings.timeout_ms = SHORT_MS;
+    open_endpoint(f, NULL);
+    open_http(f);
+    for (uint64_t tag = 1; tag <= 4; tag++)
+        ask(f, tag);
+    wait_result(f, &r);
+    first_ms = clock_now_ms();
+    while (r.tag != 4)
+        wait_result(f, &r);
+    assert_false(r.is_unsent);
+    /* The fourth request has begun only when the first had ended. */
+    assert_true(clock_now_ms() - first_ms >= SHORT_MS * 9 / 10);
+}
+
 TEST(the_log_does_not_get_a_text_that_only_the_body_has)
 {
     static char *const filters[] = {"{to: \"ANN LEE\"}", "\"to=ANN%20LEE&b=}\"",
