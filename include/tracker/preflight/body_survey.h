@@ -5,6 +5,7 @@
 #include "config/config.h"
 #include "kafka/kafka_preflight.h"
 #include "order/order_format.h"
+#include "tracker/processor/answer/order_echo.h"
 #include "tracker/processor/http/body_filter.h"
 
 /* What processor.body makes of the newest orders. */
@@ -22,6 +23,7 @@ struct body_survey {
     bool has_content_type; /* in processor.headers */
     bool has_other_than_json;
     struct strbuf sample, error; /* of the last order that has one */
+    struct order_echo echo;      /* of the last order */
     ARRAY(struct body_member) members;
 };
 

@@ -22,7 +22,7 @@ void body_survey_init(struct body_survey *s, const struct processor_settings *se
     LOCAL_STRBUF headers = {0};
     struct err why;
 
-    *s = (struct body_survey){0};
+    *s = (struct body_survey){.echo = {.id = "", .status = ""}};
     if (!*text)
         return;
     if (body_filter_init(&s->filter, text, &why) < 0) {
@@ -42,6 +42,7 @@ void body_survey_release(struct body_survey *s)
     free(s->members.items);
     strbuf_release(&s->sample);
     strbuf_release(&s->error);
+    order_echo_release(&s->echo);
     body_filter_release(&s->filter);
 }
 
@@ -65,10 +66,12 @@ static void note_children(struct body_survey *s, const struct json_node *parent,
     size_t len = path->len;
 
     for (const struct json_node *n = parent->child; n; n = n->next) {
-        if (n->name)
-            strbuf_addf(path, ".%.*s", (int)n->name_len, n->name);
-        else
+        if (!n->name)
             strbuf_adds(path, "[]");
+        else if (order_echo_is(&s->echo, n->name, n->name_len)) /* as in {(.email): .total} */
+            strbuf_adds(path, ".#");
+        else
+            strbuf_addf(path, ".%.*s", (int)n->name_len, n->name);
         /* tostring and \(...) make a text of null. */
         note_member(s, path->data, n->text_len != 4 || memcmp(n->text, "null", 4) != 0);
         note_children(s, n, path);
@@ -137,6 +140,7 @@ static void try_order(struct body_survey *s, const struct order_facts *order)
     if (result == BODY_MADE) {
         strbuf_reset(&s->sample);
         body_sample_add(&s->sample, &body, source);
+        order_echo_read(&s->echo, order->body, order->body_len);
         note_members(s, &body);
         return;
     }

@@ -66,6 +66,8 @@ use_filter() { # FILTER
   [[ $output != *Longmea* ]]
   run -0 "$ROOT/bin/tracker" --preflight -s 'processor.body=@uri "to=\(.mail)&state=\(.staus)"'
   [[ $output == *'sent as to=#&state=null'*'recent bodies: state'*'not JSON'* ]]
+  run -0 "$ROOT/bin/tracker" --preflight -s 'processor.body={by: {(.mail): {state: .staus}}}'
+  [[ $output == *'recent bodies: .by.#.state'* && $output != *ann@* ]]
   run -0 "$ROOT/bin/tracker" --preflight -s processor.body=.id -s 'processor.headers=Content-Type: text/plain'
   [[ $output != *'not JSON'* ]]
   run -0 "$ROOT/bin/tracker" --preflight -s processor.body= -s processor.path=/sales
