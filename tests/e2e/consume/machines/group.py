@@ -135,7 +135,8 @@ class Group:
                       "properties": {"session.timeout.ms": 6000, "heartbeat.interval.ms": 500}},
             "dlq": {"topic": f"{self.name}-dlq"},
             "order": {"format": "json", "id_path": "id", "status_path": "status"},
-            "processor": {"kind": "http", "url": f"http://127.0.0.1:{self.endpoint.server_port}/"},
+            "processor": {"kind": "http", "url": f"http://127.0.0.1:{self.endpoint.server_port}/",
+                          "timeout_ms": 60000, "connect_timeout_ms": 30000},
             "retry": {"keep_trying": "6h"},
             "tracker": {"metrics_interval_seconds": 2, "drain_timeout_ms": 1000},
         }

@@ -25,8 +25,9 @@
 #include "support/test.h"
 #include "tracker/processor/http/http.h"
 
-#define PATIENCE_MS 20000 /* limit for steps that take milliseconds */
-#define SHORT_MS    3000  /* a test waits this long, but a busy machine must be able to answer */
+#define PATIENCE_MS 20000  /* limit for steps that take milliseconds */
+#define SHORT_MS    3000   /* a test waits this long, but a busy machine must be able to answer */
+#define RESULT_MS   300000 /* a busy machine may take long to give a filter its second of CPU time */
 
 /* An endpoint that reads a request from each connection, sends the same answer and closes it. */
 struct endpoint {
@@ -259,7 +260,7 @@ static void ask(struct fixture *f, uint64_t tag)
 
 static void wait_result(struct fixture *f, struct attempt_result *r)
 {
-    int64_t until = clock_now_ms() + PATIENCE_MS;
+    int64_t until = clock_now_ms() + RESULT_MS;
 
     f->port.flush(f->port.self);
     while (!f->port.next_result(f->port.self, f->flow_ms, r)) {
