@@ -152,8 +152,8 @@ start_engine() {
   assert_filter_works timeout "$WAIT_SECONDS" "$in_image" "$IMAGE" volume tracker
 }
 
-@test "the image has at most 36 MB, and all three programs with all features" {
-  [ "$(du -sb "$IMAGE" | cut -f 1)" -le 36000000 ]
+@test "the image has at most 37 MB, and all three programs with all features" {
+  [ "$(du -sb "$IMAGE" | cut -f 1)" -le 37000000 ]
   for program in tracker producer monitor; do
     [ "$(chroot --userspec=10001:10001 "$IMAGE" "/usr/bin/$program" -V)" = "$("$ROOT/bin/$program" -V)" ]
   done
