@@ -134,6 +134,8 @@ static int refuse_long(const struct command_line *cl, const char *word, size_t l
 
     strbuf_add(&text, word, len);
     s.asked = text.data + strspn(text.data, "-");
+    if (strcmp(s.asked, "unpause") == 0) /* the nearest option would be its opposite */
+        s.asked = "resume";
     program = suggest_program_of(s.asked);
     if (program && strcmp(program, cl->program->name) != 0)
         return err_set(e, ERR_USAGE, "%s: unknown option (did you mean `%s --%s`?)", text.data,
@@ -284,6 +286,9 @@ static int take_operand(const struct command_line *cl, const char *text, struct 
                            "unexpected argument after -s %s; a value with spaces needs quotes",
                            secret->name);
     }
+    if (suggest_program_of(text))
+        return err_set(e, ERR_USAGE, "%s: unexpected argument (did you mean `%s --%s`?)",
+                       value_quote(text).text, suggest_program_of(text), text);
     return err_set(e, ERR_USAGE,
                    "%s: unexpected argument; this program takes only options, see --help",
                    value_quote(text).text);

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/blank.h"
+#include "base/list.h"
 #include "base/mem.h"
 #include "config/suggest.h"
 #include "config/value.h"
@@ -77,9 +78,22 @@ bool key_misspelt_variable(const char *name, struct key_variable *meant)
     return false;
 }
 
+/* These look like keys, but are entries of a setting. Returns how to write that, or NULL. */
+static const char *find_entry(const char *leaf)
+{
+    if (strcmp(leaf, "no_answer") == 0)
+        return "processor.statuses: {no_answer: reject}";
+    if (list_has("content_type, content-type", leaf))
+        return "processor.headers: {content-type: TYPE}";
+    if (list_has("idempotency_key, idempotency-key", leaf))
+        return "processor.headers: {idempotency-key: \"\"}";
+    return NULL;
+}
+
 int key_unknown(const char *name, struct err *e)
 {
     const char *dot = strrchr(name, '.');
+    const char *entry = find_entry(dot ? dot + 1 : name);
     const struct key *elsewhere = NULL; /* the first with this name in any section */
     struct suggestion s = {.asked = name};
 
@@ -88,7 +102,9 @@ int key_unknown(const char *name, struct err *e)
         if (!elsewhere && strcmp(key_leaf(&key_table[i]), dot ? dot + 1 : name) == 0)
             elsewhere = &key_table[i];
     }
-    if (!suggest_is_near(&s) && elsewhere)
+    if (entry)
+        err_set(e, ERR_USAGE, "unknown key (did you mean %s?)", entry);
+    else if (!suggest_is_near(&s) && elsewhere)
         err_set(e, ERR_USAGE, "unknown key (did you mean %s?)", elsewhere->name);
     else
         suggest_refuse(&s, "unknown key", "", e);

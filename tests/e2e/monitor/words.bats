@@ -259,6 +259,11 @@ END
 1|monitor redrive|`producer --redrive`
 2|tracker --pause 30m|`monitor --pause`
 2|producer --preflight|`tracker --preflight`
+2|monitor --unpause|--resume
+2|producer redrive|`producer --redrive`
+2|tracker preflight|`tracker --preflight`
+2|tracker -s processor.no_answer=reject|processor.statuses
+2|tracker -s processor.content_type=text/xml|processor.headers
 2|tracker -s handler.kind=http|processor.kind
 END
   [ ! -e tracker.events.actions ]
