@@ -222,9 +222,11 @@ static void take_sales(struct fields *t, const struct view *v)
 {
     const struct order_report *o = &v->tiles->orders;
     const struct order_summary *all = v->figures->order_summary;
+    bool lacks_totals = o->orders == 0 && o->sampled > 0; /* only those with a total are counted */
+    int64_t count = (int64_t)(lacks_totals ? v->tiles->minute.received : o->orders);
 
-    field_add(fields_add(t, 9, "last 60 s"), "%s order%s",
-              o->orders ? format_count(o->orders).text : "no", PLURAL_S(o->orders));
+    field_add(fields_add(t, 9, "last 60 s"), "%s %s%s", count ? format_count(count).text : "no",
+              lacks_totals ? "event" : "order", PLURAL_S(count));
     for (int i = 0; i < o->currency_count; i++)
         field_add(fields_add(t, i ? 1 : 8, i ? "" : "value"), "%s %.7s",
                   format_count((int64_t)money_total(&o->currencies[i])).text,

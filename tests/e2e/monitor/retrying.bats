@@ -105,6 +105,12 @@ ids() {
   [[ $output == *'x Retrying'* && $output != *'x Refused'* ]]
 }
 
+@test "the screen does not say that there are no orders if they have no totals" {
+  jq -nc '{timestamp: "2026-11-22T10:59:50.000Z", event_type: "message.received", kafka_topic: "orders", kafka_partition: 0,
+    kafka_offset: 0, deserialized: true, outcome: "processed", order_id: "A", order_full: {id: "A"}, end: "0/0"}' >done.events
+  monitor report --size 120x40 done.events | grep 'last 60 s  1 event '
+}
+
 @test "the screen counts retries next to the success rate, and not next to the refusals" {
   jq -nc '{timestamp: "2026-11-22T10:59:50.000Z", event_type: "message.received", kafka_topic: "orders", kafka_partition: 0,
     kafka_offset: 0, deserialized: true, outcome: "processed", attempts: 3, end: "0/0"}' >done.events
