@@ -10,7 +10,7 @@
  * until it answers with a status below 500. Times are monotonic. Pure. */
 
 #define HTTP_SILENCE_ERROR \
-    "ten requests in a row had no answer, so only one order in 30 seconds is sent"
+    "ten requests in a row had no answer, so at most one order in 30 seconds is sent"
 
 /* Begin with `= {0}`. */
 struct http_silence {
