@@ -10,6 +10,13 @@
 
 struct cJSON;
 
+/* The members of a watched group that report an outage of their handler. */
+struct group_outage {
+    int64_t trackers;  /* 0: there are none */
+    int64_t members;   /* all of the group */
+    char example[100]; /* the name of one */
+};
+
 /* The member `relay` of the metrics, and of the lines about a change in it. */
 struct relay_report {
     int64_t foreign, damaged; /* records that this run has skipped */
@@ -20,6 +27,7 @@ struct relay_report {
     int64_t failing_ms;       /* since when actions cannot be shared; 0: they can */
     char error[400];          /* why */
     bool waits;               /* the tracker does not start because of that */
+    struct group_outage outage;
 };
 
 void relay_report_write(const struct relay_report *r, struct json_writer *w);

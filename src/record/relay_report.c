@@ -4,6 +4,25 @@
 #include "base/utf8.h"
 #include "record/log_member.h"
 
+static void write_outage(const struct group_outage *outage, struct json_writer *w)
+{
+    json_begin_object(w, "outage");
+    json_int(w, "trackers", outage->trackers);
+    json_int(w, "members", outage->members);
+    json_text(w, "example", outage->example);
+    json_end_object(w);
+}
+
+static struct group_outage read_outage(const cJSON *object)
+{
+    const char *example = json_doc_text(object, "example");
+    struct group_outage outage = {.trackers = log_member_count(object, "trackers"),
+                                  .members = log_member_count(object, "members")};
+
+    utf8_copy(outage.example, sizeof(outage.example), example ? example : "");
+    return outage;
+}
+
 void relay_report_write(const struct relay_report *r, struct json_writer *w)
 {
     json_begin_object(w, "relay");
@@ -15,6 +34,8 @@ void relay_report_write(const struct relay_report *r, struct json_writer *w)
         json_time(w, "vanished_since", r->vanished_ms);
         json_text(w, "vanished", r->vanished);
     }
+    if (r->outage.trackers > 0)
+        write_outage(&r->outage, w);
     if (r->recreated_ms > 0)
         json_time(w, "recreated", r->recreated_ms);
     if (r->failing_ms > 0) {
@@ -40,6 +61,7 @@ void relay_report_read(struct relay_report *r, const cJSON *metadata)
                                .recreated_ms = log_member_time(relay, "recreated"),
                                .failing_ms = log_member_time(relay, "failing_since"),
                                .waits = cJSON_IsTrue(json_doc_get(relay, "waits"))};
+    r->outage = read_outage(json_doc_get(relay, "outage"));
     utf8_copy(r->error, sizeof(r->error), error ? error : "");
     utf8_copy(r->vanished, sizeof(r->vanished), vanished ? vanished : "");
 }

@@ -66,9 +66,10 @@ struct figures_settings {
 
 /* What a chat gets where the other words do not suit it. All are constants, or NULL. */
 struct chat_wording {
-    const char *what;   /* instead of one that only an operator understands */
-    const char *remedy; /* instead of one that needs a terminal; may be "" */
-    const char *end;    /* instead of the rule's */
+    const char *what;    /* instead of one that only an operator understands */
+    const char *remedy;  /* instead of one that needs a terminal; may be "" */
+    const char *end;     /* instead of the rule's */
+    const char *subject; /* likewise */
 };
 
 /* A problem in words: see problem.h and finding.h. */

@@ -58,3 +58,6 @@ const struct heard_member *roll_call_find_vanished(const struct roll_call *r, in
 
 /* Returns the worst reason of all trackers, with the records of all that have it. */
 struct hold roll_call_worst_hold(const struct roll_call *r, int64_t now_ms);
+
+/* Counts the members whose handler is unreachable or failing. */
+struct group_outage roll_call_count_outage(const struct roll_call *r, int64_t now_ms);

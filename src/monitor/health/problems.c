@@ -126,7 +126,7 @@ static bool is_blind(const struct figures *f, int rule)
 static struct worded_problem problem_of_rule(const struct figures *f, int rule)
 {
     const struct health_finding *found = &f->health.findings[rule];
-    const char *subject = health_rules[rule]->subject;
+    const char *subject = found->chat.subject ? found->chat.subject : health_rules[rule]->subject;
     struct worded_problem p = {.source = rule,
                                .key = health_rules[rule]->name,
                                .name = subject ? subject : found->what,

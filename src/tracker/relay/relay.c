@@ -210,6 +210,7 @@ static void follow_members(struct relay *r, int64_t wall_ms)
     const struct heard_member *gone = roll_call_find_vanished(&r->roll_call, wall_ms);
 
     r->report.unpaused = roll_call_follow_pause(&r->roll_call, wall_ms);
+    r->report.outage = roll_call_count_outage(&r->roll_call, wall_ms);
     r->report.vanished_ms = gone ? gone->vanished_ms : 0;
     utf8_copy(r->report.vanished, sizeof(r->report.vanished), gone ? gone->was.name : "");
 }

@@ -223,3 +223,25 @@ struct hold roll_call_worst_hold(const struct roll_call *r, int64_t now_ms)
     }
     return worst;
 }
+
+struct group_outage roll_call_count_outage(const struct roll_call *r, int64_t now_ms)
+{
+    struct group_outage outage = {.members = (int64_t)r->members.count};
+    struct hold worst = {0};
+
+    ARRAY_EACH (h, &r->heard) {
+        const struct group_member *member;
+
+        if (!holds(h, now_ms) || !hold_is_outage(h->status.hold.reason))
+            continue;
+        member = find_member(&r->members, h->status.member);
+        if (!member) /* the list is older than this tracker, so no count would be right */
+            return (struct group_outage){0};
+        outage.trackers++;
+        if (is_worse(&h->status.hold, &worst)) { /* the alarm has its error */
+            worst = h->status.hold;
+            utf8_copy(outage.example, sizeof(outage.example), member->name);
+        }
+    }
+    return outage;
+}

@@ -36,6 +36,10 @@ scene() { # NAME [ARGUMENT]
   scene killed
 }
 
+@test "the watcher says if only one tracker has an outage, and which" {
+  scene cut_off
+}
+
 @test "without permissions a new tracker waits, a running one goes on, and actions take effect later" {
   scene permissions
 }

@@ -7,6 +7,8 @@
 #include <inttypes.h>
 #include <sys/param.h>
 
+#include "base/utf8.h"
+
 enum kind {
     /* It runs. */
     EVENT_IS_RECENT,
@@ -39,6 +41,7 @@ enum kind {
     KILLED,
     STOPPED,
     NO_SIGN,
+    MEMBER_HAS_VANISHED, /* of the watched group */
 };
 
 static struct problem judge_trace(const struct figures *f)
@@ -173,7 +176,10 @@ static struct problem judge_signs(const struct figures *f)
 static struct problem judge(const struct figures *f)
 {
     struct problem p = judge_signs(f);
+    int64_t vanished_ms = f->flow->log.relay.vanished_ms;
 
+    if (p.level == LEVEL_OK && vanished_ms)
+        p = problem_alarm(MEMBER_HAS_VANISHED, LEVEL_WARN, vanished_ms);
     p.counts = p.level != LEVEL_OK;
     if (p.level >= LEVEL_WARN) /* a stop is final, and a silence has lasted long enough */
         p.at_once = p.level;
@@ -210,6 +216,8 @@ static const struct {
     [KILLED] = {"", START},
     [STOPPED] = {"", START},
     [NO_SIGN] = {"", START},
+    [MEMBER_HAS_VANISHED] = {"A tracker was killed or cut off, and has not been in the group",
+                             START},
 };
 
 #define RUNS_AGAIN "The tracker runs again"
@@ -233,6 +241,8 @@ static const struct chat_wording chat_words[] = {
     [KILLED] = {.end = RUNS_AGAIN},
     [STOPPED] = {.end = RUNS_AGAIN},
     [NO_SIGN] = {.end = RUNS_AGAIN},
+    [MEMBER_HAS_VANISHED] = {.end = "The tracker that was missing is no longer an alarm",
+                             .subject = "a tracker is missing"},
 };
 
 static const char *why_idle(const struct figures *f)
@@ -297,6 +307,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
 
     if (kind == REPLACED_BY_ANOTHER)
         strbuf_adds(&w->cause, log->others);
+    if (kind == MEMBER_HAS_VANISHED)
+        printable_adds(&w->cause, log->relay.vanished);
     if (kind == STUCK_WITH_ERROR) {
         rule_blame(log->error, w);
         w->chat_cause_len = log->error_words_len;

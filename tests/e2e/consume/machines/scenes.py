@@ -29,11 +29,13 @@ def on_call(g):
     for command in ("monitor --retrying", "monitor refused --by-cause", "monitor --dismiss A-1", "monitor --close A-1 --note x",
                     "monitor --order A-1 --note x", "producer --redrive", "producer --redrive --from-journal --order A-1"):
         one.expect(command, 1, "watcher")
+    wait_for(one.failing, "a failing order at this tracker")
     one.expect(f"monitor order {min(one.failing())}", 0, "paid")
 
     g.watcher.run("monitor", "--close", "--give-up", "--order", "A-1", "--note", "refunded")
     g.watcher.run("monitor", "--give-up", "--order", "A-2")
     wait_for(lambda: g.watcher.refused() == {"A-1", "A-2"}, "the dead letters")
+    assert "your software says" not in g.watcher.run("monitor", "--json").stdout
     g.watcher.insist("monitor --pause 30m", 0, "2 trackers are paused")
     g.watcher.insist("monitor report", 0, "paused by")
     g.endpoint.failing.clear()
@@ -223,9 +225,20 @@ def killed(g):
     one, _ = g.start(2)
     g.watcher.insist("monitor --resume", 0, "2 trackers")
     one.stop(signal.SIGKILL)
-    g.watcher.insist("monitor check", 1, "A tracker was killed", "order-tracker on 127.0.0.1")
+    g.watcher.insist("monitor check", 1, "freshness A tracker was killed", "order-tracker on 127.0.0.1")
     one.start()
     g.watcher.insist("monitor check", 0)
+    g.add(**ALONE).start()
+    g.watcher.insist("monitor --retry-now", 1, "no tracker is known to have retried", "1 of 3 members")
+
+
+def cut_off(g):
+    """The first tracker cannot reach its endpoint, so whichever partitions it keeps have orders that wait."""
+    one = g.add(PROCESSOR_URL=f"unix:/nonexistent/{g.name}").start()
+    wait_for(lambda: one.logged("partition.assigned"), "its partitions")
+    g.start(1)
+    g.send(range(PARTITIONS), "created")
+    g.watcher.insist("monitor --json", 0, "cannot be processed at 1 of 2 trackers", "reported by order-tracker on 127.0.0.1")
 
 
 class RandomDay:

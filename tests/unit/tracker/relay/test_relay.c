@@ -533,11 +533,14 @@ TEST(the_watcher_has_the_worst_reason_for_as_long_as_its_tracker_has_it)
     two->flow.hold = (struct hold){.reason = HOLD_FAILING, .records = 7, .error = "answered 502"};
     run(5 * MINUTE_MS);
     assert_string_equal(worst->error, "answered 502");
+    assert_int_equal(watcher->relay.report.outage.trackers, 1);
+    assert_string_equal(watcher->relay.report.outage.example, "two on b");
     assert_int_equal(topic.records.count - before, 10);
     start(watcher);
     one->flow.hold.reason = HOLD_FAILING;
     run(SETTLE_MS);
     assert_int_equal(worst->records, 12);
+    assert_int_equal(watcher->relay.report.outage.trackers, 2);
 
     kill_it(two);
     topic.members.count = 1;
