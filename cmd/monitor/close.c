@@ -92,7 +92,7 @@ static int act(const struct monitor *m, const char *id, struct tracker_reply **r
         return -1;
     if (preview.events > 0 && !plan.gives_up)
         offer_to_give_up(m, id, &preview.text);
-    on_call_warn(result.reply ? &preview.unmatched : &preview.text);
+    on_call_warn(result.reply ? &preview.risks : &preview.text);
     *reply = result.reply;
     result.reply = NULL;
     return preview.may_miss_events;

@@ -59,6 +59,7 @@ struct plan_preview {
     struct strbuf text;
     struct strbuf remarks;   /* for the screen, `text` has only the topics, and this has the rest */
     struct strbuf unmatched; /* a line for each selected order or value that it cannot act on */
+    struct strbuf risks;     /* the warnings in `text` that the tracker's reply will not have */
 };
 
 /* What it has done. It begins zeroed. */

@@ -32,7 +32,8 @@ def on_call(g):
     wait_for(one.failing, "a failing order at this tracker")
     one.expect(f"monitor order {min(one.failing())}", 0, "paid")
 
-    g.watcher.run("monitor", "--close", "--give-up", "--order", "A-1", "--note", "refunded")
+    closing = g.watcher.run("monitor", "--close", "--give-up", "--order", "A-1", "--note", "refunded")
+    assert "may be booked" in closing.stdout
     g.watcher.run("monitor", "--give-up", "--order", "A-2")
     wait_for(lambda: g.watcher.refused() == {"A-1", "A-2"}, "the dead letters")
     assert "your software says" not in g.watcher.run("monitor", "--json").stdout

@@ -27,7 +27,7 @@
 
 #define PATIENCE_MS 20000  /* limit for steps that take milliseconds */
 #define SHORT_MS    3000   /* a test waits this long, but a busy machine must be able to answer */
-#define RESULT_MS   300000 /* a busy machine may take long to give a filter its second of CPU time */
+#define RESULT_MS   300000 /* a filter's second of CPU time may take long on a busy machine */
 
 /* An endpoint that reads a request from each connection, sends the same answer and closes it. */
 struct endpoint {
