@@ -546,11 +546,14 @@ END
 }
 
 @test "a terminal shows the status of each event, and a pipe gets the line without it" {
+  local expected
   make_topics 1
   produce -n 1
   script -qec "$(printf %q "$ROOT/bin/tracker") --drain" /dev/null >shown </dev/null
-  grep -F "$(jq -r '.order_full | " #\(.sequence)  \(.status)  \(.customer_info.name) <"' "$journal")" shown
+  expected=$(jq -r '.order_full | " #\(.sequence)  \(.status)  \(.customer_info.name) <"' "$journal")
+  grep '^  order ' shown | grep -F "${expected:?}"
   produce -n 1
   "$ROOT/bin/tracker" --drain >piped
-  grep -F "$(jq -rs 'last.order_full | " #\(.sequence)  \(.customer_info.name) <"' "$journal")" piped
+  expected=$(jq -rs 'last.order_full | " #\(.sequence)  \(.customer_info.name) <"' "$journal")
+  grep '^  order .*>$' piped | grep -F "${expected:?}"
 }

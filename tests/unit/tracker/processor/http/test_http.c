@@ -27,7 +27,7 @@
 
 #define PATIENCE_MS 20000  /* limit for steps that take milliseconds */
 #define SHORT_MS    3000   /* a test waits this long, but a busy machine must be able to answer */
-#define RESULT_MS   300000 /* a filter's second of CPU time may take long on a busy machine */
+#define FILTER_MS   300000 /* a filter's second of CPU time may take long on a busy machine */
 
 /* An endpoint that reads a request from each connection, sends the same answer and closes it. */
 struct endpoint {
@@ -260,7 +260,7 @@ static void ask(struct fixture *f, uint64_t tag)
 
 static void wait_result(struct fixture *f, struct attempt_result *r)
 {
-    int64_t until = clock_now_ms() + RESULT_MS;
+    int64_t until = clock_now_ms() + (*f->settings.body ? FILTER_MS : PATIENCE_MS);
 
     f->port.flush(f->port.self);
     while (!f->port.next_result(f->port.self, f->flow_ms, r)) {
