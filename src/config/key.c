@@ -78,7 +78,7 @@ bool key_misspelt_variable(const char *name, struct key_variable *meant)
     return false;
 }
 
-/* These look like keys, but are entries of a setting. Returns how to write that, or NULL. */
+/* Some names look like keys, but belong inside a setting. Returns the right form, or NULL. */
 static const char *find_entry(const char *leaf)
 {
     if (strcmp(leaf, "no_answer") == 0)
@@ -93,13 +93,14 @@ static const char *find_entry(const char *leaf)
 int key_unknown(const char *name, struct err *e)
 {
     const char *dot = strrchr(name, '.');
-    const char *entry = find_entry(dot ? dot + 1 : name);
+    const char *leaf = dot ? dot + 1 : name;
+    const char *entry = find_entry(leaf);
     const struct key *elsewhere = NULL; /* the first with this name in any section */
     struct suggestion s = {.asked = name};
 
     for (size_t i = 0; i < key_count; i++) {
         suggest_consider(&s, key_table[i].name, strlen(key_table[i].name));
-        if (!elsewhere && strcmp(key_leaf(&key_table[i]), dot ? dot + 1 : name) == 0)
+        if (!elsewhere && strcmp(key_leaf(&key_table[i]), leaf) == 0)
             elsewhere = &key_table[i];
     }
     if (entry)

@@ -222,7 +222,7 @@ static void take_sales(struct fields *t, const struct view *v)
 {
     const struct order_report *o = &v->tiles->orders;
     const struct order_summary *all = v->figures->order_summary;
-    bool lacks_totals = o->orders == 0 && o->sampled > 0; /* only those with a total are counted */
+    bool lacks_totals = o->orders == 0 && o->sampled > 0; /* `orders` counts totals */
     int64_t count = (int64_t)(lacks_totals ? v->tiles->minute.received : o->orders);
 
     field_add(fields_add(t, 9, "last 60 s"), "%s %s%s", count ? format_count(count).text : "no",
