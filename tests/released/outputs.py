@@ -45,6 +45,7 @@ SELECTIONS += [f"/list?sort=id&{arguments}" for arguments in (
     "refused&status=created")] + ["/routes?first=1", "/overdue?first=1", "/refused?id=A-1"]
 WRONG_USAGE = ["--orders --refused", "--by-cause", "--csv", "--services --cause x", "--dismiss", "--close --order A-1",
                "--watch 1", "--check --json", "--index --json", "--confirm --since 1h", "--size 80x24", "--once missing.yaml"]
+HOLDS = ["paused", "rate", "quota", "failing", "unreachable"]
 
 
 def about_orders(*ids: str) -> list[str]:
@@ -93,6 +94,17 @@ SCENES: dict[str, tuple[list[str], list[str]]] = {
     "ce4bf109/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
     "ce4bf109/deferred": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D")),
     "ce4bf109/on_call": ([], REPORTS + VIEWS + about_orders("A", "B", "C")),
+    "08a98817/stopped": ([], REPORTS + about_orders("o-3")),
+    "08a98817/crashed": ([], REPORTS),
+    "08a98817/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
+    "08a98817/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
+    "08a98817/deferred": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D")),
+    "08a98817/on_call": ([], REPORTS + VIEWS + about_orders("A", "B", "C")),
+    **{f"08a98817/hold_{reason}": ([], ["--json", "--metrics", "--check"]) for reason in HOLDS},
+    "08a98817/watcher": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D", "E")),
+    "08a98817/member": ([], REPORTS + about_orders("A")),
+    "08a98817/rotated": ([], REPORTS + about_orders("A", "B", "C")),
+    "08a98817/deleted": ([], REPORTS + about_orders("A", "B", "C")),
 }
 
 

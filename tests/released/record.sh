@@ -11,6 +11,11 @@
 #   trace     the same for a trace, with the settings that discovery wrote and the progress of a redrive
 #   deferred  retry.keep_trying: deferred and late lines, and a state file and a commit with deferred offsets
 #   on_call   a retry, a pause and a resume by hand, and a give-up that the stopped tracker has not read
+#   hold_*    a running tracker, whose log has this reason why orders wait
+#   watcher   tracker.actions_topic: a watcher with closings, a give-up, a dismissal and a pause
+#   member    the tracker of that group
+#   rotated   tracker.keep_mb: the files from before that setting, and those that it has rotated
+#   deleted   the same, after it has deleted a journal file with an open refusal
 #
 # Then add COMMIT to RELEASES in released.bats, and the lines of names.sh and answers.py to names/ and answers. Replace
 # outputs.jsonl by what outputs.py prints for CHECKOUT, and empty `corrections`. Before that, give the new folder
@@ -23,19 +28,23 @@ bin=$(realpath "$1")/bin
 name=$2
 folder=$here/$(sed -n 's/.*SUITE_VERSION "\(.*\)"/\1/p' "$1/include/base/version.h")-$name
 work=$(mktemp -d)
-child=''
-trap '[ -z "$child" ] || kill "$child"; rm -rf "$work"' EXIT
+trap 'stop_children; rm -rf "$work"' EXIT
 export RETRY_INITIAL_DELAY_MS=1 RETRY_MAX_DELAY_MS=2 TRACKER_METRICS_INTERVAL_SECONDS=1
+
+stop_children() {
+  jobs -pr | xargs -r kill
+  wait
+}
 
 admin() {
   /usr/bin/python3 -B "$here/../support/kafka_admin.py" "$KAFKA_BROKER" "$@"
 }
 
 await() { # COMMAND...
-  local deadline=$((SECONDS + 60))
+  local deadline=$((SECONDS + 180))
   until "$@"; do
-    [ "$SECONDS" -lt "$deadline" ] || { echo "record.sh: not within 60 s: $*" >&2 && exit 1; }
-    sleep 0.05
+    [ "$SECONDS" -lt "$deadline" ] || { echo "record.sh: not within 180 s: $*" >&2 && exit 1; }
+    sleep 0.2
   done
 }
 
@@ -67,7 +76,7 @@ fill() {
 
 keep() { # FILE...
   mkdir -p "$folder/$scene"
-  cp topic.jsonl "$@" "$folder/$scene"
+  cp topic.jsonl* "$@" "$folder/$scene"
 }
 
 dump() { # TOPIC
@@ -77,13 +86,12 @@ dump() { # TOPIC
 # It answers as the file `rules` says, and logs the requests in `posted`.
 start_endpoint() {
   /usr/bin/python3 -B "$here/../support/http_endpoint.py" 0 rules posted &
-  child=$!
   await test -f posted.port
 }
 
-stop_endpoint() {
-  kill "$child"
-  child=''
+send() { # ORDER:STATUS...
+  jq -nc '$ARGS.positional[] | split(":") | {id: .[0], status: .[1]}' --args "$@" |
+    "$bin/producer" -q --interval-ms 0 --input -
 }
 
 record_stopped() {
@@ -114,7 +122,7 @@ record_crashed() {
   jq -c 'select(.offset >= 6)' topic.jsonl | fill
   await has_lines tracker.events 12
   kill -KILL "$child"
-  wait "$child" || child=''
+  wait "$child" || :
   has_committed 12
   truncate -s -100 tracker.events
   print_commits >commits
@@ -133,7 +141,7 @@ record_handler() {
     "$bin/tracker" -q --drain
   jq -r -f "$here/posted_parts.jq" posted | LC_ALL=C sort >posts
   keep requests posts
-  stop_endpoint
+  stop_children
 }
 
 # events PREFIX STATUS MINUTES_AGO MORE NUMBER...: prints an event of each order for kafka-fill. MORE is a JSON object
@@ -194,9 +202,7 @@ record_deferred() {
   mkdir "$work/$scene"
   cd "$work/$scene"
   KAFKA_PARTITIONS=1 "$bin/producer" --init --quiet
-  jq -nc '$ARGS.positional[] | split(":") | {id: .[0], status: .[1]}' \
-    --args A:created B:paid A:paid B:shipped A:shipped C:paid D:paid E:created |
-    "$bin/producer" -q --interval-ms 0 --input -
+  send A:created B:paid A:paid B:shipped A:shipped C:paid D:paid E:created
   jq -n '[{offset: (1, 2, 5, 6), status: 500}]' >rules
   start_endpoint
   local -x RETRY_KEEP_TRYING=6h PROCESSOR_KIND=http PROCESSOR_URL
@@ -204,7 +210,7 @@ record_deferred() {
   "$bin/tracker" -q --drain
   jq -n '[{offset: (2, 6), status: 500}, {offset: 5, status: 422}]' >rules
   "$bin/tracker" -q --drain
-  stop_endpoint
+  stop_children
   dump "$KAFKA_TOPIC" >topic.jsonl
   print_commits >commits
   keep commits tracker.*
@@ -219,8 +225,7 @@ record_on_call() {
   mkdir "$work/$scene"
   cd "$work/$scene"
   KAFKA_PARTITIONS=1 "$bin/producer" --init --quiet
-  jq -nc '$ARGS.positional[] | split(":") | {id: .[0], status: .[1]}' --args A:paid B:paid A:cancelled C:paid |
-    "$bin/producer" -q --interval-ms 0 --input -
+  send A:paid B:paid A:cancelled C:paid
   echo '{id} + if .order.status == "paid" then {result: "retry", error: "the ledger is locked"} else {result: "ok"} end' >handler.jq
   "$bin/tracker" -q &
   child=$!
@@ -232,12 +237,135 @@ record_on_call() {
   await grep -q '"outcome":"processed"' tracker.events
   kill "$child"
   wait "$child"
-  child=''
   "$bin/monitor" --close --give-up --order B --note refunded
   dump "$KAFKA_TOPIC" >topic.jsonl
   print_commits >commits
   keep commits tracker.*
 }
+
+# begin_with_endpoint SCENE: call it in a subshell, whose end stops the programs. The topic has one partition.
+begin_with_endpoint() {
+  scene=$1
+  trap stop_children EXIT
+  export KAFKA_TOPIC=$name-$1 DLQ_TOPIC=$name-$1-dlq KAFKA_CONSUMER_GROUP=$name-$1-group
+  export ORDER_FORMAT=json ORDER_ID_PATH=id ORDER_STATUS_PATH=status RETRY_KEEP_TRYING=6h
+  export TRACKER_METRICS_INTERVAL_SECONDS=20 # The tests ask 30 seconds after the last line, which must not be late then.
+  mkdir "$work/$scene"
+  cd "$work/$scene"
+  KAFKA_PARTITIONS=1 "$bin/producer" --init --quiet
+  echo '[]' >rules
+  start_endpoint
+  PROCESSOR_URL=http://127.0.0.1:$(<posted.port)/orders
+  export PROCESSOR_URL PROCESSOR_KIND=http
+}
+
+has_reported_hold() { # REASON COUNT
+  [ "$(grep '"periodic metrics"' tracker.log | grep -c "\"hold\":{\"reason\":\"$1\"")" -ge "$2" ]
+}
+
+# record_hold REASON: A is processed, and 24 more orders then meet the trouble for about a minute.
+record_hold() (
+  begin_with_endpoint "hold_$1"
+  unset RETRY_INITIAL_DELAY_MS RETRY_MAX_DELAY_MS
+  local endpoint=$!
+  [ "$1" != rate ] || export PROCESSOR_MAX_RATE=6/m
+  send A:paid
+  "$bin/tracker" -q &
+  child=$!
+  await has_lines tracker.events 1
+  case $1 in
+  paused) "$bin/monitor" --pause 30m --note 'a new database' ;;
+  quota) echo '[{"status": 429, "headers": {"Retry-After": "30"}}]' >rules ;;
+  failing) echo '[{"status": 500}]' >rules ;;
+  unreachable) kill "$endpoint" ;;
+  esac
+  send {B..Y}:paid
+  await has_reported_hold "$1" 4
+  kill -KILL "$child" # A clean stop would end the hold.
+  wait "$child" || :
+  dump "$KAFKA_TOPIC" >topic.jsonl
+  print_commits >commits
+  keep commits tracker.*
+)
+
+# The holds mostly wait, so they are recorded side by side.
+record_holds() {
+  local reason pid pids=()
+  for reason in paused rate quota failing unreachable; do
+    record_hold "$reason" &
+    pids+=($!)
+  done
+  for pid in "${pids[@]}"; do
+    wait "$pid"
+  done
+}
+
+# A is closed and given up during a pause, while A:paid is retrying and the watcher has not yet seen A:shipped. B is
+# dismissed, C is closed, D stays refused, and E stays retrying. All actions are typed at the watcher, and the stopped
+# tracker has not read the last one, which is the resume.
+record_watcher() (
+  local member group
+  export TRACKER_ACTIONS_TOPIC=$name-watcher-actions
+  begin_with_endpoint watcher
+  jq -n '[{offset: (0, 4), status: 500}, {offset: (1, 3), status: 422}]' >rules
+  send A:paid B:paid C:created D:paid E:paid
+  mkdir member
+  env -C member "$bin/tracker" -q &
+  member=$!
+  await has_lines member/tracker.events 5
+  export PROCESSOR_KIND=watch
+  "$bin/tracker" -q &
+  await has_lines tracker.events 5
+  "$bin/monitor" --dismiss --order B --note 'a test order'
+  "$bin/monitor" --close --order C --note 'paid at the counter'
+  "$bin/monitor" --pause 10m --note 'a new database'
+  send A:shipped
+  "$bin/monitor" --close --give-up --order A --note refunded
+  await grep -q 'given up by hand' tracker.events
+  kill "$member"
+  wait "$member"
+  "$bin/monitor" --resume
+  stop_children
+  dump "$KAFKA_TOPIC" >topic.jsonl
+  dump "$DLQ_TOPIC" >dead_letters.jsonl
+  dump "$TRACKER_ACTIONS_TOPIC" >actions.jsonl
+  for group in $(admin groups | grep "^$KAFKA_CONSUMER_GROUP"); do
+    print_commits "$group"
+  done >commits
+  keep commits dead_letters.jsonl actions.jsonl tracker.*
+  cp -r member "$folder"
+)
+
+# send_large COUNT: each of these events takes a little more than 30 kB of the journal.
+send_large() {
+  jq -nc --argjson count "$1" 'range($count) | {id: "L", status: "created", padding: ("x" * 15000)}' |
+    "$bin/producer" -q --interval-ms 0 --input -
+}
+
+# record_limited SCENE COUNT: A is from before the limit, the refusal of B is in the first file under the limit, that of
+# C in the second, and B:cancelled in the present one. The first file also has COUNT large events. If they exceed the
+# limit, it is deleted, and little remains to be stored here.
+record_limited() (
+  begin_with_endpoint "$1"
+  jq -n --argjson count "$2" '[{offset: (1, 2 + $count), status: 422}]' >rules
+  send A:paid
+  "$bin/tracker" -q --drain
+  send B:paid
+  send_large "$2"
+  TRACKER_KEEP_MB=100 "$bin/tracker" -q --drain
+  export TRACKER_KEEP_MB=1
+  "$bin/tracker" -q --drain
+  send C:paid
+  send_large 3
+  "$bin/tracker" -q --drain
+  send B:cancelled
+  "$bin/tracker" -q --drain
+  "$bin/tracker" -q --drain # The log is now large enough to be rotated, too.
+  dump "$KAFKA_TOPIC" | gzip -n >topic.jsonl.gz
+  dump "$DLQ_TOPIC" >dead_letters.jsonl
+  print_commits >commits
+  keep commits dead_letters.jsonl tracker.*
+)
 
 # copies ERROR NUMBER...: prints what the service shipping writes about the payments of these orders.
 copies() {
@@ -302,5 +430,9 @@ record_handler
 record_inbox
 record_deferred
 record_on_call
+record_holds
+record_watcher
+record_limited rotated 3
+record_limited deleted 30
 # The id of the boot would name the machine that has recorded the files.
 sed -i "s/$(</proc/sys/kernel/random/boot_id)/00000000-0000-4000-8000-000000000000/" "$folder"/*/*.state

@@ -9,13 +9,15 @@ bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
 load ../../support/deferring
 
-RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c a5b1a20a 3277edf4 ce4bf109)
+RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c a5b1a20a 3277edf4 ce4bf109
+  08a98817)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
   mkdir -p "$BATS_TEST_TMPDIR/$1-$2"
   cd "$BATS_TEST_TMPDIR/$1-$2" || return
   cp "$ROOT/tests/released/"*"-$1/$2/"* .
+  [ ! -f topic.jsonl.gz ] || gunzip topic.jsonl.gz
   journal=$PWD/tracker.events log=$PWD/tracker.log
   export TRACKER_EVENTS_FILE=$journal TRACKER_LOG_FILE=$log
   export KAFKA_TOPIC=$1-$2 DLQ_TOPIC=$1-$2-dlq KAFKA_CONSUMER_GROUP=$1-$2-group
@@ -313,20 +315,124 @@ has_one_outcome_each() {
   has_outcomes A:{paid,shipped,delivered} D:paid
 }
 
-@test "a tracker finishes the deferred orders of 0.11.0" {
-  restore_deferred ce4bf109
-  restore_commits
-  finishes_only_the_deferred
-  has_one_outcome_each
+@test "a tracker finishes the deferred orders of 0.11.0 and later" {
+  local release
+  for release in "${RELEASES[@]:12}"; do
+    restore_deferred "$release"
+    restore_commits
+    finishes_only_the_deferred
+    has_one_outcome_each
+  done
 }
 
-@test "a tracker carries out the give-up that 0.11.0 has recorded for the next start" {
-  restore_deferred ce4bf109 on_call
+@test "a tracker carries out the give-up that 0.11.0 or later has recorded for the next start" {
+  local release
+  for release in "${RELEASES[@]:12}"; do
+    restore_deferred "$release" on_call
+    restore_commits
+    drain
+    [ "$(requested)" = C:paid ]
+    has_outcomes A:{paid,cancelled} B:paid C:paid
+    lines_are '.outcome == "dead_lettered"' A:paid B:paid
+  done
+}
+
+# ---- their holds, their watcher and their limited files. record.sh says what has happened to each order.
+
+@test "the monitor takes the reason of each hold from the log of 0.12.0" {
+  local reason now
+  for reason in paused rate quota failing unreachable; do
+    use_files 08a98817 "hold_$reason"
+    now=$(date -d "$(tail -n 1 "$log" | jq -r .timestamp)" +%s%3N)
+    MONITOR_NOW=$now "$ROOT/bin/monitor" --json >report
+    [ "$(jq -r '.hold | "\(.reason) \(.is_guessed)"' report)" = "$reason false" ] || fail "$reason: $(jq -c .hold report)"
+  done
+}
+
+@test "a tracker finishes the orders that 0.12.0 held for a quota when it was killed" {
+  restore_deferred 08a98817 hold_quota
   restore_commits
   drain
-  [ "$(requested)" = C:paid ]
-  has_outcomes A:{paid,cancelled} B:paid C:paid
-  lines_are '.outcome == "dead_lettered"' A:paid B:paid
+  [ "$(requested | sort | xargs)" = "$(echo {B..Y}:paid)" ]
+  has_outcomes {A..Y}:paid
+}
+
+# answers_sql QUERY VALUE...: the monitor has just these rows, each of one column.
+answers_sql() {
+  "$ROOT/bin/monitor" --json --sql "$1" | jq -r '.[]' | sort | diff <(printf '%s\n' "${@:2}" | sort) -
+}
+
+# in_folder FOLDER COMMAND...: runs the command with the tracker's files in that folder.
+in_folder() (
+  cd "$1" || return
+  journal=$PWD/tracker.events log=$PWD/tracker.log
+  TRACKER_EVENTS_FILE=$journal TRACKER_LOG_FILE=$log "${@:2}"
+)
+
+# restore_group RELEASE: the watcher's files are in the current folder, and its tracker's in `member`.
+restore_group() {
+  restore_deferred "$1" watcher
+  restore_commits
+  fill_topic "$DLQ_TOPIC" <dead_letters.jsonl
+  DLQ_TOPIC=none create_topic "$KAFKA_TOPIC-actions" 1
+  export TRACKER_ACTIONS_TOPIC=$KAFKA_TOPIC-actions
+  fill_topic "$TRACKER_ACTIONS_TOPIC" <actions.jsonl
+  cp -r "$ROOT/tests/released/"*"-$1/member" .
+  in_folder member adopt_state_file
+  sed -i "s/$(jq -r .cluster tracker.events.relay)/$(cluster_id)/" {.,member}/tracker.events.relay
+}
+
+knows_what_is_settled() {
+  has_outcomes A:{paid,shipped} B:paid C:created D:paid E:paid
+  answers_sql "SELECT order_id || ' ' || state FROM refusals" 'A dismissed' 'B dismissed' 'D refused'
+  answers_sql "SELECT order_id FROM actions WHERE action = 'closed'" A C
+}
+
+@test "a group of 0.12.0 continues with its actions, and a new watcher gets them from their topic" {
+  restore_group 08a98817
+  in_folder member drain
+  grep -q tracker.resumed member/tracker.events.actions
+  # Their give-up names only the record of A:paid, and keeps that meaning.
+  [ "$(requested | sort | xargs)" = 'A:shipped E:paid' ]
+
+  export PROCESSOR_KIND=watch
+  drain
+  knows_what_is_settled
+  kcat -b "$KAFKA_BROKER" -t "$TRACKER_ACTIONS_TOPIC" -C -e -q -o "$(line_count actions.jsonl)" >sent
+  [ -z "$(jq -c 'select(.by)' sent)" ] || fail "actions were sent again: $(<sent)"
+
+  mkdir new
+  in_folder new drain
+  in_folder new knows_what_is_settled
+
+  "$ROOT/bin/producer" --redrive --quiet
+  [ "$(kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -o 6 -f '%k')" = D ]
+}
+
+# continues_limited SCENE: a new event is large enough for a rotation, and that file gets the next number.
+continues_limited() {
+  restore_deferred 08a98817 "$1"
+  restore_commits
+  sha256sum tracker.{events,log}.2* >rotated.sums
+  jq -nc '{id: "D", status: "paid", padding: ("x" * 100000)}' | produce --input -
+  start_tracker -s tracker.keep_mb=1
+  wait_for compgen -G 'tracker.events.*Z.3'
+  stop_with TERM
+  [ "$(requested)" = D:paid ] || fail "it has posted: $(requested | xargs)"
+  grep -q '"order_id":"D"' tracker.events.*Z.3
+  sha256sum --check --quiet rotated.sums
+}
+
+@test "a tracker continues the files that 0.12.0 has rotated, and the monitor reads them all" {
+  continues_limited rotated
+  answers_sql 'SELECT id FROM orders' A B C D L
+  answers_sql 'SELECT order_id FROM refusals' B C
+}
+
+@test "a tracker continues after 0.12.0 has deleted a file, and the monitor's history begins after that file" {
+  continues_limited deleted
+  answers_sql 'SELECT id FROM orders' B C D L
+  answers_sql 'SELECT order_id FROM refusals' C
 }
 
 # ---- going back to 0.9.0, which does not know deferred orders

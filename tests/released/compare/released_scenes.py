@@ -1,12 +1,15 @@
-"""The files that released versions have written: the questions of outputs.py, and those that need the records in Kafka."""
+"""The files that released versions have written: the questions of outputs.py, the alarms, and what needs Kafka."""
 
+import gzip
 import json
 import shutil
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
 import outputs
 import questions
+from alarm_scene import verdict_visits
 from asking import last_time
 from by_command import by_command
 from by_route import by_route
@@ -14,11 +17,12 @@ from masks import OF_BROKER, OF_REAL_TIME
 from stage import Scene, Visit
 from with_kafka import with_kafka
 
-RELEASE = "ce4bf109"
+RELEASE = "08a98817"
 # The embedded broker does not list its groups, and the producer waits this long for them.
 PATIENCE = {"KAFKA_CONNECT_TIMEOUT_MS": "8000"}
 MASKS = OF_BROKER | OF_REAL_TIME
 PREVIEW = "producer --redrive --dry-run"
+OWN_JSON = {"ORDER_FORMAT": "json", "ORDER_ID_PATH": "id", "ORDER_STATUS_PATH": "status"}
 
 
 def copy(folder: str) -> None:
@@ -38,9 +42,21 @@ def scene_of_outputs(name: str, options: list[str], asked: list[str]) -> Scene:
     return scene_of("released_" + name.replace("/", "_").replace(" ", "_"), name.split()[0], visits, options)
 
 
+def scene_of_hold(reason: str) -> Scene:
+    scene = scene_of(f"hold_{reason}", f"{RELEASE}/hold_{reason}", verdict_visits(["slack"]), [])
+    return replace(scene, running=["tracker.events"])
+
+
+def names_in_kafka(folder: str) -> dict[str, str]:
+    topic = f"{RELEASE}-{folder}"
+    return {"KAFKA_TOPIC": topic, "DLQ_TOPIC": f"{topic}-dlq", "KAFKA_CONSUMER_GROUP": f"{topic}-group"}
+
+
 def copy_for_kafka(folder: str) -> None:
     """Names each file of records after its topic, and lets the journal belong to any cluster."""
     copy(f"{RELEASE}/{folder}")
+    for packed in Path().glob("*.jsonl.gz"):
+        packed.with_suffix("").write_bytes(gzip.decompress(packed.read_bytes()))
     for name, topic in ("topic", f"{RELEASE}-{folder}"), ("dead_letters", f"{RELEASE}-{folder}-dlq"):
         if Path(f"{name}.jsonl").exists():
             Path(f"{name}.jsonl").rename(f"{topic}.jsonl")
@@ -61,10 +77,14 @@ RELEASED_SCENES = [
         f"{PREVIEW} --order SO-1 --order nobody --to {RELEASE}-orders", "tracker --discover -c /dev/null",
         f"tracker --detect -c /dev/null -s kafka.topic={RELEASE}-orders"],
         Visit("send", with_kafka(by_route, MASKS), questions.SENDING_ROUTES)),
-    scene_with_kafka("stopped", {"KAFKA_TOPIC": f"{RELEASE}-stopped", "DLQ_TOPIC": f"{RELEASE}-stopped-dlq",
-                                 "KAFKA_CONSUMER_GROUP": f"{RELEASE}-stopped-group"}, [
+    scene_with_kafka("stopped", names_in_kafka("stopped"), [
         PREVIEW, f"{PREVIEW} --reason VALIDATE --max 2", "tracker --detect"]),
     scene_with_kafka("inbox", {}, [f"{PREVIEW} --from-journal"]),
+    *(scene_with_kafka(folder, names_in_kafka(folder) | OWN_JSON, [f"{PREVIEW} --skip-outdated"])
+      for folder in ("watcher", "rotated", "deleted")),
+    *(scene_of_hold(reason) for reason in outputs.HOLDS),
+    *(scene_of(f"actions_at_{role}", f"{RELEASE}/{role}", [Visit("commands", by_command, questions.actions("E", "D"))], [])
+      for role in ("watcher", "member")),
     scene_of("usage", f"{RELEASE}/inbox", [Visit("commands", by_command, questions.USAGE)], []),
     *(scene_of_outputs(name, *asked) for name, asked in outputs.SCENES.items()),
 ]
