@@ -4,6 +4,7 @@ The function takes (bench, folder, row) and returns a Job, or raises Missing if 
 """
 
 import glob
+import json
 import os
 import shutil
 import uuid
@@ -61,6 +62,19 @@ def tracker_with_limit(bench, folder, row):
     words = tracker_words(bench, topic_of(row.partitions), f"tracker.keep_mb={max(bench.orders // 1000, 1)}")
     return Job(words + ["--drain"], os.path.join(folder, "tracker.events"), clean_environment(),
                written=lambda: bench.journal_bytes, is_lines=False)
+
+
+def tracker_with_closings(bench, folder, row):
+    """Other orders than those of the topic were closed with --give-up, so it looks each record up, and processes all."""
+    job = tracker(bench, folder, row)
+    group = next(word for word in job.argv if word.startswith("-skafka.consumer_group=")).partition("=")[2]
+    with open(os.path.join(folder, "tracker.events.actions"), "w") as actions:
+        for n in range(10000):
+            order = {"timestamp": "2026-12-01T10:00:00.000Z", "by": "ops", "id": f"SO-{n}", "topic": topic_of(row.partitions)}
+            rule = {**order, "event_type": "retry.order_given_up", "group": group}
+            for line in rule, {**order, "event_type": "order.closed", "note": "refunded"}, {**rule, "bounds": "0:0,0,100"}:
+                print(json.dumps(line), file=actions)
+    return job
 
 
 def kcat_reads(bench, folder, row):
@@ -209,6 +223,7 @@ def tracker_reads_protobuf(bench, folder, row):
 CONSUMERS = [
     Row("tracker", tracker),
     Row("tracker, keep_mb", tracker_with_limit),
+    Row("tracker, 10,000 closed orders", tracker_with_closings),
     Row("tracker, fsync: never", tracker, settings=["tracker.fsync=never"]),
     Row("tracker, events_payload: raw", tracker, settings=["tracker.events_payload=raw"]),
     Row("tracker, events_payload: failures", tracker, settings=["tracker.events_payload=failures"]),

@@ -12,6 +12,7 @@
 #include "base/standard.h"
 #include "base/utf8.h"
 #include "journal/action_file.h"
+#include "actions/action_write.h"
 #include "actions/plan.h"
 #include "text/plural.h"
 
@@ -27,7 +28,7 @@ static int report(const char *id, enum action_kind kind, const struct plan_resul
     if (changed > 0)
         strbuf_addf(&out, ", %" PRId64 " refusal%s %s", changed, PLURAL_S(changed),
                     kind == ACTION_CLOSED ? "dismissed" : "reopened");
-    if (kind == ACTION_CLOSED && !result->reply)
+    if (kind == ACTION_CLOSED && result->events == 0)
         strbuf_adds(&out, "; --unclose instead of --close takes this back");
     strbuf_addc(&out, '\n');
     return standard_print(&out, e);
@@ -72,11 +73,12 @@ static void offer_to_give_up(const struct monitor *m, const char *id, struct str
 
 /* `reply` stays NULL if the tracker has got no line. Returns 0, 1 if the order is closed but may
  * still be booked, or -1 with `e`. */
-static int act(const struct monitor *m, const char *id, struct tracker_reply **reply, struct err *e)
+static int act(const struct monitor *m, const char *id, int64_t at_ms, struct tracker_reply **reply,
+               struct err *e)
 {
     LOCAL_STRBUF user = {0};
     const struct action what = {
-        .at_ms = m->figures.now_ms, .by = action_file_user(&user), .note = m->options->note};
+        .at_ms = at_ms, .by = action_file_user(&user), .note = m->options->note};
     LOCAL_PLAN plan = {0};
     LOCAL_PLAN_PREVIEW preview = {0};
     LOCAL_PLAN_RESULT result = {0};
@@ -109,6 +111,14 @@ static int await_tracker(const struct monitor *m, const char *id, struct tracker
     return on_call_await(m, reply, prefix.data, e);
 }
 
+/* A tracker's answer names a give-up by its time, so each order gets another. */
+static int64_t time_for(const struct monitor *m, int number)
+{
+    if (!options_has(m->options, "give-up"))
+        return m->figures.now_ms;
+    return action_write_order_ms(m->store, m->figures.now_ms) + number;
+}
+
 /* All orders are closed before the first answer of a tracker is awaited. */
 static int act_on_all(const struct monitor *m, const struct arg_list *ids, struct err *e)
 {
@@ -121,7 +131,7 @@ static int act_on_all(const struct monitor *m, const struct arg_list *ids, struc
         int own;
 
         replies[done] = NULL;
-        own = act(m, ids->items[done], &replies[done], e);
+        own = act(m, ids->items[done], time_for(m, done), &replies[done], e);
         status = own != 0 ? own : status;
         if (replies[done]) /* its patience begins now */
             tracker_reply_poll(replies[done], clock_mono_ms(m->clock));

@@ -48,6 +48,7 @@ struct plan_preview {
     int64_t gone;         /* ticked refusals that are no longer open */
     int64_t events;       /* that it would give up or retry; of a closing, the unfinished ones */
     bool may_miss_events; /* a closing cannot give up all: `text` says why */
+    bool reaches_kafka;   /* a closing can also give up the events that still wait there */
     int64_t outdated;
     int64_t earlier;             /* refusals that `with_earlier` adds, or would add */
     int64_t doubts[DOUBTS];      /* records, whether they are left out or not */
@@ -106,7 +107,7 @@ int plan_order(struct plan *p, struct store *store, const char *id, struct plan_
                struct err *e);
 
 /* The same for a closing, with what it means for the order's unfinished events. If the preview has
- * `events`, offer to plan again with `gives_up`. With that, the order may be closed already. */
+ * `events` or `reaches_kafka`, offer to plan again with `gives_up`. With that, the order may be closed already. */
 int plan_closing(struct plan *p, struct store *store, const char *id, int64_t now_ms,
                  struct plan_preview *out, struct err *e);
 

@@ -49,6 +49,10 @@ bool targets_run(const struct targets *t); /* at least one of them */
 /* Returns 0, or -1 with ERR_IN_USE if one of them has no dead letter topic. */
 int targets_check_dead_letters(const struct targets *t, struct err *e);
 
+/* True if their logs say that all of them obey the rule for a whole order, or pass it on. Stopped
+ * ones count only if none runs. */
+bool targets_give_up_orders(const struct targets *t);
+
 /* Returns when the pause of a running tracker ends, or 0 if none is paused. */
 int64_t targets_paused_until(const struct targets *t, int64_t now_ms);
 

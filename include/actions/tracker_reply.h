@@ -11,7 +11,7 @@
  *
  * A running tracker that has not read the action after TRACKER_REPLY_SILENCE_MS has failed. Events
  * without a line for so long are reported as unfinished, which is no failure if a tracker has
- * found them. */
+ * found them. The rule for a whole order is done when it has its bounds. */
 
 #define TRACKER_REPLY_SILENCE_MS 5000
 
@@ -46,9 +46,6 @@ void tracker_reply_expect(struct tracker_reply *r, const char *group, const char
 
 /* The advice is given unless nothing was or will be given up. */
 void tracker_reply_set_advice(struct tracker_reply *r, const char *advice);
-
-/* Says that the action is meant for all events of an order, also for those without a line. */
-void tracker_reply_set_whole_order(struct tracker_reply *r);
 
 /* Leaves out the time of day at which a pause ends, for a reader in another time zone. */
 void tracker_reply_omit_time(struct tracker_reply *r);

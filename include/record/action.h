@@ -26,6 +26,9 @@ enum action_kind {
     ACTION_RETRIED,  /* a deferred record gets an attempt now; without a record, all of them do */
     ACTION_PAUSED,   /* no attempt begins */
     ACTION_RESUMED,  /* takes that back */
+    /* No unfinished event of an order gets an attempt: see record/order_rule.h. */
+    ACTION_ORDER_GIVEN_UP,
+    ACTION_ORDER_RESUMED, /* takes that back */
 };
 
 /* Released programs refuse a file of dismissals that has any other line, so there are two files. */
@@ -54,8 +57,9 @@ struct action {
 
     /* Of an action for the tracker. One about a deferred record also has `record`, `id`, `status`,
      * and in `cause` the latest error, masked as in the log. */
-    int64_t record_ms; /* the record's timestamp, since a recreated topic has the same places */
-    int64_t until_ms;  /* of ACTION_PAUSED */
+    int64_t record_ms;  /* the record's timestamp, since a recreated topic has the same places */
+    int64_t until_ms;   /* of ACTION_PAUSED */
+    const char *bounds; /* of ACTION_ORDER_GIVEN_UP, once a tracker has found them */
 
     /* Of the tracker for which an action is meant, or of a send with --to: see action_sends_for. */
     const char *group;    /* kafka.consumer_group */
@@ -80,12 +84,20 @@ const char *action_kind_name(enum action_kind kind);
 /* How the error of a record begins that a person has given up. */
 #define ACTION_GIVEN_UP_ERROR "given up by hand"
 
+/* The error of one that no line names, and that was given up as a part of its order. */
+#define ACTION_UNLISTED_ERROR ACTION_GIVEN_UP_ERROR " when its order was closed"
+
+/* True if the error has that text. Accepts NULL. */
+bool action_is_unlisted_error(const char *error);
+
 /* True for the kinds that the tracker reads. */
 bool action_is_for_tracker(enum action_kind kind);
 
-/* Each of those kinds is about deferred events, or about a pause or its end. */
+/* Each of those kinds is about deferred events, about a pause or its end, or about the rule for an
+ * order or its end. The last are parts of a closing or an unclosing, so no list shows them. */
 bool action_is_about_events(enum action_kind kind);
 bool action_is_about_pause(enum action_kind kind);
+bool action_is_order_rule(enum action_kind kind);
 
 /* True if an action of this kind says nothing without a note. */
 bool action_needs_note(enum action_kind kind);

@@ -6,6 +6,7 @@
 
 #include "base/hash_table.h"
 #include "record/action.h"
+#include "record/order_rule.h"
 #include "record/pause_report.h"
 
 /* What people have told one tracker to do: the sum of its lines in the file of actions. A give-up
@@ -20,6 +21,7 @@ struct directive_record {
 struct directive_hits {
     int64_t given_up;
     int64_t retried;
+    int64_t too_late_ms; /* of the newest rule for an order whose request had begun; or 0 */
 };
 
 /* Set `group` and `topic`, which are borrowed, and zero the rest. */
@@ -27,12 +29,14 @@ struct directives {
     const char *group, *topic;
     struct hash_table given_up; /* the errors of these records */
     struct hash_table errors;   /* each of them once */
-    struct pause_report pause;  /* of the last such line; its time may be over */
-    int64_t newest_ms;          /* of all lines; 0: there is none */
-    int64_t newest_retry_ms;    /* likewise, also of lines that are gone */
+    struct order_rules orders;
+    struct pause_report pause; /* of the last such line; its time may be over */
+    int64_t newest_ms;         /* of all lines; 0: there is none */
+    int64_t newest_retry_ms;   /* likewise, also of lines that are gone */
 
     /* What has changed since directives_take_news. */
     bool has_news;
+    bool gives_up_more; /* records by their names */
     bool retries_all;
     struct hash_table retried;
 };

@@ -99,6 +99,9 @@ bool journal_line_id(const struct journal_line *line, char id[ORDER_ID_SIZE]);
  * around it that f785677a has left there. Pure. */
 void order_id_copy(char id[ORDER_ID_SIZE], const char *text);
 
+/* The same, but a UUID gets small letters, since it is the same id in capitals. */
+void order_id_key(char key[ORDER_ID_SIZE], const char *text);
+
 /* Returns the time of the line at the start of `text`, in milliseconds since 1970, or -1 if it is
  * unknown. `text` may end within the line, or hold more lines. Pure. */
 int64_t journal_line_time(const char *text, size_t len);

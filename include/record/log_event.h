@@ -18,8 +18,8 @@
     /* The tracker has reached Kafka and begins to read.
      * Metadata: `broker`, `topic`, `group`, `cluster`, `librdkafka`, `processor` (the value of
      * `processor.kind`, or `trace`), and `keep_trying` if that setting applies. `reports_holds`
-     * says whether this run writes `tracker.hold`. A trace has `topics` (their number) instead of
-     * `topic` and `group`. */ \
+     * says whether this run writes `tracker.hold`, and `gives_up_orders` is as in the metrics. A
+     * trace has `topics` (their number) instead of `topic` and `group`. */ \
     ROW(EVENT_TRACKER_STARTED, "tracker.started", LOG_INFO, "tracker started") \
     /* The tracker writes its counters and its lag every `tracker.metrics_interval_seconds`. A
      * trace also writes this line as soon as it has caught up.
@@ -371,18 +371,28 @@
     /* Somebody has given up or retried orders, or has paused or resumed the tracker. The monitor
      * waits for this line before it says what has happened.
      * Metadata: `newest` (the timestamp of the newest such line in the file of actions), and
-     * `given_up` and `retried`, which count the deferred records that the new lines have hit. */ \
+     * `given_up` and `retried`, which count the deferred records that the new lines have hit.
+     * `unbounded` counts the given-up orders whose offsets are not known yet. `too_late_for` is the
+     * timestamp of the newest give-up of an order for which a request had already begun. */ \
     ROW(EVENT_ACTIONS_READ, "actions.read", LOG_INFO, "read new lines in the file of actions") \
     /* The tracker goes on with the other lines. If `error` is set, it cannot read the file at all.
      * Remedy: Correct or delete the lines, or let the tracker's user read the file.
      * Metadata: `path`, `lines` (their number). */ \
     ROW(EVENT_ACTIONS_SKIPPED, "actions.skipped", LOG_WARN, \
         "cannot use some lines in the file of actions") \
+    /* An order was closed with `--give-up`, and the tracker has to record which offsets that
+     * covers. While Kafka does not answer, the order's events wait. If the file cannot be written,
+     * the tracker still obeys, but its next start takes the offsets of that time.
+     * Remedy: Correct what `error` reports. */ \
+    ROW(EVENT_ACTIONS_UNBOUNDED, "actions.unbounded", LOG_WARN, \
+        "cannot record the offsets of a given-up order") \
     /* A pause, a resume, a give-up or a retry is in `tracker.actions_topic`. A watcher repeats the
      * line while the trackers answer. The monitor waits for it.
      * Metadata: `newest` (the timestamp of the newest such action). A watcher adds `members` (their
      * number), `answered`, `paused` (how many of these are), `silent` (who has not answered, or why
-     * that is unknown), and `given_up` and `retried` as in `actions.read`. */ \
+     * that is unknown), and `given_up`, `retried` and `too_late_for` as in `actions.read`.
+     * `unable` counts the members that cannot give up a whole order, and `unable_silent` those of
+     * them that have not answered. */ \
     ROW(EVENT_RELAY_SENT, "relay.sent", LOG_INFO, "Kafka has an action for the other trackers") \
     /* A tracker that starts waits, and one that runs goes on. Both keep trying.
      * Remedy: Correct what `error` reports. `tracker --preflight` checks the topic.

@@ -33,6 +33,7 @@ struct member_status {
     struct directive_hits hits;  /* since its last status */
     struct hold hold;
     bool is_paused;
+    bool gives_up_orders; /* see record/order_rule.h */
 };
 
 enum relay_kind {

@@ -42,6 +42,8 @@ struct relay_receipt {
     /* Only a watcher knows the rest. */
     bool knows_members;
     int64_t members, answered, paused;
+    int64_t unable;             /* members that have said that they give up no whole order, */
+    int64_t unable_silent;      /* and those of them that have not answered */
     char silent[200];           /* who has not answered, or why the members are not known */
     struct directive_hits hits; /* since the last receipt */
 };

@@ -19,8 +19,16 @@ const struct action *story_closing(const struct story *s);
 
 /* Returns the closing that has given up the record of this refusal, or NULL if there is none or it
  * was taken back. It dismisses the refusal even after a newer event. It has no line for that, since
- * the refusal came later. */
-const struct action *story_closing_of_refusal(const struct story *s, const struct refusal *r);
+ * the refusal came later. `failure` is its latest one. */
+const struct action *story_closing_of_refusal(const struct story *s, const struct refusal *r,
+                                              const struct fact *failure);
+
+/* True if an unclosing would end the order's rules (record/order_rule.h). It does so even after a
+ * newer event, but not if it only takes a plain closing back. */
+bool story_unclosing_ends_rules(const struct story *s);
+
+/* True if an unclosing would take back the closing with this time. */
+bool story_unclosing_undoes(const struct story *s, int64_t at_ms);
 
 /* Returns the latest note on the order, or NULL. */
 const struct action *story_note(const struct story *s);

@@ -113,7 +113,8 @@ const struct story *action_write_check(const struct search *found, enum action_k
     const struct story *order = found->orders.items;
 
     if (found->orders.count == 0 || !order->id)
-        err_set(e, ERR_IN_USE, "no journal has an order %s", found->id);
+        err_set(e, ERR_IN_USE,
+                "no journal has an order %s; if it is new, it may still wait in Kafka", found->id);
     else if (found->is_other_id)
         err_set(e, ERR_IN_USE, "%s is the number or a part of order %s; an action needs the id",
                 found->id, order->id);
@@ -123,7 +124,7 @@ const struct story *action_write_check(const struct search *found, enum action_k
                 found->orders.count, found->id);
     else if (kind == ACTION_CLOSED && story_closing(order))
         err_set(e, ERR_IN_USE, "order %s is closed already", order->id);
-    else if (kind == ACTION_UNCLOSED && !story_closing(order))
+    else if (kind == ACTION_UNCLOSED && !story_closing(order) && !story_unclosing_ends_rules(order))
         err_set(e, ERR_IN_USE, "order %s is not closed", order->id);
     else
         return order;
@@ -134,7 +135,7 @@ const struct story *action_write_check(const struct search *found, enum action_k
 bool action_write_changes(const struct story *order, enum action_kind kind, const struct refusal *r)
 {
     if (kind == ACTION_UNCLOSED)
-        return r->dismissal && r->dismissal->at_ms == story_closing(order)->at_ms;
+        return r->dismissal && story_unclosing_undoes(order, r->dismissal->at_ms);
     return kind == ACTION_CLOSED && refusal_is_open(r);
 }
 

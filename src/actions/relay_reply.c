@@ -44,7 +44,8 @@ static void explain_unsent(const struct target *target, struct strbuf *out)
     strbuf_addc(out, '\n');
 }
 
-static void explain_unanswered(const struct relay_receipt *receipt, struct strbuf *out)
+static void explain_unanswered(const struct relay_receipt *receipt, enum action_kind kind,
+                               struct strbuf *out)
 {
     int64_t silent = receipt->members - receipt->answered;
 
@@ -57,8 +58,11 @@ static void explain_unanswered(const struct relay_receipt *receipt, struct strbu
     strbuf_addf(out, "%" PRId64 " of %" PRId64 " members of the group %s not answered: ", silent,
                 receipt->members, ONE_OR_MANY(silent, "has", "have"));
     printable_adds(out, receipt->silent);
-    strbuf_adds(out, ". Such a tracker may have just started or died, so try again. Otherwise it "
-                     "lacks tracker.actions_topic, or its own monitor names the cause\n");
+    strbuf_addf(out,
+                ". Such a tracker may have just started or died, %s. Otherwise it "
+                "lacks tracker.actions_topic, or its own monitor names the cause\n",
+                kind == ACTION_ORDER_GIVEN_UP ? "and each one that starts reads the action first"
+                                              : "so try again");
 }
 
 void relay_reply_add_failure(const struct relay_reply *r, const struct target *target,
@@ -71,7 +75,7 @@ void relay_reply_add_failure(const struct relay_reply *r, const struct target *t
     if (!r->is_sent)
         explain_unsent(target, out);
     else if (!relay_reply_is_complete(r, target))
-        explain_unanswered(&r->receipt, out);
+        explain_unanswered(&r->receipt, kind, out);
     if (others > 0)
         strbuf_addf(out,
                     "%" PRId64 " tracker%s read the action, but %s %s paused; a later action has "

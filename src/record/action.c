@@ -29,11 +29,14 @@ static const struct {
     [ACTION_RETRIED] = {"retry.now", "retried", FILE_OF_ACTIONS, true},
     [ACTION_PAUSED] = {"tracker.paused", "paused", FILE_OF_ACTIONS, false},
     [ACTION_RESUMED] = {"tracker.resumed", "resumed", FILE_OF_ACTIONS, false},
+    [ACTION_ORDER_GIVEN_UP] = {"retry.order_given_up", "given up", FILE_OF_ACTIONS, false},
+    [ACTION_ORDER_RESUMED] = {"retry.order_resumed", "resumed", FILE_OF_ACTIONS, false},
 };
 
 bool action_is_for_tracker(enum action_kind kind)
 {
-    return action_is_about_events(kind) || action_is_about_pause(kind);
+    return action_is_about_events(kind) || action_is_about_pause(kind) ||
+           action_is_order_rule(kind);
 }
 
 bool action_is_about_events(enum action_kind kind)
@@ -44,6 +47,16 @@ bool action_is_about_events(enum action_kind kind)
 bool action_is_about_pause(enum action_kind kind)
 {
     return kind == ACTION_PAUSED || kind == ACTION_RESUMED;
+}
+
+bool action_is_order_rule(enum action_kind kind)
+{
+    return kind == ACTION_ORDER_GIVEN_UP || kind == ACTION_ORDER_RESUMED;
+}
+
+bool action_is_unlisted_error(const char *error)
+{
+    return error && strstr(error, ACTION_UNLISTED_ERROR);
 }
 
 const char *action_kind_name(enum action_kind kind)
@@ -112,7 +125,7 @@ void action_write(const struct action *a, struct strbuf *out)
     if (a->is_name_typed)
         json_bool(&w, "name_typed", true);
     json_text(&w, "note", a->note);
-    if (action_is_for_tracker(a->kind)) {
+    if (action_is_about_events(a->kind) || action_is_about_pause(a->kind)) {
         write_for_tracker(a, &w);
     } else if (kinds[a->kind].is_about_record) {
         json_text(&w, "id", a->id);
@@ -134,6 +147,8 @@ void action_write(const struct action *a, struct strbuf *out)
     }
     if (a->group)
         json_text(&w, "group", a->group);
+    if (a->bounds)
+        json_text(&w, "bounds", a->bounds);
     if (a->only_for)
         json_text(&w, "only_for", a->only_for);
     if (a->kind == ACTION_CLOSED)
@@ -171,6 +186,7 @@ const struct action *action_copy(const struct action *a, struct arena *arena)
     copy->status = arena_strdup(arena, a->status);
     copy->cause = arena_strdup(arena, a->cause);
     copy->sent_to = arena_strdup(arena, a->sent_to);
+    copy->bounds = arena_strdup(arena, a->bounds);
     copy->group = arena_strdup(arena, a->group);
     copy->only_for = arena_strdup(arena, a->only_for);
     copy->topic = arena_strdup(arena, a->topic);
@@ -194,6 +210,10 @@ static bool read_for_tracker(const struct cJSON *line, struct action *a)
         return false;
     if (a->kind == ACTION_PAUSED)
         return read_time(line, "until", &a->until_ms);
+    if (a->kind == ACTION_ORDER_GIVEN_UP)
+        a->bounds = json_doc_text(line, "bounds");
+    if (action_is_order_rule(a->kind))
+        return a->id && a->topic;
     return a->kind != ACTION_GIVEN_UP || a->record;
 }
 
@@ -258,13 +278,11 @@ bool action_may_be_for_tracker(const char *line, size_t len)
     return has(line, len, "\"retry.") || has(line, len, "\"tracker.");
 }
 
-/* A UUID is the same id in capitals and in small letters. */
 static const char *key_of(const char *id, char key[ORDER_ID_SIZE])
 {
     if (!id || !uuid_is_text(id))
         return id;
-    for (size_t i = 0, len = strlen(id); i <= len; i++)
-        key[i] = (char)utf8_lower((unsigned char)id[i]);
+    order_id_key(key, id);
     return key;
 }
 

@@ -46,6 +46,7 @@ static void add_give_up(struct directives *d, struct directive_record record, co
     const char **error = hash_table_get(&d->given_up, &record, sizeof(record), sizeof(*error));
 
     *error = keep_error(d, cause);
+    d->gives_up_more = true;
 }
 
 static void add_pause(struct directives *d, const struct action *a)
@@ -80,6 +81,8 @@ void directives_add(struct directives *d, const struct action *a, int64_t old_to
         d->newest_retry_ms = MAX(d->newest_retry_ms, a->at_ms);
     if (a->kind == ACTION_RETRIED && a->at_ms > old_to_ms)
         add_retry(d, a->record ? &record : NULL);
+    if (action_is_order_rule(a->kind) && strcmp(a->topic, d->topic) == 0)
+        order_rules_add(&d->orders, a);
     if (a->kind == ACTION_PAUSED)
         add_pause(d, a);
     if (a->kind == ACTION_RESUMED)
@@ -90,6 +93,7 @@ void directives_reset(struct directives *d)
 {
     hash_table_release(&d->given_up);
     hash_table_release(&d->errors);
+    order_rules_release(&d->orders);
     d->pause = (struct pause_report){0};
     d->newest_ms = 0;
 }
@@ -98,6 +102,7 @@ void directives_take_news(struct directives *d)
 {
     hash_table_release(&d->retried);
     d->retries_all = false;
+    d->gives_up_more = false;
     d->has_news = false;
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/rfc3339.h"
 #include "base/utf8.h"
+#include "base/uuid.h"
 #include "order/order_format.h"
 
 /* Returns the key of this name, or -1. */
@@ -269,6 +270,15 @@ void order_id_copy(char id[ORDER_ID_SIZE], const char *text)
     while (len > 0 && strchr(blanks, id[len - 1]))
         id[--len] = '\0';
     arena_release(&arena);
+}
+
+void order_id_key(char key[ORDER_ID_SIZE], const char *text)
+{
+    order_id_copy(key, text);
+    if (!uuid_is_text(key))
+        return;
+    for (char *c = key; *c; c++)
+        *c = (char)utf8_lower((unsigned char)*c);
 }
 
 bool journal_line_id(const struct journal_line *line, char id[ORDER_ID_SIZE])

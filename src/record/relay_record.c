@@ -72,6 +72,8 @@ void relay_record_write_status(const struct member_status *status, struct strbuf
     json_bool(&w, "paused", status->is_paused);
     json_int(&w, "given_up", status->hits.given_up);
     json_int(&w, "retried", status->hits.retried);
+    json_known_time(&w, "too_late_for", status->hits.too_late_ms);
+    json_bool(&w, "gives_up_orders", status->gives_up_orders);
     hold_report_write(&(struct hold_report){.present = status->hold}, &w);
     end(&w);
 }
@@ -121,6 +123,8 @@ static bool read_status(struct member_status *status, const struct cJSON *docume
                                      .hold = holds.present};
     utf8_copy(status->tracker, sizeof(status->tracker), tracker);
     utf8_copy(status->member, sizeof(status->member), member);
+    status->hits.too_late_ms = log_member_time(document, "too_late_for");
+    status->gives_up_orders = cJSON_IsTrue(json_doc_get(document, "gives_up_orders"));
     return true;
 }
 

@@ -80,6 +80,12 @@ void relay_receipt_write(const struct relay_receipt *r, struct json_writer *w)
         json_int(w, "given_up", r->hits.given_up);
     if (r->hits.retried > 0)
         json_int(w, "retried", r->hits.retried);
+    if (r->hits.too_late_ms > 0)
+        json_time(w, "too_late_for", r->hits.too_late_ms);
+    if (r->unable > 0) {
+        json_int(w, "unable", r->unable);
+        json_int(w, "unable_silent", r->unable_silent);
+    }
 }
 
 void relay_receipt_read(struct relay_receipt *r, const cJSON *metadata)
@@ -91,6 +97,9 @@ void relay_receipt_read(struct relay_receipt *r, const cJSON *metadata)
                                 .members = log_member_count(metadata, "members"),
                                 .answered = log_member_count(metadata, "answered"),
                                 .paused = log_member_count(metadata, "paused"),
+                                .unable = log_member_count(metadata, "unable"),
+                                .unable_silent = log_member_count(metadata, "unable_silent"),
+                                .hits.too_late_ms = log_member_time(metadata, "too_late_for"),
                                 .hits.given_up = log_member_count(metadata, "given_up"),
                                 .hits.retried = log_member_count(metadata, "retried")};
     utf8_copy(r->silent, sizeof(r->silent), silent ? silent : "");

@@ -584,7 +584,7 @@ static void follow(const struct story *s, struct refusal_draft *d)
     }
     r->dismissal = refusal_find_dismissal(r, &s->catalog->dismissals);
     if (!r->dismissal)
-        r->dismissal = closing ? closing : story_closing_of_refusal(s, r);
+        r->dismissal = closing ? closing : story_closing_of_refusal(s, r, d->latest);
     r->state = r->dismissal ? REFUSAL_DISMISSED : r->resent_ms ? REFUSAL_SENT_AGAIN : r->state;
 }
 

@@ -39,6 +39,7 @@ struct problem {
     /* What it is about. The kind says which of these are set. They point into the figures. */
     const struct service *service;
     const struct inbox_cause *cause;
+    const struct refusal *refusal;
     const struct incident *incident;
     const struct status_summary *status;
     double value, limit;

@@ -35,7 +35,7 @@ struct dialog {
     bool has_outdated, with_outdated;
     bool has_earlier, without_earlier;
     unsigned doubts, without;      /* sets: whose records can be left out, and whose are */
-    bool has_unfinished, gives_up; /* of a closing: the order's events that the tracker tries */
+    bool has_unfinished, gives_up; /* of a closing: events that the tracker may still try */
     int64_t pause_ms;              /* 0: the tracker is to resume */
     int scroll;
 };

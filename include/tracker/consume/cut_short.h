@@ -4,10 +4,9 @@
 
 /* Records that become dead letters without a further attempt:
  *
- * - A person has given the record up. Without a dead letter topic, that is ignored.
+ * - A person has given the record or its order up. Without a dead letter topic, that is ignored.
  * - Kafka has lost the record, which exists only in memory now. It would get a last attempt, but
- * the
- *   flow is paused, or an earlier record of its key is still deferred. */
+ *   the flow is paused, or an earlier record of its key is still deferred. */
 
 bool cut_short_is_given_up(const struct lane_env *env, struct directive_record record);
 
@@ -21,3 +20,13 @@ bool cut_short(struct lane *lane, struct slot *slot, struct lane_env *env);
 
 /* Does that for each record of the window that Kafka has lost. */
 void cut_short_window(struct lane *lane, struct lane_env *env);
+
+/* What the rules for whole orders say about a slot, whose order must have been decoded. */
+struct rule_match cut_short_match(const struct slot *slot, const struct lane_env *env);
+
+/* The same for a deferred record, as order_rules_guess has it. */
+struct rule_match cut_short_guess(const struct lane *lane, const struct deferral *d,
+                                  const struct lane_env *env);
+
+/* Gives the record up if such a rule covers it. */
+enum rule_verdict cut_short_by_rule(struct lane *lane, struct slot *slot, struct lane_env *env);

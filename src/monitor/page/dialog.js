@@ -41,7 +41,7 @@ function wording({ action, order, give_up: givesUp }, { refusals = 0, records = 
     dismiss: ['Dismiss', `${plural(refusals, 'refusal')} will be closed, and no redrive will send ${refusals === 1 ? 'it' : 'them'}.`,
       `Dismiss ${plural(refusals, 'refusal')}`],
     close: [`Close order ${order}`, `It will count as settled by hand until a newer event arrives.${its('dismissed')}`
-      + ` Your services are not told.\n${text}`, givesUp && events ? `Close, and give up ${plural(events, 'event')}` : 'Close the order'],
+      + ` Your services are not told.\n${text}`, givesUp ? `Close, and give up ${events ? plural(events, 'event') : 'what waits'}` : 'Close the order'],
     unclose: [`Unclose order ${order}`, `It will have the status of its events again.${its('reopened')}\n${text}`, 'Unclose the order'],
     note: [`Note on order ${order}`, 'Everybody who can see the order can read the note.', 'Add the note'],
     give_up: [`Give up ${whose}`, text, `Give up ${plural(events, 'event')}`],
@@ -139,9 +139,10 @@ function previewParts(t, preview) {
     action === 'send' && outdated && h('label.choice', null,
       h('input', { type: 'checkbox', checked: t.wish.with_outdated, disabled: t.isBusy, onchange: toggleOutdated }),
       'Also send outdated records, although their orders have moved on'),
-    action === 'close' && events && h('label.choice', { 'data-key': 'give up' },
+    action === 'close' && (events || preview.reaches_kafka) && h('label.choice', { 'data-key': 'give up' },
       h('input', { type: 'checkbox', name: 'give_up', checked: t.wish.give_up, disabled: t.isBusy, onchange: toggleGiveUp }),
-      `Also give up ${plural(events, 'unfinished event')}, so that the handler does not get ${events === 1 ? 'it' : 'them'} later`),
+      !events ? 'Also give up any event that still waits in Kafka, so that the handler does not get it later'
+        : `Also give up ${plural(events, 'unfinished event')}, so that the handler does not get ${events === 1 ? 'it' : 'them'} later`),
     ...doubtChoices(t, preview)];
 }
 

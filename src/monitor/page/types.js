@@ -327,6 +327,7 @@
  * @property {?string} name of the operator, if a proxy has given it
  * @property {number} [refusals]
  * @property {number} [events] to give up or retry; of a closing, the unfinished ones
+ * @property {boolean} [reaches_kafka] a closing can also give up the events that still wait there
  * @property {number} [gone]
  * @property {number} [outdated]
  * @property {number} [earlier] refusals of the same orders that were not selected

@@ -93,12 +93,15 @@ static void describe_order(struct dialog *d, const struct plan_preview *preview)
         strbuf_addf(&d->text, "%s will be %s.\n", plural(refusals, "refusal").text,
                     d->kind == ACTION_CLOSED ? "dismissed" : "reopened");
     strbuf_adds(&d->text, strbuf_text(&preview->text));
-    if (d->has_unfinished && !d->gives_up)
+    if (d->has_unfinished && !d->gives_up && preview->events == 0)
+        strbuf_adds(&d->text, "Press Tab to give up any event that still waits in Kafka.\n");
+    else if (d->has_unfinished && !d->gives_up)
         strbuf_addf(&d->text, "Press Tab to give %s up, too.\n",
                     ONE_OR_MANY(preview->events, "it", "them"));
     strbuf_adds(&d->question, dialog_title(d));
     if (d->has_unfinished && d->gives_up)
-        strbuf_addf(&d->question, ", and give up %s", plural(preview->events, "event").text);
+        strbuf_addf(&d->question, ", and give up %s",
+                    preview->events > 0 ? plural(preview->events, "event").text : "what waits");
     strbuf_addc(&d->question, '?');
 }
 
@@ -108,7 +111,7 @@ void dialog_show(struct dialog *d, enum action_kind kind, const struct plan_prev
     d->kind = kind;
     d->has_outdated = kind == ACTION_SENT && preview->outdated > 0;
     d->has_earlier = preview->earlier > 0;
-    d->has_unfinished = kind == ACTION_CLOSED && preview->events > 0;
+    d->has_unfinished = kind == ACTION_CLOSED && (preview->events > 0 || preview->reaches_kafka);
     strbuf_reset(&d->text);
     strbuf_reset(&d->question);
     d->scroll = 0;

@@ -108,7 +108,7 @@ static int send_stream(struct courier *c, enum relay_stream stream, struct err *
     *position = o.position;
     if (end > 0)
         save_in_this_round(c);
-    if (end > 0 && stream == STREAM_FOR_TRACKERS) {
+    if (o.newest_ms > 0 && stream == STREAM_FOR_TRACKERS) {
         c->news.sent_ms = MAX(c->news.sent_ms, o.newest_ms);
         c->news.sent_to = end;
     }

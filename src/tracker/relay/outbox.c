@@ -48,7 +48,7 @@ static void take(void *outbox, const struct action *a)
     relay_record_write_action(a, &o->records);
     if (o->records.len - before > RELAY_RECORD_MAX_BYTES) /* only an editor makes such a line */
         strbuf_cut(&o->records, before);
-    else
+    else if (!a->bounds) /* the trackers answer the rule, and not its repetition */
         o->newest_ms = MAX(o->newest_ms, a->at_ms);
 }
 

@@ -44,6 +44,7 @@ void roll_call_note_status(struct roll_call *r, const struct member_status *s, i
         return;
     r->receipt.hits.given_up += s->hits.given_up;
     r->receipt.hits.retried += s->hits.retried;
+    r->receipt.hits.too_late_ms = MAX(r->receipt.hits.too_late_ms, s->hits.too_late_ms);
     r->has_news = true;
 }
 
@@ -118,10 +119,10 @@ void roll_call_begin(struct roll_call *r, int64_t newest_ms, int64_t to, int64_t
         h->status.obeys_to = 0; /* that may be an offset of a former topic */
 }
 
-static const struct member_status *find_answer(const struct roll_call *r, const char *member)
+static const struct member_status *find_status(const struct roll_call *r, const char *member)
 {
     ARRAY_EACH (h, &r->heard) {
-        if (h->status.obeys_to >= r->called_to && strcmp(h->status.member, member) == 0)
+        if (strcmp(h->status.member, member) == 0)
             return &h->status;
     }
     return NULL;
@@ -133,14 +134,17 @@ static void count_answers(const struct roll_call *r, struct relay_receipt *out)
 
     out->members = (int64_t)r->members.count;
     ARRAY_EACH (m, &r->members) {
-        const struct member_status *answer = find_answer(r, m->id);
+        const struct member_status *status = find_status(r, m->id);
+        bool is_unable = status && !status->gives_up_orders;
 
-        if (!answer) {
+        out->unable += is_unable;
+        if (!status || status->obeys_to < r->called_to) {
+            out->unable_silent += is_unable;
             strbuf_addf(&silent, "%s%s", silent.len > 0 ? ", " : "", m->name);
             continue;
         }
         out->answered++;
-        out->paused += answer->is_paused;
+        out->paused += status->is_paused;
     }
     utf8_copy(out->silent, sizeof(out->silent), strbuf_text(&silent));
 }
@@ -163,11 +167,9 @@ bool roll_call_take_receipt(struct roll_call *r, int64_t now_ms, struct relay_re
 
 static bool is_paused(const struct roll_call *r, const char *member)
 {
-    ARRAY_EACH (h, &r->heard) {
-        if (strcmp(h->status.member, member) == 0)
-            return h->status.is_paused;
-    }
-    return false;
+    const struct member_status *status = find_status(r, member);
+
+    return status && status->is_paused;
 }
 
 /* Only the same members count, since a rollout has a new one at any time. */

@@ -24,6 +24,18 @@ scene() { # NAME [ARGUMENT]
   scene on_call
 }
 
+@test "a refund at the watcher reaches the events that wait in Kafka, also at a new tracker" {
+  scene refund_at_watcher
+}
+
+@test "a refund at a single tracker holds after a kill and a reset, and spares earlier and later events" {
+  scene refund_alone
+}
+
+@test "a refund at the watcher says what a tracker of 0.12.0 may still book" {
+  scene refund_with_older_tracker "$("$ROOT/tests/released/build.sh" 08a98817 tracker)"
+}
+
 @test "without the setting, a watcher's give-up and a tracker's --skip-outdated say what they lack" {
   scene without_setting
 }

@@ -131,7 +131,7 @@ defer_a_payment() {
   wait_for has_line_of 201
   any_log_has files.retrying_deleted
   [[ $(monitor --json) == *'Some retrying orders may be in no list'* ]]
-  run -1 monitor --close --give-up --order A --note refunded
+  run -1 monitor --give-up --order A
   [[ $output == *'has deleted journal files with retrying events'* ]]
 
   kill "$tracker"
@@ -140,6 +140,18 @@ defer_a_payment() {
   wait_for has_line_of 0
   wait_for jq -e '.deleted_to_ms == null' "$journal.state"
   run -0 monitor --close --give-up --order A --note refunded
+  [ "$(count_records "$DLQ_TOPIC")" -eq 2 ]
+}
+
+@test "a closing gives up a retrying event whose lines are gone" {
+  use_volume 3m
+  defer_a_payment
+  send_large 200
+  send A:cancelled
+  wait_for has_line_of 201
+  any_log_has files.retrying_deleted
+  run -0 monitor --close --give-up --order A --note refunded
+  wait_for has_line_of 0
   [ "$(count_records "$DLQ_TOPIC")" -eq 2 ]
 }
 

@@ -408,9 +408,9 @@ TEST(a_closing_warns_of_unfinished_events_and_can_give_them_up_afterwards)
 
     close_and_give_up("A");
     assert_has(preview.text.data, "the tracker is behind");
-    assert_int_equal(lines_beside(0), 4);
-    assert_string_equal(written.lines.items[1]->status, "shipped");
-    assert_null(written.lines.items[1]->cause);
+    assert_int_equal(lines_beside(0), 5);
+    assert_string_equal(written.lines.items[2]->status, "shipped");
+    assert_null(written.lines.items[2]->cause);
 }
 
 static enum refusal_state state_of(const char *id)
@@ -454,4 +454,99 @@ TEST(a_plain_give_up_dismisses_nothing)
     act(ACTION_GIVEN_UP, SELECT_ORDER, "A");
     ends(paid, ACTION_GIVEN_UP_ERROR);
     assert_int_equal(state_of("A"), REFUSAL_REFUSED);
+}
+
+/* ---- the events that a closing cannot list ---- */
+
+#define OBEYS_RULES ALL_PARTITIONS ",\"gives_up_orders\":true"
+
+/* Returns a time at which an event has waited in Kafka, long after the one in the journal. */
+static int64_t refund(const char *metrics)
+{
+    EVENT("A", "created");
+    tracked.now_ms += MINUTES(5);
+    starts_with(0, "http", metrics);
+    close_and_give_up("A");
+    return tracked.now_ms - MINUTES(1);
+}
+
+static void bounds_rule(const char *bounds)
+{
+    LOCAL_STRBUF line = {0};
+    struct action rule;
+
+    lines_beside(0);
+    rule = *written.lines.items[0];
+    rule.bounds = bounds;
+    action_write(&rule, &line);
+    assert_int_equal(action_file_append(journal_of(0), FILE_OF_ACTIONS, &line, &e), 0);
+}
+
+TEST(the_give_up_of_an_order_is_confirmed_when_it_has_its_bounds)
+{
+    refund(OBEYS_RULES);
+    assert_has(preview.text.data, "even a refund");
+    answers(0, "\"unbounded\":1", OBEYS_RULES);
+    assert_false(tracker_reply_poll(result.reply, 0));
+    answers(0, "\"unbounded\":0", OBEYS_RULES);
+    assert_has(reply_after(0), "the give-up is confirmed\n");
+    assert_lacks(said.data, "warning");
+    assert_false(tracker_reply_has_failed(result.reply));
+}
+
+TEST(the_give_up_of_an_order_fails_without_an_answer)
+{
+    refund(OBEYS_RULES);
+    assert_has(reply_after(TRACKER_REPLY_SILENCE_MS), "no tracker has confirmed");
+    assert_lacks(said.data, "will be given up");
+    assert_true(tracker_reply_has_failed(result.reply));
+}
+
+TEST(the_reply_says_if_the_order_was_booked_meanwhile_or_kafka_is_silent)
+{
+    int64_t waited_ms = refund(OBEYS_RULES);
+
+    answers(0, "\"unbounded\":1", OBEYS_RULES);
+    EVENT("A", "paid", .record_ms = waited_ms);
+    assert_has(reply_after(TRACKER_REPLY_SILENCE_MS), "had already begun for this order, so");
+    assert_has(said.data, "Kafka has not told yet");
+}
+
+TEST(with_an_older_tracker_a_closing_claims_nothing_about_kafka)
+{
+    refund("\"lag\":7");
+    assert_null(result.reply);
+    assert_false(preview.may_miss_events);
+    assert_has(preview.text.data, "the tracker is behind");
+    assert_lacks(preview.text.data, "even a refund");
+    assert_int_equal(plan_close("A", true), -1);
+}
+
+TEST(an_unlisted_event_is_closed_with_its_order_until_that_is_unclosed)
+{
+    int64_t waited_ms = refund(OBEYS_RULES);
+
+    EVENT("A", "paid", .record_ms = waited_ms, .error = ACTION_UNLISTED_ERROR);
+    assert_non_null(story_closing(tracked_story("A")));
+    EVENT("A", "refunded");
+    assert_null(story_closing(tracked_story("A")));
+    assert_int_equal(state_of("A"), REFUSAL_DISMISSED);
+    act(ACTION_UNCLOSED, SELECT_ORDER, "A");
+    assert_int_equal(result.refusals, 1);
+    assert_int_equal(state_of("A"), REFUSAL_REFUSED);
+    assert_int_equal(lines_beside(0), 4);
+    assert_int_equal(written.lines.items[3]->kind, ACTION_ORDER_RESUMED);
+    assert_int_equal(plan_for(ACTION_UNCLOSED, SELECT_ORDER, "A"), -1);
+}
+
+TEST(a_refusal_by_the_handler_is_closed_with_the_order_only_within_the_bounds)
+{
+    int64_t waited_ms = refund(OBEYS_RULES);
+
+    EVENT("A", "paid", .record_ms = waited_ms, .error = "vat is required");
+    EVENT("A", "refunded", .record_ms = waited_ms, .error = "vat is required");
+    assert_int_equal(tracked_take()->inbox.open, 2);
+    bounds_rule("0:1,1,2");
+    assert_int_equal(tracked_take()->inbox.open, 1);
+    assert_int_equal(state_of("A"), REFUSAL_DISMISSED);
 }

@@ -18,6 +18,7 @@ enum dlq_kind {
     DLQ_ALL_PROCESSED,
     DLQ_ALL_DEALT_WITH,
     DLQ_LATE_LETTERS,
+    DLQ_UNLISTED, /* it has a refusal */
     /* These have a cause. */
     DLQ_REFUSED,
     DLQ_OPEN_TOO_LONG,

@@ -52,21 +52,21 @@ static void read_files(struct store *s, enum action_file file, struct actions *a
     all->present_group = NULL;
 }
 
-/* Returns false if the line names no order of the store. */
+/* Returns false if the line may be about a record whose order it does not name. */
 static bool mark_order(struct store *s, const struct action *a)
 {
     char key[ORDER_ID_SIZE];
     int64_t order;
 
-    if (action_is_for_tracker(a->kind)) /* only the journal says what has come of it */
-        return true;
+    if (action_is_about_events(a->kind) || action_is_about_pause(a->kind))
+        return true; /* only the journal says what has come of it */
     if (a->kind == ACTION_CLOSED)
         statuses_get(&s->catalog.statuses, NULL, STATUS_CLOSED);
     fact_key_of(key, a->id ? a->id : "");
     order = db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(key));
     if (order)
         db_run(&s->db, "INSERT OR IGNORE INTO stale VALUES (?)", DB_INT(order));
-    return order != 0;
+    return order != 0 || action_is_order_rule(a->kind);
 }
 
 /* The state remembers the last line that the orders have seen. If that is no longer there, or other

@@ -91,6 +91,44 @@ static struct problem judge_old(const struct figures *f, struct problem otherwis
     return otherwise;
 }
 
+/* ---- events that a closing has given up unseen ---- */
+
+/* No inbox shows such an event, yet it may be a refund that the handler needs. */
+static bool is_unlisted(const struct figures *f, const struct refusal *r)
+{
+    if (r->state != REFUSAL_DISMISSED || f->now_ms - r->refused_ms >= PROBLEM_RECENT_MS)
+        return false;
+    if (r->dismissal->at_ms > r->refused_ms + FACT_SKEW_MS) /* somebody has seen it since */
+        return false;
+    if (f->is_part && r->journal != f->flow->number)
+        return false;
+    return r->id && !r->refused_by && action_is_unlisted_error(r->error);
+}
+
+static struct problem unlisted(const struct refusal *r)
+{
+    struct problem p = problem_alarm(DLQ_UNLISTED, LEVEL_WARN, r->refused_ms);
+
+    p.refusal = r;
+    p.count = 1;
+    return p;
+}
+
+static struct problem judge_unlisted(const struct figures *f, struct problem p)
+{
+    if (p.level == LEVEL_WARN || p.level == LEVEL_CRIT)
+        return p;
+    ARRAY_EACH (r, &f->inbox->refusals) {
+        if (!is_unlisted(f, *r))
+            continue;
+        if (p.refusal)
+            p.count++;
+        else
+            p = unlisted(*r);
+    }
+    return p;
+}
+
 /* ---- a tracker ---- */
 
 static struct problem judge_without_open_cause(const struct figures *f)
@@ -214,7 +252,8 @@ static struct problem judge_trace(const struct figures *f)
 
 static struct problem judge(const struct figures *f)
 {
-    struct problem p = f->services ? judge_trace(f) : judge_watcher(f, judge_tracker(f));
+    struct problem p =
+        f->services ? judge_trace(f) : judge_watcher(f, judge_unlisted(f, judge_tracker(f)));
 
     return rule_hole_hides_refusals(f) ? problem_despite_hole(p, DLQ_HOLE) : p;
 }
@@ -270,6 +309,10 @@ static void split(const struct figures *f, struct problem_parts *out)
     /* There may be thousands, and only the first ones are named. */
     for (size_t i = 0; i < out->present.count && i < PROBLEMS_LISTED; i++)
         out->present.items[i].level = level_of_cause(f, out->present.items[i].cause);
+    ARRAY_EACH (r, &box->refusals) {
+        if (is_unlisted(f, *r))
+            *array_add(&out->present) = unlisted(*r);
+    }
 
     /* A cause that has become one of many similar ones is not over. */
     for (size_t i = 0; box->causes != box->entries && i < box->cause_count; i++)
@@ -281,6 +324,8 @@ static void weigh(const struct figures *f, const struct problem *p, struct stake
 {
     struct common_values common;
 
+    if (!p->cause)
+        return;
     stake_of_value(&p->cause->value, p->cause->orders, out);
     inbox_find_common(f->inbox, p->cause, &common);
     stake_name_common(&common, out);

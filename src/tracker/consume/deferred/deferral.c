@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "record/order_rule.h"
 #include "record/repair.h"
 #include "tracker/consume/slots.h"
 
@@ -57,7 +58,7 @@ static uint32_t order_hash_of(const struct slot *slot)
 
     if (!id)
         return (uint32_t)slot->message.offset ^ (uint32_t)slot->message.partition << 22;
-    return (uint32_t)(message_key_hash(id, strlen(id)) >> 16);
+    return order_rules_hash(id);
 }
 
 struct deferral *deferral_new(const struct slot *slot)

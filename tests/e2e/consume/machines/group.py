@@ -39,6 +39,7 @@ class Endpoint(http.server.ThreadingHTTPServer):
     def __init__(self):
         super().__init__(("127.0.0.1", 0), Handler)
         self.failing, self.requests, self.booked = {}, [], []
+        self.hanging = {}  # a threading.Event for each (id, status) whose answer waits for that
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def handle_error(self, request, client_address):
@@ -51,6 +52,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         event = order["id"], order["status"]
         status = self.server.failing.get(event, 200)
         self.server.requests.append(event)
+        if event in self.server.hanging:
+            self.server.hanging[event].wait()
         if status == 200:
             self.server.booked.append(event)
         body = b"{}" if status == 200 else json.dumps({"error": f"no stock for {order['customer']}"}).encode()
@@ -154,12 +157,12 @@ class Group:
         self.watcher.start().await_start()
         return trackers
 
-    def send(self, numbers, status, answer=200):
+    def send(self, numbers, status, answer=200, **record):
         for n in numbers:
             self.endpoint.failing[f"A-{n}", status] = answer
             self.sent.add((f"A-{n}", status))
             order = {"id": f"A-{n}", "status": status, "customer": "Customer Example"}
-            self.producer.produce(self.name, json.dumps(order), order["id"], n % PARTITIONS)
+            self.producer.produce(self.name, json.dumps(order), order["id"], n % PARTITIONS, **record)
         assert self.producer.flush(120) == 0
 
     def fail_payments(self, answer):

@@ -7,6 +7,10 @@ import signal
 import sqlite3
 import subprocess
 import sys
+import threading
+import time
+
+import confluent_kafka
 
 from group import BROKER, PARTITIONS, ROOT, Group, kafka_admin, wait_for
 
@@ -47,6 +51,94 @@ def on_call(g):
     assert [a["id"] for a in g.watcher.lines("tracker.events.actions") if "sent_to" in a] == ["A-2"]
     (store,) = g.watcher.folder.glob("order-tracker/**/*.db")
     assert sqlite3.connect(store).execute("SELECT service FROM journals").fetchall() == [(g.name,)], "the redrive upsets a page's store"
+
+
+def await_created(g, desk):
+    g.send(range(PARTITIONS), "created")
+    wait_for(lambda: {line.get("order_id") for line in desk.lines("tracker.events")} >= ALL, "the orders in the journal")
+
+
+def refund(desk, orders, *parts):
+    """A rebalance or a busy machine can leave it unconfirmed."""
+    def is_confirmed():
+        if desk.says(f"monitor --close --give-up {orders} --note refunded", 0, *parts):
+            return True
+        desk.expect(f"monitor --unclose {orders}", 0)
+        return False
+
+    wait_for(is_confirmed, f"the refund with {parts}")
+
+
+def refund_in_pause(g, desk, restart):
+    """The payments of A-1, A-2 and A-4 wait in Kafka, and that of A-3 is at the endpoint."""
+    await_created(g, desk)
+    answer = g.endpoint.hanging["A-3", "paid"] = threading.Event()
+    g.send([3], "paid")
+    wait_for(lambda: ("A-3", "paid") in g.endpoint.requests, "the request")
+    desk.insist("monitor --pause 30m", 0)
+    g.send([1, 2, 4], "paid")
+    g.send([4], "cancelled")
+    refund(desk, "--order A-3", "had already begun")
+    answer.set()
+    refund(desk, "--order A-1 --order A-2 --order A-4", "A-1: the give-up is confirmed")
+    wait_for(lambda: desk.logged("actions.read")[-1]["metadata"]["unbounded"] == 0, "the bounds")
+    desk.expect("monitor --unclose --order A-2", 0)
+    g.send([1], "refunded", timestamp=int(time.time() * 1000) - 3600000)
+    desk.expect("monitor --close --give-up --order A-1 --note again", 1, "closed already")
+    restart()
+    desk.insist("monitor --resume", 0)
+    g.await_booked(("A-1", "paid"), ("A-4", "paid"), ("A-4", "cancelled"))
+    desk.insist("monitor report", 0, "A closing has given up", "and 2 more", "--reopen --refusal", "--redrive --refusal")
+    desk.expect("producer --redrive", 0, "sent 0")
+    assert desk.run("monitor", "--reopen", "--refusal", f"{g.name}/4 @2").returncode == 0
+    desk.expect("producer --redrive", 0, "sent 1")
+    g.await_booked(("A-1", "paid"), ("A-4", "paid"))
+    assert not {("A-1", "paid"), ("A-4", "paid")} & set(g.endpoint.requests)
+
+
+def refund_at_watcher(g):
+    trackers = g.start(2)
+
+    def replace_trackers():
+        for tracker in trackers:
+            tracker.stop()
+        g.add().start().await_start()
+
+    refund_in_pause(g, g.watcher, replace_trackers)
+    g.watcher.expect("monitor --unclose --order A-1", 0, "1 refusal reopened")
+    g.watcher.expect("producer --redrive", 0, "sent 1")
+    g.await_booked(("A-4", "paid"))
+
+
+def refund_alone(g):
+    one = g.add(**ALONE).start()
+
+    def crash():
+        one.stop(signal.SIGKILL)
+        one.start().await_start()
+
+    def reset_offsets():
+        try:
+            return guest.commit(offsets=[confluent_kafka.TopicPartition(g.name, 1, 0)], asynchronous=False)
+        except confluent_kafka.KafkaException:  # the group still has its member
+            return False
+
+    refund_in_pause(g, one, crash)
+    one.stop()
+    guest = confluent_kafka.Consumer({"bootstrap.servers": BROKER, "group.id": g.name})
+    wait_for(reset_offsets, "the reset")
+    guest.close()
+    g.endpoint.booked.clear()
+    one.start()
+    wait_for(lambda: ("A-1", "refunded") in g.endpoint.booked, "the second reading")
+    assert g.endpoint.booked == [("A-1", "created"), ("A-1", "refunded")]
+
+
+def refund_with_older_tracker(g, released):
+    g.add().start(released).await_start()
+    g.watcher.start().await_start()
+    await_created(g, g.watcher)
+    refund(g.watcher, "--order A-1", "1 tracker has version 0.12.0", "may still be booked")
 
 
 def without_setting(g):

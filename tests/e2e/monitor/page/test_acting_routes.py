@@ -447,7 +447,7 @@ class Routes(unittest.TestCase):
         self.assertNotIn("reply", self.post("confirm", note="why", **self.preview("close", order="E"))[1])
         self.assertEqual(act(self.preview("close", order="D", give_up=True), "2 events given up"),
                          [("order.closed", "D", None), ("order.closed", "E", None),
-                          ("retry.given_up", "D", "cancelled"), ("retry.given_up", "D", "paid")])
+                          ("retry.given_up", "D", "cancelled"), ("retry.given_up", "D", "paid"), ("retry.order_given_up", "D", None)])
 
         Path("tracker.events.dismissed").write_text("damaged\n")
         wait_for(lambda: self.post("preview", action="note", order="A")[0] == 503)

@@ -216,8 +216,8 @@ static int set_up(void **state)
         m->log_port = fake_log_port(&m->log);
         snprintf(m->journal, sizeof(m->journal), "%s/%d", folder, (int)(m - machines));
     }
-    one->flow = (struct member_status){.tracker = "one", .member = "m1"};
-    two->flow = (struct member_status){.tracker = "two", .member = "m2"};
+    one->flow = (struct member_status){.tracker = "one", .member = "m1", .gives_up_orders = true};
+    two->flow = (struct member_status){.tracker = "two", .member = "m2", .gives_up_orders = true};
     *array_add(&topic.members) = (struct group_member){"m1", "one on a"};
     *array_add(&topic.members) = (struct group_member){"m2", "two on b"};
     restart_all();
