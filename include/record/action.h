@@ -16,6 +16,7 @@ enum action_kind {
     ACTION_DISMISSED, /* nobody will repair a refused record */
     ACTION_REOPENED,  /* takes that back */
     ACTION_SENT,      /* Kafka has acknowledged a refused record that was sent again */
+    ACTION_REPLACED,  /* a newer twin was sent instead of a refused record, to `sent_to` */
     ACTION_CLOSED,    /* an order was settled by hand */
     ACTION_UNCLOSED,  /* takes that back */
     ACTION_NOTED,

@@ -20,6 +20,7 @@ static const struct {
     [ACTION_DISMISSED] = {"refusal.dismissed", "dismissed", FILE_OF_DISMISSALS, true},
     [ACTION_REOPENED] = {"refusal.reopened", "reopened", FILE_OF_DISMISSALS, true},
     [ACTION_SENT] = {"refusal.sent_again", "sent again", FILE_OF_ACTIONS, true},
+    [ACTION_REPLACED] = {"refusal.replaced", "replaced", FILE_OF_ACTIONS, true},
     [ACTION_CLOSED] = {"order.closed", "closed", FILE_OF_ACTIONS, false},
     [ACTION_UNCLOSED] = {"order.unclosed", "unclosed", FILE_OF_ACTIONS, false},
     [ACTION_NOTED] = {"order.noted", "noted", FILE_OF_ACTIONS, false},
@@ -140,6 +141,8 @@ void action_write(const struct action *a, struct strbuf *out)
         json_text(&w, "id", a->id);
         json_text(&w, "topic", a->topic);
     }
+    if (a->kind == ACTION_REPLACED)
+        json_text(&w, "sent_to", a->sent_to);
     if (a->kind == ACTION_SENT) {
         json_text(&w, "sent_to", a->sent_to);
         json_bool(&w, "edited", a->is_edited);
