@@ -19,6 +19,10 @@ static const struct {
     [DOUBT_TWIN] = {"Send all, only the newest of each step, or hold back? [all/newest/HOLD] ",
                     {"hold", "all", "newest"}},
     [DOUBT_READERS] = {"Send to these groups too, or hold back? [send/HOLD] ", {"hold", "send"}},
+    [DOUBT_OLDER] = {"Send the older ones too, or hold back? [send/HOLD] ", {"hold", "send"}},
+    [DOUBT_TRACKER] = {"Send from here anyway, or hold back? [send/HOLD] ", {"hold", "send"}},
+    [DOUBT_SHARE_GROUP] = {"Send to these groups too, or hold back? [send/HOLD] ",
+                           {"hold", "send"}},
 };
 
 static bool has_doubts(const struct doubts *d)

@@ -70,6 +70,7 @@ static struct redrive_policy policy_of(const struct config *cfg, const struct op
         .sends_diverted = o->send_diverted,
         .who = {.by = o->by, .is_name_typed = o->by_typed, .note = o->note},
         .must_save = o->note || o->by || o->from_journal,
+        .asks = o->ask,
         .skips_outdated = o->skip_outdated,
         .with_earlier = o->with_earlier && !o->edit,
         .max = o->edit ? 0 : o->max,

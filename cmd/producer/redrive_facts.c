@@ -2,8 +2,10 @@
 
 #include "redrive_job.h"
 
+#include <stdio.h>
 #include <string.h>
 
+#include "base/stop.h"
 #include "kafka/kafka_observer.h"
 #include "producer/redrive/survey.h"
 
@@ -32,28 +34,54 @@ static int read_readers(const struct redrive_job *job, const struct survey *s,
 struct news {
     const struct redrive_job *job;
     struct doubt_facts *facts;
-    struct hash_table orders; /* the ids of the plan, by their hash and by that of the Kafka key */
+    struct checkpoint journaled;
+    struct hash_table orders; /* the first entry of each, by the hashes of id and Kafka key */
+    bool holds_orders;        /* see `waiting_orders` of the facts */
+    bool has_any;
     struct arena arena;
 };
 
-static void note_order(struct news *n, uint64_t hash, const char *id)
+static uint64_t hash_of_id(const char *id)
 {
-    *(const char **)hash_table_get(&n->orders, &hash, sizeof(hash), sizeof(id)) = id;
+    char key[ORDER_ID_SIZE];
+
+    fact_key_of(key, id);
+    return fact_key_hash(key, strlen(key));
+}
+
+static void note_order(struct news *n, uint64_t hash, const struct redrive_entry *entry)
+{
+    const struct redrive_entry **first =
+        hash_table_get(&n->orders, &hash, sizeof(hash), sizeof(const struct redrive_entry *));
+
+    if (!*first)
+        *first = entry;
 }
 
 /* The producer asks no schema registry, so the key stands in for an id that it cannot read. */
-static const char *planned_order_of(struct news *n, const struct message *m)
+static const struct redrive_entry *planned_order_of(struct news *n, const struct message *m)
 {
     const struct order_format format = redrive_format_of(&n->job->redrive.policy.letter, m->topic);
+    const struct redrive_entry *const *entry;
     struct order_facts order;
-    const char *const *id;
     uint64_t hash;
 
     arena_reset(&n->arena);
     format.read(&format, m, &n->arena, &order, NULL);
-    hash = order.id ? fact_key_hash(order.id, strlen(order.id)) : fact_key_hash(m->key, m->key_len);
-    id = hash ? hash_table_find(&n->orders, &hash, sizeof(hash)) : NULL;
-    return id ? *id : NULL;
+    hash = order.id ? hash_of_id(order.id) : fact_key_hash(m->key, m->key_len);
+    entry = hash ? hash_table_find(&n->orders, &hash, sizeof(hash)) : NULL;
+    return entry ? *entry : NULL;
+}
+
+/* A partition of which the journal has no position is read from its beginning. The journal may never
+ * get the earlier events there, so they would hold their order back for ever. */
+static bool may_be_later(struct news *n, const struct message *m, const struct sequence *refused)
+{
+    if (checkpoint_find(&n->journaled, m->topic, m->partition)->next >= 0)
+        return true;
+    if (refused->partition == sequence_partition_hash(m->topic, m->partition))
+        return m->offset > refused->offset;
+    return m->timestamp_ms <= 0 || m->timestamp_ms >= refused->ms;
 }
 
 /* A tracker that keeps up always lacks the newest records. These matter only for their orders. */
@@ -61,30 +89,53 @@ static bool take_news(void *ctx, const struct message *m)
 {
     struct news *n = ctx;
     const struct record_place place = {m->topic, m->partition, m->offset};
+    const struct redrive_entry *entry;
     const char *id;
 
-    if (n->facts->is_stale)
+    n->has_any = true;
+    if (n->facts->is_stale && !n->holds_orders)
         return false;
-    id = planned_order_of(n, m);
-    if (id && !history_has_record(n->job->history, id, place))
-        hash_table_get(&n->facts->stale_orders, id, strlen(id), 1);
+    entry = planned_order_of(n, m);
+    if (!entry || history_has_record(n->job->history, entry->refusal.id, place))
+        return true;
+    id = entry->refusal.id;
+    hash_table_get(&n->facts->stale_orders, id, strlen(id), 1);
+    if (n->holds_orders && may_be_later(n, m, &entry->sequence))
+        hash_table_get(&n->facts->waiting_orders, id, strlen(id), 1);
     return true;
+}
+
+/* Whoever passes --skip-outdated relies on this reading, so even a quiet run says that. */
+static void warn_of_unread(const struct redrive_job *job, const struct err *why)
+{
+    if (job->options->skip_outdated && !job->follows_search && stop_count() == 0)
+        fprintf(stderr,
+                "producer: warning: cannot tell whether newer records of these orders wait in "
+                "Kafka, so an outdated event may be sent: %s\n",
+                why->text);
+}
+
+/* --ask asks about just these orders. But if the whole journal is stale, its question is about all
+ * records, and the answer says nothing about the few that are known to be overtaken. */
+static bool holds_orders(const struct options *o, const struct doubt_facts *facts)
+{
+    return o->skip_outdated && (!options_will_ask(o) || facts->is_stale);
 }
 
 static void read_news(const struct redrive_job *job, const struct survey *s,
                       struct doubt_facts *out)
 {
     const struct trace_settings *trace = &job->cfg->trace;
-    struct news news = {.job = job, .facts = out};
-    struct checkpoint journaled = {0};
+    struct news news = {.job = job, .facts = out, .holds_orders = holds_orders(job->options, out)};
     struct trace_names topics = {0};
+    struct err why = {0};
     const struct news_query query = {.topics = &topics,
-                                     .journaled = &journaled,
+                                     .journaled = &news.journaled,
                                      .actions = job->redrive.policy.letter.journal.actions,
                                      .take = take_news,
                                      .ctx = &news};
 
-    history_read_checkpoints(job->history, &journaled);
+    history_read_checkpoints(job->history, &news.journaled);
     for (size_t i = 0; i < trace->topic_count; i++)
         trace_names_add_once(&topics, trace->topics[i].name);
     ARRAY_EACH (entry, &job->redrive.plan) {
@@ -94,18 +145,25 @@ static void read_news(const struct redrive_job *job, const struct survey *s,
             trace_names_add_once(&topics, (*entry)->own_topic);
         if (!id)
             continue;
-        note_order(&news, (*entry)->marks.key, id);
-        note_order(&news, fact_key_hash(id, strlen(id)), id);
+        note_order(&news, (*entry)->marks.key, *entry);
+        note_order(&news, hash_of_id(id), *entry);
     }
-    if (survey_read_news(s, &query))
+    if (survey_read_news(s, &query, &why) < 0)
+        warn_of_unread(job, &why);
+    else if (!news.has_any)
         out->is_stale = false;
     hash_table_release(&news.orders);
     arena_release(&news.arena);
     trace_names_release(&topics);
-    checkpoint_release(&journaled);
+    checkpoint_release(&news.journaled);
 }
 
 /* ---- all facts ---- */
+
+bool redrive_job_shows_doubts(const struct redrive_job *job)
+{
+    return job->options->dry_run || job->options->ask || !job->options->quiet;
+}
 
 static int ask_kafka(const struct redrive_job *job, struct kafka_observer *observer,
                      struct doubt_facts *out, struct err *e)
@@ -117,12 +175,13 @@ static int ask_kafka(const struct redrive_job *job, struct kafka_observer *obser
                              .trace = &job->cfg->trace,
                              .counts_empty_groups =
                                  config_is_trace(job->cfg) && !out->knows_readers};
+    int rc = redrive_job_shows_doubts(job) ? read_readers(job, &s, out, e) : 0;
 
-    if (kafka_observer_reach(observer, s.timeout_ms, e) < 0 || read_readers(job, &s, out, e) < 0)
+    if (rc < 0 && options_will_ask(job->options))
         return -1;
-    if (options_will_ask(job->options))
+    if (options_will_ask(job->options) || job->options->skip_outdated)
         read_news(job, &s, out);
-    return 0;
+    return rc;
 }
 
 int redrive_job_read_facts(void *self, struct doubt_facts *out, struct err *e)
@@ -130,10 +189,13 @@ int redrive_job_read_facts(void *self, struct doubt_facts *out, struct err *e)
     const struct redrive_job *job = self;
     struct err why = {0};
     struct kafka_observer *observer = kafka_observer_open(job->cfg, job->log, &why);
-    int rc;
+    int rc = -1;
 
     history_add_facts(job->history, out);
-    rc = observer ? ask_kafka(job, observer, out, &why) : -1;
+    if (observer && kafka_observer_reach(observer, job->options->timeout_ms, &why) == 0)
+        rc = ask_kafka(job, observer, out, &why);
+    else if (!options_will_ask(job->options))
+        warn_of_unread(job, &why);
     kafka_observer_close(observer);
     if (rc == 0)
         return 0;

@@ -288,7 +288,7 @@ int redrive_job_run(struct redrive_job *job, struct redrive_policy policy, struc
         job->cluster = kafka_cluster_facts_port(job->asker);
         ports.cluster = &job->cluster;
     }
-    if (job->options->dry_run || job->options->ask || !job->options->quiet)
+    if (redrive_job_shows_doubts(job) || policy.skips_outdated)
         ports.read_facts = redrive_job_read_facts;
     job->letters = (struct dead_letter_topics){job, open_letters, close_letters};
     job->reader =

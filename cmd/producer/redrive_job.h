@@ -39,5 +39,8 @@ struct redrive_job {
 int redrive_job_run(struct redrive_job *job, struct redrive_policy policy, struct err *e);
 void redrive_job_release(struct redrive_job *job);
 
+/* False if nobody would learn of a doubt. */
+bool redrive_job_shows_doubts(const struct redrive_job *job);
+
 /* The port `read_facts` of a job's redrive: redrive_facts.c. */
 int redrive_job_read_facts(void *self, struct doubt_facts *out, struct err *e);

@@ -101,6 +101,11 @@ void redrive_report_unjudged(const struct redrive_tally *t, const char *journal_
                     "producer: %" PRId64 " dead letter%s held back; a run without --skip-outdated "
                     "sends such dead letters\n",
                     held, are(held));
+    if (t->older > 0)
+        strbuf_addf(out,
+                    "producer: %" PRId64 " dead letter%s older than what is left of the journal, "
+                    "and may be settled; --ask lets you decide\n",
+                    t->older, are(t->older));
 }
 
 static void add_foreign(const struct redrive_source *s, struct strbuf *out)

@@ -144,7 +144,7 @@ static bool has_failed(const struct redrive *r, const struct redrive_tally *t)
     int64_t count = t->counts.failed + t->full.count;
 
     for (size_t i = 0; i < sizeof(failures) / sizeof(*failures); i++)
-        count += t->totals[failures[i]];
+        count += t->totals[failures[i]] - t->excused[failures[i]];
     count += r->policy.takes_all_groups ? t->totals[REDRIVE_OTHER_PROGRAM] : 0;
     count += r->policy.from_journal ? t->totals[REDRIVE_NO_VALUE] : 0;
     return count > 0 && !r->policy.is_dry;

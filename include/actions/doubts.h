@@ -14,13 +14,21 @@ enum doubt_kind {
     DOUBT_READERS, /* another service reads the topic, and has not refused the record */
     DOUBT_TWIN,    /* see enum refusal_twin */
     DOUBT_STALE,   /* the journal may lack what has become of the order */
+    /* What a journal cannot know, however long one waits. */
+    DOUBT_OLDER,       /* the dead letter is older than what is left of the journal */
+    DOUBT_TRACKER,     /* it is from one of our trackers, whose dismissals a trace does not see */
+    DOUBT_SHARE_GROUP, /* a share group reads the topic, and has not refused the record */
     DOUBTS,
 };
 
 /* A set of doubts has this bit for each. */
 #define DOUBT_BIT(doubt) (1U << (doubt))
 
-/* Returns "stale", "twin" or "readers". */
+/* The screen and the page leave these out at first, and a request that omits them is only warned. */
+#define DOUBTS_BEYOND_JOURNAL \
+    (DOUBT_BIT(DOUBT_OLDER) | DOUBT_BIT(DOUBT_TRACKER) | DOUBT_BIT(DOUBT_SHARE_GROUP))
+
+/* Returns the name for programs, such as "stale". */
 const char *doubt_name(enum doubt_kind doubt);
 
 /* ---- what is known beyond the refusals ---- */
@@ -29,22 +37,31 @@ struct topic_reader {
     const char *topic, *group;
 };
 
+struct topic_readers {
+    struct topic_reader *items;
+    size_t count, capacity;
+};
+
 struct retry_topic {
     const char *name, *service, *source; /* the last two may be "" */
 };
 
 /* A zeroed struct knows nothing. It owns its texts. */
 struct doubt_facts {
-    ARRAY(struct topic_reader) readers;
+    struct topic_readers readers;
+    struct topic_readers trackers, share_groups; /* see struct topic_refuser */
+    struct trace_names journaled, former;        /* groups: see struct service_summary */
     ARRAY(struct retry_topic) retry_topics;
     bool knows_readers;
     bool is_stale;
-    struct hash_table stale_orders; /* ids with a record in Kafka that the journal lacks */
-    struct strbuf warnings;         /* lines that say so, or what else is not known */
+    struct hash_table stale_orders;   /* ids with a record in Kafka that the journal lacks */
+    struct hash_table waiting_orders; /* such ids that --skip-outdated holds back, unasked */
+    struct strbuf warnings;           /* lines that say so, or what else is not known */
     struct arena arena;
 };
 
 void doubt_facts_add_reader(struct doubt_facts *f, const char *topic, const char *group);
+void doubt_facts_add_refuser(struct doubt_facts *f, const struct topic_refuser *r);
 
 /* Adds the services and the retry topics of a trace. `services` may be NULL. */
 void doubt_facts_add_services(struct doubt_facts *f, const struct service_summary *services);
@@ -64,8 +81,9 @@ size_t doubts_count_readers(const struct doubt_facts *f, const struct refusal *r
 struct doubts {
     int64_t records[DOUBTS];
     struct strbuf examples[DOUBTS];
-    struct trace_names readers, topics, ways_around; /* of DOUBT_READERS */
-    struct hash_table counted;                       /* by record: a set of doubts */
+    struct trace_names groups[DOUBTS];                      /* that cause it */
+    struct trace_names topics[DOUBTS], ways_around[DOUBTS]; /* of the doubts about readers */
+    struct hash_table counted;                              /* by record: a set of doubts */
 };
 
 void doubts_add(struct doubts *d, const struct doubt_facts *f, const struct refusal *r);

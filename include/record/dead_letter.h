@@ -36,6 +36,10 @@ struct dead_letter_facts {
 void dead_letter_build(const struct message *m, const struct dead_letter_facts *facts,
                        const char *topic, struct arena *arena, struct message *out);
 
+/* Our tracker has taken the names of its headers from the share groups. */
+enum dead_letter_writer { WRITER_OTHER, WRITER_TRACKER, WRITER_SHARE_GROUP };
+enum dead_letter_writer dead_letter_writer_of(const struct message *m);
+
 /* True if dead_letter_build writes headers of this name. */
 bool dead_letter_writes(const char *name);
 

@@ -60,6 +60,7 @@ struct trace_copy {
     const char *error;
     const char *error_class; /* the class of the exception's cause */
     bool is_foreign;         /* it certainly belongs to a topic that is not traced */
+    bool is_by_tracker;      /* one of our trackers has written it */
     /* The trace saw that the copy did not exist yet at this time, although its timestamp is older:
      * Kafka Connect and Streams give it that of the original. Otherwise 0. */
     int64_t written_after_ms;

@@ -39,8 +39,10 @@ enum objection {
     OBJECTION_REPLACES_LATER,
     OBJECTION_CUT_BY_MAX,
     OBJECTION_EARLIER_REFUSAL, /* see actions/earlier.h */
+    OBJECTION_WAITS, /* with --skip-outdated: a newer record of its order waits in Kafka */
     /* With --ask: see producer/redrive/consent.h. */
     OBJECTION_DOUBT,
+    OBJECTION_OLDER,
     OBJECTION_NEW_DOUBT,
     OBJECTION_NOT_NEWEST,
     OBJECTION_EARLIER_EVENT,
@@ -85,6 +87,8 @@ struct refusal {
     int64_t line; /* the store's number for its line */
     int journal;
     bool is_foreign;    /* the dead letter is not one of our tracker's */
+    bool is_by_tracker; /* a trace has read the dead letter, and one of our trackers wrote it */
+    bool is_older;      /* than what is left of the journal, which lacks it; set by a redrive */
     bool is_by_handler; /* the user's code has refused it */
     bool is_unread;     /* the record is no order in the configured format */
     enum letter_likeness likeness;

@@ -11,7 +11,8 @@
 const char *doubt_name(enum doubt_kind doubt)
 {
     static const char *const names[DOUBTS] = {
-        [DOUBT_STALE] = "stale", [DOUBT_TWIN] = "twin", [DOUBT_READERS] = "readers"};
+        [DOUBT_STALE] = "stale", [DOUBT_TWIN] = "twin",       [DOUBT_READERS] = "readers",
+        [DOUBT_OLDER] = "older", [DOUBT_TRACKER] = "tracker", [DOUBT_SHARE_GROUP] = "share_group"};
 
     return names[doubt];
 }
@@ -23,14 +24,34 @@ static bool is_same(const char *name, const char *other)
 
 /* ---- the facts ---- */
 
+static bool has_reader(const struct topic_readers *list, const char *topic, const char *group)
+{
+    ARRAY_EACH (known, list) {
+        if (is_same(known->topic, topic) && is_same(known->group, group))
+            return true;
+    }
+    return false;
+}
+
+static void add_reader(struct topic_readers *list, const char *topic, const char *group,
+                       struct arena *arena)
+{
+    if (!has_reader(list, topic, group))
+        *array_add(list) =
+            (struct topic_reader){arena_strdup(arena, topic), arena_strdup(arena, group)};
+}
+
 void doubt_facts_add_reader(struct doubt_facts *f, const char *topic, const char *group)
 {
-    ARRAY_EACH (known, &f->readers) {
-        if (is_same(known->topic, topic) && is_same(known->group, group))
-            return;
-    }
-    *array_add(&f->readers) =
-        (struct topic_reader){arena_strdup(&f->arena, topic), arena_strdup(&f->arena, group)};
+    add_reader(&f->readers, topic, group, &f->arena);
+}
+
+void doubt_facts_add_refuser(struct doubt_facts *f, const struct topic_refuser *r)
+{
+    if (r->is_tracker)
+        add_reader(&f->trackers, r->topic, r->group, &f->arena);
+    if (r->is_share_group)
+        add_reader(&f->share_groups, r->topic, r->group, &f->arena);
 }
 
 void doubt_facts_add_services(struct doubt_facts *f, const struct service_summary *services)
@@ -42,6 +63,12 @@ void doubt_facts_add_services(struct doubt_facts *f, const struct service_summar
         ARRAY_EACH (topic, &service->topics)
             doubt_facts_add_reader(f, *topic, service->name);
     }
+    ARRAY_EACH (refuser, &services->refusers)
+        doubt_facts_add_refuser(f, refuser);
+    ARRAY_EACH (group, &services->journaled)
+        trace_names_add_once(&f->journaled, *group);
+    ARRAY_EACH (service, &services->former)
+        trace_names_add_once(&f->former, service->name);
     ARRAY_EACH (t, &services->topics) {
         if (t->role == TOPIC_RETRY && !t->is_dropped)
             *array_add(&f->retry_topics) = (struct retry_topic){arena_strdup(&f->arena, t->name),
@@ -53,6 +80,11 @@ void doubt_facts_add_services(struct doubt_facts *f, const struct service_summar
 void doubt_facts_release(struct doubt_facts *f)
 {
     free(f->readers.items);
+    free(f->trackers.items);
+    free(f->share_groups.items);
+    trace_names_release(&f->journaled);
+    trace_names_release(&f->former);
+    hash_table_release(&f->waiting_orders);
     free(f->retry_topics.items);
     hash_table_release(&f->stale_orders);
     strbuf_release(&f->warnings);
@@ -67,12 +99,34 @@ static bool is_bystander(const struct topic_reader *reader, const struct refusal
     return is_same(reader->topic, r->topic) && !refusal_is_shared_by(r, reader->group);
 }
 
+/* A consumer group may write the same dead letters as a share group. */
+static bool is_share_bystander(const struct doubt_facts *f, const struct topic_reader *g,
+                               const struct refusal *r)
+{
+    if (has_reader(&f->readers, g->topic, g->group) || trace_names_has(&f->former, g->group))
+        return false;
+    return is_bystander(g, r);
+}
+
+/* The tracker also gets a record that is sent for the refusal of another service. */
+static bool may_have_dismissed(const struct doubt_facts *f, const struct topic_reader *tracker,
+                               const struct refusal *r)
+{
+    if (trace_names_has(&f->journaled, tracker->group))
+        return false;
+    if (is_same(tracker->topic, r->topic))
+        return refusal_is_shared_by(r, tracker->group);
+    return is_same(tracker->group, r->service);
+}
+
 size_t doubts_count_readers(const struct doubt_facts *f, const struct refusal *r)
 {
     size_t count = 0;
 
     ARRAY_EACH (reader, &f->readers)
         count += is_bystander(reader, r);
+    ARRAY_EACH (group, &f->share_groups)
+        count += is_share_bystander(f, group, r);
     return count;
 }
 
@@ -84,14 +138,24 @@ unsigned doubts_find(const struct doubt_facts *f, const struct refusal *r)
         found |= DOUBT_BIT(DOUBT_STALE);
     if (r->twins)
         found |= DOUBT_BIT(DOUBT_TWIN);
-    if (doubts_count_readers(f, r) > 0)
-        found |= DOUBT_BIT(DOUBT_READERS);
+    if (r->is_older)
+        found |= DOUBT_BIT(DOUBT_OLDER);
+    ARRAY_EACH (reader, &f->readers)
+        if (is_bystander(reader, r))
+            found |= DOUBT_BIT(DOUBT_READERS);
+    ARRAY_EACH (tracker, &f->trackers)
+        if (may_have_dismissed(f, tracker, r))
+            found |= DOUBT_BIT(DOUBT_TRACKER);
+    ARRAY_EACH (group, &f->share_groups)
+        if (is_share_bystander(f, group, r))
+            found |= DOUBT_BIT(DOUBT_SHARE_GROUP);
     return found;
 }
 
 /* ---- counting ---- */
 
-static void add_way_around(struct doubts *d, const struct doubt_facts *f, const struct refusal *r)
+static void add_way_around(struct trace_names *ways, const struct doubt_facts *f,
+                           const struct refusal *r)
 {
     LOCAL_STRBUF options = {0};
 
@@ -102,7 +166,7 @@ static void add_way_around(struct doubts *d, const struct doubt_facts *f, const 
         shell_word_add(&options, t->service);
         strbuf_adds(&options, " --to ");
         shell_word_add(&options, t->name);
-        trace_names_add_once(&d->ways_around, options.data);
+        trace_names_add_once(ways, options.data);
         return;
     }
 }
@@ -121,14 +185,25 @@ static void add_sorted(struct trace_names *names, const char *name)
     array_sort(names, by_name);
 }
 
-static void add_readers(struct doubts *d, const struct doubt_facts *f, const struct refusal *r)
+static void add_bystander(struct doubts *d, enum doubt_kind doubt, const char *group,
+                          const struct doubt_facts *f, const struct refusal *r)
 {
-    ARRAY_EACH (reader, &f->readers) {
+    add_sorted(&d->groups[doubt], group);
+    add_sorted(&d->topics[doubt], r->topic);
+    add_way_around(&d->ways_around[doubt], f, r);
+}
+
+static void add_groups(struct doubts *d, const struct doubt_facts *f, const struct refusal *r)
+{
+    ARRAY_EACH (reader, &f->readers)
         if (is_bystander(reader, r))
-            add_sorted(&d->readers, reader->group);
-    }
-    add_sorted(&d->topics, r->topic);
-    add_way_around(d, f, r);
+            add_bystander(d, DOUBT_READERS, reader->group, f, r);
+    ARRAY_EACH (share, &f->share_groups)
+        if (is_share_bystander(f, share, r))
+            add_bystander(d, DOUBT_SHARE_GROUP, share->group, f, r);
+    ARRAY_EACH (tracker, &f->trackers)
+        if (may_have_dismissed(f, tracker, r))
+            add_sorted(&d->groups[DOUBT_TRACKER], tracker->group);
 }
 
 static void add_example(struct strbuf *out, const struct refusal *r)
@@ -145,8 +220,8 @@ void doubts_add(struct doubts *d, const struct doubt_facts *f, const struct refu
 {
     unsigned found = doubts_find(f, r);
 
-    if (found & DOUBT_BIT(DOUBT_READERS))
-        add_readers(d, f, r);
+    if (found)
+        add_groups(d, f, r);
     if (found && r->origin && r->other_refusers) { /* such a record is sent once */
         unsigned *counted =
             hash_table_get(&d->counted, r->origin, strlen(r->origin), sizeof(*counted));
@@ -161,11 +236,12 @@ void doubts_add(struct doubts *d, const struct doubt_facts *f, const struct refu
 
 void doubts_release(struct doubts *d)
 {
-    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
+    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++) {
         strbuf_release(&d->examples[doubt]);
-    trace_names_release(&d->readers);
-    trace_names_release(&d->topics);
-    trace_names_release(&d->ways_around);
+        trace_names_release(&d->groups[doubt]);
+        trace_names_release(&d->topics[doubt]);
+        trace_names_release(&d->ways_around[doubt]);
+    }
     hash_table_release(&d->counted);
     *d = (struct doubts){0};
 }
@@ -180,15 +256,23 @@ static void write_names(const struct trace_names *names, struct strbuf *out)
     }
 }
 
-static void write_readers(const struct doubts *d, const char *indent, struct strbuf *out)
+static void write_readers(const struct doubts *d, enum doubt_kind doubt, const char *indent,
+                          struct strbuf *out)
 {
     strbuf_addf(out, "%s    these groups read ", indent);
-    write_names(&d->topics, out);
+    write_names(&d->topics[doubt], out);
     strbuf_adds(out, ", and would also get records that they have not refused: ");
-    write_names(&d->readers, out);
+    write_names(&d->groups[doubt], out);
     strbuf_addc(out, '\n');
-    ARRAY_EACH (options, &d->ways_around)
+    ARRAY_EACH (options, &d->ways_around[doubt])
         strbuf_addf(out, "%s    a redrive with %s reaches only that service\n", indent, *options);
+}
+
+static void write_trackers(const struct doubts *d, const char *indent, struct strbuf *out)
+{
+    strbuf_addf(out, "%s    send such records from the tracker or the watcher of ", indent);
+    write_names(&d->groups[DOUBT_TRACKER], out);
+    strbuf_addc(out, '\n');
 }
 
 void doubts_write_one(const struct doubts *d, enum doubt_kind doubt, const char *indent,
@@ -199,6 +283,10 @@ void doubts_write_one(const struct doubts *d, enum doubt_kind doubt, const char 
         [DOUBT_TWIN] = ("may repeat a step: another record of the same order and status is refused "
                         "too, is on its way, or was taken"),
         [DOUBT_READERS] = "would reach other services again",
+        [DOUBT_OLDER] = "may be settled: the dead letter is older than what is left of the journal",
+        [DOUBT_TRACKER] = "may be dismissed or closed at a tracker, which a trace does not see",
+        [DOUBT_SHARE_GROUP] =
+            "would reach a group that only its dead letters show, such as a share group",
     };
     int64_t count = d->records[doubt];
 
@@ -209,8 +297,10 @@ void doubts_write_one(const struct doubts *d, enum doubt_kind doubt, const char 
     strbuf_addf(out, "%s    %s%s\n", indent, count > 1 ? "such as " : "", d->examples[doubt].data);
     if (doubt == DOUBT_TWIN)
         strbuf_addf(out, "%s    monitor order ID shows the records of an order\n", indent);
-    if (doubt == DOUBT_READERS)
-        write_readers(d, indent, out);
+    if (doubt == DOUBT_TRACKER)
+        write_trackers(d, indent, out);
+    if (doubt == DOUBT_READERS || doubt == DOUBT_SHARE_GROUP)
+        write_readers(d, doubt, indent, out);
 }
 
 void doubts_write(const struct doubts *d, const struct doubt_facts *f, const char *indent,
@@ -219,4 +309,6 @@ void doubts_write(const struct doubts *d, const struct doubt_facts *f, const cha
     strbuf_adds(out, strbuf_text(&f->warnings));
     doubts_write_one(d, DOUBT_TWIN, indent, out);
     doubts_write_one(d, DOUBT_READERS, indent, out);
+    for (enum doubt_kind doubt = DOUBT_OLDER; doubt < DOUBTS; doubt++)
+        doubts_write_one(d, doubt, indent, out);
 }

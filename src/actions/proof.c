@@ -78,13 +78,19 @@ static const struct {
                                    "would change places",
                                    "monitor order ID shows the earlier refusal; send or dismiss it "
                                    "first"},
+    [OBJECTION_WAITS] = {"a newer record of the order waits in Kafka, so the event may be outdated",
+                         "let the tracker catch up, and then send them again"},
+    [OBJECTION_OLDER] =
+        {"the dead letter is older than what is left of the journal, and may be settled",
+         "if your system lacks the event, run the command again with --order ID, and answer send"},
     [OBJECTION_DOUBT] = {"you have not agreed to send such records", ANSWER_OR_DISMISS},
     [OBJECTION_NEW_DOUBT] = {"there is a doubt that no question has covered", ANSWER_OR_DISMISS},
     [OBJECTION_NOT_NEWEST] =
         {"the other record of the step was taken, is on its way, or cannot be sent in its place",
          "compare both with monitor order ID, and then answer all, or dismiss one"},
-    [OBJECTION_EARLIER_EVENT] = {"an earlier event of the order is held back",
-                                 "deal with that event first"},
+    [OBJECTION_EARLIER_EVENT] =
+        {"an earlier event of the order is held back",
+         "deal with that event first, or choose only the later one with --refusal"},
 };
 
 const char *objection_reason(enum objection o)

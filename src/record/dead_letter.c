@@ -187,3 +187,11 @@ void dead_letter_build(const struct message *m, const struct dead_letter_facts *
     memcpy(all + out->header_count, own.items, own.count * sizeof(*own.items));
     out->header_count += own.count;
 }
+
+/* A record that we have sent again keeps our id when it fails in another program. */
+enum dead_letter_writer dead_letter_writer_of(const struct message *m)
+{
+    if (!header_find(m->headers, m->header_count, "__dlq.errors.topic"))
+        return WRITER_OTHER;
+    return header_find(m->headers, m->header_count, "dlq.id") ? WRITER_TRACKER : WRITER_SHARE_GROUP;
+}

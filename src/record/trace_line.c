@@ -174,6 +174,8 @@ void trace_line_write_copy(const struct trace_record *r, const struct trace_copy
     write_if_known(&w, "error_class", copy->error_class);
     if (copy->is_foreign)
         json_bool(&w, "foreign", true);
+    if (copy->is_by_tracker)
+        json_bool(&w, "by_tracker", true);
     if (copy->written_after_ms > 0)
         json_int(&w, "written_after_ms", copy->written_after_ms);
     json_end_object(&w);
@@ -452,6 +454,7 @@ void trace_line_read_copy(const struct journal_line *line, struct arena *arena,
         .error = text_of(v, "error", arena),
         .error_class = text_of(v, "error_class", arena),
         .is_foreign = member_of(v, "foreign")->kind == JSON_TRUE,
+        .is_by_tracker = member_of(v, "by_tracker")->kind == JSON_TRUE,
         .written_after_ms = time_of(v, "written_after_ms"),
     };
 }

@@ -7,7 +7,8 @@
  *   follow        goes through the other lines, and the first of these that applies is the state:
  *
  *     processed    the service has taken the same record again                  take_repeat
- *     corrected    it has taken a later event with the same part and status     take_later
+ *     corrected    it has taken a later event with the same part and status,    take_later
+ *                  or a twin that a person has sent instead
  *     dismissed    somebody has dismissed the refusal, or closed the order
  *     sent again   the record is on a topic again, and waits there              take_send
  *     refused      nothing of that has happened
@@ -34,6 +35,7 @@
 #include "base/stable_hash.h"
 #include "base/utf8.h"
 #include "record/cause.h"
+#include "record/replacement.h"
 #include "story/likeness.h"
 #include "story/story_actions.h"
 #include "story/story_steps.h"
@@ -342,6 +344,7 @@ static void describe(struct story *s, struct refusal_draft *d)
     r->refused_ms = fact_failed_ms(f);
     r->written_ms = record->record_ms;
     r->is_foreign = f->kind == FACT_COPY || fact_is(f, FACT_IS_WATCHED);
+    r->is_by_tracker = fact_is(f, FACT_IS_BY_TRACKER);
     r->is_by_handler = fact_is(f, FACT_IS_BY_HANDLER);
     r->is_unread = f->kind == FACT_OUTCOME && fact_is(f, FACT_IS_UNREAD);
     r->total = f->kind == FACT_COPY ? s->total : f->total;
@@ -468,6 +471,19 @@ static void outdate(struct refusal *r, int64_t at_ms, bool is_by_refused_end)
     keep_earliest(&r->outdated_ms, at_ms);
 }
 
+/* A new watcher writes its line about the refusal later, so the time of the record counts. */
+static bool was_sent_instead(const struct story *s, const struct fact *f, const struct refusal *r)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+    const char *sent_to;
+
+    if (!f->send)
+        return false;
+    sent_to = replacement_find(&s->catalog->actions, refusal_position(r, place),
+                               MIN(r->written_ms, r->refused_ms));
+    return sent_to && strcmp(sent_to, f->send->sent_to) == 0;
+}
+
 /* Takes an event that came after the refused one. */
 static void take_later(const struct story *s, struct refusal_draft *d, size_t at)
 {
@@ -492,7 +508,9 @@ static void take_later(const struct story *s, struct refusal_draft *d, size_t at
         return;
     }
     outdate(r, f->line_ms, false);
-    if (r->state != REFUSAL_REFUSED || !corrects(f, refused, d))
+    if (r->state != REFUSAL_REFUSED)
+        return;
+    if (!corrects(f, refused, d) && !was_sent_instead(s, f, r))
         return;
     r->state = REFUSAL_CORRECTED;
     r->processed_ms = f->kind == FACT_RECORD ? f->record_ms : f->line_ms;

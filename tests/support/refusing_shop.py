@@ -181,6 +181,12 @@ class TrackedShop(Shop):
         self.send()
         self.run("tracker", "-c", self.settings_file, "--drain", "-q")
 
+    def add_trace(self) -> None:
+        """A trace reads what the tracker has left, and its settings count from now on."""
+        self.settings_file, self.settings = Shop.settings_file, super().first_settings()
+        self.save_settings()
+        self.run("tracker", "-c", self.settings_file, "--drain", "-q")
+
 
 def post(page: Page, route: str, **body: object) -> dict:
     request = urllib.request.Request(f"http://127.0.0.1:{page.port}/acting/{route}", json.dumps(body).encode(),

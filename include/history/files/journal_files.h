@@ -67,6 +67,10 @@ bool journal_file_is_since(const struct journal_file *file, int64_t since_ms);
  * lines since `since_ms`. */
 void journal_files_sort(struct journal_files *f, const char *journal, int64_t since_ms);
 
+/* Returns the time at which the remaining history of a journal begins, or 0 if no file can be read.
+ * It goes by the files alone, so it does not matter who has deleted the older ones. */
+int64_t journal_files_beginning(const char *journal);
+
 /* Before the reading: removes all files but those from `first` to before `end`. */
 void journal_files_keep(struct journal_files *f, size_t first, size_t end);
 

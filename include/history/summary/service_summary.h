@@ -88,18 +88,27 @@ struct former_service {
     struct service_unread unread;
 };
 
+/* A group that has refused records of a topic, and so reads it. */
+struct topic_refuser {
+    const char *group, *topic;
+    bool is_tracker;     /* our trackers have written such dead letters */
+    bool is_share_group; /* or like one: only its dead letters show that it reads the topic */
+};
+
 /* It owns all that it points to. A zeroed struct is empty. */
 struct service_summary {
     bool is_complete;                    /* as completeness_is_whole says */
     ARRAY(struct service) all;           /* by name */
     ARRAY(struct former_service) former; /* by name; in `all` too while refusals are open */
     ARRAY(struct topic_facts) topics;    /* of the trace, by name */
-    int64_t listed_ms;                   /* of the newest list of topics; 0: there was none */
-    int64_t groups_ms;                   /* of the newest line about a group; 0: there was none */
-    bool has_refusals;                   /* also closed ones */
-    int64_t refused;                     /* the open ones, */
-    int64_t refused_by_nobody;           /* and of them, those whose service is not known */
-    int64_t known_until_ms;              /* see service_summary_judge */
+    ARRAY(struct topic_refuser) refusers;
+    ARRAY(const char *) journaled; /* the groups whose own journal is read beside the trace's */
+    int64_t listed_ms;             /* of the newest list of topics; 0: there was none */
+    int64_t groups_ms;             /* of the newest line about a group; 0: there was none */
+    bool has_refusals;             /* also closed ones */
+    int64_t refused;               /* the open ones, */
+    int64_t refused_by_nobody;     /* and of them, those whose service is not known */
+    int64_t known_until_ms;        /* see service_summary_judge */
     struct arena arena;
 };
 

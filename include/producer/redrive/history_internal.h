@@ -19,8 +19,10 @@ struct history {
     struct store_failures failures;
     /* As they were before they were last read: the journals, and each enum action_file. */
     uint64_t signature, versions[2];
-    int64_t read_ms;    /* 0 if a file is missing, which may have the later events of any order */
-    struct err missing; /* why there is no journal */
+    int64_t read_ms;  /* 0 if a file is missing, which may have the later events of any order */
+    int64_t begin_ms; /* all journals reach back to this time; 0: there is none */
+    struct checkpoint journaled; /* how far they had come before they were read */
+    struct err missing;          /* why there is no journal */
     struct strbuf problem;
     char letter[DISMISSAL_PLACE_SIZE], original[DISMISSAL_PLACE_SIZE]; /* of the last dead letter */
 };

@@ -27,8 +27,9 @@ struct redrive_policy {
     bool from_journal;             /* send the refusals whose dead letters are gone */
     const struct strbuf *edited;   /* send this value instead; NULL: the original one */
     const char *to_service;        /* whose retry topic `letter.to` is; may be NULL */
-    const struct consent *consent; /* the answers of --ask; NULL: a doubt holds nothing back */
+    const struct consent *consent; /* the answers of --ask; NULL: nobody was asked */
     bool marks_repairs;            /* the tracker defers records: see record/repair.h */
+    bool asks;                     /* --ask; also in the dry run that finds the questions */
     bool skips_outdated;
     bool with_earlier;   /* see redrive_earlier.c */
     bool sends_diverted; /* see REDRIVE_DIVERTED */
@@ -110,6 +111,7 @@ struct redrive {
     struct redrive_plan plan;
     struct redrive_earlier earlier;
     size_t next_source;
+    struct hash_table failed_sends; /* the places of sent records that have a dead letter again */
     char cluster_id[CHECKPOINT_CLUSTER_SIZE]; /* of the Kafka that is written to; may be "" */
     bool knows_cluster;                       /* it has been asked for */
     struct order_list astray;                 /* see `was_sent_astray` of struct refusal */

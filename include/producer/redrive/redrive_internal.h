@@ -75,6 +75,12 @@ void redrive_earlier_release(struct redrive_earlier *e);
 
 /* ---- doubt: redrive_doubts.c, before and after the fetch ---- */
 
+/* Learns from each dead letter that is read, whether it is selected or not. */
+void redrive_doubts_see_letter(struct redrive *r, const struct redrive_letter *letter);
+
+/* Takes the twins out of the unsorted plan that an earlier answer `newest` has settled. */
+void redrive_doubts_drop_replaced(struct redrive *r);
+
 /* Holds back the record of an entry, for all services that have refused it. */
 void redrive_doubts_object(struct redrive_entry *entry, enum objection objection);
 
@@ -98,6 +104,9 @@ struct redrive_verdict {
     bool stays_open; /* REDRIVE_RESENT: it was sent, but perhaps not so that its service gets it */
     enum objection objection; /* REDRIVE_HELD_BACK */
 };
+
+/* The fate of a dead letter of which the journal cannot say whether it is outdated. */
+enum redrive_fate redrive_check_unknown(const struct redrive_policy *policy, bool is_older);
 
 /* Decides by the journal and the actions whether a selected, open refusal is to be sent. `id` is
  * that of its order. */

@@ -50,6 +50,7 @@ struct redrive_history {
     const char *topic;        /* of the record; NULL: not known */
     struct evidence evidence; /* as far as the journal alone has it */
     int64_t other_letter_ms;  /* without a refusal: of a line about another dead letter there */
+    bool is_older;            /* see struct refusal */
 
     /* Only a trace knows the rest. */
     const char *original_place;

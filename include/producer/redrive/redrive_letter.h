@@ -64,6 +64,7 @@ struct redrive_letter {
     bool is_hand_made;       /* it is in no dialect of a framework */
     bool may_lack_headers;   /* its dialect need not copy the headers of the original */
     bool is_unwrapped;       /* its value was not the original, but had it inside */
+    const char *replaced_by; /* see replacement_find; NULL if the journal has the refusal */
     struct message original; /* the dead letter with the key and value of its record */
 };
 

@@ -11,7 +11,7 @@
 
 enum entry_state {
     ENTRY_WAITS,
-    ENTRY_DOUBTED, /* --ask or --with-earlier holds it back, and it is not counted yet */
+    ENTRY_DOUBTED, /* a doubt or --with-earlier holds it back, and it is not counted yet */
     ENTRY_IN_FLIGHT,
     ENTRY_SETTLED, /* sent, refused by Kafka, or left out */
     ENTRY_HELD,    /* left to the next run, together with the later events of its order */
@@ -58,8 +58,10 @@ struct redrive_entry {
     size_t turn;                 /* for sorting */
     struct redrive_entry *after; /* the event of the same order that must have arrived before */
     enum entry_state state;
-    bool is_superseded; /* the person has chosen a newer twin, which this run sends */
-    bool begins_step;   /* it is the oldest of such twins, or the chosen one if it replaces none */
+    bool is_superseded;               /* the person has chosen a newer twin, which this run sends */
+    struct redrive_entry *older_twin; /* from the chosen one through those that it supersedes */
+    const char *replaced_by;          /* see struct redrive_letter */
+    bool begins_step; /* it is the oldest of such twins, or the chosen one if it replaces none */
 };
 
 struct redrive_plan {

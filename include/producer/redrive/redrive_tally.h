@@ -42,7 +42,8 @@ struct redrive_topic {
 
 struct redrive_tally {
     struct redrive_counts counts;
-    int64_t totals[REDRIVE_FATES]; /* of the `counts` of all topics */
+    int64_t totals[REDRIVE_FATES];  /* of the `counts` of all topics */
+    int64_t excused[REDRIVE_FATES]; /* those of them that are no failure, whatever their fate */
     /* For each fate, a line for each of at most REDRIVE_NAMED; safe to print. */
     struct strbuf names[REDRIVE_FATES];
     ARRAY(struct redrive_topic *) topics; /* sorted by name */
@@ -58,6 +59,7 @@ struct redrive_tally {
     int64_t nameless;     /* left open because they may be of another order */
     int64_t most_replays; /* of the dead letters that are REDRIVE_OVER_LIMIT */
     int64_t timeless;     /* of those that are REDRIVE_UNJUDGED: because they have no time */
+    int64_t older;        /* likewise: they are older than the journal */
 };
 
 /* Returns the topic of this name, which may be NULL, and adds it if it is new. */

@@ -278,6 +278,21 @@ void journal_files_sort(struct journal_files *f, const char *journal, int64_t si
         strbuf_release(&f->items[i].head);
 }
 
+int64_t journal_files_beginning(const char *journal)
+{
+    struct journal_files f = {0};
+    int64_t begin_ms = 0;
+
+    journal_files_add(&f, journal, &(struct err){0}); /* what cannot be read is no history */
+    journal_files_sort(&f, "", 0);
+    for (size_t i = 0; i < f.count && !begin_ms; i++)
+        begin_ms = MAX(f.items[i].first_ms, 0);
+    if (!begin_ms && f.count > 0) /* an idle tracker may have no line left */
+        begin_ms = end_of(journal);
+    journal_files_release(&f);
+    return begin_ms;
+}
+
 void journal_files_keep(struct journal_files *f, size_t first, size_t end)
 {
     for (size_t i = 0; i < f->count; i++) {

@@ -17,6 +17,8 @@ void service_summary_release(struct service_summary *s)
     free(s->all.items);
     free(s->former.items);
     free(s->topics.items);
+    free(s->refusers.items);
+    free(s->journaled.items);
     arena_release(&s->arena);
     *s = (struct service_summary){0};
 }

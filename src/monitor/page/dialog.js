@@ -25,6 +25,14 @@ const KEY = `key ${location.pathname}`;
 
 const PAUSE_MINUTES = [10, 30, 60, 120, 240, 480, 1440]; // as in screen/dialog.c
 
+const DOUBTS = {
+  twin: 'may repeat a step',
+  readers: 'would reach other services again',
+  tracker: 'may be dismissed or closed at a tracker',
+  share_group: 'may reach a share group again',
+};
+const DOUBTS_BEYOND_JOURNAL = ['older', 'tracker', 'share_group']; // as in actions/doubts.h
+
 const dialog = /** @type {HTMLDialogElement} */ (byId('dialog'));
 let talk = /** @type {?Talk} */ (null);
 
@@ -82,7 +90,7 @@ function doubtChoices(t, { doubts = {} }) {
     t.wish.without = without.includes(name) ? without.filter((other) => other !== name) : [...without, name];
     loadPreview(t);
   };
-  return Object.entries({ twin: 'may repeat a step', readers: 'would reach other services again' })
+  return Object.entries(DOUBTS)
     .map(([name, what]) => doubts[name] && h('label.choice', { 'data-key': name },
       h('input', { type: 'checkbox', name, checked: without.includes(name), disabled: t.isBusy, onchange: () => toggle(name) }),
       `Leave out ${plural(doubts[name], 'record')} that ${what}`));
@@ -271,7 +279,7 @@ function submit(t, event) {
 export function openDialog(wish, list, onDone) {
   if (dialog.open) return;
   talk = { wish: { ...wish }, list, onDone, preview: null, turn: 0, note: '', error: '', isBusy: false };
-  if (wish.action === 'send') talk.wish.with_earlier = true;
+  if (wish.action === 'send') Object.assign(talk.wish, { with_earlier: true, without: DOUBTS_BEYOND_JOURNAL });
   show('dialog');
   dialog.showModal();
   begin(talk);

@@ -294,7 +294,7 @@
 
 /**
  * @typedef {object} Action what a person has done
- * @property {'sent again'|'dismissed'|'reopened'|'closed'|'unclosed'|'noted'} action
+ * @property {'sent again'|'replaced'|'dismissed'|'reopened'|'closed'|'unclosed'|'noted'} action
  * @property {string} time
  * @property {?string} by
  * @property {boolean} is_name_typed

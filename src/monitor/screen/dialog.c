@@ -234,7 +234,9 @@ static enum dialog_result press_in_note(struct dialog *d, int key)
         return DIALOG_PREVIEW;
     }
     if (key == UI_KEY_BACK_TAB && d->doubts) {
-        d->without = (d->without - 1) & d->doubts; /* all of them, then each, then none */
+        unsigned next = ((d->without & d->doubts) - 1) & d->doubts; /* all, then each, then none */
+
+        d->without = (d->without & ~d->doubts) | next;
         return DIALOG_PREVIEW;
     }
     if (key == UI_KEY_ENTER)

@@ -40,6 +40,8 @@ enum objection consent_objection(const struct consent *c, const struct doubt_fac
 
     if (!now.doubts)
         return OBJECTION_NONE;
+    if (r->is_older && c->answers[DOUBT_OLDER] == ANSWER_HOLD)
+        return OBJECTION_OLDER;
     if (!was_asked(c, r, now))
         return OBJECTION_NEW_DOUBT;
     for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)

@@ -13,6 +13,7 @@
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "base/stop.h"
+#include "history/files/journal_files.h"
 #include "history/files/staleness.h"
 #include "journal/action_file.h"
 #include "journal/redrive_lock.h"
@@ -190,6 +191,7 @@ static int check_filters(const struct history *h, const struct selection *select
 
 int history_read(struct history *h, const struct selection *selection, struct err *e)
 {
+    history_read_checkpoints(h, &h->journaled);
     do {
         int64_t now_ms;
 
@@ -199,6 +201,11 @@ int history_read(struct history *h, const struct selection *selection, struct er
     } while (stop_count() == 0 && store_must_recover(h->store));
     if (h->missing.kind == ERR_NONE)
         h->missing = store_status(h->store)->journals;
+    ARRAY_EACH (path, &h->journals) {
+        int64_t begin_ms = journal_files_beginning(*path);
+
+        h->begin_ms = MAX(h->begin_ms, begin_ms);
+    }
     if (check_store(h, e) < 0 || check_filters(h, selection, e) < 0)
         return -1;
     if (h->missing.kind != ERR_NONE) /* a state file without its journal proves nothing */
@@ -225,6 +232,7 @@ void history_free(struct history *h)
     free(h->paths);
     trace_names_release(&h->journals);
     trace_names_release(&h->clusters);
+    checkpoint_release(&h->journaled);
     strbuf_release(&h->problem);
     free(h);
 }

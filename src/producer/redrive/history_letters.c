@@ -103,6 +103,20 @@ static bool accepts_twin(void *ctx, const struct fact *failure)
     return proof_is_same_letter(failure, search->marks);
 }
 
+/* For a dead letter that the journal lacks. One that a trace has yet to read may have any time,
+ * since some frameworks give it that of the original. */
+static bool is_older(struct history *h, const struct redrive_traits *t)
+{
+    char topic[DISMISSAL_PLACE_SIZE];
+    const struct record_place at = record_place_read(t->place, topic);
+
+    if (!h->begin_ms || t->timestamp_ms > h->begin_ms)
+        return false;
+    if (!store_answers(h->store)->is_traced || h->journaled.entry_count == 0 || !at.topic)
+        return true;
+    return at.offset < checkpoint_find(&h->journaled, at.topic, (int32_t)at.partition)->next;
+}
+
 static struct redrive_history ask_about_letter(struct history *h, const struct redrive_traits *t,
                                                const struct letter_marks *marks)
 {
@@ -124,6 +138,7 @@ static struct redrive_history ask_about_letter(struct history *h, const struct r
         known.evidence.place = store_failures_place_of(&h->failures, known.refusal);
         return known;
     }
+    known.is_older = is_older(h, t);
     known.other_letter_ms = search.other_ms;
     known.evidence.place =
         store_failures_look_at(&h->failures, t->original_place, t->timestamp_ms, NULL);

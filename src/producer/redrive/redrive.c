@@ -6,6 +6,7 @@
  *            --with-earlier adds the earlier refusals of the same orders (redrive_earlier.c).
  *   doubt    Might somebody get a step twice? With --ask, a dry run finds that out, and the real
  *            one follows the person's answers (actions/doubts.c, redrive_doubts.c).
+ *            --skip-outdated holds back the orders that have a newer record in Kafka.
  *   fetch    Which bytes? Our own dead letters are exact. For those of other programs it takes the
  *            original from Kafka, else the dead letter, else the journal's copy (redrive_fetch.c).
  *   check    Does anybody still want it, and may it be sent? It asks the journal and the dismissals
@@ -60,10 +61,20 @@ void redrive_add_source(struct redrive *r, const char *topic, const char *source
 
 /* ---- counting ---- */
 
+/* A record that waits will make the refusal outdated, and that is no failure for a script. Older
+ * dead letters cannot be dismissed, so they would fail each run until Kafka deletes them. */
+static bool is_excused(const struct redrive_policy *policy, const struct refusal *refusal)
+{
+    if (!policy->consent)
+        return refusal->objection == OBJECTION_WAITS;
+    return refusal->is_older && policy->consent->answers[DOUBT_OLDER] == ANSWER_HOLD;
+}
+
 void redrive_count(struct redrive *r, struct redrive_source *s, const struct refusal *refusal,
                    uint64_t identity, enum redrive_fate fate, const char *remark)
 {
     redrive_tally_add(&s->tally, refusal, fate, remark);
+    s->tally.excused[fate] += is_excused(&r->policy, refusal);
     /* After a real run, the report names these as failures. */
     if (fate != REDRIVE_NO_RECORD || r->policy.is_dry)
         redrive_outlook_add(&r->outlook, refusal, identity, fate);
@@ -164,6 +175,7 @@ static int prepare(struct redrive *r, int *sleep_ms, struct err *e)
     }
     if (r->policy.from_journal && redrive_copies_plan(r, e) < 0)
         return -1;
+    redrive_doubts_drop_replaced(r);
     redrive_plan_sort(&r->plan);
     if (r->plan.count > 0 && r->ports.read_facts &&
         r->ports.read_facts(r->ports.self, &r->facts, e) < 0)
@@ -229,6 +241,7 @@ void redrive_release(struct redrive *r)
     redrive_earlier_release(&r->earlier);
     order_list_release(&r->refusals);
     order_list_release(&r->astray);
+    hash_table_release(&r->failed_sends);
     hash_table_release(&r->sought);
     hash_table_release(&r->found_letters);
     free(r->sends.items);

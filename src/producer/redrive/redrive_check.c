@@ -96,14 +96,23 @@ static bool is_about_bytes(enum redrive_fate fate)
     return fate == REDRIVE_NO_VALUE || fate == REDRIVE_ALTERED || fate == REDRIVE_NO_RECORD;
 }
 
+enum redrive_fate redrive_check_unknown(const struct redrive_policy *policy, bool is_older)
+{
+    if (is_older && policy->asks)
+        return REDRIVE_SEND; /* the answer decides */
+    return policy->skips_outdated ? REDRIVE_UNJUDGED : REDRIVE_SEND;
+}
+
 static enum redrive_fate judge_unsent(const struct redrive *r, const struct redrive_letter *letter)
 {
     if (letter->fate != REDRIVE_SEND && !(letter->knows_original && is_about_bytes(letter->fate)))
         return letter->fate;
     if (!r->policy.skips_outdated)
         return REDRIVE_SEND;
+    if (letter->replaced_by) /* redrive_doubts_drop_replaced decides, when all is read */
+        return REDRIVE_SEND;
     if (!letter->history.read_ms)
-        return REDRIVE_UNJUDGED;
+        return redrive_check_unknown(&r->policy, letter->history.is_older);
     return redrive_earlier_outdated_ms(r, &letter->history) ? REDRIVE_OUTDATED : REDRIVE_SEND;
 }
 

@@ -1,9 +1,68 @@
-/* Applies the answers of --ask to the plan, and counts the doubts about what remains. The answers
- * come before --max, so that what is held back does not use it up. */
+/* Applies the answers of --ask and the records that wait in Kafka to the plan, and counts the doubts about what remains. That comes before --max, so that what is held back does not use it up. */
 
 #include "producer/redrive/redrive_internal.h"
 
+#include <string.h>
+
 #include "order/status/status_words.h"
+#include "record/dead_letter.h"
+
+/* ---- while it plans ---- */
+
+/* The journal may have lost the line of this dead letter, or may not have it yet. */
+static void note_refuser(struct redrive *r, const struct redrive_letter *letter)
+{
+    const struct trace_settings *trace = r->policy.letter.trace;
+    const struct refusal *known = letter->history.refusal;
+    bool is_traced = known ? known->refused_by != NULL : trace != NULL;
+    enum dead_letter_writer writer = dead_letter_writer_of(letter->marks.letter);
+    const struct topic_refuser refuser = {.group = letter->service,
+                                          .topic = letter->topic,
+                                          .is_tracker = writer == WRITER_TRACKER && is_traced,
+                                          .is_share_group = writer == WRITER_SHARE_GROUP && !known};
+
+    if (!refuser.group || !refuser.topic)
+        return;
+    if (refuser.is_share_group && trace && trace_settings_ignores(trace, refuser.group))
+        return;
+    doubt_facts_add_refuser(&r->facts, &refuser);
+}
+
+void redrive_doubts_see_letter(struct redrive *r, const struct redrive_letter *letter)
+{
+    const struct actions *actions = r->policy.letter.journal.actions;
+    const char *origin = letter->traits.original_place;
+
+    note_refuser(r, letter);
+    if (actions && origin && actions_sent_to(actions, origin))
+        hash_table_get(&r->failed_sends, origin, strlen(origin), 1);
+}
+
+/* The journal no longer has the twin, so only a dead letter shows that its replacement has failed.
+ * That may yet come, and so the twin stays open in the progress. */
+static enum redrive_fate fate_of_replaced(const struct redrive *r, const struct redrive_entry *twin)
+{
+    if (!hash_table_find(&r->failed_sends, twin->replaced_by, strlen(twin->replaced_by)))
+        return REDRIVE_RESENT;
+    return redrive_check_unknown(&r->policy, twin->refusal.is_older);
+}
+
+void redrive_doubts_drop_replaced(struct redrive *r)
+{
+    size_t kept = 0;
+
+    ARRAY_EACH (entry, &r->plan) {
+        enum redrive_fate fate = (*entry)->replaced_by ? fate_of_replaced(r, *entry) : REDRIVE_SEND;
+
+        if (fate == REDRIVE_SEND)
+            r->plan.items[kept++] = *entry;
+        else
+            redrive_leave_out(r, *entry, fate);
+    }
+    r->plan.count = kept;
+}
+
+/* ---- holding back ---- */
 
 void redrive_doubts_object(struct redrive_entry *entry, enum objection objection)
 {
@@ -30,6 +89,16 @@ static bool share_a_reader(const struct redrive_entry *a, const struct redrive_e
            (a->refusal.service && a->refusal.service == b->refusal.service);
 }
 
+/* If several services have refused the newest record, it has several entries. */
+static void supersede(struct redrive_entry *newest, struct redrive_entry *twin)
+{
+    if (twin->is_superseded)
+        return;
+    twin->is_superseded = true;
+    twin->older_twin = newest->older_twin;
+    newest->older_twin = twin;
+}
+
 /* The newest record takes the place of its twins, so these hold up no later event. It cannot do so
  * for a twin that lies before the beginning of a step which is sent earlier:
  *
@@ -49,7 +118,7 @@ static void supersede_older(struct redrive_entry *newest)
             (!entry->refusal.twins || (entry->begins_step && !is_twin)))
             break;
         if (is_twin && entry->refusal.objection == OBJECTION_NOT_NEWEST) {
-            entry->is_superseded = true;
+            supersede(newest, entry);
             oldest = entry;
         }
     }
@@ -73,6 +142,12 @@ void redrive_doubts_apply(struct redrive *r)
 {
     const struct consent *consent = r->policy.consent;
 
+    ARRAY_EACH (entry, &r->plan) {
+        const char *id = (*entry)->refusal.id;
+
+        if (id && hash_table_find(&r->facts.waiting_orders, id, strlen(id)))
+            redrive_doubts_object(*entry, OBJECTION_WAITS);
+    }
     if (!consent)
         return;
     ARRAY_EACH (entry, &r->plan)

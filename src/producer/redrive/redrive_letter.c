@@ -14,6 +14,7 @@
 #include "record/hand_made.h"
 #include "record/record_id.h"
 #include "record/message.h"
+#include "record/replacement.h"
 
 static const char ID[] = "dlq.id";
 static const char FIRST_FAILURE[] = "dlq.first-failure-ms";
@@ -345,21 +346,20 @@ static void read_traits(const struct redrive_letter_policy *policy, const struct
     cause_make(cause, facts->exception, facts->error);
     if (facts->summary)
         cause_of_summary(summary_key, facts->summary);
-    *t = (struct redrive_traits){
-        .is_other_group = group && !header_is(group, policy->group),
-        /* A record that we have sent again keeps our id when it fails in another program. */
-        .is_foreign = !find(m, ID) || !find(m, "__dlq.errors.topic"),
-        .group = facts->group,
-        .wording = wording,
-        .error = facts->error,
-        .first_wording = first_wording,
-        .raw_error = facts->raw_error,
-        .cause = cause,
-        .summary_key = summary_key,
-        .summary = facts->summary ? facts->summary : wording,
-        .place = place_in(arena, policy->dlq_topic, m->partition, m->offset),
-        .timestamp_ms = m->timestamp_ms,
-        .dismissals = policy->journal.dismissals};
+    *t = (struct redrive_traits){.is_other_group = group && !header_is(group, policy->group),
+                                 .is_foreign = dead_letter_writer_of(m) != WRITER_TRACKER,
+                                 .group = facts->group,
+                                 .wording = wording,
+                                 .error = facts->error,
+                                 .first_wording = first_wording,
+                                 .raw_error = facts->raw_error,
+                                 .cause = cause,
+                                 .summary_key = summary_key,
+                                 .summary = facts->summary ? facts->summary : wording,
+                                 .place =
+                                     place_in(arena, policy->dlq_topic, m->partition, m->offset),
+                                 .timestamp_ms = m->timestamp_ms,
+                                 .dismissals = policy->journal.dismissals};
     if (reason)
         t->reason = record_reason_find(reason->value, reason->value_len);
     if (facts->topic && facts->offset >= 0)
@@ -451,6 +451,9 @@ void redrive_letter_judge(const struct redrive_letter_policy *policy, const stru
     else
         judge_own(policy, m, arena, out);
     out->traits.is_recorded = is_recorded(policy, out);
+    if (!out->history.refusal && policy->journal.actions)
+        out->replaced_by =
+            replacement_find(policy->journal.actions, out->traits.place, m->timestamp_ms);
 }
 
 const char *redrive_letter_id(const struct redrive_letter_policy *policy,
@@ -513,6 +516,7 @@ struct refusal redrive_letter_refusal(const struct redrive_letter_policy *policy
         refusal = (struct refusal){.id = redrive_letter_id(policy, r, arena),
                                    .status = "",
                                    .total = NAN,
+                                   .is_older = r->history.is_older,
                                    .cause = t->cause};
     refusal.wording = t->summary; /* it is only shown */
     refusal.reason = t->reason;

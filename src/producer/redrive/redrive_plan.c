@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "base/stable_hash.h"
 
 const char *redrive_plan_keep(struct redrive_plan *p, const char *text)
 {
@@ -40,6 +41,7 @@ static struct refusal keep_refusal(struct redrive_plan *p, const struct refusal 
         .part = redrive_plan_keep(p, r->part),
         .twins = r->twins,
         .turn = r->turn,
+        .is_older = r->is_older,
         .other_refusers = redrive_plan_keep(p, r->other_refusers),
         .refused_ms = r->refused_ms,
         .outdated_ms = r->outdated_ms,
@@ -85,6 +87,9 @@ struct redrive_entry *redrive_plan_add(struct redrive_plan *p, struct redrive_so
                                .turn = p->count};
     entry->marks.original_place = arena_strdup(&p->arena, letter->marks.original_place);
     entry->marks.letter = NULL;
+    entry->replaced_by = arena_strdup(&p->arena, letter->replaced_by);
+    if (refusal->is_older && refusal->id) /* the journal may have the later events of its order */
+        entry->sequence.order = stable_hash(0, refusal->id, strlen(refusal->id));
     if (letter->history.letter_hash) /* perhaps only the whole dead letter has shown this one */
         entry->marks.wrapped = letter->history.letter_hash;
     if (letter->knows_original) {

@@ -54,16 +54,16 @@ static bool needs_line(const struct redrive *r, const struct redrive_entry *entr
            strcmp(named, origin) != 0 || entry->marks.written_ms > r->saved_ms;
 }
 
+/* `sent` is the record of the entry, or the one that has replaced it. */
 static void write_line(const struct redrive *r, const struct redrive_entry *entry,
-                       struct strbuf *out)
+                       const struct redrive_record *sent, struct strbuf *out)
 {
     const struct refusal *refusal = &entry->refusal;
-    const struct record_place sent_to = {refusal->topic, entry->record->partition,
-                                         entry->record->offset};
+    const struct record_place sent_to = {refusal->topic, sent->partition, sent->offset};
     char letter[DISMISSAL_PLACE_SIZE], place[DISMISSAL_PLACE_SIZE];
     struct action a = r->policy.who;
 
-    a.kind = ACTION_SENT;
+    a.kind = sent == entry->record ? ACTION_SENT : ACTION_REPLACED;
     a.at_ms = r->saved_ms;
     a.id = refusal->id;
     a.status = refusal->status;
@@ -83,6 +83,24 @@ static void write_line(const struct redrive *r, const struct redrive_entry *entr
     action_write(&a, out);
 }
 
+/* A rehearsal on another topic replaces nothing. */
+static bool reaches_service(const struct redrive *r, const struct redrive_entry *entry)
+{
+    const char *reached = r->policy.to_service;
+
+    if (!is_diverted(entry))
+        return true;
+    return reached && entry->refusal.service && strcmp(reached, entry->refusal.service) == 0;
+}
+
+static void write_twins(const struct redrive *r, const struct redrive_entry *newest,
+                        struct strbuf *out)
+{
+    for (const struct redrive_entry *twin = newest->older_twin; twin; twin = twin->older_twin)
+        if (twin->is_superseded && reaches_service(r, twin))
+            write_line(r, twin, newest->record, out);
+}
+
 static int append_to(struct redrive *r, int number, struct err *e)
 {
     const struct redrive_journal *journal = &r->policy.letter.journal;
@@ -90,12 +108,15 @@ static int append_to(struct redrive *r, int number, struct err *e)
     size_t count = 0;
 
     ARRAY_EACH (entry, &r->unsaved) {
-        if ((*entry)->refusal.journal == number && needs_line(r, *entry)) {
-            write_line(r, *entry, &lines);
+        if ((*entry)->refusal.journal != number)
+            continue;
+        if (needs_line(r, *entry)) {
+            write_line(r, *entry, (*entry)->record, &lines);
             count++;
         }
+        write_twins(r, *entry, &lines);
     }
-    if (count > 0 && journal->append(journal->self, number, &lines, e) < 0)
+    if (lines.len > 0 && journal->append(journal->self, number, &lines, e) < 0)
         return -1;
     while (count-- > 0)
         *array_add(&r->sends) = r->saved_ms;

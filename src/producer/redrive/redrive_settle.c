@@ -341,6 +341,7 @@ bool redrive_settle(struct redrive *r, struct redrive_source *source, struct red
 
     redrive_letter_judge(&source->policy, m, &r->arena, &s.letter);
     s.letter.traits.sends = &r->sends;
+    redrive_doubts_see_letter(r, &s.letter);
     if (s.letter.history.refusal)
         redrive_outlook_see_letter(&r->outlook, s.letter.history.refusal->line);
     switch (redrive_progress_is_open(&p->before, m->offset, &s.letter.traits, NULL)) {

@@ -75,6 +75,7 @@ void redrive_tally_add(struct redrive_tally *t, const struct refusal *r, enum re
     if (t->totals[fate]++ < REDRIVE_NAMED)
         add_name(r, remark, &t->names[fate]);
     redrive_tally_topic(t, r->topic)->counts[r->reason][fate]++;
+    t->older += fate == REDRIVE_UNJUDGED && r->is_older;
     if (fate == REDRIVE_NO_VALUE)
         redrive_count_at(&t->incomplete, r->dead_letter.partition, r->dead_letter.offset);
 }

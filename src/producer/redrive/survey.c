@@ -69,8 +69,15 @@ static bool is_own_send(const struct message *m, const struct actions *actions)
 struct unread {
     struct cluster_range *items; /* `low` is the next offset to read */
     size_t count, capacity;
-    bool is_partial; /* Kafka has not said all */
+    struct err gap; /* why Kafka has not said all */
 };
+
+static void note_gap(struct unread *u, const char *topic, bool is_denied)
+{
+    err_set(&u->gap, ERR_RUNTIME, "topic %s: %s", topic,
+            is_denied ? "no READ permission"
+                      : "it cannot be read from the journal's position to its end");
+}
 
 static void list_partitions(const struct survey *s, const struct trace_names *topics,
                             struct unread *out)
@@ -81,7 +88,8 @@ static void list_partitions(const struct survey *s, const struct trace_names *to
         struct cluster_topic topic = {.name = *name};
 
         c->find_topic(c->self, &topic, s->timeout_ms);
-        out->is_partial |= topic.answer != CLUSTER_OK && topic.answer != CLUSTER_MISSING;
+        if (topic.answer != CLUSTER_OK && topic.answer != CLUSTER_MISSING)
+            note_gap(out, *name, topic.answer == CLUSTER_DENIED);
         for (int32_t p = 0; topic.answer == CLUSTER_OK && p < topic.partition_count; p++)
             *array_add(out) = (struct cluster_range){.topic = topic.name, .partition = p};
     }
@@ -98,7 +106,7 @@ static void keep_unread(struct unread *u, struct checkpoint *journaled)
 
         range->low = MAX(range->low, next);
         if (range->answer != CLUSTER_OK || next > range->high) /* the topic was recreated */
-            u->is_partial = true;
+            note_gap(u, range->topic, range->answer == CLUSTER_DENIED);
         else if (range->low < range->high)
             u->items[kept++] = *range;
     }
@@ -116,8 +124,8 @@ static void advance(const struct cluster *c, struct unread *u, struct cluster_ra
         range->low = offset + 1;
         return;
     }
-    if (got != CLUSTER_READ_RECORD)
-        u->is_partial |= got != CLUSTER_READ_END || offset < range->high;
+    if (got != CLUSTER_READ_RECORD && (got != CLUSTER_READ_END || offset < range->high))
+        note_gap(u, range->topic, got == CLUSTER_READ_DENIED);
     c->stop(c->self, range->topic, range->partition);
     *range = u->items[--u->count];
 }
@@ -132,7 +140,7 @@ static struct cluster_range *range_of(const struct unread *u, const struct messa
 }
 
 /* The offsets alone do not tell, since the end of a transaction takes one, too. */
-bool survey_read_news(const struct survey *s, const struct news_query *q)
+int survey_read_news(const struct survey *s, const struct news_query *q, struct err *e)
 {
     const struct cluster *c = &s->cluster;
     int64_t deadline = clock_mono_ms(s->clock) + s->timeout_ms;
@@ -156,5 +164,9 @@ bool survey_read_news(const struct survey *s, const struct news_query *q)
     ARRAY_EACH (range, &unread)
         c->stop(c->self, range->topic, range->partition);
     free(unread.items);
-    return unread.count == 0 && !unread.is_partial;
+    if (unread.count > 0)
+        return err_set(e, ERR_RUNTIME, "the reading has not ended within --timeout-ms %d",
+                       s->timeout_ms);
+    *e = unread.gap;
+    return e->kind == ERR_NONE ? 0 : -1;
 }

@@ -1,5 +1,6 @@
 #include "tracker/trace/recorder.h"
 
+#include "record/dead_letter.h"
 #include "record/dialect.h"
 #include "record/trace_line.h"
 
@@ -180,6 +181,7 @@ static bool write_copy(struct recorder *rec, const struct traced_topics *all,
         return false;
     about = describe(t, &c.facts);
     about.is_foreign = is_foreign;
+    about.is_by_tracker = dead_letter_writer_of(c.message) == WRITER_TRACKER;
     rec->named_group = is_foreign ? NULL : about.group ? about.group : about.service;
     about.written_after_ms = traced_topics_written_after(t, c.message);
     if (result == SEARCH_FOUND) {

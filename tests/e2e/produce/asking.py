@@ -142,7 +142,7 @@ class Asking(ShopTest):
         with self.shop.monitor.page() as page:
             page.get("/list")
             preview = post(page, "preview", action="send", refusals="all")
-            self.assertEqual(preview["doubts"], {"readers": 4, "twin": 2, "stale": 4})
+            self.assertEqual(preview["doubts"], {"readers": 4, "twin": 2, "stale": 4, "older": 0, "tracker": 0, "share_group": 0})
             self.assertTrue(preview["text"].startswith("warning: "))
             self.assertEqual(post(page, "preview", action="send", refusals="all", without=["twin"])["records"], 1)
         said = self.redrive("--ask", text="send\n", status=1).stderr
@@ -176,6 +176,82 @@ class Asking(ShopTest):
             post(page, "confirm", token=post(page, "preview", action="send", refusals="all")["token"], name="operator")
             next(None for _ in page.attempts("the redrive") if '"state":"running"' not in page.get("/acting")[1])
         self.assert_orders_arrived(["A"] * 4)
+
+    def test_a_script_holds_back_only_the_order_whose_newer_record_waits_in_kafka(self):
+        self.open_tracked_shop()
+        for order in "ABC":
+            self.shop.event(order, "paid", hours_ago(1))
+        self.shop.process()
+        self.shop.event("A", "cancelled", hours_ago(2))
+        self.shop.send()
+        self.assertIn("waits in Kafka", self.redrive("--skip-outdated", "--quiet", "--max", "1").stderr)
+        self.assert_orders_arrived(["B"])
+        self.redrive("--skip-outdated", "--ask", text="send\n", status=1)  # the question is about the stopped tracker
+        self.assert_orders_arrived(["C"])
+        self.shop.process(refused="false")
+        self.assertIn("1 outdated event left out", self.redrive("--skip-outdated").stdout)
+
+    def delete_history(self):
+        self.shop.run("sh", "-c", "rm -rf store tracker.events")
+
+    def test_a_dead_letter_from_before_the_journal_needs_an_answer_and_is_no_failure(self):
+        self.open_tracked_shop()
+        for n, order in enumerate("ABC"):
+            self.shop.event(order, "paid", hours_ago(2), n=n)
+        self.shop.process()
+        self.delete_history()
+        self.shop.event("A", "shipped", hours_ago(1), n=3)
+        self.shop.event("D", "paid", hours_ago(1), n=4)
+        self.shop.process()
+        self.assertRegex(self.redrive("--ask", status=1).stderr, "(?s)3 records may be settled.*an earlier event")
+        self.assertEqual(self.numbers(), [4])
+        self.redrive("--ask", "--skip-outdated", "--order", "A", text="send\n")
+        self.assertEqual(self.numbers(), [0, 3])
+        self.assertIn("2 refusals held back", self.redrive("--ask", "--skip-outdated").stderr)
+        self.redrive("--skip-outdated", status=1)
+        self.assertIn("1 record may be settled", self.redrive("--order", "B").stderr)
+        self.assertEqual(self.redrive("--quiet").stderr, "")
+        self.assertEqual(self.numbers(), [1, 2])
+
+    def test_a_twin_is_settled_by_the_success_of_the_newest_also_when_its_lines_are_gone(self):
+        self.open_tracked_shop()
+        for n, order in enumerate("AABB"):
+            self.shop.event(order, "updated", hours_ago(2) + n, n=n)
+        self.shop.process()
+        self.redrive("--ask", text="newest\n")
+        self.assertEqual(self.numbers(), [1, 3])
+        self.shop.process(refused='.id == "B"')
+        self.assertEqual([refusal["id"] for refusal in self.listed("--open")], ["B", "B"])
+        self.delete_history()
+        self.shop.event("C", "paid", hours_ago(1))
+        self.shop.process(refused="false")
+        self.assertEqual(self.redrive("--quiet").stderr, "")
+        self.assertEqual(self.numbers(), [2, 3])
+
+    def test_a_trace_doubts_the_dead_letters_of_a_tracker_unless_it_has_that_journal_too(self):
+        self.open_tracked_shop()
+        for order in "AB":
+            self.shop.event(order, "paid", hours_ago(1))
+        self.shop.process()
+        self.shop.add_trace()
+        self.assertIn("2 records may be dismissed", self.redrive("--ask", status=1).stderr)
+        self.assertNotIn("may be dismissed", self.preview("--events", "trace.events", "--events", "tracker.events"))
+        self.redrive("--ask", "--order", "A", text="send\n")
+        self.assertIn("1 record may be dismissed", self.redrive().stderr)
+        self.assert_orders_arrived(["A", "B"])
+
+    def test_a_group_without_commits_is_known_by_its_dead_letters(self):
+        self.open_shop("billing", "mail")
+        self.refuse("A")
+        self.refused("B", "paid", 1)
+        self.shop.send()
+        self.shop.run("tracker", "-c", self.shop.settings_file, "--drain", "-q")
+        with self.shop.monitor.page() as page:
+            page.get("/list")
+            for without, records in (["readers"], 2), (["share_group"], 1):
+                self.assertEqual(post(page, "preview", action="send", refusals="all", without=without)["records"], records)
+        self.assertRegex(self.redrive("--ask", status=1).stderr, "(?s)1 record would reach .* share group.*-mail")
+        self.assert_orders_arrived(["A"])
 
 
 if __name__ == "__main__":

@@ -345,6 +345,46 @@ static void take_refusals(struct store *s)
     }
 }
 
+static bool is_consumer_group(const struct store *s, const struct topic_refuser *r)
+{
+    const struct group *g = groups_find(&s->catalog.groups, r->group);
+
+    return g &&
+           (group_has_committed(g) || group_reads(g, topics_find(&s->catalog.topics, r->topic)));
+}
+
+static void take_refusers(struct store *s)
+{
+    struct service_summary *all = &s->asker->answers.services;
+    struct db_rows rows = db_select(&s->db,
+                                    "SELECT service, topic, max(flags & ?) FROM refusal_rows"
+                                    " WHERE refused_by NOTNULL GROUP BY 1, 2",
+                                    DB_INT(REFUSAL_ROW_IS_BY_TRACKER));
+
+    while (db_next(&rows)) {
+        struct topic_refuser r = {.group = db_keep(&rows, &all->arena)};
+
+        r.topic = db_keep(&rows, &all->arena);
+        r.is_tracker = db_int(&rows) != 0;
+        r.is_share_group = !r.is_tracker && !is_consumer_group(s, &r);
+        if (r.group && r.topic)
+            *array_add(&all->refusers) = r;
+    }
+}
+
+/* With tracker.actions_topic, only the watcher has the dismissals. */
+static void take_journaled(struct store *s)
+{
+    struct service_summary *all = &s->asker->answers.services;
+
+    ARRAY_EACH (j, &s->journals) {
+        const char *group = j->relay.role == ROLE_WATCHER ? j->relay.group : j->state.group;
+
+        if (group && j->relay.role != ROLE_MEMBER)
+            *array_add(&all->journaled) = arena_strdup(&all->arena, group);
+    }
+}
+
 /* An empty dead letter topic is that of a service only if nobody else could own it. */
 static const char *owner_of(const struct store *s, const struct topic_facts *letters)
 {
@@ -426,6 +466,8 @@ void store_take_services(struct store *s, bool with_refusals)
     take_overruled(s);
     if (with_refusals)
         take_refusals(s);
+    take_refusers(s);
+    take_journaled(s);
     drop_former(all);
     take_topics(s);
 }

@@ -12,9 +12,10 @@ enum {
     IS_END_REFUSED = 16,
     WAS_SENT_ASTRAY = REFUSAL_ROW_WAS_SENT_ASTRAY,
     IS_ORDER_CLOSED = 64,
-    LIKENESS = 128,       /* times the enum, which is below 4 */
-    TOPIC_EVIDENCE = 512, /* likewise */
-    TWINS = 2048,         /* times the set */
+    IS_BY_TRACKER = REFUSAL_ROW_IS_BY_TRACKER,
+    LIKENESS = 256,        /* times the enum, which is below 4 */
+    TOPIC_EVIDENCE = 1024, /* likewise */
+    TWINS = 4096,          /* times the set */
 };
 
 static int flags_of(const struct refusal *r)
@@ -23,13 +24,15 @@ static int flags_of(const struct refusal *r)
            r->is_by_handler * IS_BY_HANDLER + r->is_unread * IS_UNREAD +
            r->lacks_original * LACKS_ORIGINAL + (int)r->twins * TWINS +
            r->was_sent_astray * WAS_SENT_ASTRAY + r->is_order_closed * IS_ORDER_CLOSED +
-           (int)r->likeness * LIKENESS + (int)r->topic_evidence * TOPIC_EVIDENCE;
+           r->is_by_tracker * IS_BY_TRACKER + (int)r->likeness * LIKENESS +
+           (int)r->topic_evidence * TOPIC_EVIDENCE;
 }
 
 static void take_flags(struct refusal *r, uint64_t flags)
 {
     r->is_foreign = flags & IS_FOREIGN;
     r->is_by_handler = flags & IS_BY_HANDLER;
+    r->is_by_tracker = flags & IS_BY_TRACKER;
     r->is_unread = flags & IS_UNREAD;
     r->lacks_original = flags & LACKS_ORIGINAL;
     r->is_end_refused = flags & IS_END_REFUSED;

@@ -153,5 +153,31 @@ class Sequence(test_page.PageTest):
                          {"A": ["paid", "shipped"], "B": ["paid", "shipped"], "C": []})
 
 
+class Doubts(test_page.PageTest):
+    def test_a_trace_leaves_out_the_refusals_of_a_tracker_at_first_and_an_order_that_waits_in_any_case(self):
+        Path("shop").mkdir()
+        shop = TrackedShop(BROKER, Path("shop").resolve())
+        for order in "AB":
+            shop.event(order, "paid", hours_ago(1))
+        shop.process()
+        shop.add_trace()
+        shop.event("A", "cancelled", hours_ago(0))
+        shop.send()
+        os.chdir(shop.folder)
+        self.listen("-c", shop.settings_file, MONITOR_OPERATOR_KEY=OPERATOR)
+        self.open("refused&open")
+        self.tab.click(".toolbar button", "Select all")
+        self.tab.wait(".toolbar", "All open refusals")
+        self.begin_action("Send again", OPERATOR)
+        self.tab.wait("dialog", "which a trace does not see", "2 refusals would stay open")
+        self.check_view("doubts")
+        self.tab.click("dialog label:has(:enabled:checked)", "Leave out 2 records that may be dismissed")
+        self.tab.wait("dialog", "Send 2 records")
+        self.tab.fill("[name=by]", "anna")
+        self.tab.click("dialog .main")
+        self.tab.wait("#banners", "Only 1 of 2 sent", "waits in Kafka")
+        self.assertEqual([record["key"] for record in shop.arrived()], ["key of B"])
+
+
 if __name__ == "__main__":
     unittest.main()

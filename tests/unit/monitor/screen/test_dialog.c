@@ -85,6 +85,16 @@ TEST(shift_and_tab_leave_out_all_doubtful_records_then_each_kind_and_then_none)
     }
 }
 
+TEST(shift_and_tab_take_in_what_is_left_out_at_first_but_no_doubt_that_was_not_shown)
+{
+    ui.dialog.without = DOUBTS_BEYOND_JOURNAL;
+    dialog_show(&ui.dialog, ACTION_SENT, &(struct plan_preview){.doubts[DOUBT_TRACKER] = 1});
+    dialog_press(&ui.dialog, UI_KEY_BACK_TAB);
+    assert_int_equal(ui.dialog.without, DOUBTS_BEYOND_JOURNAL & ~DOUBT_BIT(DOUBT_TRACKER));
+    dialog_press(&ui.dialog, UI_KEY_BACK_TAB);
+    assert_int_equal(ui.dialog.without, DOUBTS_BEYOND_JOURNAL);
+}
+
 TEST(any_other_key_takes_the_question_back)
 {
     show(ACTION_DISMISSED, THREE);
