@@ -73,8 +73,8 @@ static const struct redrive_entry *planned_order_of(struct news *n, const struct
     return entry ? *entry : NULL;
 }
 
-/* A partition of which the journal has no position is read from its beginning. The journal may never
- * get the earlier events there, so they would hold their order back for ever. */
+/* A partition of which the journal has no position is read from its beginning. The journal may
+ * never get the earlier events there, so they would hold their order back for ever. */
 static bool may_be_later(struct news *n, const struct message *m, const struct sequence *refused)
 {
     if (checkpoint_find(&n->journaled, m->topic, m->partition)->next >= 0)

@@ -42,8 +42,10 @@ void redrive_result_add_preview(struct redrive_job *job, struct strbuf *out)
     struct redrive *r = &job->redrive;
     struct preview *p = &r->outlook.preview;
     bool is_dry = r->policy.is_dry;
+    /* The warnings also say why records wait. */
+    bool needs_warnings = p->records > 0 || p->held_back[OBJECTION_WAITS].count > 0;
 
-    if (is_dry && p->records > 0 && !options_will_ask(job->options)) {
+    if (is_dry && needs_warnings && !options_will_ask(job->options)) {
         doubts_write(&r->doubts, &r->facts, "", out);
         strbuf_adds(out, strbuf_text(&r->earlier.remarks));
     }

@@ -24,7 +24,7 @@ enum doubt_kind {
 /* A set of doubts has this bit for each. */
 #define DOUBT_BIT(doubt) (1U << (doubt))
 
-/* The screen and the page leave these out at first, and a request that omits them is only warned. */
+/* The screen and the page leave these out at first. A request that omits them is only warned. */
 #define DOUBTS_BEYOND_JOURNAL \
     (DOUBT_BIT(DOUBT_OLDER) | DOUBT_BIT(DOUBT_TRACKER) | DOUBT_BIT(DOUBT_SHARE_GROUP))
 

@@ -27,5 +27,6 @@ struct news_query {
     void *ctx;
 };
 
-/* Passes the records beyond `journaled` to `take`. Returns 0, or -1 with `e` if Kafka may have more than `take` has been offered. */
+/* Passes the records beyond `journaled` to `take`. Returns 0, or -1 with `e` if Kafka may have
+ * more than `take` has been offered. */
 int survey_read_news(const struct survey *s, const struct news_query *q, struct err *e);

@@ -1,4 +1,6 @@
-/* Applies the answers of --ask and the records that wait in Kafka to the plan, and counts the doubts about what remains. That comes before --max, so that what is held back does not use it up. */
+/* Applies the answers of --ask and the records that wait in Kafka to the plan, and counts the
+ * doubts about what remains. That comes before --max, so that what is held back does not use it
+ * up. */
 
 #include "producer/redrive/redrive_internal.h"
 

@@ -142,10 +142,11 @@ missing() {
   grant topic "$letters" read
   grant group "$group-redrive" read
   KAFKA_BROKER=localhost:$PORT_TLS_LOGIN wait_for redrives '*3 would be sent*' --dry-run || fail "$output"
+  orders_from 4 4 | send "$orders" # --skip-outdated may not read this one
   began=$SECONDS
-  KAFKA_BROKER=localhost:$PORT_TLS_LOGIN redrives '*sent 3, acknowledged 3,*' || fail "$output"
+  KAFKA_BROKER=localhost:$PORT_TLS_LOGIN redrives '*wait in Kafka*no READ*sent 3, acknowledged 3,*' --skip-outdated || fail "$output"
   [ $((SECONDS - began)) -lt 30 ]
-  diff <(kcat -b "$plain" -t "$orders" -C -e -q -o 3 | sort) <(orders_from 1 3)
+  diff <(kcat -b "$plain" -t "$orders" -C -e -q -o 4 | sort) <(orders_from 1 3)
 }
 
 # The programs are built with one version of librdkafka and run with another.

@@ -184,6 +184,7 @@ class Asking(ShopTest):
         self.shop.process()
         self.shop.event("A", "cancelled", hours_ago(2))
         self.shop.send()
+        self.assertRegex(self.preview("--skip-outdated", "--order", "A"), "(?s)the tracker is stopped.*0 would be sent")
         self.assertIn("waits in Kafka", self.redrive("--skip-outdated", "--quiet", "--max", "1").stderr)
         self.assert_orders_arrived(["B"])
         self.redrive("--skip-outdated", "--ask", text="send\n", status=1)  # the question is about the stopped tracker
