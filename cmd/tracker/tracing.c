@@ -171,7 +171,7 @@ static int run_parts(struct tracing *t, struct err *e)
         return ready;
     if (format_open(&t->session.format, t->cfg, t->session.wake_fd, t->log, e) < 0)
         return -1;
-    t->observer = kafka_observer_open(t->cfg, t->log, e);
+    t->observer = kafka_observer_open_tuned(t->cfg, t->log, e);
     if (!t->observer)
         return -1;
     if (!wait_for_kafka(t))

@@ -25,6 +25,18 @@ void cluster_questions_renew(struct cluster_questions *q);
 /* Frees everything but `rk`, which the caller destroys. */
 void cluster_questions_release(struct cluster_questions *q);
 
+/* Frees `rk`, too. Accepts a zeroed struct. */
+void cluster_questions_close(struct cluster_questions *q);
+
+/* For an owner that asks only about groups, before each question. Returns false if a new client
+ * has not reached Kafka in `timeout_ms`. That client keeps trying. */
+bool cluster_questions_reach(struct cluster_questions *q, int timeout_ms);
+
+/* Asks only the coordinator of the group. With CLUSTER_OK, `take` has got the description. */
+enum cluster_answer cluster_describe_group(
+    struct cluster_questions *q, const char *name, int timeout_ms,
+    void (*take)(void *ctx, const rd_kafka_ConsumerGroupDescription_t *description), void *ctx);
+
 /* In cluster_topics.c. */
 int cluster_list_topics(void *self, struct arena *arena, struct cluster_topic **topics,
                         size_t *count, int timeout_ms, struct err *e);

@@ -23,8 +23,8 @@ struct cluster_reader {
 };
 
 /* `r` is zeroed, and must not move. Returns 0, or -1 with ERR_USAGE. */
-int cluster_reader_open(struct cluster_reader *r, const struct config *cfg, const struct log *log,
-                        struct err *e);
+int cluster_reader_open(struct cluster_reader *r, const struct config *cfg, bool is_tuned,
+                        const struct log *log, struct err *e);
 
 void cluster_reader_start(struct cluster_reader *r, const char *topic, int32_t partition,
                           int64_t offset);

@@ -45,9 +45,16 @@ struct kafka_property {
 
 /* Creates a configuration from the properties of all our clients, then those of `role`, then the
  * user's. Returns NULL with ERR_USAGE when one of the user's is unknown, invalid or fixed. The
- * caller owns it until rd_kafka_new takes it. */
+ * caller owns it until rd_kafka_new takes it.
+ *
+ * It leaves out the user's tuning of fetches, such as fetch.wait.max.ms. That is meant for a stream
+ * of orders, and would stall a client that needs a few records within seconds. */
 rd_kafka_conf_t *kafka_conf_new(const struct config *cfg, const struct kafka_property *role,
                                 struct err *e);
+
+/* The same with that tuning, for the one client that reads the orders of a tracker or a trace. */
+rd_kafka_conf_t *kafka_conf_new_tuned(const struct config *cfg, const struct kafka_property *role,
+                                      struct err *e);
 
 /* Whether the user has set the property `name`. */
 bool kafka_has_property(const struct config *cfg, const char *name);

@@ -18,6 +18,10 @@ struct kafka_observer;
 struct kafka_observer *kafka_observer_open(const struct config *cfg, const struct log *log,
                                            struct err *e);
 
+/* The same for a running trace, whose reader follows the user's tuning of fetches. */
+struct kafka_observer *kafka_observer_open_tuned(const struct config *cfg, const struct log *log,
+                                                 struct err *e);
+
 struct cluster kafka_observer_port(struct kafka_observer *o);
 
 /* Waits until a broker has answered. Returns 0, or -1 with the reason in `e` after `timeout_ms` or

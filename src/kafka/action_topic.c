@@ -1,5 +1,5 @@
 /* There are two clients. The producer also asks the questions, since the consumer's connection is
- * busy with waiting for records.
+ * busy with waiting for records. A watcher has a third one, which asks for the group's members.
  *
  * A client that has failed is replaced. librdkafka reports a missing permission only once, and does
  * not always find its way into a recreated topic. */
@@ -38,6 +38,8 @@ struct kafka_action_topic {
     int64_t position;            /* of the consumer */
     int64_t end;                 /* of the topic, as last asked */
     int64_t owed_ms;             /* since when Kafka has owed the consumer an answer; 0: none */
+
+    struct group_members_asker members;
 };
 
 static int fail(const struct kafka_action_topic *t, const char *operation, rd_kafka_resp_err_t err,
@@ -294,7 +296,7 @@ static int list_members(void *self, struct group_members *out, struct err *e)
 {
     struct kafka_action_topic *t = self;
 
-    return need_producer(t, e) < 0 ? -1 : group_members_list(t->producer, t->group, out, e);
+    return group_members_list(&t->members, t->cfg, t->group, out, e);
 }
 
 /* ---- life ---- */
@@ -318,6 +320,7 @@ void action_topic_free(struct kafka_action_topic *t)
 {
     drop_consumer(t);
     drop_client(&t->producer);
+    group_members_release(&t->members);
     free(t);
 }
 

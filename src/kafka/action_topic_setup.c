@@ -6,6 +6,7 @@
 
 #include "base/time_units.h"
 #include "kafka/kafka_client.h"
+#include "kafka/replicas.h"
 #include "record/action.h"
 
 #define ASK_MS             10000
@@ -23,43 +24,29 @@ struct kafka_cleanup action_topic_needed_cleanup(rd_kafka_t *rk, const struct co
                                   .is_known = true};
 }
 
-/* A topic of orders that the brokers do not know yet has just been created by the settings. */
-static int count_replicas(rd_kafka_t *rk, const struct config *cfg)
-{
-    rd_kafka_topic_t *orders = rd_kafka_topic_new(rk, cfg->kafka.topic, NULL);
-    int replicas = (int)cfg->kafka.replication_factor;
-    const struct rd_kafka_metadata *md;
+/* What the brokers are asked to create. */
+struct wish {
+    const char *name;
+    int replicas;
+    int64_t retention_ms; /* 0: the brokers' default */
+};
 
-    if (!orders)
-        return replicas;
-    if (!rd_kafka_metadata(rk, 0, orders, &md, ASK_MS)) {
-        if (md->topic_cnt == 1 && md->topics[0].partition_cnt > 0)
-            replicas = MAX(md->topics[0].partitions[0].replica_cnt, 1);
-        rd_kafka_metadata_destroy(md);
-    }
-    rd_kafka_topic_destroy(orders);
-    return replicas;
-}
-
-static rd_kafka_NewTopic_t *describe(rd_kafka_t *rk, const struct config *cfg, char *why,
-                                     size_t size)
+static rd_kafka_NewTopic_t *describe(const struct wish *wish, char *why, size_t size)
 {
-    rd_kafka_NewTopic_t *topic =
-        rd_kafka_NewTopic_new(cfg->tracker.actions_topic, 1, count_replicas(rk, cfg), why, size);
-    const struct kafka_cleanup needed = action_topic_needed_cleanup(rk, cfg);
-    int64_t retention_ms = needed.is_known ? needed.retention_ms : USUAL_RETENTION_MS;
+    rd_kafka_NewTopic_t *topic = rd_kafka_NewTopic_new(wish->name, 1, wish->replicas, why, size);
     char retention[24];
 
-    snprintf(retention, sizeof(retention), "%" PRId64, retention_ms);
-    rd_kafka_NewTopic_set_config(topic, "retention.ms", retention);
+    snprintf(retention, sizeof(retention), "%" PRId64, wish->retention_ms);
+    if (wish->retention_ms > 0)
+        rd_kafka_NewTopic_set_config(topic, "retention.ms", retention);
     rd_kafka_NewTopic_set_config(topic, "cleanup.policy", "delete");
     return topic;
 }
 
-rd_kafka_resp_err_t action_topic_create(rd_kafka_t *rk, const struct config *cfg, bool is_dry,
-                                        char *why, size_t size)
+static rd_kafka_resp_err_t create(rd_kafka_t *rk, const struct wish *wish, bool is_dry, char *why,
+                                  size_t size)
 {
-    rd_kafka_NewTopic_t *topic = describe(rk, cfg, why, size);
+    rd_kafka_NewTopic_t *topic = describe(wish, why, size);
     rd_kafka_AdminOptions_t *options =
         rd_kafka_AdminOptions_new(rk, RD_KAFKA_ADMIN_OP_CREATETOPICS);
     rd_kafka_queue_t *answers = rd_kafka_queue_new(rk);
@@ -78,4 +65,33 @@ rd_kafka_resp_err_t action_topic_create(rd_kafka_t *rk, const struct config *cfg
     rd_kafka_AdminOptions_destroy(options);
     rd_kafka_NewTopic_destroy(topic);
     return err;
+}
+
+/* A hosted Kafka may limit the retention, and no error code is reserved for that. */
+static bool may_refuse_retention(rd_kafka_resp_err_t err)
+{
+    return err == RD_KAFKA_RESP_ERR_POLICY_VIOLATION || err == RD_KAFKA_RESP_ERR_INVALID_CONFIG ||
+           err == RD_KAFKA_RESP_ERR_INVALID_REQUEST;
+}
+
+rd_kafka_resp_err_t action_topic_create(rd_kafka_t *rk, const struct config *cfg, bool is_dry,
+                                        char *why, size_t size)
+{
+    struct wish wish = {.name = cfg->tracker.actions_topic};
+    struct kafka_cleanup needed;
+    int of_orders;
+    rd_kafka_resp_err_t err = replicas_ask(rk, cfg->kafka.topic, ASK_MS, &of_orders);
+
+    if (err) {
+        snprintf(why, size, "%s (topic %s)", rd_kafka_err2str(err), cfg->kafka.topic);
+        return err;
+    }
+    needed = action_topic_needed_cleanup(rk, cfg);
+    wish.replicas = replicas_needed(cfg, of_orders);
+    wish.retention_ms = needed.is_known ? needed.retention_ms : USUAL_RETENTION_MS;
+    err = create(rk, &wish, is_dry, why, size);
+    if (!may_refuse_retention(err))
+        return err;
+    wish.retention_ms = 0;
+    return create(rk, &wish, is_dry, why, size);
 }

@@ -346,25 +346,34 @@ static void take_assignments(const rd_kafka_ConsumerGroupDescription_t *d, struc
     }
 }
 
-static enum cluster_answer take_members(rd_kafka_t *rk, rd_kafka_event_t *answer,
-                                        struct arena *arena, struct cluster_group *group)
+/* With CLUSTER_OK, `*out` is borrowed from `answer`. */
+static enum cluster_answer read_description(rd_kafka_event_t *answer,
+                                            const rd_kafka_ConsumerGroupDescription_t **out)
 {
+    enum cluster_answer result = answer_of(rd_kafka_event_error(answer));
     const rd_kafka_ConsumerGroupDescription_t **described;
     size_t count = 0;
 
-    (void)rk;
-    group->assigned_count = 0;
-    group->members_answer = answer_of(rd_kafka_event_error(answer));
-    if (group->members_answer != CLUSTER_OK)
-        return group->members_answer;
+    if (result != CLUSTER_OK)
+        return result;
     described = rd_kafka_DescribeConsumerGroups_result_groups(
         rd_kafka_event_DescribeConsumerGroups_result(answer), &count);
-    group->members_answer =
-        count == 1
-            ? answer_of(rd_kafka_error_code(rd_kafka_ConsumerGroupDescription_error(described[0])))
-            : CLUSTER_NO_ANSWER;
+    if (count != 1)
+        return CLUSTER_NO_ANSWER;
+    *out = described[0];
+    return answer_of(rd_kafka_error_code(rd_kafka_ConsumerGroupDescription_error(*out)));
+}
+
+static enum cluster_answer take_members(rd_kafka_t *rk, rd_kafka_event_t *answer,
+                                        struct arena *arena, struct cluster_group *group)
+{
+    const rd_kafka_ConsumerGroupDescription_t *description = NULL;
+
+    (void)rk;
+    group->assigned_count = 0;
+    group->members_answer = read_description(answer, &description);
     if (group->members_answer == CLUSTER_OK)
-        take_assignments(described[0], arena, group);
+        take_assignments(description, arena, group);
     return group->members_answer;
 }
 
@@ -380,4 +389,28 @@ void cluster_read_members(void *self, struct arena *arena, struct cluster_group 
         groups[i].assigned_count = 0;
     }
     ask_each(q, &question, arena, groups, count, timeout_ms);
+}
+
+enum cluster_answer cluster_describe_group(
+    struct cluster_questions *q, const char *name, int timeout_ms,
+    void (*take)(void *ctx, const rd_kafka_ConsumerGroupDescription_t *description), void *ctx)
+{
+    rd_kafka_AdminOptions_t *options = new_options(q->rk, NEVER_MS, NULL);
+    rd_kafka_queue_t *answers = rd_kafka_queue_new(q->rk);
+    const rd_kafka_ConsumerGroupDescription_t *description = NULL;
+    enum cluster_answer result = CLUSTER_NO_ANSWER;
+    rd_kafka_event_t *answer;
+
+    rd_kafka_DescribeConsumerGroups(q->rk, &name, 1, options, answers);
+    answer = rd_kafka_queue_poll(answers, timeout_ms);
+    if (answer)
+        result = read_description(answer, &description);
+    if (result == CLUSTER_OK)
+        take(ctx, description);
+    rd_kafka_event_destroy(answer);
+    rd_kafka_queue_destroy(answers);
+    rd_kafka_AdminOptions_destroy(options);
+    if (result == CLUSTER_NO_ANSWER)
+        cluster_questions_renew(q);
+    return result;
 }

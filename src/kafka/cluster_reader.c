@@ -204,10 +204,11 @@ enum cluster_read cluster_reader_read(struct cluster_reader *r, struct message *
 
 /* ---- Life ---- */
 
-int cluster_reader_open(struct cluster_reader *r, const struct config *cfg, const struct log *log,
-                        struct err *e)
+int cluster_reader_open(struct cluster_reader *r, const struct config *cfg, bool is_tuned,
+                        const struct log *log, struct err *e)
 {
-    rd_kafka_conf_t *conf = kafka_conf_new(cfg, role, e);
+    rd_kafka_conf_t *conf =
+        is_tuned ? kafka_conf_new_tuned(cfg, role, e) : kafka_conf_new(cfg, role, e);
 
     if (!conf)
         return -1;

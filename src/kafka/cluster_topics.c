@@ -71,16 +71,28 @@ void cluster_questions_release(struct cluster_questions *q)
     trace_names_release(&q->hidden_groups);
 }
 
-/* ---- Topics ---- */
+void cluster_questions_close(struct cluster_questions *q)
+{
+    cluster_questions_release(q);
+    if (q->rk)
+        async_call_end(kafka_destroy(q->rk, -1), CLOSE_MS);
+    q->rk = NULL;
+}
 
-static rd_kafka_resp_err_t ask_metadata(struct cluster_questions *q, int timeout_ms)
+static void maintain_client(const struct cluster_questions *q)
+{
+    rd_kafka_poll(q->rk, 0); /* drops the errors, which the reading client logs */
+    kafka_renew_login(q->rk, q->cfg);
+}
+
+static rd_kafka_resp_err_t ask_metadata(struct cluster_questions *q, bool wants_topics,
+                                        int timeout_ms)
 {
     rd_kafka_resp_err_t err;
 
     forget_metadata(q);
-    rd_kafka_poll(q->rk, 0); /* drops the errors, which the reading client logs */
-    kafka_renew_login(q->rk, q->cfg);
-    err = rd_kafka_metadata(q->rk, 1, NULL, &q->metadata, timeout_ms);
+    maintain_client(q);
+    err = rd_kafka_metadata(q->rk, wants_topics, NULL, &q->metadata, timeout_ms);
     if (err)
         return err;
     strbuf_reset(&q->brokers);
@@ -93,6 +105,16 @@ static rd_kafka_resp_err_t ask_metadata(struct cluster_questions *q, int timeout
     }
     return err;
 }
+
+bool cluster_questions_reach(struct cluster_questions *q, int timeout_ms)
+{
+    if (!q->metadata)
+        return !ask_metadata(q, false, timeout_ms);
+    maintain_client(q);
+    return true;
+}
+
+/* ---- Topics ---- */
 
 static enum cluster_answer answer_of(rd_kafka_resp_err_t err)
 {
@@ -112,7 +134,7 @@ int cluster_list_topics(void *self, struct arena *arena, struct cluster_topic **
                         size_t *count, int timeout_ms, struct err *e)
 {
     struct cluster_questions *q = self;
-    rd_kafka_resp_err_t err = ask_metadata(q, timeout_ms);
+    rd_kafka_resp_err_t err = ask_metadata(q, true, timeout_ms);
 
     if (err)
         return err_set(e, ERR_RUNTIME, "Kafka did not list its topics: %s", rd_kafka_err2str(err));
@@ -249,7 +271,7 @@ void cluster_read_ranges(void *self, struct cluster_range *ranges, size_t count,
         ranges[i].answer = CLUSTER_NO_ANSWER;
         ranges[i].low = ranges[i].high = -1;
     }
-    if (count == 0 || (!q->metadata && ask_metadata(q, timeout_ms)))
+    if (count == 0 || (!q->metadata && ask_metadata(q, true, timeout_ms)))
         return;
     leaders = mem_alloc_array(count, sizeof(*leaders));
     for (size_t i = 0; i < count; i++)

@@ -2,13 +2,22 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/utf8.h"
 #include "kafka/kafka_ask.h"
 
-#define ASK_MS 1500 /* it takes so long while a broker is down */
+/* The time doubles after each unanswered question, since a far coordinator may need more for the
+ * login of the new client. */
+#define ASK_MS        1500
+#define DOUBLINGS_MAX 2
 
 #define DESCRIBES_NEW_GROUPS 0x020a00ff /* librdkafka 2.10 */
+
+struct listing {
+    struct group_members *members;
+    bool exists;
+};
 
 static void add_member(struct group_members *out, const char *id, const char *client,
                        const char *host)
@@ -19,72 +28,63 @@ static void add_member(struct group_members *out, const char *id, const char *cl
     snprintf(m->name, sizeof(m->name), "%.40s on %.45s", client, host + (*host == '/'));
 }
 
-static int take_description(rd_kafka_event_t *answer, struct group_members *out)
+static void take_description(void *ctx, const rd_kafka_ConsumerGroupDescription_t *d)
 {
-    const rd_kafka_ConsumerGroupDescription_t **groups;
-    size_t count;
+    struct listing *l = ctx;
 
-    if (!answer || rd_kafka_event_error(answer))
-        return -1;
-    groups = rd_kafka_DescribeConsumerGroups_result_groups(
-        rd_kafka_event_DescribeConsumerGroups_result(answer), &count);
-    if (count != 1 || rd_kafka_ConsumerGroupDescription_error(groups[0]))
-        return -1;
-    for (size_t i = 0; i < rd_kafka_ConsumerGroupDescription_member_count(groups[0]); i++) {
-        const rd_kafka_MemberDescription_t *m =
-            rd_kafka_ConsumerGroupDescription_member(groups[0], i);
+    l->exists = rd_kafka_ConsumerGroupDescription_state(d) != RD_KAFKA_CONSUMER_GROUP_STATE_DEAD;
+    for (size_t i = 0; i < rd_kafka_ConsumerGroupDescription_member_count(d); i++) {
+        const rd_kafka_MemberDescription_t *m = rd_kafka_ConsumerGroupDescription_member(d, i);
 
-        add_member(out, rd_kafka_MemberDescription_consumer_id(m),
+        add_member(l->members, rd_kafka_MemberDescription_consumer_id(m),
                    rd_kafka_MemberDescription_client_id(m), rd_kafka_MemberDescription_host(m));
     }
-    return 0;
 }
 
-static int list_new_group(rd_kafka_t *rk, const char *group, struct group_members *out,
-                          struct err *e)
+/* The embedded broker lacks the request, and librdkafka 2.0.2 then uses freed memory. */
+static bool is_embedded(rd_kafka_t *rk)
 {
-    rd_kafka_queue_t *answers;
-    rd_kafka_event_t *answer;
-    int rc;
+    char id[sizeof("mockCluster")];
 
-    if (rd_kafka_version() < DESCRIBES_NEW_GROUPS)
-        return err_set(e, ERR_USAGE, "with group.protocol=consumer, that needs librdkafka 2.10");
-    answers = rd_kafka_queue_new(rk);
-    rd_kafka_DescribeConsumerGroups(rk, &group, 1, NULL, answers);
-    answer = rd_kafka_queue_poll(answers, ASK_MS);
-    rc = take_description(answer, out);
-    rd_kafka_event_destroy(answer);
-    rd_kafka_queue_destroy(answers);
-    return rc < 0 ? err_set(e, ERR_RUNTIME, "Kafka has not described the group %s", group) : 0;
+    kafka_cluster_id(rk, id, sizeof(id));
+    return strcmp(id, "mockCluster") == 0;
 }
 
-static int take_group(rd_kafka_t *rk, const struct rd_kafka_group_info *info,
-                      struct group_members *out, struct err *e)
+static int fail_as_unknown(const char *group, struct err *e)
 {
-    if (info->err)
-        return err_set(e, ERR_RUNTIME, "%s", rd_kafka_err2str(info->err));
-    if (strcmp(info->state, "Dead") == 0) /* see kafka_ask.h */
-        return list_new_group(rk, info->group, out, e);
-    for (int i = 0; i < info->member_cnt; i++) {
-        const struct rd_kafka_group_member_info *m = &info->members[i];
-
-        add_member(out, m->member_id, m->client_id, m->client_host);
-    }
-    return 0;
+    if (rd_kafka_version() >= DESCRIBES_NEW_GROUPS)
+        return err_set(e, ERR_RUNTIME, "Kafka does not know the group %s", group);
+    return err_set(e, ERR_RUNTIME,
+                   "Kafka does not know the group %s, or it has group.protocol=consumer, which "
+                   "needs librdkafka 2.10",
+                   group);
 }
 
-int group_members_list(rd_kafka_t *rk, const char *group, struct group_members *out, struct err *e)
+int group_members_list(struct group_members_asker *a, const struct config *cfg, const char *group,
+                       struct group_members *out, struct err *e)
 {
-    const struct rd_kafka_group_list *list = kafka_ask_group(rk, group, ASK_MS);
-    int rc;
+    int timeout_ms = ASK_MS << a->unanswered;
+    struct listing listing = {.members = out};
+    enum cluster_answer answer;
 
-    if (!list)
+    if (!a->questions.rk && cluster_questions_open(&a->questions, cfg, e) < 0)
+        return -1;
+    if (!cluster_questions_reach(&a->questions, ASK_MS))
         return err_set(e, ERR_RUNTIME, "Kafka has not answered");
-    if (list->group_cnt > 0)
-        rc = take_group(rk, list->groups, out, e);
-    else
-        rc = err_set(e, ERR_RUNTIME,
-                     "Kafka does not list the group %s, or this user lacks DESCRIBE on it", group);
-    rd_kafka_group_list_destroy(list);
-    return rc;
+    if (is_embedded(a->questions.rk))
+        return err_set(e, ERR_RUNTIME, "the embedded broker does not describe groups");
+    answer = cluster_describe_group(&a->questions, group, timeout_ms, take_description, &listing);
+    if (answer == CLUSTER_NO_ANSWER) {
+        a->unanswered = MIN(a->unanswered + 1, DOUBLINGS_MAX);
+        return err_set(e, ERR_RUNTIME, "Kafka has not described the group %s", group);
+    }
+    a->unanswered = 0;
+    if (answer == CLUSTER_DENIED)
+        return err_set(e, ERR_RUNTIME, "this user lacks DESCRIBE on the group %s", group);
+    return listing.exists ? 0 : fail_as_unknown(group, e);
+}
+
+void group_members_release(struct group_members_asker *a)
+{
+    cluster_questions_close(&a->questions);
 }

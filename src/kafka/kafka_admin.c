@@ -7,6 +7,7 @@
 #include "base/stop.h"
 #include "kafka/kafka_ask.h"
 #include "kafka/kafka_client.h"
+#include "kafka/replicas.h"
 
 #define CREATE_TIMEOUT_MS 10000
 #define TURN_MS           100
@@ -22,6 +23,7 @@ struct kafka_admin {
     int64_t asked_ms;        /* when the unanswered request was sent first; 0: there is none */
     int64_t up_ms;           /* when Kafka was last not known to be unavailable */
     bool is_refusal_logged;  /* why the topic of the orders could not be created yet */
+    int replicas;            /* of the orders; 0 until the brokers know their topic */
     /* Used by the call until it returns. */
     const struct rd_kafka_metadata *metadata;
     rd_kafka_topic_partition_list_t *led; /* the orders' partitions that have a leader, or NULL */
@@ -38,6 +40,8 @@ static void note_topics(struct kafka_admin *a, struct kafka_cluster *cluster)
         for (int k = 0; k < md->topic_cnt; k++)
             if (strcmp(md->topics[k].topic, t->name) == 0 && !md->topics[k].err) {
                 t->partitions = md->topics[k].partition_cnt;
+                if (i == 0)
+                    a->replicas = replicas_count(&md->topics[k]);
                 if (i == 0 && !a->led)
                     a->led = kafka_led_partitions(&md->topics[k]);
             }
@@ -121,9 +125,10 @@ static enum kafka_admin_result read_topics(struct kafka_admin *a, int wait_ms,
 
 static rd_kafka_resp_err_t create_topic(struct kafka_admin *a, const char *topic, struct err *e)
 {
+    int replicas = replicas_needed(a->client.cfg, a->replicas);
     char why[512];
     rd_kafka_resp_err_t err = kafka_client_create_topic(
-        &a->client, topic, false, clock_now_ms() + CREATE_TIMEOUT_MS, why, sizeof(why));
+        &a->client, topic, replicas, false, clock_now_ms() + CREATE_TIMEOUT_MS, why, sizeof(why));
     bool is_local = err < RD_KAFKA_RESP_ERR__END; /* it did not come from the broker */
 
     if (!*why && stop_count() > 0) {

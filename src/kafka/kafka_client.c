@@ -198,11 +198,12 @@ rd_kafka_resp_err_t kafka_client_read_creation(rd_kafka_event_t *answer, char *w
     return err;
 }
 
-rd_kafka_resp_err_t kafka_client_create_topic(struct kafka_client *c, const char *name, bool is_dry,
-                                              int64_t deadline, char *why, size_t size)
+rd_kafka_resp_err_t kafka_client_create_topic(struct kafka_client *c, const char *name,
+                                              int replicas, bool is_dry, int64_t deadline,
+                                              char *why, size_t size)
 {
-    rd_kafka_NewTopic_t *topic = rd_kafka_NewTopic_new(
-        name, (int)c->cfg->kafka.partitions, (int)c->cfg->kafka.replication_factor, why, size);
+    rd_kafka_NewTopic_t *topic =
+        rd_kafka_NewTopic_new(name, (int)c->cfg->kafka.partitions, replicas, why, size);
     rd_kafka_AdminOptions_t *options =
         rd_kafka_AdminOptions_new(c->rk, RD_KAFKA_ADMIN_OP_CREATETOPICS);
     rd_kafka_queue_t *answers = rd_kafka_queue_new(c->rk);

@@ -224,6 +224,40 @@ static int set_user_property(rd_kafka_conf_t *conf, const struct config_property
     return 0;
 }
 
+/* These say how long a consumer waits for records, and how many it fetches ahead. fetch.max.bytes
+ * is not among them, because it also sets the size of the largest answer. */
+static bool is_tuning(const char *name)
+{
+    static const char *const names[] = {
+        "fetch.wait.max.ms",       "fetch.min.bytes",
+        "fetch.error.backoff.ms",  "fetch.queue.backoff.ms",
+        "fetch.message.max.bytes", "max.partition.fetch.bytes",
+        "queued.min.messages",     "queued.max.messages.kbytes",
+    };
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        if (strcmp(names[i], name) == 0)
+            return true;
+    return false;
+}
+
+/* Tuning that is left out is still checked, so that all programs refuse the same settings. */
+static int set_user_properties(rd_kafka_conf_t *conf, const struct config *cfg,
+                               const struct kafka_property *role, bool is_tuned, struct err *e)
+{
+    rd_kafka_conf_t *unused = rd_kafka_conf_new();
+    int rc = 0;
+
+    for (size_t i = 0; i < cfg->kafka.property_count && rc == 0; i++) {
+        const struct config_property *p = &cfg->kafka.properties[i];
+        bool applies = is_tuned || !is_tuning(p->name);
+
+        rc = set_user_property(applies ? conf : unused, p, role, e);
+    }
+    rd_kafka_conf_destroy(unused);
+    return rc;
+}
+
 /* True if a variable has set a property that is unknown or not the user's. `e` says which. */
 static bool is_foreign(const struct config_property *p, struct err *e)
 {
@@ -289,8 +323,8 @@ bool kafka_has_new_protocol(const struct config *cfg)
            strcasecmp(strbuf_text(&value), "consumer") == 0;
 }
 
-rd_kafka_conf_t *kafka_conf_new(const struct config *cfg, const struct kafka_property *role,
-                                struct err *e)
+static rd_kafka_conf_t *conf_new(const struct config *cfg, const struct kafka_property *role,
+                                 bool is_tuned, struct err *e)
 {
     rd_kafka_conf_t *conf = rd_kafka_conf_new();
     int rc = set_all(conf, common, e);
@@ -304,10 +338,22 @@ rd_kafka_conf_t *kafka_conf_new(const struct config *cfg, const struct kafka_pro
         rc = set_all(conf, role, e);
     if (rc == 0)
         rc = kafka_conf_set(conf, "bootstrap.servers", cfg->kafka.broker, ERR_USAGE, e);
-    for (size_t i = 0; i < cfg->kafka.property_count && rc == 0; i++)
-        rc = set_user_property(conf, &cfg->kafka.properties[i], role, e);
+    if (rc == 0)
+        rc = set_user_properties(conf, cfg, role, is_tuned, e);
     if (rc == 0 && kafka_login_prepare(conf, cfg, e) == 0)
         return conf;
     rd_kafka_conf_destroy(conf);
     return NULL;
+}
+
+rd_kafka_conf_t *kafka_conf_new(const struct config *cfg, const struct kafka_property *role,
+                                struct err *e)
+{
+    return conf_new(cfg, role, false, e);
+}
+
+rd_kafka_conf_t *kafka_conf_new_tuned(const struct config *cfg, const struct kafka_property *role,
+                                      struct err *e)
+{
+    return conf_new(cfg, role, true, e);
 }

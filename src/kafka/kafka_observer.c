@@ -50,16 +50,28 @@ struct cluster kafka_observer_port(struct kafka_observer *o)
     };
 }
 
-struct kafka_observer *kafka_observer_open(const struct config *cfg, const struct log *log,
-                                           struct err *e)
+static struct kafka_observer *open_observer(const struct config *cfg, bool is_tuned,
+                                            const struct log *log, struct err *e)
 {
     struct kafka_observer *o = mem_alloc(sizeof(*o));
 
-    if (cluster_reader_open(&o->reader, cfg, log, e) == 0 &&
+    if (cluster_reader_open(&o->reader, cfg, is_tuned, log, e) == 0 &&
         cluster_questions_open(&o->questions, cfg, e) == 0)
         return o;
     kafka_observer_close(o);
     return NULL;
+}
+
+struct kafka_observer *kafka_observer_open(const struct config *cfg, const struct log *log,
+                                           struct err *e)
+{
+    return open_observer(cfg, false, log, e);
+}
+
+struct kafka_observer *kafka_observer_open_tuned(const struct config *cfg, const struct log *log,
+                                                 struct err *e)
+{
+    return open_observer(cfg, true, log, e);
 }
 
 /* Listing the groups often takes a whole second if the client has no connection yet. A failure to

@@ -15,6 +15,7 @@
 #include "kafka/kafka_client.h"
 #include "kafka/kafka_internal.h"
 #include "kafka/kafka_scan.h"
+#include "kafka/replicas.h"
 #include "text/format.h"
 #include "text/plural.h"
 
@@ -27,6 +28,7 @@ struct preflight {
     struct kafka_client client;
     struct preflight_report *report;
     int64_t deadline; /* of the current check */
+    int replicas;     /* that our topics need */
 };
 
 /* ---- findings ---- */
@@ -129,7 +131,7 @@ static rd_kafka_resp_err_t ask_creation(struct preflight *p, void *arg)
 
     if (t->name == p->client.cfg->tracker.actions_topic)
         return action_topic_create(p->client.rk, p->client.cfg, true, t->why, sizeof(t->why));
-    return kafka_client_create_topic(&p->client, t->name, true, p->deadline, t->why,
+    return kafka_client_create_topic(&p->client, t->name, p->replicas, true, p->deadline, t->why,
                                      sizeof(t->why));
 }
 
@@ -201,6 +203,9 @@ static void check_creation(struct preflight *p, struct topic_check *t, const cha
     if (!err)
         preflight_say(p->report, PREFLIGHT_OK, t->exists, resource,
                       "does not exist, CREATE is allowed");
+    else if (err == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS) /* the controller knows it first */
+        preflight_say(p->report, PREFLIGHT_OK, t->exists, resource,
+                      "exists, but not all brokers know it yet");
     else if (kafka_is_denied(err))
         report_permission(p, t->exists, "CREATE", resource, err, NULL);
     else
@@ -231,6 +236,31 @@ static void check_topic(struct preflight *p, struct topic_check *t, const char *
                       t->partitions, PLURAL_S(t->partitions));
     if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
         note_similar(p->client.rk, p->client.cfg, t->name, t->similar, p->report);
+}
+
+/* Returns 0 if that is not known. The other checks report a Kafka that does not answer. */
+static int count_replicas(const struct preflight *p, const struct topic_check *t)
+{
+    int count = 0;
+
+    if (t->partitions > 0 && stop_count() == 0)
+        replicas_ask(p->client.rk, t->name, METADATA_MS, &count);
+    return count;
+}
+
+static void note_few_replicas(const struct preflight *p, const struct topic_check *t,
+                              const char *check, const char *resource)
+{
+    int count = count_replicas(p, t);
+    bool is_by_setting = p->replicas == p->client.cfg->kafka.replication_factor;
+
+    if (count > 0 && count < p->replicas)
+        preflight_say(p->report, PREFLIGHT_NOTE, check, resource,
+                      "it has %d replica%s, but %s %d, so it may be unavailable while a broker "
+                      "restarts; add replicas with kafka-reassign-partitions",
+                      count, PLURAL_S(count),
+                      is_by_setting ? "kafka.replication_factor is" : "the orders have",
+                      p->replicas);
 }
 
 /* ---- reading orders ---- */
@@ -487,6 +517,7 @@ static void check_actions(struct preflight *p)
 
     strbuf_addf(&resource, "topic %s", name);
     check_topic(p, &topic, resource.data);
+    note_few_replicas(p, &topic, "actions.replicas", resource.data);
     check_reading_actions(p, resource.data);
     check_writing(p, "actions.write", name, resource.data);
     if (topic.partitions > 0 && stop_count() == 0)
@@ -513,10 +544,13 @@ static void check_all(struct preflight *p)
     snprintf(topic, sizeof(topic), "topic %s", cfg->kafka.topic);
     snprintf(letters, sizeof(letters), "topic %s", cfg->dlq.topic);
     snprintf(group, sizeof(group), "group %s", cfg->kafka.consumer_group);
+    p->replicas = replicas_needed(cfg, 0);
     check_topic(p, &of_orders, topic);
+    p->replicas = replicas_needed(cfg, count_replicas(p, &of_orders));
     check_reading(p, topic, cfg->watched && cfg->dlq.enabled ? letters : NULL, group);
     if (cfg->dlq.enabled)
         check_topic(p, &of_letters, letters);
+    note_few_replicas(p, &of_letters, "dlq.replicas", letters);
     if (of_letters.partitions > 0)
         note_compacted(p->client.rk, cfg->dlq.topic, p->report);
     if (cfg->dlq.enabled && cfg->processor.kind != PROCESSOR_WATCH)

@@ -50,8 +50,8 @@ static void on_throttle(rd_kafka_t *rk, const char *broker, int32_t id, int dela
 static void open_client(struct offset_probe *p)
 {
     static const struct kafka_property role[] = {
-        {.name = "queued.min.messages", .value = "1", .is_own = true},
-        {.name = "fetch.message.max.bytes", .value = "16384", .is_own = true},
+        {.name = "queued.min.messages", .value = "1"},
+        {.name = "fetch.message.max.bytes", .value = "16384"},
         {.name = "fetch.wait.max.ms", .value = "10"},
         {.name = "fetch.queue.backoff.ms", .value = "10", .is_optional = true},
         {.name = "statistics.interval.ms", .value = "0"},

@@ -16,6 +16,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "kafka/cluster_questions.h"
 #include "kafka/commit_position.h"
 #include "kafka/kafka_ask.h"
 #include "kafka/kafka_internal.h"
@@ -45,7 +46,8 @@ struct watch {
     int64_t wall_ms;          /* of this turn */
 
     /* The rest belongs to the round. */
-    rd_kafka_t *asker; /* it has the name of the watched group, and never joins it */
+    rd_kafka_t *asker;               /* it has the name of the watched group, and never joins it */
+    struct cluster_questions lister; /* of the groups */
     struct sighting seen;
     bool has_new_commit;
     bool is_lagging;
@@ -186,14 +188,15 @@ static int ask_commits(struct watch *w)
 
 /* For a group with the protocol of Kafka 4 (KIP-848). While it rebalances, it has members, and a
  * state that librdkafka does not know. */
-static enum sighted_members ask_new_group(const struct watch *w)
+static enum sighted_members ask_new_group(struct watch *w)
 {
     enum sighted_members members = MEMBERS_UNKNOWN;
     struct cluster_group *groups = NULL;
     struct arena arena = {0};
     size_t count = 0;
 
-    kafka_list_groups(w->asker, NULL, ASK_MS, &arena, &groups, &count, NULL);
+    if (kafka_list_groups(w->lister.rk, NULL, ASK_MS, &arena, &groups, &count, NULL) != 0)
+        cluster_questions_renew(&w->lister);
     for (size_t i = 0; i < count; i++)
         if (strcmp(groups[i].name, w->cfg->watched) == 0)
             members = groups[i].state == CLUSTER_GROUP_EMPTY ? MEMBERS_NONE : MEMBERS_SOME;
@@ -201,9 +204,25 @@ static enum sighted_members ask_new_group(const struct watch *w)
     return members;
 }
 
+/* The group may have any protocol, so it is looked for in the lists of all brokers. A client also
+ * asks the brokers that have left the cluster, and only a new client does not know them. */
+static const struct rd_kafka_group_list *list_group(struct watch *w)
+{
+    /* A new client first has to log in at each broker. */
+    int timeout_ms = w->seen.members == MEMBERS_UNKNOWN ? ASK_MS : BRIEF_MS;
+    const struct rd_kafka_group_list *list;
+
+    if (!cluster_questions_reach(&w->lister, ASK_MS))
+        return NULL;
+    list = kafka_ask_group(w->lister.rk, w->cfg->watched, timeout_ms);
+    if (!list)
+        cluster_questions_renew(&w->lister);
+    return list;
+}
+
 static void ask_members(struct watch *w)
 {
-    const struct rd_kafka_group_list *list = kafka_ask_group(w->asker, w->cfg->watched, BRIEF_MS);
+    const struct rd_kafka_group_list *list = list_group(w);
     const struct rd_kafka_group_info *group = list && list->group_cnt > 0 ? list->groups : NULL;
 
     if (!group)
@@ -467,7 +486,7 @@ struct watch *watch_open(const struct config *cfg, int wake_fd, const struct log
     w->asker = kafka_guest_new_isolated(cfg, cfg->watched, "read_uncommitted", e);
     if (w->asker)
         w->scan.rk = kafka_guest_new_isolated(cfg, cfg->watched, "read_committed", e);
-    if (!w->scan.rk) {
+    if (!w->scan.rk || cluster_questions_open(&w->lister, cfg, e) < 0) {
         watch_close(w);
         return NULL;
     }
@@ -482,6 +501,7 @@ void watch_close(struct watch *w)
         return;
     if (w->asker)
         rd_kafka_destroy_flags(w->asker, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    cluster_questions_close(&w->lister);
     kafka_scan_release(&w->scan);
     kafka_drop_list(&w->read_to);
     kafka_drop_list(&w->awaited);

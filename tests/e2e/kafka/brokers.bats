@@ -29,3 +29,7 @@ scene() { # NAME
 @test "a log that was restored from a backup, and has grown since, is read from where the backup ends" {
   scene restored_disk
 }
+
+@test "our topics get the replicas of the orders, and a watcher knows its group while a broker is down" {
+  scene one_stopped
+}

@@ -3,6 +3,7 @@
 
 import os
 import random
+import re
 import shutil
 import signal
 import subprocess
@@ -14,9 +15,10 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "support"))
 import kafka_admin  # noqa: E402
 from cluster import ROOT, wait_for  # noqa: E402
-from scene import TOPIC, Scene, environment  # noqa: E402
+from scene import LETTERS, TOPIC, Scene, environment  # noqa: E402
 
 OFFSETS = "__consumer_offsets"
+ACTIONS = "-stracker.actions_topic=actions"
 DOUBT_SECONDS = 25  # longer than the tracker checks again before it believes that a topic was recreated
 
 
@@ -157,7 +159,52 @@ class Brokers(Scene):
         self.assertEqual(ids, [f"o-{n}" for n in range(2300)])
         self.assertEqual([(x["from"], x["to"]) for x in self.lines_about_offsets()], [(500, 800)])
 
+    def test_one_stopped(self) -> None:
+        """The broker that stops is the group's coordinator."""
+        self.kafka.create(TOPIC, [[1, 2, 3]])
+        self.kafka.create("single", [[1]])
+        self.send(10)
+        self.start_tracker(ACTIONS)
+        self.wait_for_lines(10)
+        self.assertEqual([len(self.kafka.partitions(topic)[0].replicas) for topic in (LETTERS, "actions")], [3, 3])
+        self.assertNotIn(".replicas", self.output_of("tracker", "--preflight", "--porcelain"))
+        self.assertRegex(self.output_of("tracker", "--preflight", "--porcelain", "-sdlq.topic=single"), r"note\sdlq.replicas")
+        self.kafka.trim(OFFSETS, {p: [2, 1] for p in self.kafka.partitions(OFFSETS)})
+        wait_for(120, "node 2 is the coordinator", lambda: self.elect_coordinators() == {2})
+        self.start_at_watcher("tracker", "-q", "-sprocessor.kind=watch")
+        wait_for(120, "the watcher sees the tracker", self.watched_members)
+        self.kafka.nodes[2].stop()
+        wait_for(120, "a pause is confirmed", lambda: self.start_at_watcher("monitor", "--pause", "10m").wait() == 0)
+        for words in (["--resume"], ["--pause", "10m"], ["--resume"]):
+            self.output_of("monitor", *words)
+        self.stop_tracker()
+        wait_for(120, "the watcher sees the empty group", lambda: self.watched_members()[-1] == "nobody")
+
     # ---- what the scenes do and check
+
+    def start_at_watcher(self, program: str, *words: str) -> subprocess.Popen:
+        folder = os.path.join(self.folder, "watcher")
+        os.makedirs(folder, exist_ok=True)
+        process = self.enterContext(subprocess.Popen(
+            ["setpriv", "--pdeathsig", "KILL", os.path.join(ROOT, "bin", program), ACTIONS, f"-skafka.broker={self.kafka.address}", *words],
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, cwd=folder, env=environment(),
+        ))  # fmt: skip
+        self.addCleanup(process.kill)
+        return process
+
+    def output_of(self, program: str, *words: str) -> str:
+        process = self.start_at_watcher(program, *words)
+        output = process.communicate(timeout=180)[0]
+        self.assertEqual(process.returncode, 0, output)
+        return output
+
+    def watched_members(self) -> list[str]:
+        with open(os.path.join(self.folder, "watcher", "tracker.log"), encoding="utf-8") as log:
+            return re.findall(r'"others":"([^"]+)"', log.read())
+
+    def elect_coordinators(self) -> set[int]:
+        self.kafka.elect(OFFSETS)
+        return set(self.kafka.leaders(OFFSETS).values())
 
     def start_again(self, node):
         node.start()
