@@ -10,6 +10,13 @@ void web_init(void);
 /* Returns a handle for requests, to be freed with curl_easy_cleanup. `ca_file` may be "". */
 CURL *web_open(long connect_ms, long timeout_ms, const char *ca_file);
 
+/* Returns the file with the system's CAs, or NULL if libcurl uses none. */
+const char *web_system_ca_file(void);
+
+/* Lets a new connection use the CAs that an earlier one has read from the same file, up to
+ * `seconds` ago. That has no effect together with a folder of CAs, or before libcurl 7.87. */
+void web_keep_ca_file(CURL *easy, long seconds);
+
 /* Lets the requests go through the proxy that https_proxy or http_proxy names, except those to the
  * hosts of no_proxy and to this machine, which a proxy cannot reach. */
 void web_use_proxy(CURL *easy);

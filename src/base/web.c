@@ -44,6 +44,21 @@ void web_init(void)
     pthread_once(&once, init);
 }
 
+const char *web_system_ca_file(void)
+{
+    web_init();
+    return other_ca_file ? other_ca_file : curl_version_info(CURLVERSION_NOW)->cainfo;
+}
+
+void web_keep_ca_file(CURL *easy, long seconds)
+{
+#if LIBCURL_VERSION_NUM >= 0x075700
+    curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, seconds);
+#else
+    (void)easy, (void)seconds;
+#endif
+}
+
 CURL *web_open(long connect_ms, long timeout_ms, const char *ca_file)
 {
     CURL *easy;
@@ -56,8 +71,8 @@ CURL *web_open(long connect_ms, long timeout_ms, const char *ca_file)
     curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, timeout_ms);
 #if LIBCURL_VERSION_NUM >= 0x075700
     curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* do not wait for a resolver that hangs */
-    curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* the file may be renewed */
 #endif
+    web_keep_ca_file(easy, 0); /* the file may be renewed */
     if (other_ca_file) {
         curl_easy_setopt(easy, CURLOPT_CAINFO, other_ca_file);
         curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, other_ca_file);

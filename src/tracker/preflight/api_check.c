@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/url.h"
 #include "config/reference.h"
@@ -9,6 +10,9 @@
 #include "tracker/processor/answer/http_statuses.h"
 #include "tracker/processor/http/http.h"
 #include "tracker/processor/http/http_origin.h"
+
+/* Kafka's own default. It outlasts the election of a new coordinator, which ours may not. */
+#define LONG_SESSION_MS 45000
 
 /* ---- the settings ---- */
 
@@ -70,6 +74,18 @@ static bool may_store_twice(const struct processor_settings *s)
     return *s->path || *s->body || header_list_has(s->headers, "idempotency-key");
 }
 
+/* With group.protocol=consumer, the broker sets the session. */
+static bool has_short_session(const struct config *cfg)
+{
+    LOCAL_STRBUF protocol = {0}, session = {0};
+
+    config_named_property(cfg, "group.protocol", &protocol, NULL);
+    if (strcasecmp(strbuf_text(&protocol), "consumer") == 0)
+        return false;
+    config_named_property(cfg, "session.timeout.ms", &session, NULL);
+    return strtol(strbuf_text(&session), NULL, 0) < LONG_SESSION_MS;
+}
+
 static void check_repeats(const struct config *cfg, struct preflight_report *r)
 {
     enum http_meaning no_answer = http_statuses_no_answer(cfg->processor.statuses);
@@ -87,6 +103,11 @@ static void check_repeats(const struct config *cfg, struct preflight_report *r)
         preflight_say(r, PREFLIGHT_NOTE, "endpoint.stop", "tracker.drain_timeout_ms",
                       "a stop may not wait for an answer, and no_answer: reject then refuses the "
                       "order; set it above processor.timeout_ms");
+    if (has_short_session(cfg))
+        preflight_say(r, PREFLIGHT_NOTE, "endpoint.session", "session.timeout.ms",
+                      "the session may end when a broker fails, and orders are then sent twice "
+                      "despite no_answer: reject; set it to %d in kafka.properties",
+                      LONG_SESSION_MS);
 }
 
 void api_check_settings(const struct config *cfg, struct preflight_report *r)

@@ -279,7 +279,9 @@ END
   [[ $output == *'note '*'list no_answer: reject'* ]]
   export PROCESSOR_STATUSES='no_answer: reject'
   run -0 "$ROOT/bin/tracker" --preflight -s tracker.drain_timeout_ms=60000
-  [[ $output == *'retry.keep_trying: it is not set, so a stop'*'set it above processor.timeout_ms'* ]]
+  [[ $output == *'retry.keep_trying: it is not set, so a stop'*'set it above processor.timeout_ms'*'note '*'set it to 45000'* ]]
+  run -0 "$ROOT/bin/tracker" --preflight -X session.timeout.ms=45000
+  [[ $output != *session.timeout.ms* ]]
   drain -s processor.ordering=partition
   [ "$(wc -l <requests)" -eq 6 ]
   [ "$(count_where '.outcome == "dead_lettered" and (.error | endswith("; the order may be booked"))')" -eq 3 ]
@@ -438,6 +440,53 @@ refuses_certificate() {
 }
 
 # 64 handshakes at once would take longer than processor.connect_timeout_ms.
+start_posting_over_tls() {
+  need_certificates
+  make_topics 1
+  produce -n 20
+  start_endpoint 0 "$CERTIFICATES/server.crt" "$CERTIFICATES/server.key" "$CERTIFICATES/ca.pem"
+  use_endpoint "https://127.0.0.1:$where/orders"
+  export PROCESSOR_CERT_FILE=$CERTIFICATES/client.pem PROCESSOR_STATUSES='no_answer: reject' PROCESSOR_CONNECT_TIMEOUT_MS=60000
+}
+
+@test "a CA counts in the system's folder and in its file, and that file is not read for each order" {
+  local place sent=20
+  unshare -rm mount --bind . /etc/ssl/certs 2>/dev/null || skip "no mount namespace can be created here"
+  start_posting_over_tls
+  mkdir folder file
+  cp "$CERTIFICATES/stranger.pem" folder/ca-certificates.crt
+  cp "$CERTIFICATES/ca.pem" "folder/$(openssl x509 -hash -noout -in "$CERTIFICATES/ca.pem").0"
+  cp "$CERTIFICATES/ca.pem" file/ca-certificates.crt
+  for place in folder file; do
+    seq 150000 >>"$place/ca-certificates.crt" # a megabyte of comments
+    start_in_background tracker.out unshare -rm sh -c 'mount --bind "$0" /etc/ssl/certs && exec "$@"' "$place" "$ROOT/bin/tracker" -q
+    wait_for has_lines "$journal" "$sent"
+    [ "$(awk '/^rchar/ { print $2 }' "/proc/$started_pid/io")" -lt 10000000 ]
+    kill "$started_pid"
+    wait "$started_pid"
+    produce -n 20
+    sent=$((sent + 20))
+  done
+  [ "$(count_where '.outcome == "processed" and .attempts == 1')" -eq 40 ]
+  [ "$(wc -l <requests)" -eq 40 ]
+  [ -z "$(logged processor.unavailable)" ]
+}
+
+@test "a replaced ca_file counts from the next connection on" {
+  start_posting_over_tls
+  cp "$CERTIFICATES/ca.pem" trusted.pem
+  start_tracker -s processor.ca_file=trusted.pem
+  wait_for has_lines "$journal" 20
+  cp "$CERTIFICATES/stranger.pem" trusted.pem
+  stop_endpoint # or it would resume the TLS sessions, without a certificate
+  start_endpoint "$where" "$CERTIFICATES/server.crt" "$CERTIFICATES/server.key" "$CERTIFICATES/ca.pem"
+  produce -n 1
+  wait_for unavailable_because 'names the CA to trust'
+  cp "$CERTIFICATES/ca.pem" trusted.pem
+  wait_for has_lines "$journal" 21
+  no_dead_letters
+}
+
 @test "an endpoint that is slow to accept TLS connections is not unavailable" {
   need_certificates
   make_topics 1

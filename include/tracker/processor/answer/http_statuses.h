@@ -5,15 +5,21 @@
 /* processor.statuses, which gives HTTP statuses another meaning: "400: retry, 410: reject".
  * Pure. */
 
-#define HTTP_STATUS_FIRST 400
+#define HTTP_STATUS_FIRST 302
 #define HTTP_STATUS_LAST  599
 
-enum http_meaning { MEANING_USUAL, MEANING_RETRY, MEANING_REJECT, MEANING_OK };
+enum http_meaning {
+    MEANING_USUAL,
+    MEANING_RETRY,
+    MEANING_REJECT,
+    MEANING_OK,
+    MEANING_NO_ANSWER, /* 302, 303, 502 or 503, listed as reject beside no_answer: reject */
+};
 
 /* In a zeroed struct, each status has its usual meaning. */
 struct http_statuses {
     enum http_meaning of[HTTP_STATUS_LAST - HTTP_STATUS_FIRST + 1];
-    enum http_meaning no_answer; /* a timeout or a lost connection after sending, 504 or 524 */
+    enum http_meaning no_answer; /* a timeout or a lost connection after sending; 504, 520, 524 */
 };
 
 /* Returns 0, or -1 with ERR_USAGE, also for a meaning that would lose orders. */

@@ -17,6 +17,7 @@
 #include "tracker/processor/http/http_silence.h"
 #include "tracker/processor/http/http_token.h"
 #include "tracker/processor/http/oauth_fetch.h"
+#include "tracker/processor/http/http_trust.h"
 #include "tracker/processor/answer/order_echo.h"
 
 /* Shared by http.c (the flow thread), http_body.c (the thread that waits for jq), and http_client.c
@@ -27,6 +28,7 @@
 /* The user's endpoint, and what earlier calls have shown about it. */
 struct http_endpoint {
     const struct processor_options *o;
+    struct http_trust trust;
     CURLU *urls[2];       /* the second with the other meaning of a % in its login; or NULL */
     char *url_texts[2];   /* the same, for processor.path */
     bool is_literal;      /* the second was accepted last; see base/url.h */
@@ -74,6 +76,7 @@ struct http_call {
     bool without_http2;
     bool is_literal; /* which URL of the endpoint it uses */
     bool tried_both; /* of these URLs */
+    enum trust_source trusted;
     bool is_connecting;
     bool has_connected; /* since it began last; with a proxy, it has got its tunnel */
     bool is_retired;    /* its connection is closed after the answer */

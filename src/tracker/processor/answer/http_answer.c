@@ -12,11 +12,10 @@
 #include "tracker/processor/answer/answer_text.h"
 #include "tracker/processor/answer/failure_words.h"
 
-#define BODY_SHOWN    256 /* in the error text */
-#define VALUE_MAX     64  /* longest order-result */
-#define PROXY_TIMEOUT 524 /* Cloudflare's status for a service that has not answered in time */
-#define LOCATION_MAX  200
-#define REJECTED_MAX  10 /* in a row, by a status that processor.statuses lists */
+#define BODY_SHOWN   256 /* in the error text */
+#define VALUE_MAX    64  /* longest order-result */
+#define LOCATION_MAX 200
+#define REJECTED_MAX 10 /* in a row, by a status that processor.statuses lists */
 
 static void trim(struct header *h)
 {
@@ -136,6 +135,12 @@ static bool is_about_tls(const struct strbuf *body)
 
 /* ---- the status ---- */
 
+/* Cloudflare has passed the request on, and has got no usable answer (520) or none in time (524). */
+static bool is_lost_behind_proxy(const struct http_answer *a)
+{
+    return a->status == 520 || a->status == 524;
+}
+
 /* ATTEMPT_UNAVAILABLE: the answer is about the address, the login or the moment, not the order. */
 static enum result_kind kind_of_status(const struct http_answer *a)
 {
@@ -187,10 +192,15 @@ static bool is_about_order(const struct http_answer *a, const struct http_contex
     return a->status == 413 || a->status == 422;
 }
 
-/* `is_explicit`: the header order-result, or processor.statuses, has decided the result. */
+/* `meaning` is that of the header order-result, or of processor.statuses. */
 static enum result_hint hint_of_status(const struct http_answer *a, enum result_kind kind,
-                                       bool is_explicit, const struct http_context *context)
+                                       enum http_meaning meaning,
+                                       const struct http_context *context)
 {
+    bool is_explicit = meaning != MEANING_USUAL;
+
+    if (meaning == MEANING_NO_ANSWER)
+        return HINT_NO_ANSWER;
     if (kind == ATTEMPT_REJECT && !is_explicit && !is_about_order(a, context))
         return HINT_DOUBTFUL_REFUSAL;
     if (kind != ATTEMPT_RETRY)
@@ -232,6 +242,7 @@ static enum result_kind kind_of(const struct http_answer *a, enum http_meaning m
     case MEANING_RETRY:
         return ATTEMPT_RETRY;
     case MEANING_REJECT:
+    case MEANING_NO_ANSWER:
         return ATTEMPT_REJECT;
     case MEANING_OK:
         return ATTEMPT_OK;
@@ -311,7 +322,7 @@ static void judge_answer(const struct http_answer *a, const struct http_context 
         result.value_len > 0 ? meaning_of_header(&result) : listed_meaning(a, context);
 
     r->kind = kind_of(a, meaning);
-    r->hint = hint_of_status(a, r->kind, meaning != MEANING_USUAL, context);
+    r->hint = hint_of_status(a, r->kind, meaning, context);
     r->is_over_quota = r->hint == HINT_BUSY && a->status == 429;
     if (receipt.value_len > 0) {
         r->receipt = receipt.value;
@@ -331,12 +342,15 @@ static void judge_answer(const struct http_answer *a, const struct http_context 
 
 /* Unlike a listed status, this needs no evidence that other orders succeed: a second request could
  * store the order twice. */
-static void reject_unanswered(const struct http_answer *a, struct attempt_result *r)
+static void reject_unanswered(const struct http_answer *a, enum http_meaning listed,
+                              struct attempt_result *r)
 {
     if (r->kind == ATTEMPT_OK)
         return;
-    if (r->hint != HINT_NO_ANSWER && a->status != PROXY_TIMEOUT)
+    if (r->hint != HINT_NO_ANSWER && !is_lost_behind_proxy(a))
         return;
+    if (a->end == HTTP_ANSWERED && a->status == 520 && listed == MEANING_RETRY)
+        return; /* settings for 0.12.0 keep their meaning */
     r->kind = ATTEMPT_REJECT;
     r->hint = HINT_NO_ANSWER;
     r->has_lost_request = false; /* the hint says it, and there was no earlier one */
@@ -352,7 +366,7 @@ void http_answer_judge(const struct http_answer *a, const struct http_context *c
                                  .handler_ms = a->ms,
                                  .repeats = repeats,
                                  .has_lost_request =
-                                     repeats > a->answers || a->status == PROXY_TIMEOUT};
+                                     repeats > a->answers || is_lost_behind_proxy(a)};
     if (a->end == HTTP_ANSWERED) {
         r->status = a->status;
         judge_answer(a, context, r);
@@ -362,7 +376,7 @@ void http_answer_judge(const struct http_answer *a, const struct http_context *c
         snprintf(r->text, sizeof(r->text), "%s", a->why);
     }
     if (context->sends_once)
-        reject_unanswered(a, r);
+        reject_unanswered(a, context->listed, r);
     if (r->kind == ATTEMPT_UNAVAILABLE && a->has_new_token)
         r->kind = ATTEMPT_AGAIN;
     r->is_alone = r->kind == ATTEMPT_UNAVAILABLE && a->end == HTTP_ANSWERED;

@@ -13,7 +13,13 @@ static bool is_about_login(int status)
 
 static bool is_about_moment(int status)
 {
-    return status == 408 || status == 429 || (status >= 502 && status <= 504);
+    return status == 408 || status == 429 || status == 504;
+}
+
+/* A gateway may put these in the place of a lost answer, and an API may redirect to its result. */
+static bool may_hide_success(int status)
+{
+    return status == 302 || status == 303 || status == 502 || status == 503;
 }
 
 /* Returns MEANING_USUAL for an unknown word. */
@@ -32,9 +38,19 @@ static int status_of(const char *name)
     return strlen(name) == 3 && strspn(name, "0123456789") == 3 ? (int)strtol(name, NULL, 10) : 0;
 }
 
-static int add_status(struct http_statuses *s, int status, enum http_meaning meaning, struct err *e)
+static int refuse_without_no_answer(int status, struct err *e)
 {
-    if (status < HTTP_STATUS_FIRST || status > HTTP_STATUS_LAST)
+    return err_set(e, ERR_USAGE,
+                   "%d: cannot be listed, because its rule protects the orders during an outage "
+                   "(allowed: reject, together with no_answer: reject)",
+                   status);
+}
+
+static int check_status(int status, enum http_meaning meaning, struct err *e)
+{
+    if (may_hide_success(status))
+        return meaning == MEANING_REJECT ? 0 : refuse_without_no_answer(status, e);
+    if (status < 400 || status > HTTP_STATUS_LAST)
         return err_set(
             e, ERR_USAGE,
             "each entry needs one status from 400 to 599 or no_answer, as in \"400: retry\"; "
@@ -51,9 +67,16 @@ static int add_status(struct http_statuses *s, int status, enum http_meaning mea
                        "%d: cannot be ok, because a wrong address or an outage would then lose all "
                        "orders (allowed: 409, 412)",
                        status);
+    return 0;
+}
+
+static int add_status(struct http_statuses *s, int status, enum http_meaning meaning, struct err *e)
+{
+    if (check_status(status, meaning, e) < 0)
+        return -1;
     if (http_statuses_find(s, status) != MEANING_USUAL)
         return err_set(e, ERR_USAGE, "%d: given twice", status);
-    s->of[status - HTTP_STATUS_FIRST] = meaning;
+    s->of[status - HTTP_STATUS_FIRST] = may_hide_success(status) ? MEANING_NO_ANSWER : meaning;
     return 0;
 }
 
@@ -78,6 +101,11 @@ int http_statuses_read(struct http_statuses *s, const char *text, struct err *e)
     while (header_list_next(&text, &pair))
         if (add(s, strbuf_text(&pair.name), meaning_of(strbuf_text(&pair.value)), e) < 0)
             return -1;
+    if (s->no_answer == MEANING_REJECT)
+        return 0;
+    for (int status = HTTP_STATUS_FIRST; status <= HTTP_STATUS_LAST; status++)
+        if (http_statuses_find(s, status) == MEANING_NO_ANSWER)
+            return refuse_without_no_answer(status, e);
     return 0;
 }
 

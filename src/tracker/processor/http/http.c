@@ -286,6 +286,7 @@ static int open_endpoint(struct http_endpoint *ep, const struct processor_option
     *ep = (struct http_endpoint){.o = o, .urls = {curl_url()}};
     if (!ep->urls[0])
         mem_die();
+    http_trust_init(&ep->trust, o->settings);
     ep->sends_once = http_statuses_no_answer(o->settings->statuses) == MEANING_REJECT;
     if (strncasecmp(rest, scheme, strlen(scheme)) == 0) {
         const char *path = rest + strlen(scheme);

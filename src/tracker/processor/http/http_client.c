@@ -192,8 +192,6 @@ static void open_easy(struct http_call *c, struct http_endpoint *ep)
         curl_easy_setopt(easy, CURLOPT_DEBUGDATA, c);
         curl_easy_setopt(easy, CURLOPT_VERBOSE, 1L);
     }
-    if (*s->ca_file) /* and none of the system */
-        curl_easy_setopt(easy, CURLOPT_CAPATH, (char *)NULL);
     http_connection_use_certificate(easy, s);
 }
 
@@ -237,6 +235,7 @@ static void begin(struct http_call *c, bool needs_new_connection)
     long version = c->without_http2 ? CURL_HTTP_VERSION_1_1 : CURL_HTTP_VERSION_2TLS;
 
     set_address(c);
+    c->trusted = http_trust_apply(&c->endpoint->trust, c->easy, now_ms);
     curl_easy_setopt(c->easy, CURLOPT_HTTP_VERSION, version);
     curl_easy_setopt(c->easy, CURLOPT_FRESH_CONNECT,
                      needs_new_connection || timed_out_s == 0 ? 1L : 0L);
@@ -421,6 +420,8 @@ static bool begin_again(struct http_call *c, CURLcode code, long status)
      * calls are answered that is no outage. */
     is_repeated = was_closed || (code == CURLE_OPERATION_TIMEDOUT && !was_sent(c) &&
                                  ep->answered_ms >= c->begun_ms);
+    is_repeated |=
+        http_trust_widen(&c->endpoint->trust, c->trusted, code, clock_mono_ms(ep->o->clock));
     /* libcurl 7.88 reports an HTTP/2 error if the endpoint answers before it has read the whole
      * request, for example with 401. So the request is sent again with HTTP/1.1. If that is
      * answered, all later calls use HTTP/1.1. */

@@ -1,5 +1,7 @@
 #include "tracker/processor/http/http_silence.h"
 
+#include <sys/param.h>
+
 #define UNANSWERED_MAX 10
 #define TRIAL_GAP_MS   30000
 
@@ -17,10 +19,10 @@ void http_silence_note(struct http_silence *s, const struct attempt_result *r, i
 {
     bool is_unanswered = r->kind == ATTEMPT_REJECT && r->hint == HINT_NO_ANSWER;
 
-    if (r->status > 0 && r->status < 500)
+    if (is_unanswered)
+        s->unanswered = MIN(s->unanswered + 1, UNANSWERED_MAX);
+    else if (r->status > 0 && r->status < 500)
         s->unanswered = 0;
-    else if (is_unanswered && !http_silence_is_outage(s))
-        s->unanswered++;
     if (is_unanswered || r->status > 0) /* without a connection, no order was at risk */
         s->trial_ms = now_ms + TRIAL_GAP_MS;
 }

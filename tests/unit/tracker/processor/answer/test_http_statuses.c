@@ -4,6 +4,7 @@
 
 #include "support/test.h"
 #include "tracker/processor/answer/http_answer.h"
+#include "tracker/processor/http/http_silence.h"
 
 TEST(a_meaning_that_could_lose_orders_is_refused)
 {
@@ -11,6 +12,11 @@ TEST(a_meaning_that_could_lose_orders_is_refused)
         {"404: ok", "cannot be ok"},
         {"401: reject", "while a login fails"},
         {"503: reject", "during an outage"},
+        {"302: reject, no_answer: retry", "together with no_answer: reject"},
+        {"no_answer: reject, 502: retry", "allowed: reject"},
+        {"no_answer: reject, 303: ok", "allowed: reject"},
+        {"no_answer: reject, 307: reject", "from 400 to 599"},
+        {"no_answer: reject, 504: reject", "during an outage"},
         {"429: retry", "during an outage"},
         {"200: retry", "from 400 to 599"},
         {"4xx: retry", "from 400 to 599"},
@@ -89,4 +95,62 @@ TEST(no_answer_reject_needs_no_evidence_and_changes_no_other_result)
         assert_int_equal(r.kind, cases[i].kind);
         assert_int_equal(r.hint == HINT_NO_ANSWER, r.kind == ATTEMPT_REJECT);
     }
+}
+
+static struct attempt_result judge(const char *statuses, int status, const char *head)
+{
+    struct http_context context = {.secrets = {"", "", ""}};
+    struct http_answer a = {.status = status};
+    struct attempt_result r = {0};
+    struct http_statuses s;
+
+    assert_int_equal(http_statuses_read(&s, statuses, NULL), 0);
+    context.listed = http_statuses_find(&s, status);
+    context.sends_once = s.no_answer == MEANING_REJECT;
+    strbuf_adds(&a.head, head);
+    http_answer_judge(&a, &context, &r);
+    strbuf_release(&a.head);
+    return r;
+}
+
+TEST(a_status_that_may_hide_a_success_is_no_answer_only_if_it_is_listed)
+{
+    static const struct {
+        const char *statuses, *head;
+        int status;
+        bool is_unanswered;
+    } cases[] = {
+        {"302: reject, no_answer: reject", "", 302, true},
+        {"no_answer: reject, 303: reject", "", 303, true},
+        {"no_answer: reject, 502: reject", "", 502, true},
+        {"no_answer: reject, 503: reject", "", 503, true},
+        {"no_answer: reject, 503: reject", "order-result: retry\r\n", 503, false},
+        {"no_answer: reject, 503: reject", "", 502, false},
+        {"no_answer: reject", "", 303, false},
+        {"no_answer: reject", "", 503, false},
+        {"no_answer: reject", "", 520, true},
+        {"no_answer: reject", "", 521, false},
+        {"no_answer: reject, 520: retry", "", 520, false},
+        {"", "", 520, false},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct attempt_result r = judge(cases[i].statuses, cases[i].status, cases[i].head);
+
+        assert_int_equal(r.kind, cases[i].is_unanswered ? ATTEMPT_REJECT : ATTEMPT_RETRY);
+        assert_int_equal(r.hint == HINT_NO_ANSWER, cases[i].is_unanswered);
+    }
+    assert_true(judge("", 520, "").has_lost_request);
+}
+
+TEST(ten_listed_redirects_in_a_row_are_an_outage)
+{
+    const struct attempt_result r = judge("no_answer: reject, 302: reject", 302, "");
+    struct http_silence silence = {0};
+
+    for (int i = 0; i < 10; i++) {
+        assert_false(http_silence_is_outage(&silence));
+        http_silence_note(&silence, &r, 0);
+    }
+    assert_true(http_silence_is_outage(&silence));
 }
