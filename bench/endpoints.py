@@ -1,6 +1,7 @@
 """Compares the tracker at its default settings with a bare consumer in Go, for endpoints that answer at different speeds.
 
 The tracker also runs with retry.keep_trying, with the settings for an existing API, with a filter, and with processor.max_rate.
+Over HTTPS, it runs with and without no_answer: reject.
 The consumer and the endpoint are in go/. The key of an order is its id, so no order waits for another one.
 """
 
@@ -13,6 +14,7 @@ from collections.abc import Callable, Iterator
 from datetime import datetime
 from typing import TYPE_CHECKING, NamedTuple
 
+import trust
 from broker import ROOT, clean_environment, run
 from contenders import Missing, tool, tracker_words
 from measure import Failed, Job, end, last_words, measure, start
@@ -29,7 +31,10 @@ API = "tracker with a token, a path and statuses"
 FILTERED = "tracker with processor.body"
 LIMITED = "tracker with processor.max_rate"
 RELEASED = "released tracker"
+ONCE = "tracker with no_answer: reject"
+ONCE_ONE_CA = "tracker with no_answer: reject and one CA"
 GO = "Go consumer"
+GO_RECONNECTING = "Go consumer with a connection for each order"
 FILTER = """{number: .order_id, customer: .customer_info.customer_id,
   lines: [.items[] | {type: "Item", sku: .item_id, quantity, price: .unit_price}]}"""
 BUILD_SECONDS = 600  # the first build downloads the client of Kafka
@@ -40,6 +45,7 @@ class Endpoint(NamedTuple):
     path: str
     orders: int  # so many that the start hardly counts: for 15 s at the pace of a quick endpoint, and two minutes of a slow one
     partitions: int = 1  # all orders are in the first
+    is_https: bool = False
 
     def row(self, contender: str) -> str:
         return f"{contender}, {self.name}"
@@ -56,6 +62,8 @@ BUSY = Endpoint("200 ms, backlog in 1 of 6 partitions", "slow", 38_000, partitio
 VARYING = Endpoint("0.3 to 3 s", "varying", 4_600)
 ENDPOINTS = (INSTANT, STEADY, TAIL, BUSY, VARYING)
 QUICK = (INSTANT, STEADY)  # only these can show what a request costs the tracker
+HTTPS = Endpoint("HTTPS, 20 ms", "steady", 45_000, is_https=True)
+HANDSHAKES = HTTPS._replace(orders=3_000)  # for the contenders that connect for each order
 RATES = {rate: Endpoint(f"{rate:,} a second", "instant", 20 * rate) for rate in (5, 100, 1000)}
 
 Contender = Callable[["Bench", str, Endpoint, str], Job]
@@ -83,12 +91,13 @@ def serving(bench: "Bench", endpoint: Endpoint) -> Iterator[str]:
     folder = os.path.join(bench.folder, "endpoint")
     os.makedirs(folder, exist_ok=True)
     port = free_port()
-    process = start([program, f"127.0.0.1:{port}"], folder)
+    process = start([program, f"127.0.0.1:{port}", *(trust.certificate(bench.folder) if endpoint.is_https else ())], folder)
     try:
         wait_until(lambda: process.poll() is not None or is_open(port), "the endpoint")
         if process.poll() is not None:
             raise Failed(f"the endpoint has ended: {last_words(os.path.join(folder, 'out'))}")
-        yield f"http://127.0.0.1:{port}/{endpoint.path}"
+        scheme = "https" if endpoint.is_https else "http"
+        yield f"{scheme}://127.0.0.1:{port}/{endpoint.path}"
     finally:
         end(process)
 
@@ -125,6 +134,18 @@ def limited_tracker(rate: int, bench: "Bench", folder: str, endpoint: Endpoint, 
     return job
 
 
+def once_tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
+    job = tracker(bench, folder, endpoint, url)
+    job.argv.append("-sprocessor.statuses=no_answer: reject")
+    return job
+
+
+def one_ca_tracker(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
+    job = once_tracker(bench, folder, endpoint, url)
+    job.argv.append(f"-sprocessor.ca_file={trust.certificate(bench.folder)[0]}")
+    return job
+
+
 def journal_rate(path: str) -> float:
     """Returns the orders per second between the first line and the last, so without the start and the stop."""
     with open(path) as f:
@@ -145,10 +166,18 @@ def go_consumer(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Jo
     return Job([go_program(bench, "consumer"), bench.broker.address, endpoint.topic, url, str(orders_for(bench, endpoint))])
 
 
+def reconnecting_go_consumer(bench: "Bench", folder: str, endpoint: Endpoint, url: str) -> Job:
+    job = go_consumer(bench, folder, endpoint, url)
+    job.argv.insert(1, f"-reconnect={trust.curve_of(url)}")
+    return job
+
+
 def run_row(bench: "Bench", contender: Contender, endpoint: Endpoint) -> dict:
     folder = bench.new_folder()
     with serving(bench, endpoint) as url:
         job = contender(bench, folder, endpoint, url)
+        if endpoint.is_https:
+            job.argv = trust.trusting_words(bench.folder) + job.argv
         figures = measure(job, folder, RUN_SECONDS)
     if job.output:
         check_processed(job.output, orders_for(bench, endpoint))
@@ -178,6 +207,9 @@ def endpoints(bench: "Bench") -> None:
         contenders[RELEASED] = released_tracker
     runs = [(endpoint, name, contender) for endpoint in ENDPOINTS
             for name, contender in (contenders | ({API: api_tracker, FILTERED: filtered_tracker} if endpoint in QUICK else {})).items()]
+    runs += [(HTTPS, name, contender) for name, contender in contenders.items() if name != TRYING]
+    runs += [(HANDSHAKES, ONCE, once_tracker), (HANDSHAKES, ONCE_ONE_CA, one_ca_tracker),
+             (HANDSHAKES, GO_RECONNECTING, reconnecting_go_consumer)]
     runs += [(endpoint, LIMITED, functools.partial(limited_tracker, rate)) for rate, endpoint in RATES.items()]
     runs = [(endpoint, name, contender) for endpoint, name, contender in runs if re.search(os.environ.get("ROWS", ""), endpoint.row(name))]
     if not runs:

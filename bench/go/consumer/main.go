@@ -1,6 +1,6 @@
 // Consumer is what a user would write instead of the tracker:
 //
-//	consumer BROKER TOPIC URL COUNT
+//	consumer [-reconnect CURVE] BROKER TOPIC URL COUNT
 //
 // It posts the first COUNT records of partition 0 to URL. It keeps no sequence, writes no journal
 // and commits nothing, so its rate with a slow endpoint is an upper limit for the tracker's.
@@ -8,9 +8,10 @@ package main
 
 import (
 	"bytes"
+	"crypto/tls"
+	"flag"
 	"log"
 	"net/http"
-	"os"
 	"strconv"
 	"sync"
 	"time"
@@ -64,17 +65,28 @@ func post(client *http.Client, url string, values <-chan []byte) {
 }
 
 func main() {
-	if len(os.Args) != 5 {
-		log.Fatal("usage: consumer BROKER TOPIC URL COUNT")
+	curve := flag.Uint("reconnect", 0, "connect for each order, with the key exchange that has this number in TLS")
+	flag.Parse()
+	if flag.NArg() != 4 {
+		log.Fatal("usage: consumer [-reconnect CURVE] BROKER TOPIC URL COUNT")
 	}
-	broker, topic, url := os.Args[1], os.Args[2], os.Args[3]
-	count, err := strconv.Atoi(os.Args[4])
+	broker, topic, url := flag.Arg(0), flag.Arg(1), flag.Arg(2)
+	count, err := strconv.Atoi(flag.Arg(3))
 	if err != nil {
 		log.Fatal(err)
 	}
 
 	// By default, the client keeps only two idle connections and closes the others.
-	client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: inFlight}}
+	transport := &http.Transport{MaxIdleConnsPerHost: inFlight}
+	if *curve != 0 {
+		// Like the tracker, it then speaks HTTP/1.1 and resumes its TLS sessions.
+		transport.DisableKeepAlives = true
+		transport.TLSClientConfig = &tls.Config{
+			ClientSessionCache: tls.NewLRUClientSessionCache(0),
+			CurvePreferences:   []tls.CurveID{tls.CurveID(*curve)},
+		}
+	}
+	client := &http.Client{Transport: transport}
 	values := make(chan []byte, readAhead)
 	var workers sync.WaitGroup
 	for i := 0; i < inFlight; i++ {
