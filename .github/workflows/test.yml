@@ -18,6 +18,11 @@ jobs:
         include: # scripts/lib/packages.sh lists the packages for each use
           - command: make test
             packages: build unit e2e java
+          # The oldest and the newest Kafka that docs/operations.md names.
+          - command: KAFKA_VERSION=3.6.2 make test
+            packages: build unit e2e java
+          - command: KAFKA_VERSION=4.4.0 make test
+            packages: build unit e2e java
           - command: make lint
             packages: build unit lint
     runs-on: ubuntu-latest

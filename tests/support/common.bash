@@ -10,8 +10,10 @@ export ROOT
 # The user's settings must not affect the programs under test.
 unset CDPATH NO_COLOR COLUMNS LINES
 export LC_ALL=C.UTF-8
+chosen_kafka=${KAFKA_VERSION-} # for local_kafka.sh
 unset KAFKA_BROKER CONFIG_FILE START_KAFKA START_KAFKA_PORT LOG_LEVEL "${!KAFKA_@}" "${!PRODUCER_@}" \
   "${!TRACKER_@}" "${!RETRY_@}" "${!DLQ_@}" "${!SIMULATE_@}" "${!PROCESSOR_@}" "${!MONITOR_@}" "${!APP_@}"
+[ -z "$chosen_kafka" ] || export KAFKA_VERSION=$chosen_kafka
 # A monitor must not write its index into the user's cache.
 export CACHE_DIRECTORY=${BATS_TEST_TMPDIR:-${BATS_RUN_TMPDIR:-$BATS_FILE_TMPDIR}}/cache
 # Java lives only for a minute here; the optimizing compiler would take half of that time.

@@ -3,16 +3,18 @@
 
 load ../../support/common
 
-@test "each push and pull request runs make test and make lint, and a release needs both" {
+@test "each push and pull request runs make test with the manual's Kafkas and make lint, and a release needs both" {
   /usr/bin/python3 - "$ROOT" <<'END'
-import pathlib, sys, yaml
+import pathlib, re, sys, yaml
 root = pathlib.Path(sys.argv[1])
 release = yaml.safe_load((root / ".github/workflows/release.yml").read_text())["jobs"]
 needed = release[release["archive"]["needs"]]["uses"]
 test = yaml.load((root / needed).read_text(), yaml.BaseLoader)  # the other loaders read "on" as true
 assert test["on"] == {"push": "", "pull_request": "", "workflow_call": ""}
 job = test["jobs"]["check"]
-assert [row["command"] for row in job["strategy"]["matrix"]["include"]] == ["make test", "make lint"]
+commands = [row["command"] for row in job["strategy"]["matrix"]["include"]]
+oldest, newest = re.search(r"also runs with Kafka\s(3\S+)\sand\s(4\S+\d)", (root / "docs/operations.md").read_text()).groups()
+assert commands == ["make test", f"KAFKA_VERSION={oldest} make test", f"KAFKA_VERSION={newest} make test", "make lint"]
 assert job["steps"][-1] == {"run": "${{ matrix.command }}"}
 END
 }
