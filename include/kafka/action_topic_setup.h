@@ -12,6 +12,7 @@
 struct kafka_cleanup action_topic_needed_cleanup(rd_kafka_t *rk, const struct config *cfg);
 
 /* Creates it with one partition. If the broker refuses our retention, it gets the broker's default.
- * With `is_dry`, the broker only checks the request. Returns 0, or the error with a text in `why`. */
+ * With `is_dry`, the broker only checks the request. Returns 0, or the error, with a text in
+ * `why`. */
 rd_kafka_resp_err_t action_topic_create(rd_kafka_t *rk, const struct config *cfg, bool is_dry,
                                         char *why, size_t size);

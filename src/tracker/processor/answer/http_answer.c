@@ -135,7 +135,7 @@ static bool is_about_tls(const struct strbuf *body)
 
 /* ---- the status ---- */
 
-/* Cloudflare has passed the request on, and has got no usable answer (520) or none in time (524). */
+/* Cloudflare has passed the request on, and got no usable answer (520) or none in time (524). */
 static bool is_lost_behind_proxy(const struct http_answer *a)
 {
     return a->status == 520 || a->status == 524;

@@ -136,6 +136,16 @@ static int on_debug(CURL *easy, curl_infotype type, char *bytes, size_t len, voi
     return 0;
 }
 
+/* The debug texts are costly, so only a request that opens a connection gets them. If an alert ends
+ * a used connection, the request is repeated on a new one. */
+static int on_new_socket(void *easy, curl_socket_t fd, curlsocktype purpose)
+{
+    (void)fd;
+    (void)purpose;
+    curl_easy_setopt(easy, CURLOPT_VERBOSE, 1L);
+    return CURL_SOCKOPT_OK;
+}
+
 /* ---- connecting ---- */
 
 static void set_connecting(struct http_call *c, bool is_connecting)
@@ -190,7 +200,8 @@ static void open_easy(struct http_call *c, struct http_endpoint *ep)
     if (is_https(ep)) {
         curl_easy_setopt(easy, CURLOPT_DEBUGFUNCTION, on_debug);
         curl_easy_setopt(easy, CURLOPT_DEBUGDATA, c);
-        curl_easy_setopt(easy, CURLOPT_VERBOSE, 1L);
+        curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, on_new_socket);
+        curl_easy_setopt(easy, CURLOPT_SOCKOPTDATA, easy);
     }
     http_connection_use_certificate(easy, s);
 }
@@ -236,6 +247,7 @@ static void begin(struct http_call *c, bool needs_new_connection)
 
     set_address(c);
     c->trusted = http_trust_apply(&c->endpoint->trust, c->easy, now_ms);
+    curl_easy_setopt(c->easy, CURLOPT_VERBOSE, 0L); /* until on_new_socket */
     curl_easy_setopt(c->easy, CURLOPT_HTTP_VERSION, version);
     curl_easy_setopt(c->easy, CURLOPT_FRESH_CONNECT,
                      needs_new_connection || timed_out_s == 0 ? 1L : 0L);
@@ -628,7 +640,7 @@ int http_client_open(struct http *h)
     curl_multi_setopt(h->multi, CURLMOPT_MAXCONNECTS, (long)h->o.settings->max_in_flight);
     /* With HTTP/2 each call gets a connection of its own, as with HTTP/1.1. When calls share one,
      * libcurl 7.88 can miss the end of an answer that came before the whole request was sent. */
-    curl_multi_setopt(h->multi, CURLMOPT_MAX_CONCURRENT_STREAMS, 1L);
+    curl_multi_setopt(h->multi, CURLMOPT_PIPELINING, (long)CURLPIPE_NOTHING);
     curl_multi_setopt(h->multi, CURLMOPT_SOCKETFUNCTION, on_socket);
     curl_multi_setopt(h->multi, CURLMOPT_SOCKETDATA, h);
     h->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
