@@ -32,6 +32,9 @@ void cluster_questions_close(struct cluster_questions *q);
  * has not reached Kafka in `timeout_ms`. That client keeps trying. */
 bool cluster_questions_reach(struct cluster_questions *q, int timeout_ms);
 
+/* The next call of that function then asks for the brokers again. */
+void cluster_questions_forget_metadata(struct cluster_questions *q);
+
 /* Asks only the coordinator of the group. With CLUSTER_OK, `take` has got the description. */
 enum cluster_answer cluster_describe_group(
     struct cluster_questions *q, const char *name, int timeout_ms,

@@ -44,7 +44,7 @@ int cluster_questions_open(struct cluster_questions *q, const struct config *cfg
     return q->rk ? 0 : -1;
 }
 
-static void forget_metadata(struct cluster_questions *q)
+void cluster_questions_forget_metadata(struct cluster_questions *q)
 {
     if (q->metadata)
         rd_kafka_metadata_destroy(q->metadata);
@@ -59,14 +59,14 @@ void cluster_questions_renew(struct cluster_questions *q)
         return;
     if (q->brokers.len > 0) /* kafka.broker may name only the one that is unavailable */
         rd_kafka_brokers_add(rk, q->brokers.data);
-    forget_metadata(q);
+    cluster_questions_forget_metadata(q);
     async_call_end(kafka_destroy(q->rk, -1), CLOSE_MS);
     q->rk = rk;
 }
 
 void cluster_questions_release(struct cluster_questions *q)
 {
-    forget_metadata(q);
+    cluster_questions_forget_metadata(q);
     strbuf_release(&q->brokers);
     trace_names_release(&q->hidden_groups);
 }
@@ -90,7 +90,7 @@ static rd_kafka_resp_err_t ask_metadata(struct cluster_questions *q, bool wants_
 {
     rd_kafka_resp_err_t err;
 
-    forget_metadata(q);
+    cluster_questions_forget_metadata(q);
     maintain_client(q);
     err = rd_kafka_metadata(q->rk, wants_topics, NULL, &q->metadata, timeout_ms);
     if (err)
@@ -282,5 +282,5 @@ void cluster_read_ranges(void *self, struct cluster_range *ranges, size_t count,
     free(leaders);
     for (size_t i = 0; i < count; i++)
         if (ranges[i].answer != CLUSTER_OK)
-            forget_metadata(q); /* it may be out of date */
+            cluster_questions_forget_metadata(q); /* it may be out of date */
 }

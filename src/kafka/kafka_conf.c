@@ -241,6 +241,18 @@ static bool is_tuning(const char *name)
     return false;
 }
 
+/* librdkafka derives fetch.max.bytes from the queue's size, and creates no client if that exceeds
+ * the user's limit for an answer. */
+static bool keeps_answers_small(const struct config *cfg, const char *name)
+{
+    LOCAL_STRBUF limit = {0};
+
+    if (strcmp(name, "queued.max.messages.kbytes") != 0)
+        return false;
+    return config_named_property(cfg, "receive.message.max.bytes", &limit, NULL) == 0 &&
+           limit.len > 0;
+}
+
 /* Tuning that is left out is still checked, so that all programs refuse the same settings. */
 static int set_user_properties(rd_kafka_conf_t *conf, const struct config *cfg,
                                const struct kafka_property *role, bool is_tuned, struct err *e)
@@ -250,7 +262,7 @@ static int set_user_properties(rd_kafka_conf_t *conf, const struct config *cfg,
 
     for (size_t i = 0; i < cfg->kafka.property_count && rc == 0; i++) {
         const struct config_property *p = &cfg->kafka.properties[i];
-        bool applies = is_tuned || !is_tuning(p->name);
+        bool applies = is_tuned || !is_tuning(p->name) || keeps_answers_small(cfg, p->name);
 
         rc = set_user_property(applies ? conf : unused, p, role, e);
     }

@@ -217,6 +217,8 @@ static const struct rd_kafka_group_list *list_group(struct watch *w)
     list = kafka_ask_group(w->lister.rk, w->cfg->watched, timeout_ms);
     if (!list)
         cluster_questions_renew(&w->lister);
+    else if (list->group_cnt == 0) /* its coordinator may be a broker that has just returned */
+        cluster_questions_forget_metadata(&w->lister);
     return list;
 }
 

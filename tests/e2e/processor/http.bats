@@ -439,7 +439,6 @@ refuses_certificate() {
   no_dead_letters
 }
 
-# 64 handshakes at once would take longer than processor.connect_timeout_ms.
 start_posting_over_tls() {
   need_certificates
   make_topics 1
@@ -487,6 +486,7 @@ start_posting_over_tls() {
   no_dead_letters
 }
 
+# 64 handshakes at once would take longer than processor.connect_timeout_ms.
 @test "an endpoint that is slow to accept TLS connections is not unavailable" {
   need_certificates
   make_topics 1

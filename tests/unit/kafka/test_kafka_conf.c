@@ -31,3 +31,17 @@ TEST(the_tuning_of_fetches_reaches_only_the_reader_of_the_orders)
         config_release(&cfg);
     }
 }
+
+TEST(a_side_reader_keeps_the_small_queue_that_a_limit_on_answers_needs)
+{
+    rd_kafka_conf_t *conf;
+    struct config cfg;
+
+    config_init(&cfg);
+    config_set_property(&cfg, "queued.max.messages.kbytes", "4096", "test");
+    config_set_property(&cfg, "receive.message.max.bytes", "8000000", "test");
+    conf = kafka_conf_new(&cfg, (const struct kafka_property[]){{0}}, NULL);
+    assert_int_equal(kafka_conf_number(conf, "queued.max.messages.kbytes"), 4096);
+    rd_kafka_conf_destroy(conf);
+    config_release(&cfg);
+}
