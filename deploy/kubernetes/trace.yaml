@@ -54,6 +54,8 @@ spec:
       labels:
         app.kubernetes.io/name: order-trace
       annotations:
+        # For kubectl exec and kubectl logs, since a patch may reorder the containers.
+        kubectl.kubernetes.io/default-container: tracker
         prometheus.io/scrape: "true"
         prometheus.io/port: "9464"
     spec:

@@ -66,6 +66,7 @@ all     systemd               command systemd-analyze
 all     chromium              command chromium
 all     musl-tools            command musl-gcc
 all     npm                   command npm
+all     golang-go             command go
 lint    npm                   command npm
 lint    clang                 command clang
 lint    clang-tidy            command clang-tidy

@@ -3,7 +3,8 @@
 #
 #   kubectl create secret generic order-watch-operator --from-literal=operator_key=...
 #
-# Then uncomment the last line of deploy/kustomization.yaml, and apply that again.
+# Then uncomment the last line of the kustomization, and apply that again. An overlay lists this folder under
+# `components` instead.
 #
 # The journal stays read-only for the page. It can write only to the two files of actions.
 apiVersion: apps/v1
@@ -29,7 +30,7 @@ spec:
             - name: journal
               mountPath: /var/lib/order-tracker
       containers:
-        - name: tracker # named so that it stays first, where kubectl exec and kubectl logs go
+        - name: tracker # named so that it stays first, for patches that count the containers
         - name: page
           env:
             - name: MONITOR_OPERATOR_KEY

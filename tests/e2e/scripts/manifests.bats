@@ -95,16 +95,19 @@ enter_pod() {
   done
 }
 
-@test "only the kustomization gives the trackers and their watcher a topic of actions" {
-  local file
+@test "without a kustomization, no pod needs a topic of actions" {
   each_container_has '$variables | has("TRACKER_ACTIONS_TOPIC") | not'
-  manifest ../kustomization >kustomization
-  jq -e '.resources == ["kubernetes/order-tracker.yaml", "kubernetes/watch.yaml"] and
-    (.patches[0].patch | test("containers/0/env/-\\s+value:\\s+name: TRACKER_ACTIONS_TOPIC"))' kustomization
-  for file in order-tracker watch; do
-    manifest "$file" | jq -es --argjson all "$(<kustomization)" '.[-1] |
-      (.kind | test($all.patches[0].target.kind)) and .spec.template.spec.containers[0].name == "tracker"'
+}
+
+@test "kubectl exec reaches the tracker, and the replicas prefer different nodes" {
+  local name
+  for name in order-tracker watch trace; do
+    manifest "$name" | jq -es '.[-1].spec.template | .metadata.annotations["kubectl.kubernetes.io/default-container"] ==
+      (.spec.containers[] | select(.command[0] == "tracker").name)'
   done
+  manifest order-tracker | jq -es '.[-1].spec.template |
+    .spec.affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].podAffinityTerm ==
+      {topologyKey: "kubernetes.io/hostname", labelSelector: {matchLabels: .metadata.labels}}'
 }
 
 @test "the commands at the watcher have the store and the time zone of its page" {
