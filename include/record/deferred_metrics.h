@@ -7,7 +7,8 @@
 
 /* The member `deferred` of a line of metrics. Times are wall clock. Pure. */
 
-#define DEFERRED_LASTING_MS 60000
+#define DEFERRED_LASTING_MS  60000
+#define DEFERRED_MANY_ORDERS 5 /* fewer may all be poison */
 
 struct cJSON;
 

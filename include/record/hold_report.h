@@ -50,6 +50,12 @@ struct hold_report {
     struct hold ended; /* the last one, if that was a short time ago */
 };
 
+/* What shows that an outage is over, also one that an earlier run or another tracker has seen. */
+struct hold_evidence {
+    int64_t worked_ms;  /* the handler's last success, or last rejection of a row; 0: none */
+    int64_t unfinished; /* records that still need the handler; -1: not known */
+};
+
 /* Returns "quota", or NULL for HOLD_NONE. */
 const char *hold_reason_name(enum hold_reason reason);
 
@@ -70,3 +76,7 @@ void hold_report_write(const struct hold_report *r, struct json_writer *w);
 
 /* A reason that this version does not know is read as HOLD_NONE. */
 void hold_report_read(struct hold_report *r, const struct cJSON *metadata);
+
+/* Writes, or reads, the member `evidence`. Reading returns false if there is none. */
+void hold_evidence_write(const struct hold_evidence *e, struct json_writer *w);
+bool hold_evidence_read(struct hold_evidence *e, const struct cJSON *metadata);

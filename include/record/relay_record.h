@@ -32,6 +32,7 @@ struct member_status {
     int64_t obeys_to;            /* it obeys all actions before this offset of the topic */
     struct directive_hits hits;  /* since its last status */
     struct hold hold;
+    int64_t worked_ms; /* as in struct hold_evidence */
     bool is_paused;
     bool gives_up_orders; /* see record/order_rule.h */
 };

@@ -14,6 +14,7 @@ struct cJSON;
 struct group_outage {
     int64_t trackers;  /* 0: there are none */
     int64_t members;   /* all of the group */
+    int64_t tried;     /* the first ones, and those whose handler has worked meanwhile */
     char example[100]; /* the name of one */
 };
 
@@ -23,6 +24,8 @@ struct relay_report {
     int64_t unpaused;         /* at a watcher, in a pause: members that do not say that they obey */
     int64_t vanished_ms;      /* at a watcher: when a tracker has left without a word, or 0, */
     char vanished[100];       /* and its name */
+    int64_t changed_ms;       /* at a watcher: when a tracker has last left or come back, or 0 */
+    int64_t worked_ms;        /* at a watcher: the latest one in the statuses, or 0 */
     int64_t recreated_ms;     /* when it has found the topic to be a new one; 0: never */
     int64_t failing_ms;       /* since when actions cannot be shared; 0: they can */
     char error[400];          /* why */

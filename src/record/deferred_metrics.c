@@ -4,11 +4,9 @@
 #include "base/utf8.h"
 #include "record/log_member.h"
 
-#define MANY_ORDERS 5
-
 bool deferred_metrics_are_many(const struct deferred_metrics *m)
 {
-    return m->lasting >= MANY_ORDERS;
+    return m->lasting >= DEFERRED_MANY_ORDERS;
 }
 
 void deferred_metrics_write(const struct deferred_metrics *m, struct json_writer *w)

@@ -73,6 +73,14 @@ void hold_report_write(const struct hold_report *r, struct json_writer *w)
     write_hold(&r->ended, "last_hold", w);
 }
 
+void hold_evidence_write(const struct hold_evidence *e, struct json_writer *w)
+{
+    json_begin_object(w, "evidence");
+    json_known_time(w, "worked", e->worked_ms);
+    json_known(w, "unfinished", e->unfinished);
+    json_end_object(w);
+}
+
 /* ---- reading ---- */
 
 static enum hold_reason find_reason(const char *name)
@@ -105,4 +113,13 @@ void hold_report_read(struct hold_report *r, const cJSON *metadata)
 {
     read_hold(&r->present, json_doc_get(metadata, "hold"));
     read_hold(&r->ended, json_doc_get(metadata, "last_hold"));
+}
+
+bool hold_evidence_read(struct hold_evidence *e, const cJSON *metadata)
+{
+    const cJSON *object = json_doc_get(metadata, "evidence");
+
+    e->worked_ms = log_member_time(object, "worked");
+    e->unfinished = json_doc_integer(json_doc_get(object, "unfinished"), -1);
+    return object != NULL;
 }

@@ -74,6 +74,7 @@ void relay_record_write_status(const struct member_status *status, struct strbuf
     json_int(&w, "retried", status->hits.retried);
     json_known_time(&w, "too_late_for", status->hits.too_late_ms);
     json_bool(&w, "gives_up_orders", status->gives_up_orders);
+    json_known_time(&w, "worked", status->worked_ms);
     hold_report_write(&(struct hold_report){.present = status->hold}, &w);
     end(&w);
 }
@@ -120,6 +121,7 @@ static bool read_status(struct member_status *status, const struct cJSON *docume
                                      .is_paused = cJSON_IsTrue(json_doc_get(document, "paused")),
                                      .hits.given_up = log_member_count(document, "given_up"),
                                      .hits.retried = log_member_count(document, "retried"),
+                                     .worked_ms = log_member_time(document, "worked"),
                                      .hold = holds.present};
     utf8_copy(status->tracker, sizeof(status->tracker), tracker);
     utf8_copy(status->member, sizeof(status->member), member);

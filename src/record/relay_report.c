@@ -9,6 +9,7 @@ static void write_outage(const struct group_outage *outage, struct json_writer *
     json_begin_object(w, "outage");
     json_int(w, "trackers", outage->trackers);
     json_int(w, "members", outage->members);
+    json_int(w, "tried", outage->tried);
     json_text(w, "example", outage->example);
     json_end_object(w);
 }
@@ -19,6 +20,7 @@ static struct group_outage read_outage(const cJSON *object)
     struct group_outage outage = {.trackers = log_member_count(object, "trackers"),
                                   .members = log_member_count(object, "members")};
 
+    outage.tried = json_doc_integer(json_doc_get(object, "tried"), outage.members);
     utf8_copy(outage.example, sizeof(outage.example), example ? example : "");
     return outage;
 }
@@ -34,6 +36,10 @@ void relay_report_write(const struct relay_report *r, struct json_writer *w)
         json_time(w, "vanished_since", r->vanished_ms);
         json_text(w, "vanished", r->vanished);
     }
+    if (r->changed_ms > 0)
+        json_time(w, "members_changed", r->changed_ms);
+    if (r->worked_ms > 0)
+        json_time(w, "worked", r->worked_ms);
     if (r->outage.trackers > 0)
         write_outage(&r->outage, w);
     if (r->recreated_ms > 0)
@@ -58,6 +64,8 @@ void relay_report_read(struct relay_report *r, const cJSON *metadata)
                                .damaged = log_member_count(relay, "skipped_damaged"),
                                .unpaused = log_member_count(relay, "unpaused"),
                                .vanished_ms = log_member_time(relay, "vanished_since"),
+                               .changed_ms = log_member_time(relay, "members_changed"),
+                               .worked_ms = log_member_time(relay, "worked"),
                                .recreated_ms = log_member_time(relay, "recreated"),
                                .failing_ms = log_member_time(relay, "failing_since"),
                                .waits = cJSON_IsTrue(json_doc_get(relay, "waits"))};

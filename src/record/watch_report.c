@@ -19,6 +19,10 @@ void watch_report_write(const struct watch_report *r, struct json_writer *w)
     json_string(w, "state", state_names[r->state]);
     json_known(w, "since_ms", r->since_ms ? r->since_ms : -1);
     write_text(w, "why", r->why);
+    if (r->is_blind)
+        json_bool(w, "blind", true);
+    if (r->deserted_ms)
+        json_int(w, "no_tracker_since_ms", r->deserted_ms);
     write_text(w, "refusals_unknown", r->refusals_unknown);
     write_text(w, "lines_missing", r->lines_missing);
     json_int(w, "late_dead_letters", r->late_count);
@@ -49,6 +53,8 @@ bool watch_report_read(struct watch_report *r, const struct cJSON *metadata)
     if (!state)
         return false;
     *r = (struct watch_report){.since_ms = read_number(watched, "since_ms"),
+                               .is_blind = cJSON_IsTrue(json_doc_get(watched, "blind")),
+                               .deserted_ms = read_number(watched, "no_tracker_since_ms"),
                                .late_count = read_number(watched, "late_dead_letters"),
                                .late_first_ms = read_number(watched, "late_first_ms"),
                                .late_last_ms = read_number(watched, "late_last_ms")};

@@ -16,6 +16,7 @@ struct tracker_signs {
     int64_t lag;          /* without partitions that have moved to another tracker; -1: unknown */
     int64_t event_ms;     /* of the newest journal line */
     int64_t processed_ms; /* of the newest one about a success */
+    int64_t succeeded_ms; /* likewise, without tombstones, which any handler accepts */
     int64_t record_ms;    /* the timestamp of the newest record that has a line */
     int64_t backlog_ms;   /* the oldest liveness_backlog of the partitions that have lag */
     int64_t gone_ms;      /* the last sign of a tracker whose process is known to have ended */
@@ -47,6 +48,8 @@ struct liveness {
 
     struct hold hold;
     bool is_hold_guessed;   /* the tracker has not reported it, and it may have no `records` */
+    bool is_hold_inherited; /* likewise, but it was reported before a restart or a rebalance */
+    bool is_starting;       /* the run cannot say yet which orders it holds */
     bool is_wait_explained; /* by the hold, so a journal that stands still is no further fault */
     bool are_metrics_past;  /* they show the waits of a run or a hold that has ended since */
     bool is_stuck;          /* records wait, and for a minute none has got its line */

@@ -3,6 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "history/files/carryover.h"
 #include "history/files/period.h"
 #include "base/tally.h"
 #include "record/commit_room.h"
@@ -34,6 +35,7 @@ struct tracker_log {
     bool has_failed;     /* it stopped because of an error, */
     char failure[240];   /* which is this */
     struct period kafka; /* since when it is unavailable, and why; this ends with the outage */
+    struct period kafka_at_stop; /* that outage, if the last run was stopped in it */
     struct period processor;
     int64_t processor_said_ms; /* of the last line about that outage, other than metrics */
     bool may_be_deployment;    /* each of these lines has said so */
@@ -68,8 +70,8 @@ struct tracker_log {
     struct retry_report retry_report; /* of the same line */
     struct deferred_metrics deferred; /* likewise */
     struct hold_report holds;         /* of that line, or of a later one about them */
-    struct hold interrupted; /* the outage in which an earlier run ended, until a report ends it */
-    bool reports_holds;      /* this run does, by its start or by such a report */
+    struct carryover carryover;
+    bool reports_holds;               /* this run does, by its start or by such a report */
     struct commit_rooms commit_rooms; /* of this run */
     struct pause_report pause;        /* it outlasts a stop */
     int64_t pause_ended_ms;           /* of the last pause that is over; 0: there was none */

@@ -79,15 +79,17 @@ struct flow_summary {
     uint64_t failed_by[RECORD_REASON_COUNT]; /* RECORD_REASON_NONE: the line has no reason */
     int64_t largest_skew_ms;                 /* between the clocks of producer and tracker */
     int64_t processed_ms;                    /* of the latest record that did not fail; 0: none */
-    int64_t deferred_ended_ms;               /* of the latest outcome of a deferred record */
-    int64_t made_ms;                         /* of the latest order that was not deferred */
-    struct period refused;                   /* dead letters */
-    struct period assumed;                   /* records whose success is only assumed */
-    struct period repeated;                  /* records that are processed again after a reset */
-    struct period late;                      /* orders done more than `late_ms` after they were */
-    int64_t late_ms;                         /* made, which is the time of the spell; 0: never */
-    struct delays delays;                    /* when more than a few orders were late */
-    int64_t in_time;                         /* orders in a row that were not late, up to now */
+    int64_t succeeded_ms;                    /* likewise, without tombstones */
+    int64_t retrying_ms;           /* of the latest line about a deferred record that has failed */
+    int64_t deferred_ended_ms;     /* of the latest outcome of a deferred record */
+    int64_t made_ms;               /* of the latest order that was not deferred */
+    struct period refused;         /* dead letters */
+    struct period assumed;         /* records whose success is only assumed */
+    struct period repeated;        /* records that are processed again after a reset */
+    struct period late;            /* orders done more than `late_ms` after they were */
+    int64_t late_ms;               /* made, which is the time of the spell; 0: never */
+    struct delays delays;          /* when more than a few orders were late */
+    int64_t in_time;               /* orders in a row that were not late, up to now */
     int64_t late_run, late_run_ms; /* the latest run of late orders, and when its first was made */
     int64_t late_run_end_ms;       /* when its last was made */
     int64_t relapse_ms;         /* the start of the latest run that came after a clear recovery */

@@ -15,6 +15,7 @@ struct figures;
 /* In the order in which they are shown. */
 enum note_kind {
     NOTE_NOTIFY_FAILS,
+    NOTE_NO_TRACKER,
     NOTE_INCIDENT,
     NOTE_EMPTY_TOPIC,
     NOTE_OTHER_TOPIC,

@@ -33,6 +33,7 @@ struct relay {
     struct member_status status; /* the last one, but with all hits so far */
     int64_t status_ms;           /* monotonic */
     bool owes_status;
+    int64_t outage_heard_ms; /* wall clock, of any tracker; 0 once a later success is sent */
 
     /* Of a watcher. */
     const struct processor *watch; /* gets the errors; set it before the first round */

@@ -24,9 +24,10 @@ struct roll_call {
     ARRAY(struct heard_member) heard;
     struct group_members members;
     int64_t listed_ms;
-    bool is_paused;         /* by the watcher's own file; the caller sets it */
-    uint64_t unpaused_hash; /* of the members that do not say so, */
-    int64_t unpaused_ms;    /* and since when these are the same */
+    int64_t changed_ms, worked_ms; /* as in struct relay_report */
+    bool is_paused;                /* by the watcher's own file; the caller sets it */
+    uint64_t unpaused_hash;        /* of the members that do not say so, */
+    int64_t unpaused_ms;           /* and since when these are the same */
 
     int64_t called_ms; /* when the action was sent; 0: no answer is awaited */
     int64_t called_to; /* the offset after it */
@@ -59,5 +60,5 @@ const struct heard_member *roll_call_find_vanished(const struct roll_call *r, in
 /* Returns the worst reason of all trackers, with the records of all that have it. */
 struct hold roll_call_worst_hold(const struct roll_call *r, int64_t now_ms);
 
-/* Counts the members whose handler is unreachable or failing. */
+/* Counts the members whose handler is unreachable or failing, and those whose handler works. */
 struct group_outage roll_call_count_outage(const struct roll_call *r, int64_t now_ms);

@@ -27,6 +27,7 @@ struct watched_partition {
     /* The oldest records from the commit on. The second counts if the group commits one less. */
     struct waiting_record waiting[2];
     int waiting_count;
+    bool has_deferred; /* records below the commit are retrying */
 };
 
 struct watched_group {
@@ -53,6 +54,9 @@ void watched_group_note_record(struct watched_group *g, int32_t partition, int64
 void watched_group_forget(struct watched_group *g, int32_t partition);
 
 bool watched_group_has_commit(const struct watched_group *g);
+
+/* Returns since when a group of our trackers has had no members, or 0. */
+int64_t watched_group_deserted_ms(const struct watched_group *g);
 
 /* Returns the offset from which the group's lag in a partition counts. Returns -1 if the group has
  * committed nothing at all, or beyond the end: then it owes all records that have no line. */

@@ -8,7 +8,18 @@
 
 bool deferred_orders_are_known(const struct figures *tracker)
 {
+    if (tracker->liveness.is_starting && tracker->flow->log.carryover.deferred.is_known)
+        return true;
     return tracker->state < FLOW_STOPPED && !tracker->lag.is_outdated;
+}
+
+/* A run that is still taking its orders over would count only some of them. */
+static const struct deferred_metrics *metrics_of(const struct figures *tracker)
+{
+    const struct tracker_log *log = &tracker->flow->log;
+    const struct deferred_metrics *before = &log->carryover.deferred;
+
+    return tracker->liveness.is_starting && before->is_known ? before : &log->deferred;
 }
 
 /* A watcher has the same orders as the trackers of its group. */
@@ -52,7 +63,7 @@ struct deferred_metrics deferred_orders_of(const struct figures *f)
     bool are_some_unlisted = f->inbox->is_at_watcher;
 
     for (int i = 0; (tracker = figures_tracker(f, i)); i++) {
-        const struct deferred_metrics *m = &tracker->flow->log.deferred;
+        const struct deferred_metrics *m = metrics_of(tracker);
 
         if (!counts(tracker, f))
             continue;

@@ -320,6 +320,7 @@ static void take_liveness(struct figures *f, const struct flow_summary *d)
                               .lag = f->lag.messages,
                               .event_ms = d->has_event ? d->newest_ms : 0,
                               .processed_ms = d->processed_ms,
+                              .succeeded_ms = d->succeeded_ms,
                               .is_locked = f->writer == WRITER_THERE,
                               .is_alone = !f->is_part,
                               .have_retries_ended =

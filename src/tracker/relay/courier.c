@@ -189,6 +189,8 @@ static void take_new(struct courier *c, const struct relay_record *r, int64_t of
     if (kind == RELAY_ACTION) {
         arrivals_add(&c->arrivals, &r->action);
         c->news.has_action |= action_is_for_tracker(r->action.kind);
+    } else if (kind == RELAY_STATUS) {
+        c->news.has_outage |= hold_is_outage(r->status.hold.reason);
     } else if (kind == RELAY_DAMAGED) {
         c->news.damaged++;
         c->news.damaged_offset = offset;

@@ -6,8 +6,9 @@
 #include "base/utf8.h"
 #include "record/log_event.h"
 
-#define GRACE_MS  5000  /* for a new topic or a new leader */
-#define REPEAT_MS 20000 /* a tracker that waits has no other sign of life */
+#define GRACE_MS   5000  /* for a new topic or a new leader */
+#define SUCCESS_MS 2000  /* between two statuses that only report a success */
+#define REPEAT_MS  20000 /* a tracker that waits has no other sign of life */
 
 /* While the topic cannot be written, further errors are left out. The watcher still lists their
  * orders, and a retry brings the errors again. */
@@ -70,6 +71,8 @@ static void log_holds(const struct relay *r)
 
     json_begin_object(&w, NULL);
     hold_report_write(&r->holds, &w);
+    relay_report_write(&r->report, &w);
+    hold_evidence_write(&(struct hold_evidence){.unfinished = -1}, &w); /* the flow counts them */
     json_end_object(&w);
     log_with(r->log, EVENT_TRACKER_HOLD, NULL, LOG_JSON(NULL, text.data));
 }
@@ -143,11 +146,19 @@ static bool is_other_hold(const struct hold *a, const struct hold *b)
     return a->status != b->status || hold_keeps_new_orders(a) != hold_keeps_new_orders(b);
 }
 
+/* The watcher cannot tell a tracker whose handler works from one without orders. */
+static bool has_owed_success(const struct relay *r, const struct member_status *now)
+{
+    if (r->outage_heard_ms == 0 || clock_mono_ms(r->clock) - r->status_ms < SUCCESS_MS)
+        return false;
+    return now->worked_ms > r->status.worked_ms && !hold_is_outage(now->hold.reason);
+}
+
 static bool is_status_due(const struct relay *r, const struct member_status *now)
 {
     if (r->owes_status || strcmp(now->member, r->status.member) != 0)
         return true;
-    if (is_other_hold(&now->hold, &r->status.hold))
+    if (is_other_hold(&now->hold, &r->status.hold) || has_owed_success(r, now))
         return true;
     return now->hold.reason != HOLD_NONE && clock_mono_ms(r->clock) - r->status_ms >= MINUTE_MS;
 }
@@ -160,6 +171,8 @@ static void add_status(struct relay *r, const struct member_status *flow)
     sent.hits.given_up -= r->status.hits.given_up;
     sent.hits.retried -= r->status.hits.retried;
     relay_record_write_status(&sent, &r->courier.reports);
+    if (flow->worked_ms > r->outage_heard_ms)
+        r->outage_heard_ms = 0;
     r->status = *flow;
     r->status_ms = clock_mono_ms(r->clock);
     r->owes_status = false;
@@ -184,6 +197,8 @@ static void hand_over_reports(struct relay *r, const struct member_status *flow)
 static void end_member_round(struct relay *r, const struct courier_news *news)
 {
     r->owes_status |= news->has_action || news->was_recreated;
+    if (news->has_outage)
+        r->outage_heard_ms = clock_wall_ms(r->clock);
     if (news->sent_ms > 0)
         log_receipt(r, &(struct relay_receipt){.newest_ms = news->sent_ms});
 }
@@ -211,6 +226,8 @@ static void follow_members(struct relay *r, int64_t wall_ms)
 
     r->report.unpaused = roll_call_follow_pause(&r->roll_call, wall_ms);
     r->report.outage = roll_call_count_outage(&r->roll_call, wall_ms);
+    r->report.changed_ms = r->roll_call.changed_ms;
+    r->report.worked_ms = r->roll_call.worked_ms;
     r->report.vanished_ms = gone ? gone->vanished_ms : 0;
     utf8_copy(r->report.vanished, sizeof(r->report.vanished), gone ? gone->was.name : "");
 }
@@ -229,9 +246,9 @@ static void end_watcher_round(struct relay *r, const struct courier_news *news)
         roll_call_note_status(&r->roll_call, &heard->status, heard->wall_ms);
     ARRAY_EACH (error, &news->errors)
         r->watch->watch->note_error(r->watch->self, error);
+    follow_members(r, wall_ms);
     if (r->has_read)
         follow_holds(r, wall_ms);
-    follow_members(r, wall_ms);
     if (roll_call_take_receipt(&r->roll_call, wall_ms, &receipt))
         log_receipt(r, &receipt);
 }

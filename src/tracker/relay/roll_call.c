@@ -13,6 +13,7 @@
 #define FAREWELL_MS  5000   /* between leaving the group and the last status */
 #define VANISHED_MS  900000 /* after which a smaller group counts as intended */
 #define JOINING_MS   20000  /* until the list and the statuses agree again */
+#define ONSET_MS     2000   /* the answers to orders of the same moment are so far apart */
 #define HEARD_MAX    1000   /* trackers come and go for years */
 
 void roll_call_release(struct roll_call *r)
@@ -39,7 +40,12 @@ static struct heard_member *place_of(struct roll_call *r, const char *tracker)
 
 void roll_call_note_status(struct roll_call *r, const struct member_status *s, int64_t heard_ms)
 {
-    *place_of(r, s->tracker) = (struct heard_member){.status = *s, .heard_ms = heard_ms};
+    struct heard_member *h = place_of(r, s->tracker);
+
+    if (strcmp(h->status.member, s->member) != 0)
+        r->changed_ms = MAX(r->changed_ms, heard_ms);
+    r->worked_ms = MAX(r->worked_ms, MIN(s->worked_ms, heard_ms)); /* its clock may be fast */
+    *h = (struct heard_member){.status = *s, .heard_ms = heard_ms};
     if (r->called_ms == 0 || heard_ms < r->called_ms - CALL_MS)
         return;
     r->receipt.hits.given_up += s->hits.given_up;
@@ -89,6 +95,8 @@ void roll_call_note_members(struct roll_call *r, const struct group_members *mem
     r->receipt.knows_members = true;
     ARRAY_EACH (h, &r->heard)
         compare_lists(h, &r->members, members, now_ms);
+    if (members->count < r->members.count)
+        r->changed_ms = now_ms;
     r->members.count = 0;
     ARRAY_EACH (m, members)
         *array_add(&r->members) = *m;
@@ -226,6 +234,14 @@ struct hold roll_call_worst_hold(const struct roll_call *r, int64_t now_ms)
     return worst;
 }
 
+/* A success at the very beginning counts only if no order has failed there since. */
+static bool works_during(const struct member_status *s, const struct hold *outage)
+{
+    if (s->hold.reason == HOLD_NONE)
+        return s->worked_ms > outage->since_ms - ONSET_MS;
+    return !hold_is_outage(s->hold.reason) && s->worked_ms > outage->since_ms + ONSET_MS;
+}
+
 struct group_outage roll_call_count_outage(const struct roll_call *r, int64_t now_ms)
 {
     struct group_outage outage = {.members = (int64_t)r->members.count};
@@ -244,6 +260,11 @@ struct group_outage roll_call_count_outage(const struct roll_call *r, int64_t no
             worst = h->status.hold;
             utf8_copy(outage.example, sizeof(outage.example), member->name);
         }
+    }
+    outage.tried = outage.trackers;
+    ARRAY_EACH (h, &r->heard) {
+        if (find_member(&r->members, h->status.member) && works_during(&h->status, &worst))
+            outage.tried++;
     }
     return outage;
 }

@@ -46,6 +46,7 @@ static void note_partition(struct watched_partition *p, const struct sighted_par
         p->end = now->end;
     if (now->first >= 0)
         p->first = now->first;
+    p->has_deferred = now->deferred.count > 0;
     if (now->commit < 0)
         p->commit = unseen.commit;
     else
@@ -160,10 +161,19 @@ static int64_t owes_since(const struct watched_partition *p, bool excuses_one)
     return waiting_since(p, from);
 }
 
+static bool has_nobody(const struct watched_group *g)
+{
+    return g->members == MEMBERS_NONE || g->members == MEMBERS_NO_GROUP;
+}
+
 static bool has_had_nobody(const struct watched_group *g, int64_t since_ms, int64_t now_ms)
 {
-    return (g->members == MEMBERS_NONE || g->members == MEMBERS_NO_GROUP) &&
-           now_ms - MAX(since_ms, g->members_ms) >= NOBODY_MS;
+    return has_nobody(g) && now_ms - MAX(since_ms, g->members_ms) >= NOBODY_MS;
+}
+
+int64_t watched_group_deserted_ms(const struct watched_group *g)
+{
+    return g->is_of_trackers && has_nobody(g) ? g->members_ms : 0;
 }
 
 static enum group_state judge_trackers(const struct watched_group *g, int64_t since_ms,
@@ -185,6 +195,9 @@ static struct group_judgement judge_partition(const struct watched_group *g, int
     if (group_commit_is_beyond(&p->commit))
         return (struct group_judgement){GROUP_STUCK, TROUBLE_BEYOND_END, partition,
                                         p->commit.beyond_since_ms};
+    /* A retrying order needs no commit for hours, but it does need a tracker. */
+    if (p->has_deferred && has_had_nobody(g, commit_ms, now_ms))
+        return (struct group_judgement){GROUP_STUCK, TROUBLE_NO_MEMBERS, partition, g->members_ms};
     if (j.since_ms >= 0 && g->is_of_trackers)
         j.state = judge_trackers(g, MAX(j.since_ms, commit_ms), now_ms);
     else if (j.since_ms >= 0)

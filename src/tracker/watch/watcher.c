@@ -204,11 +204,13 @@ static void judge(struct watcher *w, const struct sighting *s, struct watch_repo
 
     if (w->failing_ms && s->at_ms - w->failing_ms >= FAILING_MS) {
         r->state = GROUP_STUCK;
+        r->is_blind = true;
         r->since_ms = w->failing_ms;
         snprintf(r->why, sizeof(r->why), "%s", *s->error ? s->error : r->refusals_unknown);
         w->is_unavailable = true;
         return;
     }
+    r->deserted_ms = watched_group_deserted_ms(&w->group);
     if (*s->error) { /* old commits are no reason for a new alarm */
         r->state = w->report.state;
         r->since_ms = w->report.since_ms;
@@ -272,6 +274,7 @@ static void renew_report(struct watcher *w, const struct sighting *s, bool is_fi
     has_new_trouble = r.state != w->report.state || strcmp(r.why, w->report.why) != 0;
     has_new_doubt = strcmp(r.refusals_unknown, w->report.refusals_unknown) != 0;
     has_news = is_first || has_new_trouble || has_new_doubt ||
+               r.deserted_ms != w->report.deserted_ms ||
                strcmp(r.lines_missing, w->report.lines_missing) != 0 ||
                (r.late_count > 0) != (w->report.late_count > 0);
     w->report = r;

@@ -44,6 +44,10 @@ scene() { # NAME [ARGUMENT]
   scene verdicts
 }
 
+@test "a rollout ends no outage, and a rollback in a pause leaves all trackers ready" {
+  scene rollout
+}
+
 @test "the watcher names a tracker that was killed, until it is back" {
   scene killed
 }

@@ -28,6 +28,7 @@ enum kind {
     NOTHING_READ,
     NO_EVENT_NO_LAG,
     NO_LOG,
+    STARTS_WITH_FAILING_ORDERS,
     /* It runs, but records nothing. */
     FLOW_BROKE_OFF,
     QUIET_WITHOUT_LAG,
@@ -173,6 +174,18 @@ static struct problem judge_signs(const struct figures *f)
     return judge_state(f);
 }
 
+/* After a quick restart, the rule `processor` judges the deferred orders of the run before. */
+static bool has_unjudged_failures(const struct figures *f)
+{
+    const struct carryover *c = &f->flow->log.carryover;
+
+    if (!f->liveness.is_starting || c->deferred.records > 0)
+        return false;
+    if (f->flow->retrying_ms >= c->start_ms)
+        return true;
+    return c->had_failing && f->flow->succeeded_ms < c->start_ms;
+}
+
 static struct problem judge(const struct figures *f)
 {
     struct problem p = judge_signs(f);
@@ -180,6 +193,8 @@ static struct problem judge(const struct figures *f)
 
     if (p.level == LEVEL_OK && vanished_ms)
         p = problem_alarm(MEMBER_HAS_VANISHED, LEVEL_WARN, vanished_ms);
+    if (p.level == LEVEL_OK && has_unjudged_failures(f))
+        p = problem_unknown(STARTS_WITH_FAILING_ORDERS);
     p.counts = p.level != LEVEL_OK;
     if (p.level >= LEVEL_WARN) /* a stop is final, and a silence has lasted long enough */
         p.at_once = p.level;
@@ -203,6 +218,7 @@ static const struct {
     [NOTHING_READ] = {"nothing read yet", ""},
     [NO_EVENT_NO_LAG] = {"no event yet, lag unknown", ""},
     [NO_LOG] = {"whether orders wait is unknown without a log: name it with --log", ""},
+    [STARTS_WITH_FAILING_ORDERS] = {"Orders have failed, and the new run has no metrics yet", ""},
     [FLOW_BROKE_OFF] = {UNHANDLED, ""},
     [QUIET_WITHOUT_LAG] = {UNHANDLED, "whether some wait is unknown"},
     [REPLACED_BY_ANOTHER] = {"Another tracker of the group has got all orders",
@@ -232,6 +248,7 @@ static const struct chat_wording chat_words[] = {
     [TRACE_HAS_NO_RECORD] = {.what = "The trace has recorded nothing yet"},
     [NO_EVENT_NO_LAG] = {.what = "The tracker has recorded nothing yet, and orders may wait"},
     [NO_LOG] = {"The monitor cannot find the log, so orders may wait", .end = SEEN_AGAIN},
+    [STARTS_WITH_FAILING_ORDERS] = {.end = "The new run has written its metrics"},
     [REPLACED_BY_ANOTHER] = {.remedy = "if it should not run, end it",
                              .end = "The takeover by another tracker is no longer an alarm"},
     [WATCHED_GROUP_STUCK] = {.end = "The group commits again"},

@@ -15,6 +15,7 @@ enum kind {
     NO_OUTCOME,
     ALL_RECOVERED,
     ALL_CLOSED,
+    AT_WATCHER,
     REFUSALS_UNKNOWN
 };
 
@@ -72,6 +73,13 @@ static bool are_last_failures_closed(const struct figures *f)
     return !figures_have_open_refusal(f, f->first_failed_ms);
 }
 
+/* Such a tracker never learns that they are closed. In a pause, no new order displaces them either,
+ * so its pod would stay unready. The watcher knows nothing of dropped orders. */
+static bool are_last_failures_at_watcher(const struct figures *f)
+{
+    return f->inbox->is_at_watcher && !f->has_dropped;
+}
+
 static struct problem choose(const struct figures *f, struct problem steady, struct problem burst)
 {
     if ((steady.level > LEVEL_OK || burst.level > LEVEL_OK) && have_all_recovered(f))
@@ -80,6 +88,8 @@ static struct problem choose(const struct figures *f, struct problem steady, str
         return burst;
     if (steady.kind == OF_LAST_ORDERS && f->last_count < RULE_SAMPLE_MIN)
         return problem_unknown(TOO_FEW);
+    if (steady.kind == OF_LAST_ORDERS && steady.level > LEVEL_OK && are_last_failures_at_watcher(f))
+        return problem_unjudged(AT_WATCHER);
     if (steady.kind == OF_LAST_ORDERS && steady.level > LEVEL_OK && are_last_failures_closed(f))
         return problem_none(ALL_CLOSED);
     if (steady.level == LEVEL_OK && figures_lack_outcomes(f))
@@ -134,6 +144,9 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case ALL_CLOSED:
         strbuf_adds(&w->what, "all refused orders have been dealt with");
+        break;
+    case AT_WATCHER:
+        strbuf_adds(&w->what, "the group's watcher judges the earlier refusals");
         break;
     case REFUSALS_UNKNOWN:
         strbuf_adds(&w->what, "refusals may be unknown");

@@ -314,6 +314,31 @@ def verdicts(g):
     g.watcher.expect("monitor report", 0, "The watcher was stopped")
 
 
+def rollout(g: Group) -> None:
+    """No order comes after the first restart, so no new run can see the outage by itself."""
+    trackers = g.start(2)
+    g.send(range(PARTITIONS), "created")
+    g.await_booked()
+    wait_for(lambda: sum("outcome" in line for line in g.watcher.lines("tracker.events")) == PARTITIONS, "the watcher's lines")
+    g.send(range(100, 160), "created", 500)
+    g.watcher.insist("monitor check", 2, "Orders cannot be processed", "60 records wait")
+    for machine in *trackers, g.watcher:
+        machine.stop()
+        machine.start().await_start()
+        enough = len(machine.logged("tracker.metrics")) + 2
+        wait_for(lambda: g.watcher.expect("monitor check", 2) or len(machine.logged("tracker.metrics")) >= enough, "its metrics")
+    g.watcher.insist("monitor --pause 30m", 0)
+    g.endpoint.failing.clear()
+    for machine in trackers:
+        machine.stop()
+        machine.start().await_start().insist("monitor --no-history --check --fail-on crit", 0)
+    g.watcher.insist("monitor --resume", 0)
+    g.await_booked()
+    for machine in *trackers, g.watcher:
+        wait_for(lambda: json.loads(machine.run("monitor", "--json").stdout)["hold"] is None, "the end of the outage")
+        machine.insist("monitor --no-history --check --fail-on crit", 0)
+
+
 def killed(g):
     one, _ = g.start(2)
     g.watcher.insist("monitor --resume", 0, "2 trackers")
@@ -331,6 +356,8 @@ def cut_off(g):
     wait_for(lambda: one.logged("partition.assigned"), "its partitions")
     g.start(1)
     g.send(range(PARTITIONS), "created")
+    g.watcher.insist("monitor check", 2, "cannot be processed")
+    g.send(range(PARTITIONS), "paid")  # only a success during the outage counts
     g.watcher.insist("monitor --json", 0, "cannot be processed at 1 of 2 trackers", "reported by order-tracker on 127.0.0.1")
 
 

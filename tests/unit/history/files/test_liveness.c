@@ -103,22 +103,3 @@ TEST(a_hold_does_not_explain_a_much_longer_wait_of_another_record)
     logged.metrics.processor.head_ms = 130000;
     assert_false(liveness_judge(&s).is_wait_explained);
 }
-
-TEST(only_a_quick_restart_continues_an_outage)
-{
-    static const char start[] = "{\"timestamp\":\"2026-11-22T17:00:00Z\",\"level\":\"INFO\","
-                                "\"event\":\"tracker.started\",\"message\":\"tracker started\"}";
-    struct log_line line;
-
-    assert_int_equal(log_line_parse(&line, start, sizeof(start) - 1), 0);
-    for (int64_t minutes = 4; minutes <= 6; minutes += 2) {
-        int64_t then_ms = line.timestamp_ms - minutes * 60000;
-
-        logged = (struct tracker_log){
-            .metrics_ms = then_ms,
-            .holds.present = {.reason = HOLD_FAILING, .since_ms = then_ms, .records = 30}};
-        tracker_log_take(&logged, &line, "");
-        assert_int_equal(logged.interrupted.reason, minutes == 4 ? HOLD_FAILING : HOLD_NONE);
-    }
-    log_line_release(&line);
-}

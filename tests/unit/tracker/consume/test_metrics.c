@@ -148,6 +148,7 @@ TEST(the_summary_has_its_keys_in_order)
         "head_of_line_offset",
         "head_of_line_order",
         "last_success",
+        "evidence",
         "messages_per_second",
         "success_rate_percent",
         "lag",
