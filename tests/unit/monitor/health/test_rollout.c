@@ -128,7 +128,7 @@ static void list_members(void)
     shop.topic.members.count = 0;
     for (struct pod *p = pods; p < watcher; p++)
         if (*p->status.member)
-            strcpy(array_add(&shop.topic.members)->id, p->status.member);
+            memcpy(array_add(&shop.topic.members)->id, p->status.member, MEMBER_ID_SIZE);
 }
 
 static void run_relay(struct pod *p)
