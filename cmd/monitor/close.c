@@ -157,6 +157,6 @@ int close_run(struct monitor *m, struct err *e)
                        "nothing was recorded, since earlier actions cannot be read");
     for (int i = 0; i < ids->count; i++)
         if (check(m, ids->items[i], e) < 0)
-            return -1;
+            return ids->count > 1 ? err_wrap(e, "no order was changed") : -1;
     return act_on_all(m, ids, e);
 }

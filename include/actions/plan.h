@@ -107,7 +107,8 @@ int plan_order(struct plan *p, struct store *store, const char *id, struct plan_
                struct err *e);
 
 /* The same for a closing, with what it means for the order's unfinished events. If the preview has
- * `events` or `reaches_kafka`, offer to plan again with `gives_up`. With that, the order may be closed already. */
+ * `events` or `reaches_kafka`, offer to plan again with `gives_up`. With that, the order may be
+ * closed already. */
 int plan_closing(struct plan *p, struct store *store, const char *id, int64_t now_ms,
                  struct plan_preview *out, struct err *e);
 

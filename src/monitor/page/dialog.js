@@ -224,6 +224,8 @@ async function attempt(t, request, silence) {
 /** @param {Talk} t */
 function loadPreview(t) {
   const turn = ++t.turn;
+  const name = dialog.querySelector('[name=by]');
+  if (name instanceof HTMLInputElement) sessionStorage.setItem('name', name.value);
   t.note = dialog.querySelector('textarea')?.value ?? t.note;
   t.preview = null;
   attempt(t, async (key) => {

@@ -114,17 +114,18 @@ static struct problem unlisted(const struct refusal *r)
     return p;
 }
 
+/* An alarm about open refusals comes first, and only mentions these events. */
 static struct problem judge_unlisted(const struct figures *f, struct problem p)
 {
-    if (p.level == LEVEL_WARN || p.level == LEVEL_CRIT)
-        return p;
     ARRAY_EACH (r, &f->inbox->refusals) {
         if (!is_unlisted(f, *r))
             continue;
-        if (p.refusal)
-            p.count++;
-        else
+        if (p.level != LEVEL_WARN && p.level != LEVEL_CRIT)
             p = unlisted(*r);
+        else if (p.refusal)
+            p.records++;
+        else
+            p.refusal = *r;
     }
     return p;
 }

@@ -88,10 +88,11 @@ def refund_in_pause(g, desk, restart):
     restart()
     desk.insist("monitor --resume", 0)
     g.await_booked(("A-1", "paid"), ("A-4", "paid"), ("A-4", "cancelled"))
-    desk.insist("monitor report", 0, "A closing has given up", "and 2 more", "--reopen --refusal", "--redrive --refusal")
+    desk.insist("monitor report", 0, "A closing has given up", "and 2 more", "--reopen --refusal", "--skip-outdated --ask --refusal")
     desk.expect("producer --redrive", 0, "sent 0")
     assert desk.run("monitor", "--reopen", "--refusal", f"{g.name}/4 @2").returncode == 0
-    desk.expect("producer --redrive", 0, "sent 1")
+    desk.expect("monitor report", 0, "a closing has also given up paid of order")
+    desk.expect("producer --redrive --skip-outdated", 0, "sent 1")
     g.await_booked(("A-1", "paid"), ("A-4", "paid"))
     assert not {("A-1", "paid"), ("A-4", "paid")} & set(g.endpoint.requests)
 
