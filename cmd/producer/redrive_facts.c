@@ -31,14 +31,19 @@ static int read_readers(const struct redrive_job *job, const struct survey *s,
 
 /* ---- records that the journal lacks ---- */
 
+struct planned {
+    const struct redrive_entry *entry;
+    const struct planned *next;
+};
+
 struct news {
     const struct redrive_job *job;
     struct doubt_facts *facts;
     struct checkpoint journaled;
-    struct hash_table orders; /* the first entry of each, by the hashes of id and Kafka key */
+    struct hash_table orders; /* lists of entries, by the hashes of id and Kafka key */
     bool holds_orders;        /* see `waiting_orders` of the facts */
     bool has_any;
-    struct arena arena;
+    struct arena lists, arena;
 };
 
 static uint64_t hash_of_id(const char *id)
@@ -51,26 +56,22 @@ static uint64_t hash_of_id(const char *id)
 
 static void note_order(struct news *n, uint64_t hash, const struct redrive_entry *entry)
 {
-    const struct redrive_entry **first =
-        hash_table_get(&n->orders, &hash, sizeof(hash), sizeof(const struct redrive_entry *));
+    const struct planned **list =
+        hash_table_get(&n->orders, &hash, sizeof(hash), sizeof(const struct planned *));
+    struct planned *added = arena_alloc(&n->lists, sizeof(*added));
 
-    if (!*first)
-        *first = entry;
+    *added = (struct planned){entry, *list};
+    *list = added;
 }
 
-/* The producer asks no schema registry, so the key stands in for an id that it cannot read. */
-static const struct redrive_entry *planned_order_of(struct news *n, const struct message *m)
+static const char *read_id(struct news *n, const struct message *m)
 {
     const struct order_format format = redrive_format_of(&n->job->redrive.policy.letter, m->topic);
-    const struct redrive_entry *const *entry;
     struct order_facts order;
-    uint64_t hash;
 
     arena_reset(&n->arena);
     format.read(&format, m, &n->arena, &order, NULL);
-    hash = order.id ? hash_of_id(order.id) : fact_key_hash(m->key, m->key_len);
-    entry = hash ? hash_table_find(&n->orders, &hash, sizeof(hash)) : NULL;
-    return entry ? *entry : NULL;
+    return order.id;
 }
 
 /* A partition of which the journal has no position is read from its beginning. The journal may
@@ -84,31 +85,73 @@ static bool may_be_later(struct news *n, const struct message *m, const struct s
     return m->timestamp_ms <= 0 || m->timestamp_ms >= refused->ms;
 }
 
+static bool overtakes(const struct news *n, const struct action *send,
+                      const struct redrive_entry *entry)
+{
+    const char *service = entry->refusal.service;
+
+    if (send->only_for && service && strcmp(send->only_for, service) != 0)
+        return false;
+    return history_is_later_send(n->job->history, send, &entry->sequence);
+}
+
+/* The journal knows the event that a redrive has sent, so that does not make it stale. */
+static void weigh_record(struct news *n, const struct message *m, const struct action *send,
+                         const struct redrive_entry *entry)
+{
+    const struct record_place place = {m->topic, m->partition, m->offset};
+    const char *id = entry->refusal.id;
+    bool holds;
+
+    if (hash_table_find(&n->facts->waiting_orders, id, strlen(id)) ||
+        history_has_record(n->job->history, id, place))
+        return;
+    if (send) {
+        holds = overtakes(n, send, entry);
+    } else {
+        hash_table_get(&n->facts->stale_orders, id, strlen(id), 1);
+        holds = n->holds_orders && may_be_later(n, m, &entry->sequence);
+    }
+    if (holds)
+        hash_table_get(&n->facts->waiting_orders, id, strlen(id), 1);
+}
+
+/* The producer asks no schema registry. If it cannot read the id, the record may be of any order
+ * with its key. */
+static void weigh_for_orders(struct news *n, const struct message *m, const struct action *send)
+{
+    const char *id = send && send->id ? send->id : read_id(n, m);
+    uint64_t hash = id ? hash_of_id(id) : fact_key_hash(m->key, m->key_len);
+    const struct planned *const *list =
+        hash ? hash_table_find(&n->orders, &hash, sizeof(hash)) : NULL;
+
+    for (const struct planned *p = list ? *list : NULL; p; p = p->next)
+        if (!id || hash_of_id(p->entry->refusal.id) == hash)
+            weigh_record(n, m, send, p->entry);
+}
+
 /* A tracker that keeps up always lacks the newest records. These matter only for their orders. */
 static bool take_news(void *ctx, const struct message *m)
 {
     struct news *n = ctx;
-    const struct record_place place = {m->topic, m->partition, m->offset};
-    const struct redrive_entry *entry;
-    const char *id;
+    char place[DISMISSAL_PLACE_SIZE];
+    const struct action *send;
 
-    n->has_any = true;
+    dismissal_place(place, m->topic, m->partition, m->offset);
+    send = actions_sent_to(n->job->redrive.policy.letter.journal.actions, place);
+    if (send && !n->job->options->skip_outdated)
+        return true;
+    n->has_any |= !send;
     if (n->facts->is_stale && !n->holds_orders)
         return false;
-    entry = planned_order_of(n, m);
-    if (!entry || history_has_record(n->job->history, entry->refusal.id, place))
-        return true;
-    id = entry->refusal.id;
-    hash_table_get(&n->facts->stale_orders, id, strlen(id), 1);
-    if (n->holds_orders && may_be_later(n, m, &entry->sequence))
-        hash_table_get(&n->facts->waiting_orders, id, strlen(id), 1);
+    weigh_for_orders(n, m, send);
     return true;
 }
 
 /* Whoever passes --skip-outdated relies on this reading, so even a quiet run says that. */
 static void warn_of_unread(const struct redrive_job *job, const struct err *why)
 {
-    if (job->options->skip_outdated && !job->follows_search && stop_count() == 0)
+    if (job->options->skip_outdated && stop_count() == 0)
         fprintf(stderr,
                 "producer: warning: cannot tell whether newer records of these orders wait in "
                 "Kafka, so an outdated event may be sent: %s\n",
@@ -131,7 +174,7 @@ static void read_news(const struct redrive_job *job, const struct survey *s,
     struct err why = {0};
     const struct news_query query = {.topics = &topics,
                                      .journaled = &news.journaled,
-                                     .actions = job->redrive.policy.letter.journal.actions,
+
                                      .take = take_news,
                                      .ctx = &news};
 
@@ -153,6 +196,7 @@ static void read_news(const struct redrive_job *job, const struct survey *s,
     else if (!news.has_any)
         out->is_stale = false;
     hash_table_release(&news.orders);
+    arena_release(&news.lists);
     arena_release(&news.arena);
     trace_names_release(&topics);
     checkpoint_release(&news.journaled);

@@ -29,6 +29,10 @@ static int64_t count_unsendable(const struct redrive *r)
 
     for (size_t i = 0; i < sizeof(fates) / sizeof(*fates); i++)
         count += redrive_total(r, fates[i]);
+    if (r->policy.consent)
+        return count;
+    ARRAY_EACH (s, &r->sources) /* for a script, a record that waits in Kafka is no failure */
+        count -= (*s)->tally.excused[REDRIVE_HELD_BACK];
     return count;
 }
 

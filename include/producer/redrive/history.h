@@ -50,6 +50,10 @@ void history_write_retrying(struct history *h, const struct still_retrying *acti
 /* True if a journal has the record of this order at this place. */
 bool history_has_record(struct history *h, const char *id, struct record_place place);
 
+/* True if the send is known to repeat an event that was first written after the refused one. */
+bool history_is_later_send(struct history *h, const struct action *send,
+                           const struct sequence *refused);
+
 /* Sets `next` of each partition in a zeroed checkpoint, as far as any of the journals has come. */
 void history_read_checkpoints(const struct history *h, struct checkpoint *out);
 

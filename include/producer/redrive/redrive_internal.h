@@ -78,8 +78,9 @@ void redrive_earlier_release(struct redrive_earlier *e);
 /* Learns from each dead letter that is read, whether it is selected or not. */
 void redrive_doubts_see_letter(struct redrive *r, const struct redrive_letter *letter);
 
-/* Takes the twins out of the unsorted plan that an earlier answer `newest` has settled. */
-void redrive_doubts_drop_replaced(struct redrive *r);
+/* Takes out of the unsorted plan the twins that an earlier answer `newest` has settled, and what
+ * redrive_check_older leaves out. */
+void redrive_doubts_drop_overtaken(struct redrive *r);
 
 /* Holds back the record of an entry, for all services that have refused it. */
 void redrive_doubts_object(struct redrive_entry *entry, enum objection objection);
@@ -107,6 +108,10 @@ struct redrive_verdict {
 
 /* The fate of a dead letter of which the journal cannot say whether it is outdated. */
 enum redrive_fate redrive_check_unknown(const struct redrive_policy *policy, bool is_older);
+
+/* Returns REDRIVE_OUTDATED if --skip-outdated leaves out an entry that is older than the journal,
+ * and otherwise REDRIVE_SEND. */
+enum redrive_fate redrive_check_older(const struct redrive *r, struct redrive_entry *entry);
 
 /* Decides by the journal and the actions whether a selected, open refusal is to be sent. `id` is
  * that of its order. */

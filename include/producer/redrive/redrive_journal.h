@@ -86,6 +86,10 @@ struct redrive_journal {
     bool (*is_confirmed)(void *self, const char *id, const char *group,
                          const struct letter_marks *marks);
 
+    /* Returns `outdated_ms` for a refusal with `is_older`, by what is left of its order. */
+    int64_t (*find_outdated_ms)(void *self, const struct refusal *r,
+                                const struct sequence *refused);
+
     /* Visits the records of a topic that have a key, but not those that a redrive has repeated. It
      * may visit one twice. */
     void (*visit_keyed)(void *self, const char *topic,

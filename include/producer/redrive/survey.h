@@ -22,7 +22,6 @@ int survey_readers(const struct survey *s, const struct trace_names *topics,
 struct news_query {
     const struct trace_names *topics;
     struct checkpoint *journaled;
-    const struct actions *actions;                    /* what a redrive has sent is no news */
     bool (*take)(void *ctx, const struct message *m); /* returns false to stop */
     void *ctx;
 };

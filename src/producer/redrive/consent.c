@@ -22,12 +22,8 @@ void consent_cover(struct consent *c, const struct doubt_facts *facts, const str
         *(struct asked *)hash_table_get(&c->asked, place, strlen(place), sizeof(now)) = now;
 }
 
-static bool was_asked(const struct consent *c, const struct refusal *r, struct asked now)
+static bool covers(const struct asked *then, struct asked now)
 {
-    char text[DISMISSAL_PLACE_SIZE];
-    const char *place = refusal_position(r, text);
-    const struct asked *then = hash_table_find(&c->asked, place, strlen(place));
-
     if (!then || now.readers > then->readers)
         return false;
     return !(now.doubts & ~then->doubts) && !(now.twins & ~then->twins);
@@ -36,13 +32,18 @@ static bool was_asked(const struct consent *c, const struct refusal *r, struct a
 enum objection consent_objection(const struct consent *c, const struct doubt_facts *facts,
                                  const struct refusal *r)
 {
+    char text[DISMISSAL_PLACE_SIZE];
+    const char *place = refusal_position(r, text);
+    const struct asked *then = hash_table_find(&c->asked, place, strlen(place));
     struct asked now = describe(facts, r);
 
+    if (then) /* a doubt may seem gone only because Kafka has not answered this time */
+        now.doubts |= then->doubts;
     if (!now.doubts)
         return OBJECTION_NONE;
     if (r->is_older && c->answers[DOUBT_OLDER] == ANSWER_HOLD)
         return OBJECTION_OLDER;
-    if (!was_asked(c, r, now))
+    if (!covers(then, now))
         return OBJECTION_NEW_DOUBT;
     for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
         if ((now.doubts & DOUBT_BIT(doubt)) && c->answers[doubt] == ANSWER_HOLD)

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/stable_hash.h"
+#include "story/story_steps.h"
 
 /* ---- a failure that the journal has ---- */
 
@@ -289,6 +290,102 @@ static void match(void *self, const struct redrive_clues *clues, struct redrive_
     known->is_matched_by_id = found.is_by_id;
 }
 
+/* ---- the later events of an order ---- */
+
+/* Without the lines of the record that it repeats, only the offsets can tell. */
+static bool repeats_later_offset(const struct actions *all, const struct action *send,
+                                 const struct sequence *refused)
+{
+    char topic[DISMISSAL_PLACE_SIZE];
+    struct record_place first;
+
+    while (send->record) {
+        const struct action *before = actions_sent_to(all, send->record);
+
+        if (!before || before->at_ms >= send->at_ms)
+            break;
+        send = before;
+    }
+    first = record_place_read(send->record, topic);
+    if (!first.topic || sequence_partition_hash(first.topic, first.partition) != refused->partition)
+        return false;
+    return first.offset > refused->offset;
+}
+
+static bool is_later(const struct actions *all, const struct fact *f,
+                     const struct sequence *refused)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+    const struct action *send =
+        actions_sent_to(all, record_place_text(place, fact_place(f->first)));
+    const struct sequence own = sequence_of(f->first, NULL);
+
+    if (send && !f->first->first_ms)
+        return repeats_later_offset(all, send, refused);
+    return own.partition == refused->partition ? own.offset > refused->offset
+                                               : own.ms > refused->ms;
+}
+
+bool history_is_later_send(struct history *h, const struct action *send,
+                           const struct sequence *refused)
+{
+    const struct failure_query query = {.place =
+                                            send->dead_letter ? send->dead_letter : send->record,
+                                        .is_record = !send->dead_letter};
+    const struct fact *failure = store_failures_find(&h->failures, &query);
+
+    if (!failure)
+        return repeats_later_offset(store_actions(h->store), send, refused);
+    return is_later(store_actions(h->store), failure->original ? failure->original : failure,
+                    refused);
+}
+
+struct later_search {
+    const struct refusal *refusal;
+    const struct sequence *refused;
+    int64_t outdated_ms;
+};
+
+/* The rule of take_later in story/refusal.c, for a refusal that the story lacks. */
+static bool outdates(const struct story *s, size_t at, const struct refusal *r)
+{
+    const struct fact *f = s->facts.items[at];
+    const struct fact letter = {.kind = f->kind == FACT_RECORD ? FACT_COPY : FACT_OUTCOME,
+                                .owner = r->service,
+                                .group = r->service};
+    bool is_same_topic = r->topic && strcmp(r->topic, fact_place(f).topic) == 0;
+
+    if (f->kind == FACT_COPY || fact_is(f, FACT_IS_NOT_TAKEN | FACT_IS_ASSUMED))
+        return false;
+    if (is_same_topic && f->part && r->part && strcmp(f->part, r->part) != 0)
+        return false;
+    if (story_is_final(s) && fact_step(f) && f->status->is_final)
+        return true;
+    return r->service && story_has_refuser_taken(s, &letter, at);
+}
+
+static void search_later(void *ctx, const struct story *s)
+{
+    struct later_search *search = ctx;
+
+    for (size_t i = 0; i < s->facts.count && !search->outdated_ms; i++)
+        if (outdates(s, i, search->refusal) &&
+            is_later(&s->catalog->actions, s->facts.items[i], search->refused))
+            search->outdated_ms = s->facts.items[i]->line_ms;
+}
+
+static int64_t find_outdated_ms(void *self, const struct refusal *r, const struct sequence *refused)
+{
+    struct history *h = self;
+    struct later_search search;
+
+    do {
+        search = (struct later_search){.refusal = r, .refused = refused};
+        store_failures_visit_order(&h->failures, r->id, search_later, &search);
+    } while (history_recovers(h));
+    return search.outdated_ms;
+}
+
 /* ---- the records of a compacted topic ---- */
 
 struct key_search {
@@ -340,6 +437,7 @@ void history_letters_fill(struct redrive_journal *journal)
     journal->read_copy = read_copy;
     journal->is_order_closed = is_order_closed;
     journal->is_confirmed = is_confirmed;
+    journal->find_outdated_ms = find_outdated_ms;
     journal->match = match;
     journal->visit_keyed = visit_keyed;
 }

@@ -62,11 +62,17 @@ void redrive_add_source(struct redrive *r, const char *topic, const char *source
 /* ---- counting ---- */
 
 /* A record that waits will make the refusal outdated, and that is no failure for a script. Older
- * dead letters cannot be dismissed, so they would fail each run until Kafka deletes them. */
+ * dead letters cannot be dismissed, so they would fail each run until Kafka deletes them. But who
+ * names one must learn that it cannot be sent. */
 static bool is_excused(const struct redrive_policy *policy, const struct refusal *refusal)
 {
+    bool is_named = selection_uses(&policy->selection, SELECT_ORDER) ||
+                    selection_uses(&policy->selection, SELECT_PLACE);
+
     if (!policy->consent)
         return refusal->objection == OBJECTION_WAITS;
+    if (is_named)
+        return refusal->objection == OBJECTION_OLDER;
     return refusal->is_older && policy->consent->answers[DOUBT_OLDER] == ANSWER_HOLD;
 }
 
@@ -175,7 +181,7 @@ static int prepare(struct redrive *r, int *sleep_ms, struct err *e)
     }
     if (r->policy.from_journal && redrive_copies_plan(r, e) < 0)
         return -1;
-    redrive_doubts_drop_replaced(r);
+    redrive_doubts_drop_overtaken(r);
     redrive_plan_sort(&r->plan);
     if (r->plan.count > 0 && r->ports.read_facts &&
         r->ports.read_facts(r->ports.self, &r->facts, e) < 0)

@@ -103,13 +103,24 @@ enum redrive_fate redrive_check_unknown(const struct redrive_policy *policy, boo
     return policy->skips_outdated ? REDRIVE_UNJUDGED : REDRIVE_SEND;
 }
 
+enum redrive_fate redrive_check_older(const struct redrive *r, struct redrive_entry *entry)
+{
+    const struct redrive_journal *journal = &r->policy.letter.journal;
+    struct refusal *refusal = &entry->refusal;
+
+    if (!refusal->is_older || !r->policy.skips_outdated || !journal->find_outdated_ms)
+        return REDRIVE_SEND;
+    refusal->outdated_ms = journal->find_outdated_ms(journal->self, refusal, &entry->sequence);
+    return refusal->outdated_ms ? REDRIVE_OUTDATED : REDRIVE_SEND;
+}
+
 static enum redrive_fate judge_unsent(const struct redrive *r, const struct redrive_letter *letter)
 {
     if (letter->fate != REDRIVE_SEND && !(letter->knows_original && is_about_bytes(letter->fate)))
         return letter->fate;
     if (!r->policy.skips_outdated)
         return REDRIVE_SEND;
-    if (letter->replaced_by) /* redrive_doubts_drop_replaced decides, when all is read */
+    if (letter->replaced_by) /* redrive_doubts_drop_overtaken decides, when all is read */
         return REDRIVE_SEND;
     if (!letter->history.read_ms)
         return redrive_check_unknown(&r->policy, letter->history.is_older);
@@ -254,6 +265,8 @@ int redrive_check_again(struct redrive *r, struct redrive_entry *entry, struct r
         *out = (struct redrive_verdict){REDRIVE_HELD_BACK, .objection = OBJECTION_NEW_DOUBT};
     entry->refusal.objection = out->objection;
     entry->refusal.outdated_ms = redrive_earlier_outdated_ms(r, &letter.history);
+    if (out->fate == REDRIVE_SEND)
+        out->fate = redrive_check_older(r, entry);
     if (out->fate == REDRIVE_SEND)
         entry->version = r->version;
     return 0;

@@ -44,18 +44,24 @@ void redrive_doubts_see_letter(struct redrive *r, const struct redrive_letter *l
  * That may yet come, and so the twin stays open in the progress. */
 static enum redrive_fate fate_of_replaced(const struct redrive *r, const struct redrive_entry *twin)
 {
+    bool is_wanted = twin->is_reset || selection_uses(&r->policy.selection, SELECT_PLACE);
+
+    if (is_wanted && r->policy.asks && twin->refusal.is_older)
+        return REDRIVE_SEND; /* the answer decides */
     if (!hash_table_find(&r->failed_sends, twin->replaced_by, strlen(twin->replaced_by)))
         return REDRIVE_RESENT;
     return redrive_check_unknown(&r->policy, twin->refusal.is_older);
 }
 
-void redrive_doubts_drop_replaced(struct redrive *r)
+void redrive_doubts_drop_overtaken(struct redrive *r)
 {
     size_t kept = 0;
 
     ARRAY_EACH (entry, &r->plan) {
         enum redrive_fate fate = (*entry)->replaced_by ? fate_of_replaced(r, *entry) : REDRIVE_SEND;
 
+        if (fate == REDRIVE_SEND)
+            fate = redrive_check_older(r, *entry);
         if (fate == REDRIVE_SEND)
             r->plan.items[kept++] = *entry;
         else
@@ -83,6 +89,30 @@ static bool are_twins(const struct redrive_entry *a, const struct redrive_entry 
     return a->own_topic == b->own_topic && a->refusal.part == b->refusal.part &&
            (a->refusal.status == b->refusal.status ||
             status_is_same(a->refusal.status, b->refusal.status));
+}
+
+static void mark_twin(const struct redrive_record *record, enum refusal_twin twin)
+{
+    for (struct redrive_entry *each = record->entries; each; each = each->same_record)
+        each->refusal.twins |= twin;
+}
+
+/* Only the plan has the twins that are older than the journal. A dead letter without a status may
+ * merely be unreadable here, and so be any event. */
+static void find_older_twin(const struct redrive_entry *entry)
+{
+    if (!*entry->refusal.status)
+        return;
+    for (const struct redrive_entry *before = entry->after; before; before = before->after) {
+        if (before->record == entry->record || before->refusal.service != entry->refusal.service ||
+            !are_twins(before, entry))
+            continue;
+        if (before->refusal.is_older || entry->refusal.is_older) {
+            mark_twin(before->record, TWIN_IS_NEWER);
+            mark_twin(entry->record, TWIN_IS_OLDER);
+        }
+        return;
+    }
 }
 
 static bool share_a_reader(const struct redrive_entry *a, const struct redrive_entry *b)
@@ -147,6 +177,7 @@ void redrive_doubts_apply(struct redrive *r)
     ARRAY_EACH (entry, &r->plan) {
         const char *id = (*entry)->refusal.id;
 
+        find_older_twin(*entry);
         if (id && hash_table_find(&r->facts.waiting_orders, id, strlen(id)))
             redrive_doubts_object(*entry, OBJECTION_WAITS);
     }

@@ -504,6 +504,17 @@ static bool is_guessed(const struct redrive_letter *r)
     return r->history.refusal && r->history.refusal->lacks_original;
 }
 
+static void read_step(const struct redrive_letter_policy *policy, const struct redrive_letter *r,
+                      struct arena *arena, struct refusal *out)
+{
+    const struct order_format format = redrive_format_of(policy, r->topic);
+    struct order_facts facts;
+
+    format.read(&format, &r->original, arena, &facts, NULL);
+    out->status = facts.id && facts.status ? facts.status : "";
+    out->part = facts.part;
+}
+
 struct refusal redrive_letter_refusal(const struct redrive_letter_policy *policy,
                                       const struct redrive_letter *r, struct arena *arena)
 {
@@ -518,6 +529,8 @@ struct refusal redrive_letter_refusal(const struct redrive_letter_policy *policy
                                    .total = NAN,
                                    .is_older = r->history.is_older,
                                    .cause = t->cause};
+    if (refusal.is_older)
+        read_step(policy, r, arena, &refusal);
     refusal.wording = t->summary; /* it is only shown */
     refusal.reason = t->reason;
     refusal.journal = r->history.journal;

@@ -58,14 +58,6 @@ int survey_readers(const struct survey *s, const struct trace_names *topics,
 
 /* ---- does the journal lack records? ---- */
 
-static bool is_own_send(const struct message *m, const struct actions *actions)
-{
-    char place[DISMISSAL_PLACE_SIZE];
-
-    dismissal_place(place, m->topic, m->partition, m->offset);
-    return actions_sent_to(actions, place) != NULL;
-}
-
 struct unread {
     struct cluster_range *items; /* `low` is the next offset to read */
     size_t count, capacity;
@@ -157,7 +149,7 @@ int survey_read_news(const struct survey *s, const struct news_query *q, struct 
 
         if (!range)
             continue;
-        if (got == CLUSTER_READ_RECORD && !is_own_send(&m, q->actions) && !q->take(q->ctx, &m))
+        if (got == CLUSTER_READ_RECORD && !q->take(q->ctx, &m))
             break;
         advance(c, &unread, range, got, m.offset);
     }

@@ -31,8 +31,9 @@ class Asking(ShopTest):
         return sorted(json.loads(record["payload"])["n"] for record in self.shop.arrived())
 
     @contextlib.contextmanager
-    def at_question(self):
-        with subprocess.Popen(["producer", "-c", self.shop.settings_file, "--redrive", "--ask"], cwd=self.shop.folder, text=True,
+    def at_question(self, *options: str):
+        with subprocess.Popen(["producer", "-c", self.shop.settings_file, "--redrive", "--ask", *options],
+                              cwd=self.shop.folder, text=True,
                               env=self.shop.environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT) as redrive:
             self.assertIn("warning", redrive.stdout.readline())
@@ -185,12 +186,44 @@ class Asking(ShopTest):
         self.shop.event("A", "cancelled", hours_ago(2))
         self.shop.send()
         self.assertRegex(self.preview("--skip-outdated", "--order", "A"), "(?s)the tracker is stopped.*0 would be sent")
+        self.assertIn("cannot be sent 0", self.redrive("--skip-outdated", "--order", "A").stdout)
         self.assertIn("waits in Kafka", self.redrive("--skip-outdated", "--quiet", "--max", "1").stderr)
         self.assert_orders_arrived(["B"])
         self.redrive("--skip-outdated", "--ask", text="send\n", status=1)  # the question is about the stopped tracker
         self.assert_orders_arrived(["C"])
         self.shop.process(refused="false")
         self.assertIn("1 outdated event left out", self.redrive("--skip-outdated").stdout)
+
+    def with_refused(self, *events: str) -> None:
+        self.open_tracked_shop()
+        for n, event in enumerate(events):
+            self.shop.event(*event.split(), hours_ago(2) + n, n=n)
+        self.shop.process()
+
+    def test_a_waiting_send_holds_back_only_earlier_events(self) -> None:
+        self.with_refused("A paid", "A cancelled", "B new", "B paid")
+        for status in "cancelled", "new":
+            self.redrive("--status", status)
+        self.redrive("--skip-outdated")
+        self.assertEqual(self.numbers(), [1, 2, 3])
+
+    def test_a_waiting_record_without_an_id_holds_back_all_orders_of_its_key(self) -> None:
+        self.open_tracked_shop()
+        for order, key in zip("ABC", ["anna", "anna", "7"]):
+            self.shop.records[self.shop.event(order, "paid", hours_ago(1))]["key"] = key
+        self.shop.process()
+        self.shop.records[self.shop.event("B", "cancelled", hours_ago(0))].update(key="anna", payload="unreadable")
+        self.shop.event("7", "paid", hours_ago(0))
+        self.shop.send()
+        self.redrive("--skip-outdated")
+        self.assert_orders_arrived(["C"])
+
+    def test_a_reading_that_fails_only_after_the_questions_warns(self) -> None:
+        self.with_refused("A paid", "A paid")
+        with self.at_question("--skip-outdated") as redrive:
+            self.shop.admin("delete", self.shop.name)
+            self.shop.create(self.shop.name)
+            self.assertIn("cannot tell whether newer records", redrive.communicate("hold\n", WAIT_SECONDS)[0])
 
     def delete_history(self):
         self.shop.run("sh", "-c", "rm -rf store tracker.events")
@@ -214,6 +247,47 @@ class Asking(ShopTest):
         self.assertEqual(self.redrive("--quiet").stderr, "")
         self.assertEqual(self.numbers(), [1, 2])
 
+    def test_an_older_letter_is_outdated_by_a_later_event_that_the_journal_has(self) -> None:
+        self.with_refused("A paid", "B paid", "C new", "C paid")
+        self.delete_history()
+        self.shop.event("A", "cancelled", hours_ago(3))
+        self.shop.event("B", "paid", hours_ago(1))
+        self.shop.process(refused="false")
+        for n in 2, 3:
+            self.redrive("--ask", "--skip-outdated", "--max", "1", text="send\n")
+            self.assertEqual(self.numbers(), [n])
+            self.shop.process(refused="false")
+
+    def test_an_older_letter_of_a_trace_is_outdated_too(self) -> None:
+        self.open_shop("billing")
+        for n, (order, status) in enumerate([("A", "paid"), ("B", "new"), ("B", "paid")]):
+            self.refused(order, status, n)
+        self.shop.trace()
+        self.shop.run("sh", "-c", "rm -rf store; : >trace.events")
+        self.shop.event("A", "paid", hours_ago(0))
+        for n in 1, 2:
+            self.shop.trace()
+            self.redrive("--ask", "--skip-outdated", "--max", "1", text="send\n")
+            self.assertEqual(self.numbers(), [n])
+
+    def test_older_twins_get_the_question_about_twins(self) -> None:
+        self.with_refused("A new", "A paid", "A paid", "B paid")
+        self.delete_history()
+        self.shop.event("B", "paid", hours_ago(1), n=4)
+        self.shop.process()
+        self.redrive("--ask", text="newest\nsend\n")
+        self.assertEqual(self.numbers(), [0, 2, 4])
+
+    def test_an_older_letter_that_cannot_be_sent_fails_only_a_run_that_names_it(self) -> None:
+        self.with_refused("A paid")
+        self.redrive("--to", self.shop.create(self.shop.name + "-trial").name)
+        kafka_admin.commit(self.shop.broker, f"{self.services[0]}-redrive", f"{self.services[0]}-dlt", 0, 0)
+        self.delete_history()
+        self.shop.event("B", "paid", hours_ago(1))
+        self.shop.process(refused="false")
+        self.redrive("--ask")
+        self.redrive("--ask", "--order", "A", status=1)
+
     def test_a_twin_is_settled_by_the_success_of_the_newest_also_when_its_lines_are_gone(self):
         self.open_tracked_shop()
         for n, order in enumerate("AABB"):
@@ -228,6 +302,9 @@ class Asking(ShopTest):
         self.shop.process(refused="false")
         self.assertEqual(self.redrive("--quiet").stderr, "")
         self.assertEqual(self.numbers(), [2, 3])
+        twin, = (a for a in map(json.loads, self.actions.read_text().splitlines()) if a["record"] == f"{self.shop.name}/0 @0")
+        self.redrive("--ask", "--refusal", twin["dead_letter"], text="send\n")
+        self.assertEqual(self.numbers(), [0])
 
     def test_a_trace_doubts_the_dead_letters_of_a_tracker_unless_it_has_that_journal_too(self):
         self.open_tracked_shop()

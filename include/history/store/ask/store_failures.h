@@ -66,6 +66,10 @@ enum place_evidence store_failures_place_of(struct store_failures *f, const stru
 
 bool store_failures_is_order_closed(struct store_failures *f, const char *id);
 
+/* Visits the story of each shop that has an order with this id. */
+void store_failures_visit_order(struct store_failures *f, const char *id,
+                                void (*visit)(void *ctx, const struct story *story), void *ctx);
+
 /* True if the order has a line about this place that is accepted. NULL accepts any. */
 bool store_failures_has_record(struct store_failures *f, const char *id, struct record_place place,
                                bool (*accepts)(void *ctx, const struct fact *line), void *ctx);

@@ -324,6 +324,19 @@ bool store_failures_is_order_closed(struct store_failures *f, const char *id)
     return is_closed;
 }
 
+void store_failures_visit_order(struct store_failures *f, const char *id,
+                                void (*visit)(void *ctx, const struct story *story), void *ctx)
+{
+    int64_t order;
+
+    if (!begin(f))
+        return;
+    order = number_of(f->store, id);
+    for (int shop = 0, shops = 1; order && shop < shops; shop++)
+        visit(ctx, story_of(f, order + shop, &shops));
+    db_end(&f->store->db);
+}
+
 static bool has_fact_at(const struct story *story, struct record_place place,
                         bool (*accepts)(void *ctx, const struct fact *line), void *ctx)
 {

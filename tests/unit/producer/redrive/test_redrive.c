@@ -1946,6 +1946,20 @@ TEST(an_outdated_refusal_is_added_only_if_its_service_has_refused_the_end_too)
     assert_string_equal(sent_id(f, 0), "0/1");
 }
 
+TEST(the_answer_hold_counts_even_if_the_doubt_is_not_seen_again)
+{
+    struct fixture *f = *state;
+    struct consent consent = {0};
+
+    consent_cover(&consent, &(struct doubt_facts){.is_stale = true},
+                  add_step(f, &process, "A", "paid"));
+    add_step(f, &process, "B", "paid");
+    f->policy.consent = &consent;
+    assert_int_equal(run(f), 1);
+    assert_string_equal(sent_id(f, 0), "0/1");
+    consent_release(&consent);
+}
+
 /* ---- the answer `newest` ---- */
 
 /* Each letter of `steps` is an event of the order. */

@@ -32,9 +32,8 @@ TEST(a_reading_that_is_denied_or_slow_says_so_and_passes_on_what_it_has_seen)
         const struct survey s = {fake_cluster_port(kafka), .timeout_ms = 1000, .clock = &clock};
         struct trace_names topics = {0};
         struct checkpoint journaled = {0};
-        const struct actions none = {0};
         int records = 0;
-        const struct news_query q = {&topics, &journaled, &none, count_record, &records};
+        const struct news_query q = {&topics, &journaled, count_record, &records};
         struct err e = {0};
 
         topic->is_denied = cases[i].is_denied;
