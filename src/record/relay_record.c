@@ -125,6 +125,8 @@ static bool read_status(struct member_status *status, const struct cJSON *docume
                                      .hold = holds.present};
     utf8_copy(status->tracker, sizeof(status->tracker), tracker);
     utf8_copy(status->member, sizeof(status->member), member);
+    if (!json_doc_get(document, "worked"))
+        status->worked_ms = -1;
     status->hits.too_late_ms = log_member_time(document, "too_late_for");
     status->gives_up_orders = cJSON_IsTrue(json_doc_get(document, "gives_up_orders"));
     return true;

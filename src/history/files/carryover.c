@@ -4,7 +4,8 @@
  *
  * An outage of the handler ends only by evidence: the handler has worked since the outage was last
  * reported, or no failing order is left. A new run may never see the outage by itself, because it
- * takes new orders to tell an outage from bad orders.
+ * takes new orders to tell an outage from bad orders. A few orders that now get another error than
+ * the outage's are taken for bad ones.
  *
  * A new run does see any other trouble again. So that is remembered only for the time this takes.
  *
@@ -12,6 +13,7 @@
 
 #include "history/files/carryover.h"
 
+#include <string.h>
 #include <sys/param.h>
 
 #include "history/files/tracker_log.h"
@@ -40,21 +42,38 @@ static struct hold_evidence find_evidence(const struct tracker_log *log,
 
     if (!hold_evidence_read(&e, line->metadata))
         return evidence_of_old_log(log);
-    e.worked_ms = MAX(e.worked_ms, log->relay.worked_ms);
     if (lacks_partitions && line->timestamp_ms - log->revoked_ms >= JOIN_MS)
         e.unfinished = 0;
     return e;
 }
 
-/* A few orders that failed while the handler still worked are no part of the outage. Otherwise one
- * of them would keep a repaired pod unready for as long as no new order comes. */
-static bool has_only_poison(const struct carryover *c, int64_t unfinished)
+/* After its own start, and after a change of the members, a watcher learns of old successes, and
+ * lacks the reasons of some trackers. */
+static bool is_watcher_catching_up(const struct carryover *c, const struct tracker_log *log,
+                                   int64_t at_ms)
 {
-    const struct deferred_metrics *m = &c->deferred;
+    return log->has_watch_report && at_ms - MAX(c->start_ms, log->relay.changed_ms) < JOIN_MS;
+}
 
-    if (unfinished != m->records || m->orders >= DEFERRED_MANY_ORDERS)
+/* The text of an HTTP error may differ from one request to the next. */
+static bool has_other_error(const struct hold *now, const struct hold *outage)
+{
+    if (now->reason != HOLD_RETRY || !*now->error)
         return false;
-    return m->since_ms < MIN(c->worked_ms, c->outage.since_ms);
+    if (now->status != 0 || outage->status != 0)
+        return now->status != outage->status;
+    return strcmp(now->error, outage->error) != 0;
+}
+
+/* Such orders never succeed, so they would keep a repaired pod unready until a new order comes. */
+static bool has_only_poison(const struct carryover *c, const struct tracker_log *log,
+                            int64_t unfinished)
+{
+    if (unfinished != c->deferred.records || c->deferred.orders >= DEFERRED_MANY_ORDERS)
+        return false;
+    if (is_watcher_catching_up(c, log, c->report_ms))
+        return false;
+    return has_other_error(&log->holds.present, &c->outage);
 }
 
 static bool has_ended(const struct carryover *c, int64_t reported_ms, int64_t unfinished)
@@ -84,7 +103,7 @@ static void follow_outage(struct carryover *c, const struct tracker_log *log, in
 {
     const struct hold *now = &log->holds.present;
 
-    if (has_ended(c, c->outage_ms, unfinished) || has_only_poison(c, unfinished))
+    if (has_ended(c, c->outage_ms, unfinished) || has_only_poison(c, log, unfinished))
         c->outage = (struct hold){0};
     /* Records that fit no settings are not the handler's fault, and a restart is their repair. */
     if (!hold_is_outage(now->reason) || now->records == 0 || log->is_unfit)
@@ -158,12 +177,23 @@ static void follow_group(struct carryover *c, const struct tracker_log *log, int
 
 /* ---- lines ---- */
 
-/* A stop also defers orders that have only waited, and those have no error. */
+/* A few retrying orders are no alarm. A stop also defers orders that have only waited, and those
+ * have no error. */
+static bool has_failing_orders(const struct tracker_log *log)
+{
+    const struct deferred_metrics *m = &log->deferred;
+
+    if (m->orders >= DEFERRED_MANY_ORDERS && (*m->error || m->lasting > 0))
+        return true;
+    if (m->orders > 0 && hold_is_outage(log->holds.present.reason))
+        return true;
+    return retry_report_holds_up(&log->retry_report, log->metrics_ms);
+}
+
 static void note_orders(struct carryover *c, const struct tracker_log *log)
 {
     c->deferred = log->deferred;
-    c->had_failing = *log->deferred.error || log->deferred.lasting > 0 ||
-                     retry_report_holds_up(&log->retry_report, log->metrics_ms);
+    c->had_failing = has_failing_orders(log);
     c->is_starting = false;
 }
 
@@ -173,7 +203,9 @@ static void take_report(struct carryover *c, const struct tracker_log *log,
     struct hold_evidence e = find_evidence(log, line);
 
     c->report_ms = line->timestamp_ms;
-    c->worked_ms = MAX(c->worked_ms, e.worked_ms);
+    c->worked_ms = MAX(c->worked_ms, log->relay.worked_ms);
+    if (!c->outage.reason || !is_watcher_catching_up(c, log, e.worked_ms))
+        c->worked_ms = MAX(c->worked_ms, e.worked_ms);
     if (line->event == EVENT_TRACKER_METRICS && e.unfinished >= 0)
         note_orders(c, log);
     follow_outage(c, log, e.unfinished);
@@ -205,6 +237,8 @@ void carryover_take(struct carryover *c, const struct tracker_log *log, const st
         take_report(c, log, line);
     if (line->event == EVENT_GROUP_CHECKED && log->has_watch_report) {
         c->report_ms = line->timestamp_ms;
+        if (c->group.is_blind && !log->watch.is_blind) /* it has looked, and could see */
+            c->group = (struct watch_report){0};
         follow_group(c, log, -1);
     }
 }

@@ -237,6 +237,8 @@ struct hold roll_call_worst_hold(const struct roll_call *r, int64_t now_ms)
 /* A success at the very beginning counts only if no order has failed there since. */
 static bool works_during(const struct member_status *s, const struct hold *outage)
 {
+    if (s->worked_ms < 0) /* it may be working, so the outage is not called a total one */
+        return !hold_is_outage(s->hold.reason);
     if (s->hold.reason == HOLD_NONE)
         return s->worked_ms > outage->since_ms - ONSET_MS;
     return !hold_is_outage(s->hold.reason) && s->worked_ms > outage->since_ms + ONSET_MS;

@@ -270,6 +270,8 @@ static void renew_report(struct watcher *w, const struct sighting *s, bool is_fi
 
     explain_unknown_refusals(w, r.refusals_unknown, sizeof(r.refusals_unknown));
     judge(w, s, &r);
+    if (r.state == GROUP_KEEPS_UP) /* no alarm yet, but that of the run before goes on */
+        r.is_blind = w->failing_ms != 0;
     count_late(w, s->at_ms, &r);
     has_new_trouble = r.state != w->report.state || strcmp(r.why, w->report.why) != 0;
     has_new_doubt = strcmp(r.refusals_unknown, w->report.refusals_unknown) != 0;

@@ -58,6 +58,8 @@ static struct shop {
     enum trouble trouble;
     int per_second; /* orders in each partition */
     int64_t poison; /* the offset that always fails; -1: none */
+    const char *watch_error;
+    bool are_refusals_at_watcher;
     int joins;
     struct fake_action_topic topic;
     struct fake_watch *watch;
@@ -93,8 +95,9 @@ static struct fake_answer decide(void *pod, const struct attempt *a)
     };
     const struct message *m = a->message;
     struct fake_answer answer = answers[shop.trouble];
+    bool is_poison = m->offset == shop.poison && answer.kind != ATTEMPT_UNAVAILABLE;
 
-    if (m->offset == shop.poison || (shop.trouble == PROVIDER_DOWN && m->offset % 4 == 0))
+    if (is_poison || (shop.trouble == PROVIDER_DOWN && m->offset % 4 == 0))
         answer = answers[DATABASE_DOWN];
     if (shop.trouble == QUOTA && is_over_quota(pod))
         answer = (struct fake_answer){ATTEMPT_RETRY, .hint = HINT_BUSY, .is_over_quota = true,
@@ -180,7 +183,8 @@ static void run_flow(struct pod *p)
 
     if (p == watcher) { /* the witness of a world wants dead letters of its own */
         fake_watch_look(shop.watch, shop.topic.members.count > 0,
-                        shop.trouble == KAFKA_DOWN ? "the commits cannot be read" : "");
+                        shop.trouble == KAFKA_DOWN ? "the commits cannot be read"
+                                                   : shop.watch_error);
         while (consume_turn(&w->c, &(struct err){0}) == 0 && w->c.phase != CONSUME_DONE)
             ;
         fake_clock_advance(&w->clock, STEP_MS);
@@ -236,8 +240,12 @@ static const char *headline(const struct pod *p)
 
 static void judge(struct pod *p)
 {
+    static const struct inbox of_member = {.is_at_watcher = true};
+
     feed_journal(p->summary, &p->world->journal, &p->followed, now_ms());
     figures_take(&p->figures, p->summary, &usual_settings, now_ms());
+    if (shop.are_refusals_at_watcher && p != watcher)
+        p->figures.inbox = &of_member;
     health_take(&p->figures);
     p->best = MIN(p->best, p->figures.health.level);
     if (p->is_flowing || p->opened_ms)
@@ -338,8 +346,11 @@ static void make_pod(struct pod *p)
 static int open_shop(void **state)
 {
     (void)state;
-    shop = (struct shop){
-        .folder = "/tmp/rollout-XXXXXX", .per_second = 1, .poison = -1, .announcer.hold_ms = 30000};
+    shop = (struct shop){.folder = "/tmp/rollout-XXXXXX",
+                         .per_second = 1,
+                         .poison = -1,
+                         .watch_error = "",
+                         .announcer.hold_ms = 30000};
     assert_non_null(mkdtemp(shop.folder));
     for (int i = 0; i < PODS; i++)
         make_pod(&pods[i]);
@@ -492,15 +503,81 @@ TEST(an_outage_lasts_while_one_of_its_orders_is_left)
     assert_int_equal(pods->figures.liveness.hold.reason, HOLD_NONE);
 }
 
-TEST(an_order_that_failed_before_the_outage_does_not_keep_it_up)
+TEST(an_older_poison_order_does_not_change_that)
 {
     shop.poison = 25;
     live(10);
     suffer_and_restart_at_night();
-    for (int offset = 35; offset < 75; offset++)
+    for (int offset = 35; offset < 72; offset++)
         world_give_up(pods->world, 0, offset);
     live(15);
-    assert_int_equal(pods->figures.liveness.hold.reason, HOLD_RETRY);
+    assert_says(pods, LEVEL_CRIT, "4 records wait");
+}
+
+TEST(successes_that_a_watcher_sees_late_end_no_outage)
+{
+    stop(watcher, 1);
+    live(10);
+    suffer(DATABASE_DOWN, 40);
+    shop.per_second = 0;
+    shop.watch_error = "the commits cannot be read";
+    start(watcher);
+    live(8);
+    assert_says(watcher, LEVEL_CRIT, "500");
+    forget_levels();
+    restart(pods, TRACKERS);
+    live(2);
+    shop.watch_error = "";
+    live(60);
+    assert_int_equal(watcher->best, LEVEL_CRIT);
+}
+
+/* Each partition gets a poison order, and then so many good ones. */
+static void end_evening_with_poison(int good_orders)
+{
+    shop.poison = 25;
+    live(1 + good_orders);
+    shop.per_second = 0;
+    live(20);
+}
+
+static void suffer_until_critical(enum trouble trouble)
+{
+    for (int i = 0; i < 300 && pods->figures.health.level != LEVEL_CRIT; i++)
+        suffer(trouble, 1);
+    assert_says(pods, LEVEL_CRIT, "");
+}
+
+TEST(a_poison_order_does_not_excuse_the_few_orders_of_an_outage)
+{
+    end_evening_with_poison(5);
+    for (int i = 0; i < 3; i++)
+        place(0);
+    suffer(DATABASE_DOWN, 20);
+    suffer(REFUSED_CONNECTION, 200);
+    forget_levels();
+    restart(pods, PODS);
+    live(90);
+    assert_int_equal(pods->best, LEVEL_CRIT);
+    assert_int_equal(watcher->best, LEVEL_CRIT);
+}
+
+TEST(an_outage_that_only_a_poison_order_has_met_ends_when_that_gets_its_own_error_again)
+{
+    static const struct {
+        int good_orders, restarts;
+    } rows[] = {{0, 0}, {0, PODS}, {5, 0}, {5, PODS}};
+
+    for (size_t k = 0; k < sizeof(rows) / sizeof(*rows); k++) {
+        end_evening_with_poison(rows[k].good_orders);
+        suffer_until_critical(REFUSED_CONNECTION);
+        restart(pods, rows[k].restarts);
+        suffer(NONE, 90);
+        for (int i = 0; i < PODS; i++)
+            assert_says(&pods[i], LEVEL_OK, "");
+        close_shop(NULL);
+        open_shop(NULL);
+    }
 }
 
 TEST(a_tracker_whose_partitions_have_moved_has_no_outage_but_its_group_has)
@@ -540,6 +617,18 @@ TEST(a_healthy_restart_is_ok_even_with_a_poison_order)
         assert_int_equal(pods[i].worst, LEVEL_OK);
 }
 
+TEST(so_is_a_start_long_after_a_stop_with_one)
+{
+    end_evening_with_poison(5);
+    stop(pods, PODS);
+    live(310);
+    shop.poison = -1;
+    forget_levels();
+    start(pods);
+    live(30);
+    assert_int_equal(pods->worst, LEVEL_OK);
+}
+
 TEST(a_pause_a_rollback_and_a_resume_leave_all_pods_ready_without_traffic)
 {
     static const enum trouble troubles[] = {DEPLOYMENT, REFUSED_CONNECTION, EXPIRED_SECRET, HANGS};
@@ -563,6 +652,27 @@ TEST(a_pause_a_rollback_and_a_resume_leave_all_pods_ready_without_traffic)
     }
 }
 
+/* The watcher keeps its alarm until the refusals are closed. */
+TEST(after_a_bad_release_they_leave_the_trackers_ready)
+{
+    shop.are_refusals_at_watcher = true;
+    suffer(BAD_RELEASE, 120);
+    assert_says(pods, LEVEL_CRIT, "");
+    shop.per_second = 0;
+    suffer(MAINTENANCE, 65);
+    forget_levels();
+    for (int i = 0; i < PODS; i++) {
+        restart(&pods[i], 1);
+        live(40);
+    }
+    suffer(NONE, 90);
+    for (int i = 0; i < TRACKERS; i++) {
+        assert_says(&pods[i], LEVEL_OK, "");
+        assert_int_equal(pods[i].worst, LEVEL_WARN);
+    }
+    assert_says(watcher, LEVEL_CRIT, "");
+}
+
 TEST(a_long_pause_stays_a_warning_when_the_watcher_restarts)
 {
     suffer(MAINTENANCE, 320);
@@ -574,14 +684,24 @@ TEST(a_long_pause_stays_a_warning_when_the_watcher_restarts)
 
 TEST(a_member_leaves_the_refusals_from_before_a_pause_to_its_watcher)
 {
-    static const struct inbox of_member = {.is_at_watcher = true};
-
     suffer(BAD_RELEASE, 30);
     suffer(MAINTENANCE, 70);
     assert_says(pods, LEVEL_CRIT, "of the last 55 records");
-    pods->figures.inbox = &of_member;
-    health_take(&pods->figures);
+    shop.are_refusals_at_watcher = true;
+    judge(pods);
     assert_says(pods, LEVEL_WARN, "paused");
+}
+
+TEST(a_quiet_member_leaves_its_present_refusals_to_its_watcher_too)
+{
+    shop.are_refusals_at_watcher = true;
+    shop.per_second = 0;
+    for (int i = 0; i < 20; i++) {
+        suffer(BAD_RELEASE, 20);
+        place(0);
+    }
+    assert_says(pods, LEVEL_OK, "");
+    assert_says(watcher, LEVEL_CRIT, "");
 }
 
 /* ---- what a watcher knows ---- */
@@ -621,6 +741,23 @@ TEST(a_watcher_that_cannot_see_says_so_unless_kafka_is_unavailable)
     log_plain(&watcher->world->log_port, EVENT_KAFKA_AVAILABLE, NULL);
     judge(watcher);
     assert_says(watcher, LEVEL_CRIT, "The watcher cannot see");
+}
+
+TEST(a_restarted_watcher_is_blind_until_it_has_seen_the_group)
+{
+    end_evening_with_poison(5);
+    shop.watch_error = "the dead letters cannot be read";
+    live(15);
+    assert_says(watcher, LEVEL_OK, "");
+    live(15);
+    forget_levels();
+    restart(watcher, 1);
+    live(40);
+    assert_int_equal(watcher->best, LEVEL_CRIT);
+    restart(watcher, 1);
+    shop.watch_error = "";
+    live(15);
+    assert_says(watcher, LEVEL_OK, "");
 }
 
 TEST(only_trackers_that_have_tried_are_counted)

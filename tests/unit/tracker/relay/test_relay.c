@@ -249,10 +249,10 @@ TEST(the_watcher_keeps_all_kinds_and_a_member_four_with_only_the_note_of_a_pause
         act(one, (enum action_kind)kind);
     restart_all();
     restart_all();
-    assert_int_equal(fake_action_topic_count(&topic, "private"), 12);
-    assert_int_equal(count(one, "\n"), 12);
-    assert_int_equal(count(watcher, "\"received\":true}\n"), 12);
-    assert_int_equal(count(watcher, "private"), 12);
+    assert_int_equal(fake_action_topic_count(&topic, "private"), ACTION_RESUMED + 1);
+    assert_int_equal(count(one, "\n"), ACTION_RESUMED + 1);
+    assert_int_equal(count(watcher, "\"received\":true}\n"), ACTION_RESUMED + 1);
+    assert_int_equal(count(watcher, "private"), ACTION_RESUMED + 1);
     assert_int_equal(count(two, "\n"), 4);
     assert_int_equal(count(two, "private"), 1);
 }
@@ -522,6 +522,18 @@ TEST(a_tracker_that_leaves_without_a_last_status_is_named_until_another_one_come
     array_remove(&topic.members, topic.members.items);
     run(MINUTE_MS);
     assert_int_equal(report->vanished_ms, 0);
+}
+
+TEST(a_tracker_of_a_version_that_reports_no_success_is_not_taken_for_an_idle_one)
+{
+    *array_add(&topic.members) = (struct group_member){"m3", "an old version"};
+    fake_action_topic_add(&topic, KEY,
+                          "{\"event_type\":\"member.status\",\"tracker\":\"c\",\"member\":\"m3\"}");
+    two->flow.hold =
+        (struct hold){.reason = HOLD_UNREACHABLE, .since_ms = clock_wall_ms(topic.clock)};
+    run(MINUTE_MS);
+    assert_int_equal(watcher->relay.report.outage.members, 3);
+    assert_int_equal(watcher->relay.report.outage.tried, 2);
 }
 
 TEST(the_watcher_has_the_worst_reason_for_as_long_as_its_tracker_has_it)
