@@ -32,7 +32,7 @@ struct member_status {
     int64_t obeys_to;            /* it obeys all actions before this offset of the topic */
     struct directive_hits hits;  /* since its last status */
     struct hold hold;
-    int64_t worked_ms; /* as in struct hold_evidence */
+    int64_t worked_ms; /* as in struct hold_evidence; -1: version 0.12.0 does not say */
     bool is_paused;
     bool gives_up_orders; /* see record/order_rule.h */
 };

@@ -17,7 +17,7 @@ struct watch_report {
     enum group_state state;
     int64_t since_ms;          /* wall clock; 0 while the group keeps up, */
     char why[WATCH_TEXT_SIZE]; /* and then this is "" */
-    bool is_blind;             /* it counts as stuck only because the watcher cannot see it */
+    bool is_blind;             /* the watcher cannot see it; if that lasts, it counts as stuck */
     int64_t deserted_ms;       /* since when a group of trackers has had no members; or 0 */
     /* Why some refusals cannot be known, and why some orders have no line yet although that is no
      * alarm. Both are "" if there is nothing to say. */
