@@ -984,7 +984,8 @@ class Acting(PageTest):
         self.tab.fill("[name=note]", "refunded")
         self.tab.click("dialog label", "Also give up")
         self.tab.click("dialog .main", "Close, and give up 2 events")
-        self.assertEqual({line["note"] for line in obey("2 events given up")}, {"refunded"})
+        self.assertEqual({(line["event_type"], line["note"]) for line in obey("2 events given up")},
+                         {("retry.order_given_up", None), ("retry.given_up", "refunded"), ("order.closed", "refunded")})
 
         self.tab.click("#tabs a", "Overview")
         self.tab.click("header button", "Pause the tracker")
