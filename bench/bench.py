@@ -27,7 +27,7 @@ settings of librdkafka; each record has a key and seven headers, about 280 bytes
 Environment: RDKAFKA_PERFORMANCE=path of librdkafka's program, else it is searched in $PATH or compiled from the example
 in Debian's librdkafka-dev; PEER_TRACKER=path of another tracker, which reads KAFKA_BROKER, KAFKA_TOPIC and
 KAFKA_CONSUMER_GROUP and writes logs/tracker.events or tracker.events; RELEASED=path of a built checkout, whose tracker
-runs next to ours in the part endpoints; ROWS, a regular expression for the rows of that part that are run;
+runs next to ours in the part endpoints; ROWS, a regular expression for the rows of that part and of tracker;
 NO_INSTALL=1: missing programs are not installed.
 
 Exit status: 0 all was measured, 1 one of our programs could not be measured, 2 wrong usage.
@@ -37,6 +37,7 @@ import argparse
 import json
 import os
 import shlex
+import re
 import shutil
 import signal
 import subprocess
@@ -182,10 +183,11 @@ def race(bench, group, rows):
 
 
 def bench_tracker(bench):
-    for partitions in sorted({row.partitions for row in CONSUMERS}):
+    rows = CONSUMERS[:1] + [row for row in CONSUMERS[1:] if re.search(os.environ.get("ROWS", ""), row.name)]
+    for partitions in sorted({row.partitions for row in rows}):
         bench.fill(topic_of(partitions), partitions, bench.orders)
     bench.values_file()
-    race(bench, "tracker", CONSUMERS)
+    race(bench, "tracker", rows)
 
 
 def bench_producer(bench):
