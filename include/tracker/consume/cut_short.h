@@ -21,6 +21,12 @@ bool cut_short(struct lane *lane, struct slot *slot, struct lane_env *env);
 /* Does that for each record of the window that Kafka has lost. */
 void cut_short_window(struct lane *lane, struct lane_env *env);
 
+/* True if a whole order is given up. It is inline, because each attempt asks. */
+static inline bool cut_short_has_rules(const struct lane_env *env)
+{
+    return env->directives && env->directives->orders.by_hash.count > 0 && env->policy->dlq_topic;
+}
+
 /* What the rules for whole orders say about a slot, whose order must have been decoded. */
 struct rule_match cut_short_match(const struct slot *slot, const struct lane_env *env);
 
