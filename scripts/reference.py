@@ -6,7 +6,7 @@
 A page has its own text, and parts between <!-- generated: NAME --> and <!-- end -->. Only these parts are replaced:
 
     settings.md, options.md, config.yaml.example   from --help all of the programs
-    log-events.md                                  from the table in include/record/log_event.h
+    log-events.md                                  from the table in include/record/log/log_event.h
     metrics.md                                     from monitor --metrics
 
 With --check, it changes nothing, and exits with 1 if a file is out of date.
@@ -358,7 +358,7 @@ EVENT_ROW = re.compile(r"""(?:/\*\ (?P<comment>(?:(?!\*/).)*)\*/[\s\\]*)?
 
 def describe_event(row: re.Match[str]) -> list[str]:
     if not row["comment"]:
-        sys.exit(f"include/record/log_event.h: {row['name']} needs a comment that explains it")
+        sys.exit(f"include/record/log/log_event.h: {row['name']} needs a comment that explains it")
     message = "".join(re.findall(r'"([^"]*)"', row["message"]))
     comment = one_line(re.sub(r"\n +\* ", " ", row["comment"]))
     text, _, metadata = comment.partition("Metadata: ")
@@ -368,7 +368,7 @@ def describe_event(row: re.Match[str]) -> list[str]:
 
 def events_parts() -> Parts:
     """Events with the same first word stand together, the most severe first. That word is an anchor, too."""
-    header = (ROOT / "include/record/log_event.h").read_text(encoding="utf-8")
+    header = (ROOT / "include/record/log/log_event.h").read_text(encoding="utf-8")
     levels = ["ERROR", "WARN", "INFO", "DEBUG"]
     sections: dict[str, list[re.Match[str]]] = {}
     for event in EVENT_ROW.finditer(header):

@@ -11,7 +11,7 @@
 #include "base/process.h"
 #include "base/stop.h"
 #include "journal/log_file.h"
-#include "kafka/kafka_conf.h"
+#include "kafka/client/kafka_conf.h"
 #include "options.h"
 
 /* The topics of a trace belong to other people. */

@@ -12,7 +12,7 @@
 #include "edit.h"
 #include "journal/action_file.h"
 #include "questions.h"
-#include "record/cause.h"
+#include "record/letters/cause.h"
 #include "redrive_result.h"
 
 /* ---- the options ---- */

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/stop.h"
-#include "kafka/kafka_observer.h"
+#include "kafka/onlooker/kafka_observer.h"
 #include "producer/redrive/survey.h"
 
 /* Spring reads a service's retry topic in a group of its own, which is no other service. */

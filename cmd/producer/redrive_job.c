@@ -11,7 +11,7 @@
 #include "base/stop.h"
 #include "base/terminal.h"
 #include "config/secret.h"
-#include "kafka/kafka_dead_letters.h"
+#include "kafka/onlooker/kafka_dead_letters.h"
 
 #define PROGRESS_MS 200
 #define TURN_MS     200 /* the longest pause while another redrive runs */

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "kafka/kafka_cluster_facts.h"
-#include "kafka/kafka_originals.h"
-#include "kafka/kafka_sink.h"
+#include "kafka/client/kafka_sink.h"
+#include "kafka/onlooker/kafka_cluster_facts.h"
+#include "kafka/onlooker/kafka_originals.h"
 #include "options.h"
 #include "producer/redrive/history.h"
 #include "producer/redrive/redrive.h"

@@ -10,7 +10,7 @@
 
 #include "base/standard.h"
 #include "base/stop.h"
-#include "kafka/kafka_preflight.h"
+#include "kafka/onlooker/kafka_preflight.h"
 #include "redrive_report.h"
 
 struct result {

@@ -10,13 +10,13 @@
 #include "base/stop.h"
 #include "base/terminal.h"
 #include "base/wake.h"
-#include "kafka/kafka_admin.h"
-#include "kafka/kafka_sink.h"
+#include "kafka/client/kafka_admin.h"
+#include "kafka/client/kafka_sink.h"
 #include "options.h"
 #include "producer/produce/order_file.h"
 #include "producer/produce/order_gen.h"
 #include "producer/produce/produce.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 #include "text/plural.h"
 
 #define MAX_ORDER_BYTES ((size_t)64 << 20)

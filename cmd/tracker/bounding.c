@@ -5,8 +5,8 @@
 
 #include "base/mem.h"
 #include "journal/action_file.h"
-#include "kafka/group_backlog.h"
-#include "record/log_event.h"
+#include "kafka/onlooker/group_backlog.h"
+#include "record/log/log_event.h"
 
 #define SENDER_MS 10000 /* the sender of a rule sends its bounds, too, unless it dies */
 #define RETRY_MS  1000

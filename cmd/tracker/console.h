@@ -3,7 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "record/journal_line_write.h"
+#include "record/lines/journal_line_write.h"
 
 /* Shows the orders on the terminal: a block of lines for each order, or one line with counters per
  * second if there are many orders. Never waits for the terminal, but drops the rest. Begins zeroed,

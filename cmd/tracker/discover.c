@@ -18,7 +18,7 @@
 #include "tracker/format.h"
 #include "found_orders.h"
 #include "journal/log_file.h"
-#include "kafka/kafka_observer.h"
+#include "kafka/onlooker/kafka_observer.h"
 #include "tracker/discover/discover.h"
 #include "tracker/discover/report.h"
 

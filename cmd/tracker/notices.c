@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 #include "text/plural.h"
 
 #define WITHOUT_ID_MAX 100

@@ -5,7 +5,7 @@
 
 #include "base/log.h"
 #include "config/config.h"
-#include "record/journal_line_write.h"
+#include "record/lines/journal_line_write.h"
 
 /* What the tracker says on standard error about a run that would otherwise look like a success. */
 

@@ -1,7 +1,7 @@
 #include "options.h"
 
 #include "instance/instance.h"
-#include "kafka/kafka_conf.h"
+#include "kafka/client/kafka_conf.h"
 #include "processors.h"
 #include "tracker/format.h"
 

@@ -4,7 +4,7 @@
 
 #include "base/log.h"
 #include "config/config.h"
-#include "kafka/watch.h"
+#include "kafka/onlooker/watch.h"
 #include "port/processor.h"
 #include "tracker/processor/command/command.h"
 #include "tracker/processor/http/http.h"

@@ -7,8 +7,8 @@
 #include "base/stop.h"
 #include "base/utf8.h"
 #include "journal/state_file.h"
-#include "kafka/kafka_topic_id.h"
-#include "record/log_event.h"
+#include "kafka/client/kafka_topic_id.h"
+#include "record/log/log_event.h"
 #include "tracker/relay/adoption.h"
 
 #define IDLE_MS  200

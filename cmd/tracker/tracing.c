@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "base/stop.h"
-#include "kafka/kafka_conf.h"
-#include "kafka/kafka_observer.h"
-#include "kafka/kafka_topic_id.h"
-#include "record/log_event.h"
+#include "kafka/client/kafka_conf.h"
+#include "kafka/client/kafka_topic_id.h"
+#include "kafka/onlooker/kafka_observer.h"
+#include "record/log/log_event.h"
 #include "session.h"
 #include "text/plural.h"
 #include "tracker/trace/trace.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actions/targets.h"
-#include "record/relay_report.h"
+#include "record/log/relay_report.h"
 
 /* How far an action has come through tracker.actions_topic, by the log of one target. A member
  * vouches only for Kafka having it, and a watcher for all trackers of its group. Pure. */

@@ -2,7 +2,7 @@
 
 #include "actions/command.h"
 #include "history/store/store.h"
-#include "record/selection.h"
+#include "record/filters/selection.h"
 
 /* A dismissal or a redrive finds nothing of an order that the tracker is still trying. */
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actions/targets.h"
-#include "record/action.h"
+#include "record/actions/action.h"
 
 /* What the trackers have done about an action. It follows their logs and journals from the moment
  * before the action was written, and never waits: a command calls tracker_reply_poll in a loop, and

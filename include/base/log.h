@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 /* The technical log as a port: an entry is an event with named fields. The implementation decides
- * where entries go and which levels are written. The events are in record/log_event.h. */
+ * where entries go and which levels are written. The events are in record/log/log_event.h. */
 
 enum log_level { LOG_DEBUG, LOG_INFO, LOG_WARN, LOG_ERROR };
 

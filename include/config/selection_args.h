@@ -3,7 +3,7 @@
 #include <stdint.h>
 
 #include "config/args.h"
-#include "record/selection.h"
+#include "record/filters/selection.h"
 
 /* The filters as options. The monitor and the producer have the same ones. */
 

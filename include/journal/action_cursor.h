@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "record/action.h"
+#include "record/actions/action.h"
 
 /* A position in a file of actions that can be stored, and that notices an edit before it. A zeroed
  * one is at the beginning. */

@@ -5,7 +5,7 @@
 
 #include "base/log.h"
 #include "base/strbuf.h"
-#include "record/directives.h"
+#include "record/actions/directives.h"
 
 /* Follows the file of actions for a tracker. The file is never rotated, and a redrive may append to
  * it for minutes, so only its new lines are read. After any other change the whole file is read

@@ -5,7 +5,7 @@
 
 #include "base/err.h"
 #include "base/strbuf.h"
-#include "record/action.h"
+#include "record/actions/action.h"
 
 /* The two files of what people have done: tracker.events.dismissed and tracker.events.actions
  * beside tracker.events. The monitor and the redrive write them, and they only append. A tracker

@@ -7,7 +7,7 @@
 #include "base/err.h"
 #include "journal/recovery.h"
 #include "port/journal.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 #include "settings/settings.h"
 
 /* The audit journal: an append-only file of lines. A thread of its own writes and syncs it, so that

@@ -13,7 +13,7 @@
 #include "journal/journal_file.h"
 #include "journal/keeper.h"
 #include "port/journal.h"
-#include "record/checkpoint.h"
+#include "record/lines/checkpoint.h"
 
 /* Shared by journal.c (the flow thread) and journal_writer.c (the journal's own thread). */
 

@@ -5,7 +5,7 @@
 
 #include "base/err.h"
 #include "base/strbuf.h"
-#include "record/checkpoint.h"
+#include "record/lines/checkpoint.h"
 
 /* Repairs a journal at the start, whatever ended the run before, and finds up to which offset each
  * partition is journaled.

@@ -3,7 +3,7 @@
 #include <stdbool.h>
 
 #include "base/err.h"
-#include "record/checkpoint.h"
+#include "record/lines/checkpoint.h"
 
 /* The file <journal>.state holds a checkpoint of the journal: how far each partition is journaled,
  * and which file that was. It is replaced as a whole: a crash leaves the old one or the new one.

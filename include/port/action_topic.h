@@ -5,10 +5,10 @@
 #include "base/array.h"
 #include "base/err.h"
 #include "base/strbuf.h"
+#include "record/actions/relay_record.h"
 #include "record/message.h"
-#include "record/relay_record.h"
 
-/* Partition 0 of tracker.actions_topic. A port, which kafka/action_topic.c implements, and
+/* Partition 0 of tracker.actions_topic. A port, which kafka/client/action_topic.c implements, and
  * tests/support/fake_action_topic.c in memory. One thread at a time calls its functions, and each
  * may block for some seconds. An error is ERR_USAGE if waiting will not help. */
 

@@ -9,7 +9,7 @@
 #include "record/message.h"
 
 /* A Kafka cluster, as somebody sees it who only reads: no group is joined, nothing is committed and
- * no topic is created. A port, which kafka/kafka_observer.c implements, and
+ * no topic is created. A port, which kafka/onlooker/kafka_observer.c implements, and
  * tests/support/fake_cluster.c in memory. Discovery and the trace use it.
  *
  * It has two halves. The questions wait for their answers, up to `timeout_ms` each, and put them
@@ -49,7 +49,7 @@ struct cluster_place {
     const char *topic;
     int32_t partition;
     int64_t offset; /* the commit; -1 in an assignment */
-    /* A tracker's commit stays at its oldest deferred record. See record/commit_text.h. */
+    /* A tracker's commit stays at its oldest deferred record. See record/commits/commit_text.h. */
     const char *deferred; /* the word of its deferred offsets; NULL: there are none */
     int64_t next;         /* with `deferred`: the position */
 };
@@ -127,7 +127,7 @@ struct cluster {
     /* After this, nothing of the partition comes any more. Accepts one that is not being read. */
     void (*stop)(void *self, const char *topic, int32_t partition);
     /* Waits up to `timeout_ms` for the next record of any partition. `m` is borrowed until the next
-     * call of `read`. It has no schemas: see kafka/schema_registry.h. Call it at least once a
+     * call of `read`. It has no schemas: see kafka/schemas/schema_registry.h. Call it at least once a
      * second, also while nothing is read, because it logs when Kafka is unavailable. */
     enum cluster_read (*read)(void *self, struct message *m, int timeout_ms, struct err *e);
 };

@@ -6,7 +6,7 @@
 #include "base/err.h"
 
 /* What a redrive must know about the Kafka to which it writes. A port, which
- * kafka/kafka_cluster_facts.c implements. Both functions wait for the answer. */
+ * kafka/onlooker/kafka_cluster_facts.c implements. Both functions wait for the answer. */
 struct cluster_facts {
     void *self;
     /* Copies the id of the cluster, or "" if it has none. Returns 0, or -1 with `e` if Kafka does

@@ -9,7 +9,7 @@
 #include "port/source.h"
 #include "record/message.h"
 
-/* The dead letter topic, as a redrive reads it. A port, which kafka/kafka_dead_letters.c
+/* The dead letter topic, as a redrive reads it. A port, which kafka/onlooker/kafka_dead_letters.c
  * implements. One thread calls its functions, and none of them waits. */
 
 /* One partition of the dead letter topic, as it was at the start of the run. */

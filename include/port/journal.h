@@ -6,7 +6,7 @@
 
 #include "base/err.h"
 #include "base/strbuf.h"
-#include "record/checkpoint.h"
+#include "record/lines/checkpoint.h"
 
 /* The journal, as the code that writes lines sees it. A port, which journal/journal.c implements,
  * and tests/support/fake_journal.c in memory. Only the flow thread calls its functions, and none of

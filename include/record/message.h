@@ -6,7 +6,7 @@
 
 #include "order/order_format.h"
 #include "order/raw_message.h"
-#include "record/checkpoint.h"
+#include "record/lines/checkpoint.h"
 
 /* The records that come from Kafka and go there, and how one is recognized. */
 

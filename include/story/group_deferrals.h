@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 #include "base/array.h"
-#include "record/deferred_set.h"
+#include "record/commits/deferred_set.h"
 
 /* The records that a group of trackers has deferred, in all logs. They lie below the group's
  * position, and are not finished. Pure. */

@@ -4,8 +4,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "record/group_commit.h"
-#include "record/group_pace.h"
+#include "record/commits/group_commit.h"
+#include "record/commits/group_pace.h"
 #include "story/group_deferrals.h"
 #include "story/topics.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/strbuf.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 #include "settings/field_list.h"
 
 /* The values that a journal line has for the fields of monitor.fields. They are taken from its
@@ -20,7 +20,7 @@ void line_fields_cut(char out[ORDER_ID_SIZE], const char *text);
 void line_fields_read(struct line_fields *out, const struct field_list *fields,
                       const struct journal_line *line);
 
-/* Adds all values to the names of an order (record/order_names.h). */
+/* Adds all values to the names of an order (record/filters/order_names.h). */
 void line_fields_add_names(struct strbuf *names, const struct field_list *fields,
                            const struct journal_line *line);
 

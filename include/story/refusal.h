@@ -3,7 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "record/selection.h"
+#include "record/filters/selection.h"
 #include "story/fact.h"
 
 /* One record that one service has refused. If the record is sent again and fails again, that is
@@ -79,7 +79,7 @@ struct refusal {
     const char *origin;           /* its place, if that is certain or named; or NULL */
     const char *wording;          /* its cause with all numbers: see cause_word */
     const char *cause;            /* see cause_make */
-    const char *summary, *masked; /* see record/explanation.h */
+    const char *summary, *masked; /* see record/letters/explanation.h */
     const char *summary_key;      /* cause_make of the summary; NULL like that */
     const char *shape;            /* if an inbox shows it together with similar causes; else NULL */
     struct record_place record;   /* may be unknown, as may the next */

@@ -23,7 +23,7 @@ const struct action *story_closing(const struct story *s);
 const struct action *story_closing_of_refusal(const struct story *s, const struct refusal *r,
                                               const struct fact *failure);
 
-/* True if an unclosing would end the order's rules (record/order_rule.h). It does so even after a
+/* True if an unclosing would end the order's rules (record/actions/order_rule.h). It does so even after a
  * newer event, but not if it only takes a plain closing back. */
 bool story_unclosing_ends_rules(const struct story *s);
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/strbuf.h"
-#include "record/order_names.h"
+#include "record/filters/order_names.h"
 #include "story/story.h"
 
 /* The names and the fields of a decided story. Pure. */

@@ -3,7 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "record/cause.h"
+#include "record/letters/cause.h"
 #include "story/story.h"
 
 /* An order with deferred records, which people know as "retrying". Texts are not safe to print.

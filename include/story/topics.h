@@ -6,7 +6,7 @@
 
 #include "base/array.h"
 #include "base/hash_table.h"
-#include "record/trace_line.h"
+#include "record/lines/trace_line.h"
 #include "settings/trace_settings.h"
 #include "record/message.h"
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "config/config.h"
-#include "kafka/kafka_preflight.h"
-#include "kafka/schema_registry.h"
+#include "kafka/onlooker/kafka_preflight.h"
+#include "kafka/schemas/schema_registry.h"
 #include "order/order_format.h"
 #include "settings/field_list.h"
 

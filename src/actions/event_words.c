@@ -5,7 +5,7 @@
 
 #include "base/shell_word.h"
 #include "base/utf8.h"
-#include "record/action.h"
+#include "record/actions/action.h"
 #include "text/plural.h"
 
 #define NAMED_MAX 5

@@ -14,7 +14,7 @@
 
 #include <string.h>
 
-#include "record/dialect.h"
+#include "record/letters/dialect.h"
 
 static bool is_known(const char *cluster)
 {

@@ -7,8 +7,8 @@
 
 #include "config/usage.h"
 #include "config/value.h"
-#include "record/dismissal.h"
-#include "record/selection_file.h"
+#include "record/actions/dismissal.h"
+#include "record/filters/selection_file.h"
 
 #define FILE_MAX_BYTES ((size_t)SELECTION_PLACES_MAX * DISMISSAL_PLACE_SIZE)
 

@@ -8,7 +8,7 @@
 #include "base/disk.h"
 #include "base/line_reader.h"
 #include "journal/action_file.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 
 #define LOOK_MS     100
 #define EDIT_MS     500 /* in which an editor has saved the file */

@@ -23,7 +23,7 @@
 #include "base/time_units.h"
 #include "journal/old_files.h"
 #include "journal/state_file.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 
 #define SPARE_PERCENT 2 /* of the disk, to keep free if there is no limit on the size */
 

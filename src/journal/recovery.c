@@ -12,7 +12,7 @@
 #include "journal/journal_file.h"
 #include "journal/rotation.h"
 #include "journal/state_file.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 #include "record/message.h"
 
 #define BLOCK_BYTES ((size_t)1 << 18)

@@ -4,7 +4,7 @@
 
 #include "base/strbuf.h"
 #include "base/utf8.h"
-#include "record/order_names.h"
+#include "record/filters/order_names.h"
 
 /* Unlike scan_find, this takes a name with escapes, too. */
 static struct scan_value find_member(const struct scan_value *parent, const char *wanted,

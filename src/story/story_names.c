@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "record/field_filter.h"
+#include "record/filters/field_filter.h"
 
 /* Only a wrong id_path gives an order that many. */
 #define NAMES_MAX_BYTES   65536

@@ -9,10 +9,10 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "record/checkpoint.h"
+#include "record/lines/checkpoint.h"
 
 #include "expect.h"
-#include "record/commit_text.h"
+#include "record/commits/commit_text.h"
 
 static const struct commit_text here = {
     .offset = 7, .cluster_id = "vze14k1Z5GnDfEvtII1UdQ", .tracker = "tracker-0f"};

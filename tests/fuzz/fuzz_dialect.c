@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "record/cause.h"
-#include "record/dialect.h"
+#include "record/letters/cause.h"
+#include "record/letters/dialect.h"
 
 #include "expect.h"
 

@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "record/selection_file.h"
+#include "record/filters/selection_file.h"
 
 #include "expect.h"
 

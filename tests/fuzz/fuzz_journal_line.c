@@ -16,7 +16,7 @@
 
 #include "base/scan.h"
 #include "base/utf8.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 
 #include "expect.h"
 #include "one_story.h"

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "record/log_line.h"
+#include "record/log/log_line.h"
 
 #include "expect.h"
 

@@ -18,8 +18,8 @@
 #include "base/strbuf.h"
 #include "base/utf8.h"
 #include "order/order.h"
-#include "record/journal_line.h"
-#include "record/journal_line_write.h"
+#include "record/lines/journal_line.h"
+#include "record/lines/journal_line_write.h"
 #include "support/cjson_agrees.h"
 
 #include "expect.h"

@@ -6,7 +6,7 @@
 
 #include <stdint.h>
 
-#include "../../src/kafka/schema_fetch.c"
+#include "../../src/kafka/schemas/schema_fetch.c"
 
 #include "expect.h"
 

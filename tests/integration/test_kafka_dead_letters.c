@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "base/wake.h"
-#include "kafka/kafka_dead_letters.h"
+#include "kafka/onlooker/kafka_dead_letters.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
 #include "support/test.h"

@@ -1,6 +1,6 @@
 #include <string.h>
 
-#include "kafka/kafka_observer.h"
+#include "kafka/onlooker/kafka_observer.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
 #include "support/test.h"

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "base/strbuf.h"
-#include "kafka/kafka_originals.h"
+#include "kafka/onlooker/kafka_originals.h"
 #include "support/mock_kafka.h"
 #include "support/test.h"
 

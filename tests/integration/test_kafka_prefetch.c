@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "kafka/kafka_consumer.h"
+#include "kafka/client/kafka_consumer.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
 #include "support/test.h"

@@ -3,9 +3,9 @@
 #include <dlfcn.h>
 #include <string.h>
 
-#include "kafka/action_topic_setup.h"
-#include "kafka/group_members.h"
-#include "kafka/kafka_preflight.h"
+#include "kafka/client/action_topic_setup.h"
+#include "kafka/client/group_members.h"
+#include "kafka/onlooker/kafka_preflight.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
 #include "support/test.h"

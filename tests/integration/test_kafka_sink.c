@@ -11,7 +11,7 @@
 
 #include "base/mem.h"
 #include "base/wake.h"
-#include "kafka/kafka_sink.h"
+#include "kafka/client/kafka_sink.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
 #include "support/test.h"

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "kafka/offset_probe.h"
-#include "kafka/offset_query.h"
-#include "kafka/watch.h"
+#include "kafka/client/offset_probe.h"
+#include "kafka/client/offset_query.h"
+#include "kafka/onlooker/watch.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
 #include "support/test.h"

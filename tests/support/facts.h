@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "record/journal_line_write.h"
+#include "record/lines/journal_line_write.h"
 
 /* Gives the line a decoded order: its value, as an order of the built-in format. `facts` must live
  * as long as the line. */

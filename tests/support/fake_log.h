@@ -3,7 +3,7 @@
 #include <stddef.h>
 
 #include "base/log.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 
 /* A log in memory. Fields are kept as "name=value" pairs, each followed by a space. */
 struct fake_log_entry {

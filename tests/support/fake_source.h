@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "port/source.h"
-#include "record/commit_text.h"
+#include "record/commits/commit_text.h"
 
 /* A topic in memory and one member of its group. Tests queue the events for next_event with
  * fake_source_assign and fake_source_revoke. The test fails if the flow reads or stores offsets of

@@ -3,7 +3,7 @@
 #include "support/flow_world.h"
 
 /* Makes a world the watcher of other worlds, with the real rules of watching. The test does the
- * rounds, in the place of kafka/watch.c. */
+ * rounds, in the place of kafka/onlooker/watch.c. */
 
 struct fake_watch;
 

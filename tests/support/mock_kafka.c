@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "kafka/kafka_consumer.h"
-#include "kafka/kafka_login.h"
+#include "kafka/client/kafka_consumer.h"
+#include "kafka/client/kafka_login.h"
 #include "support/test.h"
 
 static rd_kafka_t *client(rd_kafka_type_t type, const char *const *properties)

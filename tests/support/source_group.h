@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kafka/kafka_source.h"
+#include "kafka/member/kafka_source.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
 

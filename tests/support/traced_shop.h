@@ -1,7 +1,7 @@
 #pragma once
 
 #include "monitor/health/health.h"
-#include "record/trace_line.h"
+#include "record/lines/trace_line.h"
 #include "support/stored_journal.h"
 
 /* A trace as the monitor sees it. A test writes the lines of the journal with the real writers, at

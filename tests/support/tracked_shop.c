@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "monitor/report/search_report.h"
-#include "record/journal_line_write.h"
+#include "record/lines/journal_line_write.h"
 #include "support/test.h"
 
 struct tracked_shop tracked;

@@ -46,7 +46,7 @@ struct tracked_event {
     int64_t until_ms;          /* not 0: it is deferred until then, also with an error */
     int64_t next_attempt_ms;   /* of a deferred line */
     bool may_be_booked;        /* likewise */
-    const char *masked;        /* see record/explanation.h */
+    const char *masked;        /* see record/letters/explanation.h */
     const char *key;           /* of the record; may be NULL */
     bool is_lost;              /* the line has only its place */
     int journal;

@@ -1,9 +1,9 @@
 #pragma once
 
-#include "record/deferred_metrics.h"
-#include "record/hold_report.h"
-#include "record/log_line.h"
-#include "record/watch_report.h"
+#include "record/log/deferred_metrics.h"
+#include "record/log/hold_report.h"
+#include "record/log/log_line.h"
+#include "record/log/watch_report.h"
 
 /* The trouble that a log has reported, and that goes on although the reports lack it now. The top
  * of carryover.c has the rules. Times are wall clock. Pure. */

@@ -3,7 +3,7 @@
 #include <sys/stat.h>
 
 #include "base/packing.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 
 /* What health counts of some journal lines, in about 15 bytes for each. The store writes the digest
  * while it reads the current journal. A monitor that starts later counts from the digest, and so

@@ -6,14 +6,14 @@
 #include "history/files/carryover.h"
 #include "history/files/period.h"
 #include "base/tally.h"
-#include "record/commit_room.h"
-#include "record/deferred_metrics.h"
-#include "record/hold_report.h"
-#include "record/log_line.h"
-#include "record/pause_report.h"
-#include "record/relay_report.h"
-#include "record/retry_report.h"
-#include "record/watch_report.h"
+#include "record/commits/commit_room.h"
+#include "record/log/deferred_metrics.h"
+#include "record/log/hold_report.h"
+#include "record/log/log_line.h"
+#include "record/log/pause_report.h"
+#include "record/log/relay_report.h"
+#include "record/log/retry_report.h"
+#include "record/log/watch_report.h"
 
 /* What the log of one tracker says about it: whether it runs, its latest metrics, and which of
  * Kafka, the handler and the journal is unavailable. Pure. All times are wall clock. */
@@ -77,7 +77,7 @@ struct tracker_log {
     int64_t pause_ended_ms;           /* of the last pause that is over; 0: there was none */
     bool is_metrics_early;            /* the next line of metrics answers an action of a person */
     bool keeps_trying; /* by its start, or by that line: the tracker defers an order that fails */
-    bool gives_up_orders;                              /* likewise: see record/order_rule.h */
+    bool gives_up_orders;                              /* likewise: see record/actions/order_rule.h */
     struct lag_reading readings[TRACKER_LOG_READINGS]; /* newest last */
     int reading_count;
     int64_t metrics_ms;    /* of the last metrics line; 0: none */

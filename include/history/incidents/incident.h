@@ -5,7 +5,7 @@
 
 #include "history/incidents/bad_orders.h"
 #include "history/summary/common_values.h"
-#include "record/incident_id.h"
+#include "record/filters/incident_id.h"
 
 /* An incident is a period in which orders did not flow as they usually do. It follows from the
  * store, so it needs no file, and it is a guess. Pure. */

@@ -4,7 +4,7 @@
 
 #include "base/strbuf.h"
 #include "history/incidents/incident.h"
-#include "record/selection.h"
+#include "record/filters/selection.h"
 
 /* How all outputs name an incident and its list. The texts are not safe to print. Pure. */
 

@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "base/array.h"
-#include "record/order_names.h"
+#include "record/filters/order_names.h"
 
 /* A group is the whole shop, or the orders with one value of one field of monitor.fields, such as
  * "Provider is Sunpay". Its key has the number of the field and a hash of the value. So the tallies

@@ -3,7 +3,7 @@
 #include <stdbool.h>
 
 #include "base/fold.h"
-#include "record/order_names.h"
+#include "record/filters/order_names.h"
 
 /* The words under which an order is filed, and what a typed text matches. A word only leads to
  * candidates; their names decide. Pure.

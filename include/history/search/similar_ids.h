@@ -3,7 +3,7 @@
 #include <stdbool.h>
 
 #include "history/search/typed_id.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 
 /* What a search offers if no order has the id that was typed: the ids that may be meant. Pure. */
 

@@ -3,7 +3,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 
 /* What somebody has typed to find an order or a customer, and which ids they may mean by it. Pure.
  */

@@ -4,7 +4,7 @@
 #include "history/store/sqlite/db.h"
 #include "history/store/store.h"
 #include "journal/relay_file.h"
-#include "record/checkpoint.h"
+#include "record/lines/checkpoint.h"
 #include "story/id_collisions.h"
 
 /* What the three parts of the store share: see store.c. store_schema.c describes the tables. */

@@ -7,7 +7,7 @@
 #include "base/array.h"
 #include "base/hash_table.h"
 #include "base/strbuf.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 
 /* What some orders have in common: the values that are far more frequent among them than among
  * other orders, where chance does not explain it. Pure. */

@@ -4,7 +4,7 @@
 
 #include "base/arena.h"
 #include "base/strbuf.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 
 /* The text of a cause has # for the values of orders. If all its failures have the same value
  * there, that value is the culprit, and the title for people names it:

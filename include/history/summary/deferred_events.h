@@ -5,7 +5,7 @@
 
 #include "base/arena.h"
 #include "base/array.h"
-#include "record/selection.h"
+#include "record/filters/selection.h"
 #include "story/story.h"
 
 /* The events that a tracker has deferred, and that have no outcome yet. store_select_deferred fills

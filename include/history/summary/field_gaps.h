@@ -4,7 +4,7 @@
 
 #include "base/err.h"
 #include "base/strbuf.h"
-#include "record/selection.h"
+#include "record/filters/selection.h"
 
 /* Where the journal lacks the values of monitor.fields. Whoever asks by such a field must not read
  * that there is no such order. Pure. */

@@ -7,7 +7,7 @@
 
 #include "history/summary/inbox.h"
 #include "history/summary/order_summary.h"
-#include "record/action.h"
+#include "record/actions/action.h"
 #include "story/story_retrying.h"
 
 /* One page of a list of orders or refusals: narrowed, sorted, and counted. The store makes it. */

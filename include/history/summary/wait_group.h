@@ -8,7 +8,7 @@
 #include "base/strbuf.h"
 #include "history/summary/calendar.h"
 #include "order/status/wait_estimate.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 #include "settings/limit_list.h"
 #include "text/format.h"
 

@@ -14,8 +14,8 @@
 #include "monitor/counts/partition.h"
 #include "monitor/counts/recent_lines.h"
 #include "monitor/counts/time_counts.h"
-#include "record/journal_line.h"
-#include "record/log_line.h"
+#include "record/lines/journal_line.h"
+#include "record/log/log_line.h"
 
 /* Everything that the monitor knows of a tracker. Lines of the journal and of the log fill it;
  * figures, health and paint read it. Counters cover all lines, lists keep only the recent ones.

@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "monitor/counts/time_counts.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 
 /* What journals show of a partition: its counts, and gaps in its offsets. Pure. */
 

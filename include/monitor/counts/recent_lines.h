@@ -5,8 +5,8 @@
 #include <stdint.h>
 
 #include "monitor/counts/time_counts.h"
-#include "record/journal_line.h"
-#include "record/log_line.h"
+#include "record/lines/journal_line.h"
+#include "record/log/log_line.h"
 
 /* The two lists of a flow summary: the most recent lines of the journals, and of the logs. Pure. */
 

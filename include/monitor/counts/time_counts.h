@@ -5,7 +5,7 @@
 
 #include "base/scan.h"
 #include "base/tally.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 #include "text/money.h"
 
 /* What is counted by time, by error and by item. A zeroed struct is empty. Pure. */

@@ -2,8 +2,8 @@
 
 #include "base/strbuf.h"
 #include "monitor/health/figures.h"
-#include "record/commit_room.h"
-#include "record/deferred_metrics.h"
+#include "record/commits/commit_room.h"
+#include "record/log/deferred_metrics.h"
 
 /* The orders that trackers try again under retry.keep_trying, by their latest lines of metrics.
  * Pure. */

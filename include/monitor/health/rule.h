@@ -77,7 +77,7 @@ struct health_rule {
 
 extern const struct health_rule *const health_rules[HEALTH_RULES];
 
-/* The page's addresses of lists: see monitor/page/address.js and record/filter_table.c. */
+/* The page's addresses of lists: see monitor/page/address.js and record/filters/filter_table.c. */
 #define LIST_OF_REFUSED  "?refused"
 #define LIST_OF_OVERDUE  "?orders&overdue"
 #define LIST_OF_RETRYING "?orders&retrying"

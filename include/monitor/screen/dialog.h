@@ -4,7 +4,7 @@
 
 #include "actions/plan.h"
 #include "base/strbuf.h"
-#include "record/action.h"
+#include "record/actions/action.h"
 
 /* The dialog of an action. It shows the preview that the page would show, and takes a note:
  *

@@ -5,7 +5,7 @@
 #include "config/args.h"
 #include "config/config.h"
 #include "producer/redrive/redrive_journal.h"
-#include "record/checkpoint.h"
+#include "record/lines/checkpoint.h"
 
 /* The journals of a redrive, and the files beside them. It asks the monitor's store, so both
  * programs say the same. Open it, lock it unless the run is dry, and then read it. */

@@ -3,7 +3,7 @@
 #include "history/files/journal_search.h"
 #include "history/store/ask/store_failures.h"
 #include "producer/redrive/history.h"
-#include "record/checkpoint.h"
+#include "record/lines/checkpoint.h"
 
 /* What history.c, which reads the journals, shares with history_letters.c, which asks them. */
 

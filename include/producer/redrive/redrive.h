@@ -14,7 +14,7 @@
 #include "producer/redrive/consent.h"
 #include "producer/redrive/redrive_outlook.h"
 #include "producer/redrive/redrive_plan.h"
-#include "record/checkpoint.h"
+#include "record/lines/checkpoint.h"
 
 /* One run of `producer --redrive`. src/producer/redrive/redrive.c tells how it works. */
 
@@ -28,7 +28,7 @@ struct redrive_policy {
     const struct strbuf *edited;   /* send this value instead; NULL: the original one */
     const char *to_service;        /* whose retry topic `letter.to` is; may be NULL */
     const struct consent *consent; /* the answers of --ask; NULL: nobody was asked */
-    bool marks_repairs;            /* the tracker defers records: see record/repair.h */
+    bool marks_repairs;            /* the tracker defers records: see record/letters/repair.h */
     bool asks;                     /* --ask; also in the dry run that finds the questions */
     bool skips_outdated;
     bool with_earlier;   /* see redrive_earlier.c */

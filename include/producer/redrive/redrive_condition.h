@@ -5,7 +5,7 @@
 
 #include "base/strbuf.h"
 #include "order/outcome.h"
-#include "record/dismissal.h"
+#include "record/actions/dismissal.h"
 
 /* Conditions say in a few words which of many dead letters a redrive has left out:
  *

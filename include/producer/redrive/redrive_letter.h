@@ -6,8 +6,8 @@
 #include "base/arena.h"
 #include "order/order_format.h"
 #include "producer/redrive/redrive_journal.h"
+#include "record/filters/selection.h"
 #include "record/message.h"
-#include "record/selection.h"
 #include "settings/trace_settings.h"
 
 /* One dead letter in a redrive: what it says, what the journal knows of it, and the record that can

@@ -3,7 +3,7 @@
 #include "actions/doubts.h"
 #include "base/clock.h"
 #include "port/cluster.h"
-#include "record/checkpoint.h"
+#include "record/lines/checkpoint.h"
 
 /* What only Kafka can say about the doubts of a redrive. */
 

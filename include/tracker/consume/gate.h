@@ -1,6 +1,6 @@
 #pragma once
 
-#include "record/hold_report.h"
+#include "record/log/hold_report.h"
 #include "tracker/consume/lane.h"
 
 /* What keeps the records of the windows from their next attempts at this moment? This file asks

@@ -8,7 +8,7 @@
 #include "order/detect/order_detect.h"
 #include "order/status/wait_estimate.h"
 #include "port/cluster.h"
-#include "record/trace_line.h"
+#include "record/lines/trace_line.h"
 #include "tracker/discover/found_flow.h"
 #include "tracker/discover/order_ids.h"
 #include "tracker/discover/sample.h"

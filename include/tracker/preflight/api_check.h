@@ -3,7 +3,7 @@
 #include "base/array.h"
 #include "base/strbuf.h"
 #include "config/config.h"
-#include "kafka/kafka_preflight.h"
+#include "kafka/onlooker/kafka_preflight.h"
 #include "tracker/preflight/body_survey.h"
 #include "tracker/processor/http/http_path.h"
 

@@ -3,7 +3,7 @@
 #include "base/array.h"
 #include "base/strbuf.h"
 #include "config/config.h"
-#include "kafka/kafka_preflight.h"
+#include "kafka/onlooker/kafka_preflight.h"
 #include "order/order_format.h"
 #include "tracker/processor/answer/order_echo.h"
 #include "tracker/processor/http/body_filter.h"

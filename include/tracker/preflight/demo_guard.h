@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kafka/kafka_preflight.h"
+#include "kafka/onlooker/kafka_preflight.h"
 
 /* Tells start.sh whether the demonstration may write to kafka.topic and dlq.topic. Reports one of
  * these findings, and never a wrong one, since a tracker can run in each case:

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kafka/kafka_preflight.h"
+#include "kafka/onlooker/kafka_preflight.h"
 #include "order/detect/path_survey.h"
 
 /* Adds a note for each path at which none of the surveyed records has a value. `paths` are as the

@@ -2,7 +2,7 @@
 
 #include "base/log.h"
 #include "config/config.h"
-#include "kafka/kafka_preflight.h"
+#include "kafka/onlooker/kafka_preflight.h"
 
 /* The part of --preflight that asks Kafka, for the settings of a trace: the connection, each topic
  * with its newest records, and the consumer groups. It only reads. Returns 0 when all was reported,

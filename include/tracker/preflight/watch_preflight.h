@@ -2,7 +2,7 @@
 
 #include "base/log.h"
 #include "config/config.h"
-#include "kafka/kafka_preflight.h"
+#include "kafka/onlooker/kafka_preflight.h"
 
 /* The checks of --preflight for a tracker that watches: whether it may see the watched group, and
  * which group and dead letter topic were perhaps meant. It only reads. Returns 0 when all was

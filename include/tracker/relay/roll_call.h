@@ -1,7 +1,7 @@
 #pragma once
 
 #include "port/action_topic.h"
-#include "record/relay_report.h"
+#include "record/log/relay_report.h"
 
 /* What a watcher has heard from the trackers of its group: who has answered its last action, and
  * why they hold orders. Times are wall clock. Pure. */

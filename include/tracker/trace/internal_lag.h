@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "base/array.h"
-#include "record/trace_line.h"
+#include "record/lines/trace_line.h"
 #include "tracker/trace/survey.h"
 
 /* What waits on the internal topics of one service. Kafka Streams commits an order as soon as it

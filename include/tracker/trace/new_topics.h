@@ -6,7 +6,7 @@
 #include "base/array.h"
 #include "base/hash_table.h"
 #include "base/strbuf.h"
-#include "record/trace_line.h"
+#include "record/lines/trace_line.h"
 #include "tracker/trace/survey.h"
 
 /* The topics to which the orders may have moved: those that are new, and that a service reads or

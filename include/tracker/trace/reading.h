@@ -3,8 +3,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "record/checkpoint.h"
-#include "record/open_transaction.h"
+#include "record/commits/open_transaction.h"
+#include "record/lines/checkpoint.h"
 #include "tracker/trace/trace_env.h"
 
 /* How far a trace has read one partition. Each record gets exactly one line, whatever happens to

@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 #include "port/cluster.h"
-#include "record/trace_line.h"
+#include "record/lines/trace_line.h"
 
 /* Does a group still read a topic? Kafka keeps its commits after a new release has left the topic,
  * so only the assignments of its members tell. Pure. */

@@ -4,7 +4,7 @@
 #include <stddef.h>
 
 #include "order/order_format.h"
-#include "record/checkpoint.h"
+#include "record/lines/checkpoint.h"
 #include "settings/trace_settings.h"
 #include "tracker/trace/new_topics.h"
 #include "tracker/trace/reading.h"

@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 #include "base/array.h"
-#include "record/deferred_set.h"
+#include "record/commits/deferred_set.h"
 #include "tracker/watch/watched_refusal.h"
 
 /* The records of a partition that a watcher has deferred, and the dead letters that have come for

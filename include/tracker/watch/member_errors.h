@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/queue.h"
-#include "record/relay_record.h"
+#include "record/actions/relay_record.h"
 
 /* The latest error of each record that the watched trackers have deferred. It mostly arrives before
  * the commit that defers the record, so it has to wait here. Pure. */

@@ -3,10 +3,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "record/deferred_set.h"
+#include "record/commits/deferred_set.h"
 
 /* What one round of questions to Kafka has shown of a watched group and of its dead letter topic.
- * kafka/watch.c fills it, and the rules in this room know Kafka only through it. */
+ * kafka/onlooker/watch.c fills it, and the rules in this room know Kafka only through it. */
 
 /* Kafka is asked in the order of the members. Otherwise a busy group would seem to have missed
  * records, or to be beyond the end. An offset that is not known is -1. */

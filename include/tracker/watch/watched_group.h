@@ -3,12 +3,12 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "record/group_commit.h"
-#include "record/group_pace.h"
+#include "record/commits/group_commit.h"
+#include "record/commits/group_pace.h"
 #include "tracker/watch/sighting.h"
 
 /* Where a watched group is, and whether it keeps up. The rules are those of the trace, in
- * record/group_commit.h and record/group_pace.h, except for a group of our own trackers, whose
+ * record/commits/group_commit.h and record/commits/group_pace.h, except for a group of our own trackers, whose
  * habits are known. All times are wall clock. A zeroed struct knows nothing. Pure. */
 
 struct waiting_record {

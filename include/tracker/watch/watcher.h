@@ -5,14 +5,14 @@
 
 #include "base/log.h"
 #include "port/processor.h"
-#include "record/watch_report.h"
+#include "record/log/watch_report.h"
 #include "tracker/watch/member_errors.h"
 #include "tracker/watch/sighting.h"
 #include "tracker/watch/watched_group.h"
 #include "tracker/watch/watched_letters.h"
 
 /* The rules of a tracker that watches another consumer group: when a record gets its line, what the
- * line says, and what the log says about the group. kafka/watch.c asks Kafka in rounds:
+ * line says, and what the log says about the group. kafka/onlooker/watch.c asks Kafka in rounds:
  *
  *   watcher_prepare --> a round, in a thread of its own --> watcher_note --> watcher_answer ...
  *

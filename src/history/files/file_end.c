@@ -7,7 +7,7 @@
 
 #include "base/disk.h"
 #include "base/mem.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 
 #define PROBE_BYTES ((size_t)64 << 10)
 

@@ -4,7 +4,7 @@
 
 #include "base/utf8.h"
 #include "history/files/journal_files.h"
-#include "record/log_line.h"
+#include "record/log/log_line.h"
 
 struct search {
     int64_t from_ms, to_ms;

@@ -12,7 +12,7 @@
 #include "journal/old_files.h"
 #include "journal/rotation.h"
 #include "journal/state_file.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 
 #define SLICE_MS   20
 #define HEAD_BYTES ((size_t)4 << 10) /* of a file, to know its place and whether it is a copy */

@@ -16,7 +16,7 @@
 #include "base/json_reader.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
-#include "record/explanation.h"
+#include "record/letters/explanation.h"
 
 #define MAYBE_CUT_BYTES 170 /* texts and bodies are cut at several lengths, none below this one */
 

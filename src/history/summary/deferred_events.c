@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/stable_hash.h"
-#include "record/cause.h"
+#include "record/letters/cause.h"
 #include "story/story_retrying.h"
 
 #define HTTP_HEAD "answered " /* and the status */

@@ -2,7 +2,7 @@
 
 #include <inttypes.h>
 
-#include "record/field_filter.h"
+#include "record/filters/field_filter.h"
 #include "story/story_names.h"
 #include "text/plural.h"
 

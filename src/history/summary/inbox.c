@@ -8,9 +8,9 @@
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "history/summary/culprit.h"
-#include "record/cause_shape.h"
-#include "record/explanation.h"
-#include "record/order_names.h"
+#include "record/filters/order_names.h"
+#include "record/letters/cause_shape.h"
+#include "record/letters/explanation.h"
 
 void inbox_reset(struct inbox *box)
 {

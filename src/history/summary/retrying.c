@@ -5,7 +5,7 @@
 #include <sys/param.h>
 
 #include "base/utf8.h"
-#include "record/cause.h"
+#include "record/letters/cause.h"
 
 const struct retrying_order *retrying_copy(const struct retrying_order *o, struct arena *arena)
 {

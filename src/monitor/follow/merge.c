@@ -17,7 +17,7 @@
 #include "base/strbuf.h"
 #include "history/files/line_file.h"
 #include "monitor/counts/partition.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 
 /* One line, which is about the offsets [from, to) of a partition. */
 struct merge_entry {

@@ -5,7 +5,7 @@
 
 #include "base/stable_hash.h"
 #include "base/strbuf.h"
-#include "record/cause.h"
+#include "record/letters/cause.h"
 
 #define BEFORE_STATUS "answered "
 

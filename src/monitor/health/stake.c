@@ -6,7 +6,7 @@
 #include "base/hash_table.h"
 #include "history/incidents/incident_words.h"
 #include "history/summary/common_values.h"
-#include "record/order_names.h"
+#include "record/filters/order_names.h"
 #include "story/story_names.h"
 
 #define CURRENCIES_MAX 3

@@ -8,7 +8,7 @@
 #include "actions/offer.h"
 #include "base/mem.h"
 #include "base/utf8.h"
-#include "record/explanation.h"
+#include "record/letters/explanation.h"
 #include "text/json_layout.h"
 
 #define REFUSALS_MAX 20    /* of one order */

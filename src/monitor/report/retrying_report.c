@@ -10,7 +10,7 @@
 #include "monitor/report/fields_report.h"
 #include "monitor/report/money_report.h"
 #include "monitor/report/refusal_report.h"
-#include "record/cause.h"
+#include "record/letters/cause.h"
 #include "text/plural.h"
 
 #define CAUSES_SHOWN    20

@@ -6,7 +6,7 @@
 
 #include "base/utf8.h"
 #include "monitor/report/report.h"
-#include "record/cause.h"
+#include "record/letters/cause.h"
 #include "text/format.h"
 #include "text/plural.h"
 #include "text/screen.h"

@@ -14,7 +14,7 @@
 #include "monitor/report/refusal_report.h"
 #include "monitor/report/trace_story.h"
 #include "order/status/status_words.h"
-#include "record/explanation.h"
+#include "record/letters/explanation.h"
 #include "story/story_actions.h"
 #include "story/story_names.h"
 #include "text/format.h"

@@ -13,7 +13,7 @@
 #include "history/summary/overdue.h"
 #include "monitor/health/concerns.h"
 #include "monitor/health/rule.h"
-#include "record/explanation.h"
+#include "record/letters/explanation.h"
 
 #define NOTICES_MAX (HEALTH_RULES + NOTE_KINDS + 5)
 #define TEXT_X      3 /* after the symbol */

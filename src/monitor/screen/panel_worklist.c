@@ -10,7 +10,7 @@
 #include "monitor/report/orders_text.h"
 #include "monitor/screen/table.h"
 #include "order/status/status_words.h"
-#include "record/order_names.h"
+#include "record/filters/order_names.h"
 #include "text/money.h"
 #include "text/plural.h"
 

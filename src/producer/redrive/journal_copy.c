@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "base/stable_hash.h"
-#include "record/dialect.h"
-#include "record/hand_made.h"
-#include "record/journal_line_write.h"
+#include "record/letters/dialect.h"
+#include "record/letters/hand_made.h"
+#include "record/lines/journal_line_write.h"
 
 #define NUL_ESCAPE "\\u0000"
 

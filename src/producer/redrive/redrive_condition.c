@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "record/cause.h"
+#include "record/letters/cause.h"
 
 #define VALUE_SIZE 1100 /* a header's text has at most 1 KiB */
 

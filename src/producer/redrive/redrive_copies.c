@@ -14,7 +14,7 @@
 #include <sys/param.h>
 
 #include "base/stable_hash.h"
-#include "record/dead_letter.h"
+#include "record/letters/dead_letter.h"
 
 /* Equal for the refusals of one record by several services. A recreated topic has each place again,
  * so the order and the status count, too. 0 if the record is not known. */

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "order/status/status_words.h"
-#include "record/dead_letter.h"
+#include "record/letters/dead_letter.h"
 
 /* ---- while it plans ---- */
 

@@ -8,13 +8,13 @@
 
 #include "base/scan.h"
 #include "base/stable_hash.h"
-#include "record/cause.h"
-#include "record/dead_letter.h"
-#include "record/dialect.h"
-#include "record/hand_made.h"
-#include "record/record_id.h"
+#include "record/actions/replacement.h"
+#include "record/letters/cause.h"
+#include "record/letters/dead_letter.h"
+#include "record/letters/dialect.h"
+#include "record/letters/hand_made.h"
 #include "record/message.h"
-#include "record/replacement.h"
+#include "record/record_id.h"
 
 static const char ID[] = "dlq.id";
 static const char FIRST_FAILURE[] = "dlq.first-failure-ms";

@@ -6,7 +6,7 @@
 #include <sys/param.h>
 
 #include "base/utf8.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 
 #define RULE_BYTES       300 /* the longest rule and the text before it */
 #define SHOWN_TEXT_BYTES 80

@@ -1,7 +1,7 @@
 #include "tracker/consume/failure.h"
 
 #include "base/utf8.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 
 void failure_note(struct slot *slot, const struct lane_env *env, enum record_reason reason,
                   const char *text)

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 #include "record/record_id.h"
 
 #define RESEND_FIRST_MS 500

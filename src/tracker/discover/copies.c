@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "record/dialect.h"
+#include "record/letters/dialect.h"
 #include "tracker/discover/stages.h"
 #include "tracker/trace/topic_name.h"
 

@@ -9,7 +9,7 @@
 #include <sys/param.h>
 
 #include "base/json_embedded.h"
-#include "record/kept_fields.h"
+#include "record/lines/kept_fields.h"
 #include "tracker/discover/stages.h"
 
 #define KIND_NAME_MAX 40

@@ -16,8 +16,8 @@
 #include "base/uuid.h"
 #include "order/detect/order_detect.h"
 #include "order/status/status_words.h"
-#include "record/dialect.h"
-#include "record/hand_made.h"
+#include "record/letters/dialect.h"
+#include "record/letters/hand_made.h"
 
 #define FIELDS_MAX    200 /* there are more when the names of members are ids */
 #define ORIGINS_MAX   64

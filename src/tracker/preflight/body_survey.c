@@ -7,7 +7,7 @@
 #include "base/json_reader.h"
 #include "base/mem.h"
 #include "base/utf8.h"
-#include "record/explanation.h"
+#include "record/letters/explanation.h"
 #include "tracker/preflight/body_sample.h"
 #include "tracker/processor/http/http_request.h"
 

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "base/shell_word.h"
-#include "kafka/group_guard.h"
-#include "kafka/kafka_observer.h"
+#include "kafka/member/group_guard.h"
+#include "kafka/onlooker/kafka_observer.h"
 
 #define SAMPLE_MAX 200 /* records */
 

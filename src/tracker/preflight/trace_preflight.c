@@ -7,9 +7,9 @@
 #include "base/shell_word.h"
 #include "base/stop.h"
 #include "tracker/format.h"
-#include "kafka/kafka_observer.h"
+#include "kafka/onlooker/kafka_observer.h"
 #include "tracker/preflight/path_check.h"
-#include "record/dialect.h"
+#include "record/letters/dialect.h"
 #include "text/plural.h"
 
 #define SAMPLE_MAX     100 /* the newest records of one partition */

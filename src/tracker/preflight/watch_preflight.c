@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "config/suggest.h"
-#include "kafka/kafka_observer.h"
+#include "kafka/onlooker/kafka_observer.h"
 #include "tracker/trace/topic_name.h"
 
 #define NAME_SIZE 300

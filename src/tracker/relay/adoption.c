@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 #include "tracker/relay/outbox.h"
 
 static bool is_other(const char *before, const char *now)

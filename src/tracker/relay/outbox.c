@@ -2,7 +2,7 @@
 
 #include <sys/param.h>
 
-#include "record/relay_record.h"
+#include "record/actions/relay_record.h"
 
 #define FULL_BYTES ((size_t)512 << 10)
 

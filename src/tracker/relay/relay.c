@@ -4,7 +4,7 @@
 
 #include "base/time_units.h"
 #include "base/utf8.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 
 #define GRACE_MS   5000  /* for a new topic or a new leader */
 #define SUCCESS_MS 2000  /* between two statuses that only report a success */

@@ -6,8 +6,8 @@
 
 #include "base/mem.h"
 #include "base/time_units.h"
-#include "record/log_event.h"
-#include "record/trace_line.h"
+#include "record/lines/trace_line.h"
+#include "record/log/log_event.h"
 #include "tracker/trace/group_name.h"
 #include "tracker/trace/internal_lag.h"
 #include "tracker/trace/topic_use.h"

@@ -3,8 +3,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "record/journal_line_write.h"
-#include "record/log_event.h"
+#include "record/lines/journal_line_write.h"
+#include "record/log/log_event.h"
 
 /* With timestamp and key, so much of a value is enough to tell a record from another topic's. */
 #define MARK_BYTES 64

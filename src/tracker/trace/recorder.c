@@ -1,8 +1,8 @@
 #include "tracker/trace/recorder.h"
 
-#include "record/dead_letter.h"
-#include "record/dialect.h"
-#include "record/trace_line.h"
+#include "record/letters/dead_letter.h"
+#include "record/letters/dialect.h"
+#include "record/lines/trace_line.h"
 
 static bool is_too_large(const struct recorder *rec, const struct message *m)
 {

@@ -5,7 +5,7 @@
 
 #include "base/json_writer.h"
 #include "base/mem.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 
 #define TURN_MS        100
 #define SHORT_TURN_MS  10   /* while a round may end, or the trace may catch up */

@@ -6,8 +6,8 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
-#include "record/log_event.h"
-#include "record/trace_line.h"
+#include "record/lines/trace_line.h"
+#include "record/log/log_event.h"
 #include "tracker/trace/topic_name.h"
 
 #define TEXT_SIZE     400   /* a topic's name and a sentence */

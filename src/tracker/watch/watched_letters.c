@@ -8,8 +8,8 @@
 #include "base/mem.h"
 #include "base/stable_hash.h"
 #include "base/utf8.h"
-#include "record/cause.h"
-#include "record/dialect.h"
+#include "record/letters/cause.h"
+#include "record/letters/dialect.h"
 
 #define KEPT       100000 /* offsets in all windows together, and dead letters without a place */
 #define TAKEN_KEPT 16384

@@ -20,7 +20,7 @@
 #include "base/mem.h"
 #include "base/rfc3339.h"
 #include "base/utf8.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 
 #define CLOCKS_MS    60000   /* by which the clocks of two machines may differ */
 #define FAILING_MS   20000   /* for so long Kafka may give no answer without an alarm */

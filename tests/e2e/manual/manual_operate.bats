@@ -305,5 +305,5 @@ is_quoted() {
   # The names of the reasons are the only texts of this form in their table.
   while read -r reason; do
     grep -qE "^\| ([^|]*, )?\`$reason\`[^|]* \|" "$ROOT/docs/alarms.md" || fail "alarms.md lacks the reason $reason"
-  done < <(grep -oE '"[a-z]+(_[a-z]+)+"' "$ROOT/src/kafka/kafka_reason.c" | tr -d '"' | sort -u)
+  done < <(grep -oE '"[a-z]+(_[a-z]+)+"' "$ROOT/src/kafka/client/kafka_reason.c" | tr -d '"' | sort -u)
 }

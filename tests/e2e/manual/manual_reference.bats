@@ -14,11 +14,11 @@ setup() {
 }
 
 @test "the reference follows a change of its sources, and keeps the text around the generated parts" {
-  mkdir -p scripts include/record
+  mkdir -p scripts include/record/log
   cp -r "$ROOT"/{docs,config.yaml.example} .
   cp "$ROOT/scripts/reference.py" scripts
   ln -s "$ROOT/bin" .
-  sed 's/"tracker started"/"tracker began"/' "$ROOT/include/record/log_event.h" >include/record/log_event.h
+  sed 's/"tracker started"/"tracker began"/' "$ROOT/include/record/log/log_event.h" >include/record/log/log_event.h
   echo 'A last sentence.' >>docs/log-events.md
   run -1 scripts/reference.py --check
   [[ $output == *'docs/log-events.md is out of date: run '?'make reference'* ]]
@@ -62,7 +62,7 @@ END
   python3 - "$ROOT" <<'END'
 import pathlib, re, sys
 root = pathlib.Path(sys.argv[1])
-names = dict(re.findall(r'ROW\((EVENT_\w+), "(.*?)"', (root / "include/record/log_event.h").read_text()))
+names = dict(re.findall(r'ROW\((EVENT_\w+), "(.*?)"', (root / "include/record/log/log_event.h").read_text()))
 entries = dict(re.findall(r"^\| <a id=.*?></a>`(.*?)`(.*)", (root / "docs/log-events.md").read_text(), re.M))
 assert entries.keys() == set(names.values()), entries.keys() ^ set(names.values())
 members = [(names[event], member)

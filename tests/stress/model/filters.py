@@ -144,7 +144,7 @@ class Filters(Comparison):
         super().__init__(monitor)
         self.page, self.rng, self.rows = page, rng, rows_of(oracle)
         self.can_act = json.loads(page.get("/acting")[1])["is_on"]
-        table = (ROOT / "src/record/filter_table.c").read_text()
+        table = (ROOT / "src/record/filters/filter_table.c").read_text()
         self.arguments = dict(re.findall(r'\[SELECT_\w+\] =\s+\{"([^"]+)",\s+"([^"]+)"', table))
         self.same("the filters that the oracle knows", sorted([*CONDITIONS, *TESTED_ELSEWHERE]), sorted(self.arguments))
         manual = (ROOT / "docs/http.md").read_text()

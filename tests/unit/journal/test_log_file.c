@@ -18,7 +18,7 @@
 #include "base/utf8.h"
 #include "journal/log_copy.h"
 #include "journal/log_file.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 #include "support/fake_clock.h"
 #include "support/test.h"
 

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "journal/state_file.h"
-#include "record/commit_text.h"
+#include "record/commits/commit_text.h"
 #include "support/test.h"
 
 struct fixture {

@@ -1,7 +1,7 @@
 #include <string.h>
 
 #include "base/strbuf.h"
-#include "record/order_names.h"
+#include "record/filters/order_names.h"
 #include "story/line_fields.h"
 #include "support/test.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "record/deferred_metrics.h"
+#include "record/log/deferred_metrics.h"
 #include "tracker/consume/lane.h"
 
 /* What the log says about deferred records. Nothing here changes the flow. */

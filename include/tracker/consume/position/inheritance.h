@@ -3,7 +3,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "record/deferred_set.h"
+#include "record/commits/deferred_set.h"
 #include "tracker/consume/position/placement.h"
 
 /* Which deferred records are still open when a partition starts. The journal and the group's commit

@@ -4,7 +4,7 @@
 #include <stdint.h>
 
 #include "port/source.h"
-#include "record/commit_text.h"
+#include "record/commits/commit_text.h"
 
 /* Decides where an assigned partition starts. Pure.
  *

@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "base/array.h"
-#include "record/deferred_set.h"
+#include "record/commits/deferred_set.h"
 #include "record/message.h"
 
 /* How far a partition is journaled: written, handed over in a batch, and durable. Pure. */

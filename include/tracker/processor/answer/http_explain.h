@@ -5,7 +5,7 @@
 #include "tracker/processor/answer/http_secrets.h"
 #include "tracker/processor/answer/order_echo.h"
 
-/* Puts an endpoint's answer into words for people: see record/explanation.h. Pure. */
+/* Puts an endpoint's answer into words for people: see record/letters/explanation.h. Pure. */
 
 #define HTTP_SUMMARY_CHARACTERS 200
 

@@ -13,7 +13,7 @@
 #include <sys/param.h>
 
 #include "base/stable_hash.h"
-#include "record/field_filter.h"
+#include "record/filters/field_filter.h"
 #include "story/story_names.h"
 
 #define CHOSEN_MAX    500 /* of more, a sample is counted */

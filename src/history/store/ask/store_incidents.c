@@ -13,7 +13,7 @@
 #include <sys/param.h>
 
 #include "base/time_units.h"
-#include "record/cause.h"
+#include "record/letters/cause.h"
 
 #define HISTORY_MAX_MS (3660 * DAY_MS) /* an older time is a mistake */
 #define COMPARED_MS    (44 * DAY_MS)   /* two incidents of a week, and four weeks before them */

@@ -12,8 +12,8 @@
 
 #include "base/utf8.h"
 #include "order/status/status_words.h"
-#include "record/field_filter.h"
-#include "record/order_names.h"
+#include "record/filters/field_filter.h"
+#include "record/filters/order_names.h"
 #include "story/story_actions.h"
 #include "history/store/tables/retrying_rows.h"
 

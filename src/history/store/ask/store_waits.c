@@ -9,7 +9,7 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
-#include "record/order_names.h"
+#include "record/filters/order_names.h"
 
 /* The waits of the peers at the same place of a row. */
 struct kind_waits {

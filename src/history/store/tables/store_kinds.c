@@ -10,8 +10,8 @@
 
 #include <string.h>
 
-#include "record/field_filter.h"
-#include "record/order_names.h"
+#include "record/filters/field_filter.h"
+#include "record/filters/order_names.h"
 
 int store_kind_field(const struct store_options *o)
 {

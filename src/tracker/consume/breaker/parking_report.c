@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "record/hold_report.h"
-#include "record/log_event.h"
+#include "record/log/hold_report.h"
+#include "record/log/log_event.h"
 #include "tracker/consume/breaker/parking.h"
 
 #define LOOK_MS   1000  /* no line about records that wait if it is over sooner */

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "record/order_rule.h"
-#include "record/repair.h"
+#include "record/actions/order_rule.h"
+#include "record/letters/repair.h"
 #include "tracker/consume/slots.h"
 
 #define NULL_VALUE UINT32_MAX /* as the length of a header's value */

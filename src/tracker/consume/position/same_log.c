@@ -1,6 +1,6 @@
 #include "tracker/consume/position/same_log.h"
 
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 
 #define UNANSWERED_LOGGED 5 /* probes without an answer, of 1 to 5 s, until that is logged */
 

@@ -31,7 +31,7 @@
 #include "base/rng.h"
 #include "base/stop.h"
 #include "base/utf8.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 #include "record/message.h"
 #include "tracker/processor/command/crash_cause.h"
 #include "tracker/processor/command/exchange.h"

@@ -1,7 +1,7 @@
 #include "tracker/processor/command/stderr_budget.h"
 
 #include "base/time_units.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 
 #define ENTRY_BYTES 200 /* that the log adds to each line */
 

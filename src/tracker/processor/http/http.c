@@ -11,7 +11,7 @@
 #include "base/url.h"
 #include "base/utf8.h"
 #include "base/wake.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 #include "tracker/processor/answer/http_answer.h"
 #include "tracker/processor/answer/http_explain.h"
 #include "tracker/processor/http/http_internal.h"

@@ -15,7 +15,7 @@
 
 #include "base/utf8.h"
 #include "base/wake.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 #include "settings/max_rate.h"
 
 #define AHEAD_BYTES 65536 /* of records that jq gets before it has replied */

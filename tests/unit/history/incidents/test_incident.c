@@ -12,7 +12,7 @@
 #include "monitor/health/problems.h"
 #include "monitor/report/incidents_report.h"
 #include "monitor/report/openmetrics.h"
-#include "record/log_event.h"
+#include "record/log/log_event.h"
 #include "support/feed_log.h"
 #include "support/test.h"
 #include "support/traced_shop.h"

@@ -10,7 +10,7 @@
 #include "base/strbuf.h"
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
-#include "record/journal_line_write.h"
+#include "record/lines/journal_line_write.h"
 #include "support/facts.h"
 #include "support/feed_log.h"
 #include "support/stored_journal.h"

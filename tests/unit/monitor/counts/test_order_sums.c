@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "monitor/counts/time_counts.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 #include "support/test.h"
 
 #define NOW INT64_C(1795367071402)

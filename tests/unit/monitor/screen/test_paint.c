@@ -16,7 +16,7 @@
 #include "monitor/screen/describe.h"
 #include "monitor/screen/paint.h"
 #include "monitor/screen/panel.h"
-#include "record/journal_line_write.h"
+#include "record/lines/journal_line_write.h"
 #include "support/facts.h"
 #include "support/feed_log.h"
 #include "support/test.h"

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "record/dead_letter.h"
+#include "record/letters/dead_letter.h"
 #include "record/record_id.h"
 #include "support/redriven.h"
 #include "support/test.h"

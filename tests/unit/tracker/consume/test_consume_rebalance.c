@@ -1,7 +1,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "record/commit_text.h"
+#include "record/commits/commit_text.h"
 #include "support/flow_world.h"
 #include "support/test.h"
 

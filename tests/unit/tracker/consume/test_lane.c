@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 #include "support/fake_clock.h"
 #include "support/fake_log.h"
 #include "support/fake_processor.h"

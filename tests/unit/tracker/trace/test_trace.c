@@ -4,7 +4,7 @@
 
 #include "base/mem.h"
 #include "base/time_units.h"
-#include "record/journal_line.h"
+#include "record/lines/journal_line.h"
 #include "support/fake_clock.h"
 #include "support/fake_cluster.h"
 #include "support/fake_journal.h"

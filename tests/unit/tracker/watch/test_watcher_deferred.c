@@ -33,7 +33,7 @@ static struct group {
     struct strbuf text;
 } g;
 
-/* ---- what kafka/watch.c does ---- */
+/* ---- what kafka/onlooker/watch.c does ---- */
 
 static void read_letter(size_t i, bool is_new)
 {

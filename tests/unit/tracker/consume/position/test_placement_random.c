@@ -2,7 +2,7 @@
 #include <stdint.h>
 
 #include "base/rng.h"
-#include "record/commit_text.h"
+#include "record/commits/commit_text.h"
 #include "record/message.h"
 #include "support/test.h"
 #include "tracker/consume/lane.h"

@@ -1,0 +1,91 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "base/err.h"
+#include "kafka/client/kafka_ask.h"
+#include "kafka/client/kafka_consumer.h"
+#include "port/source.h"
+
+/* A consumer as a member of its group: rebalances and commits. */
+
+/* SOURCE_COMMITTED events, one for each acknowledged commit. Begin with a zeroed struct. */
+struct kafka_acks {
+    struct source_event *list;
+    size_t count;
+    size_t next; /* index of the next to be returned */
+};
+
+/* Commits to the group, one request at a time. librdkafka repeats a request whose answer was lost,
+ * after those that it has sent meanwhile: the group's offset would go back. For the same reason
+ * enable.auto.commit is false. */
+struct kafka_commits {
+    rd_kafka_queue_t *answers;
+    bool is_asked; /* a request has no answer yet */
+    int64_t asked_ms;
+    int64_t interval_ms; /* auto.commit.interval.ms */
+    bool is_urgent;      /* a partition waits for the next one, see source.replace_commit */
+    size_t room; /* for the text of a commit; halved whenever the broker finds it too long */
+};
+
+/* The step that the current rebalance has reached. The last three release partitions. */
+enum rebalance_step {
+    REBALANCE_NONE,
+    REBALANCE_ASSIGN,          /* the broker is asked for the offsets of the new partitions */
+    REBALANCE_ASSIGN_REPORTED, /* the flow chooses their start before it asks for the next event */
+    REBALANCE_REVOKE,
+    REBALANCE_REVOKE_REPORTED, /* the flow finishes what is in progress, then releases them */
+    REBALANCE_RELEASE,         /* their last offsets are being committed */
+};
+
+struct kafka_rebalance {
+    enum rebalance_step step;
+    rd_kafka_topic_partition_list_t *list; /* its partitions */
+    int32_t *revoked;                      /* the partitions in the last SOURCE_REVOKED */
+    int64_t released_ms;                   /* when REBALANCE_RELEASE began */
+};
+
+/* From joining the group to leaving it. A kafka_source has one. */
+struct kafka_member {
+    struct kafka_consumer consumer; /* first: the callbacks take its address for the member's */
+    /* Where a partition starts when neither journal nor group has an offset (auto.offset.reset):
+     * RD_KAFKA_OFFSET_BEGINNING, RD_KAFKA_OFFSET_END, or RD_KAFKA_OFFSET_INVALID for an error. */
+    int64_t reset;
+    struct kafka_rebalance rebalance;
+    bool was_assigned;     /* at least once */
+    bool has_lost_session; /* at least once, while its client still worked */
+    uint64_t id;           /* hash of the member id with which it got its partitions */
+    const char *outdated;  /* why a new member is needed, or NULL; then all partitions are lost */
+    int32_t revoked_in;    /* the generation of the last SOURCE_REVOKED; 0 after an assignment */
+    int64_t failing_since_ms;                  /* since when offset queries fail, 0: they do not */
+    const struct assigned_partition *answered; /* the rest of the last answer, to be reported */
+    size_t answered_count;
+    bool is_counting; /* the last offset query is for kafka_member_count_unassigned */
+    /* Members of the group, as logged since our partitions changed. */
+    char others[KAFKA_MEMBERS_SIZE];
+    struct kafka_commits commits;
+    const struct kafka_source_options *options; /* borrowed */
+    struct kafka_acks *acks;                    /* borrowed */
+    int64_t leave_until_ms;
+    bool must_leave; /* the group when it closes, even if the user has set group.instance.id */
+};
+
+struct kafka_source_options;
+
+/* Joins the group; see kafka_source_open. Takes `conf`. Adds to `acks` until its close. */
+struct kafka_member *kafka_member_open(const struct kafka_source_options *o,
+                                       struct offset_probe *probe, struct kafka_acks *acks,
+                                       rd_kafka_conf_t *conf, struct err *e);
+
+/* As in `struct source`, but without SOURCE_COMMITTED, see kafka_acks. After -1 with
+ * consumer.is_fatal a new member can continue. */
+int kafka_member_next_event(struct kafka_member *m, struct source_event *ev, struct err *e);
+void kafka_member_release_partitions(struct kafka_member *m);
+
+/* Counts the partitions of the topic, and those that no member of the group has. Returns false
+ * while that is not known: call it again, in turns without an event. */
+bool kafka_member_count_unassigned(struct kafka_member *m, int *partitions, int *unassigned);
+
+/* Leaves the group as kafka_source_leave does, and frees. Accepts NULL. */
+int kafka_member_close(struct kafka_member *m, int timeout_ms);

@@ -1,0 +1,334 @@
+/* There are two clients. The producer also asks the questions, since the consumer's connection is
+ * busy with waiting for records. A watcher has a third one, which asks for the group's members.
+ *
+ * A client that has failed is replaced. librdkafka reports a missing permission only once, and does
+ * not always find its way into a recreated topic. */
+
+#include "kafka/client/action_topic.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/mem.h"
+#include "kafka/client/action_topic_setup.h"
+#include "kafka/client/group_members.h"
+#include "kafka/client/kafka_login.h"
+#include "kafka/client/kafka_topic_id.h"
+
+#define ASK_MS     4000
+#define WRITE_MS   10000
+#define SILENT_MS  10000 /* for a record that the topic is known to have */
+#define DESTROY_MS 1000
+#define POLL_MS    100
+
+struct kafka_action_topic {
+    const struct config *cfg;
+    const char *name, *group;
+    bool was_there; /* a topic that somebody has deleted is not created behind their back */
+    bool is_fit;    /* its settings were checked, since it was last missing */
+
+    rd_kafka_t *producer;
+    size_t unreported; /* records */
+    rd_kafka_resp_err_t write_error;
+    int64_t written_to;
+
+    rd_kafka_t *consumer;
+    rd_kafka_message_t *message; /* that the caller has borrowed */
+    int64_t position;            /* of the consumer */
+    int64_t end;                 /* of the topic, as last asked */
+    int64_t owed_ms;             /* since when Kafka has owed the consumer an answer; 0: none */
+
+    struct group_members_asker members;
+};
+
+static int fail(const struct kafka_action_topic *t, const char *operation, rd_kafka_resp_err_t err,
+                struct err *e)
+{
+    if (kafka_is_denied(err))
+        return err_set(e, ERR_USAGE, "no %s permission on topic %s; allow it with kafka-acls",
+                       operation, t->name);
+    if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+        return err_set(e, ERR_RUNTIME, "topic %s does not exist", t->name);
+    return err_set(e, ERR_RUNTIME, "topic %s: %s", t->name, rd_kafka_err2str(err));
+}
+
+/* ---- the clients ---- */
+
+static void drop_client(rd_kafka_t **rk)
+{
+    if (*rk && !kafka_topic_id_has_changed()) /* else it cannot free its memory safely */
+        async_call_end(kafka_destroy(*rk, -1), DESTROY_MS);
+    *rk = NULL;
+}
+
+static void drop_message(struct kafka_action_topic *t)
+{
+    if (t->message)
+        rd_kafka_message_destroy(t->message);
+    t->message = NULL;
+}
+
+static void drop_consumer(struct kafka_action_topic *t)
+{
+    drop_message(t);
+    drop_client(&t->consumer);
+}
+
+static void on_report(rd_kafka_t *rk, const rd_kafka_message_t *m, void *opaque)
+{
+    struct kafka_action_topic *t = m->_private;
+
+    (void)rk, (void)opaque;
+    t->unreported--;
+    t->written_to = MAX(t->written_to, m->offset + 1);
+    if (!t->write_error)
+        t->write_error = m->err;
+}
+
+/* Receivers recognize a repeated line, so the sequence is all that the producer has to keep. */
+static int need_producer(struct kafka_action_topic *t, struct err *e)
+{
+    static const struct kafka_property role[] = {
+        {.name = "acks", .value = "all", .is_own = true},
+        {.name = "enable.idempotence", .value = "false", .is_own = true},
+        {.name = "max.in.flight.requests.per.connection", .value = "1", .is_own = true},
+        {.name = "linger.ms", .value = "5", .is_own = true},
+        {.name = "delivery.report.only.error", .value = "false", .is_own = true},
+        {.name = "queue.buffering.max.messages", .value = "1000000", .is_own = true},
+        {.name = "queue.buffering.max.kbytes", .value = "65536", .is_own = true},
+        {.name = "allow.auto.create.topics", .value = "false", .is_own = true},
+        {.name = "enable.sparse.connections", .value = "false"},
+        {.name = "statistics.interval.ms", .value = "0", .is_own = true},
+        {0},
+    };
+    rd_kafka_conf_t *conf;
+
+    if (t->producer)
+        return 0;
+    conf = kafka_conf_new(t->cfg, role, e);
+    if (conf)
+        rd_kafka_conf_set_dr_msg_cb(conf, on_report);
+    t->producer = kafka_helper_new_producer(conf, e);
+    return t->producer ? 0 : -1;
+}
+
+static int open_consumer(struct kafka_action_topic *t, int64_t offset, struct err *e)
+{
+    LOCAL_LIST *start = kafka_all_partitions(t->name, 1);
+    rd_kafka_resp_err_t err;
+
+    t->consumer = kafka_guest_new_small(t->cfg, t->group, e);
+    if (!t->consumer)
+        return -1;
+    start->elems[0].offset = t->position = offset;
+    t->owed_ms = clock_now_ms();
+    err = rd_kafka_assign(t->consumer, start);
+    return err ? fail(t, "READ", err, e) : 0;
+}
+
+/* ---- the topic ---- */
+
+/* Returns 1, 0 if another program has been quicker, or -1 with `e`. */
+static int create(const struct kafka_action_topic *t, struct err *e)
+{
+    char why[512];
+    rd_kafka_resp_err_t err = action_topic_create(t->producer, t->cfg, false, why, sizeof(why));
+
+    if (!err || err == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS)
+        return !err;
+    if (kafka_is_denied(err))
+        return fail(t, "CREATE", err, e);
+    return err_set(e, ERR_RUNTIME, "topic %s was not created: %s", t->name, why);
+}
+
+/* Returns as action_topic_prepare does. */
+static int find_topic(struct kafka_action_topic *t, struct err *e)
+{
+    int partitions;
+    rd_kafka_resp_err_t err = kafka_ask_topic(t->producer, t->name, ASK_MS, &partitions, NULL);
+    bool is_missing = err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+
+    if (is_missing)
+        t->is_fit = false;
+    if (is_missing && !t->was_there && t->cfg->kafka.create_topics)
+        return create(t, e);
+    if (err)
+        return fail(t, "READ or WRITE", err, e);
+    t->was_there = true;
+    if (!t->is_fit && kafka_read_cleanup(t->producer, t->name).compacts)
+        return err_set(e, ERR_USAGE, "topic %s " ACTION_TOPIC_COMPACTED, t->name);
+    t->is_fit = true;
+    return 0;
+}
+
+static int find_offset(const struct kafka_action_topic *t, int64_t ms, int64_t *offset,
+                       struct err *e)
+{
+    LOCAL_LIST *list = kafka_all_partitions(t->name, 1);
+    rd_kafka_resp_err_t err = kafka_find_offsets(t->producer, list, ms, ASK_MS);
+
+    *offset = list->elems[0].offset;
+    return err ? fail(t, "READ", err, e) : 0;
+}
+
+static int ask_offsets(struct kafka_action_topic *t, int64_t wall_ms,
+                       struct action_topic_offsets *out, struct err *e)
+{
+    if (need_producer(t, e) < 0)
+        return -1;
+    kafka_renew_login(t->producer, t->cfg);
+    rd_kafka_poll(t->producer, 0);
+    if (find_topic(t, e) < 0 || find_offset(t, RD_KAFKA_OFFSET_BEGINNING, &out->first, e) < 0)
+        return -1;
+    if (find_offset(t, MIN(wall_ms, INT64_MAX - 1) + 1, &out->first_newer, e) < 0)
+        return -1;
+    return find_offset(t, RD_KAFKA_OFFSET_END, &out->end, e);
+}
+
+static int find_offsets(void *self, int64_t wall_ms, struct action_topic_offsets *out,
+                        struct err *e)
+{
+    struct kafka_action_topic *t = self;
+
+    if (ask_offsets(t, wall_ms, out, e) < 0) {
+        drop_consumer(t);
+        return -1;
+    }
+    if (t->consumer)
+        kafka_renew_login(t->consumer, t->cfg);
+    t->end = out->end;
+    return 0;
+}
+
+/* ---- reading ---- */
+
+static enum action_topic_read note_silence(struct kafka_action_topic *t, struct err *e)
+{
+    if (t->owed_ms == 0 && t->position < t->end)
+        t->owed_ms = clock_now_ms();
+    if (t->owed_ms == 0)
+        return ACTION_TOPIC_NOTHING;
+    if (clock_now_ms() - t->owed_ms >= SILENT_MS) {
+        fail(t, "READ", RD_KAFKA_RESP_ERR__TIMED_OUT, e);
+        return ACTION_TOPIC_ERROR;
+    }
+    rd_kafka_error_destroy(kafka_wake_brokers(t->consumer));
+    return ACTION_TOPIC_NOTHING;
+}
+
+/* Other errors pass by themselves, or else they end as a silence. */
+static enum action_topic_read poll_record(struct kafka_action_topic *t, int wait_ms,
+                                          struct message *out, struct err *e)
+{
+    rd_kafka_message_t *m = t->message = rd_kafka_consumer_poll(t->consumer, wait_ms);
+
+    if (m && m->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) {
+        fail(t, "READ", m->err, e);
+        return ACTION_TOPIC_ERROR;
+    }
+    if (!m || (m->err && m->err != RD_KAFKA_RESP_ERR__PARTITION_EOF))
+        return note_silence(t, e);
+    t->owed_ms = 0;
+    if (m->err) {
+        out->offset = t->position = m->offset;
+        return ACTION_TOPIC_END;
+    }
+    *out = kafka_message(t->name, m);
+    t->position = m->offset + 1;
+    return ACTION_TOPIC_RECORD;
+}
+
+static enum action_topic_read read_record(void *self, int64_t offset, int wait_ms,
+                                          struct message *m, struct err *e)
+{
+    struct kafka_action_topic *t = self;
+    enum action_topic_read got = ACTION_TOPIC_ERROR;
+
+    drop_message(t);
+    if (offset != t->position)
+        drop_consumer(t);
+    if (t->consumer || open_consumer(t, offset, e) == 0)
+        got = poll_record(t, wait_ms, m, e);
+    if (got == ACTION_TOPIC_ERROR)
+        drop_consumer(t);
+    return got;
+}
+
+/* ---- writing ---- */
+
+static void produce_lines(struct kafka_action_topic *t, const char *key, const struct strbuf *lines)
+{
+    for (char *line = lines->data; *line && !t->write_error;) {
+        size_t len = strcspn(line, "\n");
+
+        t->write_error = rd_kafka_producev(
+            t->producer, RD_KAFKA_V_TOPIC(t->name), RD_KAFKA_V_PARTITION(0),
+            RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY), RD_KAFKA_V_KEY(key, strlen(key)),
+            RD_KAFKA_V_VALUE(line, len), RD_KAFKA_V_OPAQUE(t), RD_KAFKA_V_END);
+        t->unreported++;
+        line += len + 1;
+    }
+}
+
+static int64_t write_records(void *self, const char *key, const struct strbuf *lines, struct err *e)
+{
+    struct kafka_action_topic *t = self;
+    int64_t deadline = clock_now_ms() + WRITE_MS;
+
+    if (need_producer(t, e) < 0)
+        return -1;
+    t->write_error = RD_KAFKA_RESP_ERR_NO_ERROR;
+    t->unreported = 0;
+    t->written_to = 0;
+    produce_lines(t, key, lines);
+    while (t->unreported > 0 && !t->write_error) {
+        if (rd_kafka_poll(t->producer, POLL_MS) == 0 && clock_now_ms() >= deadline)
+            t->write_error = RD_KAFKA_RESP_ERR__TIMED_OUT;
+    }
+    if (!t->write_error)
+        return t->written_to;
+    drop_client(&t->producer);
+    return fail(t, "WRITE", t->write_error, e);
+}
+
+static int list_members(void *self, struct group_members *out, struct err *e)
+{
+    struct kafka_action_topic *t = self;
+
+    return group_members_list(&t->members, t->cfg, t->group, out, e);
+}
+
+/* ---- life ---- */
+
+struct kafka_action_topic *action_topic_new(const struct config *cfg)
+{
+    struct kafka_action_topic *t = mem_alloc(sizeof(*t));
+
+    t->cfg = cfg;
+    t->name = cfg->tracker.actions_topic;
+    t->group = cfg->watched ? cfg->watched : cfg->kafka.consumer_group;
+    return t;
+}
+
+struct action_topic action_topic_port(struct kafka_action_topic *t)
+{
+    return (struct action_topic){t, find_offsets, read_record, write_records, list_members};
+}
+
+void action_topic_free(struct kafka_action_topic *t)
+{
+    drop_consumer(t);
+    drop_client(&t->producer);
+    group_members_release(&t->members);
+    free(t);
+}
+
+int action_topic_prepare(const struct config *cfg, struct err *e)
+{
+    struct kafka_action_topic *t = action_topic_new(cfg);
+    int rc = need_producer(t, e) < 0 ? -1 : find_topic(t, e);
+
+    action_topic_free(t);
+    return rc;
+}

@@ -1,0 +1,111 @@
+#include "kafka/onlooker/kafka_scan.h"
+
+#include "base/stop.h"
+#include "kafka/client/kafka_ask.h"
+
+#define POLL_MS 100
+
+/* Of a sample, partitions without a leader are left out: nobody can read them now. */
+static rd_kafka_resp_err_t find_ends(const struct kafka_scan *s, int timeout_ms,
+                                     rd_kafka_topic_partition_list_t **ends)
+{
+    int count;
+    rd_kafka_resp_err_t err =
+        kafka_ask_topic(s->rk, s->topic, timeout_ms, &count, s->newest ? ends : NULL);
+
+    if (err)
+        return err;
+    if (!*ends)
+        *ends = kafka_all_partitions(s->topic, count);
+    return kafka_find_offsets(s->rk, *ends, RD_KAFKA_OFFSET_END, timeout_ms);
+}
+
+static rd_kafka_resp_err_t begin(struct kafka_scan *s, int timeout_ms,
+                                 const rd_kafka_topic_partition_list_t *ends)
+{
+    rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR_NO_ERROR;
+
+    s->position = rd_kafka_topic_partition_list_copy(ends);
+    if (!s->newest)
+        err = kafka_find_offsets(s->rk, s->position, s->since_ms > 0 ? s->since_ms : 0, timeout_ms);
+    for (int i = 0; i < ends->cnt; i++) {
+        int64_t end = ends->elems[i].offset;
+        int64_t share = s->newest / ends->cnt + (i < s->newest % ends->cnt);
+
+        if (s->newest)
+            s->position->elems[i].offset = end > share ? end - share : 0;
+        else if (s->position->elems[i].offset < 0)
+            s->position->elems[i].offset = end;
+    }
+    if (!err)
+        err = rd_kafka_assign(s->rk, s->position);
+    if (err)
+        kafka_drop_list(&s->position);
+    return err;
+}
+
+/* Returns an error that lasts. The end of a partition comes as an error, too: there may be the
+ * marker of a transaction. */
+static rd_kafka_resp_err_t take_message(struct kafka_scan *s, rd_kafka_message_t *m)
+{
+    bool is_read = !m->err || m->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
+    rd_kafka_topic_partition_t *at = NULL;
+
+    if (is_read && s->newest) /* only a sample lacks some partitions */
+        at = rd_kafka_topic_partition_list_find(s->position, s->topic, m->partition);
+    else if (is_read && m->partition < s->position->cnt)
+        at = &s->position->elems[m->partition];
+    if (at)
+        at->offset = m->offset + !m->err;
+    if (at && !m->err) {
+        struct message record = kafka_message(s->topic, m);
+
+        arena_reset(&s->arena);
+        kafka_read_headers(&record, &s->arena);
+        s->take(s->ctx, &record);
+    }
+    return m->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ||
+                   m->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ||
+                   m->err == RD_KAFKA_RESP_ERR__AUTHENTICATION
+               ? m->err
+               : RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+rd_kafka_resp_err_t kafka_scan(struct kafka_scan *s, int timeout_ms)
+{
+    LOCAL_LIST *ends = NULL;
+    rd_kafka_resp_err_t err = find_ends(s, timeout_ms, &ends);
+    int64_t deadline = clock_now_ms() + timeout_ms;
+
+    /* The topic ends before what was read, since it was created again, or has grown. */
+    for (int i = 0; !err && s->position && i < ends->cnt; i++)
+        if (s->position->cnt != ends->cnt || s->position->elems[i].offset > ends->elems[i].offset)
+            kafka_drop_list(&s->position);
+    if (!err && !s->position)
+        err = begin(s, timeout_ms, ends);
+    for (int i = 0; !err && i < ends->cnt;) {
+        rd_kafka_message_t *m = NULL;
+
+        if (s->position->elems[i].offset >= ends->elems[i].offset)
+            i++;
+        else if (clock_now_ms() >= deadline || stop_count() > 0)
+            err = RD_KAFKA_RESP_ERR__TIMED_OUT;
+        else
+            m = rd_kafka_consumer_poll(s->rk, POLL_MS);
+        if (!m)
+            continue;
+        if (!m->err)
+            deadline = clock_now_ms() + timeout_ms;
+        err = take_message(s, m);
+        rd_kafka_message_destroy(m);
+    }
+    return err;
+}
+
+void kafka_scan_release(struct kafka_scan *s)
+{
+    kafka_drop_list(&s->position);
+    arena_release(&s->arena);
+    if (s->rk)
+        rd_kafka_destroy_flags(s->rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+}

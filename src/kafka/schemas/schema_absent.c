@@ -1,0 +1,22 @@
+/* Replaces schema_fetch.c in a build without libcurl. */
+
+#include "kafka/schemas/schema_fetch.h"
+
+int schema_fetch_check_urls(const char *urls, struct err *e)
+{
+    (void)urls;
+    return err_set(e, ERR_USAGE, "this build was made without libcurl");
+}
+
+enum schema_answer schema_fetch(const struct schema_server *server, const char *path,
+                                struct order_schema *schema)
+{
+    (void)path;
+    return schema_fetch_check(server, &schema->error);
+}
+
+enum schema_answer schema_fetch_check(const struct schema_server *server, struct err *e)
+{
+    schema_fetch_check_urls(server->urls, e);
+    return SCHEMA_MISSING;
+}

@@ -1,0 +1,44 @@
+#include "record/log/deferred_metrics.h"
+
+#include "base/json_doc.h"
+#include "base/utf8.h"
+#include "record/log/log_member.h"
+
+bool deferred_metrics_are_many(const struct deferred_metrics *m)
+{
+    return m->lasting >= DEFERRED_MANY_ORDERS;
+}
+
+void deferred_metrics_write(const struct deferred_metrics *m, struct json_writer *w)
+{
+    json_begin_object(w, "deferred");
+    json_int(w, "orders", m->orders);
+    json_int(w, "records", m->records);
+    json_int(w, "lasting", m->lasting);
+    json_bool(w, "full", m->is_full);
+    if (m->drops)
+        json_bool(w, "drops", true);
+    if (m->since_ms > 0)
+        json_time(w, "since", m->since_ms);
+    if (m->until_ms > 0)
+        json_time(w, "until", m->until_ms);
+    if (*m->error)
+        json_text(w, "error", m->error);
+    json_end_object(w);
+}
+
+void deferred_metrics_read(struct deferred_metrics *m, const cJSON *metadata)
+{
+    const cJSON *deferred = json_doc_get(metadata, "deferred");
+    const char *error = json_doc_text(deferred, "error");
+
+    m->is_known = cJSON_IsObject(deferred);
+    m->is_full = cJSON_IsTrue(json_doc_get(deferred, "full"));
+    m->drops = cJSON_IsTrue(json_doc_get(deferred, "drops"));
+    m->records = log_member_count(deferred, "records");
+    m->orders = log_member_count(deferred, "orders");
+    m->lasting = log_member_count(deferred, "lasting");
+    m->since_ms = log_member_time(deferred, "since");
+    m->until_ms = log_member_time(deferred, "until");
+    utf8_copy(m->error, sizeof(m->error), error ? error : "");
+}

@@ -1,0 +1,70 @@
+#include "record/log/log_event.h"
+
+#include <string.h>
+
+const struct log_event log_events[EVENT_COUNT] = {
+#define ROW(id, name, level, message) [id] = {name, level, message},
+    LOG_EVENTS(ROW)
+#undef ROW
+};
+
+enum log_event_id log_event_find(const char *name, size_t len)
+{
+    for (int i = EVENT_NONE + 1; i < EVENT_COUNT; i++) {
+        const char *known = log_events[i].name;
+
+        if (strlen(known) == len && memcmp(known, name, len) == 0)
+            return (enum log_event_id)i;
+    }
+    return EVENT_NONE;
+}
+
+bool log_event_is_refusal(const struct log_event *event)
+{
+    return event == &log_events[EVENT_RECORD_DEAD_LETTERED] ||
+           event == &log_events[EVENT_RECORD_DROPPED];
+}
+
+static const struct {
+    enum log_event_id event; /* EVENT_NONE: all events */
+    const char *name;
+    const char *earlier;
+} earlier_fields[] = {
+    {EVENT_TRACKER_STOPPED, "remaining", "left"},
+    {EVENT_JOURNAL_OPENED, "after_clean_stop", "clean"},
+    {EVENT_PARTITION_ASSIGNED, "journal_offset", "journal"},
+    {EVENT_PARTITION_ASSIGNED, "committed_offset", "committed"},
+    {EVENT_PARTITION_ASSIGNED, "low_watermark", "low"},
+    {EVENT_PARTITION_ASSIGNED, "high_watermark", "high"},
+    {EVENT_NONE, "similar_lines_omitted", "repeated"},
+};
+
+const char *log_event_earlier_field(const struct log_event *event, const char *name)
+{
+    for (size_t i = 0; i < sizeof(earlier_fields) / sizeof(earlier_fields[0]); i++)
+        if ((earlier_fields[i].event == EVENT_NONE ||
+             event == &log_events[earlier_fields[i].event]) &&
+            strcmp(earlier_fields[i].name, name) == 0)
+            return earlier_fields[i].earlier;
+    return NULL;
+}
+
+enum log_event_id log_event_find_earlier(const char *message)
+{
+    static const struct {
+        const char *message;
+        enum log_event_id event;
+    } messages[] = {
+        {"periodic metrics", EVENT_TRACKER_METRICS},
+        {"tracker started", EVENT_TRACKER_STARTED},
+        {"tracker stopped", EVENT_TRACKER_STOPPED},
+        {"partition assigned", EVENT_PARTITION_ASSIGNED},
+        {"Kafka is away, trying until it is back", EVENT_KAFKA_UNAVAILABLE},
+        {"Kafka is back", EVENT_KAFKA_AVAILABLE},
+    };
+
+    for (size_t i = 0; i < sizeof(messages) / sizeof(messages[0]); i++)
+        if (strcmp(messages[i].message, message) == 0)
+            return messages[i].event;
+    return EVENT_NONE;
+}

@@ -1,0 +1,23 @@
+#include "record/log/log_member.h"
+
+#include <string.h>
+
+#include "base/json_doc.h"
+#include "base/rfc3339.h"
+
+#define COUNT_MAX INT32_MAX /* so that a damaged line overflows no sum */
+
+int64_t log_member_time(const cJSON *object, const char *name)
+{
+    const char *text = json_doc_text(object, name);
+    int64_t ms;
+
+    return text && rfc3339_parse(text, strlen(text), &ms) == 0 ? ms : 0;
+}
+
+int64_t log_member_count(const cJSON *object, const char *name)
+{
+    int64_t count = json_doc_integer(json_doc_get(object, name), 0);
+
+    return count >= 0 && count <= COUNT_MAX ? count : 0;
+}
