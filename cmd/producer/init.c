@@ -6,8 +6,8 @@
 #include <stdio.h>
 
 #include "base/stop.h"
-#include "kafka/client/action_topic.h"
 #include "kafka/client/kafka_admin.h"
+#include "kafka/onlooker/action_topic.h"
 #include "text/plural.h"
 
 /* Prints the state of the topics. A missing dead letter topic is no failure. */

@@ -4,8 +4,8 @@
 #include "session.h"
 #include "tracker/consume/consume.h"
 
-/* Gives new rules for orders their bounds: see record/actions/order_rule.h. Another thread asks Kafka, and
- * appends the bounded lines to the file of actions. */
+/* Gives new rules for orders their bounds: see record/actions/order_rule.h. Another thread asks
+ * Kafka, and appends the bounded lines to the file of actions. */
 
 /* Begins zeroed. Times are monotonic. */
 struct bounding {

@@ -4,8 +4,8 @@
 #include "config/config.h"
 
 /* The tracker starts itself again when its topic was recreated, because some versions of librdkafka
- * cannot continue then (kafka/client/kafka_topic_id.h). The process keeps its id, so neither systemd nor a
- * script notices anything. */
+ * cannot continue then (kafka/client/kafka_topic_id.h). The process keeps its id, so neither
+ * systemd nor a script notices anything. */
 
 /* Notes which descriptors the program was started with. The new process keeps them, since one may
  * hold the lock of a script. Call it before any descriptor is opened. */

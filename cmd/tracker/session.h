@@ -32,7 +32,8 @@ void session_say_waiting(struct session *s);
 void session_turn(struct session *s);
 
 /* Returns true, once, if a topic was recreated, which may soon crash this librdkafka
- * (kafka/client/kafka_topic_id.h). The caller must then stop, and session_end starts the program again. */
+ * (kafka/client/kafka_topic_id.h). The caller must then stop, and session_end starts the program
+ * again. */
 bool session_take_restart(struct session *s);
 
 /* Closes the log, and replaces the process if a restart is due. `rc` is the result of the run: 0,

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/async_call.h"
-#include "kafka/client/action_topic.h"
+#include "kafka/onlooker/action_topic.h"
 #include "session.h"
 #include "tracker/relay/relay.h"
 

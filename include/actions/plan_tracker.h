@@ -13,8 +13,9 @@ int plan_tracker_preview_closing(const struct plan *p, struct store *store,
 /* Warns if the tracker has still to carry out a give-up for this order. */
 void plan_tracker_preview_unclosing(const struct story *order, struct plan_preview *out);
 
-/* Gives the order's deferred events up by name, and all others by a rule (record/actions/order_rule.h).
- * The lines get the time of the closing, `at_ms`, which shows that they belong to it. */
+/* Gives the order's deferred events up by name, and all others by a rule
+ * (record/actions/order_rule.h). The lines get the time of the closing, `at_ms`, which shows that
+ * they belong to it. */
 int plan_tracker_give_up_order(struct store *store, const struct story *order, struct action what,
                                int64_t at_ms, struct plan_result *out, struct err *e);
 

@@ -8,7 +8,7 @@
 #include "record/actions/relay_record.h"
 #include "record/message.h"
 
-/* Partition 0 of tracker.actions_topic. A port, which kafka/client/action_topic.c implements, and
+/* Partition 0 of tracker.actions_topic. A port, which kafka/onlooker/action_topic.c implements, and
  * tests/support/fake_action_topic.c in memory. One thread at a time calls its functions, and each
  * may block for some seconds. An error is ERR_USAGE if waiting will not help. */
 

@@ -127,7 +127,7 @@ struct cluster {
     /* After this, nothing of the partition comes any more. Accepts one that is not being read. */
     void (*stop)(void *self, const char *topic, int32_t partition);
     /* Waits up to `timeout_ms` for the next record of any partition. `m` is borrowed until the next
-     * call of `read`. It has no schemas: see kafka/schemas/schema_registry.h. Call it at least once a
-     * second, also while nothing is read, because it logs when Kafka is unavailable. */
+     * call of `read`. It has no schemas: see kafka/schemas/schema_registry.h. Call it at least once
+     * a second, also while nothing is read, because it logs when Kafka is unavailable. */
     enum cluster_read (*read)(void *self, struct message *m, int timeout_ms, struct err *e);
 };

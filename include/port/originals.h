@@ -6,7 +6,8 @@
 #include "base/err.h"
 #include "record/message.h"
 
-/* Single records of a topic, by their places. A port, which kafka/onlooker/kafka_originals.c implements. */
+/* Single records of a topic, by their places. A port, which kafka/onlooker/kafka_originals.c
+ * implements. */
 
 struct original_place {
     int32_t partition;

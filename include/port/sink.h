@@ -6,9 +6,9 @@
 
 #include "record/message.h"
 
-/* The sink: where orders and dead letters are sent. A port, which kafka/client/kafka_sink.c implements,
- * and tests/support/fake_sink.c in memory. One thread calls its functions, and none of them
- * waits. */
+/* The sink: where orders and dead letters are sent. A port, which kafka/client/kafka_sink.c
+ * implements, and tests/support/fake_sink.c in memory. One thread calls its functions, and none of
+ * them waits. */
 
 enum sink_status {
     SINK_OK,

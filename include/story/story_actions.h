@@ -23,8 +23,8 @@ const struct action *story_closing(const struct story *s);
 const struct action *story_closing_of_refusal(const struct story *s, const struct refusal *r,
                                               const struct fact *failure);
 
-/* True if an unclosing would end the order's rules (record/actions/order_rule.h). It does so even after a
- * newer event, but not if it only takes a plain closing back. */
+/* True if an unclosing would end the order's rules (record/actions/order_rule.h). It does so even
+ * after a newer event, but not if it only takes a plain closing back. */
 bool story_unclosing_ends_rules(const struct story *s);
 
 /* True if an unclosing would take back the closing with this time. */

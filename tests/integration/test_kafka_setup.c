@@ -3,8 +3,8 @@
 #include <dlfcn.h>
 #include <string.h>
 
-#include "kafka/client/action_topic_setup.h"
-#include "kafka/client/group_members.h"
+#include "kafka/onlooker/action_topic_setup.h"
+#include "kafka/onlooker/group_members.h"
 #include "kafka/onlooker/kafka_preflight.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"

@@ -77,7 +77,7 @@ struct tracker_log {
     int64_t pause_ended_ms;           /* of the last pause that is over; 0: there was none */
     bool is_metrics_early;            /* the next line of metrics answers an action of a person */
     bool keeps_trying; /* by its start, or by that line: the tracker defers an order that fails */
-    bool gives_up_orders;                              /* likewise: see record/actions/order_rule.h */
+    bool gives_up_orders;                              /* likewise: record/actions/order_rule.h */
     struct lag_reading readings[TRACKER_LOG_READINGS]; /* newest last */
     int reading_count;
     int64_t metrics_ms;    /* of the last metrics line; 0: none */

@@ -3,9 +3,10 @@
 #include "base/strbuf.h"
 #include "monitor/health/figures.h"
 
-/* An open transaction that hides records from a running tracker: see record/commits/open_transaction.h.
- * After a minute it is a note, and a doubt on each answer about orders. After 15 minutes it is an
- * alarm of the rule `progress`. Of several trackers, the oldest transaction counts. Pure. */
+/* An open transaction that hides records from a running tracker: see
+ * record/commits/open_transaction.h. After a minute it is a note, and a doubt on each answer about
+ * orders. After 15 minutes it is an alarm of the rule `progress`. Of several trackers, the oldest
+ * transaction counts. Pure. */
 
 /* Returns since when records have been hidden, or 0 if that has not lasted for a minute. */
 int64_t held_back_since(const struct figures *f);

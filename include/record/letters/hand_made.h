@@ -7,8 +7,8 @@
 #include "order/order_format.h"
 
 /* Copies that a service writes without a framework. Their facts are in headers, or in a JSON
- * wrapper around the original value, under names that the authors made up. record/letters/dialect.h is the
- * way to read them. All functions here are pure. */
+ * wrapper around the original value, under names that the authors made up. record/letters/dialect.h
+ * is the way to read them. All functions here are pure. */
 
 enum copy_field {
     COPY_TOPIC,

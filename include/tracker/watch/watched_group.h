@@ -8,8 +8,9 @@
 #include "tracker/watch/sighting.h"
 
 /* Where a watched group is, and whether it keeps up. The rules are those of the trace, in
- * record/commits/group_commit.h and record/commits/group_pace.h, except for a group of our own trackers, whose
- * habits are known. All times are wall clock. A zeroed struct knows nothing. Pure. */
+ * record/commits/group_commit.h and record/commits/group_pace.h, except for a group of our own
+ * trackers, whose habits are known. All times are wall clock. A zeroed struct knows nothing.
+ * Pure. */
 
 struct waiting_record {
     int64_t offset;

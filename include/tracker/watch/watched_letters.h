@@ -8,8 +8,8 @@
 #include "tracker/watch/awaited.h"
 #include "tracker/watch/watched_refusal.h"
 
-/* The dead letters of a watched group, by the records that they are about. record/letters/dialect.h reads
- * them. One that names no place is about a record with the same value and key.
+/* The dead letters of a watched group, by the records that they are about. record/letters/dialect.h
+ * reads them. One that names no place is about a record with the same value and key.
  *
  * Memory is bounded, however many dead letters there are: each partition has a window of offsets
  * whose dead letters are kept. When a record lies outside, the window moves, and the dead letter

@@ -33,8 +33,8 @@ struct dialect {
 };
 
 /* To add a framework, add a row with the names of its headers. Discovery and the trace need no
- * change. In tests/unit/record/letters/test_dialect.c, add the headers of a record that the framework
- * has really written. Then name the framework in docs/answers.md#dead-letter-formats. */
+ * change. In tests/unit/record/letters/test_dialect.c, add the headers of a record that the
+ * framework has really written. Then name the framework in docs/answers.md#dead-letter-formats. */
 static const struct dialect dialects[] = {
     {.name = "kip-1191", /* share groups, and our own tracker */
      .fields = {"__dlq.errors.topic", "__dlq.errors.partition", "__dlq.errors.offset",

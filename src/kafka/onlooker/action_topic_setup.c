@@ -1,4 +1,4 @@
-#include "kafka/client/action_topic_setup.h"
+#include "kafka/onlooker/action_topic_setup.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -4,17 +4,17 @@
  * A client that has failed is replaced. librdkafka reports a missing permission only once, and does
  * not always find its way into a recreated topic. */
 
-#include "kafka/client/action_topic.h"
+#include "kafka/onlooker/action_topic.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "base/mem.h"
-#include "kafka/client/action_topic_setup.h"
-#include "kafka/client/group_members.h"
 #include "kafka/client/kafka_login.h"
 #include "kafka/client/kafka_topic_id.h"
+#include "kafka/onlooker/action_topic_setup.h"
+#include "kafka/onlooker/group_members.h"
 
 #define ASK_MS     4000
 #define WRITE_MS   10000

@@ -1,4 +1,4 @@
-#include "kafka/client/group_members.h"
+#include "kafka/onlooker/group_members.h"
 
 #include <stdio.h>
 #include <string.h>
