@@ -1,7 +1,6 @@
 #include "record/log/deferred_metrics.h"
 
 #include "base/json_doc.h"
-#include "base/utf8.h"
 #include "record/log/log_member.h"
 
 bool deferred_metrics_are_many(const struct deferred_metrics *m)
@@ -30,15 +29,14 @@ void deferred_metrics_write(const struct deferred_metrics *m, struct json_writer
 void deferred_metrics_read(struct deferred_metrics *m, const cJSON *metadata)
 {
     const cJSON *deferred = json_doc_get(metadata, "deferred");
-    const char *error = json_doc_text(deferred, "error");
 
     m->is_known = cJSON_IsObject(deferred);
-    m->is_full = cJSON_IsTrue(json_doc_get(deferred, "full"));
-    m->drops = cJSON_IsTrue(json_doc_get(deferred, "drops"));
+    m->is_full = log_member_is_true(deferred, "full");
+    m->drops = log_member_is_true(deferred, "drops");
     m->records = log_member_count(deferred, "records");
     m->orders = log_member_count(deferred, "orders");
     m->lasting = log_member_count(deferred, "lasting");
     m->since_ms = log_member_time(deferred, "since");
     m->until_ms = log_member_time(deferred, "until");
-    utf8_copy(m->error, sizeof(m->error), error ? error : "");
+    log_member_copy(deferred, "error", m->error, sizeof(m->error));
 }

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "base/json_doc.h"
-#include "base/utf8.h"
 #include "record/log/log_member.h"
 
 static const char *const names[HOLD_REASONS] = {
@@ -93,8 +92,6 @@ static enum hold_reason find_reason(const char *name)
 
 static void read_hold(struct hold *h, const cJSON *object)
 {
-    const char *error = json_doc_text(object, "error");
-
     *h = (struct hold){.reason = find_reason(json_doc_text(object, "reason"))};
     if (h->reason == HOLD_NONE)
         return;
@@ -103,10 +100,10 @@ static void read_hold(struct hold *h, const cJSON *object)
     h->records = log_member_count(object, "records");
     h->waited_ms = log_member_count(object, "waited_ms");
     h->status = (int)log_member_count(object, "status");
-    h->is_down = cJSON_IsTrue(json_doc_get(object, "down"));
-    h->may_be_deployment = cJSON_IsTrue(json_doc_get(object, "may_be_deployment"));
-    h->is_unanswered = cJSON_IsTrue(json_doc_get(object, "unanswered"));
-    utf8_copy(h->error, sizeof(h->error), error ? error : "");
+    h->is_down = log_member_is_true(object, "down");
+    h->may_be_deployment = log_member_is_true(object, "may_be_deployment");
+    h->is_unanswered = log_member_is_true(object, "unanswered");
+    log_member_copy(object, "error", h->error, sizeof(h->error));
 }
 
 void hold_report_read(struct hold_report *r, const cJSON *metadata)

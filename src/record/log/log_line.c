@@ -9,6 +9,7 @@
 #include "base/rfc3339.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
+#include "record/log/log_member.h"
 #include "record/log/hold_report.h"
 
 /* Which metrics a summary shows, and how it calls them. */
@@ -21,14 +22,6 @@ static const struct {
     {"messages_failed", "fail"},
     {"lag", "lag"},
 };
-
-/* Returns "" if the member is missing or not a string. */
-static const char *find_text(const cJSON *object, const char *name)
-{
-    const char *text = json_doc_text(object, name);
-
-    return text ? text : "";
-}
 
 /* The number rounded to an integer; -1 if it is missing or negative. */
 static int64_t rounded_or_unknown(const cJSON *object, const char *name)
@@ -51,23 +44,23 @@ static void read_level(struct log_line *line, const char *name)
 
 static int read_members(struct log_line *line)
 {
-    const char *timestamp = find_text(line->doc, "timestamp");
-    const char *event = find_text(line->doc, "event");
+    const char *timestamp = log_member_text(line->doc, "timestamp");
+    const char *event = log_member_text(line->doc, "event");
     const cJSON *metadata = json_doc_get(line->doc, "metadata");
 
     line->message = json_doc_text(line->doc, "message");
     if (!line->message || rfc3339_parse(timestamp, strlen(timestamp), &line->timestamp_ms) < 0)
         return -1;
-    read_level(line, find_text(line->doc, "level"));
+    read_level(line, log_member_text(line->doc, "level"));
     line->event = json_doc_get(line->doc, "event") ? log_event_find(event, strlen(event))
                                                    : log_event_find_earlier(line->message);
-    line->error = find_text(line->doc, "error");
+    line->error = log_member_text(line->doc, "error");
     line->metadata = cJSON_IsObject(metadata) ? metadata : NULL;
-    line->remedy = find_text(line->metadata, "remedy");
-    line->group = find_text(line->metadata, "group");
-    line->processor = find_text(line->metadata, "processor");
-    line->topic = find_text(line->metadata, "topic");
-    line->others = find_text(line->metadata, "others");
+    line->remedy = log_member_text(line->metadata, "remedy");
+    line->group = log_member_text(line->metadata, "group");
+    line->processor = log_member_text(line->metadata, "processor");
+    line->topic = log_member_text(line->metadata, "topic");
+    line->others = log_member_text(line->metadata, "others");
     line->partition = rounded_or_unknown(line->metadata, "partition");
     line->orders = rounded_or_unknown(line->metadata, "orders");
     line->from = rounded_or_unknown(line->metadata, "from");
@@ -107,13 +100,13 @@ static void read_max_rate(struct log_metrics *m, const cJSON *object)
     double per_second = cJSON_GetNumberValue(json_doc_get(object, "per_second"));
 
     m->max_rate = per_second >= 1e-6 && per_second <= 1e6 ? per_second : 0;
-    m->is_max_rate_used = m->max_rate > 0 && cJSON_IsTrue(json_doc_get(object, "used"));
+    m->is_max_rate_used = m->max_rate > 0 && log_member_is_true(object, "used");
 }
 
 bool log_line_changes_group(const struct log_line *line, const char *last_group)
 {
     if (line->event == EVENT_JOURNAL_OPENED)
-        return *find_text(line->metadata, "previous_group") != '\0';
+        return *log_member_text(line->metadata, "previous_group") != '\0';
     if (line->event != EVENT_TRACKER_STARTED || !*line->group || !*last_group)
         return false;
     return strcmp(line->group, last_group) != 0;
@@ -150,11 +143,10 @@ void log_line_metrics(const struct log_line *line, struct log_metrics *m)
     m->processor.head_partition = rounded_or_unknown(line->metadata, "head_of_line_partition");
     m->processor.head_offset = rounded_or_unknown(line->metadata, "head_of_line_offset");
     utf8_copy(m->processor.head_order, sizeof(m->processor.head_order),
-              find_text(line->metadata, "head_of_line_order"));
+              log_member_text(line->metadata, "head_of_line_order"));
     m->processor.p50 = rounded_or_unknown(times, "p50");
     m->processor.p99 = rounded_or_unknown(times, "p99");
-    m->processor.is_unavailable =
-        cJSON_IsTrue(json_doc_get(line->metadata, "processor_unavailable"));
+    m->processor.is_unavailable = log_member_is_true(line->metadata, "processor_unavailable");
     read_max_rate(m, json_doc_get(line->metadata, "max_rate"));
     open_transaction_read(&m->open_transaction, line->metadata);
     m->has_no_partition = cJSON_IsArray(partitions) && !partitions->child;

@@ -1,7 +1,6 @@
 #include "record/log/pause_report.h"
 
 #include "base/json_doc.h"
-#include "base/utf8.h"
 #include "record/log/log_member.h"
 
 void pause_report_write(const struct pause_report *p, struct json_writer *w)
@@ -21,11 +20,9 @@ void pause_report_write(const struct pause_report *p, struct json_writer *w)
 void pause_report_read(struct pause_report *p, const cJSON *metadata)
 {
     const cJSON *paused = json_doc_get(metadata, "paused");
-    const char *by = json_doc_text(paused, "by");
-    const char *note = json_doc_text(paused, "note");
 
     p->since_ms = log_member_time(paused, "since");
     p->until_ms = log_member_time(paused, "until");
-    utf8_copy(p->by, sizeof(p->by), by ? by : "");
-    utf8_copy(p->note, sizeof(p->note), note ? note : "");
+    log_member_copy(paused, "by", p->by, sizeof(p->by));
+    log_member_copy(paused, "note", p->note, sizeof(p->note));
 }

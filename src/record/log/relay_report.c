@@ -1,7 +1,6 @@
 #include "record/log/relay_report.h"
 
 #include "base/json_doc.h"
-#include "base/utf8.h"
 #include "record/log/log_member.h"
 
 static void write_outage(const struct group_outage *outage, struct json_writer *w)
@@ -16,12 +15,11 @@ static void write_outage(const struct group_outage *outage, struct json_writer *
 
 static struct group_outage read_outage(const cJSON *object)
 {
-    const char *example = json_doc_text(object, "example");
     struct group_outage outage = {.trackers = log_member_count(object, "trackers"),
                                   .members = log_member_count(object, "members")};
 
     outage.tried = json_doc_integer(json_doc_get(object, "tried"), outage.members);
-    utf8_copy(outage.example, sizeof(outage.example), example ? example : "");
+    log_member_copy(object, "example", outage.example, sizeof(outage.example));
     return outage;
 }
 
@@ -55,8 +53,6 @@ void relay_report_write(const struct relay_report *r, struct json_writer *w)
 void relay_report_read(struct relay_report *r, const cJSON *metadata)
 {
     const cJSON *relay = json_doc_get(metadata, "relay");
-    const char *error = json_doc_text(relay, "error");
-    const char *vanished = json_doc_text(relay, "vanished");
 
     if (!relay)
         return;
@@ -68,10 +64,10 @@ void relay_report_read(struct relay_report *r, const cJSON *metadata)
                                .worked_ms = log_member_time(relay, "worked"),
                                .recreated_ms = log_member_time(relay, "recreated"),
                                .failing_ms = log_member_time(relay, "failing_since"),
-                               .waits = cJSON_IsTrue(json_doc_get(relay, "waits"))};
+                               .waits = log_member_is_true(relay, "waits")};
     r->outage = read_outage(json_doc_get(relay, "outage"));
-    utf8_copy(r->error, sizeof(r->error), error ? error : "");
-    utf8_copy(r->vanished, sizeof(r->vanished), vanished ? vanished : "");
+    log_member_copy(relay, "error", r->error, sizeof(r->error));
+    log_member_copy(relay, "vanished", r->vanished, sizeof(r->vanished));
 }
 
 void relay_receipt_write(const struct relay_receipt *r, struct json_writer *w)
@@ -98,8 +94,6 @@ void relay_receipt_write(const struct relay_receipt *r, struct json_writer *w)
 
 void relay_receipt_read(struct relay_receipt *r, const cJSON *metadata)
 {
-    const char *silent = json_doc_text(metadata, "silent");
-
     *r = (struct relay_receipt){.newest_ms = log_member_time(metadata, "newest"),
                                 .knows_members = json_doc_get(metadata, "members") != NULL,
                                 .members = log_member_count(metadata, "members"),
@@ -110,7 +104,7 @@ void relay_receipt_read(struct relay_receipt *r, const cJSON *metadata)
                                 .hits.too_late_ms = log_member_time(metadata, "too_late_for"),
                                 .hits.given_up = log_member_count(metadata, "given_up"),
                                 .hits.retried = log_member_count(metadata, "retried")};
-    utf8_copy(r->silent, sizeof(r->silent), silent ? silent : "");
+    log_member_copy(metadata, "silent", r->silent, sizeof(r->silent));
 }
 
 bool relay_receipt_is_complete(const struct relay_receipt *r)

@@ -5,7 +5,6 @@
 
 #include "base/json_doc.h"
 #include "base/time_units.h"
-#include "base/utf8.h"
 #include "record/log/log_member.h"
 
 struct retried_order *retry_report_add(struct retry_report *r, int64_t since_ms)
@@ -75,15 +74,12 @@ void retry_report_write(const struct retry_report *r, struct json_writer *w)
 
 static void read_order(struct retried_order *o, const cJSON *item)
 {
-    const char *id = json_doc_text(item, "order_id");
-    const char *error = json_doc_text(item, "error");
-
-    order_id_copy(o->id, id ? id : "");
+    order_id_copy(o->id, log_member_text(item, "order_id"));
     o->partition = log_member_count(item, "partition");
     o->offset = json_doc_integer(json_doc_get(item, "offset"), 0);
     o->attempts = log_member_count(item, "attempts");
-    o->is_parked = cJSON_IsTrue(json_doc_get(item, "parked"));
-    utf8_copy(o->error, sizeof(o->error), error ? error : "");
+    o->is_parked = log_member_is_true(item, "parked");
+    log_member_copy(item, "error", o->error, sizeof(o->error));
 }
 
 void retry_report_read(struct retry_report *r, const cJSON *metadata)

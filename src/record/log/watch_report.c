@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/json_doc.h"
-#include "base/utf8.h"
+#include "record/log/log_member.h"
 
 static const char *const state_names[] = {
     [GROUP_KEEPS_UP] = "keeps_up", [GROUP_SILENT] = "silent", [GROUP_STUCK] = "stuck"};
@@ -31,13 +31,6 @@ void watch_report_write(const struct watch_report *r, struct json_writer *w)
     json_end_object(w);
 }
 
-static void read_text(const cJSON *object, const char *key, char out[WATCH_TEXT_SIZE])
-{
-    const char *text = json_doc_text(object, key);
-
-    utf8_copy(out, WATCH_TEXT_SIZE, text ? text : "");
-}
-
 static int64_t read_number(const cJSON *object, const char *key)
 {
     int64_t number = json_doc_integer(json_doc_get(object, key), 0);
@@ -53,7 +46,7 @@ bool watch_report_read(struct watch_report *r, const struct cJSON *metadata)
     if (!state)
         return false;
     *r = (struct watch_report){.since_ms = read_number(watched, "since_ms"),
-                               .is_blind = cJSON_IsTrue(json_doc_get(watched, "blind")),
+                               .is_blind = log_member_is_true(watched, "blind"),
                                .deserted_ms = read_number(watched, "no_tracker_since_ms"),
                                .late_count = read_number(watched, "late_dead_letters"),
                                .late_first_ms = read_number(watched, "late_first_ms"),
@@ -61,8 +54,8 @@ bool watch_report_read(struct watch_report *r, const struct cJSON *metadata)
     for (enum group_state s = GROUP_KEEPS_UP; s <= GROUP_STUCK; s++)
         if (strcmp(state, state_names[s]) == 0)
             r->state = s;
-    read_text(watched, "why", r->why);
-    read_text(watched, "refusals_unknown", r->refusals_unknown);
-    read_text(watched, "lines_missing", r->lines_missing);
+    log_member_copy(watched, "why", r->why, sizeof(r->why));
+    log_member_copy(watched, "refusals_unknown", r->refusals_unknown, sizeof(r->refusals_unknown));
+    log_member_copy(watched, "lines_missing", r->lines_missing, sizeof(r->lines_missing));
     return true;
 }
