@@ -87,3 +87,14 @@ struct message kafka_message(const char *topic, rd_kafka_message_t *m);
 
 /* Gives such a record its `headers`, with the array in the arena. */
 void kafka_read_headers(struct message *m, struct arena *arena);
+
+#define KAFKA_CLOSE_MS 1000
+
+/* Destroys a client in an async call, without closing a consumer first. This can take long; before
+ * librdkafka 2.1.0 it never ends if a topic was recreated (#4187). Returns the call, which writes
+ * to `wake_fd` when it is done, or NULL when no thread can be created. */
+struct async_call *kafka_destroy(rd_kafka_t *rk, int wake_fd);
+
+/* The same, and waits for KAFKA_CLOSE_MS. `rk` may be NULL. Returns false if the client is still
+ * there, so that what its callbacks use must stay. */
+bool kafka_close(rd_kafka_t *rk);

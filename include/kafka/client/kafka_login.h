@@ -2,7 +2,7 @@
 
 #include "kafka/client/kafka_internal.h"
 
-/* Creates and destroys clients, and gives them their login: a password or an OAuth token. */
+/* Creates clients, and gives them their login: a password or an OAuth token. */
 
 /* The advice for each property with which a Java client logs in to Amazon MSK. */
 #define KAFKA_LOGIN_JAVA_IAM                                                       \
@@ -17,11 +17,6 @@ int kafka_login_prepare(rd_kafka_conf_t *conf, const struct config *cfg, struct 
  * with ERR_USAGE when librdkafka refuses it. */
 rd_kafka_t *kafka_new(rd_kafka_type_t type, rd_kafka_conf_t *conf, atomic_uint *changes,
                       struct err *e);
-
-/* Destroys a client in an async call, without closing a consumer first. This can take long; before
- * librdkafka 2.1.0 it never ends if a topic was recreated (#4187). Returns the call, which writes
- * to `wake_fd` when it is done, or NULL when no thread can be created. */
-struct async_call *kafka_destroy(rd_kafka_t *rk, int wake_fd);
 
 /* Gives the client the user name and password as they were last read (config/config.h). New
  * connections use them; open ones stay. */

@@ -355,6 +355,6 @@ struct kafka_cleanup kafka_read_own_cleanup(const struct config *cfg)
     if (!rk)
         return cleanup;
     cleanup = kafka_read_cleanup(rk, cfg->kafka.topic);
-    rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    kafka_close(rk);
     return cleanup;
 }

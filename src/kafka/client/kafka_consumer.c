@@ -13,8 +13,7 @@
 /* The way of a record: librdkafka fetches each partition into a queue of its own, as
  * kafka_consumer_assign asks for, and kafka_consumer_fetch takes the next record for the flow. */
 
-#define WAKE_MS  10
-#define CLOSE_MS 1000
+#define WAKE_MS 10
 /* Between two checks of a log: on average at least, and at most while it is read. */
 #define CHECK_MIN_MS 2000
 #define CHECK_MAX_MS 10000
@@ -564,7 +563,7 @@ bool kafka_consumer_close(struct kafka_consumer *c)
         return false;
     while (c->partition_count)
         kafka_consumer_remove(c, c->partitions[c->partition_count - 1].partition);
-    if (!async_call_end(kafka_destroy(c->client.rk, -1), CLOSE_MS))
+    if (!kafka_close(c->client.rk))
         return false;
     free(c->partitions);
     return true;

@@ -233,6 +233,11 @@ struct async_call *kafka_destroy(rd_kafka_t *rk, int wake_fd)
     return async_call_begin(destroy, rk, wake_fd);
 }
 
+bool kafka_close(rd_kafka_t *rk)
+{
+    return !rk || async_call_end(kafka_destroy(rk, -1), KAFKA_CLOSE_MS);
+}
+
 void kafka_wake_on(rd_kafka_queue_t *queue, int wake_fd)
 {
     static const uint64_t one = 1;

@@ -22,7 +22,6 @@
 
 #define LAST_RESORT "gzip" /* the only codec that every client can read without an extension */
 
-#define CLOSE_MS        1000
 #define BATCH_REDUCTION 10 /* factor by which batches shrink after one was too large */
 
 /* A record that the sink has taken, until its report is read. It owns the bytes: librdkafka does
@@ -616,7 +615,7 @@ void kafka_sink_close(struct kafka_sink *s)
     /* If the producer takes longer to end, nothing is freed: it still reads the records' bytes. */
     if (s && is_ready(s))
         s->destroy_call = kafka_destroy(s->client.rk, -1);
-    if (!s || (s->client.rk && !async_call_end(s->destroy_call, CLOSE_MS)))
+    if (!s || (s->client.rk && !async_call_end(s->destroy_call, KAFKA_CLOSE_MS)))
         return;
     queue_take_all(&s->reported, &s->refused);
     queue_take_all(&s->reported, &s->in_flight);

@@ -10,7 +10,6 @@
 #include "record/log/log_event.h"
 
 #define ANSWER_MS 5000
-#define CLOSE_MS  1000
 #define WAKE_MS   10 /* between two wake-ups of the broker threads */
 
 /* Each partition has one. */
@@ -228,7 +227,7 @@ void offset_probe_free(struct offset_probe *p)
 {
     if (!p)
         return;
-    disconnect(p, CLOSE_MS);
+    disconnect(p, KAFKA_CLOSE_MS);
     free(p->questions);
     free(p);
 }

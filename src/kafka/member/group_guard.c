@@ -73,8 +73,8 @@ bool group_ask_past(const struct config *cfg, struct group_past *past)
             poll(NULL, 0, POLL_MS);
         }
     }
-    if (offset_query_free(query) && rk)
-        rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    if (offset_query_free(query))
+        kafka_close(rk);
     return is_known;
 }
 

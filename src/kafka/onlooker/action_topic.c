@@ -16,11 +16,10 @@
 #include "kafka/onlooker/action_topic_setup.h"
 #include "kafka/onlooker/group_members.h"
 
-#define ASK_MS     4000
-#define WRITE_MS   10000
-#define SILENT_MS  10000 /* for a record that the topic is known to have */
-#define DESTROY_MS 1000
-#define POLL_MS    100
+#define ASK_MS    4000
+#define WRITE_MS  10000
+#define SILENT_MS 10000 /* for a record that the topic is known to have */
+#define POLL_MS   100
 
 struct kafka_action_topic {
     const struct config *cfg;
@@ -57,8 +56,8 @@ static int fail(const struct kafka_action_topic *t, const char *operation, rd_ka
 
 static void drop_client(rd_kafka_t **rk)
 {
-    if (*rk && !kafka_topic_id_has_changed()) /* else it cannot free its memory safely */
-        async_call_end(kafka_destroy(*rk, -1), DESTROY_MS);
+    if (!kafka_topic_id_has_changed()) /* else it cannot free its memory safely */
+        kafka_close(*rk);
     *rk = NULL;
 }
 

@@ -10,7 +10,6 @@
 /* The client that asks, and its questions about topics and their offsets. */
 
 #define NO_LEADER    (-1)
-#define CLOSE_MS     1000
 #define QUESTION_MAX 2000 /* partitions; librdkafka's time grows with the square of their number */
 
 static const struct kafka_property role[] = {
@@ -60,7 +59,7 @@ void cluster_questions_renew(struct cluster_questions *q)
     if (q->brokers.len > 0) /* kafka.broker may name only the one that is unavailable */
         rd_kafka_brokers_add(rk, q->brokers.data);
     cluster_questions_forget_metadata(q);
-    async_call_end(kafka_destroy(q->rk, -1), CLOSE_MS);
+    kafka_close(q->rk);
     q->rk = rk;
 }
 
@@ -74,8 +73,7 @@ void cluster_questions_release(struct cluster_questions *q)
 void cluster_questions_close(struct cluster_questions *q)
 {
     cluster_questions_release(q);
-    if (q->rk)
-        async_call_end(kafka_destroy(q->rk, -1), CLOSE_MS);
+    kafka_close(q->rk);
     q->rk = NULL;
 }
 

@@ -46,7 +46,7 @@ int group_backlog_read(const struct config *cfg, const char *group, struct topic
     err = kafka_ask_topic(rk, cfg->kafka.topic, ASK_MS, &count, NULL);
     if (!err)
         err = read_partitions(rk, cfg->kafka.topic, count, out);
-    rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    kafka_close(rk);
     if (err)
         return err_set(e, ERR_RUNTIME, "Kafka has not told the offsets of %s: %s", cfg->kafka.topic,
                        rd_kafka_err2str(err));

@@ -10,7 +10,6 @@
 
 #define TRY_MS   1000 /* for one request, which a stop cannot interrupt */
 #define PAUSE_MS 50
-#define CLOSE_MS 1000
 
 struct kafka_cluster_facts {
     rd_kafka_t *rk; /* NULL: see `error` */
@@ -66,7 +65,7 @@ struct cluster_facts kafka_cluster_facts_port(struct kafka_cluster_facts *k)
 
 void kafka_cluster_facts_close(struct kafka_cluster_facts *k)
 {
-    if (k && k->rk)
-        async_call_end(kafka_destroy(k->rk, -1), CLOSE_MS);
+    if (k)
+        kafka_close(k->rk);
     free(k);
 }

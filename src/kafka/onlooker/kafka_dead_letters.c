@@ -170,7 +170,7 @@ static void ask_earlier(struct earlier_group *g, int64_t deadline)
                 : kafka_read_commits(g->rk, g->found, MIN(kafka_left_ms(deadline), EARLIER_MS));
     while (g->error && g->error != RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED &&
            clock_now_ms() + GROUP_PAUSE_MS < deadline && poll(NULL, 0, GROUP_PAUSE_MS) == 0);
-    rd_kafka_destroy_flags(g->rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    kafka_close(g->rk);
 }
 
 /* An async call. All clients connect at the same time. */

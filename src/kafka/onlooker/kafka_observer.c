@@ -11,7 +11,6 @@
 
 #define TRY_MS   1000
 #define PAUSE_MS 100
-#define CLOSE_MS 1000
 
 struct kafka_observer {
     struct cluster_questions questions; /* first, so that it is the port's `self` too */
@@ -135,7 +134,7 @@ const char *kafka_observer_cluster_id(struct kafka_observer *o)
 bool kafka_observer_close(struct kafka_observer *o)
 {
     struct async_call *asking = NULL;
-    bool has_ended = true;
+    bool has_ended;
 
     if (!o)
         return true;
@@ -143,10 +142,9 @@ bool kafka_observer_close(struct kafka_observer *o)
     cluster_reader_release(&o->reader);
     if (o->questions.rk)
         asking = kafka_destroy(o->questions.rk, -1);
-    if (o->reader.client.rk)
-        has_ended = async_call_end(kafka_destroy(o->reader.client.rk, -1), CLOSE_MS);
+    has_ended = kafka_close(o->reader.client.rk);
     if (o->questions.rk)
-        has_ended &= async_call_end(asking, CLOSE_MS);
+        has_ended &= async_call_end(asking, KAFKA_CLOSE_MS);
     if (has_ended)
         free(o);
     return has_ended;

@@ -14,7 +14,6 @@
 #include "kafka/client/kafka_login.h"
 
 #define POLL_MS      5
-#define CLOSE_MS     1000
 #define JUMP_OFFSETS 20000 /* a jump throws away what was fetched ahead, so it must be worth it */
 
 /* The places [next, end) of the request are yet to be read in this partition. */
@@ -197,7 +196,7 @@ static int read_originals(void *self, const struct originals_request *request, s
     if (!err && r.remaining > 0)
         err = read_wanted(&r);
     rd_kafka_assign(r.rk, NULL);
-    async_call_end(kafka_destroy(r.rk, -1), CLOSE_MS);
+    kafka_close(r.rk);
     free(r.partitions);
     arena_release(&r.arena);
     if (err && !is_gone(err))

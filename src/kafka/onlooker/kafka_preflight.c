@@ -170,7 +170,7 @@ void kafka_preflight_note_similar(const struct config *cfg, struct preflight_rep
     if (!rk)
         return;
     note_similar(rk, cfg, cfg->kafka.topic, "topic.similar", r);
-    rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    kafka_close(rk);
 }
 
 static void note_compacted(rd_kafka_t *rk, const char *name, struct preflight_report *r)
@@ -193,7 +193,7 @@ void kafka_preflight_note_compacted(const struct config *cfg, const struct trace
         return;
     ARRAY_EACH (name, topics)
         note_compacted(rk, *name, r);
-    rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    kafka_close(rk);
 }
 
 static void check_creation(struct preflight *p, struct topic_check *t, const char *resource)
@@ -329,7 +329,7 @@ static void check_reading(struct preflight *p, const char *topic, const char *le
         err = ask(p, ask_commit, &(struct commit_check){consumer, cfg->kafka.topic});
         if (letters && err != RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
             letters_err = ask(p, ask_commit, &(struct commit_check){consumer, cfg->dlq.topic});
-        rd_kafka_destroy_flags(consumer, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+        kafka_close(consumer);
         err_set(&e, ERR_RUNTIME, "%s", rd_kafka_err2str(err));
     }
     is_denied = err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED;
@@ -475,7 +475,7 @@ static void check_reading_actions(struct preflight *p, const char *resource)
 
     if (consumer) {
         err = ask(p, ask_commit, &(struct commit_check){consumer, cfg->tracker.actions_topic});
-        rd_kafka_destroy_flags(consumer, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+        kafka_close(consumer);
     }
     if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
         err = RD_KAFKA_RESP_ERR_NO_ERROR;
@@ -582,7 +582,7 @@ int kafka_preflight_run(const struct config *cfg, const struct log *log, struct 
     if (open_client(&p, e) < 0)
         return -1;
     check_all(&p);
-    rd_kafka_destroy(p.client.rk);
+    kafka_close(p.client.rk);
     return 0;
 }
 
@@ -612,7 +612,7 @@ void kafka_preflight_redrive(const struct config *cfg, const struct log *log, co
     consumer = kafka_guest_new(cfg, group, NULL);
     if (consumer) {
         err = ask(&p, ask_commit, &(struct commit_check){consumer, dlq_topic});
-        rd_kafka_destroy_flags(consumer, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+        kafka_close(consumer);
     }
     if (err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
         add_missing("READ", "group", group, missing);
@@ -621,7 +621,7 @@ void kafka_preflight_redrive(const struct config *cfg, const struct log *log, co
     for (size_t i = 0; i < topics->count; i++)
         if (kafka_is_denied(try_writing(&p, topics->items[i])))
             add_missing("WRITE", "topic", topics->items[i], missing);
-    rd_kafka_destroy(p.client.rk);
+    kafka_close(p.client.rk);
 }
 
 /* ---- records ---- */

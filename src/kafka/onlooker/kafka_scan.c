@@ -106,6 +106,5 @@ void kafka_scan_release(struct kafka_scan *s)
 {
     kafka_drop_list(&s->position);
     arena_release(&s->arena);
-    if (s->rk)
-        rd_kafka_destroy_flags(s->rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    kafka_close(s->rk);
 }

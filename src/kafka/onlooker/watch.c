@@ -501,8 +501,7 @@ void watch_close(struct watch *w)
 {
     if (!w || (w->round && !async_call_end(w->round, CLOSE_MS)))
         return;
-    if (w->asker)
-        rd_kafka_destroy_flags(w->asker, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+    kafka_close(w->asker);
     cluster_questions_close(&w->lister);
     kafka_scan_release(&w->scan);
     kafka_drop_list(&w->read_to);
