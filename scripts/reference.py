@@ -175,7 +175,7 @@ def settings_parts(settings: list[Setting]) -> Parts:
     return parts
 
 
-# A line "  NAME  TEXT" becomes the setting with its default, commented out. The login is written with a dot, because a
+# A line "  NAME  TEXT" becomes the setting with its default, commented out. kafka.properties has a dot, because a
 # second section kafka would be an error. There is no section trace: even an empty one turns the tracker into a trace.
 EXAMPLE = """\
 # The settings that most users need, each with its default. docs/settings.md and `tracker --help all` list all settings.
@@ -208,7 +208,7 @@ dlq:
 simulate:
   transient_rate  with 0.1, one simulated attempt in ten fails and is retried
 
-# ---- A login: an example with librdkafka's properties. Remove the first # of all five lines (docs/security.md).
+# ---- Authentication, with librdkafka's properties. Remove the first # of all five lines (docs/security.md).
 
 #kafka.properties:
 #  security.protocol: sasl_ssl

@@ -100,11 +100,11 @@ static const struct topic_key {
     {"total_in_cents", true, VALUE_BOOL, AT(total_in_cents), NULL},
     {"minor_units", true, VALUE_UNITS, AT(minor_units), NULL},
     {"message_type", true, VALUE_TEXT, AT(message_type),
-     "The Protobuf message type of the records in this topic. If this setting is empty, "
-     "order.message_type is used."},
+     "The Protobuf message type of the records in this topic. By default, order.message_type is "
+     "used."},
     {"status", true, VALUE_TEXT, AT(status),
-     "The status for records that have none at `status_path`. If this setting is empty, the name "
-     "of the topic is the status."},
+     "The status for records that have none at `status_path`. By default, the name of the topic "
+     "is the status."},
     {"done", true, VALUE_LIST, AT(done),
      "The statuses that finish an order on this topic as a success, in addition to `final` or the "
      "known words. `monitor --ending` writes this list."},
