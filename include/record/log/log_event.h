@@ -53,16 +53,13 @@
      * Metadata: `property`, `from` (where the property was set). */ \
     ROW(EVENT_SETTINGS_DOUBTFUL, "settings.doubtful", LOG_WARN, \
         "a librdkafka property looks like a mistake") \
-    /* After a SIGHUP, at least one [secret has changed](security.md#change-a-password). Existing
-     * connections stay open. */ \
+    /* After a SIGHUP, at least one [secret has changed](security.md#change-a-password). */ \
     ROW(EVENT_SECRETS_RENEWED, "secrets.renewed", LOG_INFO, \
         "secrets reloaded, new connections use them") \
-    /* After a SIGHUP, a reference to a secret could not be read, so no secret changes.
-     * Remedy: Correct what `error` reports, and send SIGHUP again. */ \
+    /* Remedy: Correct what `error` reports, and send SIGHUP again. */ \
     ROW(EVENT_SECRETS_KEPT, "secrets.kept", LOG_WARN, \
         "secrets cannot be reloaded, the old ones stay in use") \
-    /* No broker can be reached, or the login fails. The line is written again when the reason
-     * changes.
+    /* No broker can be reached, or authentication fails.
      * Remedy: Follow `remedy`. If there is none, check `kafka.broker` and the network.
      * Metadata: If the cause is known, [`reason`](alarms.md#kafka-cannot-be-reached) and `remedy`.
      * Otherwise, `broker`. */ \
@@ -80,7 +77,7 @@
      * Metadata: `reason`, `remedy`. */ \
     ROW(EVENT_KAFKA_READ_DENIED, "kafka.read_denied", LOG_WARN, \
         "not authorized to read the topic or group, no partition was assigned") \
-    /* The error has no event of its own. librdkafka usually recovers by itself.
+    /* librdkafka usually recovers by itself.
      * Metadata: `code`. */ \
     ROW(EVENT_KAFKA_ERROR, "kafka.error", LOG_WARN, "Kafka client reports an error") \
     /* The error is not about a single partition. The tracker keeps trying.
@@ -96,8 +93,7 @@
     /* An error of librdkafka appears as WARN, and a warning appears as INFO.
      * Metadata: `facility`, `text`. */ \
     ROW(EVENT_KAFKA_LIBRARY, "kafka.library", LOG_DEBUG, "message from librdkafka") \
-    /* The new consumer joins the group again.
-     * Metadata: `pause_ms` (the delay before the new consumer is created). */ \
+    /* Metadata: `pause_ms` (until the replacement). */ \
     ROW(EVENT_KAFKA_CONSUMER_REPLACED, "kafka.consumer_replaced", LOG_WARN, \
         "Kafka consumer failed, replacing it") \
     /* This happens when you copy a tracker's files or clone its machine. Your handler may get the
@@ -154,15 +150,14 @@
      * causes this.
      * Remedy: If nobody recreated the topic, check the brokers. See also [the
      * guarantee](guarantee.md#because-of-another-program).
-     * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
-     * journal had reached). A trace has `topic`, and `to` instead of `journal`. */ \
+     * Metadata: `partition`, `from` (where reading continues), `journal` (its offset). A trace has
+     * `topic`, and `to` instead of `journal`. */ \
     ROW(EVENT_TOPIC_RECREATED, "topic.recreated", LOG_ERROR, \
         "the topic was recreated or truncated, reading its new records") \
     /* The partition ends before the last offset in the journal, for example after an unclean leader
      * election. Orders that the tracker had not read yet may be lost.
      * Remedy: Check the brokers, and have any missing orders sent again from their source.
-     * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
-     * journal had reached). */ \
+     * Metadata: `partition`, `from` (where reading continues), `journal` (its offset). */ \
     ROW(EVENT_TOPIC_RECORDS_LOST, "topic.records_lost", LOG_ERROR, \
         "Kafka has lost records that are in the journal, continuing at the end of the partition") \
     /* The tracker has decided [where to start reading](internals.md#where-a-partition-starts).
@@ -170,8 +165,8 @@
      * `committed_offset`, `low_watermark`, `high_watermark`. An offset of -1 means none or
      * unknown. */ \
     ROW(EVENT_PARTITION_ASSIGNED, "partition.assigned", LOG_INFO, "partition assigned") \
-    /* The group is rebalancing. The tracker commits its finished records first.
-     * Metadata: `count` (the number of partitions). */ \
+    /* The tracker commits its finished records first.
+     * Metadata: `count`. */ \
     ROW(EVENT_PARTITION_REVOKED, "partition.revoked", LOG_INFO, "partitions revoked") \
     /* These orders get no journal line, and can be lost.
      * Remedy: Check whether your handler has processed the orders. If not, send them again from
@@ -182,15 +177,14 @@
     /* Usually the tracker's session has timed out. The next owner of the partitions may pass some
      * orders to your handler again.
      * Remedy: If this happens often, raise the librdkafka property `session.timeout.ms`.
-     * Metadata: `count` (the number of partitions). */ \
+     * Metadata: `count`. */ \
     ROW(EVENT_PARTITION_LOST, "partition.lost", LOG_WARN, \
         "the tracker lost its partitions, uncommitted records will be read again") \
     /* Remedy: If this lasts, check the brokers.
      * Metadata: `partition`. */ \
     ROW(EVENT_PARTITION_LEADERLESS, "partition.leaderless", LOG_INFO, \
         "partition has no leader, waiting") \
-    /* Rejoining causes a rebalance.
-     * Remedy: If this happens often, check the brokers, and check whether another program uses the
+    /* Remedy: If this happens often, check the brokers, and check whether another program uses the
      * same group.
      * Metadata: `partitions` (the number in the topic), `assigned` (the number that have an
      * owner). */ \
@@ -219,8 +213,8 @@
     ROW(EVENT_OFFSETS_COMMIT_FAILED, "offsets.commit_failed", LOG_WARN, \
         "offsets could not be committed, no record is lost") \
     /* No record is processed twice.
-     * Remedy: Nothing, if the offsets of the group were deleted or have expired
-     * (`offsets.retention.minutes`). Otherwise, check the brokers.
+     * Remedy: Check the brokers, unless the offsets were deleted or have expired
+     * (`offsets.retention.minutes`).
      * Metadata: `partition`, `acknowledged` (the last commit that Kafka confirmed),
      * `journal_offset`. */ \
     ROW(EVENT_OFFSETS_COMMIT_MISSING, "offsets.commit_missing", LOG_WARN, \
@@ -236,8 +230,7 @@
      * Metadata: `partition`, `from`, `to`. A trace also has `topic`. */ \
     ROW(EVENT_OFFSETS_EXPIRED, "offsets.expired", LOG_WARN, \
         "retention deleted records before they were read, continuing after them") \
-    /* The oldest unfinished order has reached 80% of the retention time of the topic. The
-     * order can be lost when Kafka deletes it.
+    /* The oldest unfinished order has reached 80% of the retention time of the topic.
      * Remedy: Raise `retention.ms` of the topic now. Then repair the handler, or add trackers.
      * Metadata: `partition`, `offset`, `age_ms`, `retention_ms`, `remedy`. */ \
     ROW(EVENT_OFFSETS_EXPIRING, "offsets.expiring", LOG_WARN, \
@@ -274,13 +267,12 @@
     /* Only earlier versions wrote this event. */ \
     ROW(EVENT_OFFSETS_JUMPED, "offsets.jumped", LOG_ERROR, \
         "the consumer skipped records, reading again from the first skipped one") \
-    /* For this check, the tracker regularly reads its last record again. Kafka has not answered
-     * yet.
+    /* For this check, the tracker regularly reads its last record again.
      * Remedy: If this lasts, check the brokers and their quotas.
      * Metadata: `partition`, `from` (the offset of that record), `to` (the next offset). */ \
     ROW(EVENT_OFFSETS_CHECK_DELAYED, "offsets.check_delayed", LOG_WARN, \
         "the check for a replaced topic is delayed, retrying") \
-    /* Kafka answered with an error when the tracker read its last record again.
+    /* Kafka returned an error when the tracker read its last record again.
      * Remedy: If this lasts, correct what `error` reports. */ \
     ROW(EVENT_OFFSETS_CHECK_FAILED, "offsets.check_failed", LOG_WARN, \
         "the check for a replaced topic failed, retrying") \
@@ -299,8 +291,7 @@
      * `order.format`), `remedy`. */ \
     ROW(EVENT_GROUP_SIMULATED, "group.simulated", LOG_WARN, \
         "earlier orders in this group were only simulated, your handler will not get them") \
-    /* A member has joined or left the tracker's group, or the group that it watches.
-     * Metadata: `others` (the names of the other members). */ \
+    /* Metadata: `others` (their names). */ \
     ROW(EVENT_GROUP_MEMBERS, "group.members", LOG_INFO, "other members of the group have changed") \
     /* See [Watch a group](machines.md#watch-a-group).
      * Metadata: `watched`, as in [the metrics in the log](metrics.md#metrics-in-the-log). */ \
@@ -319,18 +310,17 @@
     ROW(EVENT_RECORD_WITHOUT_ID, "record.without_id", LOG_WARN, \
         "no order id found in the records, so their orders cannot be looked up") \
     /* See [Retries](handlers.md#retries).
-     * Metadata: `order_id`, `partition`, `offset`, `attempt` (the number of the failed attempt),
-     * `delay_ms` (the time until the next attempt). */ \
+     * Metadata: `order_id`, `partition`, `offset`, `attempt`, `delay_ms` (until the next
+     * attempt). */ \
     ROW(EVENT_RECORD_RETRIED, "record.retried", LOG_WARN, "attempt failed, retrying") \
     /* The order [is tried again](handlers.md#when-an-order-fails) until `retry.keep_trying` is
-     * over. In a flood, [one line stands for many](formats.md#the-log).
-     * Metadata: `order_id`, `partition`, `offset`, `attempts`,
-     * `left_ms` (the time until the order is given up). */ \
+     * over.
+     * Metadata: `order_id`, `partition`, `offset`, `attempts`, `left_ms` (the time until the order
+     * is given up). */ \
     ROW(EVENT_RECORD_DEFERRED, "record.deferred", LOG_WARN, \
         "order deferred, other orders go on") \
-    /* The deferred records take half of `tracker.max_buffered_bytes`. Partitions with such records
-     * are not read until some have ended, so new orders wait in Kafka. `error` has the most
-     * frequent error.
+    /* The deferred records take half of `tracker.max_buffered_bytes`. Their partitions are not read
+     * until some have ended. `error` has the most frequent error.
      * Remedy: Repair the cause, or raise `tracker.max_buffered_bytes`. With a lower
      * `retry.keep_trying`, the orders become dead letters instead.
      * Metadata: `records`, `bytes`, `remedy`. */ \
@@ -340,24 +330,20 @@
     ROW(EVENT_DEFERRED_NOT_FULL, "deferred.not_full", LOG_INFO, \
         "the memory for deferred orders has room again") \
     /* The deferred records of a partition take three quarters of [the room in its
-     * commit](guarantee.md#how-many-deferred-records-a-commit-can-name). The line is written again
-     * only after they have taken less than 65%, or when the tracker gets the partition again.
+     * commit](guarantee.md#how-many-deferred-records-a-commit-can-name).
      * Remedy: Repair what makes the orders fail.
      * Metadata: `partition`, `percent`, `room_bytes` (for the whole metadata), `remedy`. */ \
     ROW(EVENT_DEFERRED_COMMIT_NEARLY_FULL, "deferred.commit_nearly_full", LOG_WARN, \
         "a partition's commit has little room left for deferred records") \
-    /* The tracker goes on, and no order is lost. But a tracker without the same files that takes
-     * the partition over repeats all orders from `from` on. The line is written again only after a
-     * tenth of the room has been free, or when the tracker gets the partition again.
+    /* No order is lost. But a tracker without the same files that takes the partition over repeats
+     * all orders from `from` on.
      * Remedy: Repair what makes the orders fail. Until then, keep the tracker's files, and neither
      * add nor remove a tracker.
      * Metadata: `partition`, `from` (the first deferred offset that the commit does not name),
      * `room_bytes`, `remedy`. */ \
     ROW(EVENT_DEFERRED_COMMIT_FULL, "deferred.commit_full", LOG_WARN, \
         "a partition's commit cannot name all deferred records, a takeover would repeat orders") \
-    /* This counts the tracker's partitions for which the two warnings above still hold. It is
-     * written when a number changes, and every five minutes unless both are 0. The monitor's note
-     * `commit_room` follows it.
+    /* The monitor's note `commit_room` follows this line.
      * Metadata: `nearly_full`, `full`. */ \
     ROW(EVENT_DEFERRED_COMMITS, "deferred.commits", LOG_INFO, \
         "counted the commits that are full or nearly full") \
@@ -368,12 +354,10 @@
      * Metadata: `partition`, `offset`, `remedy`. */ \
     ROW(EVENT_DEFERRED_LOST, "deferred.lost", LOG_ERROR, \
         "Kafka has deleted a deferred order") \
-    /* Somebody has given up or retried orders, or has paused or resumed the tracker. The monitor
-     * waits for this line before it says what has happened.
-     * Metadata: `newest` (the timestamp of the newest such line in the file of actions), and
-     * `given_up` and `retried`, which count the deferred records that the new lines have hit.
-     * `unbounded` counts the given-up orders whose offsets are not known yet. `too_late_for` is the
-     * timestamp of the newest give-up of an order for which a request had already begun. */ \
+    /* Metadata: `newest` (the newest action's timestamp), and `given_up` and `retried`, which count
+     * the deferred records that the new lines have hit. `unbounded` counts the given-up orders
+     * whose offsets are not known yet. `too_late_for` is the timestamp of the newest give-up of an
+     * order for which a request had already begun. */ \
     ROW(EVENT_ACTIONS_READ, "actions.read", LOG_INFO, "read new lines in the file of actions") \
     /* The tracker goes on with the other lines. If `error` is set, it cannot read the file at all.
      * Remedy: Correct or delete the lines, or let the tracker's user read the file.
@@ -381,7 +365,7 @@
     ROW(EVENT_ACTIONS_SKIPPED, "actions.skipped", LOG_WARN, \
         "cannot use some lines in the file of actions") \
     /* An order was closed with `--give-up`, and the tracker has to record which offsets that
-     * covers. While Kafka does not answer, the order's events wait. If the file cannot be written,
+     * covers. While Kafka does not respond, the order's events wait. If the file cannot be written,
      * the tracker still obeys, but its next start takes the offsets of that time.
      * Remedy: Correct what `error` reports. */ \
     ROW(EVENT_ACTIONS_UNBOUNDED, "actions.unbounded", LOG_WARN, \
@@ -427,61 +411,54 @@
     ROW(EVENT_TRACKER_PAUSED, "tracker.paused", LOG_INFO, "paused, no attempt begins") \
     /* Metadata: `lasted_ms`. */ \
     ROW(EVENT_TRACKER_RESUMED, "tracker.resumed", LOG_INFO, "the pause is over") \
-    /* Kafka has acknowledged the dead letter. In a flood, [one line stands for
-     * many](formats.md#the-log).
-     * Remedy: [Deal with the refusal](dead-letters.md). `monitor refused` lists all of them.
+    /* Remedy: [Deal with the refusal](dead-letters.md).
      * Metadata: `order_id`, `partition`, `offset`, `reason` and `attempts`, all as in the
      * journal. */ \
     ROW(EVENT_RECORD_DEAD_LETTERED, "record.dead_lettered", LOG_WARN, \
         "order became a dead letter") \
-    /* `dlq.enabled` is false, so only the journal keeps a copy of the order. In a flood, [one line
-     * stands for many](formats.md#the-log).
+    /* `dlq.enabled` is false, so only the journal has a copy of the order.
      * Remedy: Repair the cause, and [send the order again from the
      * journal](dead-letters.md#when-the-dead-letter-is-gone).
      * Metadata: `order_id`, `partition`, `offset`, `reason` and `attempts`, all as in the
      * journal. */ \
     ROW(EVENT_RECORD_DROPPED, "record.dropped", LOG_WARN, \
         "order dropped, dead letters are disabled") \
-    /* `error` has the answer, such as a 2xx response with an error message or a whole web page, or
-     * a [409 that is assumed to mean success](protocol.md#409-conflict). If your system did not
-     * process the order, the order is lost. An empty 200 from Caddy itself is logged once for each
-     * start.
-     * Remedy: Look the order up in your system. Make the endpoint [answer
+    /* `error` has the response, such as a 2xx with an error message or a whole web page, or a [409
+     * that is assumed to mean success](protocol.md#409-conflict). If your system did not process
+     * the order, the order is lost. An empty 200 from Caddy itself is logged once for each start.
+     * Remedy: Look the order up in your system. Make the endpoint [respond
      * unambiguously](protocol.md#what-each-answer-causes).
      * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_RECORD_ASSUMED, "record.assumed", LOG_WARN, \
         "the order counts as processed, but the endpoint's answer is ambiguous") \
-    /* `error` names the headers that [do not fit](protocol.md#requests-to-an-endpoint), or
-     * says that the endpoint has refused them.
+    /* `error` names the headers that [do not fit](protocol.md#requests-to-an-endpoint), or says
+     * that the endpoint has rejected them.
      * Remedy: If your endpoint needs these values, put them into the order itself.
      * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_RECORD_HEADERS_OMITTED, "record.headers_omitted", LOG_WARN, \
         "the endpoint does not get all headers of the record") \
-    /* This is written at the start if `processor.body` is set.
-     * Metadata: `program` (the path of jq or gojq). */ \
+    /* Metadata: `program` (the path of jq or gojq). */ \
     ROW(EVENT_PROCESSOR_FILTER, "processor.filter", LOG_INFO, \
         "a jq filter makes the body of each request") \
-    /* The tracker cannot connect to the endpoint, or cannot run the command. All orders wait
-     * and use up no attempts. The line is written again when the reason changes.
-     * Remedy: Repair the handler, or correct the settings in the section `processor`. The
-     * tracker then continues by itself.
+    /* The tracker cannot connect to the endpoint, or cannot run the command. That uses up no
+     * attempts.
+     * Remedy: Repair the handler, or correct the settings in the section `processor`.
      * Metadata: `partitions` (how many wait), `remedy`. */ \
     ROW(EVENT_PROCESSOR_UNAVAILABLE, "processor.unavailable", LOG_ERROR, \
         "the handler is unavailable, orders are waiting") \
     /* This ends `processor.unavailable`.
-     * Metadata: `lasted_ms` (the length of the outage). */ \
+     * Metadata: `lasted_ms`. */ \
     ROW(EVENT_PROCESSOR_AVAILABLE, "processor.available", LOG_INFO, \
         "the handler is available again") \
-    /* The schema registry does not answer, or refuses to return a schema. Partitions whose
-     * next record needs that schema wait. The line is written again when the reason changes.
-     * Remedy: Check the registry, `order.registry_url`, and the login in that URL. */ \
+    /* A partition waits if its next record needs a new schema.
+     * Remedy: Check the registry, `order.registry_url`, and the credentials in that URL. */ \
     ROW(EVENT_REGISTRY_UNAVAILABLE, "registry.unavailable", LOG_ERROR, \
         "schema registry is unavailable, orders are waiting") \
     /* This ends `registry.unavailable`. */ \
     ROW(EVENT_REGISTRY_AVAILABLE, "registry.available", LOG_INFO, \
         "schema registry is available again") \
-    /* A process of `processor.command` has exited, or was killed after a timeout. The tracker
-     * resends the unanswered orders.
+    /* A worker has exited, or was killed after a timeout. The tracker resends the unanswered
+     * orders.
      * Remedy: `error` has the exit status. If the same order appears in `oldest` each time, that
      * order probably crashes your handler.
      * Metadata: `worker`, `in_progress` (the number of unanswered orders), `oldest` (the partition
@@ -500,18 +477,14 @@
     ROW(EVENT_PROCESSOR_ANSWER_IGNORED, "processor.answer_ignored", LOG_WARN, \
         "ignored a line from the command: an answer needs a result and the id of an open " \
         "request") \
-    /* So many orders have failed that the handler seems to be down. The [circuit
-     * breaker](protocol.md#the-circuit-breaker) now parks failing orders instead of writing
-     * dead letters. Parked orders wait until any order succeeds. If one particular order keeps
-     * failing, `error` identifies that order. With the `reason` `DESERIALIZE` or `VALIDATE`, the
-     * handler is not at fault: no record has fitted the settings yet. With `retry.keep_trying`,
-     * the handler [counts as down](protocol.md#deferred-orders) instead. The line is written again
-     * when the error changes. It then has the newest error, which may be that of another order.
-     * Remedy: Follow `remedy`. After a repair, the parked orders are processed automatically.
+    /* The handler seems to be down, so [orders wait](protocol.md#orders-that-wait) until one
+     * succeeds. `error` has the newest error. With the `reason` `DESERIALIZE` or `VALIDATE`, the
+     * handler is not at fault: no record has fitted the settings yet.
+     * Remedy: Follow `remedy`.
      * Metadata: `partition`, `offset`, `reason` (as in the journal), `waiting` (the number of
      * parked orders in the partition), `pause_ms` (the time between two tries), `failing_ms` (with
-     * `retry.keep_trying`: the time since the first of these failures),
-     * `may_be_deployment` (the endpoint has just begun to answer 429, 502 or 503), `remedy`. */ \
+     * `retry.keep_trying`: the time since the first of these failures), `may_be_deployment` (the
+     * endpoint has just begun to return 429, 502 or 503), `remedy`. */ \
     ROW(EVENT_CIRCUIT_BREAKER_OPENED, "circuit_breaker.opened", LOG_ERROR, \
         "orders keep failing, so they are parked") \
     /* Metadata: `partition`. */ \
@@ -553,8 +526,7 @@
      * -1. */ \
     ROW(EVENT_DEAD_LETTER_LATE, "dead_letter.late", LOG_WARN, \
         "a dead letter arrived after the commit, so the journal lists its order as taken") \
-    /* A redrive cannot send the earlier dead letters.
-     * Remedy: [Send the orders again](dead-letters.md#when-the-dead-letter-is-gone) from the
+    /* Remedy: [Send the orders again](dead-letters.md#when-the-dead-letter-is-gone) from the
      * journal, if it has a copy of them.
      * Metadata: `remedy`, `partition`, `from`, `to`. */ \
     ROW(EVENT_DEAD_LETTER_TOPIC_RECREATED, "dead_letter.topic_recreated", LOG_WARN, \
@@ -564,8 +536,7 @@
      * partition). */ \
     ROW(EVENT_REDRIVE_TOPIC_RECREATED, "redrive.topic_recreated", LOG_WARN, \
         "the dead letter topic was recreated or truncated, reading all of it") \
-    /* These dead letters cannot be redriven.
-     * Remedy: [Send the orders again](dead-letters.md#when-the-dead-letter-is-gone) from the
+    /* Remedy: [Send the orders again](dead-letters.md#when-the-dead-letter-is-gone) from the
      * journal. To prevent this, raise `retention.ms` of the dead letter topic.
      * Metadata: `partition`, `from`, `to`. */ \
     ROW(EVENT_REDRIVE_OFFSETS_EXPIRED, "redrive.offsets_expired", LOG_WARN, \
@@ -578,8 +549,7 @@
         "be sent twice") \
     /* The topic does not exist, or the Kafka user may not read it. The trace tries again every 10
      * seconds.
-     * Remedy: Run `tracker --preflight`, which shows any [missing
-     * permission](trace.md#permissions).
+     * Remedy: Check [the permissions](trace.md#permissions).
      * Metadata: `topic`, `remedy`. */ \
     ROW(EVENT_TRACE_TOPIC_UNREADABLE, "trace.topic_unreadable", LOG_WARN, \
         "a topic cannot be read, the trace continues without it") \
@@ -591,8 +561,7 @@
      * Metadata: `topic`, `role` (`retry` or `dead_letter`), `source` (the traced topic). */ \
     ROW(EVENT_TRACE_TOPIC_ADDED, "trace.topic_added", LOG_INFO, \
         "added a topic that is named like a retry or dead letter topic; see trace.ignore_topics") \
-    /* The trace does not read the new topic.
-     * Remedy: If the topic has orders, add it to `trace.topics` and restart the trace.
+    /* Remedy: Restart the trace after you have added the topic.
      * Metadata: `topic`. */ \
     ROW(EVENT_TRACE_TOPIC_FOUND, "trace.topic_found", LOG_INFO, \
         "Kafka has a new topic; if it has orders, add it to trace.topics") \
@@ -603,18 +572,17 @@
         "waiting for an open transaction to end") \
     /* The group now counts as a service.
      * Remedy: If the group is not one of your services, add it to `trace.ignore_groups`.
-     * Metadata: `name` (of the group), `topic`. */ \
+     * Metadata: `name`, `topic`. */ \
     ROW(EVENT_TRACE_GROUP_FOUND, "trace.group_found", LOG_INFO, \
         "a consumer group reads a traced topic") \
     /* Remedy: Grant [DESCRIBE on the group](trace.md#permissions).
-     * Metadata: `name` (of the group), `remedy`. */ \
+     * Metadata: `name`, `remedy`. */ \
     ROW(EVENT_TRACE_GROUP_DENIED, "trace.group_denied", LOG_WARN, \
         "not authorized to read the offsets of a consumer group") \
     /* If the Kafka user lacks the DESCRIBE permission for a group, Kafka hides that group without
      * an error.
-     * Remedy: Run `tracker --preflight`, which shows any [missing
-     * permission](trace.md#permissions).
-     * Metadata: `visible_groups` (the number of groups that the user can see). */ \
+     * Remedy: Check [the permissions](trace.md#permissions).
+     * Metadata: `visible_groups` (their number). */ \
     ROW(EVENT_TRACE_NO_GROUPS, "trace.no_groups", LOG_INFO, \
         "found no consumer group that reads the traced topics; check the permissions with " \
         "tracker --preflight") \
@@ -626,8 +594,7 @@
     /* This ends `trace.groups_unavailable`. */ \
     ROW(EVENT_TRACE_GROUPS_AVAILABLE, "trace.groups_available", LOG_INFO, \
         "Kafka reports the offsets of all consumer groups again") \
-    /* The tracker is starting, and has checked the last lines.
-     * Metadata: `journal` (the path), `after_clean_stop` (false if the last run was killed),
+    /* Metadata: `journal` (the path), `after_clean_stop` (false if the last run was killed),
      * `scanned_lines` and `scanned_bytes` (how much of the journal the state file did not cover
      * yet). `previous_group` is empty unless `kafka.consumer_group` has changed. */ \
     ROW(EVENT_JOURNAL_OPENED, "journal.opened", LOG_INFO, "journal opened") \
@@ -642,15 +609,14 @@
      * Remedy: Read `error`, and see [Damaged files](alarms.md#damaged-files). */ \
     ROW(EVENT_JOURNAL_WARNING, "journal.warning", LOG_WARN, \
         "problem with the journal or its state file") \
-    /* Usually the disk is full. The tracker commits nothing. The orders wait in Kafka, and are safe
-     * until the retention time of the topic ends.
-     * Remedy: [Free some disk space](alarms.md#disk). The tracker then continues by itself.
+    /* Usually the disk is full. The orders wait in Kafka, whose retention goes on.
+     * Remedy: [Free some disk space](alarms.md#disk).
      * Metadata: `remedy`. */ \
     ROW(EVENT_JOURNAL_BLOCKED, "journal.blocked", LOG_ERROR, \
         "journal cannot be written, processing is paused") \
     /* This ends `journal.blocked`. */ \
     ROW(EVENT_JOURNAL_UNBLOCKED, "journal.unblocked", LOG_INFO, "journal can be written again") \
-    /* Remedy: [Free some disk space](alarms.md#disk). The tracker then continues by itself. */ \
+    /* Remedy: [Free some disk space](alarms.md#disk). */ \
     ROW(EVENT_JOURNAL_NO_SPACE, "journal.no_space", LOG_ERROR, \
         "no disk space to open the journal, waiting") \
     /* This ends `journal.no_space`. */ \
@@ -666,8 +632,7 @@
         "an incomplete line at the end of the journal was moved to another file") \
     /* The usual cause is a power failure. The tracker reads those records from Kafka again, so your
      * handler gets the orders again.
-     * Remedy: Nothing, if the machine has been rebooted since the last run, or if you have moved
-     * the files to another machine. Otherwise, check the disk.
+     * Remedy: Check the disk, unless you have rebooted or moved to another machine.
      * Metadata: `journal`, `moved_to`; `bytes` and `lines` count what was moved. */ \
     ROW(EVENT_JOURNAL_TORN_END, "journal.torn_end", LOG_WARN, \
         "the end of the journal may be damaged and was moved to another file") \
@@ -686,14 +651,12 @@
     /* The tracker starts at the offsets that the group has committed in the new cluster.
      * Remedy: Use a separate journal for each cluster.
      * Metadata: `cluster` (the id of the new cluster). The line for a single partition has
-     * `partition`, `from` (where reading starts) and `journal` (the offset that the journal had
-     * reached) instead. */ \
+     * `partition`, `from` (where reading starts) and `journal` (its offset) instead. */ \
     ROW(EVENT_JOURNAL_OTHER_CLUSTER, "journal.other_cluster", LOG_WARN, \
         "the journal was written for another cluster, the offsets in it are ignored") \
     /* `kafka.consumer_group` has changed. Your handler gets the orders again, and their new journal
      * lines have `"replay": true`.
-     * Remedy: Nothing, if you changed the group to process the orders again. Otherwise, use a
-     * separate journal for each group.
+     * Remedy: If this was not intended, use a separate journal for each group.
      * Metadata: `partition`, `from`, `to`. */ \
     ROW(EVENT_JOURNAL_OTHER_GROUP, "journal.other_group", LOG_WARN, \
         "the journal was written for another consumer group, processing the records again") \
@@ -724,16 +687,13 @@
      * Remedy: Allow the tracker's user to read and write the file. */ \
     ROW(EVENT_LOG_REPAIR_FAILED, "log.repair_failed", LOG_WARN, \
         "the end of the log could not be checked or repaired") \
-    /* The tracker has renamed its journal or its log, to keep them within
-     * [their limits](operations.md#limit-the-files).
+    /* See [Limit the files](operations.md#limit-the-files).
      * Metadata: `file` (the new name). */ \
     ROW(EVENT_FILES_ROTATED, "files.rotated", LOG_INFO, "rotated a file") \
-    /* A rotated file or a torn file was beyond `tracker.keep_mb` or `tracker.keep_days`.
-     * Metadata: `file`, `bytes` and `setting`. */ \
+    /* Metadata: `file`, `bytes` and `setting`. */ \
     ROW(EVENT_FILES_DELETED, "files.deleted", LOG_INFO, "deleted an old file") \
-    /* Each start names the rotated files that the tracker has not both begun and rotated under
-     * `tracker.keep_mb`. They take room in addition to that limit.
-     * Remedy: Move them to your archive, or set `tracker.keep_days`.
+    /* The file was not both begun and rotated under that setting.
+     * Remedy: Move it to your archive, or set `tracker.keep_days`.
      * Metadata: `file` and `bytes`. */ \
     ROW(EVENT_FILES_EARLIER, "files.earlier", LOG_INFO, \
         "tracker.keep_mb neither counts nor deletes this earlier file") \
@@ -744,7 +704,7 @@
     ROW(EVENT_FILES_NOT_LIMITED, "files.not_limited", LOG_ERROR, \
         "a file could not be rotated or deleted") \
     /* The tracker still retries these orders, but the monitor may not know them, and a give-up
-     * exits with status 1 meanwhile.
+     * without `--close` exits with status 1 meanwhile.
      * Remedy: Enlarge the disk. A restart writes the lines of the retrying events again. */ \
     ROW(EVENT_FILES_RETRYING_DELETED, "files.retrying_deleted", LOG_WARN, \
         "the disk is nearly full, so files with retrying orders were deleted") \
