@@ -477,9 +477,10 @@
     ROW(EVENT_PROCESSOR_ANSWER_IGNORED, "processor.answer_ignored", LOG_WARN, \
         "ignored a line from the command: an answer needs a result and the id of an open " \
         "request") \
-    /* The handler seems to be down, so [orders wait](protocol.md#orders-that-wait) until one
-     * succeeds. `error` has the newest error. With the `reason` `DESERIALIZE` or `VALIDATE`, the
-     * handler is not at fault: no record has fitted the settings yet.
+    /* The handler seems to be down, so orders wait until one succeeds. The rules differ
+     * [with](protocol.md#deferred-orders) and [without](protocol.md#the-circuit-breaker)
+     * `retry.keep_trying`. `error` has the newest error. With the `reason` `DESERIALIZE` or
+     * `VALIDATE`, the handler is not at fault: no record has fitted the settings yet.
      * Remedy: Follow `remedy`.
      * Metadata: `partition`, `offset`, `reason` (as in the journal), `waiting` (the number of
      * parked orders in the partition), `pause_ms` (the time between two tries), `failing_ms` (with
@@ -609,7 +610,7 @@
      * Remedy: Read `error`, and see [Damaged files](alarms.md#damaged-files). */ \
     ROW(EVENT_JOURNAL_WARNING, "journal.warning", LOG_WARN, \
         "problem with the journal or its state file") \
-    /* Usually the disk is full. The orders wait in Kafka, whose retention goes on.
+    /* Usually the disk is full. The orders are safe in Kafka until their retention ends.
      * Remedy: [Free some disk space](alarms.md#disk).
      * Metadata: `remedy`. */ \
     ROW(EVENT_JOURNAL_BLOCKED, "journal.blocked", LOG_ERROR, \
@@ -632,7 +633,7 @@
         "an incomplete line at the end of the journal was moved to another file") \
     /* The usual cause is a power failure. The tracker reads those records from Kafka again, so your
      * handler gets the orders again.
-     * Remedy: Check the disk, unless you have rebooted or moved to another machine.
+     * Remedy: Check the disk, unless the machine has restarted or the files are from another one.
      * Metadata: `journal`, `moved_to`; `bytes` and `lines` count what was moved. */ \
     ROW(EVENT_JOURNAL_TORN_END, "journal.torn_end", LOG_WARN, \
         "the end of the journal may be damaged and was moved to another file") \
