@@ -84,6 +84,8 @@ scene() { # NAME [ARGUMENT]
   scene going_back "$("$ROOT/tests/released/build.sh" ce4bf109 tracker)"
 }
 
-@test "confirmed actions hold through kills, new trackers and lost volumes, and no order is lost" {
-  scene random_day "${SEED:-1}"
+@test "the five rules of the guarantee hold on drawn days" {
+  cd "$BATS_TEST_TMPDIR" || return
+  run /usr/bin/python3 -B "$BATS_TEST_DIRNAME/machines/days.py" 4 5 6
+  [ "$status" -eq 0 ] || fail "$output"
 }

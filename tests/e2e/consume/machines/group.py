@@ -1,5 +1,6 @@
 """Trackers and a watcher, each in a folder of its own, and the endpoint that they call."""
 
+import contextlib
 import http.server
 import json
 import os
@@ -17,9 +18,11 @@ import confluent_kafka
 ROOT = pathlib.Path(__file__).resolve().parents[4]
 sys.path.insert(0, str(ROOT / "tests/support"))
 
+import cluster  # noqa: E402
 import kafka_admin  # noqa: E402
 
 BROKER = os.environ["KAFKA_BROKER"]
+PROGRAMS = pathlib.Path(os.environ.get("PROGRAMS", ROOT / "bin")).resolve()
 PARTITIONS = 6
 
 
@@ -37,10 +40,20 @@ class Endpoint(http.server.ThreadingHTTPServer):
     request_queue_size = 256
 
     def __init__(self):
-        super().__init__(("127.0.0.1", 0), Handler)
+        super().__init__(("127.0.0.1", cluster.free_port()), Handler)
         self.failing, self.requests, self.booked = {}, [], []
         self.hanging = {}  # a threading.Event for each (id, status) whose answer waits for that
         threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def respond(self, order):
+        event = order["id"], order["status"]
+        status = self.failing.get(event, 200)
+        self.requests.append(event)
+        if event in self.hanging:
+            self.hanging[event].wait()
+        if status == 200:
+            self.booked.append(event)
+        return status, f"no stock for {order['customer']}"
 
     def handle_error(self, request, client_address):
         """A killed tracker leaves half a request."""
@@ -49,14 +62,8 @@ class Endpoint(http.server.ThreadingHTTPServer):
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         order = json.loads(self.rfile.read(int(self.headers["content-length"])))
-        event = order["id"], order["status"]
-        status = self.server.failing.get(event, 200)
-        self.server.requests.append(event)
-        if event in self.server.hanging:
-            self.server.hanging[event].wait()
-        if status == 200:
-            self.server.booked.append(event)
-        body = b"{}" if status == 200 else json.dumps({"error": f"no stock for {order['customer']}"}).encode()
+        status, error = self.server.respond(order)
+        body = b"{}" if status == 200 else json.dumps({"error": error}).encode()
         self.send_response(status)
         self.send_header("content-type", "application/json")
         self.send_header("content-length", str(len(body)))
@@ -79,14 +86,14 @@ class Machine:
         self.folder.mkdir(parents=True)
         (self.folder / "config.yaml").write_text(json.dumps(self.group.settings))
 
-    def start(self, program=ROOT / "bin/tracker"):
-        self.starts = len(self.logged("tracker.started"))
+    def start(self, program=PROGRAMS / "tracker"):
+        self.starts = self.logged("tracker.started")
         with open(self.folder / "output", "a") as output:
             self.process = subprocess.Popen([program, "--quiet"], cwd=self.folder, env=self.variables, stdout=output, stderr=output)
         return self
 
     def await_start(self):
-        wait_for(lambda: len(self.logged("tracker.started")) > self.starts, f"the start of {self.folder}")
+        wait_for(lambda: any(line not in self.starts for line in self.logged("tracker.started")), f"the start of {self.folder}")
         return self
 
     def stop(self, how=signal.SIGTERM):
@@ -95,10 +102,11 @@ class Machine:
             assert self.process.wait(120) in (0, -how), (self.folder / "output").read_text()
         self.process = None
 
-    def run(self, program, *words):
-        done = subprocess.run([ROOT / "bin" / program, *words], cwd=self.folder, env=self.variables, text=True, timeout=180,
+    def run(self, program, *words, is_shown=True):
+        done = subprocess.run([PROGRAMS / program, *words], cwd=self.folder, env=self.variables, text=True, timeout=180,
                               input="\n" * 5, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        print(f"{self.folder.name}$ {program} {' '.join(words)} -> {done.returncode}\n{done.stdout}", flush=True)
+        if is_shown:
+            print(f"{self.folder.name}$ {program} {' '.join(words)} -> {done.returncode}\n{done.stdout}", flush=True)
         return done
 
     def says(self, command, status, *parts):
@@ -113,8 +121,12 @@ class Machine:
         wait_for(lambda: self.says(command, status, *parts) or time.sleep(0.5), f"{command}: {status} with {parts}")
 
     def lines(self, name):
-        path = self.folder / name
-        return [json.loads(line) for line in path.read_text().split("\n")[:-1]] if path.exists() else []
+        """Includes the files that tracker.keep_mb has rotated."""
+        texts = []
+        for path in *sorted(self.folder.glob(f"{name}.2*")), self.folder / name:
+            with contextlib.suppress(FileNotFoundError):
+                texts += path.read_text().split("\n")[:-1]
+        return [json.loads(text) for text in texts]
 
     def logged(self, event):
         return [line for line in self.lines("tracker.log") if line["event"] == event]
@@ -130,11 +142,11 @@ class Machine:
 
 
 class Group:
-    def __init__(self):
+    def __init__(self, endpoint=None, broker=BROKER, replicas=((1,),) * PARTITIONS):
         self.name = f"shop-{uuid.uuid4().hex[:8]}"
-        self.actions, self.endpoint, self.machines, self.sent = f"{self.name}-actions", Endpoint(), [], set()
+        self.actions, self.endpoint, self.machines, self.sent = f"{self.name}-actions", endpoint or Endpoint(), [], set()
         self.settings = {
-            "kafka": {"broker": BROKER, "topic": self.name, "consumer_group": self.name,
+            "kafka": {"broker": broker, "topic": self.name, "consumer_group": self.name,
                       "properties": {"session.timeout.ms": 6000, "heartbeat.interval.ms": 500}},
             "dlq": {"topic": f"{self.name}-dlq"},
             "order": {"format": "json", "id_path": "id", "status_path": "status"},
@@ -143,8 +155,8 @@ class Group:
             "retry": {"keep_trying": "6h"},
             "tracker": {"metrics_interval_seconds": 2, "drain_timeout_ms": 1000},
         }
-        kafka_admin.create(BROKER, self.name, [[1]] * PARTITIONS)
-        self.producer = confluent_kafka.Producer({"bootstrap.servers": BROKER, "enable.idempotence": True})
+        kafka_admin.create(broker.split(",")[0], self.name, replicas)
+        self.producer = confluent_kafka.Producer({"bootstrap.servers": broker, "enable.idempotence": True})
         self.watcher = Machine(self, "watcher", PROCESSOR_KIND="watch")
 
     def add(self, **variables):

@@ -1,8 +1,6 @@
 """The scenes of machines.bats: scenes.py NAME [ARGUMENT]. Each works below the current folder."""
 
-import itertools
 import json
-import random
 import signal
 import sqlite3
 import subprocess
@@ -360,108 +358,6 @@ def cut_off(g):
     g.watcher.insist("monitor check", 2, "cannot be processed")
     g.send(range(PARTITIONS), "paid")  # only a success during the outage counts
     g.watcher.insist("monitor --json", 0, "cannot be processed at 1 of 2 trackers", "reported by order-tracker on 127.0.0.1")
-
-
-class RandomDay:
-    """Whatever is confirmed must hold, while trackers and their volumes come and go."""
-
-    def __init__(self, g, seed):
-        self.g, self.random, self.numbers = g, random.Random(seed), itertools.count()
-        self.trackers, self.closed, self.given_up = g.start(3), set(), set()
-
-    def orders(self):
-        numbers = list(itertools.islice(self.numbers, PARTITIONS))
-        self.g.send(numbers, "created")
-        self.g.send(numbers[:2], "paid", 500)
-        return {(f"A-{n}", "created") for n in numbers}
-
-    def pause(self):
-        self.g.watcher.insist("monitor --pause 30m", 0)
-        held = self.orders()
-        self.random.choice([self.lose_volume, self.replace])()
-        newest = self.trackers[-1]
-        wait_for(lambda: any(m["metadata"]["lag"] for m in newest.logged("tracker.metrics")), "orders at the new tracker")
-        assert not held & set(self.g.endpoint.requests), "an attempt has begun in a confirmed pause"
-        self.random.choice([self.g.watcher, newest]).insist("monitor --resume", 0)
-
-    def give_up(self, *more):
-        """Returns the event, and whether the command has confirmed it."""
-        order = self.random.choice(sorted(wait_for(lambda: self.g.watcher.failing() - self.given_up, "a failing order")))
-        self.given_up.add(order)
-        done = self.g.watcher.run("monitor", "--give-up", "--order", order, "--note", "refunded", *more)
-        return (order, "paid"), done.returncode == 0
-
-    def close(self):
-        """After the confirmation, the endpoint would book the payment."""
-        is_confirmed = False
-        while not is_confirmed:  # a rebalance may leave it unconfirmed
-            assert len(self.closed) < 20, "no give-up is confirmed"
-            self.orders()
-            event, is_confirmed = self.give_up("--close")
-            self.closed.add(event)
-        del self.g.endpoint.failing[event]
-
-    def close_without_trackers(self):
-        """Only the topic can bring this give-up to the next owner of the record."""
-        wait_for(lambda: self.g.watcher.failing() - self.given_up, "a failing order")
-        for tracker in self.trackers:
-            tracker.stop()
-            tracker.lose_volume()
-        event, _ = self.give_up("--close")
-        self.g.watcher.insist("monitor --resume", 0, "no tracker of the group runs")  # it follows the give-up
-        self.closed.add(event)
-        del self.g.endpoint.failing[event]
-        for tracker in self.trackers:
-            tracker.start()
-
-    def await_dead_letters(self):
-        wait_for(lambda: self.g.watcher.refused() == self.given_up, "the dead letters at the watcher")
-
-    def retry(self):
-        self.g.watcher.run("monitor", "--retry-now")
-
-    def take_one(self, how):
-        tracker = self.trackers.pop(self.random.randrange(3))
-        tracker.stop(how)
-        return tracker
-
-    def kill(self):
-        self.trackers.append(self.take_one(signal.SIGKILL).start())
-
-    def lose_volume(self):
-        tracker = self.take_one(signal.SIGKILL)
-        tracker.lose_volume()
-        self.trackers.append(tracker.start())
-
-    def replace(self):
-        self.take_one(signal.SIGTERM)
-        self.trackers.append(self.g.add().start())
-
-    def lose_watcher(self):
-        watcher = self.g.watcher
-        self.await_dead_letters()
-        watcher.stop(signal.SIGKILL)
-        watcher.lose_volume()
-        watcher.start().await_start()
-
-    def run(self):
-        steps = [self.pause, self.close] * 2 + [self.close_without_trackers, self.give_up, self.retry]
-        steps += [self.kill, self.lose_volume, self.replace, self.lose_watcher]
-        for step in self.random.sample(steps, len(steps)):
-            print("---", step.__name__, flush=True)
-            self.orders()
-            step()
-        self.await_dead_letters()
-        self.g.endpoint.failing.clear()
-        self.g.watcher.insist("monitor --retry-now", 0)
-        self.g.watcher.insist("producer --redrive", 0)
-        self.g.send(range(next(self.numbers)), "shipped")  # these follow all that was sent again
-        self.g.await_booked(*self.closed)
-        assert not self.closed & set(self.g.endpoint.booked)
-
-
-def random_day(g, seed):
-    RandomDay(g, int(seed)).run()
 
 
 if __name__ == "__main__":

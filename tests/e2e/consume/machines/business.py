@@ -1,0 +1,124 @@
+"""The shop of a drawn day: it writes events to Kafka, and its idempotent endpoint stores them."""
+
+import functools
+import json
+import socket
+import threading
+import time
+
+import confluent_kafka
+
+from diary import SKIPPED, Event, Request
+from group import PARTITIONS, Endpoint
+
+TIMEOUT_SECONDS = 5
+HANGS = -1
+ERRORS = {401: "the token has expired", 422: "the postcode is unknown", 429: "too many requests", 500: "the database is locked",
+          502: "bad gateway", 503: "the provider does not respond"}
+NEXT = {"created": ["paid", "paid", "paid", SKIPPED], SKIPPED: ["paid"], "paid": ["shipped", "shipped", "cancelled"]}
+
+
+class Backend(Endpoint):
+    def __init__(self, diary):
+        super().__init__()
+        self.diary, self.is_evening = diary, False
+        self.faults = []  # functions that return a status for an event, or 0; the first status counts
+
+    def respond(self, order):
+        event = self.diary.orders[order["id"]][order["step"]]
+        flaw = 0 if self.is_evening else event.flaw
+        status = next(filter(None, (fault(event) for fault in list(self.faults))), flaw or 200)
+        event.requests.append(Request(time.time(), None if status == HANGS else status))
+        if status == 200 or (status == HANGS and not flaw and event.status == "paid"):
+            event.stored = min(event.stored, time.time())
+        if status == HANGS:
+            time.sleep(3 * TIMEOUT_SECONDS)
+            raise TimeoutError
+        return status, ERRORS.get(status)
+
+    def close_port(self):
+        self.shutdown()
+        self.socket.shutdown(socket.SHUT_RD)
+
+    def open_port(self):
+        self.server_activate()
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+
+class Shop:
+    def __init__(self, group, diary, lots):
+        self.group, self.diary, self.lots = group, diary, lots
+        self.lock = threading.RLock()
+        self.open = []  # orders that get further events
+        self.flawed_share = 0
+        self.offsets = {(group.name, p): 0 for p in range(PARTITIONS)} | {(group.settings["dlq"]["topic"], 0): 0}
+        self.reader = confluent_kafka.Consumer({"bootstrap.servers": group.settings["kafka"]["broker"], "group.id": "judge",
+                                                "enable.auto.commit": False, "enable.partition.eof": True, "fetch.wait.max.ms": 50,
+                                                "reconnect.backoff.max.ms": 1000})
+
+    def write(self, order, status, flaw=0, size=0):
+        events = self.diary.orders.setdefault(order, [])
+        value = {"id": order, "status": status, "step": len(events), "text": "x" * size}
+        events.append(Event(order, status, flaw))
+        self.group.producer.produce(self.group.name, json.dumps(value), order, int(order[2:]) % PARTITIONS,
+                                    on_delivery=functools.partial(self.note_written, events[-1]))
+
+    @staticmethod
+    def note_written(event, error, _):
+        assert not error, error
+        event.written = time.time()
+
+    def sell(self, count, flaw=0, size=0):
+        with self.lock:
+            for _ in range(count):
+                order = f"A-{len(self.diary.orders)}"
+                self.write(order, "created", flaw, size)
+                self.open.append(order)
+        self.group.producer.flush(1)
+
+    def advance(self, order):
+        last = self.diary.orders[order][-1]
+        if last.flaw and last.letters and self.lots.random() < 0.5:
+            self.write(order, last.status)  # the customer has corrected it
+        elif last.status in NEXT:
+            self.write(order, self.lots.choice(NEXT[last.status]), 422 if self.lots.random() < self.flawed_share else 0)
+        else:
+            self.open.remove(order)
+
+    def trade(self, count):
+        """One order is new, and `count` of the oldest ones go on."""
+        with self.lock:
+            oldest = self.open[:3 * count]
+            for order in self.lots.sample(oldest, min(count, len(oldest))):
+                self.advance(order)
+        self.sell(1)
+
+    def forget(self, order):
+        with self.lock:
+            if order in self.open:
+                self.open.remove(order)
+
+    def note_record(self, record):
+        value = json.loads(record.value())
+        event, at = self.diary.orders[value["id"]][value["step"]], record.timestamp()[1] / 1000
+        if record.topic() != self.group.name:
+            event.letters.append((at, str(record.headers())))
+            return
+        if event.places:
+            event.copies.append(at)
+        event.places.append(f"{record.topic()}/{record.partition()} @{record.offset()}")
+
+    def look_into_kafka(self):
+        """Reads the orders and the dead letters up to their ends."""
+        unread = set(self.offsets)
+        self.reader.assign([confluent_kafka.TopicPartition(*partition, offset) for partition, offset in self.offsets.items()])
+        while unread:
+            record = self.reader.poll(180)
+            assert record is not None, f"waited in vain for the ends of {unread}"
+            if record.error():
+                assert record.error().code() == confluent_kafka.KafkaError._PARTITION_EOF, record.error()
+                unread.discard((record.topic(), record.partition()))
+            else:
+                self.offsets[record.topic(), record.partition()] = record.offset() + 1
+                self.note_record(record)
+        self.reader.unassign()

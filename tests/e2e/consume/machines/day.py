@@ -1,0 +1,275 @@
+"""One drawn day: a calm morning, episodes of two troubles in which a person acts, and an evening that repairs all.
+
+The seed decides the setup, the troubles and the actions. The timing is that of real programs, so runs of a seed differ."""
+
+import concurrent.futures
+import contextlib
+import datetime
+import json
+import os
+import random
+import re
+import signal
+import threading
+import time
+
+import judge
+import troubles
+from business import TIMEOUT_SECONDS, Backend, Shop
+from diary import SKIPPED, Diary, Period, clock
+from group import PARTITIONS, Group, Machine, cluster, wait_for
+from person import ACTIONS, Person
+
+CHANCES = {"group": 0.5, "keep_trying": 0.75, "max_rate": 0.3, "keep_mb": 0.35, "filter": 0.25, "no_answer": 0.25, "trace": 0.25,
+           "busy": 0.4, "flawed": 0.6, "three_brokers": 0.12}
+EPISODES = {False: 2, True: 3}  # by whether the run is long
+ALARM_SECONDS = 15  # after which the person acts without an alarm
+EVENING_SECONDS = 240
+WINDOW_SECONDS = 90  # the rules on refusals judge a minute, and a watcher sees a refusal late
+
+
+def draw(seed, is_long):
+    """Returns the features of the setup, and the troubles and actions of each episode."""
+    lots = random.Random(seed)
+    setup = {feature for feature, chance in CHANCES.items() if lots.random() < chance}
+    if not is_long:
+        setup.discard("three_brokers")
+    of_machines = troubles.OF_MACHINES + [troubles.broker_restart] * 5 * ("three_brokers" in setup)
+    episodes = []
+    for _ in range(EPISODES[is_long]):
+        one, other = lots.sample(troubles.ON_CALL, 2)
+        episodes.append(([one, lots.choice([other, *of_machines])], lots.sample(ACTIONS, 5)))
+    return setup, episodes
+
+
+def comes_true(condition, seconds):
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            return False
+        time.sleep(min(seconds / 50, 3))
+    return True
+
+
+class Day(contextlib.ExitStack):
+    def __init__(self, seed, is_long):
+        super().__init__()
+        self.seed, self.lots = seed, random.Random(f"machines {seed}")
+        self.setup, self.episodes = draw(seed, is_long)
+        self.diary = Diary(is_alone="group" not in self.setup)
+        self.backend = Backend(self.diary)
+        self.person = Person(self, random.Random(f"person {seed}"))
+        self.pairs = set()  # of a trouble and an action
+        self.absent = set()  # machines that nobody may start
+        self.has_kafka = True
+        self.at_desk = threading.Lock()
+        self.is_over = threading.Event()
+
+    # ---- the setup
+
+    def open_group(self):
+        """A day that disturbs Kafka has one of its own."""
+        size = 3 if "three_brokers" in self.setup else 1
+        if size == 1 and not any(troubles.kafka_down in pair for pair, _ in self.episodes):
+            return Group(self.backend)
+        patient = {"broker.session.timeout.ms": 60000, "replica.lag.time.max.ms": 30000, "min.insync.replicas": min(size, 2)}
+        self.cluster = self.enter_context(cluster.Cluster(os.path.abspath("kafka"), size, patient))
+        return Group(self.backend, self.cluster.address, [[(p + i) % size + 1 for i in range(size)] for p in range(PARTITIONS)])
+
+    def choose_settings(self, settings):
+        settings["processor"].update(timeout_ms=TIMEOUT_SECONDS * 1000, connect_timeout_ms=TIMEOUT_SECONDS * 1000)
+        settings["order"]["skip_statuses"] = SKIPPED
+        settings["tracker"]["drain_timeout_ms"] = 3000
+        settings["monitor"] = {"latency_warn_ms": 20000, "latency_crit_ms": 60000}  # for a busy machine
+        if "keep_trying" not in self.setup:
+            del settings["retry"]
+        if "max_rate" in self.setup:
+            settings["processor"]["max_rate"] = "20/s"
+        if "keep_mb" in self.setup:
+            settings["tracker"]["keep_mb"] = 2
+        if "filter" in self.setup:
+            settings["processor"]["body"] = "{id, step}"
+        if "no_answer" in self.setup:
+            settings["processor"]["statuses"] = {"no_answer": "reject"}
+
+    def install(self, machine):
+        machine.lose_volume()
+        if machine is self.trace:
+            topic, settings = self.group.name, self.group.settings
+            trace = {"topics": {topic: {"id_path": "id", "status_path": "status"}},
+                     "dead_letter_topics": {settings["dlq"]["topic"]: {"source": topic}}}
+            (machine.folder / "config.yaml").write_text(json.dumps({"kafka": {"broker": settings["kafka"]["broker"]}, "trace": trace}))
+
+    def build(self):
+        self.group = self.enter_context(self.open_group())
+        self.choose_settings(self.group.settings)
+        self.shop = Shop(self.group, self.diary, random.Random(f"shop {self.seed}"))
+        self.callback(self.shop.reader.close)
+        if self.diary.is_alone:
+            self.desk = self.group.add(PATH=os.defpath, TRACKER_ACTIONS_TOPIC="")
+            self.trackers, self.machines = [self.desk], [self.desk]
+        else:
+            self.desk = self.group.watcher
+            self.trackers = [self.group.add(PATH=os.defpath) for _ in range(2)]
+            self.machines = [*self.trackers, self.desk]
+        self.trace = Machine(self.group, "trace", TRACKER_ACTIONS_TOPIC="") if "trace" in self.setup else None
+        for machine in self.machines:
+            self.install(machine)
+            self.start(machine)
+        if self.trace:
+            self.install(self.trace)
+            self.trace.start()
+
+    # ---- the machines
+
+    def start(self, machine):
+        if machine.process or machine in self.absent:
+            return
+        print(clock(time.time()), "start", machine.folder.name)
+        machine.start()
+        if self.has_kafka:
+            machine.await_start()
+        else:
+            time.sleep(1)
+
+    def stop(self, machine, how=signal.SIGTERM):
+        print(clock(time.time()), how.name, machine.folder.name)
+        machine.stop(how)
+
+    def restart(self, machine):
+        self.stop(machine)
+        self.start(machine)
+        self.let_time_pass()
+
+    # ---- what goes on all day
+
+    def watch_verdict(self):
+        while not self.is_over.wait(1.5):
+            with self.at_desk:
+                begin = time.time()
+                line = self.desk.run("monitor", "check", is_shown=False)
+            level = {0: "OK", 1: "WARN", 2: "CRIT", 3: "UNKNOWN"}[line.returncode]
+            self.diary.verdicts.append(Period(level, begin, time.time(), line.stdout.split(" | ")[0].strip()))
+
+    def keep_trading(self):
+        while "busy" in self.setup and not self.is_over.wait(0.7) and not self.backend.is_evening:
+            self.shop.trade(3)
+
+    def let_time_pass(self):
+        time.sleep(self.lots.choice([0, 0.3, 1, 4]))
+
+    # ---- the course of the day
+
+    def is_drained(self):
+        """True if each record in Kafka has had its turn, apart from the orders of a poison pill."""
+        self.group.producer.flush(60)
+        events = self.diary.events()
+        self.shop.look_into_kafka()
+        blocked = set() if self.backend.is_evening else {event.order for event in events if event.flaw == 500}
+        return all(e.is_stored or len(e.letters) > len(e.copies) or e.status == SKIPPED or e.order in blocked for e in events)
+
+    def morning(self):
+        self.shop.sell(12)
+        wait_for(lambda: len(self.person.rows("SELECT id FROM orders")) >= 12, "the first orders")
+        self.diary.healthy.append(Period("the morning"))
+        self.shop.trade(6)
+
+    def begin(self, trouble):
+        """Returns a function that ends it."""
+        if trouble not in troubles.HARMLESS:
+            self.diary.healthy[-1].close()
+        period, course = Period(trouble.__name__), trouble(self)
+        print(clock(period.begin), "---", period.what)
+        self.diary.troubles.append(period)
+        next(course)
+        if trouble in troubles.OUTAGES:
+            period.text = troubles.OUTAGES[trouble]
+            self.diary.outages.append(period)
+            comes_true(lambda: any(period.covers(v) and re.search(period.text, v.text) for v in self.diary.verdicts), ALARM_SECONDS)
+
+        def end():
+            period.close()
+            print(clock(period.end), "--- the end of", period.what)
+            next(course, None)
+
+        return end
+
+    def episode(self, pair, actions):
+        ends = [self.begin(trouble) for trouble in pair]
+        for action in actions:
+            self.let_time_pass()
+            self.shop.trade(3)
+            if getattr(self.person, action)():
+                self.pairs.update((trouble.__name__, action) for trouble in pair)
+        if "pause" in actions:
+            ends.append(self.person.resume)
+        for end in self.lots.sample(ends, len(ends)):
+            self.let_time_pass()
+            end()
+
+    def between_episodes(self):
+        for _ in range(3):
+            comes_true(self.is_drained, 2)
+            self.shop.trade(8)
+        if "keep_mb" in self.setup and self.lots.random() < 0.6:
+            self.shop.sell(30, size=40000)  # as much journal as weeks of orders
+
+    def read_alarms(self):
+        report = json.loads(self.desk.run("monitor", "--json", is_shown=False).stdout)
+        alarms = [f"{r['level'].upper()} {r['rule']} {r['text']}" for r in report["reasons"] if r["level"] in ("warn", "crit", report["health"])]
+        return [] if report["health"] == "ok" else alarms or [report["health"]]
+
+    def take_stock(self):
+        self.shop.look_into_kafka()
+        self.diary.alarms = self.read_alarms()
+        self.diary.refusals = self.person.rows("SELECT * FROM refusals")
+        self.diary.statuses = self.person.rows("SELECT id, status FROM orders")
+        oldest = self.desk.lines("tracker.events")[:1]
+        is_cut = "keep_mb" in self.setup and oldest != self.first_line
+        if is_cut or (self.diary.is_alone and self.diary.lost_desks):
+            self.diary.journal_begin = datetime.datetime.fromisoformat(oldest[0]["timestamp"]).timestamp()
+
+    def is_settled(self):
+        if not self.is_drained():
+            self.person.retry_now()
+            return False
+        if not self.person.work_off_inbox():
+            return False
+        self.take_stock()
+        return all(breach.exception for rule in (judge.nothing_is_lost, judge.repair_ends_all) for breach in rule(self.diary))
+
+    def settles(self):
+        if comes_true(self.is_settled, EVENING_SECONDS):
+            return True
+        self.take_stock()
+        return False
+
+    def evening(self):
+        print(clock(time.time()), "--- the evening")
+        self.backend.is_evening = True
+        if not self.settles():
+            return
+        refused = [at for event in self.diary.events() for at, _ in event.letters]
+        self.diary.healthy.append(Period("the night", max([time.time(), *(at + WINDOW_SECONDS for at in refused)])))
+        self.person.type("producer", "--redrive", "--ask")  # has the inbox missed something?
+        self.shop.trade(8)
+        self.settles()
+
+    def play(self):
+        self.build()
+        self.morning()
+        self.first_line = self.desk.lines("tracker.events")[:1]
+        pool = self.enter_context(concurrent.futures.ThreadPoolExecutor())
+        self.callback(self.is_over.set)
+        threads = [pool.submit(self.watch_verdict), pool.submit(self.keep_trading)]
+        if "flawed" in self.setup:
+            self.diary.healthy[-1].close()
+            self.shop.flawed_share = 0.15
+            self.shop.sell(2, flaw=422)
+        for pair, actions in self.episodes:
+            self.episode(pair, actions)
+            self.between_episodes()
+        self.evening()
+        self.is_over.set()
+        for thread in threads:
+            thread.result()

@@ -1,0 +1,87 @@
+"""Plays drawn days with the Kafka of $KAFKA_BROKER, and judges them. $PROGRAMS may name the bin/ of another version.
+
+Each day works in a folder below the current one, which stays if the day fails. Its file `transcript` has all commands."""
+
+import argparse
+import collections
+import contextlib
+import functools
+import multiprocessing
+import os
+import pickle
+import shutil
+import sys
+import tempfile
+import time
+import traceback
+
+import judge
+import troubles
+from day import Day
+from group import ROOT
+from person import ACTIONS
+
+TIMELINE_LINES = 45
+
+
+def describe(breaches, diary):
+    """Returns lines about the first breach of each rule."""
+    lines = []
+    for number in sorted({number for number, _ in breaches}):
+        first, *others = [breach for n, breach in breaches if n == number]
+        lines.append(f"rule {number}: {first.text}" + (f" (and {len(others)} more)" if others else ""))
+        lines += [f"    {line}" for line in diary.timeline(first.order)[:TIMELINE_LINES]]
+    return lines
+
+
+def play(is_long, seed):
+    """Returns whether the day has passed, the exceptions that it has needed, and its pairs of a trouble and an action."""
+    folder, began, breaches = os.path.abspath(tempfile.mkdtemp(prefix=f"seed-{seed}-", dir=".")), time.monotonic(), []
+    with contextlib.chdir(folder), open("transcript", "w", buffering=1) as transcript, contextlib.redirect_stdout(transcript):
+        os.dup2(transcript.fileno(), sys.stderr.fileno())  # librdkafka writes there
+        day = Day(seed, is_long)
+        try:
+            with day:
+                day.play()
+            breaches = judge.judge(day.diary)
+            failures = describe([(number, breach) for number, breach in breaches if not breach.exception], day.diary)
+        except Exception:
+            failures = traceback.format_exc().splitlines()
+        with open("diary.pickle", "wb") as file:
+            pickle.dump(day.diary, file)
+    result = f"FAILED in {folder}" if failures else "passed"
+    head = f"seed {seed} {result} ({time.monotonic() - began:.0f} s, {len(day.diary.events())} events): {' '.join(sorted(day.setup))}"
+    print("\n  ".join([head, *failures]), flush=True)
+    if not failures:
+        shutil.rmtree(folder)
+    return not failures, [breach.exception for _, breach in breaches], day.pairs
+
+
+def print_tables(results):
+    exceptions = collections.Counter(name for _, names, _ in results for name in names)
+    pairs = collections.Counter(pair for _, _, played in results for pair in played)
+    print(f"\n{'days with':18}", *(f"{action:>10}" for action in ACTIONS))
+    for trouble in troubles.ALL:
+        print(f"{trouble.__name__:18}", *(f"{pairs[trouble.__name__, action] or '-':>10}" for action in ACTIONS))
+    print("\nexceptions:", *(f"{exceptions[name]:6}  {name}" for name in judge.EXCEPTIONS), sep="\n")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("seeds", type=int, nargs="+")
+    parser.add_argument("--long", action="store_true", help="a day has more episodes, and may have three brokers")
+    parser.add_argument("--jobs", type=int, default=4, help="days at the same time")
+    options = parser.parse_args()
+    page = (ROOT / "docs/guarantee.md").read_text()
+    if unnamed := [name for name in judge.EXCEPTIONS if name not in page]:
+        print(f"docs/guarantee.md does not name these exceptions: {unnamed}")
+    with multiprocessing.get_context("spawn").Pool(options.jobs, maxtasksperchild=1) as pool:
+        results = pool.map(functools.partial(play, options.long), options.seeds, chunksize=1)
+    print_tables(results)
+    passed = sum(has_passed for has_passed, _, _ in results)
+    print(f"\n{passed} of {len(results)} days have passed")
+    return 0 if passed == len(results) and not unnamed else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,111 @@
+"""What has happened on a drawn day, as plain facts. All times are those of time.time()."""
+
+import dataclasses
+import math
+import shlex
+import time
+from typing import NamedTuple
+
+SKIPPED = "viewed"  # the status that order.skip_statuses leaves out
+
+
+def many():
+    return dataclasses.field(default_factory=list)
+
+
+class Request(NamedTuple):
+    at: float
+    status: int | None  # None: the tracker gets no response in time
+
+
+@dataclasses.dataclass
+class Period:
+    what: str
+    begin: float = dataclasses.field(default_factory=time.time)
+    end: float = math.inf
+    text: str = ""
+
+    def close(self):
+        self.end = min(self.end, time.time())
+
+    def has(self, moment):
+        return self.begin <= moment <= self.end
+
+    def covers(self, other):
+        return self.has(other.begin) and self.has(other.end)
+
+
+@dataclasses.dataclass(eq=False)
+class Event:
+    order: str
+    status: str
+    flaw: int = 0  # the response that it gets until the evening
+    produced: float = dataclasses.field(default_factory=time.time)
+    written: float = math.inf  # when Kafka has acknowledged it
+    stored: float = math.inf  # when the endpoint has first stored it
+    requests: list = many()
+    settled: list = many()  # periods in which a person has dismissed it, or refunded its order
+    places: list = many()  # of its records in the topic, as "orders/0 @17"
+    copies: list = many()  # when redrives have sent it
+    letters: list = many()  # the time and the headers of each dead letter
+
+    def __str__(self):
+        return f"{self.status} of {self.order}"
+
+    @property
+    def is_stored(self):
+        return self.stored < math.inf
+
+
+@dataclasses.dataclass
+class Diary:
+    is_alone: bool = True  # one tracker, and no topic of actions
+    orders: dict = dataclasses.field(default_factory=dict)  # the events of each order, in their sequence
+    troubles: list = many()
+    outages: list = many()  # `text` is a pattern for the alarm
+    healthy: list = many()
+    pauses: list = many()  # those that the command has confirmed
+    refunded: list = many()  # orders
+    commands: list = many()  # `text` is the output
+    verdicts: list = many()  # `what` is the level, and `text` the whole line
+    lost_desks: list = many()  # when the machine at which the person works has lost its volume
+    # These are from the end of the day.
+    journal_begin: float = 0  # 0 if the journal has lost nothing
+    refusals: list = many()  # rows of the monitor
+    statuses: list = many()
+    alarms: list = many()
+
+    def events(self):
+        return [event for events in list(self.orders.values()) for event in events]
+
+    def later(self, event):
+        events = self.orders[event.order]
+        return events[events.index(event) + 1:]
+
+    def concerns(self, command, order):
+        if not order or "--pause" in command.what or "--resume" in command.what:
+            return True
+        events = self.orders[order]
+        names = [order, *(place for event in events for place in event.places)]
+        return any(word in names for word in shlex.split(command.what)) or any(command.has(at) for e in events for at in e.copies)
+
+    def timeline(self, order):
+        """Returns lines about the troubles and that order. Without an order, they have the verdicts instead."""
+        notes = [(t.begin, f"begins: {t.what}") for t in self.troubles] + [(t.end, f"ends: {t.what}") for t in self.troubles]
+        notes += [(c.begin, f"$ {c.what}") for c in self.commands if self.concerns(c, order)]
+        for event in self.orders.get(order, []):
+            notes += [(event.written, f"{event}: in Kafka, at {', '.join(event.places)}"), (event.stored, f"{event}: stored")]
+            notes += [(r.at, f"{event}: response {r.status}") for r in changes(event.requests, lambda r: r.status)]
+            notes += [(at, f"{event}: sent again") for at in event.copies]
+            notes += [(at, f"{event}: dead letter") for at, _ in event.letters]
+        if not order:
+            notes += [(v.begin, v.text) for v in changes(self.verdicts, lambda v: v.text.split()[:2])]
+        return [f"{clock(at)} {text[:150]}" for at, text in sorted(notes) if at < math.inf]
+
+
+def changes(items, key):
+    return [item for i, item in enumerate(items) if i == 0 or key(item) != key(items[i - 1])]
+
+
+def clock(at):
+    return time.strftime("%T", time.gmtime(at)) + f".{int(at % 1 * 100):02}"

@@ -1,0 +1,134 @@
+"""The person on call, who follows the manual and presses Enter at each question.
+
+An action returns whether it has found something to act on."""
+
+import json
+import os
+import re
+import shlex
+import time
+
+from diary import SKIPPED, Period, clock
+
+ACTIONS = ["pause", "refund", "dismiss", "give_up", "retry_now", "send_again", "take_back"]
+
+
+class Person:
+    def __init__(self, day, lots):
+        self.day, self.diary, self.lots = day, day.diary, lots
+        self.pause_period = None
+        self.decisions = []  # the order and the words of a command that takes one back
+
+    def type(self, *words, at=None):
+        command = Period(shlex.join(words))
+        print(clock(command.begin), end=" ")
+        done = (at or self.day.desk).run(*words)
+        command.close()
+        command.text = done.stdout
+        self.diary.commands.append(command)
+        assert done.returncode >= 0, f"{command.what} has crashed"
+        return done
+
+    def rows(self, query):
+        """A monitor without a journal has none."""
+        done = self.day.desk.run("monitor", "sql", query, "--json", is_shown=False)
+        return [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
+
+    def open_refusals(self):
+        return self.rows("SELECT * FROM refusals WHERE is_open")
+
+    def pause(self):
+        if self.type("monitor", "--pause", "30m").returncode == 0 and not self.pause_period:
+            self.pause_period = Period("a confirmed pause")
+            self.diary.pauses.append(self.pause_period)
+        return True
+
+    def resume(self):
+        if self.pause_period:
+            self.pause_period.close()
+        self.pause_period = None
+        self.type("monitor", "--resume")
+
+    def refund(self):
+        """The customer who calls is one who waits, if there is any."""
+        known = [events for events in list(self.diary.orders.values()) if events[0].is_stored and events[0].order not in self.diary.refunded]
+        waiting = [events for events in known if not events[-1].is_stored and events[-1].status != SKIPPED]
+        events = self.lots.choice(waiting or known)
+        order = events[0].order
+        self.day.shop.forget(order)
+        self.diary.refunded.append(order)
+        done = self.type("monitor", "--close", "--give-up", "--order", order, "--note", "refunded")
+        if done.returncode == 0:
+            self.decisions.append((order, "--unclose"))
+            for event in events:
+                if event.written < self.diary.commands[-1].begin:
+                    event.settled.append(Period("given up", text=done.stdout))
+        return True
+
+    def dismiss(self):
+        refusals = self.open_refusals()
+        if refusals:
+            self.dismiss_all([self.lots.choice(refusals)])
+        return bool(refusals)
+
+    def dismiss_all(self, refusals):
+        done = self.type("monitor", "--dismiss", *(word for row in refusals for word in ("--refusal", row["record"])))
+        if done.returncode != 0:
+            return
+        dismissed = time.time()
+        if self.day.has_kafka:
+            self.day.shop.look_into_kafka()
+        for row in refusals:
+            self.decisions.append((row["order_id"], "--reopen"))
+            for event in self.diary.orders[row["order_id"]]:
+                if row["record"] in event.places:
+                    event.settled.append(Period("dismissed", dismissed, text=row["state"]))
+
+    def take_back(self):
+        if not self.decisions:
+            return False
+        order, option = self.decisions.pop(self.lots.randrange(len(self.decisions)))
+        for event in self.diary.orders[order]:
+            for period in event.settled:
+                period.close()
+        self.type("monitor", option, "--order", order)
+        return True
+
+    def give_up(self):
+        retrying = self.rows("SELECT order_id FROM events WHERE outcome = 'retrying'")
+        if retrying:
+            self.type("monitor", "--give-up", "--order", self.lots.choice(retrying)["order_id"])
+        return bool(retrying)
+
+    def retry_now(self):
+        self.type("monitor", "--retry-now")
+        return True
+
+    def printed_redrives(self, machine):
+        inbox = machine.run("monitor", "refused", "--by-cause", is_shown=False).stdout
+        commands = [shlex.split(line) for line in re.findall(r"^ +send again +(\S*producer .*)", inbox, re.M)]
+        return [[os.path.basename(program), *words] for program, *words in commands]
+
+    def send_again(self):
+        """A colleague may see the refusals in the trace first."""
+        machine = self.lots.choice([self.day.desk, self.day.desk, self.day.trace or self.day.desk])
+        commands = self.printed_redrives(machine)
+        if commands:
+            self.type(*self.lots.choice(commands), at=machine)
+        return bool(commands)
+
+    def is_unwanted(self, refusal):
+        """The manual leaves two kinds to a person: an outdated event, and one that the shop has written again."""
+        same = [event for event in self.diary.orders[refusal["order_id"]] if event.status == refusal["status"]]
+        return refusal["is_outdated"] or refusal["record"] not in same[-1].places
+
+    def work_off_inbox(self):
+        """Returns True if it was empty."""
+        refusals = self.open_refusals()
+        self.day.shop.look_into_kafka()
+        if refusals:
+            for command in self.printed_redrives(self.day.desk):
+                self.type(*command)
+        if unwanted := [row for row in refusals if row["state"] == "refused" and self.is_unwanted(row)]:
+            self.dismiss_all(unwanted)
+        return not refusals

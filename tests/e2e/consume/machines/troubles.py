@@ -1,0 +1,135 @@
+"""What goes wrong on a drawn day. Each trouble is a generator that begins it, yields, and repairs it."""
+
+import signal
+import time
+
+from business import HANGS
+
+HANDLER_ALARM = "processor (Orders cannot be processed|The handler has processed no order)"
+
+
+def fault(day, status_of):
+    day.backend.faults.append(status_of)
+    day.shop.sell(25 * len(day.trackers))
+    yield
+    day.backend.faults.remove(status_of)
+
+
+def provider_down(day):
+    yield from fault(day, lambda event: 503 if event.status == "paid" else 0)
+
+
+def deployment(day):
+    yield from fault(day, lambda _: 502)
+
+
+def port_closed(day):
+    day.backend.close_port()
+    day.shop.sell(12)
+    yield
+    day.backend.open_port()
+
+
+def database_down(day):
+    yield from fault(day, lambda _: 500)
+
+
+def wrong_rejections(day):
+    yield from fault(day, lambda _: 422)
+
+
+def expired_secret(day):
+    yield from fault(day, lambda _: 401)
+
+
+def endpoint_hangs(day):
+    yield from fault(day, lambda _: HANGS)
+
+
+def quota(day):
+    allowed = {}  # one event in each half of a second
+    yield from fault(day, lambda event: 0 if allowed.setdefault(int(2 * time.time()), event) is event else 429)
+
+
+def poison_pill(day):
+    day.shop.sell(1, flaw=500)
+    yield
+
+
+def backlog(day):
+    day.shop.sell(150)
+    yield
+
+
+def maintenance(day):
+    day.person.pause()
+    yield
+    day.person.resume()
+
+
+def kafka_down(day):
+    day.shop.look_into_kafka()
+    proxies = {node.proxy: node.proxy.refuse() for node in day.cluster.nodes.values()}
+    day.has_kafka = False
+    yield
+    for proxy, target in proxies.items():
+        proxy.accept(target)
+    day.has_kafka = True
+
+
+def trackers_gone(day):
+    day.absent.update(day.trackers)
+    for tracker in day.trackers:
+        day.stop(tracker)
+    yield
+    day.absent.clear()
+    for tracker in day.trackers:
+        day.start(tracker)
+
+
+def rollout(day):
+    """The person acts between the two halves."""
+    machines = day.lots.sample(day.machines, len(day.machines))
+    half = (len(machines) + 1) // 2
+    for machine in machines[:half]:
+        day.restart(machine)
+    yield
+    for machine in machines[half:]:
+        day.restart(machine)
+
+
+def kill(day):
+    machine = day.lots.choice(day.machines)
+    day.stop(machine, signal.SIGKILL)
+    yield
+    day.start(machine)
+
+
+def lost_volume(day):
+    machine = day.lots.choice(day.machines)
+    day.stop(machine, signal.SIGKILL)
+    with day.at_desk:
+        if machine is day.desk:
+            day.diary.lost_desks.append(time.time())
+        day.install(machine)
+    day.start(machine)
+    yield
+
+
+def broker_restart(day):
+    node = day.cluster.nodes[day.lots.choice([2, 3])]  # the first is the only controller
+    node.stop()
+    yield
+    node.start()
+    node.wait()
+
+
+ON_CALL = [provider_down, deployment, port_closed, database_down, wrong_rejections, expired_secret, endpoint_hangs, quota,
+           poison_pill, backlog, maintenance, kafka_down, trackers_gone]
+OF_MACHINES = [rollout, kill, lost_volume]
+ALL = [*ON_CALL, *OF_MACHINES, broker_restart]
+
+# The alarms of those in which no order gets through.
+OUTAGES = {deployment: HANDLER_ALARM, port_closed: HANDLER_ALARM, database_down: HANDLER_ALARM, expired_secret: HANDLER_ALARM,
+           endpoint_hangs: HANDLER_ALARM, kafka_down: "Kafka is unavailable|cannot see", trackers_gone: "tracker was stopped|no members"}
+HARMLESS = {maintenance, backlog, broker_restart}
