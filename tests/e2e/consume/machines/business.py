@@ -8,10 +8,9 @@ import time
 
 import confluent_kafka
 
-from diary import SKIPPED, Event, Request
+from diary import SKIPPED, TIMEOUT_SECONDS, Event, Request
 from group import PARTITIONS, Endpoint
 
-TIMEOUT_SECONDS = 5
 HANGS = -1
 ERRORS = {401: "the token has expired", 422: "the postcode is unknown", 429: "too many requests", 500: "the database is locked",
           502: "bad gateway", 503: "the provider does not respond"}

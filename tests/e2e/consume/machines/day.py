@@ -8,24 +8,23 @@ import datetime
 import json
 import os
 import random
-import re
 import signal
 import threading
 import time
 
 import judge
 import troubles
-from business import TIMEOUT_SECONDS, Backend, Shop
-from diary import SKIPPED, Diary, Period, clock
+from business import Backend, Shop
+from diary import SKIPPED, TIMEOUT_SECONDS, Diary, Period, clock
 from group import PARTITIONS, Group, Machine, cluster, wait_for
 from person import ACTIONS, Person
 
 CHANCES = {"group": 0.5, "keep_trying": 0.75, "max_rate": 0.3, "keep_mb": 0.35, "filter": 0.25, "no_answer": 0.25, "trace": 0.25,
            "busy": 0.4, "flawed": 0.6, "three_brokers": 0.12}
 EPISODES = {False: 2, True: 3}  # by whether the run is long
-ALARM_SECONDS = 15  # after which the person acts without an alarm
+ALARM_SECONDS = {False: 10, True: 35}  # after which the person acts without an alarm
 EVENING_SECONDS = 240
-WINDOW_SECONDS = 90  # the rules on refusals judge a minute, and a watcher sees a refusal late
+WINDOW_SECONDS = 80  # the rules on refusals judge a minute, and a watcher sees a refusal late
 
 
 def draw(seed, is_long):
@@ -47,14 +46,14 @@ def comes_true(condition, seconds):
     while not condition():
         if time.monotonic() > deadline:
             return False
-        time.sleep(min(seconds / 50, 3))
+        time.sleep(min(seconds / 50, 5))
     return True
 
 
 class Day(contextlib.ExitStack):
     def __init__(self, seed, is_long):
         super().__init__()
-        self.seed, self.lots = seed, random.Random(f"machines {seed}")
+        self.seed, self.is_long, self.lots = seed, is_long, random.Random(f"machines {seed}")
         self.setup, self.episodes = draw(seed, is_long)
         self.diary = Diary(is_alone="group" not in self.setup)
         self.backend = Backend(self.diary)
@@ -72,7 +71,8 @@ class Day(contextlib.ExitStack):
         size = 3 if "three_brokers" in self.setup else 1
         if size == 1 and not any(troubles.kafka_down in pair for pair, _ in self.episodes):
             return Group(self.backend)
-        patient = {"broker.session.timeout.ms": 60000, "replica.lag.time.max.ms": 30000, "min.insync.replicas": min(size, 2)}
+        patient = {"broker.session.timeout.ms": 30000, "initial.broker.registration.timeout.ms": 180000,
+                   "replica.lag.time.max.ms": 30000, "min.insync.replicas": min(size, 2)}
         self.cluster = self.enter_context(cluster.Cluster(os.path.abspath("kafka"), size, patient))
         return Group(self.backend, self.cluster.address, [[(p + i) % size + 1 for i in range(size)] for p in range(PARTITIONS)])
 
@@ -168,11 +168,21 @@ class Day(contextlib.ExitStack):
         blocked = set() if self.backend.is_evening else {event.order for event in events if event.flaw == 500}
         return all(e.is_stored or len(e.letters) > len(e.copies) or e.status == SKIPPED or e.order in blocked for e in events)
 
-    def morning(self):
+    def open_shop(self):
         self.shop.sell(12)
         wait_for(lambda: len(self.person.rows("SELECT id FROM orders")) >= 12, "the first orders")
+        self.first_line = self.desk.lines("tracker.events")[:1]
+
+    def morning(self):
         self.diary.healthy.append(Period("the morning"))
+        if not self.diary.is_alone:
+            self.restart(self.trackers[0])
         self.shop.trade(6)
+        self.await_healthy_verdicts()
+
+    def await_healthy_verdicts(self):
+        period = self.diary.healthy[-1]
+        wait_for(lambda: sum(map(period.covers, self.diary.verdicts)) >= 2, f"verdicts in {period.what}")
 
     def begin(self, trouble):
         """Returns a function that ends it."""
@@ -185,7 +195,7 @@ class Day(contextlib.ExitStack):
         if trouble in troubles.OUTAGES:
             period.text = troubles.OUTAGES[trouble]
             self.diary.outages.append(period)
-            comes_true(lambda: any(period.covers(v) and re.search(period.text, v.text) for v in self.diary.verdicts), ALARM_SECONDS)
+            comes_true(lambda: judge.alarm_of(self.diary, period), ALARM_SECONDS[self.is_long])
 
         def end():
             period.close()
@@ -226,7 +236,8 @@ class Day(contextlib.ExitStack):
         self.diary.statuses = self.person.rows("SELECT id, status FROM orders")
         oldest = self.desk.lines("tracker.events")[:1]
         is_cut = "keep_mb" in self.setup and oldest != self.first_line
-        if is_cut or (self.diary.is_alone and self.diary.lost_desks):
+        is_lost = self.diary.is_alone and self.diary.lost_desks
+        if oldest and (is_cut or is_lost):
             self.diary.journal_begin = datetime.datetime.fromisoformat(oldest[0]["timestamp"]).timestamp()
 
     def is_settled(self):
@@ -253,15 +264,16 @@ class Day(contextlib.ExitStack):
         self.diary.healthy.append(Period("the night", max([time.time(), *(at + WINDOW_SECONDS for at in refused)])))
         self.person.type("producer", "--redrive", "--ask")  # has the inbox missed something?
         self.shop.trade(8)
-        self.settles()
+        if self.settles() and self.is_long:
+            self.await_healthy_verdicts()
 
     def play(self):
         self.build()
-        self.morning()
-        self.first_line = self.desk.lines("tracker.events")[:1]
+        self.open_shop()
         pool = self.enter_context(concurrent.futures.ThreadPoolExecutor())
         self.callback(self.is_over.set)
         threads = [pool.submit(self.watch_verdict), pool.submit(self.keep_trading)]
+        self.morning()
         if "flawed" in self.setup:
             self.diary.healthy[-1].close()
             self.shop.flawed_share = 0.15
@@ -273,3 +285,5 @@ class Day(contextlib.ExitStack):
         self.is_over.set()
         for thread in threads:
             thread.result()
+        for machine in filter(None, [*self.machines, self.trace]):
+            assert machine.process.poll() is None, f"{machine.folder} has ended by itself"

@@ -34,8 +34,22 @@ def describe(breaches, diary):
     return lines
 
 
+def count(diary, breaches):
+    """Counts the exceptions, and what the rules had to judge: a rule without any case would always hold."""
+    events = diary.events()
+    return collections.Counter({
+        "events": len(events),
+        "events that were dismissed or given up": sum(any(p.begin < e.stored for p in e.settled) for e in events),
+        "records that were sent again": sum(len(e.copies) for e in events),
+        "outages": len(diary.outages),
+        "outages that lasted until their alarm": sum(bool(judge.alarm_of(diary, outage)) for outage in diary.outages),
+        "verdicts of a healthy shop": len(judge.healthy_verdicts(diary)),
+        **{f"exception: {name}": sum(breach.exception == name for _, breach in breaches) for name in judge.EXCEPTIONS},
+    })
+
+
 def play(is_long, seed):
-    """Returns whether the day has passed, the exceptions that it has needed, and its pairs of a trouble and an action."""
+    """Returns whether the day has passed, its counts, and its pairs of a trouble and an action."""
     folder, began, breaches = os.path.abspath(tempfile.mkdtemp(prefix=f"seed-{seed}-", dir=".")), time.monotonic(), []
     with contextlib.chdir(folder), open("transcript", "w", buffering=1) as transcript, contextlib.redirect_stdout(transcript):
         os.dup2(transcript.fileno(), sys.stderr.fileno())  # librdkafka writes there
@@ -54,16 +68,16 @@ def play(is_long, seed):
     print("\n  ".join([head, *failures]), flush=True)
     if not failures:
         shutil.rmtree(folder)
-    return not failures, [breach.exception for _, breach in breaches], day.pairs
+    return not failures, count(day.diary, breaches), day.pairs
 
 
 def print_tables(results):
-    exceptions = collections.Counter(name for _, names, _ in results for name in names)
+    counts = [each for _, each, _ in results]
     pairs = collections.Counter(pair for _, _, played in results for pair in played)
     print(f"\n{'days with':18}", *(f"{action:>10}" for action in ACTIONS))
     for trouble in troubles.ALL:
         print(f"{trouble.__name__:18}", *(f"{pairs[trouble.__name__, action] or '-':>10}" for action in ACTIONS))
-    print("\nexceptions:", *(f"{exceptions[name]:6}  {name}" for name in judge.EXCEPTIONS), sep="\n")
+    print("", *(f"{sum(each[name] for each in counts):6}  {name}" for name in counts[0]), sep="\n")
 
 
 def main():

@@ -7,6 +7,7 @@ import time
 from typing import NamedTuple
 
 SKIPPED = "viewed"  # the status that order.skip_statuses leaves out
+TIMEOUT_SECONDS = 5  # of a request
 
 
 def many():
@@ -65,7 +66,8 @@ class Diary:
     outages: list = many()  # `text` is a pattern for the alarm
     healthy: list = many()
     pauses: list = many()  # those that the command has confirmed
-    refunded: list = many()  # orders
+    refunded: list = many()  # orders, even if the command has confirmed nothing
+    dismissed: list = many()  # likewise
     commands: list = many()  # `text` is the output
     verdicts: list = many()  # `what` is the level, and `text` the whole line
     lost_desks: list = many()  # when the machine at which the person works has lost its volume

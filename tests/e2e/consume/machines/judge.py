@@ -2,10 +2,11 @@
 
 A rule yields each Breach that it finds. A breach is allowed if it has an exception, which that page must name."""
 
+import itertools
 import re
 from typing import NamedTuple
 
-from diary import SKIPPED, clock
+from diary import SKIPPED, TIMEOUT_SECONDS, clock
 
 FORGOTTEN = "The journal has forgotten the order"
 LOST_ACTIONS = "The volume is lost"
@@ -37,8 +38,15 @@ def any_between(times, begin, end):
     return any(begin < at < end for at in times)
 
 
+def is_decided(diary, event):
+    """True if a person or the shop has given a reason to close its refusal."""
+    is_corrected = any(later.status == event.status and later.is_stored for later in diary.later(event))
+    return is_corrected or event.order in diary.refunded or event.order in diary.dismissed
+
+
 def nothing_is_lost(diary):
     listed = {row["record"] for row in diary.refusals}
+    closed = {row["record"] for row in diary.refusals if not row["is_open"]}
     for event in diary.events():
         if event.is_stored or event.status == SKIPPED:
             continue
@@ -46,11 +54,13 @@ def nothing_is_lost(diary):
             yield Breach(f"{event} is neither stored nor a dead letter", event.order)
         elif listed.isdisjoint(event.places):
             yield Breach(f"the monitor does not list {event}", event.order, first((is_forgotten(diary, event), FORGOTTEN)))
+        elif closed.intersection(event.places) and not is_decided(diary, event):
+            yield Breach(f"{event} has left the inbox by itself", event.order)
 
 
 def was_under_way(event, period):
     if period.what == "given up":
-        return "had already begun" in period.text
+        return "had already begun" in period.text and event.stored < period.begin + TIMEOUT_SECONDS
     return period.text == "sent again" and any_between(event.copies, 0, period.begin)
 
 
@@ -97,17 +107,29 @@ def sequence_holds(diary):
                 yield Breach(f"{later} has arrived before {event.status} was stored", event.order)
 
 
+def alarm_of(diary, outage):
+    """Returns the verdict that has raised it, or None. An alarm that is left from the last outage may still end."""
+    for before, verdict in itertools.pairwise(list(diary.verdicts)):
+        if outage.covers(verdict) and re.search(outage.text, verdict.text) and not re.search(outage.text, before.text):
+            return verdict
+    return None
+
+
+def healthy_verdicts(diary):
+    return [verdict for verdict in diary.verdicts if any(period.covers(verdict) for period in diary.healthy)]
+
+
 def verdict_is_true(diary):
     for outage in diary.outages:
         verdicts = [v for v in diary.verdicts if outage.covers(v)]
-        alarm = next((v for v in verdicts if re.search(outage.text, v.text)), None)
+        alarm = alarm_of(diary, outage)
         calm = next((v for v in verdicts if alarm and v.begin > alarm.end and v.what == "OK"), None)
         if calm:
             exception = first((any_between(diary.lost_desks, alarm.begin, calm.end), LOST_ACTIONS))
             yield Breach(f"the verdict was OK at {clock(calm.begin)}, after the alarm for {outage.what}", exception=exception)
-    for period in diary.healthy:
-        if alarm := next((v for v in diary.verdicts if period.covers(v) and v.what == "CRIT"), None):
-            yield Breach(f"a healthy shop was {alarm.text}")
+    for verdict in healthy_verdicts(diary):
+        if verdict.what == "CRIT":
+            yield Breach(f"a healthy shop was {verdict.text}")
 
 
 def is_reminder(alarm):

@@ -26,7 +26,7 @@ class Person:
         command.close()
         command.text = done.stdout
         self.diary.commands.append(command)
-        assert done.returncode >= 0, f"{command.what} has crashed"
+        assert done.returncode in (0, 1), f"{command.what} has ended with {done.returncode}"
         return done
 
     def rows(self, query):
@@ -73,6 +73,7 @@ class Person:
 
     def dismiss_all(self, refusals):
         done = self.type("monitor", "--dismiss", *(word for row in refusals for word in ("--refusal", row["record"])))
+        self.diary.dismissed += [row["order_id"] for row in refusals]
         if done.returncode != 0:
             return
         dismissed = time.time()
@@ -88,10 +89,14 @@ class Person:
         if not self.decisions:
             return False
         order, option = self.decisions.pop(self.lots.randrange(len(self.decisions)))
-        for event in self.diary.orders[order]:
-            for period in event.settled:
-                period.close()
-        self.type("monitor", option, "--order", order)
+        done = self.type("monitor", option, "--order", order)
+        periods = [period for event in self.diary.orders[order] for period in event.settled]
+        if option == "--unclose":  # it is recorded even if no tracker confirms it
+            periods = [period for period in periods if period.what == "given up"]
+        elif done.returncode != 0:
+            return False
+        for period in periods:
+            period.end = min(period.end, self.diary.commands[-1].begin)
         return True
 
     def give_up(self):
@@ -120,7 +125,8 @@ class Person:
     def is_unwanted(self, refusal):
         """The manual leaves two kinds to a person: an outdated event, and one that the shop has written again."""
         same = [event for event in self.diary.orders[refusal["order_id"]] if event.status == refusal["status"]]
-        return refusal["is_outdated"] or refusal["record"] not in same[-1].places
+        is_outdated = refusal["is_outdated"] and self.diary.later(same[-1])
+        return is_outdated or refusal["record"] not in same[-1].places
 
     def work_off_inbox(self):
         """Returns True if it was empty."""
