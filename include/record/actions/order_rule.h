@@ -26,7 +26,7 @@ struct topic_bounds {
     size_t count, capacity;
 };
 
-/* Appends the text for `bounds` of an action, which leaves finished partitions out. */
+/* Appends the text for `bounds` of an action. */
 void order_rule_write_bounds(const struct topic_bounds *all, struct strbuf *out);
 
 /* A record of the rule's order. */
@@ -42,6 +42,9 @@ enum rule_verdict {
 };
 
 enum rule_verdict order_rule_judge(const struct action *rule, struct rule_subject record);
+
+/* True if the record was in Kafka before the rule, finished or not. */
+bool order_rule_is_after(const struct action *rule, struct rule_subject record);
 
 /* ---- all rules of one tracker ---- */
 

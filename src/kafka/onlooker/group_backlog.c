@@ -48,7 +48,7 @@ int group_backlog_read(const struct config *cfg, const char *group, struct topic
         err = read_partitions(rk, cfg->kafka.topic, count, out);
     kafka_close(rk);
     if (err)
-        return err_set(e, ERR_RUNTIME, "Kafka has not told the offsets of %s: %s", cfg->kafka.topic,
-                       rd_kafka_err2str(err));
+        return err_set(e, ERR_RUNTIME, "Kafka has not reported the offsets of %s: %s",
+                       cfg->kafka.topic, rd_kafka_err2str(err));
     return 0;
 }

@@ -16,8 +16,6 @@ void order_rule_write_bounds(const struct topic_bounds *all, struct strbuf *out)
     const char *blank = "";
 
     ARRAY_EACH (b, all) {
-        if (b->commit >= b->end)
-            continue;
         strbuf_addf(out, "%s%" PRId32 ":%" PRId64 ",%" PRId64 ",%" PRId64, blank, b->partition,
                     b->commit, b->position, b->end);
         blank = " ";
@@ -51,6 +49,15 @@ enum rule_verdict order_rule_judge(const struct action *rule, struct rule_subjec
     if (record.offset < (record.is_deferred ? b.commit : b.position))
         return RULE_SPARES;
     return RULE_COVERS;
+}
+
+bool order_rule_is_after(const struct action *rule, struct rule_subject record)
+{
+    struct rule_bounds b;
+
+    if (record.timestamp_ms > rule->at_ms || !rule->bounds)
+        return false;
+    return find_bounds(rule->bounds, record.partition, &b) && record.offset < b.end;
 }
 
 /* ---- the rules of an order ---- */

@@ -509,7 +509,7 @@ TEST(the_reply_says_if_the_order_was_booked_meanwhile_or_kafka_is_silent)
     answers(0, "\"unbounded\":1", OBEYS_RULES);
     EVENT("A", "paid", .record_ms = waited_ms);
     assert_has(reply_after(TRACKER_REPLY_SILENCE_MS), "had already begun for this order, so");
-    assert_has(said.data, "Kafka has not told yet");
+    assert_has(said.data, "Kafka has not reported yet");
 }
 
 TEST(with_an_older_tracker_a_closing_claims_nothing_about_kafka)
@@ -548,5 +548,17 @@ TEST(a_refusal_by_the_handler_is_closed_with_the_order_only_within_the_bounds)
     assert_int_equal(tracked_take()->inbox.open, 2);
     bounds_rule("0:1,1,2");
     assert_int_equal(tracked_take()->inbox.open, 1);
+    assert_int_equal(state_of("A"), REFUSAL_DISMISSED);
+}
+
+TEST(a_refusal_that_the_journal_gets_only_after_the_closing_is_closed_with_the_order)
+{
+    int64_t refused_ms = refund(OBEYS_RULES);
+
+    bounds_rule("0:2,2,2");
+    EVENT("A", "paid", .record_ms = refused_ms, .error = "vat is required");
+    assert_int_equal(state_of("A"), REFUSAL_DISMISSED);
+    assert_non_null(story_closing(tracked_story("A")));
+    EVENT("A", "refunded");
     assert_int_equal(state_of("A"), REFUSAL_DISMISSED);
 }

@@ -43,7 +43,7 @@ TEST(a_rule_covers_what_was_unfinished_and_is_not_stamped_later)
     LOCAL_STRBUF bounds = {0};
 
     order_rule_write_bounds(&(struct topic_bounds){.items = each, .count = 3}, &bounds);
-    assert_string_equal(bounds.data, "0:0,0,1 2:10,20,30");
+    assert_string_equal(bounds.data, "0:0,0,1 1:7,7,7 2:10,20,30");
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
         const struct action rule = {.at_ms = 1000, .bounds = bounds.data};
 
