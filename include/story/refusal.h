@@ -178,8 +178,12 @@ bool refusal_is_selected(const struct refusal *r, const struct selection *s);
 /* See selection_match. */
 void refusal_match(const struct refusal *r, const struct selection *s, struct selection_matches *m);
 
-/* Returns the refusal as a selection sees it. The place of its dead letter is in `letter`. */
-struct selectable refusal_selectable(const struct refusal *r, char letter[DISMISSAL_PLACE_SIZE]);
+struct refusal_places {
+    char letter[DISMISSAL_PLACE_SIZE], record[DISMISSAL_PLACE_SIZE];
+};
+
+/* Returns the refusal as a selection sees it. The result points into `places`. */
+struct selectable refusal_selectable(const struct refusal *r, struct refusal_places *places);
 
 /* Returns what --refusal takes: the place of its dead letter, which is in `out`, or without one
  * that of its record. */

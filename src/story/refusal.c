@@ -77,12 +77,13 @@ struct record_place record_place_read(const char *text, char topic[DISMISSAL_PLA
     return (struct record_place){NULL, -1, -1};
 }
 
-struct selectable refusal_selectable(const struct refusal *r, char letter[DISMISSAL_PLACE_SIZE])
+struct selectable refusal_selectable(const struct refusal *r, struct refusal_places *places)
 {
     return (struct selectable){.id = r->id,
                                .topic = r->topic,
                                .record = r->place,
-                               .dead_letter = record_place_text(letter, r->dead_letter),
+                               .latest_record = record_place_text(places->record, r->record),
+                               .dead_letter = record_place_text(places->letter, r->dead_letter),
                                .service = r->service,
                                .cause = r->cause,
                                .wording = r->wording,
@@ -113,16 +114,16 @@ bool refusal_is_refused_again(const struct refusal *r)
 
 bool refusal_is_selected(const struct refusal *r, const struct selection *s)
 {
-    char letter[DISMISSAL_PLACE_SIZE];
-    const struct selectable view = refusal_selectable(r, letter);
+    struct refusal_places places;
+    const struct selectable view = refusal_selectable(r, &places);
 
     return selection_has(s, &view);
 }
 
 void refusal_match(const struct refusal *r, const struct selection *s, struct selection_matches *m)
 {
-    char letter[DISMISSAL_PLACE_SIZE];
-    const struct selectable view = refusal_selectable(r, letter);
+    struct refusal_places places;
+    const struct selectable view = refusal_selectable(r, &places);
 
     selection_match(m, s, &view);
 }

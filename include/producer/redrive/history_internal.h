@@ -24,7 +24,8 @@ struct history {
     struct checkpoint journaled; /* how far they had come before they were read */
     struct err missing;          /* why there is no journal */
     struct strbuf problem;
-    char letter[DISMISSAL_PLACE_SIZE], original[DISMISSAL_PLACE_SIZE]; /* of the last dead letter */
+    struct refusal_places places;        /* of the last dead letter */
+    char original[DISMISSAL_PLACE_SIZE]; /* likewise */
 };
 
 /* Call it after a question. If the answer may be wrong, it brings the store up to date and returns

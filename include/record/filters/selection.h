@@ -77,6 +77,7 @@ struct selectable {
     int64_t refused_ms;
 
     /* Only a journal knows these. */
+    const char *latest_record; /* differs from `record` if it has failed again after a redrive */
     const char *status;
     const char *names; /* its order's customer and fields: see order_names.h */
     const char *shown_refuser, *shown_error; /* as lists have them */

@@ -50,7 +50,7 @@ static struct redrive_history describe(struct history *h, const struct fact *fai
     bool is_replaced = r->line != failure->line && r->dead_letter.topic;
     bool has_come_again = r->resent_ms && !r->is_send_unseen;
     struct redrive_history known = {.read_ms = h->read_ms,
-                                    .listed = refusal_selectable(r, h->letter),
+                                    .listed = refusal_selectable(r, &h->places),
                                     .refusal = r,
                                     .journal =
                                         store_journal_of_row(h->failures.store, failure->journal),

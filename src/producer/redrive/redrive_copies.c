@@ -184,7 +184,7 @@ static int oldest_first(const void *left, const void *right)
 
 int redrive_copies_plan(struct redrive *r, struct err *e)
 {
-    char place[DISMISSAL_PLACE_SIZE];
+    struct refusal_places places;
 
     ARRAY_EACH (s, &r->sources) {
         if ((*s)->error.kind != ERR_NONE && (*s)->access != LETTERS_MISSING) {
@@ -201,7 +201,7 @@ int redrive_copies_plan(struct redrive *r, struct err *e)
     r->copies = r->sources.items[r->sources.count - 1];
     array_sort(&r->refusals.rows, oldest_first);
     ARRAY_EACH (row, &r->refusals.rows) {
-        const struct selectable listed = refusal_selectable(row->refusal, place);
+        const struct selectable listed = refusal_selectable(row->refusal, &places);
 
         if (!is_selected(r, row->refusal))
             continue;

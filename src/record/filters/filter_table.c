@@ -254,7 +254,8 @@ static bool has_place(const struct selection *s, const struct selectable *r)
 {
     const struct selection_values *places = &s->values[SELECT_PLACE];
 
-    return is_among(places, r->dead_letter) || is_among(places, r->record);
+    return is_among(places, r->dead_letter) || is_among(places, r->record) ||
+           is_among(places, r->latest_record);
 }
 
 static bool is_row(const struct selection *s, const struct selectable *r)

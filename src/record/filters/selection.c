@@ -162,6 +162,7 @@ void selection_match(struct selection_matches *m, const struct selection *s,
     if (selection_uses(s, SELECT_PLACE)) {
         note_match(m, r->dead_letter);
         note_match(m, r->record);
+        note_match(m, r->latest_record);
     }
     if (selection_uses(s, SELECT_ROW)) {
         file_rows_name(r, &row);

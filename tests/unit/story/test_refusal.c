@@ -163,6 +163,23 @@ TEST(a_dismissal_holds_until_it_is_taken_back_or_the_record_fails_again)
     assert_tracked("refused");
 }
 
+static bool is_selected_by(const char *place)
+{
+    struct selection s = {.values[SELECT_PLACE] = {.items = &place, .count = 1}};
+
+    return refusal_is_selected(tracked_story("A")->refusals.items[0], &s);
+}
+
+TEST(a_record_that_has_failed_again_is_selected_by_its_first_and_its_latest_place)
+{
+    struct tracked_event first = EVENT("A", "paid", .error = "no stock");
+
+    EVENT("A", "paid", .error = "no stock", .first = &first);
+    assert_true(is_selected_by("orders/0 @0"));
+    assert_true(is_selected_by("orders/0 @1"));
+    assert_false(is_selected_by("orders/0 @2"));
+}
+
 TEST(a_dismissal_does_not_cover_a_later_dead_letter_at_the_same_place)
 {
     EVENT("A", "paid", .error = "no stock");

@@ -35,8 +35,8 @@ int store_find_rows(struct store *s, const struct selection *selection, struct e
     rows = db_select(&s->db, "SELECT " REFUSAL_COLUMNS " FROM refusal_rows r", );
     while (db_next(&rows)) {
         const struct refusal *r = store_refusal_load(s, &rows, &arena);
-        char letter[DISMISSAL_PLACE_SIZE];
-        const struct selectable view = refusal_selectable(r, letter);
+        struct refusal_places places;
+        const struct selectable view = refusal_selectable(r, &places);
 
         file_rows_compare(selection->rows, &view, r->first_ms);
         arena_reset(&arena);
