@@ -9,13 +9,14 @@
 #include "config/suggest.h"
 #include "config/value.h"
 #include "journal/tracker_paths.h"
+#include "journal/folder/journal_folder.h"
 
 /* ---- journals ---- */
 
 /* Between a rotation and the next line, or before the first line, only its other files exist. */
 static bool has_files(const char *word)
 {
-    static const char *const endings[] = {"", ".state", ".1", ".1.gz"};
+    static const char *const endings[] = {"", ".1", ".1.gz"};
 
     for (size_t i = 0; i < sizeof(endings) / sizeof(*endings); i++) {
         LOCAL_STRBUF path = {0};
@@ -25,7 +26,7 @@ static bool has_files(const char *word)
         if (lstat(path.data, &st) == 0 && !S_ISDIR(st.st_mode))
             return true;
     }
-    return false;
+    return side_file_exists(word, SIDE_STATE);
 }
 
 /* A settings file counts, too, since its error names the right option. */

@@ -10,6 +10,7 @@
 #include "instance/instance.h"
 #include "journal/tracker_paths.h"
 #include "text/plural.h"
+#include "journal/folder/journal_folder.h"
 
 static int check_files(const struct arg_list *files, const char *option, struct err *e)
 {
@@ -78,7 +79,8 @@ static bool settings_name_files(const struct config *cfg)
 
 static bool is_journal_here(const struct config *cfg)
 {
-    return access("tracker.events.state", F_OK) == 0 || access(cfg->monitor.events_file, F_OK) == 0;
+    return side_file_exists("tracker.events", SIDE_STATE) ||
+           access(cfg->monitor.events_file, F_OK) == 0;
 }
 
 /* True if nobody named files or an instance, and this folder has no journal of a tracker. */

@@ -9,9 +9,6 @@
  * and which file that was. It is replaced as a whole: a crash leaves the old one or the new one.
  * `journal` is the path of the journal. */
 
-/* True when the journal has a state file: a tracker uses it. */
-bool state_file_exists(const char *journal);
-
 /* Fills a zeroed `s`, which the caller releases in any case. Returns 1, 0 when there is no such
  * file, or -1 with `e` when it cannot be read or is not valid. */
 int state_file_read(const char *journal, struct checkpoint *s, struct err *e);

@@ -18,10 +18,3 @@ char *tracker_path_log(const char *events, const char *path, const char *log);
 
 /* The tracker's name: tracker-1 for run/tracker-1.events, eu for eu/tracker.events. Free it. */
 char *tracker_path_name(const char *path);
-
-/* True if the file's name shows that it is no journal, but a state file or compressed. */
-bool tracker_path_is_other_file(const char *path);
-
-/* True if `path` has the name of an older file of `journal` that rotation has renamed:
- * tracker.events.1, tracker-20261127.events, tracker.events.old. */
-bool tracker_path_is_older(const char *path, const char *journal);

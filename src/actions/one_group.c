@@ -5,6 +5,7 @@
 #include "base/array.h"
 #include "base/utf8.h"
 #include "journal/state_file.h"
+#include "journal/folder/journal_folder.h"
 
 /* What all journals must agree on, as the first one has it that knows it. */
 struct agreement {
@@ -72,7 +73,7 @@ bool one_group_has_both(const char *journal, const char *other)
     struct agreement cluster = {.what = "Kafka cluster"};
     struct err difference = {0};
 
-    if (!state_file_exists(journal) || !state_file_exists(other))
+    if (!side_file_exists(journal, SIDE_STATE) || !side_file_exists(other, SIDE_STATE))
         return false;
     return check_journal(journal, &group, &cluster, &difference) == 0 &&
            check_journal(other, &group, &cluster, &difference) == 0;

@@ -1,4 +1,5 @@
 #include "config/instance_settings.h"
+#include "journal/folder/journal_folder.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -22,12 +23,10 @@ static bool is_named_by_caller(const struct config *cfg, const char *key)
 static bool is_journal_without_unit(const char *path)
 {
     struct instance owner;
-    LOCAL_STRBUF state = {0};
 
     if (instance_of_journal(path, &owner))
         return false;
-    strbuf_addf(&state, "%s.state", path);
-    return access(path, F_OK) == 0 || access(state.data, F_OK) == 0;
+    return access(path, F_OK) == 0 || side_file_exists(path, SIDE_STATE);
 }
 
 /* In the folder of the instance the path stays relative, since scripts find it in the reports. */

@@ -11,6 +11,7 @@
 #include "base/disk.h"
 #include "base/mem.h"
 #include "base/strbuf.h"
+#include "journal/folder/journal_folder.h"
 
 static void name_files(const char *name, struct instance *out)
 {
@@ -80,11 +81,8 @@ static bool has_settings_at(const struct instance *i, const char *path)
 /* During a rotation, only the state file exists. */
 static bool has_journal(const struct instance *i, const char *unused)
 {
-    LOCAL_STRBUF state = {0};
-
     (void)unused;
-    strbuf_addf(&state, "%s.state", i->journal);
-    return !is_missing(i->journal) || !is_missing(state.data);
+    return !is_missing(i->journal) || side_file_exists(i->journal, SIDE_STATE);
 }
 
 /* True if `path` is NAME.yaml in INSTANCE_SETTINGS. The folder of `out` may not exist yet. */

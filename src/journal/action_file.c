@@ -12,11 +12,11 @@
 #include "base/disk.h"
 #include "base/stable_hash.h"
 #include "text/plural.h"
+#include "journal/folder/journal_folder.h"
 
 const char *action_file_path(const char *journal, enum action_file file, struct strbuf *out)
 {
-    strbuf_addf(out, "%s.%s", journal, file == FILE_OF_DISMISSALS ? "dismissed" : "actions");
-    return out->data;
+    return side_file_path(journal, file == FILE_OF_DISMISSALS ? SIDE_DISMISSED : SIDE_ACTIONS, out);
 }
 
 static int fail(const struct strbuf *path, struct err *e)

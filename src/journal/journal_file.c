@@ -13,7 +13,7 @@
 #include "base/file_watch.h"
 #include "base/mem.h"
 #include "base/rfc3339.h"
-#include "journal/tracker_paths.h"
+#include "journal/folder/journal_folder.h"
 
 #define RESCUE_BYTES ((int64_t)64 << 20) /* where the last line of an edited journal is searched */
 #define COPY_BYTES   ((int64_t)1 << 20)  /* of a torn end, at a time */
@@ -154,7 +154,8 @@ static void add_name(const char *path, struct strbuf *name)
     do {
         rfc3339_format(clock_wall_ms(clock_system()), now);
         strbuf_reset(name);
-        strbuf_addf(name, "%s.torn-%s", path, now);
+        side_file_path(path, SIDE_TORN, name);
+        strbuf_adds(name, now);
     } while (access(name->data, F_OK) == 0);
 }
 
@@ -302,10 +303,9 @@ bool journal_file_owns(const char *path, const char *other)
 
     strbuf_addf(&folder, "%.*s.", (int)(name - path), path);
     strbuf_addf(&other_folder, "%.*s.", (int)(other_name - other_path), other_path);
-    owns =
-        (stat(path, &st) == 0 && disk_is_file_at(other_path, &st)) ||
-        (strncmp(other_name, name, strlen(name)) == 0 && tracker_path_is_other_file(other_name) &&
-         stat(folder.data, &st) == 0 && disk_is_file_at(other_folder.data, &st));
+    owns = (stat(path, &st) == 0 && disk_is_file_at(other_path, &st)) ||
+           (strncmp(other_name, name, strlen(name)) == 0 && file_name_is_no_journal(other_name) &&
+            stat(folder.data, &st) == 0 && disk_is_file_at(other_folder.data, &st));
     free(real);
     return owns;
 }

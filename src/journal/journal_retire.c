@@ -9,19 +9,16 @@
 #include "base/disk.h"
 #include "base/rfc3339.h"
 #include "journal/journal_file.h"
-#include "journal/rotation.h"
 #include "journal/state_file.h"
 #include "settings/trace_settings.h"
+#include "journal/folder/journal_folder.h"
 
 #define FOLDER_MODE 0750
 
-static void note_file(void *names, const char *file, const char *packing)
+static void note_file(struct trace_names *names, const char *path)
 {
-    LOCAL_STRBUF name = {0};
-
-    strbuf_addf(&name, "%s%s", file, packing);
-    if (access(name.data, F_OK) == 0)
-        trace_names_add(names, name.data, name.len);
+    if (access(path, F_OK) == 0)
+        trace_names_add(names, path, strlen(path));
 }
 
 /* A tracker that processes orders needs its journal to know what it has done. */
@@ -72,6 +69,8 @@ int journal_retire(const char *path, int64_t wall_ms, struct strbuf *folder, str
 {
     LOCAL_FD fd = open(path, O_WRONLY | O_CLOEXEC | O_NONBLOCK);
     struct trace_names files = {0};
+    LOCAL_OLD_FILES old = {0};
+    LOCAL_STRBUF state = {0};
     int rc = 0;
 
     if (fd < 0 && errno != ENOENT)
@@ -81,11 +80,13 @@ int journal_retire(const char *path, int64_t wall_ms, struct strbuf *folder, str
                    ? err_set(e, ERR_IN_USE, "%s: a tracker still writes to it; stop that first",
                              path)
                    : err_set(e, ERR_RUNTIME, "%s: %s", path, strerror(errno));
-    if (rotation_search(path, note_file, &files) < 0 && errno != ENOENT)
+    if (old_files_find(&old, path, OLD_UNSORTED) < 0 && errno != ENOENT)
         rc = err_set(e, ERR_RUNTIME, "looking for older files of %s: %s", path, strerror(errno));
+    ARRAY_EACH (file, &old)
+        note_file(&files, file->path);
     /* The journal is last: until it has moved, its lock keeps other trackers out. */
-    note_file(&files, path, ".state");
-    note_file(&files, path, "");
+    note_file(&files, side_file_path(path, SIDE_STATE, &state));
+    note_file(&files, path);
     if (rc == 0 && files.count > 0)
         rc = check_owner(path, e) < 0 || make_folder(path, wall_ms, folder, e) < 0 ||
                      move_files(&files, folder->data, e) < 0

@@ -21,9 +21,9 @@
 
 #include "base/array.h"
 #include "base/time_units.h"
-#include "journal/old_files.h"
 #include "journal/state_file.h"
 #include "record/log/log_event.h"
+#include "journal/folder/journal_folder.h"
 
 #define SPARE_PERCENT 2 /* of the disk, to keep free if there is no limit on the size */
 
@@ -43,7 +43,7 @@ static int report(struct keeper *k, const char *doing, const char *path, const c
 
 static int find_files(struct keeper *k, struct old_files *files)
 {
-    if (old_files_find(files, k->path) < 0)
+    if (old_files_find(files, k->path, OLD_DELETABLE) < 0)
         return report(k, "listing the folder of", k->path, strerror(errno));
     return 0;
 }
@@ -139,7 +139,7 @@ static int delete_with_torn(struct keeper *k, const struct old_file *file, int64
 {
     LOCAL_OLD_FILES all_torn = {0};
 
-    if (old_files_find_torn(&all_torn, k->path) < 0)
+    if (old_files_find(&all_torn, k->path, OLD_TORN) < 0)
         return report(k, "listing the folder of", k->path, strerror(errno));
     ARRAY_EACH (torn, &all_torn)
         if (torn->ended_ms > kept_ms && torn->ended_ms <= file->ended_ms)
@@ -202,7 +202,7 @@ enum keeper_outlook keeper_outlook(const char *path, int64_t bytes, int64_t free
         return KEEPER_MAY_FILL_DISK;
     if (state.deleted_to_ms > 0)
         return KEEPER_DELETED_NEEDED;
-    if (state.keep_mb <= 0 || old_files_find(&files, path) < 0)
+    if (state.keep_mb <= 0 || old_files_find(&files, path, OLD_UNSORTED) < 0)
         return KEEPER_MAY_FILL_DISK;
     growth = state.keep_mb * KEEPER_JOURNAL_BYTES - files.limited_bytes - bytes;
     if (growth < 0) /* the tracker cannot keep the limit */

@@ -10,10 +10,10 @@
 #include "base/disk.h"
 #include "base/line_reader.h"
 #include "journal/journal_file.h"
-#include "journal/rotation.h"
 #include "journal/state_file.h"
 #include "record/lines/journal_line.h"
 #include "record/message.h"
+#include "journal/folder/journal_folder.h"
 
 #define BLOCK_BYTES ((size_t)1 << 18)
 #define TAIL_BYTES  ((int64_t)4 << 20)
@@ -150,33 +150,24 @@ static int recover_file(struct recovery *r, int fd, int64_t from, bool is_truste
     return 0;
 }
 
-/* A rotation has renamed the journal, and the tracker ended before it opened the new file. */
-struct renamed_file {
-    const struct checkpoint *state;
-    int fd; /* -1: not found */
-};
-
-static void consider_file(void *self, const char *path, const char *packing)
-{
-    struct renamed_file *found = self;
-    int fd =
-        found->fd >= 0 || *packing ? -1 : open(path, O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-
-    if (fd >= 0 && state_file_matches(fd, found->state))
-        found->fd = fd;
-    else if (fd >= 0)
-        close(fd);
-}
-
-/* Returns a descriptor of the file that the state file describes, or -1 if it is not there. */
+/* A rotation has renamed the journal, and the tracker ended before it opened the new file. Returns
+ * a descriptor of the file that the state file describes, or -1 if it is not there. */
 static int find_renamed(const struct recovery *r)
 {
     char *path = realpath(r->path, NULL);
-    struct renamed_file found = {.state = r->state, .fd = -1};
+    LOCAL_OLD_FILES files = {0};
 
-    rotation_search(path ? path : r->path, consider_file, &found);
+    old_files_find(&files, path ? path : r->path, OLD_UNSORTED);
     free(path);
-    return found.fd;
+    ARRAY_EACH (file, &files) {
+        int fd =
+            *file->packing ? -1 : open(file->path, O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+
+        if (fd >= 0 && state_file_matches(fd, r->state))
+            return fd;
+        disk_close(&fd);
+    }
+    return -1;
 }
 
 /* The state files up to 44da7ca1 do not name the processor. The lines do since f785677a, which also

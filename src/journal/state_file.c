@@ -6,16 +6,9 @@
 #include <unistd.h>
 
 #include "base/disk.h"
+#include "journal/folder/journal_folder.h"
 
 #define STATE_MAX_BYTES ((int64_t)16 << 20)
-
-bool state_file_exists(const char *journal)
-{
-    LOCAL_STRBUF path = {0};
-
-    strbuf_addf(&path, "%s.state", journal);
-    return access(path.data, F_OK) == 0;
-}
 
 int state_file_read(const char *journal, struct checkpoint *s, struct err *e)
 {
@@ -23,7 +16,7 @@ int state_file_read(const char *journal, struct checkpoint *s, struct err *e)
     LOCAL_STRBUF text = {0};
     LOCAL_FD fd = -1;
 
-    strbuf_addf(&path, "%s.state", journal);
+    side_file_path(journal, SIDE_STATE, &path);
     fd = open(path.data, O_RDONLY | O_CLOEXEC | O_NONBLOCK); /* do not wait for a named pipe */
     if (fd < 0 && errno == ENOENT)
         return 0;
@@ -53,7 +46,7 @@ int state_file_write(const char *journal, const struct checkpoint *s, struct err
     LOCAL_STRBUF text = {0};
     int rc = 0;
 
-    strbuf_addf(&path, "%s.state", journal);
+    side_file_path(journal, SIDE_STATE, &path);
     checkpoint_encode(s, &text);
     if (disk_replace(path.data, &text, FILE_MODE) < 0 || disk_sync_folder(path.data) < 0) {
         int why = errno;

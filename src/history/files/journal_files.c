@@ -9,10 +9,8 @@
 
 #include "base/disk.h"
 #include "base/mem.h"
-#include "journal/old_files.h"
-#include "journal/rotation.h"
-#include "journal/state_file.h"
 #include "record/lines/journal_line.h"
+#include "journal/folder/journal_folder.h"
 
 #define SLICE_MS   20
 #define HEAD_BYTES ((size_t)4 << 10) /* of a file, to know its place and whether it is a copy */
@@ -75,11 +73,8 @@ struct unread {
 struct adding {
     struct journal_files *files;
     const char *journal;
-    const char *first_kept; /* see old_files_first_kept */
     ARRAY(struct unread) unread;
     struct arena arena;
-    struct err *e;
-    int rc;
 };
 
 /* Returns false if the file is not there. */
@@ -94,14 +89,13 @@ static bool note_unread(struct adding *a, const char *path, const char *text)
 }
 
 /* While a file is being compressed, the plain one is still there. */
-static void note_packed(struct adding *a, const char *plain, const char *packing)
+static void note_packed(struct adding *a, const struct old_file *file)
 {
-    LOCAL_STRBUF path = {0}, text = {0};
+    LOCAL_STRBUF text = {0};
 
-    strbuf_addf(&path, "%s%s", plain, packing);
-    strbuf_addf(&text, "%s: is compressed and left out; unpack it first", path.data);
-    if (end_of(path.data) > a->files->since_ms && access(plain, F_OK) < 0)
-        note_unread(a, path.data, text.data);
+    strbuf_addf(&text, "%s: is compressed and left out; unpack it first", file->path);
+    if (end_of(file->path) > a->files->since_ms && access(file->plain, F_OK) < 0)
+        note_unread(a, file->path, text.data);
 }
 
 /* Adds a file that rotation has renamed and perhaps compressed. While gzip is at work, the file
@@ -120,29 +114,6 @@ static int add_rotated(struct adding *a, const char *plain, struct err *e)
     return note_unread(a, packed.data, e->text) ? -1 : 0;
 }
 
-static bool is_before_history(const struct adding *a, const char *plain, const char *packing)
-{
-    LOCAL_STRBUF path = {0};
-
-    if (!a->first_kept)
-        return false;
-    strbuf_addf(&path, "%s%s", plain, packing);
-    return rotation_is_older(a->journal, path.data, a->first_kept);
-}
-
-static void add_older(void *ctx, const char *path, const char *packing)
-{
-    struct adding *a = ctx;
-    struct err e = {0};
-
-    if (is_before_history(a, path, packing))
-        return;
-    if (*packing && strcmp(packing, gzip_end) != 0)
-        note_packed(a, path, packing);
-    else if (add_rotated(a, path, &e) < 0)
-        a->rc = err_set(a->e, e.kind, "%s", e.text);
-}
-
 bool journal_files_begin_after(const struct journal_files *f, const char *journal, const char *path)
 {
     for (size_t i = 0; i < f->count; i++) {
@@ -150,7 +121,7 @@ bool journal_files_begin_after(const struct journal_files *f, const char *journa
 
         if (strcmp(other->journal, journal) != 0 || journal_file_is_current(other))
             continue;
-        if (strcmp(other->path, path) != 0 && !rotation_is_older(journal, path, other->path))
+        if (strcmp(other->path, path) != 0 && !file_name_is_older(journal, path, other->path))
             return false;
     }
     return strcmp(path, journal) != 0;
@@ -158,16 +129,23 @@ bool journal_files_begin_after(const struct journal_files *f, const char *journa
 
 int journal_files_add_rotated(struct journal_files *f, const char *journal, struct err *e)
 {
-    struct adding a = {.files = f, .journal = journal, .e = e};
+    struct adding a = {.files = f, .journal = journal};
     struct err own = {0};
     LOCAL_OLD_FILES old = {0};
+    int rc = 0;
 
-    if (old_files_find(&old, journal) == 0) /* else the search below fails, too */
-        a.first_kept = old_files_first_kept(&old);
-    if (rotation_search(journal, add_older, &a) < 0) {
+    if (old_files_find(&old, journal, OLD_UNSORTED) < 0) {
         err_set(&own, ERR_RUNTIME, "folder of %s: %s", journal, strerror(errno));
         holes_add(&f->holes, INT64_MAX, "%s", own.text);
-        a.rc = err_set(e, own.kind, "%s", own.text);
+        rc = err_set(e, own.kind, "%s", own.text);
+    }
+    ARRAY_EACH (file, &old) {
+        if (old_file_is_cut_off(&old, journal, file))
+            continue;
+        if (*file->packing && strcmp(file->packing, gzip_end) != 0)
+            note_packed(&a, file);
+        else if (add_rotated(&a, file->plain, &own) < 0)
+            rc = err_set(e, own.kind, "%s", own.text);
     }
     ARRAY_EACH (u, &a.unread) {
         bool is_oldest = journal_files_begin_after(f, journal, u->path);
@@ -176,13 +154,13 @@ int journal_files_add_rotated(struct journal_files *f, const char *journal, stru
     }
     free(a.unread.items);
     arena_release(&a.arena);
-    return a.rc;
+    return rc;
 }
 
 /* Right after a rotation, the journal is missing. */
 int journal_files_add(struct journal_files *f, const char *journal, struct err *e)
 {
-    bool is_missing = access(journal, F_OK) < 0 && state_file_exists(journal);
+    bool is_missing = access(journal, F_OK) < 0 && side_file_exists(journal, SIDE_STATE);
     struct err own = {0};
 
     if (!is_missing && add(f, journal, journal, &own) < 0) {

@@ -10,8 +10,8 @@
 #include "base/disk.h"
 #include "base/mem.h"
 #include "instance/instance.h"
-#include "journal/state_file.h"
 #include "journal/tracker_paths.h"
+#include "journal/folder/journal_folder.h"
 
 /* ---- what a pattern matches ---- */
 
@@ -40,7 +40,7 @@ static void add_match(struct matches *m, const char *path, const char *rest)
 
     strbuf_addf(&whole, "%s%s", path, rest);
     if ((stat(whole.data, &st) < 0 ? errno != EACCES : !S_ISREG(st.st_mode)) ||
-        tracker_path_is_other_file(whole.data))
+        file_name_is_no_journal(whole.data))
         return;
     m->paths = mem_realloc_array(m->paths, m->count + 1, sizeof(char *));
     m->paths[m->count++] = strbuf_take(&whole);
@@ -115,14 +115,14 @@ static bool belongs_to(const char *path, const struct tracker_source *source, co
     bool is_log = strcmp(path, log) == 0 && strcmp(path, journal) != 0;
 
     free(log);
-    return is_log || tracker_path_is_older(path, journal);
+    return is_log || file_name_is_rotated(path, journal);
 }
 
 /* Does the file belong to a journal, instead of being one? */
 static bool is_companion(const struct found_journals *found, const struct tracker_source *source,
                          const struct matches *m, const char *path)
 {
-    if (state_file_exists(path)) /* only a journal has one */
+    if (side_file_exists(path, SIDE_STATE)) /* only a journal has one */
         return false;
     ARRAY_EACH (j, found) {
         if (belongs_to(path, source, j->path))
@@ -136,7 +136,8 @@ static bool is_companion(const struct found_journals *found, const struct tracke
      * shows that there is a journal of the old name, to which `path` belongs. */
     for (size_t len = strlen(path); len > 0 && path[len] != '/'; len--) {
         char *journal = mem_strndup(path, len);
-        bool is_renamed = tracker_path_is_older(path, journal) && state_file_exists(journal);
+        bool is_renamed =
+            file_name_is_rotated(path, journal) && side_file_exists(journal, SIDE_STATE);
 
         free(journal);
         if (is_renamed)

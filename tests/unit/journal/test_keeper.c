@@ -8,11 +8,11 @@
 #include "base/disk.h"
 #include "base/time_units.h"
 #include "journal/keeper.h"
-#include "journal/rotation.h"
 #include "journal/state_file.h"
 #include "support/fake_log.h"
 #include "support/no_settings.h"
 #include "support/test.h"
+#include "journal/folder/journal_folder.h"
 
 #define JOURNAL "a.events"
 #define NOON_MS INT64_C(1798718400000) /* 2026-12-31 */
@@ -149,7 +149,7 @@ TEST(names_keep_their_sequence_when_the_clock_is_set_back)
     now_ms -= HOUR_MS;
     rotate(1, 100);
     assert_int_equal(count(first) + count(second), 2);
-    assert_true(rotation_is_older(JOURNAL, first, second));
+    assert_true(file_name_is_older(JOURNAL, first, second));
 }
 
 TEST(a_reader_learns_whether_the_limit_fits_on_the_disk)

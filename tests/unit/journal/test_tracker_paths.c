@@ -5,6 +5,7 @@
 
 #include "journal/tracker_paths.h"
 #include "support/test.h"
+#include "journal/folder/journal_folder.h"
 
 TEST(a_log_belongs_to_its_journal)
 {
@@ -50,9 +51,9 @@ TEST(what_belongs_to_a_journal_is_known_by_its_name)
 
     (void)state;
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
-        assert_true(tracker_path_is_other_file(others[i]));
+        assert_true(file_name_is_no_journal(others[i]));
     for (size_t i = 0; i < sizeof(journals) / sizeof(journals[0]); i++)
-        assert_false(tracker_path_is_other_file(journals[i]));
+        assert_false(file_name_is_no_journal(journals[i]));
 }
 
 TEST(an_older_file_is_called_after_its_journal)
@@ -93,7 +94,7 @@ TEST(an_older_file_is_called_after_its_journal)
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
-        assert_int_equal(tracker_path_is_older(cases[i].path, journal), cases[i].is_older);
+        assert_int_equal(file_name_is_rotated(cases[i].path, journal), cases[i].is_older);
 }
 
 TEST(a_tracker_is_called_after_its_journal)

@@ -32,7 +32,7 @@
 
 #include "base/disk.h"
 #include "base/stable_hash.h"
-#include "journal/state_file.h"
+#include "journal/folder/journal_folder.h"
 
 #define HEAD_BYTES    4096
 #define JUST_BEGUN_MS 10000
@@ -307,7 +307,7 @@ static bool is_gone(struct store *s, const struct store_file *row)
         if (path && strcmp(j->absolute, path) == 0)
             return true;
     }
-    return !path || (access(path, F_OK) < 0 && !state_file_exists(path));
+    return !path || (access(path, F_OK) < 0 && !side_file_exists(path, SIDE_STATE));
 }
 
 /* Of several, the oldest goes first. */
