@@ -13,6 +13,11 @@ struct action_cursor {
     uint64_t tail_hash; /* of the last bytes before it */
 };
 
+struct action_errors {
+    size_t damaged;  /* lines */
+    const char *why; /* the file cannot be read; or NULL */
+};
+
 /* What is to be read, and who gets it. Damaged lines are left out, since the monitor names them. */
 struct action_reading {
     const char *journal;
@@ -20,6 +25,8 @@ struct action_reading {
     bool is_for_tracker; /* only the kinds that a tracker obeys */
     void (*take)(void *ctx, const struct action *a);
     void *ctx;
+    bool never_waits;             /* for a program that appends */
+    struct action_errors *errors; /* may be NULL */
 };
 
 enum action_cursor_step {
@@ -29,6 +36,6 @@ enum action_cursor_step {
     CURSOR_FAILED, /* with `e` */
 };
 
-/* Reads the next lines, about a megabyte at most. It waits while another program appends. */
+/* Reads the next lines, about a megabyte at most. */
 enum action_cursor_step action_cursor_read(struct action_cursor *c, const struct action_reading *r,
                                            struct err *e);

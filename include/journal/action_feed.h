@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 
 #include "base/log.h"
-#include "base/strbuf.h"
+#include "journal/action_cursor.h"
 #include "record/actions/directives.h"
 
 /* Follows the file of actions for a tracker. The file is never rotated, and a redrive may append to
@@ -18,13 +18,10 @@ struct action_feed {
     int64_t due_ms;        /* of the next look; 0 before the first one */
     uint64_t version;      /* see action_file_version */
     struct stat file;      /* as it was read last */
-    int64_t offset;        /* after the last line that was read */
-    struct strbuf tail;    /* the last bytes before it */
-    bool is_edited;        /* the next look reads the whole file */
-    bool has_failed;       /* the file cannot be read, as logged */
+    struct action_cursor cursor;
+    bool is_edited;  /* the next look reads the whole file */
+    bool has_failed; /* the file cannot be read, as logged */
 };
-
-void action_feed_release(struct action_feed *f);
 
 /* Brings `d` up to date, unless it has just done so. The first call ignores all retries. What
  * cannot be read is logged, and changes nothing. `now_ms` is monotonic. */

@@ -17,14 +17,14 @@
 
 /* Appends a block of the file, or more if that ends no line. Returns 1 if the file goes on, 0, or
  * -1 with errno. Without the lock, it could see lines that a failed append takes back. */
-static int read_block(const char *path, int64_t from, struct strbuf *out)
+static int read_block(const char *path, int64_t from, bool locks, struct strbuf *out)
 {
     LOCAL_FD fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     struct stat file;
 
     if (fd < 0)
         return errno == ENOENT ? 0 : -1;
-    if (flock(fd, LOCK_SH) < 0 || fstat(fd, &file) < 0)
+    if ((locks && flock(fd, LOCK_SH) < 0) || fstat(fd, &file) < 0)
         return -1;
     for (; from < file.st_size; from += BLOCK_BYTES) {
         if (out->len > TAIL_BYTES && memchr(out->data + TAIL_BYTES, '\n', out->len - TAIL_BYTES))
@@ -49,11 +49,15 @@ static bool take_line(const struct action_reading *r, const char *text, size_t l
     struct cJSON *line;
     struct action a;
     bool is_action;
+    int rc;
 
     if (r->is_for_tracker && !action_may_be_for_tracker(text, len))
         return false;
     line = json_doc_read(text + mark, len - mark);
-    is_action = action_read(line, &a) > 0 && action_file_of(a.kind) == r->file;
+    rc = action_read(line, &a);
+    if (rc < 0 && r->errors && text[len] == '\n') /* else it is still being written */
+        r->errors->damaged++;
+    is_action = rc > 0 && action_file_of(a.kind) == r->file;
     if (is_action && (!r->is_for_tracker || action_is_for_tracker(a.kind)))
         r->take(r->ctx, &a);
     cJSON_Delete(line);
@@ -81,14 +85,16 @@ enum action_cursor_step action_cursor_read(struct action_cursor *c, const struct
     int64_t from = MAX(c->offset - TAIL_BYTES, 0);
     size_t at = (size_t)(c->offset - from);
     LOCAL_STRBUF path = {0}, text = {0};
-    int more = read_block(action_file_path(r->journal, r->file, &path), from, &text);
+    int more =
+        read_block(action_file_path(r->journal, r->file, &path), from, !r->never_waits, &text);
+    const char *why = more < 0 ? strerror(errno) : NULL;
 
-    if (more < 0) {
-        err_set(e, ERR_USAGE, "%s: %s", path.data, strerror(errno));
-        return CURSOR_FAILED;
-    }
-    if (from == 0 && action_file_is_utf16(&text)) {
-        err_set(e, ERR_USAGE, "%s: this is UTF-16; save it as UTF-8", path.data);
+    if (!why && from == 0 && action_file_is_utf16(&text))
+        why = "this is UTF-16; save it as UTF-8";
+    if (r->errors)
+        r->errors->why = why;
+    if (why) {
+        err_set(e, ERR_USAGE, "%s: %s", path.data, why);
         return CURSOR_FAILED;
     }
     if (text.len < at || hash_before(&text, at) != c->tail_hash) {

@@ -42,7 +42,6 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     (void)state;
-    action_feed_release(&feed);
     directives_release(&directives);
     fake_log_release(&fake);
     remove(path);
@@ -144,6 +143,18 @@ TEST(a_line_that_is_deleted_is_taken_back)
     look();
     assert_null(error_of(8));
     assert_false(is_paused());
+}
+
+TEST(an_edit_far_from_the_end_is_noticed_although_the_size_stays)
+{
+    append(GIVE_UP(7) "\n");
+    for (int i = 0; i < 50; i++)
+        append(PAUSE "\n");
+    feed.version = 0; /* the file's time may not advance so quickly */
+    put("r+e", GIVE_UP(8), strlen(GIVE_UP(8)));
+    look();
+    assert_null(error_of(7));
+    assert_non_null(error_of(8));
 }
 
 TEST(a_file_that_is_missing_or_empty_while_an_editor_saves_it_ends_no_pause)

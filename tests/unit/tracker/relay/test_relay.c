@@ -82,7 +82,6 @@ static bool is_paused(const struct machine *m)
 
     action_feed_read(&feed, &d, 0);
     until_ms = d.pause.until_ms;
-    action_feed_release(&feed);
     directives_release(&d);
     return until_ms > now.wall;
 }
