@@ -10,6 +10,7 @@
 #include "kafka/client/kafka_topic_id.h"
 #include "record/log/log_event.h"
 #include "tracker/relay/adoption.h"
+#include "journal/folder/journal_folder.h"
 
 #define IDLE_MS  200
 #define CLOSE_MS 1500 /* for each of two rounds */
@@ -90,7 +91,7 @@ int sharing_claim_files(struct sharing *s, const struct session *session, struct
         s->state = stored;
     else if (why.kind != ERR_NONE)
         log_with(&session->files.log, EVENT_RELAY_RESET, why.text,
-                 LOG_TEXT("path", relay_file_path(journal, &path)));
+                 LOG_TEXT("path", side_file_path(journal, SIDE_RELAY, &path)));
     return adopt(s, session, "", e);
 }
 

@@ -47,9 +47,6 @@ struct relay_state {
     struct sent_position sent[RELAY_STREAMS];
 };
 
-/* Returns the path of the file, which is in `out`. */
-const char *relay_file_path(const char *journal, struct strbuf *out);
-
 /* Returns 1, 0 if there is no file, or -1 with `e`. Unless it returns 1, `out` is zeroed. */
 int relay_file_read(const char *journal, struct relay_state *out, struct err *e);
 

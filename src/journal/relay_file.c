@@ -12,6 +12,7 @@
 #include "base/json_doc.h"
 #include "base/json_writer.h"
 #include "base/utf8.h"
+#include "journal/folder/journal_folder.h"
 
 #define MAX_BYTES 65536
 
@@ -23,12 +24,6 @@ static const char *const stream_names[RELAY_STREAMS] = {
     [STREAM_OF_DISMISSALS] = "sent_dismissals",
     [STREAM_OF_OTHERS] = "sent_others",
 };
-
-const char *relay_file_path(const char *journal, struct strbuf *out)
-{
-    strbuf_addf(out, "%s.relay", journal);
-    return out->data;
-}
 
 /* ---- reading ---- */
 
@@ -79,7 +74,8 @@ static bool read_state(const struct cJSON *document, struct relay_state *s)
 int relay_file_read(const char *journal, struct relay_state *out, struct err *e)
 {
     LOCAL_STRBUF path = {0}, text = {0};
-    LOCAL_FD fd = open(relay_file_path(journal, &path), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    LOCAL_FD fd =
+        open(side_file_path(journal, SIDE_RELAY, &path), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     struct cJSON *document;
     bool is_read;
 
@@ -132,7 +128,7 @@ int relay_file_write(const char *journal, const struct relay_state *s, struct er
         write_sent(&s->sent[i], stream_names[i], &w);
     json_end_object(&w);
     strbuf_addc(&text, '\n');
-    if (disk_replace(relay_file_path(journal, &path), &text, mode) < 0)
+    if (disk_replace(side_file_path(journal, SIDE_RELAY, &path), &text, mode) < 0)
         return err_set(e, ERR_RUNTIME, "%s: %s", path.data, strerror(errno));
     return 0;
 }

@@ -19,10 +19,11 @@
 
 /* A side file is named JOURNAL.ENDING. A row has that ending, and a regular expression for what may
  * follow it. A new side file needs only its row. */
-#define SIDE_FILES(ROW)                   \
-    ROW(SIDE_STATE, "state", "([.]tmp)?") \
-    ROW(SIDE_DISMISSED, "dismissed", "")  \
-    ROW(SIDE_ACTIONS, "actions", "")      \
+#define SIDE_FILES(ROW)                  \
+    ROW(SIDE_STATE, "state", "")         \
+    ROW(SIDE_RELAY, "relay", "")         \
+    ROW(SIDE_DISMISSED, "dismissed", "") \
+    ROW(SIDE_ACTIONS, "actions", "")     \
     ROW(SIDE_TORN, "torn-", "[^/]*")
 
 #define SIDE_FILE_KIND(kind, ending, rest) kind,
@@ -40,7 +41,7 @@ size_t file_name_stem_len(const char *path);
 bool file_name_is_packed(const char *path);
 bool file_name_is_backup(const char *path);
 
-/* True for a side file, a pid file and a compressed file. */
+/* True for a side file, a pid file and a compressed file, also as a backup or a temporary file. */
 bool file_name_is_no_journal(const char *path);
 
 /* True for tracker.events.1, tracker-20261127.events and tracker.events.old. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <fcntl.h>
 
 #include "base/array.h"
 #include "base/disk.h"
@@ -12,6 +13,9 @@
 #include "instance/instance.h"
 #include "journal/tracker_paths.h"
 #include "journal/folder/journal_folder.h"
+#include "record/lines/journal_line.h"
+
+#define HEAD_BYTES ((size_t)64 << 10)
 
 /* ---- what a pattern matches ---- */
 
@@ -39,8 +43,9 @@ static void add_match(struct matches *m, const char *path, const char *rest)
     struct stat st;
 
     strbuf_addf(&whole, "%s%s", path, rest);
-    if ((stat(whole.data, &st) < 0 ? errno != EACCES : !S_ISREG(st.st_mode)) ||
-        file_name_is_no_journal(whole.data))
+    if (stat(whole.data, &st) < 0 ? errno != EACCES : !S_ISREG(st.st_mode))
+        return;
+    if (file_name_is_no_journal(whole.data) && !side_file_exists(whole.data, SIDE_STATE))
         return;
     m->paths = mem_realloc_array(m->paths, m->count + 1, sizeof(char *));
     m->paths[m->count++] = strbuf_take(&whole);
@@ -146,13 +151,37 @@ static bool is_companion(const struct found_journals *found, const struct tracke
     return false;
 }
 
+/* A pattern such as tracker.* also matches settings, other logs and copies of side files. What is
+ * empty or unreadable may be a journal, and so may the zeros that a truncation has left. */
+static bool has_other_content(const char *pattern, const char *path)
+{
+    LOCAL_STRBUF head = {0};
+    LOCAL_FD fd = -1;
+
+    if (pattern[strlen(pattern) - 1] != '*' || side_file_exists(path, SIDE_STATE))
+        return false;
+    fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (fd < 0 || disk_read(fd, 0, HEAD_BYTES, &head) <= 0 || *head.data == '\0')
+        return false;
+    for (const char *at = head.data, *end; (end = strchr(at, '\n')); at = end + 1) {
+        struct journal_line line;
+
+        if (journal_line_parse(&line, at, (size_t)(end - at)) == 0)
+            return false;
+    }
+    /* A first line may be very long, or unfinished. */
+    return strchr(head.data, '\n') || journal_line_time(head.data, head.len) < 0;
+}
+
 static void add_matches(struct found_journals *found, const struct tracker_source *source)
 {
     struct matches m = {0};
 
     find_matches(&m, source->events);
     for (size_t i = 0; i < m.count; i++) {
-        if (!is_known(found, m.paths[i]) && !is_companion(found, source, &m, m.paths[i]))
+        if (is_known(found, m.paths[i]) || is_companion(found, source, &m, m.paths[i]))
+            continue;
+        if (!has_other_content(source->events, m.paths[i]))
             add(found, source, m.paths[i]);
     }
     for (size_t i = 0; i < m.count; i++)

@@ -54,7 +54,8 @@ bool file_name_is_backup(const char *path)
 
 bool file_name_is_no_journal(const char *path)
 {
-    static struct regex_kept other = {.form = "[.](pid|" PACKINGS SIDE_FILES(FORM) ")$"};
+    static struct regex_kept other = {
+        .form = "[.](pid|" PACKINGS SIDE_FILES(FORM) ")([.]tmp|" BACKUPS ")?$"};
 
     return regex_kept_matches(path, &other);
 }

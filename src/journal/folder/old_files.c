@@ -59,7 +59,7 @@ static void read_suffix(struct old_file *file, const char *suffix)
 /* orders.2.log may be the log of another tracker. Among journals, the state files tell that. */
 static bool is_spared(const struct old_file *file, const char *path)
 {
-    if (file_name_is_backup(file->plain) || (*file->packing && !file_name_is_packed(file->packing)))
+    if (file_name_is_backup(file->plain))
         return true;
     return strncmp(file->plain, path, strlen(path)) != 0 && !side_file_exists(path, SIDE_STATE);
 }
@@ -71,7 +71,7 @@ static void add_file(struct old_files *files, const char *path, const char *foun
     struct old_file file = {.path = arena_strdup(&files->arena, found)};
     struct stat st = {0};
 
-    file.packing = strrchr(file.path, file_name_is_no_journal(disk_file_name(found)) ? '.' : '\0');
+    file.packing = strrchr(file.path, file_name_is_packed(found) ? '.' : '\0');
     file.plain = arena_strndup(&files->arena, found, (size_t)(file.packing - file.path));
     if (choice != OLD_TORN &&
         (!file_name_is_rotated(file.plain, path) || side_file_exists(file.plain, SIDE_STATE)))

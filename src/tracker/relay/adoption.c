@@ -4,6 +4,7 @@
 
 #include "record/log/log_event.h"
 #include "tracker/relay/outbox.h"
+#include "journal/folder/journal_folder.h"
 
 static bool is_other(const char *before, const char *now)
 {
@@ -34,7 +35,7 @@ int adoption_apply(struct relay_state *s, const struct relay_state *now, const c
         memcpy(s->cluster, before.cluster, sizeof(s->cluster));
     if (objection) {
         log_with(log, EVENT_RELAY_RESET, objection,
-                 LOG_TEXT("path", relay_file_path(journal, &path)));
+                 LOG_TEXT("path", side_file_path(journal, SIDE_RELAY, &path)));
         return outbox_skip_all(journal, s, wall_ms, e);
     }
     memcpy(s->sent, before.sent, sizeof(s->sent));

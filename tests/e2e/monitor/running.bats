@@ -118,3 +118,13 @@ END
   run -1 env NO_LOCKS=1 "LD_PRELOAD=$PWD/locks.so" "$monitor" --index
   [[ $output == *"its file system has no locks"* ]]
 }
+
+@test "a pattern for a whole folder matches only its journal" {
+  busy_journal 30 60
+  touch tracker.events.{relay,relay.tmp,actions~,state.bak,dismissed.old,1.actions}
+  echo 'kafka.topic: orders' >shop.yaml
+  echo '{"timestamp":"2026-11-22T17:00:00.000Z","level":"INFO","event":"tracker.started"}' >service.log.1
+  echo '{"timestamp":"2026-11-22T17:00:00.000Z","event_type":"order.noted","id":"A","note":"x"}' >actions.copy
+  "$monitor" --json --events './*' |
+    jq -e '[.trackers[].events_file] == ["./tracker.events"] and .received_total == 30 and .coverage.level == "whole"'
+}
