@@ -55,6 +55,7 @@ struct journal {
     atomic_bool must_save;     /* before the next line */
 
     ARRAY(int32_t) partitions; /* see journal_note_partitions */
+    uint64_t renewing_batch;   /* up to it, this run has recorded their deferred records again */
 
     /* The status. */
     atomic_uint_least64_t durable; /* number of the last batch that the state file covers */
@@ -82,6 +83,9 @@ void journal_batch_free(struct journal_batch *b);
 
 /* Call it after the recovery, and before the thread starts. */
 void journal_limits_begin(struct journal *j);
+
+/* Brings `written` up to date before it is saved. For the journal's thread, with the lock. */
+void journal_limits_update(struct journal *j);
 
 /* Deletes the old files that are beyond the limits. For the journal's thread. */
 void journal_limits_delete(struct journal *j);

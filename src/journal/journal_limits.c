@@ -25,7 +25,7 @@ void journal_limits_begin(struct journal *j)
  * earlier runs are missed only until then. */
 static void note_deleted(struct journal *j, int64_t to_ms)
 {
-    if (to_ms < j->opened_ms && j->partitions.count > 0)
+    if (to_ms < j->opened_ms && j->partitions.count > 0 && j->last_written >= j->renewing_batch)
         to_ms = 0;
     if (to_ms == j->written.deleted_to_ms)
         return;
@@ -34,13 +34,21 @@ static void note_deleted(struct journal *j, int64_t to_ms)
     j->must_save = true;
 }
 
+void journal_limits_update(struct journal *j)
+{
+    note_deleted(j, j->written.deleted_to_ms);
+}
+
 void journal_note_partitions(struct journal *j, const int32_t *partitions, size_t count)
 {
     pthread_mutex_lock(&j->lock);
+    if (j->partitions.count == 0)
+        j->renewing_batch = j->last_batch;
     j->partitions.count = 0;
     for (size_t i = 0; i < count; i++)
         *array_add(&j->partitions) = partitions[i];
-    note_deleted(j, j->written.deleted_to_ms);
+    if (j->written.deleted_to_ms > 0)
+        j->is_unsaved = true;
     pthread_mutex_unlock(&j->lock);
 }
 

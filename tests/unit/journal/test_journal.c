@@ -16,6 +16,7 @@
 #include "journal/journal.h"
 #include "journal/journal_file.h"
 #include "support/test.h"
+#include "journal/state_file.h"
 
 #define PATIENCE_MS 60000 /* limit for what happens soon, even on the slowest machine */
 
@@ -1421,4 +1422,33 @@ TEST(with_the_setting_the_group_has_its_suffix_before_the_first_line)
         usleep(500);
     assert_true(file_holds(state_file, "\"group\":\"one (with deferred orders)\"", &text));
     atomic_store(&disk_room, ENDLESS);
+}
+
+/* ---- the limits ---- */
+
+static int64_t saved_deleted_to_ms(const struct fixture *f)
+{
+    __attribute__((cleanup(checkpoint_release))) struct checkpoint saved = {0};
+
+    assert_int_equal(state_file_read(f->path, &saved, NULL), 1);
+    return saved.deleted_to_ms;
+}
+
+TEST(deleted_lines_of_retrying_orders_are_missed_until_the_new_ones_are_durable)
+{
+    struct fixture *f = *state;
+    struct err e = {0};
+
+    assert_int_equal(state_file_write(f->path, &(struct checkpoint){.deleted_to_ms = 5}, NULL), 0);
+    open_journal(f);
+    atomic_store(&disk_room, 0);
+    submit(f, 1);
+    WAIT_UNTIL(journal_is(f, &e) == JOURNAL_BLOCKED);
+    journal_note_partitions(f->journal, (const int32_t[]){3}, 1);
+    journal_reopen(f->journal, EVENT_JOURNAL_REOPENED); /* which saves the state */
+    WAIT_UNTIL(take_news(f, EVENT_JOURNAL_REOPENED, &e));
+    assert_int_equal(saved_deleted_to_ms(f), 5);
+    atomic_store(&disk_room, ENDLESS);
+    WAIT_UNTIL(durable(f) == 1);
+    assert_int_equal(saved_deleted_to_ms(f), 0);
 }
