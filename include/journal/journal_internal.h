@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/stat.h>
 
 #include "base/err.h"
 #include "base/queue.h"
@@ -73,6 +74,7 @@ struct journal {
     uint64_t last_written;  /* number of the last batch of lines in the file */
     int64_t saved_ms;       /* when the state file was last saved */
     struct err unsaved_why; /* why that failed the last time; ERR_NONE if it did not */
+    struct stat saved_file; /* the device and inode that this run last saved there; or zeroed */
     struct keeper keeper;
     int64_t rotate_from_ms; /* after a rotation has failed */
     int64_t delete_due_ms;

@@ -23,6 +23,8 @@ struct keeper {
     int64_t max_days;  /* likewise */
     const struct log *log;
 
+    bool needs_newest; /* set by the writer: it or its next start may use the newest rotated file */
+
     bool is_limited;        /* the present file was begun under tracker.keep_mb */
     int64_t day;            /* on which it has got its lines, counted from 1970 */
     bool has_named_earlier; /* the log has the files to which tracker.keep_mb does not apply */

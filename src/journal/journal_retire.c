@@ -84,6 +84,8 @@ int journal_retire(const char *path, int64_t wall_ms, struct strbuf *folder, str
         rc = err_set(e, ERR_RUNTIME, "looking for older files of %s: %s", path, strerror(errno));
     ARRAY_EACH (file, &old)
         note_file(&files, file->path);
+    if (old.mark.path)
+        note_file(&files, old.mark.path);
     /* The journal is last: until it has moved, its lock keeps other trackers out. */
     note_file(&files, side_file_path(path, SIDE_STATE, &state));
     note_file(&files, path);

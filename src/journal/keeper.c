@@ -6,8 +6,9 @@
  *            that were begun and rotated under the limit count, because our manifests set it, and a
  *            new manifest must not delete a user's history. `max_days` applies to all files.
  *
- * What stays The newest rotated file, which a start needs after a crash during the rotation. And
- *            the files that the caller needs, unless the orders would stop for lack of room. */
+ * What stays The files that the caller needs, unless the orders would stop for lack of room. And
+ *            the newest rotated file, which a start needs after a crash during the rotation. That
+ *            one goes only by its age, and after the writer has left it for good. */
 
 #include "journal/keeper.h"
 
@@ -24,6 +25,7 @@
 #include "journal/state_file.h"
 #include "record/log/log_event.h"
 #include "journal/folder/journal_folder.h"
+#include "base/disk.h"
 
 #define SPARE_PERCENT 2 /* of the disk, to keep free if there is no limit on the size */
 
@@ -113,11 +115,16 @@ static int64_t lacking_bytes(const struct keeper *k)
     return wanted - (int64_t)(disk.f_bavail * disk.f_frsize);
 }
 
+static bool has_expired(const struct keeper *k, const struct old_file *file, int64_t now_ms)
+{
+    return k->max_days > 0 && now_ms - file->written_ms > k->max_days * DAY_MS;
+}
+
 /* Returns the setting by which the file may be deleted, or NULL. */
 static const char *exceeded_setting(const struct keeper *k, const struct old_file *file,
                                     bool needs_room, int64_t now_ms)
 {
-    if (k->max_days > 0 && now_ms - file->written_ms > k->max_days * DAY_MS)
+    if (has_expired(k, file, now_ms))
         return "tracker.keep_days";
     if (k->max_bytes > 0 && file->number > 0 && needs_room)
         return "tracker.keep_mb";
@@ -133,18 +140,32 @@ static int delete_file(struct keeper *k, const struct old_file *file, const char
     return 0;
 }
 
-/* The torn files up to `kept_ms` belong to a file that stays. */
-static int delete_with_torn(struct keeper *k, const struct old_file *file, int64_t kept_ms,
-                            const char *setting)
+static int delete_torn(struct keeper *k, int64_t after_ms, int64_t to_ms, const char *setting)
 {
     LOCAL_OLD_FILES all_torn = {0};
 
     if (old_files_find(&all_torn, k->path, OLD_TORN) < 0)
         return report(k, "listing the folder of", k->path, strerror(errno));
     ARRAY_EACH (torn, &all_torn)
-        if (torn->ended_ms > kept_ms && torn->ended_ms <= file->ended_ms)
+        if (torn->ended_ms > after_ms && torn->ended_ms <= to_ms)
             delete_file(k, torn, setting);
-    return delete_file(k, file, setting);
+    return 0;
+}
+
+/* The mark comes first, so that a crash cannot hide the deletion. But a disk that has no room even
+ * for a name gets it only from the deletion. */
+static int delete_rotated(struct keeper *k, struct old_files *files, const struct old_file *file,
+                          const char *setting)
+{
+    bool is_marked = old_files_mark(files, k->path, file) == 0;
+
+    if (!is_marked && !disk_is_full(errno))
+        return report(k, "noting the deletion of", file->path, strerror(errno));
+    if (delete_file(k, file, setting) < 0)
+        return -1;
+    if (!is_marked && old_files_mark(files, k->path, file) < 0)
+        report(k, "noting the deletion of", file->path, strerror(errno));
+    return 0;
 }
 
 static void name_earlier(struct keeper *k, const struct old_files *files)
@@ -160,26 +181,31 @@ int64_t keeper_delete(struct keeper *k, int64_t needed_ms, int64_t now_ms)
 {
     LOCAL_OLD_FILES files = {0};
     int64_t lacking = lacking_bytes(k);
-    int64_t kept_ms = 0;
+    int64_t kept_ms = 0; /* the torn files up to then belong to a file that stays */
     int64_t lost_ms = 0;
 
     if (find_files(k, &files) < 0)
         return 0;
     if (k->is_limited && !k->has_named_earlier)
         name_earlier(k, &files);
-    for (size_t i = 0; i + 1 < files.count; i++) {
+    if (files.count == 0 && files.mark.path && k->max_days > 0) /* no file would take them along */
+        delete_torn(k, 0, now_ms - k->max_days * DAY_MS, "tracker.keep_days");
+    for (size_t i = 0; i < files.count; i++) {
         const struct old_file *file = &files.items[i];
         bool is_at_limit = files.limited_bytes + k->max_bytes / KEEPER_FILES > k->max_bytes;
         const char *setting = exceeded_setting(k, file, is_at_limit || lacking > 0, now_ms);
         bool is_needed = file->written_ms >= needed_ms;
 
+        if (i + 1 == files.count && (is_needed || k->needs_newest || !has_expired(k, file, now_ms)))
+            break;
         if (!setting) {
             kept_ms = file->ended_ms;
             continue;
         }
         if (is_needed && lacking <= 0)
             break;
-        if (delete_with_torn(k, file, kept_ms, setting) < 0)
+        if (delete_torn(k, kept_ms, file->ended_ms, setting) < 0 ||
+            delete_rotated(k, &files, file, setting) < 0)
             break; /* a later file would leave a hole in the history */
         lacking -= file->bytes;
         if (file->number > 0)

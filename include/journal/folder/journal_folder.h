@@ -13,17 +13,24 @@
  *   tracker.events.20261231T221500.123Z.7  the seventh that was begun and rotated under it
  *   tracker.events.20261231-221500.123     any other file that the tracker has rotated
  *
+ * A first number above 1 shows that the tracker has deleted files. If no such name would remain, an
+ * empty file, the mark, keeps that fact. It has the number and the time of the deleted
+ * file. It needs no room on a full disk, and its ending hides it from the patterns of 0.12.0:
+ *
+ *   tracker.events.deleted.7.state
+ *
  * Times are those of the wall clock. */
 
 /* ---- names.c ---- */
 
 /* A side file is named JOURNAL.ENDING. A row has that ending, and a regular expression for what may
  * follow it. A new side file needs only its row. */
-#define SIDE_FILES(ROW)                  \
-    ROW(SIDE_STATE, "state", "")         \
-    ROW(SIDE_RELAY, "relay", "")         \
-    ROW(SIDE_DISMISSED, "dismissed", "") \
-    ROW(SIDE_ACTIONS, "actions", "")     \
+#define SIDE_FILES(ROW)                          \
+    ROW(SIDE_STATE, "state", "")                 \
+    ROW(SIDE_RELAY, "relay", "")                 \
+    ROW(SIDE_DISMISSED, "dismissed", "")         \
+    ROW(SIDE_ACTIONS, "actions", "")             \
+    ROW(SIDE_MARK, "deleted.", "[0-9]+[.]state") \
     ROW(SIDE_TORN, "torn-", "[^/]*")
 
 #define SIDE_FILE_KIND(kind, ending, rest) kind,
@@ -76,7 +83,8 @@ struct old_files {
     size_t count, capacity;
     int64_t limited_bytes;         /* of all files to which tracker.keep_mb applies */
     struct old_file first_limited; /* the oldest of those; or zeroed */
-    int64_t last_number;
+    int64_t last_number;           /* also of a deleted file */
+    struct old_file mark;          /* zeroed if there is none */
     struct arena arena;
 };
 
@@ -96,8 +104,15 @@ int old_files_find(struct old_files *files, const char *path, enum old_files_cho
 void old_files_next_name(const struct old_files *files, const char *path, bool is_limited,
                          int64_t now_ms, struct strbuf *name);
 
-/* True if tracker.keep_mb has deleted a later file. A hole would follow this one, so it is no part
- * of the history. */
+/* Call it before `file` is deleted. Leaves a durable mark if that is needed. Returns 0, or -1 with
+ * errno. */
+int old_files_mark(struct old_files *files, const char *path, const struct old_file *file);
+
+/* True if the tracker has ever deleted a file. */
+bool old_files_are_cut(const struct old_files *files);
+
+/* True if the tracker has deleted a later file that had a number. A hole would follow this one, so
+ * it is no part of the history. */
 bool old_file_is_cut_off(const struct old_files *files, const char *path,
                          const struct old_file *file);
 

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <time.h>
 #include <fcntl.h>
+#include <stdio.h>
 
 #include "base/array.h"
 #include "base/disk.h"
@@ -52,6 +53,62 @@ static void read_suffix(struct old_file *file, const char *suffix)
     file->ended_ms = (int64_t)timegm(&utc) * 1000 + strtol(milliseconds, NULL, 10);
     if (is_limited)
         file->number = strtoll(strrchr(suffix, '.') + 1, NULL, 10);
+}
+
+/* ---- the mark ---- */
+
+static const char *mark_path(const char *path, int64_t number, struct strbuf *out)
+{
+    side_file_path(path, SIDE_MARK, out);
+    strbuf_addf(out, "%" PRId64, number);
+    return side_file_path("", SIDE_STATE, out);
+}
+
+static void read_mark(struct old_files *files, const char *path, const char *found)
+{
+    LOCAL_STRBUF prefix = {0}, whole = {0};
+    struct stat st;
+    int64_t number;
+
+    side_file_path(path, SIDE_MARK, &prefix);
+    if (strncmp(found, prefix.data, prefix.len) != 0 || lstat(found, &st) < 0)
+        return;
+    number = strtoll(found + prefix.len, NULL, 10);
+    if (number < files->mark.number || strcmp(found, mark_path(path, number, &whole)) != 0)
+        return;
+    files->mark = (struct old_file){.path = arena_strdup(&files->arena, found),
+                                    .written_ms = (int64_t)st.st_mtime * 1000,
+                                    .number = number};
+    files->last_number = MAX(files->last_number, number);
+}
+
+int old_files_mark(struct old_files *files, const char *path, const struct old_file *file)
+{
+    struct old_file *mark = &files->mark;
+    int64_t number = MAX(mark->number, file->number);
+    int64_t written_ms = MAX(mark->written_ms, file->written_ms);
+    const struct timespec time = {.tv_sec = (time_t)((written_ms + 999) / 1000)};
+    LOCAL_STRBUF name = {0};
+    LOCAL_FD fd = -1;
+
+    if (file->number > 0 ? file->number < files->last_number : mark->path != NULL)
+        return 0;
+    fd = open(mark_path(path, number, &name), O_RDONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW,
+              FILE_MODE);
+    if (fd < 0 || disk_sync_folder(name.data) < 0)
+        return -1;
+    /* Some shared volumes allow no other time. Then a few more backups are left out. */
+    futimens(fd, (const struct timespec[]){time, time});
+    if (mark->path && mark->number != number)
+        remove(mark->path); /* if it stays, the higher number counts */
+    *mark = (struct old_file){
+        .path = arena_strdup(&files->arena, name.data), .written_ms = written_ms, .number = number};
+    return 0;
+}
+
+bool old_files_are_cut(const struct old_files *files)
+{
+    return files->mark.path || files->first_limited.number > 1;
 }
 
 /* ---- finding them ---- */
@@ -132,8 +189,10 @@ int old_files_find(struct old_files *files, const char *path, enum old_files_cho
     for (const struct dirent *entry; folder && (entry = readdir(folder));) {
         strbuf_cut(&found, folder_len);
         strbuf_adds(&found, entry->d_name);
-        if (strncmp(entry->d_name, strbuf_text(&prefix), prefix.len) == 0)
-            add_file(files, path, found.data, choice);
+        if (strncmp(entry->d_name, strbuf_text(&prefix), prefix.len) != 0)
+            continue;
+        read_mark(files, path, found.data);
+        add_file(files, path, found.data, choice);
     }
     if (choice != OLD_UNSORTED)
         array_sort(files, by_end);
@@ -145,6 +204,9 @@ bool old_file_is_cut_off(const struct old_files *files, const char *path,
 {
     const struct old_file *first = &files->first_limited;
 
+    /* After the mark, the tracker may have run without tracker.keep_mb for a while. */
+    if (files->mark.number > 0 && (!first->path || first->number == files->mark.number + 1))
+        return file_name_is_backup(file->plain) && file->written_ms <= files->mark.written_ms;
     return first->number > 1 && file_name_is_older(path, file->path, first->path);
 }
 

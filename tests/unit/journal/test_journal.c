@@ -17,6 +17,7 @@
 #include "journal/journal_file.h"
 #include "support/test.h"
 #include "journal/state_file.h"
+#include "base/time_units.h"
 
 #define PATIENCE_MS 60000 /* limit for what happens soon, even on the slowest machine */
 
@@ -30,6 +31,7 @@ static _Atomic int sync_errno;
 static _Atomic int cut_errno;
 static _Atomic bool is_interrupted; /* a signal interrupts the next write */
 static _Atomic bool is_sync_held;   /* fdatasync blocks */
+static _Atomic bool is_state_failing;
 static _Atomic int syncs;
 static _Atomic int writes;
 
@@ -83,6 +85,10 @@ ssize_t __wrap_write(int fd, const void *bytes, size_t len)
     int64_t piece = atomic_load(&disk_piece);
     ssize_t n;
 
+    if (atomic_load(&is_state_failing) && *(const char *)bytes == '{') {
+        errno = ENOSPC;
+        return -1;
+    }
     if (!is_journal(fd))
         return __real_write(fd, bytes, len);
     atomic_fetch_add(&writes, 1);
@@ -175,6 +181,7 @@ static int set_up(void **state)
     atomic_store(&is_interrupted, false);
     atomic_store(&is_sync_held, false);
     atomic_store(&now_ms, 1000);
+    atomic_store(&is_state_failing, false);
     atomic_store(&syncs, 0);
     atomic_store(&writes, 0);
     strcpy(f->folder, "/tmp/test_journal.XXXXXX");
@@ -1451,4 +1458,27 @@ TEST(deleted_lines_of_retrying_orders_are_missed_until_the_new_ones_are_durable)
     atomic_store(&disk_room, ENDLESS);
     WAIT_UNTIL(durable(f) == 1);
     assert_int_equal(saved_deleted_to_ms(f), 0);
+}
+
+TEST(the_newest_rotated_file_expires_only_after_the_state_file_has_left_it)
+{
+    struct fixture *f = *state;
+    struct err e = {0};
+
+    open_journal(f);
+    submit(f, 3);
+    close_journal(f);
+    assert_int_equal(rename(f->path, f->other), 0); /* as after a crash in a rotation */
+    assert_int_equal(utimensat(AT_FDCWD, f->other, (const struct timespec[2]){{0}}, 0), 0);
+    atomic_store(&now_ms, 9 * DAY_MS);
+    f->options.keep_days = 3;
+    atomic_store(&is_state_failing, true);
+    open_journal(f);
+    WAIT_UNTIL(journal_is(f, &e) == JOURNAL_BLOCKED);
+    assert_true(file_size(f->other) > 0);
+    atomic_store(&is_state_failing, false);
+    WAIT_UNTIL(file_size(f->other) < 0);
+    close_journal(f);
+    open_journal(f);
+    assert_position(f, 3, 3, -1, -1, -1);
 }

@@ -102,8 +102,9 @@ TEST(the_oldest_files_make_room_for_the_next_one)
     assert_int_equal(fake_log_count(&logged, EVENT_FILES_DELETED), 3);
 }
 
-TEST(the_newest_rotated_file_stays_beyond_both_limits)
+TEST(the_newest_rotated_file_stays_beyond_both_limits_while_a_start_needs_it)
 {
+    k.needs_newest = true;
     k.max_days = 1;
     begin_with(0);
     rotate(2, 5000);
@@ -196,6 +197,62 @@ TEST(the_age_applies_to_all_rotated_files_and_to_nothing_else)
     assert_int_equal(fake_log_count(&logged, EVENT_FILES_DELETED), 3);
     for (size_t i = 0; i < sizeof(staying) / sizeof(*staying); i++)
         assert_int_equal(count(staying[i]), 1);
+}
+
+static bool is_cut(void)
+{
+    LOCAL_OLD_FILES files = {0};
+
+    assert_int_equal(old_files_find(&files, JOURNAL, OLD_UNSORTED), 0);
+    return old_files_are_cut(&files);
+}
+
+TEST(the_newest_rotated_file_goes_only_by_its_age_and_its_number_survives)
+{
+    k.max_days = 3;
+    begin_with(0);
+    for (int round = 1; round <= 2; round++) {
+        rotate(2, 5000);
+        keeper_delete(&k, NOTHING, now_ms);
+        keeper_delete(&k, now_ms, now_ms + 4 * DAY_MS); /* an order is still retrying */
+        assert_int_equal(count(round == 1 ? JOURNAL ".*Z.2" : JOURNAL ".*Z.4"), 1);
+        keeper_delete(&k, NOTHING, now_ms + 4 * DAY_MS);
+        assert_int_equal(count(JOURNAL ".2*"), 0);
+        assert_int_equal(count(JOURNAL ".*"), 1);
+        assert_true(is_cut());
+    }
+}
+
+TEST(without_numbers_the_deletion_is_known_too_and_no_torn_file_remains)
+{
+    k.max_bytes = 0;
+    k.max_days = 3;
+    rotate(1, 1);
+    now_ms += MINUTE_MS;
+    write_file(JOURNAL ".torn-later", 1);
+    keeper_delete(&k, NOTHING, now_ms);
+    assert_false(is_cut());
+    keeper_delete(&k, NOTHING, now_ms + 4 * DAY_MS);
+    keeper_delete(&k, NOTHING, now_ms + 4 * DAY_MS);
+    assert_true(is_cut());
+    assert_int_equal(count(JOURNAL ".[2t]*"), 0);
+}
+
+TEST(after_the_last_file_has_expired_the_history_has_all_later_ones_but_no_old_backup)
+{
+    LOCAL_OLD_FILES files = {0};
+
+    k.max_days = 3;
+    write_file(JOURNAL ".bak", 1);
+    begin_with(0);
+    rotate(1, 1);
+    keeper_delete(&k, NOTHING, now_ms + 4 * DAY_MS);
+    begin_with(1); /* after a run without tracker.keep_mb */
+    rotate(2, 1);
+    assert_int_equal(old_files_find(&files, JOURNAL, OLD_ROTATED), 0);
+    assert_int_equal(files.count, 3);
+    ARRAY_EACH (file, &files)
+        assert_int_equal(old_file_is_cut_off(&files, JOURNAL, file), file == files.items);
 }
 
 /* ---- failures ---- */
