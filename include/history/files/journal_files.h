@@ -71,6 +71,9 @@ void journal_files_sort(struct journal_files *f, const char *journal, int64_t si
  * It goes by the files alone, so it does not matter who has deleted the older ones. */
 int64_t journal_files_beginning(const char *journal);
 
+/* The same if the tracker has deleted older files, and otherwise 0. */
+int64_t journal_files_cut_ms(const char *journal);
+
 /* Before the reading: removes all files but those from `first` to before `end`. */
 void journal_files_keep(struct journal_files *f, size_t first, size_t end);
 

@@ -98,6 +98,7 @@ struct store_status {
     struct completeness
         completeness; /* as it is now; the answers have that of the last store_take */
     struct holes holes;
+    int64_t cut_ms; /* the latest journal_files_cut_ms of the journals */
 
     bool is_waiting;    /* another program is writing into the store */
     const char *path;   /* NULL if the store is temporary */

@@ -65,6 +65,7 @@ struct inbox {
     struct retrying retrying; /* empty after inbox_select, whose filters are those of refusals */
     int64_t dismissed;
     bool is_complete; /* as completeness_is_whole says */
+    int64_t cut_ms;   /* the tracker has deleted the lines before this time; or 0 */
     bool is_trace;
     bool is_at_watcher; /* see store_lacks_watcher; nothing then counts as open or retrying */
     char problem[400];  /* why dismissals are missing; "" if none are */
@@ -136,3 +137,6 @@ const char *inbox_cut_mark(const struct inbox_cause *c);
  * all. `unprocessed` gets those of them with a refusal that is open or dismissed. */
 int64_t inbox_count_orders(const struct inbox *s, int64_t since_ms, int journal,
                            int64_t *unprocessed);
+
+/* Appends what `cut_ms` means for the refusals, without the last full stop. */
+void inbox_add_cut(const struct inbox *s, int utc_offset, struct strbuf *out);

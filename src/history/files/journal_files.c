@@ -271,6 +271,14 @@ int64_t journal_files_beginning(const char *journal)
     return begin_ms;
 }
 
+int64_t journal_files_cut_ms(const char *journal)
+{
+    LOCAL_OLD_FILES old = {0};
+
+    old_files_find(&old, journal, OLD_UNSORTED); /* journal_files_add reports a failure */
+    return old_files_are_cut(&old) ? journal_files_beginning(journal) : 0;
+}
+
 void journal_files_keep(struct journal_files *f, size_t first, size_t end)
 {
     for (size_t i = 0; i < f->count; i++) {

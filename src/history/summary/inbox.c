@@ -11,6 +11,7 @@
 #include "record/filters/order_names.h"
 #include "record/letters/cause_shape.h"
 #include "record/letters/explanation.h"
+#include "text/format.h"
 
 void inbox_reset(struct inbox *box)
 {
@@ -328,6 +329,7 @@ const struct inbox *inbox_select(const struct inbox *all, const struct selection
     if (!selection_first_option(selection))
         return all;
     *part = (struct inbox){.is_complete = all->is_complete,
+                           .cut_ms = all->cut_ms,
                            .is_trace = all->is_trace,
                            .has_several_services = all->has_several_services,
                            .has_summaries = all->has_summaries,
@@ -390,4 +392,15 @@ void inbox_find_common(const struct inbox *box, const struct inbox_cause *c,
     if (box->find_common)
         box->find_common(box->store, c ? c->refusals : all, c ? c->open : box->refusals.count,
                          box->selection.values[SELECT_FIELD], out);
+}
+
+/* A trace reads the small topics to their end first, so their lines are in its oldest files. */
+void inbox_add_cut(const struct inbox *s, int utc_offset, struct strbuf *out)
+{
+    strbuf_addf(
+        out, "The history begins at %s, since older files were deleted, so refusals may be missing",
+        format_minute(s->cut_ms, utc_offset).text);
+    if (s->is_trace)
+        strbuf_adds(out, ". If the first reading exceeded tracker.keep_mb, even new ones may be: "
+                         "raise it, and start the trace with --read-again");
 }

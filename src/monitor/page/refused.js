@@ -29,7 +29,7 @@ function whyNone({ report: { coverage, refusals, notes, trace } }, none) {
   if (coverage.level !== 'whole') return `No refusal is known, but history is missing: ${coverage.why}.`;
   if (refusals.at_watcher) return 'The group\'s watcher has the refused and the retrying orders.';
   if (!refusals.is_known) return trace ? 'Refusals are unknown without a dead letter topic.' : 'Refusals may be unknown.';
-  const blind = notes.find((n) => n.note === 'unknown_refusals');
+  const blind = notes.find((n) => n.note === 'unknown_refusals' || n.note === 'history_cut');
   return blind ? `No refusal is known. ${blind.text}.` : none;
 }
 

@@ -76,6 +76,7 @@ defer_a_payment() {
   any_log_has "files.earlier.*$(basename "$journal".*-*)"
   any_log_has files.deleted
   monitor --json | jq -e '.gaps_total == 0 and all(.reasons[]; .rule != "integrity")'
+  [[ $(monitor refused --order A) == *'refusals may be missing'* ]]
   run -0 monitor sql "SELECT id FROM orders WHERE id = 'A'" --json # a hole would make it fail
   [ -z "$output" ]
   monitor order A --events "$journal".*-*
@@ -110,6 +111,25 @@ defer_a_payment() {
   grep -q '"order_id":"A"' "$journal".*-*
   [ "$(jq -r 'select(.event == "files.deleted") | .metadata.file | sub(".*/"; "")' "$log" "$log".*-* | sort | xargs)" = \
     'tracker.events.1 tracker.events.2.gz tracker.log.1' ]
+}
+
+@test "an idle tracker's last file expires, and a new store says from when on it knows" {
+  begin_deferring
+  send A:delivered
+  drain
+  monitor --json | jq -e 'all(.notes[]; .note != "history_cut")'
+  touch -d '32 days ago' "$journal"
+  start_tracker -s tracker.keep_days=3
+  wait_for any_log_has files.deleted
+  run -1 grep '"order_id":"A"' "$journal"*
+  export MONITOR_INDEX_FOLDER=-
+  monitor --json | jq -e '.coverage.level == "whole" and any(.notes[]; .note == "history_cut" and .is_doubt == false)'
+  run -0 --separate-stderr monitor refused --by-cause
+  [[ $output == 'The history begins at 20'*'refusals may be missing.'?'No open refusal is known' ]]
+  [ -z "$stderr" ]
+  send B:delivered
+  wait_for has_line_of 1
+  monitor --json | jq -e '.gaps_total == 0 and .coverage.level == "whole"'
 }
 
 @test "the files of a retrying order stay until it is given up" {

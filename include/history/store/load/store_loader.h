@@ -73,6 +73,7 @@ struct store_loader {
     bool has_leaving;  /* a file is gone, but its rows stay until the end of this round */
     bool is_caught_up; /* that round has ended, so the next one drops them */
     struct losses losses;
+    uint64_t cut_names;     /* a hash of the listing for which `status.cut_ms` was found */
     int64_t states_due_ms;  /* monotonic: when to read the state files again */
     int64_t joined_version; /* of the table `extents`, when store_holes_find last found no gap */
     int64_t round_bytes, round_orders, done_orders;

@@ -19,6 +19,7 @@ struct store_asker *store_asker_new(struct store *s)
     a->list = store_list;
     a->self = s;
     a->completeness = s->status.completeness;
+    a->inbox.cut_ms = s->status.cut_ms;
     order_summary_begin(&a->orders, s->options.final_statuses, &s->options.waits);
     return asker;
 }
@@ -49,6 +50,8 @@ static bool is_taken(const struct store *s)
     const struct completeness *then = &s->asker->answers.completeness;
     const struct completeness *now = &s->status.completeness;
 
+    if (s->asker->answers.inbox.cut_ms != s->status.cut_ms)
+        return false;
     return then->level == now->level && then->has_hole == now->has_hole &&
            then->losses.refusals == now->losses.refusals &&
            then->losses.waiting == now->losses.waiting;
@@ -58,6 +61,7 @@ static void take_completeness(struct store *s, struct answers *a)
 {
     store_round_judge(s);
     a->completeness = s->status.completeness;
+    a->inbox.cut_ms = s->status.cut_ms;
     if (completeness_can_judge(&a->completeness))
         a->completeness.as_of_ms = s->asker->now_ms;
     a->orders.is_complete = a->inbox.is_complete = a->services.is_complete =

@@ -465,6 +465,22 @@ void store_files_drop_gone(struct store *s)
     free(listing.items);
 }
 
+/* The history begins elsewhere only if a file has come or gone, or has got its first line. */
+static void find_cut(struct store *s, const struct listing *listing)
+{
+    uint64_t names = hash_of_names(&s->loader->listed) + listing->count;
+
+    if (names == s->loader->cut_names)
+        return;
+    s->loader->cut_names = names;
+    s->status.cut_ms = 0;
+    ARRAY_EACH (j, &s->journals) {
+        int64_t cut_ms = journal_files_cut_ms(j->path);
+
+        s->status.cut_ms = MAX(s->status.cut_ms, cut_ms);
+    }
+}
+
 void store_files_list(struct store *s)
 {
     struct listing listing = {.may_wait = !s->loader->is_caught_up};
@@ -475,6 +491,7 @@ void store_files_list(struct store *s)
         take_file(s, l);
     array_sort(&s->loader->files, oldest_first);
     store_digests_drop_rotated(s);
+    find_cut(s, &listing);
     free(listing.items);
 }
 
