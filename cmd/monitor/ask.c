@@ -141,6 +141,12 @@ static void report_gaps(const struct monitor *m, const struct err *e)
 
 /* ---- the run ---- */
 
+static int act(struct monitor *m, struct err *e)
+{
+    trackers_close_files(&m->trackers);
+    return m->options->question->act(m, e);
+}
+
 int ask_write(struct monitor *m, struct strbuf *out, struct err *e)
 {
     const struct options *o = m->options;
@@ -225,9 +231,10 @@ static int ask(struct monitor *m, struct err *e)
             store_find_rows(m->store, &o->selection, e) < 0)
             return -1;
         if (q->act)
-            return q->act(m, e);
+            return act(m, e);
         rc = ask_write(m, &out, e);
     } while (store_must_recover(m->store));
+    trackers_close_files(&m->trackers);
     if (stop_count() > 0) {
         *e = (struct err){0};
         return stop_early_status();

@@ -44,6 +44,22 @@ static void follow_for(struct monitor *m, int64_t seconds)
     }
 }
 
+static void follow_for_a_second(void *monitor)
+{
+    follow_for(monitor, 1);
+}
+
+/* A monitor that only waited for its reader would keep deleted files open. */
+static int put_out(struct monitor *m, const struct strbuf *report, struct err *e)
+{
+    if (m->options->output)
+        return replace_file(m->options->output, report, e);
+    if (m->options->watch_seconds)
+        return standard_print_patiently(report, follow_for_a_second, m, e);
+    trackers_close_files(&m->trackers);
+    return standard_print(report, e);
+}
+
 /* A health check must be quick. A tracker's verdict needs the history only if a setting makes an
  * alarm of something old. */
 static bool needs_history(const struct monitor *m)
@@ -81,7 +97,7 @@ int reports_run(struct monitor *m, struct err *e)
         strbuf_reset(&out);
         if (ask_write(m, &out, e) < 0)
             return -1;
-        status = o->output ? replace_file(o->output, &out, e) : standard_print(&out, e);
+        status = put_out(m, &out, e);
         status = status == 0 ? stop_exit_status() : status;
         if (o->watch_seconds && status == 0)
             follow_for(m, o->watch_seconds);

@@ -21,3 +21,8 @@ int standard_output_failed(struct err *e);
 
 /* Writes the program's result at once. Returns 0, or what standard_output_failed returns. */
 int standard_print(const struct strbuf *text, struct err *e);
+
+/* The same, but calls `meanwhile` for each second in which the reader takes nothing, as a pager
+ * does. A signal ends the waiting, and the rest is then left out. */
+int standard_print_patiently(const struct strbuf *text, void (*meanwhile)(void *ctx), void *ctx,
+                             struct err *e);

@@ -11,7 +11,7 @@
 
 /* The file of the journal. It is locked, so that only one tracker writes to it, and readers only
  * ever see whole lines grow in it. Not thread-safe. */
-struct journal_file {
+struct written_file {
     char *path;
     int fd;
     int64_t saved; /* how many of its bytes are durable lines, or others wrote before */
@@ -22,7 +22,7 @@ struct journal_file {
 /* Opens or creates the file at `path` and locks it. Returns 0, or -1 with `e` when it cannot be
  * opened, is not a regular file, or another tracker has locked it. Release `f` with
  * journal_file_close in any case. */
-int journal_file_open(struct journal_file *f, const char *path, const struct clock *clock,
+int journal_file_open(struct written_file *f, const char *path, const struct clock *clock,
                       struct err *e);
 
 /* Switches to the file that the path names now, and creates it if there is none. A torn line at its
@@ -30,7 +30,7 @@ int journal_file_open(struct journal_file *f, const char *path, const struct clo
  * old file was deleted or replaced: then the lines that the new one lacks are appended to it, and
  * the caller writes them first. Returns 1; 0 when the path still names the same file; -1 with `e`
  * when the file cannot be used: then the old one stays open. */
-int journal_file_reopen(struct journal_file *f, struct strbuf *lines, struct strbuf *moved_to,
+int journal_file_reopen(struct written_file *f, struct strbuf *lines, struct strbuf *moved_to,
                         struct err *e);
 
 /* The end of a journal that is not trusted is kept, but out of the way of readers. Moves the bytes
@@ -43,7 +43,7 @@ int journal_file_move_end(const char *path, int fd, int64_t from, int64_t to,
 bool journal_file_owns(const char *path, const char *other);
 
 /* Closes. Accepts a zeroed struct. */
-void journal_file_close(struct journal_file *f);
+void journal_file_close(struct written_file *f);
 
 /* ---- the lock ---- */
 

@@ -67,7 +67,7 @@ struct journal {
     atomic_uint file_number; /* see the port */
 
     /* Used only by the journal's thread. */
-    struct journal_file file;
+    struct written_file file;
     bool is_unsynced;      /* the file holds lines that are not synced */
     size_t unsynced_bytes; /* of whole batches among them */
     int64_t unsynced_since_ms;

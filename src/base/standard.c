@@ -7,7 +7,13 @@
 #include <string.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+#include <limits.h>
+#include <poll.h>
+#include <sys/param.h>
 
+#include "base/stop.h"
+
+#define PATIENCE_MS     1000
 #define RANGE_CLOEXEC   4U    /* CLOSE_RANGE_CLOEXEC, which musl lacks */
 #define DESCRIPTORS_MAX 65536 /* far more than we open; the system's limit can be a billion */
 
@@ -41,4 +47,24 @@ int standard_print(const struct strbuf *text, struct err *e)
     if (fwrite(strbuf_text(text), 1, text->len, stdout) == text->len && fflush(stdout) == 0)
         return 0;
     return standard_output_failed(e);
+}
+
+/* A pipe that is ready has room for PIPE_BUF bytes. */
+int standard_print_patiently(const struct strbuf *text, void (*meanwhile)(void *ctx), void *ctx,
+                             struct err *e)
+{
+    struct pollfd output = {.fd = STDOUT_FILENO, .events = POLLOUT};
+
+    for (size_t at = 0; at < text->len; at += PIPE_BUF) {
+        size_t len = MIN(text->len - at, PIPE_BUF);
+
+        while (poll(&output, 1, PATIENCE_MS) <= 0) {
+            if (stop_count() > 0)
+                return 0;
+            meanwhile(ctx);
+        }
+        if (fwrite(text->data + at, 1, len, stdout) != len || fflush(stdout) != 0)
+            return standard_output_failed(e);
+    }
+    return 0;
 }

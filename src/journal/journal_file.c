@@ -120,7 +120,7 @@ static ssize_t find_after(const struct strbuf *old, const struct strbuf *last)
 /* Appends to `lines` what `fresh`, the file that the path names now, lacks of the deleted file: the
  * lines after the last one of `fresh`, if an editor has put it there, or else those that the state
  * file does not describe yet. Returns 0, or -1 with `e`. */
-static int rescue(const struct journal_file *f, int fresh, struct strbuf *lines, struct err *e)
+static int rescue(const struct written_file *f, int fresh, struct strbuf *lines, struct err *e)
 {
     int64_t size = lseek(f->fd, 0, SEEK_END);
     int64_t fresh_size = lseek(fresh, 0, SEEK_END);
@@ -235,7 +235,7 @@ static int open_path(const char *path, int former, struct err *e)
     return -1;
 }
 
-static void set_fd(struct journal_file *f, int fd)
+static void set_fd(struct written_file *f, int fd)
 {
     disk_close(&f->fd);
     f->fd = fd;
@@ -243,19 +243,19 @@ static void set_fd(struct journal_file *f, int fd)
     file_watch_begin(&f->watch, clock_mono_ms(f->clock));
 }
 
-int journal_file_open(struct journal_file *f, const char *path, const struct clock *clock,
+int journal_file_open(struct written_file *f, const char *path, const struct clock *clock,
                       struct err *e)
 {
     int fd = open_path(path, -1, e);
 
-    *f = (struct journal_file){.path = mem_strdup(path), .fd = -1, .clock = clock};
+    *f = (struct written_file){.path = mem_strdup(path), .fd = -1, .clock = clock};
     if (fd < 0)
         return -1;
     set_fd(f, fd);
     return 0;
 }
 
-int journal_file_reopen(struct journal_file *f, struct strbuf *lines, struct strbuf *moved_to,
+int journal_file_reopen(struct written_file *f, struct strbuf *lines, struct strbuf *moved_to,
                         struct err *e)
 {
     struct stat ours;
@@ -280,12 +280,12 @@ int journal_file_reopen(struct journal_file *f, struct strbuf *lines, struct str
     return 1;
 }
 
-void journal_file_close(struct journal_file *f)
+void journal_file_close(struct written_file *f)
 {
     if (f->path)
         disk_close(&f->fd);
     free(f->path);
-    *f = (struct journal_file){0};
+    *f = (struct written_file){0};
 }
 
 /* ---- which files belong to it ---- */

@@ -165,5 +165,6 @@ void monitor_screen_text(const struct monitor *m, int width, int height, struct 
 
 int monitor_merge(struct monitor *m, struct err *e)
 {
+    trackers_close_files(&m->trackers);
     return merge_run(&m->trackers, e);
 }

@@ -16,9 +16,10 @@
 
 struct journal_file {
     char *path;
-    char *journal;  /* the path of the journal to which it belongs */
-    int fd;         /* -1 once it was read */
-    struct stat st; /* when it was opened */
+    char *journal;        /* the path of the journal to which it belongs */
+    int fd;               /* -1 once it was read */
+    struct stat st;       /* when it was opened */
+    uint64_t first_bytes; /* their hash, after journal_file_put_aside */
     bool is_gzip;
     int64_t begin;     /* a plain file is read from here, */
     int64_t end;       /* and up to here; 0: to its end */
@@ -56,6 +57,12 @@ bool journal_files_begin_after(const struct journal_files *f, const char *journa
 void journal_files_begin_with(struct journal_files *f, const char *path, int fd, int64_t end);
 
 void journal_files_release(struct journal_files *f);
+
+/* A deleted file keeps its room on the disk for as long as it is open. So whoever may wait closes
+ * it with the first function. The second returns a new descriptor, or -1 if the file has gone. It
+ * follows a rotation, and sets `*is_packed_now` if that has compressed the file. */
+void journal_file_put_aside(struct journal_file *file);
+int journal_file_open_again(const struct journal_file *file, bool *is_packed_now);
 
 /* True if the file is the journal itself, and no rotated file. */
 bool journal_file_is_current(const struct journal_file *file);

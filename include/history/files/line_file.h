@@ -37,6 +37,9 @@ struct line_point {
 struct line_file *line_file_open(int fd);
 void line_file_close(struct line_file *f);
 
+/* Closes the descriptor, and takes over another one of the same file, or -1 for a pause. */
+void line_file_set_fd(struct line_file *f, int fd);
+
 /* Drops the lines that were taken, and reads at most `max` bytes. Returns 1, 0 at the end, or -1
  * with `e` if the file cannot be read, is damaged, or has a line of more than 64 MiB. */
 int line_file_read(struct line_file *f, size_t max, struct err *e);

@@ -113,8 +113,8 @@ struct store_status {
 };
 const struct store_status *store_status(const struct store *s);
 
-/* True if a question has met an error, or a store that another program has begun to build again.
- * Its answer may be wrong. Update, and ask again. */
+/* True if a question has met an error, a file that has gone, or a store that another program has
+ * begun to build again. Its answer may be wrong. Update, and ask again. */
 bool store_must_recover(const struct store *s);
 
 /* ---- Questions ---- */

@@ -53,7 +53,7 @@ struct store {
     struct store_status status;
     struct db db;
     bool skips_history;
-    bool was_overtaken; /* a question has found that another program is building the store again */
+    bool was_overtaken; /* a question has missed a file, or another program builds the store */
     ARRAY(struct store_journal) journals;
 
     /* A copy of the small tables. It is read again when another program has written. */

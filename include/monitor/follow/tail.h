@@ -20,6 +20,9 @@ struct tail;
 struct tail *tail_new(const char *path, struct reader *status);
 void tail_free(struct tail *t);
 
+/* Closes all files, and leaves the status as it is. No poll may follow. `t` may be NULL. */
+void tail_close(struct tail *t);
+
 /* Reads new lines, at most 16 MiB and for at most 20 ms, and passes them to `sink`. Returns 1 when
  * more is waiting (call again soon), 0 at the end. Failures are in the status. The path is tried
  * again every 500 ms. An unreadable file is dropped 12 s after another took its name. */

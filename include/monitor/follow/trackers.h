@@ -77,3 +77,6 @@ int trackers_check(const struct trackers *t, const char *purpose, struct err *e)
  * its names. Returns 0, or -1 with `e`. The caller releases `f`, a zeroed struct, in any case. */
 int trackers_open_files(const struct trackers *t, const char *purpose, struct journal_files *f,
                         struct err *e);
+
+/* Call it before the last output, which a pager may hold up for days. No poll may follow. */
+void trackers_close_files(const struct trackers *t);

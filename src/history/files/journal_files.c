@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "record/lines/journal_line.h"
 #include "journal/folder/journal_folder.h"
+#include "base/stable_hash.h"
 
 #define SLICE_MS   20
 #define HEAD_BYTES ((size_t)4 << 10) /* of a file, to know its place and whether it is a copy */
@@ -190,6 +191,71 @@ void journal_files_release(struct journal_files *f)
     free(f->items);
     holes_release(&f->holes);
     *f = (struct journal_files){0};
+}
+
+/* ---- files that are needed again later ---- */
+
+#define FIRST_BYTES 256 /* they have the time and the offset of the first line */
+
+static uint64_t hash_first_bytes(int fd, int64_t size)
+{
+    char bytes[FIRST_BYTES];
+    ssize_t len = pread(fd, bytes, (size_t)MIN(size, FIRST_BYTES), 0);
+
+    return stable_hash(0, bytes, (size_t)MAX(len, 0));
+}
+
+void journal_file_put_aside(struct journal_file *file)
+{
+    if (file->fd < 0)
+        return;
+    file->first_bytes = hash_first_bytes(file->fd, file->st.st_size);
+    close(file->fd);
+    file->fd = -1;
+}
+
+/* A new file may get the inode of a deleted one. */
+static int open_if_same(const struct journal_file *file, const char *path)
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    struct stat st;
+
+    if (fd >= 0 && fstat(fd, &st) == 0 && disk_is_same_file(&st, &file->st) &&
+        hash_first_bytes(fd, file->st.st_size) == file->first_bytes)
+        return fd;
+    disk_close(&fd);
+    return -1;
+}
+
+static int open_if_packed_copy(const struct journal_file *file, const char *path)
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    struct line_file *copy = line_file_open(fd);
+    const struct strbuf *text = &copy->text.text;
+    bool is_copy = copy->gzip &&
+                   line_file_read(copy, (size_t)MIN(file->st.st_size, FIRST_BYTES), NULL) > 0 &&
+                   stable_hash(0, text->data, text->len) == file->first_bytes;
+
+    fd = is_copy ? dup(fd) : -1;
+    line_file_close(copy);
+    return fd;
+}
+
+int journal_file_open_again(const struct journal_file *file, bool *is_packed_now)
+{
+    int fd = file->fd >= 0 ? dup(file->fd) : open_if_same(file, file->path);
+    LOCAL_OLD_FILES old = {0};
+
+    if (fd < 0)
+        old_files_find(&old, file->journal, OLD_UNSORTED);
+    for (size_t i = 0; fd < 0 && i < old.count; i++)
+        fd = open_if_same(file, old.items[i].path);
+    *is_packed_now = false;
+    for (size_t i = 0; fd < 0 && i < old.count; i++) {
+        fd = open_if_packed_copy(file, old.items[i].path);
+        *is_packed_now = fd >= 0;
+    }
+    return fd;
 }
 
 /* ---- the order in which they are read ---- */

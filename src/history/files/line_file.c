@@ -72,6 +72,12 @@ void line_file_close(struct line_file *f)
     free(f);
 }
 
+void line_file_set_fd(struct line_file *f, int fd)
+{
+    disk_close(&f->fd);
+    f->fd = fd;
+}
+
 int64_t line_file_position(const struct line_file *f)
 {
     return f->position - (f->gzip ? f->gzip->stream.avail_in : 0);

@@ -19,6 +19,8 @@
 #include "monitor/counts/partition.h"
 #include "record/lines/journal_line.h"
 
+#define OUTPUT_BYTES ((size_t)64 << 10) /* at a time */
+
 /* One line, which is about the offsets [from, to) of a partition. */
 struct merge_entry {
     const struct partition *partition;
@@ -48,6 +50,7 @@ struct merge_source {
 struct merge {
     struct journal_files files;
     struct merge_source *sources; /* for each of the files */
+    bool has_waited;              /* for the reader, so the files are closed */
     int64_t since_ms;
     struct partition_table partitions;
     struct merge_entry *entries;
@@ -225,27 +228,67 @@ static void report(struct reported *r, const struct merge_entry *entry, size_t c
     r->last = entry;
 }
 
-/* Returns 0, or what standard_output_failed returns. */
-static int write_line(const struct merge *m, const struct merge_entry *entry, struct strbuf *line,
+/* What was compressed is in a temporary file, which stays open. */
+static void put_files_aside(void *merge)
+{
+    struct merge *m = merge;
+
+    m->has_waited = true;
+    for (size_t i = 0; i < m->files.count; i++) {
+        if (m->files.items[i].is_gzip)
+            continue;
+        m->files.items[i].fd = m->sources[i].fd;
+        m->sources[i].fd = -1;
+        journal_file_put_aside(&m->files.items[i]);
+    }
+}
+
+/* A file that has gone is an error only if one of its lines is still needed. */
+static int open_again(struct merge *m, size_t i, struct err *e)
+{
+    struct journal_file *file = &m->files.items[i];
+    int fd = journal_file_open_again(file, &file->is_gzip);
+
+    m->sources[i].fd = file->is_gzip ? line_file_unpack(fd, e) : fd;
+    return file->is_gzip && m->sources[i].fd < 0 ? err_wrap(e, "%s", file->path) : 0;
+}
+
+/* Empties `lines`. Returns 0, -1 with `e`, or what standard_output_failed returns. */
+static int print_lines(struct merge *m, struct strbuf *lines, struct err *e)
+{
+    int rc = standard_print_patiently(lines, put_files_aside, m, e);
+
+    for (size_t i = 0; rc == 0 && m->has_waited && i < m->files.count; i++)
+        if (m->sources[i].fd < 0)
+            rc = open_again(m, i, e);
+    m->has_waited = false;
+    strbuf_reset(lines);
+    return rc;
+}
+
+/* Adds the line to those that wait to be printed. Returns as print_lines does. */
+static int write_line(struct merge *m, const struct merge_entry *entry, struct strbuf *lines,
                       struct err *e)
 {
-    strbuf_reset(line);
-    if (disk_read(m->sources[entry->source].fd, entry->at, (size_t)entry->len + 1, line) ==
-        (ssize_t)entry->len)
-        strbuf_addc(line, '\n'); /* the last line of the file has none */
-    if (line->len != (size_t)entry->len + 1 || line->data[entry->len] != '\n')
-        return err_set(e, ERR_RUNTIME, "%s: was changed while it was read",
-                       m->files.items[entry->source].path);
-    if (fwrite(line->data, 1, line->len, stdout) != line->len)
-        return standard_output_failed(e);
-    return 0;
+    const char *path = m->files.items[entry->source].path;
+    int fd = m->sources[entry->source].fd;
+    size_t end = lines->len + entry->len;
+
+    if (fd < 0)
+        return err_set(e, ERR_RUNTIME, "%s: was deleted while the output waited; merge into a file",
+                       path);
+    if (disk_read(fd, entry->at, (size_t)entry->len + 1, lines) == (ssize_t)entry->len)
+        strbuf_addc(lines, '\n'); /* the last line of the file has none */
+    if (lines->len != end + 1 || lines->data[end] != '\n')
+        return err_set(e, ERR_RUNTIME, "%s: was changed while it was read", path);
+    return lines->len < OUTPUT_BYTES ? 0 : print_lines(m, lines, e);
 }
 
 /* Writes the first of all lines with the same offsets. Returns as write_line. */
-static int write_all(const struct merge *m, struct err *e)
+static int write_all(struct merge *m, struct err *e)
 {
     struct reported reported = {.twice_from = -1, .twice_to = -1};
-    LOCAL_STRBUF line = {0};
+    LOCAL_STRBUF lines = {0};
     int rc = 0;
 
     for (size_t i = 0, next; rc == 0 && i < m->entry_count && stop_count() == 0; i = next) {
@@ -253,13 +296,11 @@ static int write_all(const struct merge *m, struct err *e)
         while (next < m->entry_count && has_same_offsets(&m->entries[i], &m->entries[next]))
             next++;
         report(&reported, &m->entries[i], next - i);
-        rc = write_line(m, &m->entries[i], &line, e);
+        rc = write_line(m, &m->entries[i], &lines, e);
     }
     if (rc == 0)
         report_duplicates(&reported);
-    if (rc == 0 && fflush(stdout) != 0)
-        rc = standard_output_failed(e);
-    return rc;
+    return rc == 0 ? print_lines(m, &lines, e) : rc;
 }
 
 int merge_run(const struct trackers *t, struct err *e)

@@ -160,6 +160,14 @@ void trackers_leave_to_store(struct trackers *t)
         tail_leave_to_other(t->items[i]->events);
 }
 
+void trackers_close_files(const struct trackers *t)
+{
+    for (int i = 0; i < t->count; i++) {
+        tail_close(t->items[i]->events);
+        tail_close(t->items[i]->log);
+    }
+}
+
 int trackers_check(const struct trackers *t, const char *purpose, struct err *e)
 {
     return found_journals_check(&t->found, purpose, t->sources[0].events, e);

@@ -137,6 +137,11 @@ static void catch_up(struct history *h)
     while (stop_count() == 0 && store_update(h->store, SLICE_MS))
         poll(NULL, 0, store_status(h->store)->is_waiting ? WAIT_MS : 0);
     store_failures_release(&h->failures);
+    ARRAY_EACH (path, &h->journals) {
+        int64_t begin_ms = journal_files_beginning(*path);
+
+        h->begin_ms = MAX(h->begin_ms, begin_ms);
+    }
     h->read_ms = clock_wall_ms(clock_system());
     if (store_status(h->store)->completeness.level == COMPLETENESS_HOLE)
         h->read_ms = 0;
@@ -201,11 +206,6 @@ int history_read(struct history *h, const struct selection *selection, struct er
     } while (stop_count() == 0 && store_must_recover(h->store));
     if (h->missing.kind == ERR_NONE)
         h->missing = store_status(h->store)->journals;
-    ARRAY_EACH (path, &h->journals) {
-        int64_t begin_ms = journal_files_beginning(*path);
-
-        h->begin_ms = MAX(h->begin_ms, begin_ms);
-    }
     if (check_store(h, e) < 0 || check_filters(h, selection, e) < 0)
         return -1;
     if (h->missing.kind != ERR_NONE) /* a state file without its journal proves nothing */

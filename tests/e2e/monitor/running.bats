@@ -128,3 +128,40 @@ END
   "$monitor" --json --events './*' |
     jq -e '[.trackers[].events_file] == ["./tracker.events"] and .received_total == 30 and .coverage.level == "whole"'
 }
+
+# page_through ARGUMENT...: starts a monitor whose reader, at the descriptor $pager, has taken one byte from a small pipe.
+page_through() {
+  rm -f pipe
+  mkfifo pipe
+  start_in_background errors python3 -c 'import fcntl, os, sys
+os.dup2(os.open("pipe", os.O_WRONLY), 1)
+fcntl.fcntl(1, fcntl.F_SETPIPE_SZ, 4096)
+os.execv(sys.argv[1], sys.argv[1:])' "$monitor" "$@"
+  exec {pager}<pipe
+  read -r -N 1 -u "$pager"
+}
+
+holds_no() { # PATTERN
+  kill -0 "$started_pid" && [ -z "$(find "/proc/$started_pid/fd" -lname "$1")" ]
+}
+
+@test "a monitor that waits for a pager holds no file, and a merge goes on after a rotation" {
+  busy_journal 3000 60
+  page_through sql 'SELECT * FROM events' --json
+  holds_no '*/tracker.*'
+  page_through --merge
+  wait_for holds_no '*/tracker.*'
+  mv tracker.events tracker.events.1
+  gzip tracker.events.1
+  [ "$(wc -l <&"$pager")" -eq 3000 ]
+}
+
+@test "a repeated report that waits for a pager lets rotated files go" {
+  busy_journal 300 60
+  page_through --json --watch 1
+  mv tracker.events tracker.events.2
+  tail -n 1 tracker.events.2 >tracker.events.1
+  touch tracker.events
+  rm tracker.events.2
+  wait_for holds_no '*/tracker.events.*'
+}

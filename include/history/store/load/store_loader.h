@@ -19,7 +19,7 @@ struct store_file {
     uint64_t mark;             /* and a hash of its last bytes */
     uint32_t checksum;         /* of the bytes on disk that were read; see line_file_checksum */
 
-    const struct journal_file *file; /* NULL: it is not among those of this monitor */
+    struct journal_file *file; /* NULL: it is not among those of this monitor */
 };
 
 /* The next row of the table `records` for one log. */

@@ -172,7 +172,7 @@ static void read_head(struct store_file *f)
     line_file_close(text);
 }
 
-static void add_listed(struct listing *out, int64_t journal, const struct journal_file *file)
+static void add_listed(struct listing *out, int64_t journal, struct journal_file *file)
 {
     const struct stat *st = &file->st;
     uint64_t shape = stable_hash_number(stable_hash_number(st->st_ino) + (uint64_t)st->st_size);
@@ -197,7 +197,7 @@ static void list_files(struct store *s, struct listing *out)
             s->status.journals = e;
     }
     for (size_t i = 0; i < s->loader->listed.count; i++) {
-        const struct journal_file *file = &s->loader->listed.items[i];
+        struct journal_file *file = &s->loader->listed.items[i];
         size_t j = 0;
 
         while (strcmp(s->journals.items[j].path, file->journal) != 0)
@@ -481,6 +481,19 @@ static void find_cut(struct store *s, const struct listing *listing)
     }
 }
 
+/* The program may wait for days after any update, so a file stays open only until it is read. */
+static void put_aside_all_but_unread(struct store *s)
+{
+    ARRAY_EACH (file, &s->loader->listed) {
+        bool is_unread = false;
+
+        ARRAY_EACH (row, &s->loader->files)
+            is_unread |= row->file == file && !row->is_read;
+        if (!is_unread)
+            journal_file_put_aside(file);
+    }
+}
+
 void store_files_list(struct store *s)
 {
     struct listing listing = {.may_wait = !s->loader->is_caught_up};
@@ -492,6 +505,7 @@ void store_files_list(struct store *s)
     array_sort(&s->loader->files, oldest_first);
     store_digests_drop_rotated(s);
     find_cut(s, &listing);
+    put_aside_all_but_unread(s);
     free(listing.items);
 }
 

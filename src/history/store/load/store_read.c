@@ -13,11 +13,11 @@
 #define BLOCK_BYTES ((size_t)384 << 10) /* a search unpacks that in about a millisecond */
 #define LINE_BYTES  ((size_t)16 << 10)
 
-/* Opens the file at the line with this offset, or before it. Sets `*at` to where that is. */
-static struct line_file *open_at(struct store *s, const struct store_file *f, int64_t offset,
-                                 int64_t *at)
+/* Takes over `fd`, and goes to the line at `offset` or before it. Sets `*at` to where that is. */
+static struct line_file *open_at(struct store *s, const struct store_file *f, int fd,
+                                 int64_t offset, int64_t *at)
 {
-    struct line_file *text = line_file_open(dup(f->file->fd));
+    struct line_file *text = line_file_open(fd);
     struct line_point point = {.offset = offset};
     struct db_rows rows =
         db_select(&s->db,
@@ -196,7 +196,7 @@ static bool take_block(struct store *s, struct store_file *f, struct block *bloc
     int rc;
 
     if (!s->loader->text) {
-        s->loader->text = open_at(s, f, f->read_to, &s->loader->text_offset);
+        s->loader->text = open_at(s, f, dup(f->file->fd), f->read_to, &s->loader->text_offset);
         s->loader->text_file = f->number;
     }
     left = f->file->st.st_size - line_file_position(s->loader->text);
@@ -270,6 +270,7 @@ bool store_read(struct store *s)
             if (f->is_read) {
                 line_file_close(s->loader->text);
                 s->loader->text = NULL;
+                journal_file_put_aside(f->file);
             }
             /* Without saved progress, monitors that take turns would each begin again. */
             if ((f->is_read || f->read_to > from || s->loader->is_at_point) && !store_has_time(s))
@@ -282,21 +283,57 @@ bool store_read(struct store *s)
 
 /* ---- one line again ---- */
 
-static bool find_line(struct store *s, int64_t offset, const char **text, size_t *len)
+static bool find_in_buffer(struct store *s, int64_t offset, const char **text, size_t *len)
+{
+    while (line_reader_next(&s->loader->reader->text, text, len)) {
+        s->loader->reader_offset += (int64_t)*len + 1;
+        if (s->loader->reader_offset > offset)
+            return true;
+    }
+    return false;
+}
+
+static bool find_in_file(struct store *s, int64_t offset, const char **text, size_t *len)
 {
     const struct line_reader *r = &s->loader->reader->text;
 
     do {
-        while (line_reader_next(&s->loader->reader->text, text, len)) {
-            s->loader->reader_offset += (int64_t)*len + 1;
-            if (s->loader->reader_offset > offset)
-                return true;
-        }
+        if (find_in_buffer(s, offset, text, len))
+            return true;
     } while (line_file_read(s->loader->reader, LINE_BYTES, NULL) > 0);
     *len = r->text.len - r->taken;
     *text = strbuf_text(&r->text) + r->taken;
     s->loader->reader_offset = INT64_MAX;
     return *len > 0;
+}
+
+/* If the file has gone since the last round, the question must be asked again after the next. */
+static bool find_line(struct store *s, const struct store_file *f, int64_t offset,
+                      const char **text, size_t *len)
+{
+    struct store_loader *l = s->loader;
+    bool is_near = l->reader && l->reader_file == f->number && offset >= l->reader_offset &&
+                   offset - l->reader_offset <= (int64_t)BLOCK_BYTES;
+    bool is_found, is_packed_now;
+    int fd;
+
+    if (is_near && find_in_buffer(s, offset, text, len))
+        return true;
+    fd = journal_file_open_again(f->file, &is_packed_now);
+    if (fd < 0) {
+        s->was_overtaken = true;
+        return false;
+    }
+    if (is_near && (l->reader->gzip || !is_packed_now)) {
+        line_file_set_fd(l->reader, fd);
+    } else {
+        line_file_close(l->reader);
+        l->reader = open_at(s, f, fd, offset, &l->reader_offset);
+        l->reader_file = f->number;
+    }
+    is_found = find_in_file(s, offset, text, len);
+    line_file_set_fd(l->reader, -1);
+    return is_found;
 }
 
 const struct fact_line *store_read_line(struct store *s, int64_t line, struct arena *arena)
@@ -309,16 +346,7 @@ const struct fact_line *store_read_line(struct store *s, int64_t line, struct ar
 
     ARRAY_EACH (each, &s->loader->files)
         f = each->number == LINE_FILE(line) && each->file ? each : f;
-    if (!f)
-        return NULL;
-    if (!s->loader->reader || s->loader->reader_file != f->number ||
-        offset < s->loader->reader_offset ||
-        offset - s->loader->reader_offset > (int64_t)BLOCK_BYTES) {
-        line_file_close(s->loader->reader);
-        s->loader->reader = open_at(s, f, offset, &s->loader->reader_offset);
-        s->loader->reader_file = f->number;
-    }
-    if (!find_line(s, offset, &text, &len))
+    if (!f || !find_line(s, f, offset, &text, &len))
         return NULL;
     for (; len > 0 && *text == '\0'; len--)
         text++;

@@ -303,6 +303,22 @@ TEST(the_store_follows_rotation_compression_and_deletion)
     assert_false(has_order("SO-0-001"));
 }
 
+TEST(no_file_stays_open_and_a_question_finds_a_renamed_one_or_is_asked_again)
+{
+    ask_all(store, &answer);
+    shell("! ls -l /proc/$PPID/fd | grep j/tracker.events");
+    shell("cd j && mv tracker.events.1 tracker.events.5 && mv tracker.events tracker.events.1");
+    strbuf_reset(&answer);
+    assert_has(lines_of(store, "SO-1-007", &answer), "\"order_id\":\"SO-1-007\"");
+    assert_false(store_must_recover(store));
+    shell("gzip -1 j/tracker.events.1");
+    assert_has(lines_of(store, "SO-2-007", &answer), "\"order_id\":\"SO-2-007\"");
+    shell("rm j/tracker.events.2.gz && : >j/tracker.events");
+    lines_of(store, "SO-0-007", &answer);
+    assert_true(store_must_recover(store));
+    expect_orders(2 * ORDERS);
+}
+
 TEST(a_journal_that_was_copied_and_truncated_loses_no_line)
 {
     take(store);
