@@ -127,9 +127,9 @@ spec:
               value: /var/lib/order-tracker/trace.events
             - name: TRACKER_LOG_FILE
               value: /var/lib/order-tracker/trace.log
-            # Below the sizeLimit of the volume index, at which Kubernetes would evict the pod.
+            # 1.75 times TRACKER_KEEP_MB, and below the sizeLimit of the volume index, at which Kubernetes would evict the pod.
             - name: MONITOR_INDEX_MAX_MB
-              value: "3800"
+              value: "14000"
             # Your shop's time zone, such as Europe/Berlin. "Today", working days and order.holidays depend on it.
             - name: TZ
               value: UTC
@@ -179,10 +179,10 @@ spec:
         # The root is read-only, but a redrive and large questions to the monitor need temporary files.
         - name: temporary
           emptyDir: {}
-        # A cache: a new pod builds it again. A month of 100,000 orders a day fits (docs/performance.md).
+        # A cache: a new pod builds it again. It may take 1.7 times the size of the journal, on the disk of the node.
         - name: index
           emptyDir:
-            sizeLimit: 4Gi
+            sizeLimit: 14Gi
         - name: journal
           persistentVolumeClaim:
             claimName: order-trace

@@ -60,6 +60,7 @@ struct completeness {
     int64_t hole_until_ms; /* as in struct holes */
     bool is_recent_only;   /* --no-history has left out the older orders */
     bool lacks_store;
+    bool is_outgrown; /* the history needs more than monitor.index_max_mb */
     struct losses losses;
 };
 
@@ -72,6 +73,7 @@ struct completeness_facts {
     bool is_far_behind;
     int percent;
     bool is_recent_only;
+    bool is_outgrown;
     struct losses losses;
 };
 

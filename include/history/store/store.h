@@ -104,6 +104,7 @@ struct store_status {
     const char *path;   /* NULL if the store is temporary */
     char warning[700];  /* why it is temporary although it should not be; or "" */
     bool lacks_room;    /* that is the reason */
+    bool is_outgrown;   /* it has met monitor.index_max_mb, and has not been complete since */
     struct err failure; /* why there is no store at all, so that the answers are empty */
 
     struct err journals;   /* why a journal cannot be opened */

@@ -74,6 +74,7 @@ struct completeness completeness_judge(const struct completeness_facts *facts)
                              .hole_until_ms = facts->holes->until_ms,
                              .is_recent_only = facts->is_recent_only,
                              .lacks_store = facts->no_store != NULL,
+                             .is_outgrown = facts->is_outgrown,
                              .losses = facts->losses};
 
     c.percent = completeness_is_read(&c) ? 100 : MIN(facts->percent, 99);

@@ -97,6 +97,7 @@ time.sleep(120)' cache/*/*.db
 @test "a store that would pass monitor.index_max_mb is given up, and the report says so" {
   busy_journal 20000 600
   "$monitor" --json -s monitor.index_max_mb=1 | jq -e '.notes[] | select(.note == "no_store") | .text | test("index_max_mb")'
+  "$monitor" --json -s monitor.index_max_mb=1 | jq -e 'any(.reasons[]; .rule == "reader" and .level == "unknown")'
   [ -z "$(find cache -name '*.db' -o -name '*-wal')" ]
 }
 

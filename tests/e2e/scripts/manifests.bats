@@ -114,3 +114,11 @@ enter_pod() {
   manifest watch | jq -es '.[-1].spec.template.spec.containers |
     map([(.env | from_entries | .TZ, .MONITOR_INDEX_MAX_MB), (.volumeMounts[] | select(.name == "index"))]) | .[0] == .[1]'
 }
+
+@test "the store has room for a journal at its limit, and its volume has room for the store" {
+  for name in order-tracker watch trace; do
+    manifest "$name" | jq -es '.[-1].spec.template.spec | ([.containers[].env[]] | from_entries) as $given |
+      ($given.MONITOR_INDEX_MAX_MB | tonumber) as $store | $store >= 1.7 * ($given.TRACKER_KEEP_MB | tonumber) and
+      (.volumes[] | select(.name == "index").emptyDir.sizeLimit | rtrimstr("Gi") | tonumber) * 1024 > $store'
+  done
+}

@@ -71,6 +71,11 @@ const char *store_space_temporary_folder(void);
 /* Sets the limit for the present transaction. */
 void store_space_limit(struct store *s);
 
+/* These keep `status.is_outgrown`: after the lock was taken, after an error, and after a round. */
+void store_space_recall(struct store *s);
+void store_space_note_error(struct store *s);
+void store_space_note_fit(struct store *s);
+
 /* ---- store_check.c ---- */
 
 /* Drops the result of a check that is running. */

@@ -53,7 +53,7 @@ static bool is_taken(const struct store *s)
     if (s->asker->answers.inbox.cut_ms != s->status.cut_ms)
         return false;
     return then->level == now->level && then->has_hole == now->has_hole &&
-           then->losses.refusals == now->losses.refusals &&
+           then->is_outgrown == now->is_outgrown && then->losses.refusals == now->losses.refusals &&
            then->losses.waiting == now->losses.waiting;
 }
 

@@ -313,8 +313,11 @@ static void sweep_folder(const char *folder, const char *own, store_cleaner *cle
         LOCAL_FD fd = lock_file(lock.text, LOCK_EX, 0);
         bool is_wanted = kept < KEPT_STORES && time(NULL) - store->used.tv_sec < KEPT_SECONDS &&
                          share_hashes(store->path, own, 1) && access(store->path, F_OK) == 0;
+        /* Its lock says that it has outgrown its limit: see store_space.c. */
+        bool is_own_outgrown = fd >= 0 && strcmp(store->path, own) == 0 &&
+                               lseek(fd, 0, SEEK_END) > 0 && access(own, F_OK) < 0;
 
-        if (fd < 0 || (is_wanted && clean && clean(self, store->path))) {
+        if (fd < 0 || is_own_outgrown || (is_wanted && clean && clean(self, store->path))) {
             kept++;
             continue;
         }

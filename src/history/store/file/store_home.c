@@ -79,6 +79,7 @@ void store_home_open(struct store *s)
     else
         db_fail(&s->db, disk_is_full(errno) ? DB_FULL : DB_FAILED,
                 errno == ENOLCK ? "its file system has no locks" : strerror(errno));
+    store_space_recall(s);
 }
 
 bool store_home_was_deleted(const struct store *s)
@@ -91,6 +92,7 @@ void store_home_give_up(struct store *s)
     struct store_status *status = &s->status;
     bool can_repair = s->db.error == DB_DAMAGED && s->home->repairs++ < REPAIRS_MAX;
 
+    store_space_note_error(s);
     if (status->path && s->db.error != DB_FAILED)
         store_folder_remove(s->home->path);
     if (!can_repair && status->path) {

@@ -6,12 +6,17 @@
 
 #include <sys/param.h>
 #include <sys/statvfs.h>
+#include <string.h>
+#include <unistd.h>
+#include <errno.h>
 
 #define RESERVE_BYTES ((int64_t)1 << 30)
 #define RESERVE_SHARE 4                    /* a small disk keeps a quarter */
 #define TIGHT_BYTES   ((int64_t)128 << 20) /* one transaction needs less */
 #define MEMORY_BYTES  ((int64_t)160 << 20) /* a container that needs more may get killed */
 #define MB            1000000
+
+static const char beyond_limit[] = "it would be larger than monitor.index_max_mb";
 
 int64_t store_space_on_disk(const char *path)
 {
@@ -52,10 +57,42 @@ void store_space_limit(struct store *s)
         limit = size + make_room(s) / 2; /* a new page is written twice: first into the log */
     }
     if (s->options.max_mb > 0 && s->options.max_mb * MB < limit) {
-        why = "it would be larger than monitor.index_max_mb";
+        why = beyond_limit;
         limit = s->options.max_mb * MB;
     }
     if (limit < size)
         db_fail(&s->db, DB_FULL, why);
     db_limit(&s->db, limit, why);
+}
+
+/* ---- a store that has outgrown monitor.index_max_mb ---- */
+
+/* Such a store is removed, and a health check ends long before its successor is as large. So the
+ * lock file keeps the limit that was too small, as its length. */
+static void keep_outgrown(struct store *s, bool is_outgrown)
+{
+    s->status.is_outgrown = is_outgrown;
+    if (s->home->lock_fd >= 0 &&
+        ftruncate(s->home->lock_fd, is_outgrown ? s->options.max_mb : 0) < 0)
+        db_fail(&s->db, DB_FAILED, strerror(errno));
+}
+
+void store_space_recall(struct store *s)
+{
+    struct stat lock;
+
+    if (s->options.max_mb > 0 && fstat(s->home->lock_fd, &lock) == 0)
+        s->status.is_outgrown = lock.st_size >= s->options.max_mb;
+}
+
+void store_space_note_error(struct store *s)
+{
+    if (strcmp(s->db.why, beyond_limit) == 0)
+        keep_outgrown(s, true);
+}
+
+void store_space_note_fit(struct store *s)
+{
+    if (s->status.is_outgrown && !s->skips_history && !s->db.error)
+        keep_outgrown(s, false);
 }

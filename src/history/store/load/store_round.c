@@ -91,6 +91,7 @@ int64_t store_round_judge(struct store *s)
         .is_far_behind = s->loader->round_bytes > MOMENT_BYTES,
         .percent = percent_of(s),
         .is_recent_only = s->skips_history,
+        .is_outgrown = status->is_outgrown,
         .losses = s->loader->losses});
     return s->loader->as_of_ms;
 }

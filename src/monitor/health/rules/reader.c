@@ -12,6 +12,7 @@ enum kind {
     JOURNAL_MISSING,
     READING_HISTORY,
     NO_STORE,
+    OUTGROWN,
     BEHIND,
     HOLE,
     ONLY_A_HOLE,
@@ -53,6 +54,8 @@ static struct problem judge(const struct figures *f)
         return problem_blind(NO_STORE);
     if (f->read_lag_ms > READ_LAG_MS)
         return problem_alarm(BEHIND, LEVEL_WARN, 0);
+    if (f->completeness.is_outgrown && !f->is_part)
+        return problem_blind(OUTGROWN);
     if (f->completeness.has_hole && !f->completeness.lacks_store && !f->is_part)
         return judge_hole(f);
     return problem_none(ALL_READ);
@@ -81,6 +84,11 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     case NO_STORE:
         strbuf_adds(&w->what, "some rules cannot judge without a store");
         w->chat.what = "The monitor cannot check the orders, because it has no store";
+        break;
+    case OUTGROWN:
+        strbuf_adds(&w->what,
+                    "the store has outgrown monitor.index_max_mb, so questions and redrives fail");
+        w->chat.what = "The monitor cannot find orders, because its store has outgrown its limit";
         break;
     case BEHIND:
         strbuf_addf(&w->what, "The monitor is %.1f s behind the journal",

@@ -31,6 +31,7 @@ static struct fake_clock time_of_test = {.wall = NOW_MS, .mono = 1000000};
 static struct clock clock_of_test;
 static struct store *store;
 static struct strbuf answer;
+static int64_t max_mb;
 
 static void shell(const char *command)
 {
@@ -93,6 +94,7 @@ static struct store *new_store(const char *folder, const char *final_statuses)
 {
     static const struct field_list no_fields;
     struct store *s = store_new(&(struct store_options){.folder = folder,
+                                                        .max_mb = max_mb,
                                                         .sources = &journal,
                                                         .source_count = 1,
                                                         .final_statuses = final_statuses,
@@ -130,6 +132,7 @@ static int tear_down_all(void **state)
 static int set_up(void **state)
 {
     (void)state;
+    max_mb = 0;
     shell("rm -rf j cache && cp -r days j");
     store = new_store("cache", "");
     return 0;
@@ -620,6 +623,29 @@ TEST(without_room_for_any_store_it_says_so_and_tries_again_later)
     assert_false(take(store)->inbox.is_complete);
     fake_clock_advance(&time_of_test, MINUTES(5));
     expect_orders(3 * ORDERS);
+}
+
+static bool is_outgrown_at_first_look(int64_t limit_mb)
+{
+    max_mb = limit_mb;
+    restart();
+    store_update(store, 0);
+    return store_status(store)->completeness.is_outgrown;
+}
+
+TEST(the_next_monitor_knows_at_once_that_the_store_has_outgrown_its_limit)
+{
+    for (int day = 3; day < 12; day++)
+        write_day(journal, day);
+    assert_false(is_outgrown_at_first_look(1));
+    update(store);
+    assert_true(store_status(store)->completeness.lacks_store);
+    assert_true(is_outgrown_at_first_look(1));
+    assert_false(is_outgrown_at_first_look(50));
+    shell("rm j/tracker.events.* && cp days/tracker.events j");
+    assert_true(is_outgrown_at_first_look(1));
+    update(store);
+    assert_false(is_outgrown_at_first_look(1));
 }
 
 TEST(two_monitors_take_turns_with_one_store)
