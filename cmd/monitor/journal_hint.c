@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "monitor/follow/tail.h"
+#include "instance/instance.h"
 
 /* The files of a trace have other names, which only its settings tell. start.sh writes these. */
 static const struct {
@@ -70,10 +71,30 @@ const char *journal_hint_pattern(const struct config *cfg, const struct options 
     return NULL;
 }
 
+/* The settings of one instance show only that one, which a person may take for all. */
+static void print_other_instances(const struct config *cfg, const struct options *o)
+{
+    struct instance named, shown;
+    LOCAL_STRBUF others = {0};
+
+    if (!isatty(STDERR_FILENO) || !cfg->named_file || o->events.count)
+        return;
+    if (!instance_of_settings(cfg->file, &named) ||
+        !instance_of_journal(o->sources[0].events, &shown))
+        return;
+    instance_add_others(&shown, &others);
+    if (others.len > 0)
+        fprintf(
+            stderr,
+            "monitor: these settings leave out other instances: %s; for all, add --events '%s'\n",
+            others.data, INSTANCE_ALL_JOURNALS);
+}
+
 void journal_hint_print(const struct config *cfg, const struct options *o)
 {
     const char *pattern = journal_hint_pattern(cfg, o);
 
+    print_other_instances(cfg, o);
     if (pattern)
         fprintf(stderr,
                 "monitor: this folder has no tracker.events; for its journals, add --events '%s'\n",

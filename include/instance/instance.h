@@ -3,6 +3,8 @@
 #include <limits.h>
 #include <stdbool.h>
 
+#include "base/strbuf.h"
+
 /* Where the Debian package keeps the files of the tracker order-tracker@NAME, its "instance". The
  * paths are those of deploy/systemd/order-tracker@.service. An instance exists once systemd has
  * made its folder, so the image, whose journal is directly in INSTANCE_FOLDERS, has none. */
@@ -32,6 +34,9 @@ bool instance_of_journal(const char *path, struct instance *out);
 
 /* Returns true if exactly one instance has a journal. */
 bool instance_find_only(struct instance *out);
+
+/* Appends the names of the other instances that have a journal, with commas. */
+void instance_add_others(const struct instance *own, struct strbuf *names);
 
 /* False after a purge, which leaves only the journal. Unreadable settings count as present. */
 bool instance_has_settings(const struct instance *i);

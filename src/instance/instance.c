@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <glob.h>
 
 #include "base/disk.h"
 #include "base/mem.h"
@@ -121,6 +122,22 @@ bool instance_of_journal(const char *path, struct instance *out)
 bool instance_find_only(struct instance *out)
 {
     return search(has_journal, NULL, out) == 1;
+}
+
+void instance_add_others(const struct instance *own, struct strbuf *names)
+{
+    glob_t folders = {0};
+
+    glob(INSTANCE_FOLDERS "/*", 0, NULL, &folders);
+    for (size_t at = 0; at < folders.gl_pathc; at++) {
+        const char *name = disk_file_name(folders.gl_pathv[at]);
+        struct instance i;
+
+        name_files(name, &i);
+        if (!has_folder(&i, own->folder) && has_journal(&i, NULL))
+            strbuf_addf(names, "%s%s", names->len > 0 ? ", " : "", name);
+    }
+    globfree(&folders);
 }
 
 /* ---- its files ---- */

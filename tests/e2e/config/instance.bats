@@ -117,6 +117,17 @@ is_sent_again() { # NAME
   wait_for grep -q '"received_total":2' reports
 }
 
+@test "on a terminal, the settings of one instance name the others" {
+  on_terminal() { typed "script -qec '$1' /dev/null"; }
+  idle_instance eu
+  [[ $(on_terminal "monitor -c $ETC/eu.yaml orders") != *'leave out'* ]]
+  idle_instance us
+  idle_instance asia
+  [[ $(on_terminal "monitor -c $ETC/eu.yaml orders") == *'leave out other instances: asia, us;'* ]]
+  [[ $(on_terminal "monitor orders") != *'leave out'* ]]
+  [[ $(typed "monitor -c $ETC/eu.yaml orders" 2>&1) != *'leave out'* ]]
+}
+
 @test "what the user names wins, and so does a journal or a config.yaml in the current folder" {
   idle_instance eu
   has_setting "KAFKA_TOPIC=mine monitor" kafka.topic mine
