@@ -6,8 +6,8 @@
 #
 #   ./stop.sh [-h|--help]
 #
-# It is safe to run stop.sh at any time, even twice. It stops only the processes in its pid files, and first checks
-# that they are still the same programs. It lists programs that belong to another user, but does not stop them.
+# It is safe to run stop.sh at any time, even twice. It finds the programs even without their pid files, and stops none
+# that you have started by hand. It lists programs that belong to another user, but does not stop them.
 #
 # Exit status: 0 everything is stopped, 1 something could not be stopped, 2 an argument is wrong.
 

@@ -6,15 +6,37 @@ is_alive() {
   grep -qsv ') [XZ] ' "/proc/$1/task/"*/stat
 }
 
-# running PIDFILE NAME FOLDER: prints the pid in the file if it is the program of that name which was started in that
-# folder, wherever this has been moved since. Returns 1 if not, and 2 if the program belongs to another user.
+# running PIDFILE NAME FOLDER: prints the pid of the program of that name which start_recorded has started in that
+# folder, wherever this has been moved since. Returns 1 if there is none, and 2 if the program belongs to another user.
 running() {
+  local status=0
+  named_by_file "$@" || status=$?
+  [ "$status" -eq 1 ] || return "$status"
+  found_by_mark "$@"
+}
+
+named_by_file() { # PIDFILE NAME FOLDER
   local pid
   [ -f "$1" ] && pid=$(head -c 20 "$1" | tr -d '\0') && [[ $pid =~ ^[1-9][0-9]*$ ]] && is_alive "$pid" &&
     [ "$(cat "/proc/$pid/comm")" = "$2" ] || return 1
-  printf '%s\n' "$pid"
-  readlink "/proc/$pid/cwd" >/dev/null || return 2
-  [ "/proc/$pid/cwd" -ef "$3" ]
+  if ! readlink "/proc/$pid/cwd" >/dev/null; then
+    echo "$pid"
+    return 2
+  fi
+  [ "/proc/$pid/cwd" -ef "$3" ] && echo "$pid"
+}
+
+# found_by_mark PIDFILE NAME FOLDER: `rm tracker.*` also removes the pid file, so each program has the file's name and
+# its own pid in its environment. A program that a user has started lacks this mark, and a child has another pid.
+found_by_mark() {
+  local pid
+  while IFS=/ read -r _ _ pid _; do
+    [ "/proc/$pid/cwd" -ef "$3" ] || continue
+    grep -qszxF "START_MARK=${1##*/}:$pid" "/proc/$pid/environ" || continue
+    echo "$pid"
+    return 0
+  done < <(grep -lsxF "$2" /proc/[0-9]*/comm)
+  return 1
 }
 
 # become_detached LOG COMMAND...: replaces this process with the command, in a session of its own, so that neither
@@ -36,6 +58,7 @@ become_detached() {
 start_recorded() {
   {
     echo "$BASHPID" >"$1" || exit 1
+    export START_MARK=${1##*/}:$BASHPID
     shift
     become_detached "$@"
   } &

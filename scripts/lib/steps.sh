@@ -114,6 +114,7 @@ start_program() {
   find_program "$program" || status=$?
   [ "$status" -ne 2 ] || die "the $program runs already, for another user" "only that user, or root, can stop it: ./stop.sh"
   if [ "$status" -eq 0 ]; then
+    grep -qsx "$pid" "$file" || echo "$pid" >"$file" # somebody has removed it
     note "$program: already running, pid $pid; for new settings ./stop.sh first"
     return 1
   fi

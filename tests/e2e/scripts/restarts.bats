@@ -161,6 +161,35 @@ load ../../support/checkout
   nothing_is_left
 }
 
+@test "without pid files, start.sh starts nothing twice, and stop.sh ends only what start.sh has started" {
+  start --kafka embedded
+  succeeded
+  cd "$checkout"
+  tracker=$(pid_of tracker)
+  rm tracker.* producer.pid .kafka/embedded/embedded.pid
+  start
+  succeeded
+  says "tracker: already running, pid $tracker"
+  says "producer: already running"
+  [ "$(pid_of tracker)" = "$tracker" ]
+
+  # It even has the mark of that tracker, as a child of its handler would.
+  START_MARK=tracker.pid:$tracker KAFKA_BROKER=127.0.0.1:$START_KAFKA_PORT KAFKA_CONSUMER_GROUP=own \
+    TRACKER_EVENTS_FILE=own.events TRACKER_LOG_FILE=own.log start_detached own.out bin/tracker --quiet
+  wait_for test -s own.log
+  rm tracker.* .kafka/embedded/embedded.pid
+  echo garbage >producer.pid
+  stop
+  succeeded
+  says "tracker (pid $tracker): stopped"
+  says_not "trace (pid"
+  stop
+  says "tracker: not running"
+  is_alive "$started_pid"
+  kill_child "$started_pid"
+  nothing_is_left
+}
+
 @test "a tracker gets the time that its tracker.drain_timeout_ms needs" {
   TRACKER_DRAIN_TIMEOUT_MS=10500 start --kafka embedded
   succeeded
