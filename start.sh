@@ -349,6 +349,7 @@ tell_how_to_refuse() {
 
 tell_how_to_watch() {
   local events files='' page=''
+  local without_metrics='select(.event != "tracker.metrics")'
   events=$(setting tracker.events_file)
   [[ ${setting_source[tracker.events_file]} != env && ${setting_source[tracker.log_file]} != env ]] ||
     printf -v files ' --events %q --log %q' "$events" "$(setting tracker.log_file)"
@@ -361,7 +362,7 @@ tell_how_to_watch() {
   echo "          ./bin/monitor$files"
   echo "          ./bin/monitor$page$files --listen 9464    # where is my order? In a browser"
   printf '          tail -f %q\n' "$events"
-  printf '          tail -f %q | jq%s\n' "$log" "$(have_command jq || echo '     # apt-get install jq')"
+  printf '          tail -f %q | jq %s%s\n' "$log" "'$without_metrics'" "$(have_command jq || echo '     # apt-get install jq')"
   [ "$rung" = given ] || [ "${address##*:}" = 9092 ] ||
     echo "  by hand export KAFKA_BROKER=$address   # it is not on the usual port"
   ! is_plain_demonstration || tell_how_to_refuse

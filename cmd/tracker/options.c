@@ -58,14 +58,15 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
         .name = "tracker",
         .summary = "Reads orders from Kafka and records what happens to each. The tracker passes "
                    "each order to your handler, retries it after a failure, and writes the outcome "
-                   "to its journal. If the settings have a section `trace`, the tracker only "
-                   "follows orders through your own services.",
-        .examples = {{"--discover >trace.yaml", "Find the topics with orders."},
-                     {"-c trace.yaml", "Follow the orders through your services."},
-                     {"--detect >>config.yaml", "Find the format of one topic."},
-                     {"--preflight", "Check the settings before a start."},
+                   "to its journal. By default it only simulates the processing, and still commits "
+                   "the offsets. If the settings have a section `trace`, the tracker only follows "
+                   "orders through your own services.",
+        .examples = {{"", "Run with config.yaml, or only simulate."},
                      {"-s processor.kind=command -s processor.command=./handler",
-                      "Pass each order to your handler."}},
+                      "Pass each order to your handler."},
+                     {"--detect >>config.yaml", "Find the format of one topic."},
+                     {"--discover >trace.yaml", "Find the topics with orders."},
+                     {"-c trace.yaml", "Follow the orders through your services."}},
         .args = args,
         .arg_count = sizeof(args) / sizeof(args[0]),
         .features = http_library_version() ? "http, avro" : NULL,

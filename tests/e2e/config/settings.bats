@@ -352,6 +352,12 @@ END
   done
 }
 
+@test "the tracker's help begins with the plain command, and says that it only simulates" {
+  run_program tracker --help
+  [[ $output == *$'Examples:\n  tracker   '* ]]
+  [[ ${output//$'\n'/ } == *'By default it only simulates'* ]]
+}
+
 @test "help fits two screens, with five examples and every option" {
   local program option
   for program in producer tracker; do # the monitor has a help for each question
