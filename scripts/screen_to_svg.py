@@ -36,10 +36,19 @@ class Cell(NamedTuple):
     look: Look
 
 
+def cube_color(number: int) -> str:
+    """The colours 16 to 231 of a terminal have six levels of red, green and blue."""
+    levels = ["00", "5f", "87", "af", "d7", "ff"]
+    return "#" + "".join(levels[(number - 16) // step % 6] for step in (36, 6, 1))
+
+
 def change(look: Look, codes: str) -> Look:
     """The look after the control sequence `ESC [ codes m`."""
-    for code in map(int, re.findall(r"\d+", codes) or ["0"]):
-        if code == 0:
+    for of_256, number in re.findall(r"(38;5;)?(\d+)", codes or "0"):
+        code = int(number)
+        if of_256:
+            look = look._replace(color=cube_color(code))
+        elif code == 0:
             look = Look()
         elif code in (1, 2, 22):
             look = look._replace(bold=code == 1 or (look.bold and code == 2), dim=code == 2 or (look.dim and code == 1))

@@ -38,30 +38,39 @@ static struct sigaction suspension; /* what curses does for Ctrl+Z */
 static volatile sig_atomic_t is_guarded; /* the terminal must be restored */
 static struct termios saved;
 
+/* The background may be dark or white. The basic yellow, green and cyan cannot be read on white, so
+ * text has these of the 256 colours, whose contrast is above 4 on both black and white. */
+#define AMBER 130
+#define GREEN 28
+#define TEAL  31
+#define OWN   (-1) /* the terminal's own colour */
+
 /* No information is in the colour alone: each state also has a word and a symbol. */
-static const struct {
-    short color; /* -1: the terminal's own */
+static const struct look {
+    short color;
+    short basic_color; /* for a terminal without the 256 colours */
+    short background;  /* with A_REVERSE, the colour of the letters */
     attr_t attributes;
 } looks[STYLE_COUNT] = {
-    [STYLE_TEXT] = {-1, A_NORMAL},
-    [STYLE_STRONG] = {-1, A_BOLD},
-    [STYLE_DIM] = {-1, A_DIM},
-    [STYLE_TITLE] = {COLOR_BLUE, A_BOLD},
-    [STYLE_HEADING] = {-1, A_DIM | A_BOLD},
-    [STYLE_OK] = {COLOR_GREEN, A_NORMAL},
-    [STYLE_WARN] = {COLOR_YELLOW, A_BOLD},
-    [STYLE_CRIT] = {COLOR_RED, A_BOLD},
-    [STYLE_ERROR] = {COLOR_RED, A_NORMAL},
-    [STYLE_UNKNOWN] = {-1, A_BOLD},
-    [STYLE_NOTE] = {COLOR_MAGENTA, A_NORMAL},
-    [STYLE_CHART] = {COLOR_CYAN, A_NORMAL},
-    [STYLE_FRAME] = {-1, A_DIM},
-    [STYLE_KEY] = {COLOR_CYAN, A_BOLD},
-    [STYLE_CHOSEN] = {-1, A_REVERSE},
-    [STYLE_BADGE] = {-1, A_REVERSE},
-    [STYLE_BADGE_OK] = {COLOR_GREEN, A_REVERSE},
-    [STYLE_BADGE_WARN] = {COLOR_YELLOW, A_REVERSE},
-    [STYLE_BADGE_CRIT] = {COLOR_RED, A_REVERSE | A_BOLD},
+    [STYLE_TEXT] = {OWN, OWN, OWN, A_NORMAL},
+    [STYLE_STRONG] = {OWN, OWN, OWN, A_BOLD},
+    [STYLE_DIM] = {OWN, OWN, OWN, A_DIM},
+    [STYLE_TITLE] = {COLOR_BLUE, COLOR_BLUE, OWN, A_BOLD},
+    [STYLE_HEADING] = {OWN, OWN, OWN, A_DIM | A_BOLD},
+    [STYLE_OK] = {GREEN, OWN, OWN, A_NORMAL},
+    [STYLE_WARN] = {AMBER, COLOR_MAGENTA, OWN, A_BOLD},
+    [STYLE_CRIT] = {COLOR_RED, COLOR_RED, OWN, A_BOLD},
+    [STYLE_ERROR] = {COLOR_RED, COLOR_RED, OWN, A_NORMAL},
+    [STYLE_UNKNOWN] = {OWN, OWN, OWN, A_BOLD},
+    [STYLE_NOTE] = {COLOR_MAGENTA, COLOR_MAGENTA, OWN, A_NORMAL},
+    [STYLE_CHART] = {TEAL, OWN, OWN, A_NORMAL},
+    [STYLE_FRAME] = {OWN, OWN, OWN, A_DIM},
+    [STYLE_KEY] = {TEAL, OWN, OWN, A_BOLD},
+    [STYLE_CHOSEN] = {OWN, OWN, OWN, A_REVERSE},
+    [STYLE_BADGE] = {OWN, OWN, OWN, A_REVERSE},
+    [STYLE_BADGE_OK] = {COLOR_GREEN, COLOR_GREEN, COLOR_BLACK, A_REVERSE},
+    [STYLE_BADGE_WARN] = {COLOR_YELLOW, COLOR_YELLOW, COLOR_BLACK, A_REVERSE},
+    [STYLE_BADGE_CRIT] = {COLOR_RED, COLOR_RED, OWN, A_REVERSE | A_BOLD},
 };
 
 static const struct {
@@ -193,6 +202,13 @@ static void forget_keypad(void)
         define_key((char[]){'\033', 'O', (char)letter, '\0'}, 0);
 }
 
+static short color_of(const struct look *look)
+{
+    if (COLORS == 256) /* with more, the number would mean red, green and blue */
+        return look->color;
+    return look->basic_color;
+}
+
 int term_open(bool color, struct err *e)
 {
     if (start_curses(e) < 0)
@@ -211,7 +227,7 @@ int term_open(bool color, struct err *e)
     if (has_color)
         use_default_colors();
     for (int i = 0; has_color && i < STYLE_COUNT; i++)
-        init_pair((short)(i + 1), looks[i].color, -1);
+        init_pair((short)(i + 1), color_of(&looks[i]), looks[i].background);
     wrap_suspension();
     send(MARK_PASTES);
     return 0;

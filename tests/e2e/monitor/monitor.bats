@@ -567,6 +567,21 @@ without_rights() {
   grep -qa 'Flow' ascii
 }
 
+@test "green, yellow and cyan, which vanish on white, are only used with black, and a warning keeps a colour" {
+  journal 100 1 >tracker.events
+  echo '{"timestamp":"'"$(date -u +%FT%T.000Z)"'","level":"WARN","message":"take care"}' >tracker.log
+  open_terminal 120 40
+  for name in xterm xterm-256color; do
+    keys "clear; TERM=$name '$monitor'; echo $name end''ed" Enter
+    wait_for screen_shows 'take care'
+    tmux -L "$terminal" capture-pane -ep >colours
+    run -1 grep -P '\x1b\[3[236]m(?!\x1b\[40m)' colours
+    grep -qP '\x1b\[(35|38;5;130)m(\x1b\[49m)?WARN' colours
+    keys q
+    wait_for screen_shows "$name ended"
+  done
+}
+
 @test "exported COLUMNS and LINES do not hold the size, unless the terminal has none" {
   journal 10 1 >tracker.events
   open_terminal 80 24

@@ -46,7 +46,7 @@ class Picture:
             self.attributes, self.color = set(), ""
         elif code in ATTRIBUTES:
             self.attributes.add(ATTRIBUTES[code])
-        elif code < 40:  # The others are backgrounds, which the monitor leaves as they are.
+        elif code < 40:  # The others are backgrounds, which only badges have.
             self.color = COLORS.get(code, "")
 
     def put(self, text: str) -> None:
