@@ -112,6 +112,7 @@ function details(report, concerns) {
 function warnings({ stale_since: staleSince, notes, contact, health, coverage }) {
   const history = coverage.level === 'reading' && notes.find((n) => n.note === 'progress');
   return [
+    notes.some((n) => n.note === 'simulated') && h('p.stale', null, 'Processing is simulated: no code of yours gets the orders.'),
     staleSince && h('p.stale', null,
       `Not up to date since ${time(staleSince)}. An order may be further along, or too new to be shown.`),
     history && h('p.stale', null, `${history.text}. Until then, the counts are partial.`),
@@ -140,9 +141,8 @@ export function showState(shop) {
   const { report } = shop;
   const concerns = steady(shop.overview.concerns.map(concernOf), report.at);
   const first = concerns.at(0);
-  const isSimulated = report.notes.some((n) => n.note === 'simulated');
   const line = first ? sentence(first, Boolean(first.isAboutOrders))
-    : [h('strong', null, 'All is well'), soft(` at ${clock(report.at)}${isSimulated ? '. Processing is simulated.' : ''}`)];
+    : [h('strong', null, 'All is well'), soft(` at ${clock(report.at)}`)];
   showBanner(first?.level ?? 'ok', line, ...warnings(report), details(report, concerns));
   return first?.what ?? 'All is well';
 }

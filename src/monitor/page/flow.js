@@ -273,18 +273,38 @@ function presentRate({ rate_10s: rate, received_60s: inMinute }) {
 }
 
 /**
+ * @param {Shop['report']} report
+ * @returns {Child[]} nothing for a trace, which sees no results
+ */
+function successRate({ trace, windows, refusals, retrying_orders: retrying }) {
+  const { received, failed } = windows['15m'];
+  if (trace || received === null || failed === null) return [];
+  if (!received) return ['No success rate: no outcome in 15 min. '];
+  const percent = Math.floor((10000 * (received - failed)) / received) / 100; // One refusal is never rounded away.
+  return ['Success rate ', h('strong', null, `${percent.toFixed(2)}\u00a0%`), ' in 15 min',
+    !refusals.is_known && ', as far as is known', retrying.orders && `, ${number(retrying.orders)} retrying`, '. '];
+}
+
+/**
+ * @param {Shop['report']} report
+ * @returns {Child[]}
+ */
+function presentLag({ trace, lag: { messages }, stale_since: isStale }) {
+  const label = trace ? 'Unread by the trace (lag): ' : 'Waiting in Kafka (lag): ';
+  if (messages === null || (isStale && !messages)) return [label, 'unknown. '];
+  return [label, isStale && 'at least ', h('strong', null, number(messages)), '. '];
+}
+
+/**
  * @param {Shop} shop
- * @returns {string} the present rate, and what the counts leave out
+ * @returns {Element} how the events flow, and what the counts leave out
  */
 function flowNote({ report }) {
-  const { orders, lag, rate_10s: rate, stale_since: isStale } = report;
-  const waiting = lag.messages ?? 0;
-  return [
-    !isStale && presentRate(report),
-    // Fewer wait for less than a second.
-    waiting > (rate ?? 0) && `${isStale ? 'At least ' : ''}${plural(waiting, 'event waits', 'events wait')} in Kafka.`,
-    orders.lacks && `This monitor lacks ${orders.lacks}.`,
-  ].filter(Boolean).join(' ');
+  return h('span', null,
+    !report.stale_since && `${presentRate(report)} `,
+    ...successRate(report),
+    ...presentLag(report),
+    report.orders.lacks && `This monitor lacks ${report.orders.lacks}.`);
 }
 
 /**
