@@ -1,7 +1,7 @@
 /* An order handler: cc -O2 -o handler examples/handler.c
  * PROCESSOR_KIND=command PROCESSOR_COMMAND=./handler
  *
- * The id is the first member of each request, so reading it needs no JSON parser. Answers are
+ * The id is the first field of each request, so reading it needs no JSON parser. Answers are
  * flushed when no further request waits, so that many of them share one write. */
 
 #define _GNU_SOURCE

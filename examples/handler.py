@@ -8,5 +8,5 @@ for line in sys.stdin:
     order = request["order"]
     answer = {"id": request["id"], "result": "ok"}
     if order is not None:  # a tombstone has only request["key"]
-        answer["receipt"] = "handled " + order["order_id"]  # your work goes before this
+        answer["receipt"] = f"handled {order.get('order_id', order.get('id'))}"  # your work goes before this
     print(json.dumps(answer), flush=True)

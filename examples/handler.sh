@@ -1,6 +1,6 @@
 #!/bin/sh
 # An order handler: PROCESSOR_KIND=command PROCESSOR_COMMAND='sh examples/handler.sh'
-# The id is the first member of each request, so reading it needs no JSON parser.
+# The id is the first field of each request, so reading it needs no JSON parser.
 while IFS= read -r request; do
   id=${request#'{"id":"'}
   id=${id%%'"'*}

@@ -4,7 +4,8 @@
     python3 examples/receiver.py FILE [PORT]
 
 The tracker may post an order again, always with the same idempotency-key. The key is stored in the transaction that does
-the work, so the database has either both or neither. If the key exists already, the answer is the stored receipt.
+the work, so the database has either both or neither. If the key exists already, the response has the stored receipt.
+An order needs a `total`, as the built-in orders and those of docs/handlers.md have.
 """
 import json
 import sqlite3
@@ -26,8 +27,8 @@ def work(order):  # your work goes here
     if order is None:  # a tombstone has only the header order-key
         return "nothing to book"
     database.execute("insert into revenue values (?, ?) on conflict do update set cents = cents + excluded.cents",
-                     (order["currency"], round(order["total"] * 100)))
-    return "booked " + order["order_id"]
+                     (order.get("currency", ""), round(order["total"] * 100)))
+    return f"booked {order.get('order_id', order.get('id'))}"
 
 
 def once(key, order):

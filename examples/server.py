@@ -3,7 +3,7 @@
 
     python3 examples/server.py [PORT]
 
-After an exception the connection closes without an answer, which the tracker counts as `retry`.
+After an exception the connection closes without a response, which the tracker counts as `retry`.
 """
 import json
 import sys
@@ -20,7 +20,7 @@ class Orders(BaseHTTPRequestHandler):
         if order is None:  # a tombstone has only the header order-key
             self.answer(200, "nothing to do")
         else:
-            self.answer(201, "handled " + order["order_id"])  # your work goes before this
+            self.answer(201, f"handled {order.get('order_id', order.get('id'))}")  # your work goes before this
 
     def answer(self, status, receipt):
         self.send_response(status)

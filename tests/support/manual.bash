@@ -2,7 +2,7 @@
 # in a copy of the checkout. Load common and checkout before it.
 #
 # A test first says what is special about some commands, and then calls `follow PAGE`, or `follow PAGE HEADING...` for
-# some sections of a long page. GLOB is matched against a whole command as the page has it. `follow` fails if a GLOB has
+# some sections of a reference. GLOB is matched against a whole command as the page has it. `follow` fails if a GLOB has
 # matched no command, so these lists cannot become outdated.
 #
 #   replaces TEXT VALUE       the reader would type something else, such as an address for HOST:PORT
@@ -64,6 +64,11 @@ blocks() {
     is_open && $1 == "```" { print "```"; is_open = 0 }
     is_open { print substr($0, column) }
     $1 == fence { is_open = 1; column = index($0, "`") }' "$2"
+}
+
+# example LANGUAGE PAGE [HEADING]: prints the first such block, which the reader saves with an editor.
+example() {
+  blocks "$1" <(part_of "${@:2}") | sed '/^```/,$d'
 }
 
 is_group() { # PID

@@ -108,6 +108,16 @@ END
   done
 }
 
+# A section may work by itself, and still fail after those above it.
+@test "each guide has a test that follows it from top to bottom" {
+  cd "$ROOT/docs"
+  guides=$(sed -n '/^## Guides/,/^## /s/^- [^(]*(\([a-z-]*\.md\)).*/\1/p' README.md)
+  [[ $guides == *handlers.md* ]]
+  for page in $guides; do
+    [ -z "$(blocks sh "$page")" ] || grep -q "follow docs/$page\$" "$BATS_TEST_DIRNAME"/*.bats || fail "$page"
+  done
+}
+
 @test "the programs accept each example of a settings file" {
   local page line count=0
   cd "$BATS_TEST_TMPDIR"

@@ -28,43 +28,36 @@ send() { # TOPIC [OPTION]... [FILE]...: each file, or each line of standard inpu
 
 # ---- docs/trace.md
 
-# The shop's Kafka serves as the reader's own. Discovery reads all topics, so the shared Kafka would not do.
+# The example shop plays the reader's services. Discovery reads all topics, so the shared Kafka would not do.
 start_own_kafka() {
-  mv .kafka/local "$OWN_KAFKA"
   KAFKA_DIR=$OWN_KAFKA run_kafka 0
+  address=$(scripts/local_kafka.sh address "$OWN_KAFKA")
+  start_in_background "$BATS_TEST_TMPDIR/shop.out" examples/shop/shop.py "$address"
+  wait_for grep -q 'the shop is open' "$BATS_TEST_TMPDIR/shop.out"
+  kill -TERM "$started_pid"
+  wait "$started_pid"
 }
 
 shop_has_left_nothing() {
   nothing_is_left
-  [ ! -e trace.yaml ] && [ ! -e trace.events ] && [ ! -e tracker.events ] && [ ! -s .kafka/arguments ]
+  sha256sum --check own-trace.sums
+  [ ! -e tracker.events ] && [ ! -s .kafka/arguments ]
 }
 
 has_caught_up() { # start.sh waits only 15 s for that
   grep -q '"caught_up":true' "$1"
 }
 
-@test "trace.md: the example shop, and then a Kafka of one's own" {
+@test "trace.md" {
   cd "$checkout"
-  replaces 9464 "$(random_free_port)"
-  prints './start.sh --shop' '4 topics with orders, 3 services, 1 retry topic, 1 dead letter topic'
-  prints './start.sh --shop' '[0-9]{4} +done +H-2000'
-  before '* order 1007' 'wait_for has_caught_up shop.log'
-  prints '* order 1007' 'shipping.*has no postcode.*created +shop.orders/0 @[0-9]{4} .*refused.*shop.payments-dlq/0 @0'
-  endless '* --listen *'
-  follow docs/trace.md 'Five minutes with the example shop'
-  shop_has_left_nothing
   start_own_kafka
-  address=$(scripts/local_kafka.sh address "$OWN_KAFKA")
-
   replaces ORDER_ID 1007
-  replaces HOST:PORT "$address"
   not_run 'kafka-acls *' "Kafka's tools are not installed; security.bats grants exactly these permissions"
   prints '* --discover *' '4 topics with orders, 3 services.*orders +ending'
   prints '* --preflight' 'ok +topic shop.orders: can be read.*ok +groups: '
   prints '* order ORDER_ID' 'shipping.*has no postcode'
   prints '* services' 'members +waiting +orders +longest +retrying +refused.*mail.*payment.*shipping.*has no postcode'
   prints '* --by-cause' 'open at shipping: .*has no postcode'
-  follow docs/trace.md 'Trace your own orders' 'Ask the trace'
 
   replaces 7302 '$(./bin/monitor -c trace.yaml --routes | awk "/ done /{ print \$3; exit }")'
   replaces ORDER_TOPIC shop.payments
@@ -74,7 +67,16 @@ has_caught_up() { # start.sh waits only 15 s for that
   before '*/tracker -c trace.yaml' 'grep -A 1 "The search began here" trace.yaml | grep -q "^    shop.payments:"'
   endless '*/tracker -c trace.yaml'
   prints '*/tracker -c trace.yaml' 'caught up'
-  follow docs/trace.md 'Check how orders end' 'Correct the settings' 'Run a trace permanently'
+
+  before './start.sh --shop' 'sha256sum trace.yaml trace.events >own-trace.sums'
+  replaces '--listen 9464' "--listen $(random_free_port)"
+  prints './start.sh --shop' '4 topics with orders, 3 services, 1 retry topic, 1 dead letter topic'
+  prints './start.sh --shop' '[0-9]{4} +done +H-2000'
+  before '* order 1007' 'wait_for has_caught_up shop.log'
+  prints '* order 1007' 'shipping.*has no postcode.*created +shop.orders/0 @[0-9]{4} .*refused.*shop.payments-dlq/0 @0'
+  endless '* --listen *'
+  follow docs/trace.md
+  shop_has_left_nothing
 
   # The row "in a checkout" of the last table.
   mv trace.yaml trace.events* "$(mktemp -d -p .)"
@@ -91,23 +93,9 @@ has_caught_up() { # start.sh waits only 15 s for that
 
 # shop_events: ten orders like the guide's first example. Four of them are paid, too.
 shop_events() {
-  blocks json "$ROOT/docs/orders.md" | sed '/^```/,$d' | jq -c '
+  example json docs/orders.md | jq -c '
     range(10) as $n | .payload.orderId = "A-\(1001 + $n)" | .payload.userId = "u\(7 + $n)" |
     (.timestamp = (now - 60 | todate)), (select($n < 4) | .eventType = "order.paid" | .timestamp = (now | todate))'
-}
-
-@test "orders.md: from a topic with JSON to the table of its orders" {
-  cd "$checkout"
-  shop_events | send guide-json
-  replaces HOST:PORT "$BROKER"
-  replaces shop-orders guide-json
-  replaces order-tracker-trial guide-json-trial
-  prints '* --preflight' '14 of the newest 14 records fit'
-  before '* orders' 'wait_for has_lines tracker.events 14'
-  prints '* orders' 'created +6 .*paid +4 '
-  prints '* --input *' 'sent 2, acknowledged 2, failed 0'
-  follow docs/orders.md 'Connect a JSON topic' 'Send orders from a file'
-  diff <(blocks yaml "$ROOT/docs/orders.md" | sed '/^```/,$d; s/ *#.*//') <(sed '/^order:/,$!d; /^ *#/d; s/ *#.*//' config.yaml | head -n 8)
 }
 
 # A registry that only has to answer for schemas by their ids can be a folder.
@@ -133,14 +121,27 @@ has_settings_for() { # FORMAT
     bin/tracker --preflight | grep '1 of the newest 1 records fit'
 }
 
-@test "orders.md: each way to a schema gives settings that fit" {
+@test "orders.md" {
   cd "$checkout"
+  shop_events | send guide-json
+  replaces HOST:PORT "$BROKER"
+  replaces shop-orders guide-json
+  replaces order-tracker-trial guide-json-trial
+  prints '* --preflight' '14 of the newest 14 records fit'
+  before '* orders' 'wait_for has_lines tracker.events 14'
+  prints '* orders' 'created +6 .*paid +4 '
+
+  # Each way to a schema replaces step 2, so it begins with step 1 again.
   echo 'syntax = "proto3"; package shop; message Order { string order_id = 1; string status = 2; }' >orders.proto
   start_registry
   order='\n\x06A-1001\x12\x04paid'
   replaces REGISTRY_URL "$registry_url"
-  before '*format=avro*' "begin_with guide-avro '\0\0\0\0\x01\x0cA-1001\x08paid'"
+  before '*format=avro*' "mv config.yaml json.yaml; begin_with guide-avro '\0\0\0\0\x01\x0cA-1001\x08paid'"
   before 'protoc *' "has_settings_for avro; begin_with guide-descriptor '$order'"
-  follow docs/orders.md 'Avro and Protobuf'
-  has_settings_for protobuf
+
+  before 'cat >orders.jsonl*' 'has_settings_for protobuf; mv json.yaml config.yaml'
+  prints '* --input *' 'sent 2, acknowledged 2, failed 0'
+  follow docs/orders.md
+  bin/tracker --preflight | grep '16 of the newest 16 records fit'
+  diff <(blocks yaml "$ROOT/docs/orders.md" | sed '/^```/,$d; s/ *#.*//') <(sed '/^order:/,$!d; /^ *#/d; s/ *#.*//' config.yaml | head -n 8)
 }

@@ -22,32 +22,27 @@ setup() {
 import time, shop
 journal = shop.Journal()
 journal.ends["shop"] = len(open("tracker.events").readlines())
-order = {"id": "SO-1", "customer": "C-1", "email": "one@shop.example", "total": 5, "currency": "EUR"}
+order = {"id": "SO-13297", "customer": "C-1", "email": "one@shop.example", "total": 5, "currency": "EUR"}
 journal.event(time.time() - 5 * shop.HOUR, order | {"status": "paid"})
 journal.event(time.time(), order | {"status": "packed"}, "address has no postcode")
 END
   port=$(random_free_port)
 }
 
-@test "monitor.md: questions about orders" {
-  replaces SO-13297 SO-1
-  prints '*order SO-13297' '^order SO-1 .* paid since .* packed .* refused .*address has no postcode'
+@test "monitor.md" {
+  local chat
+  prints '*order SO-13297' '^order SO-13297 .* paid since .* packed .* refused .*address has no postcode'
   prints '*orders' '^status +open +value +usual wait +oldest +overdue'
-  export ORDER_OVERDUE_AFTER='paid 4h'
-  prints './bin/monitor overdue' 'SO-1  paid  since .*, limit 4 h 0 min\) .*refused'
-  prints '*--note ?asked*' '^order SO-1 has your note'
-  prints '*--close*' '^order SO-1 closed, 1 refusal dismissed'
-  follow docs/monitor.md 'Find one order' 'Count the orders in each status' 'Find out why an order is stuck'
+  before './bin/monitor overdue' "example yaml docs/monitor.md 'Find out why an order is stuck' >config.yaml"
+  prints './bin/monitor overdue' 'SO-13297  paid  since .*, limit 4 h 0 min\) .*refused'
+  prints '*--note ?asked*' '^order SO-13297 has your note'
+  prints '*--close*' '^order SO-13297 closed, 1 refusal dismissed'
 
   prints '*FROM refusals*' 'day +cause +refusals.*address has no postcode +[1-9]'
   prints '*WHERE is_overdue*' 'customer +total +currency.*C-[0-9]+ +[0-9.]+ +EUR'
   prints '*--csv*' 'hour.?,.?events.*:00.?,[1-9]'
   prints './bin/monitor incidents' 'A silence cannot be seen yet'
-  follow docs/monitor.md 'Notice when the shop stops selling' 'Ask your own questions'
-}
 
-@test "monitor.md: the screen, the page and the alarms" {
-  local chat
   chat=$(random_free_port)
   start_in_background chat.out python3 "$ROOT/tests/support/chat_server.py" "$chat"
   wait_for connects "127.0.0.1:$chat"
@@ -61,8 +56,8 @@ END
   prints '*--test-message*' 'The chat answers 200'
   prints '*page_url*' 'serving'
   exits './bin/monitor --check' 1
-  prints './bin/monitor --check' '^WARN dlq .* See docs/alarms.md#dlq \| rate='
-  follow docs/monitor.md 'The screen' 'The page' 'Check from a script' 'Notifications'
+  prints './bin/monitor --check' '^WARN .* See docs/alarms.md#[a-z]+ \| rate='
+  follow docs/monitor.md
 }
 
 @test "alarms.md: the script for cron" {

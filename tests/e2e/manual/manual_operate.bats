@@ -11,7 +11,6 @@ load ../../support/kafka
 load ../../support/flow
 load ../../support/checkout
 load ../../support/manual
-load ../../support/deferring
 
 setup_file() {
   use_kafka
@@ -93,16 +92,6 @@ use_whole_checkout() {
   grep -q ^order_tracker_records_total "$BATS_TEST_TMPDIR/orders.prom"
 }
 
-@test "consumer.md: a new group starts at the latest offset, and a restart skips nothing" {
-  make_topics 1
-  produce -n 5
-  replaces ./bin/tracker './bin/tracker --drain'
-  follow docs/consumer.md 'Start at the latest offset'
-  produce -n 2
-  drain -X auto.offset.reset=latest
-  [ "$(jq 'select(.outcome) | .kafka_offset' "$journal" | xargs)" = '5 6' ]
-}
-
 # Kafka's own tool. The jars of the local Kafka lack it, so Maven fetches that of the same version.
 kafka-consumer-groups() {
   local jars
@@ -112,19 +101,31 @@ kafka-consumer-groups() {
   java "${LIGHT_JAVA[@]}" -cp "$jars/*:tools/*" org.apache.kafka.tools.consumer.group.ConsumerGroupCommand "$@"
 }
 
-@test "consumer.md: the orders from a given time on come again, with the same ids" {
-  local from_ms
-  export PROCESSOR_KIND=command PROCESSOR_COMMAND='tee -a requests | jq --unbuffered -c "{id, result: \"ok\"}"'
-  make_topics 1
+# process_more: the offsets 5 to 9 arrive while the tracker is stopped.
+process_more() {
   produce -n 3
   produce -n 2
-  drain
-  from_ms=$(jq 'select(.kafka_offset == 3) | .kafka_timestamp_ms' "$journal")
-  replaces 2026-12-26T14:00:00.000 "$(date -u -d "@${from_ms%???}.${from_ms: -3}" +%FT%T.%3N)"
+  drain -X auto.offset.reset=latest
+  [ "$(jq 'select(.outcome) | .kafka_offset' "$journal" | xargs)" = '5 6 7 8 9' ]
+}
+
+time_of() { # OFFSET
+  local ms
+  ms=$(jq "select(.kafka_offset == $1) | .kafka_timestamp_ms" "$journal")
+  date -u -d "@${ms%???}.${ms: -3}" +%FT%T.%3N
+}
+
+@test "consumer.md: a new group skips only the old orders, and a replay has the same ids" {
+  export PROCESSOR_KIND=command PROCESSOR_COMMAND='tee -a requests | jq --unbuffered -c "{id, result: \"ok\"}"'
+  make_topics 1
+  produce -n 5
+  replaces './bin/tracker -X' './bin/tracker --drain -X'
+  before 'kafka-consumer-groups *' process_more
+  replaces 2026-12-26T14:00:00.000 '$(time_of 8)'
   replaces HOST:PORT "$KAFKA_BROKER"
   replaces 'order-tracker-group --topic orders' "$KAFKA_CONSUMER_GROUP --topic $KAFKA_TOPIC"
-  follow docs/consumer.md 'Process orders again from a given time'
-  [ "$(jq 'select(.outcome and .replay) | .kafka_offset' "$journal" | xargs)" = '3 4' ]
+  follow docs/consumer.md
+  [ "$(jq 'select(.outcome and .replay) | .kafka_offset' "$journal" | xargs)" = '8 9' ]
   [ "$(jq .id requests | sort | uniq -d | wc -l)" -eq 2 ]
 }
 
@@ -246,34 +247,6 @@ END
   prints '*--preflight' 'ok +Kafka'
   prints 'jq *' 'processor.unavailable.command ended with exit status 127'
   follow docs/alarms.md 'Troubleshooting'
-}
-
-@test "dead-letters.md: dropped orders come again from the journal, in their order" {
-  make_topics 1
-  produce -n 3
-  drain -s dlq.enabled=false -s simulate.permanent_rate=1
-  follow docs/dead-letters.md 'When the dead letter is gone'
-  kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -f '%k\n' >keys
-  diff <(head -n 3 keys) <(tail -n +4 keys)
-}
-
-has_failing() { # COUNT
-  [ "$(jq -r 'select(.cause == "deferred" and .error) | .order_id' "$journal" | sort -u | wc -l)" -eq "$1" ]
-}
-
-@test "dead-letters.md: acting on a running tracker" {
-  begin_deferring
-  answer 0 500 1 500 2 500
-  send SO-30{1,2,3}:paid SO-301:cancelled
-  start_tracker
-  wait_for has_deferred SO-30{1,2,3}:paid SO-301:cancelled
-  wait_for has_failing 3
-  prints '* --order SO-301 *' '^1 event given up.*next for the handler: cancelled of order SO-301'
-  prints '* --order SO-302 *' 'order SO-302: 1 event given up'
-  prints '* --retry-now' '1 event failed again'
-  prints '* --pause *' 'the tracker is paused until'
-  prints '* --resume' 'no longer paused'
-  follow docs/dead-letters.md 'Act on a running tracker'
 }
 
 # is_quoted: the tracker exits with a message of which alarms.md quotes a part.

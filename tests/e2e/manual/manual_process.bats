@@ -32,39 +32,32 @@ drain() {
   timeout "$WAIT_SECONDS" ./bin/tracker -q --drain "$@"
 }
 
-@test "handlers.md: the idempotent handler books a repeated order once" {
-  blocks python "$ROOT/docs/handlers.md" | grep -v '^```' >booking.py
+@test "handlers.md: the idempotent handler stores a repeated order once" {
+  example python docs/handlers.md >booking.py
   printf '{"id":"%s","order":{"total":5}}\n' a b a | python3 booking.py >answers
   [ "$(grep -c '"ok"' answers)" -eq 3 ]
-  [ "$(python3 -c 'import sqlite3; print(*sqlite3.connect("shop.db").execute("select sum(total) from bookings"))')" = '(10.0,)' ]
+  [ "$(python3 -c 'import sqlite3; print(*sqlite3.connect("tutorial.db").execute("select sum(total) from sales"))')" = '(10.0,)' ]
 }
 
 @test "handlers.md: the idempotent handler survives an order that fails, and exits when its database fails" {
-  blocks python "$ROOT/docs/handlers.md" | grep -v '^```' >booking.py
+  example python docs/handlers.md >booking.py
   printf '{"id":"a","order":%s}\n' '{}' '{"total":5}' | python3 booking.py >answers
   [ "$(jq -r .result answers | paste -s -d ' ')" = 'retry ok' ]
   # SQLite has no connection to lose, but raises the same exception for a missing table.
-  python3 -c 'import sqlite3; sqlite3.connect("shop.db").execute("create trigger t after insert on done begin delete from gone; end")'
+  python3 -c 'import sqlite3; sqlite3.connect("tutorial.db").execute("create trigger t after insert on handled begin delete from gone; end")'
   run -1 python3 booking.py <<<'{"id":"b","order":{"total":5}}'
   [[ $output == 'database error: '* ]]
 }
 
-@test "the recipe for trying a handler gives each event of an order an id of its own" {
-  echo 'import sys; open("requests", "w").write(sys.stdin.read())' >handler.py
-  jq -nc 'range(3) | {kafka_topic: "t", kafka_partition: 0, kafka_offset: ., outcome: "processed", order_id: "A", order_full: {}}' >tracker.events
-  follow docs/handlers.md 'Try a new handler on old orders'
-  [ "$(jq -r .id requests | sort -u | wc -l)" -eq 3 ]
-}
-
-@test "handlers.md: the example endpoint gets orders with the settings of the guide" {
+@test "handlers.md: the other examples take the orders of the guide, too" {
+  order=$(grep -m 1 '^{"id"' "$ROOT/docs/handlers.md")
+  for handler in 'python3 examples/handler.py' 'jq -c -f examples/handler.jq'; do
+    $handler <<<"{\"id\":\"a\",\"order\":$order}" | jq -e '.result == "ok" and .receipt == "handled 1001"' | grep true
+  done
   port=$(random_free_port)
-  blocks yaml <(part_of docs/handlers.md 'Use an HTTP endpoint') | sed "/^\`/d; s/8080/$port/" >config.yaml
-  replaces 8080 "$port"
-  replaces python3 'start_in_background receiver.out python3'
-  follow docs/handlers.md 'Use an HTTP endpoint'
-  ./bin/producer -q --count 3 --interval-ms 0
-  drain
-  [ "$(grep -c '"receipt":"booked ' tracker.events)" -eq 3 ]
+  start_in_background server.out python3 examples/server.py "$port"
+  wait_for connects "127.0.0.1:$port"
+  curl -si -d "$order" "http://127.0.0.1:$port/orders" | grep 'handled 1001'
 }
 
 @test "existing-api.md: each recipe stores its order in a real API" {
@@ -93,6 +86,7 @@ refuse_orders() {
   cat >handler.jq <<'END'
 {id} + (.order |
   if .status != "paid" then {result: "ok"}
+  elif .provider == "Sunpay" then {result: "retry", error: "Sunpay does not answer"}
   elif .postcode == null then {result: "reject", error: "address of \(.id) has no postcode"}
   elif .product == env.UNKNOWN then {result: "reject", error: "unknown product \(.product)"}
   else {result: "ok"} end)
@@ -100,6 +94,7 @@ END
   cat >config.yaml <<'END'
 order: {format: json, id_path: id, status_path: status, total_path: total, currency_path: currency}
 processor: {kind: command, command: jq --unbuffered -c -f handler.jq}
+retry: {keep_trying: 6h}
 END
   ./bin/producer --init -q
   {
@@ -146,27 +141,63 @@ END
   drain -c trace.yaml
 }
 
+send_events() { # JQ_FILTER
+  jq -nc "{total: 80, currency: \"EUR\", status: \"paid\"} + ($1)" | ./bin/producer -q --input - --interval-ms 0
+}
+
+monitor_says() { # TEXT ARGUMENT...
+  [[ $(./bin/monitor "${@:2}") == *"$1"* ]]
+}
+
+# fail_at_sunpay: the tracker keeps running from here on.
+fail_at_sunpay() {
+  send_events '{id: "SO-30\(1, 2, 3)", provider: "Sunpay"}, {id: "SO-301", status: "cancelled"}'
+  start_in_background tracker.out ./bin/tracker -q
+  tracker=$started_pid
+  wait_for monitor_says '3 events are failing' --retrying
+}
+
+# drop_orders: three orders get no dead letter.
+drop_orders() {
+  kill -TERM "$tracker"
+  wait "$tracker"
+  send_events '{id: "SO-40\(1, 2, 3)"}'
+  start_in_background tracker.out ./bin/tracker -q -s dlq.enabled=false
+  wait_for grep -q 'SO-403 has no postcode' tracker.events
+  kill -TERM "$started_pid"
+  wait "$started_pid"
+}
+
 @test "dead-letters.md" {
   refuse_orders
   prints './bin/monitor refused --by-cause' "^8 open at [^ ]*: unknown product LAMP-9
 .*send again  \./bin/producer --redrive --(exact-)?cause 'unknown product (#|LAMP-9)' --skip-outdated --with-earlier --ask
  *outdated    1, which this command leaves out; without --skip-outdated, it sends that one too
  *dismiss     \./bin/monitor --dismiss .*17 open at .*28 refusals are open, with 3 causes"
+  before '* --retrying *' fail_at_sunpay
+  prints '* --retrying *' 'SO-301 .*Sunpay does not answer'
   prints '* --skip-outdated --with-earlier --dry-run' '7 records of 7 orders \(360.50 EUR\).*SO-208  paid.*7 would be sent'
   prints '* --skip-outdated --with-earlier --ask --note *' 'sent 7, acknowledged 7'
-  before '* refused --cause *' drain
+  before '* refused --cause *' "wait_for monitor_says '7 of them processed' refused"
   prints '* refused --cause *' '8 orders refused, 7 of them processed in the end'
   prints '* order SO-201' 'sent again.*added the lamp'
   export EDITOR="sed -i 's/}/,\"postcode\":\"10115\"}/'"
   prints "* --cause 'order.id_path' *" '3 refusals dismissed, 18 open'
+
+  prints '* --order SO-301 *' '^1 event given up.*next for the handler: cancelled of order SO-301'
+  prints '* --order SO-302 *' 'order SO-302: 1 event given up'
+  prints '* --retry-now' '1 event failed again'
+  prints '* --pause *' 'the tracker is paused until'
+  prints '* --resume' 'no longer paused'
 
   replaces '--service shipping' "--service $KAFKA_TOPIC-shop-shipping"
   replaces shipping-retry "$KAFKA_TOPIC-shop-retry"
   before "* 'no postcode' --dry-run" trace_a_service
   prints "* 'no postcode' --dry-run" 'would also get records .*billing.*1 would be sent'
   prints '* --to *' 'sent 1, acknowledged 1'
-  follow docs/dead-letters.md 'The inbox' 'Send orders again' 'Dismiss a refusal' 'Correct an order and send it' 'Dead letters of your services'
+  before '* --from-journal * --dry-run' drop_orders
+  follow docs/dead-letters.md
 
-  drain
   ./bin/monitor --refused | grep '^SO-101 .* processed in the end'
+  [ "$(kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -f '%k\n' | grep SO-4 | xargs)" = "$(echo SO-40{1,2,3,1,2,3})" ]
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The commands of README.md and of the first half of handlers.md. manual.bats checks that README.fr.md has the same ones.
+# The commands of README.md and of handlers.md. manual.bats checks that README.fr.md has the same ones.
 
 # shellcheck disable=SC2154,SC2016 # set by the helpers; code for later
 
@@ -46,12 +46,20 @@ has_status() { # STATUS
   endless 'tail -f *'
   prints 'tail -f tracker.events *' '"outcome":'
   prints 'tail -f tracker.log *' '"event": '
+  says_filter() { grep -F "$(grep -o "tail -f tracker.log | jq '.*'" README.md)" "$BATS_TEST_TMPDIR"/output.*; }
+  before './stop.sh  *' says_filter
   follow README.md
   blocks python "$ROOT/README.md" | grep -v '^```' >handler.py
   [ "$(echo '{"id":"a","order":{}}' | python3 handler.py)" = '{"id": "a", "result": "ok"}' ]
 }
 
-@test "handlers.md: a handler refuses an order, gets it again, and survives a kill" {
+replace_processor() { # PORT
+  sed -i '/^processor:/,/^  command:/d' tutorial/settings.yaml
+  example yaml docs/handlers.md | sed "s/8080/$1/" >>tutorial/settings.yaml
+}
+
+@test "handlers.md" {
+  port=$(random_free_port)
   cd "$checkout"
   export KAFKA_BROKER=$MANUAL_BROKER
   replaces ': tutorial-' ": tutorial-$$-"
@@ -64,5 +72,19 @@ has_status() { # STATUS
   before 'jq -r *' 'has_outcomes 5'
   prints 'jq -r *' $'^0\t1001\tcreated\tprocessed\n1\t1001\tpaid\tprocessed\n2\t1002\tcreated\tdead_lettered\n'
   prints 'jq -r *' $'\n3\t1002\tcreated\tprocessed\n4\t1001\tshipped\tprocessed$'
-  follow docs/handlers.md 'Write a handler' 'Connect it' 'Send orders' 'Repair a refused order' 'Kill the tracker'
+
+  before 'tail -n 1000 *' 'example python docs/handlers.md >tutorial/idempotent.py'
+  prints 'tail -n 1000 *' '^ *5 ok$'
+  has_an_id_for_each_event() {
+    python3 -c 'import sqlite3; assert len(sqlite3.connect("tutorial.db").execute("select * from sales").fetchall()) == 5'
+  }
+  before '*/receiver.py *' has_an_id_for_each_event
+
+  replaces ' 8080' " $port"
+  keeps_running '*/receiver.py *'
+  before './stop.sh && *' "replace_processor $port; wait_for connects 127.0.0.1:$port"
+  before '* order 1003' 'has_outcomes 6; grep "booked 1003" tutorial/tracker.events'
+  prints '* order 1003' 'created .*processed'
+  follow docs/handlers.md
+  [ -z "$(compgen -G 'tutorial*')" ]
 }
