@@ -28,9 +28,9 @@ static void name_other_journals(struct monitor *m)
 
     if (settings)
         ui_notice(&m->ui, INT64_MAX,
-                  "For the trace in this folder, run monitor -c %s   Esc dismisses", settings);
+                  "For the trace in this folder, run monitor -c %s   [Esc] dismisses", settings);
     else if (pattern)
-        ui_notice(&m->ui, INT64_MAX, "For the journals here, add --events '%s'   Esc dismisses",
+        ui_notice(&m->ui, INT64_MAX, "For the journals here, add --events '%s'   [Esc] dismisses",
                   pattern);
 }
 
@@ -40,9 +40,9 @@ static void name_found_settings(struct monitor *m)
     const struct found_settings *found = &m->options->found;
 
     if (found->problem.kind != ERR_NONE)
-        ui_notice(&m->ui, INT64_MAX, "Settings ignored: %s   Esc dismisses", found->problem.text);
+        ui_notice(&m->ui, INT64_MAX, "Settings ignored: %s   [Esc] dismisses", found->problem.text);
     else if (found->is_adopted && m->options->act)
-        ui_notice(&m->ui, INT64_MAX, "To send again, add -c %s   Esc dismisses", m->cfg->file);
+        ui_notice(&m->ui, INT64_MAX, "To send again, add -c %s   [Esc] dismisses", m->cfg->file);
 }
 
 /* A report would ignore a filter, and could not act. */

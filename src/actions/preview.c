@@ -192,8 +192,8 @@ static void write_outdated(const struct preview *p, const char *would_be, struct
         [PREVIEW_FOR_COMMAND] = {"--skip-outdated leaves such events out",
                                  "send them without --skip-outdated, or dismiss them with monitor "
                                  "--dismiss --order ID"},
-        [PREVIEW_FOR_SCREEN] = {"Tab leaves such events out",
-                                "press Tab to send them too, or dismiss them"},
+        [PREVIEW_FOR_SCREEN] = {"[Tab] leaves such events out",
+                                "press [Tab] to send them too, or dismiss them"},
         [PREVIEW_FOR_PAGE] = {"untick the box below to leave such events out",
                               "tick the box below to send them too, or dismiss them"},
     };

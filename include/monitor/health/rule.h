@@ -34,13 +34,13 @@ struct problem_words {
 };
 
 /* The keys of the screen that list orders: see monitor/screen/ui.c. */
-#define KEYS_OF_ONLY_CAUSE     "x, then Enter, lists them"
-#define KEYS_OF_CAUSE          "x, then Enter on a cause, lists them"
-#define KEYS_OF_LATEST_REFUSED "f lists the latest refusals"
-#define KEYS_OF_OVERDUE        "u lists them"
-#define KEYS_OF_UNCONFIRMED    "U lists them"
-#define KEYS_OF_SERVICE        "s, then Enter on the service, lists the orders"
-#define KEYS_OF_INCIDENT       "i, then Enter on the incident, lists the orders"
+#define KEYS_OF_ONLY_CAUSE     "[x], then [Enter], lists them"
+#define KEYS_OF_CAUSE          "[x], then [Enter] on a cause, lists them"
+#define KEYS_OF_LATEST_REFUSED "[f] lists the latest refusals"
+#define KEYS_OF_OVERDUE        "[u] lists them"
+#define KEYS_OF_UNCONFIRMED    "[U] lists them"
+#define KEYS_OF_SERVICE        "[s], then [Enter] on the service, lists the orders"
+#define KEYS_OF_INCIDENT       "[i], then [Enter] on the incident, lists the orders"
 
 /* How the page and the chat know a problem: see struct worded_problem. */
 struct problem_names {

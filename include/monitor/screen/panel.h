@@ -104,6 +104,10 @@ size_t panel_first_column(const char *line, size_t len);
 /* The same as panel_text for one paragraph, without an indent. */
 int panel_sentences(struct screen *s, struct rect r, enum style style, const char *text);
 
+/* A sentence has its keys in brackets, as in "[a] shows all", so that they need no colour. This
+ * gives those in a row the style of a key. panel_text and panel_sentences call it. */
+void panel_mark_keys(struct screen *s, int x, int y, int width);
+
 /* How the screen shows a level of a tracker, or of all: never by the colour alone. Who stopped a
  * tracker gets no alarm here, unlike in the reports. */
 struct panel_mark {

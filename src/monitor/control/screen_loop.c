@@ -121,7 +121,7 @@ static void notice_file(struct monitor *m, struct follow *t, int64_t until)
     bool is_truncated = r->truncations > t->truncations_noticed;
 
     if (is_truncated || r->rotations > t->rotations_noticed)
-        ui_notice(&m->ui, until, "%s %.80s %s   Esc dismisses",
+        ui_notice(&m->ui, until, "%s %.80s %s   [Esc] dismisses",
                   format_time(until - NOTICE_MS, clock_utc_offset(until)).text, r->path,
                   is_truncated ? "truncated; it is read from its start"
                                : "rotated; the old file was read to its end");
@@ -135,12 +135,12 @@ static void notice_files(struct monitor *m, struct loop *l)
     const struct holes *holes = &store_status(m->store)->holes;
 
     if (holes->texts.count > l->holes)
-        ui_notice(&m->ui, until, "monitor: %s   Esc dismisses", holes->texts.items[0]);
+        ui_notice(&m->ui, until, "monitor: %s   [Esc] dismisses", holes->texts.items[0]);
     l->holes = holes->texts.count;
     for (int i = 0; i < m->trackers.count; i++)
         notice_file(m, m->trackers.items[i], until);
     if (m->trackers.found.left_out > l->left_out)
-        ui_notice(&m->ui, until, "%d journals beyond the first %d are left out   Esc dismisses",
+        ui_notice(&m->ui, until, "%d journals beyond the first %d are left out   [Esc] dismisses",
                   m->trackers.found.left_out, JOURNALS_MAX);
     l->left_out = m->trackers.found.left_out;
 }
@@ -310,7 +310,7 @@ static bool act(struct monitor *m, struct loop *l, enum ui_action action)
         break;
     case UI_STRAY_PASTE:
         ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS,
-                  "pasted text is never taken for keys; to search for it, press / first");
+                  "pasted text is never taken for keys; to search for it, press [/] first");
         break;
     case UI_REDRAW:
         term_redraw();
@@ -341,8 +341,9 @@ static bool act(struct monitor *m, struct loop *l, enum ui_action action)
         l->has_mouse = !l->has_mouse;
         term_mouse(l->has_mouse);
         ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS,
-                  l->has_mouse ? "the mouse wheel moves the cursor; m gives it back to the terminal"
-                               : "the terminal handles the mouse again");
+                  l->has_mouse
+                      ? "the mouse wheel moves the cursor; [m] gives it back to the terminal"
+                      : "the terminal handles the mouse again");
         break;
     }
     browse_update(m, true); /* the next key may be about a row of the new list */

@@ -94,9 +94,9 @@ static void describe_order(struct dialog *d, const struct plan_preview *preview)
                     d->kind == ACTION_CLOSED ? "dismissed" : "reopened");
     strbuf_adds(&d->text, strbuf_text(&preview->text));
     if (d->has_unfinished && !d->gives_up && preview->events == 0)
-        strbuf_adds(&d->text, "Press Tab to give up any event that still waits in Kafka.\n");
+        strbuf_adds(&d->text, "Press [Tab] to give up any event that still waits in Kafka.\n");
     else if (d->has_unfinished && !d->gives_up)
-        strbuf_addf(&d->text, "Press Tab to give %s up, too.\n",
+        strbuf_addf(&d->text, "Press [Tab] to give %s up, too.\n",
                     ONE_OR_MANY(preview->events, "it", "them"));
     strbuf_adds(&d->question, dialog_title(d));
     if (d->has_unfinished && d->gives_up)

@@ -1,6 +1,7 @@
 #include "monitor/screen/panel.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 struct text_buffer panel_name(const char *name, int columns)
 {
@@ -40,6 +41,51 @@ struct rect panel_frame(struct screen *s, struct rect r, enum style frame, const
         screen_put_right(s, r.x + r.width, r.y, r.width - used, STYLE_DIM, note);
     }
     return panel_inside(s, r);
+}
+
+/* ---- keys in sentences ---- */
+
+static bool has_text(const struct cell *cells, int count, const char *text)
+{
+    for (int i = 0; text[i]; i++) {
+        if (i == count || cells[i].codes[0] != (uint32_t)text[i])
+            return false;
+    }
+    return true;
+}
+
+/* Returns the width of the key with which the cells begin, or 0. "[3]" is an index in an error. */
+static int key_width(const struct cell *cells, int count)
+{
+    static const char *const names[] = {"[Enter]",  "[Esc]", "[Tab]", "[Space]",
+                                        "[Ctrl+E]", "[/]",   "[*]"};
+
+    if (count < 3 || cells[0].codes[0] != '[')
+        return 0;
+    if (cells[1].codes[0] >= 'A' && cells[1].codes[0] <= 'z' && cells[2].codes[0] == ']')
+        return 3;
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        if (has_text(cells, count, names[i]))
+            return (int)strlen(names[i]);
+    }
+    return 0;
+}
+
+void panel_mark_keys(struct screen *s, int x, int y, int width)
+{
+    int end = MIN(x + width, s->width);
+    bool begins_word = true;
+
+    if (x < 0 || y < 0 || y >= s->height)
+        return;
+    for (; x < end; x++) {
+        struct cell *cells = screen_at(s, x, y);
+        int marked = begins_word ? key_width(cells, end - x) : 0;
+
+        for (int i = 0; i < marked; i++)
+            cells[i].style = STYLE_KEY;
+        begins_word = cells->codes[0] == ' ' || cells->codes[0] == '(';
+    }
 }
 
 /* ---- long text ---- */
@@ -100,8 +146,10 @@ static int put_line(struct screen *s, struct rect r, int row, int indent, enum s
         size_t end = end_of_row(line, len, at, room, s->ascii);
         int y = row + rows++;
 
-        if (y >= 0 && y < r.height)
+        if (y >= 0 && y < r.height) {
             screen_put_bytes(s, r.x + x, r.y + y, room, style, line + at, end - at);
+            panel_mark_keys(s, r.x + x, r.y + y, room);
+        }
         for (at = end; at < len && line[at] == ' ';)
             at++;
     } while (at < len);

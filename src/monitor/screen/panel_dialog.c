@@ -38,7 +38,7 @@ static void put_lower_rows(struct screen *s, const struct dialog *d, struct rect
         return;
     }
     put_note(s, d, r);
-    strbuf_addf(&question, "%s%s", d->question.data, d->step == DIALOG_ARMED ? " Press y." : "");
+    strbuf_addf(&question, "%s%s", d->question.data, d->step == DIALOG_ARMED ? " Press [y]." : "");
     if (d->step == DIALOG_NOTE)
         panel_sentences(s, below, STYLE_ERROR, strbuf_text(&d->error));
     else

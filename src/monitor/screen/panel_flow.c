@@ -25,7 +25,7 @@ static void add_rates(struct fields *t, const struct view *v)
     struct field *row = fields_add(t, 10, "messages");
 
     row->style = judged(v, HEALTH_PROGRESS);
-    field_add(row, "%s/s", format_rate(f->rate_10s).text);
+    field_add(row, "%s/s in 10 s", format_rate(f->rate_10s).text);
     if (isfinite(f->rate_before_silence))
         field_add(row, "%s/s before", format_rate(f->rate_before_silence).text);
     if (isfinite(f->arriving))
@@ -36,9 +36,12 @@ static void add_rates(struct fields *t, const struct view *v)
 /* Of the last minute; of the latest records if no order came in it. */
 static struct text_buffer success_rate(const struct figures *f)
 {
-    if (figures_lack_outcomes(f))
+    if (f->minute.received > 0)
+        return format_text("%s in 60 s", format_percent(f->minute.success).text);
+    if (figures_lack_outcomes(f) || f->last_count == 0)
         return format_percent(NAN);
-    return format_percent(f->minute.received > 0 ? f->minute.success : f->success_last);
+    return format_text("%s of last %s", format_percent(f->success_last).text,
+                       format_count(f->last_count).text);
 }
 
 static void add_success(struct fields *t, const struct view *v)
@@ -66,7 +69,7 @@ void panel_flow_edge(struct screen *s, const struct view *v, struct rect r)
 
     if (panel_inside(s, r).x == r.x + 1) /* it has no frame */
         return;
-    strbuf_addf(&text, " %s messages/s", format_rate(v->figures->rate_10s).text);
+    strbuf_addf(&text, " %s messages/s in 10 s", format_rate(v->figures->rate_10s).text);
     if (!v->figures->services)
         strbuf_addf(&text, ", success rate %s", success_rate(v->figures).text);
     else if (v->figures->order_summary)
@@ -138,6 +141,8 @@ static void add_latency(struct fields *t, const struct view *v)
     field_add(row, "%s", l->p50 < 0 ? "-" : format_latency(l->p50).text);
     if (l->p99 >= 0)
         field_add(row, "99 %% in %s", format_latency(l->p99).text);
+    if (l->p50 >= 0)
+        field_add(row, "last 60 s");
 }
 
 static void add_outcomes(struct field *row, const struct figures *f, const struct figure_window *w)
@@ -153,12 +158,13 @@ static void add_outcomes(struct field *row, const struct figures *f, const struc
 static void add_refused(struct fields *t, const struct view *v)
 {
     const struct figure_window *w = &v->tiles->quarter;
-    struct field *row = fields_add(t, 9, "refused (DLQ)");
+    bool are_all_in_dlq = w->failed <= 0 || w->failed == w->dlq;
+    struct field *row = fields_add(t, 9, are_all_in_dlq ? "refused (DLQ)" : "refused");
 
     row->style = w->failed > 0 ? STYLE_WARN : STYLE_TEXT;
     field_add(row, "%s in 15 min", format_count(w->failed).text);
-    if (w->failed > w->dlq)
-        field_add(row, "%s not in the DLQ", format_count(w->failed - w->dlq).text);
+    if (!are_all_in_dlq && w->dlq >= 0)
+        field_add(row, "%s dropped", format_count(w->failed - w->dlq).text);
 }
 
 /* The row stays while nothing waits, or the rows below it would jump. */
@@ -234,9 +240,10 @@ static void add_services(struct fields *t, const struct view *v)
         field_add(row, "%s behind", format_count(behind).text);
     row = fields_add(t, 7, "refused (DLQ)");
     row->style = s->refused ? STYLE_WARN : STYLE_TEXT;
-    field_add(row, "%s",
-              v->figures->health.findings[HEALTH_DLQ].is_unjudged ? "unknown"
-                                                                  : format_count(s->refused).text);
+    if (v->figures->health.findings[HEALTH_DLQ].is_unjudged)
+        field_add(row, "unknown");
+    else
+        field_add(row, "%s open", format_count(s->refused).text);
     if (s->refused_by_nobody)
         field_add(row, "%s by no known service", format_count(s->refused_by_nobody).text);
 }

@@ -91,9 +91,10 @@ static int put_refused(struct screen *s, const struct figures *f, int end)
 {
     const struct inbox *inbox = f->inbox;
     bool is_unknown = inbox->open == 0 && f->services && f->health.findings[HEALTH_DLQ].is_unjudged;
+    bool says_open = !is_unknown && s->width >= 80; /* the other counts are those of a period */
     struct text_buffer text =
-        format_text("%s%s refused", inbox->is_complete || is_unknown ? "" : ">= ",
-                    is_unknown ? "?" : format_count(inbox->open).text);
+        format_text("%s%s refused%s", inbox->is_complete || is_unknown ? "" : ">= ",
+                    is_unknown ? "?" : format_count(inbox->open).text, says_open ? " (open)" : "");
     int width = (int)strlen(text.text);
 
     if (f->state == FLOW_WAITING || inbox->is_at_watcher || width > end)

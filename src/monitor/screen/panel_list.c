@@ -34,10 +34,10 @@ static void say_hidden(const struct ui *ui, bool is_log, size_t rows, struct str
     if (ui->filter[0])
         strbuf_addf(out, " with \"%s\" among the latest %s%s", ui->filter,
                     format_count((int64_t)rows).text,
-                    ui->is_typing && !is_log ? "   Enter searches all orders" : "");
+                    ui->is_typing && !is_log ? "   [Enter] searches all orders" : "");
     else
         strbuf_addf(out, " among %s %s%s", format_count((int64_t)rows).text, name, PLURAL_S(rows));
-    strbuf_adds(out, "   Esc shows all");
+    strbuf_adds(out, "   [Esc] shows all");
 }
 
 static void say_none_open(const struct view *v, struct strbuf *out)
@@ -47,7 +47,7 @@ static void say_none_open(const struct view *v, struct strbuf *out)
     if (inbox->is_at_watcher)
         strbuf_adds(out, INBOX_IS_AT_WATCHER);
     else if (inbox->cause_count || inbox->retrying.cause_count)
-        strbuf_addf(out, "no cause with \"%s\"   Esc shows all", v->ui->filter);
+        strbuf_addf(out, "no cause with \"%s\"   [Esc] shows all", v->ui->filter);
     else if (!inbox->is_complete)
         strbuf_adds(out, "none so far; not all of the journal is counted");
     else if (!health_knows_refusals(&v->figures->health))
@@ -71,7 +71,7 @@ static void put_empty(struct screen *s, const struct view *v, struct rect r, enu
     else if (panel == PANEL_REFUSED)
         say_none_open(v, &text);
     else if (rows && v->ui->lists[panel].held && !v->ui->lists[panel].held_count)
-        strbuf_adds(&text, "frozen before anything came   Space unfreezes");
+        strbuf_adds(&text, "frozen before anything came   [Space] unfreezes");
     else if (rows)
         say_hidden(v->ui, is_log, rows, &text);
     else
@@ -173,7 +173,9 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
     if (has_filter)
         strbuf_addf(out, "/%s%s  ", ui->filter, ui->is_typing ? "_" : "");
     if (panel == PANEL_PARTITIONS)
-        strbuf_addf(out, "by %s", sorts[ui->sort]);
+        strbuf_addf(out, "last 60 s, by %s", sorts[ui->sort]);
+    else if (panel == PANEL_TRACKERS)
+        strbuf_adds(out, "events/s in 10 s");
     else if (panel == PANEL_REFUSED)
         add_inbox_note(v->figures->inbox, out);
     else if (panel == PANEL_SERVICES && v->figures->services)
@@ -190,15 +192,30 @@ static void add_note(const struct view *v, enum panel panel, struct strbuf *out)
                     position(v, panel == PANEL_LOGS).text);
 }
 
-/* Returns the key and the name of a list. Retrying orders are not in the DLQ. */
+static bool has_dropped(const struct inbox *inbox)
+{
+    for (size_t i = 0; i < inbox->cause_count; i++) {
+        const struct inbox_cause *cause = &inbox->causes[i];
+
+        for (size_t k = 0; k < cause->open; k++) {
+            if (!cause->refusals[k]->dead_letter.topic)
+                return true;
+        }
+    }
+    return false;
+}
+
+/* Returns the key and the name of a list. Retrying and dropped orders are not in the DLQ. */
 static const char *name_of(const struct view *v, int panel)
 {
     static const char *const names[] = {"e Events",   "l Log",    "x Refused (DLQ)", "p Partitions",
                                         "t Trackers", "v Orders", "s Services"};
     const struct inbox *inbox = v->figures->inbox;
 
-    if (panel != PANEL_REFUSED || !inbox || inbox->retrying.cause_count == 0)
+    if (panel != PANEL_REFUSED || !inbox)
         return names[panel];
+    if (inbox->retrying.cause_count == 0)
+        return has_dropped(inbox) ? "x Refused" : names[panel];
     return inbox->cause_count > 0 ? "x Retrying, refused" : "x Retrying";
 }
 

@@ -149,6 +149,7 @@ static int put_notice(struct screen *s, int y, int rows, const struct notice *n)
     rows = MIN(panel_sentences(s, r, has_lead ? STYLE_TEXT : n->style, n->text), rows);
     if (has_lead)
         screen_put_bytes(s, r.x, y, r.width, n->style, n->text, lead);
+    panel_mark_keys(s, r.x, y, r.width);
     return rows;
 }
 
@@ -182,8 +183,9 @@ static size_t fitting_len(struct screen *s, const char *text, size_t len, int ro
  * that would lose half of what has room. A window that has no room for the hint gets none. */
 static void cut_with_hint(struct screen *s, struct notice *n, int rows, int more)
 {
+    const char *key = s->width < 50 ? "[a] for all" : "[a] shows all";
     struct text_buffer hint =
-        more > 0 ? format_text(" … %d more: a shows all", more) : format_text(" … a shows all");
+        more > 0 ? format_text(" … %d more: %s", more, key) : format_text(" … %s", key);
     size_t len = strnlen(n->text, sizeof(n->text) - strlen(hint.text) - 1);
     size_t max = fitting_len(s, n->text, len, rows, "", hint.text);
     size_t clause = fitting_len(s, n->text, max, rows, ".;:,", hint.text);
@@ -199,9 +201,9 @@ static void cut_with_hint(struct screen *s, struct notice *n, int rows, int more
 static void shorten_alarm(struct screen *s, struct notice *n)
 {
     const char *text = n->alarm->screen_text;
-    const char *hint = n->alarm->screen_hint ? n->alarm->screen_hint : "a shows all";
+    const char *hint = n->alarm->screen_hint ? n->alarm->screen_hint : "[a] shows all";
     size_t len = strnlen(text, MIN(n->alarm->screen_facts_len, sizeof(n->text) - 100));
-    struct text_buffer first_key = format_text("%c shows more", *hint);
+    struct text_buffer first_key = format_text("%.3s shows more", hint);
     const char *last_clause = memrchr(text, ';', len); /* mostly advice, or other causes */
 
     if (rows_of(s, n->text) > ALARM_ROWS)
@@ -209,7 +211,7 @@ static void shorten_alarm(struct screen *s, struct notice *n)
     if (rows_of(s, n->text) > ALARM_ROWS && last_clause && last_clause - text >= s->width)
         snprintf(n->text, sizeof(n->text), "%.*s" CUT_MARK "; %s", (int)(last_clause - text), text,
                  hint);
-    if (hint[1] == ',') /* "x, then Enter on a cause, lists them" */
+    if (hint[3] == ',') /* "[x], then [Enter] on a cause, lists them" */
         hint = first_key.text;
     for (size_t kept = len; kept > 0 && rows_of(s, n->text) > ALARM_ROWS; kept--) {
         bool is_in_character = (text[kept] & 0xc0) == 0x80;

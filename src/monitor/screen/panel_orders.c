@@ -174,7 +174,7 @@ static void put_footer(struct screen *s, struct rect r, const struct order_summa
                        int left_out)
 {
     struct text_buffer more =
-        left_out ? format_text(" %d more: v ", left_out) : format_text("%s", "");
+        left_out ? format_text(" %d more: [v] ", left_out) : format_text("%s", "");
     int room = r.width - 6 - (int)strlen(more.text);
     int y = r.y + r.height - 1;
     LOCAL_STRBUF done = {0};
@@ -184,6 +184,7 @@ static void put_footer(struct screen *s, struct rect r, const struct order_summa
     if (done.len)
         screen_putf(s, r.x + 2, y, room + 1, STYLE_OK, " %s ", done.data);
     screen_put_right(s, r.x + r.width - 2, y, r.width - 4, STYLE_DIM, more.text);
+    panel_mark_keys(s, r.x, y, r.width);
 }
 
 static void put_life_cycle(struct screen *s, const struct view *v, struct rect r)

@@ -233,8 +233,8 @@ void panel_worklist(struct screen *s, const struct view *v, struct rect r)
     worklist_describe(w, v->figures, &remarks);
     if (worklist_count(w) == 0) {
         if (*w->filter)
-            strbuf_addf(&remarks, "no refusal with \"%s\"%s   Esc shows all", w->filter,
-                        v->ui->is_typing ? "   Enter searches all orders" : "");
+            strbuf_addf(&remarks, "no refusal with \"%s\"%s   [Esc] shows all", w->filter,
+                        v->ui->is_typing ? "   [Enter] searches all orders" : "");
         else if (remarks.len == 0)
             strbuf_addf(&remarks, "no %s is in this list now",
                         w->kind == WORKLIST_REFUSALS ? "refusal" : "order");

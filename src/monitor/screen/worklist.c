@@ -106,7 +106,7 @@ struct worklist *worklist_of_retrying(const struct retrying_cause *cause)
     strbuf_addf(&subject, "retrying: %s", retrying_title(cause));
     w = worklist_new(WORKLIST_ORDERS, subject.data, NULL);
     w->spec.retrying = arena_strdup(&w->arena, cause->cause);
-    w->hint = "Enter shows the error and the record. To act on all of them, go back first.";
+    w->hint = "[Enter] shows the error and the record. To act on them all, go back first.";
     w->sort_step = OLDEST_FIRST;
     return w;
 }
@@ -126,7 +126,7 @@ struct worklist *worklist_of_service(const struct service *service)
     strbuf_addf(&subject, "waiting for %s", service->name);
     w = worklist_new(WORKLIST_ORDERS, subject.data, &waiting);
     if (service->refused > 0)
-        w->hint = "The service has also refused records; x lists them.";
+        w->hint = "The service has also refused records; [x] lists them.";
     return w;
 }
 
@@ -503,7 +503,7 @@ void worklist_take_search(struct worklist *w, const struct search *found,
         strbuf_addc(&w->remarks, '\n');
     } else if (worklist_count(w) == 0) {
         strbuf_adds(&w->remarks, "Records match, but their order has no status: it was deleted, or "
-                                 "none could be read. Enter shows them.\n");
+                                 "none could be read. [Enter] shows them.\n");
     }
     if (found->has_more_matches)
         strbuf_adds(&w->remarks, "More orders match; type more of the name.\n");

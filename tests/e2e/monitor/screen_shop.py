@@ -110,22 +110,22 @@ class ExampleShop(unittest.TestCase):
         self.assertEqual(marked(), chosen)
 
         paste("S\ny\ny\nyes.", until=r"Note \(optional\): s\._")  # as in a terminal that does not mark a paste
-        press("C-u", "Enter", until="Press y")
+        press("C-u", "Enter", until=r"Press \[y\]")
         paste("y\ny", "-p", until=r"Note \(optional\): y y_")
-        press("C-u", "Enter", until="Press y")
+        press("C-u", "Enter", until=r"Press \[y\]")
         tmux("resize-window", "-x", "81")
         press(until="Enter Go on")
         tmux("resize-window", "-x", "80")
         press(until=r"(?m)^╰.{78}╯$")
         self.assertEqual(repeats(), [])
 
-        press("asked", "Enter", until=r"(?s)3 records of 3 orders.*Send 3 records again\? Press y")
+        press("asked", "Enter", until=r"(?s)3 records of 3 orders.*Send 3 records again\? Press \[y\]")
         order_without_postcode(507)
         press("y", until="3 sent: 3 processed")
         press(until=r"\[ \] +507 ")
         wait_for(lambda: not any(f"] {order_id} " in re.sub(" +", " ", screen()) for order_id in chosen))
 
-        press("*", "S", "Enter", until="Press y")
+        press("*", "S", "Enter", until=r"Press \[y\]")
         monitor = tmux("display-message", "-p", "#{pane_pid}").strip()
         tmux("kill-server")
         wait_for(lambda: subprocess.run(["ps", "-o", "state=", monitor], capture_output=True, check=False).stdout.strip() in b"Z")

@@ -141,7 +141,7 @@ def tour(size: str, search: str) -> list[str]:
     ]
 
 
-ARMED = "<Enter> until Press y"
+ARMED = "<Enter> until ? Press "
 
 
 def dialogs(order: str) -> list[str]:

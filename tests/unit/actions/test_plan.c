@@ -78,9 +78,9 @@ TEST(a_preview_names_the_way_that_its_reader_has_to_send_outdated_events)
     refuse(RECORD("orders", "A", "paid"));
     shop.now_ms += MINUTES(1);
     RECORD("orders", "A", "cancelled");
-    assert_has(preview_sending(true, PREVIEW_FOR_SCREEN), "press Tab to send them too");
+    assert_has(preview_sending(true, PREVIEW_FOR_SCREEN), "press [Tab] to send them too");
     assert_lacks(preview_sending(true, PREVIEW_FOR_SCREEN), "--skip-outdated");
-    assert_has(preview_sending(false, PREVIEW_FOR_SCREEN), "since; Tab leaves such events out");
+    assert_has(preview_sending(false, PREVIEW_FOR_SCREEN), "since; [Tab] leaves such events out");
     assert_has(preview_sending(true, PREVIEW_FOR_PAGE), "tick the box below to send them too");
     assert_lacks(preview_sending(false, PREVIEW_FOR_PAGE), "--skip-outdated");
     assert_has(preview_sending(false, PREVIEW_FOR_COMMAND), "since; --skip-outdated leaves");

@@ -227,7 +227,7 @@ static void word_incident(const struct figures *f, const struct incident *i, int
     incident_add_what_for_all(i, &w->what);
     if (*w->what.data >= 'a' && *w->what.data <= 'z')
         *w->what.data = (char)(*w->what.data - 'a' + 'A');
-    w->keys = incident_has_orders(i) ? KEYS_OF_INCIDENT : "i shows the incident";
+    w->keys = incident_has_orders(i) ? KEYS_OF_INCIDENT : "[i] shows the incident";
     w->screen_remedy = "";
     incident_add_usual(i, &w->cause);
     add_common(i, &w->cause);

@@ -449,7 +449,7 @@ TEST(five_orders_that_fail_for_a_minute_are_a_warning_until_the_repair)
     assert_has(finding(HEALTH_PROCESSOR)->text,
                ": no stock; the first becomes a dead letter in 5 h 59 min; monitor refused");
     assert_has(finding(HEALTH_PROCESSOR)->screen_text,
-               " min; x, then Enter on a cause, lists them");
+               " min; [x], then [Enter] on a cause, lists them");
     problems_take(&problems, &figures);
     assert_string_equal(problems_find(&problems, "processor")->list, "?orders&retrying");
     problems_release(&problems);

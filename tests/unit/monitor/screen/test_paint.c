@@ -571,10 +571,10 @@ static void has_no_command_in_details(struct stage *s, const char *name)
 
     (void)name;
     ui_press(&s->ui, s->flow, 't', 8);
-    assert_shows(s, 120, 40, "f lists the latest refusals");
+    assert_shows(s, 120, 40, "[f] lists the latest refusals");
     s->ui.lists[PANEL_TRACKERS].cursor = 0;
     describe_chosen(&(struct view){.figures = &s->figures, .ui = &s->ui}, &details);
-    assert_has(details.data, "f lists the latest refusals");
+    assert_has(details.data, "[f] lists the latest refusals");
 }
 
 TEST(the_alarms_in_the_details_of_a_tracker_name_keys_too)
@@ -624,7 +624,7 @@ static void has_the_essentials(struct stage *s, const char *name)
     assert_says(s, 80, 24, "refused (DLQ) ");
     assert_says(s, 80, 24, "0883…83");
     assert_says(s, 80, 24, "WARN broker 2 disconnected");
-    assert_says(s, 80, 24, " more: a shows all");
+    assert_says(s, 80, 24, " more: [a] shows all");
     assert_int_equal(row_with(s, 80, 24, "╭─ Orders"), 4);
     assert_int_equal(row_with(s, 200, 60, "╭─ Orders"), 4);
 }
@@ -719,9 +719,10 @@ TEST(the_first_page_of_the_help_has_every_key_and_the_everyday_ones_first)
     for (int key = '!'; key <= '~'; key++) {
         bool is_digit = key >= '1' && key <= '7';
 
-        if (has_effect(&s, key) || strchr("stG*", key)) /* these need another situation */
+        if (has_effect(&s, key) || strchr("stG", key)) /* these need another situation */
             assert_has(help.data, is_digit ? "1-7" : format_text(" %c ", key).text);
     }
+    assert_has(help.data, "[*]");
     assert_shows(&s, 60, 40, "More lists");
     stage_release(&s);
 }
@@ -746,10 +747,10 @@ TEST(an_empty_list_says_why)
     assert_shows(&s, 80, 24, "./tracker.events has no event yet");
     ui_press(&s.ui, s.flow, 'l', 8);
     ui_press(&s.ui, s.flow, 'f', 8);
-    assert_shows(&s, 80, 24, "no WARN or ERROR among 1 line   Esc shows all");
+    assert_shows(&s, 80, 24, "no WARN or ERROR among 1 line   [Esc] shows all");
     for (const char *k = "/xyz\n"; *k; k++)
         ui_press(&s.ui, s.flow, *k, 8);
-    assert_shows(&s, 80, 24, "no WARN or ERROR with \"xyz\" among the latest 1   Esc shows all");
+    assert_shows(&s, 80, 24, "no WARN or ERROR with \"xyz\" among the latest 1   [Esc] shows all");
     stage_release(&s);
 }
 
@@ -887,9 +888,73 @@ TEST(the_success_rate_is_in_every_view_even_if_nothing_has_failed)
     assert_says(&s, 80, 24, "success rate 100.00 %");
     for (const char *key = "xvi?"; *key; key++) {
         ui_press(&s.ui, s.flow, *key, 8);
-        assert_says(&s, 80, 24, "messages/s, success rate 100.00 %");
+        assert_says(&s, 80, 24, "messages/s in 10 s, success rate 100.00 % in 60 s");
     }
     stage_release(&s);
+}
+
+static void feed_outcome(struct stage *s, int offset, int seconds_ago, enum record_outcome outcome)
+{
+    struct record_line r = {.timestamp_ms = NOW - seconds_ago * INT64_C(1000),
+                            .message.topic = "orders",
+                            .message.offset = offset,
+                            .order = &(struct order_facts){.is_decoded = true},
+                            .attempts = 1,
+                            .outcome = outcome};
+
+    if (outcome != RECORD_PROCESSED) {
+        r.reason = RECORD_PROCESS;
+        r.error = "no VAT number";
+    }
+    if (outcome == RECORD_DEAD_LETTERED)
+        r.dlq_topic = "orders-dlq";
+    feed(s, &r);
+}
+
+TEST(figures_that_differ_about_a_refusal_name_their_periods)
+{
+    struct stage s;
+
+    stage_init(&s);
+    open_files(&s);
+    feed_outcome(&s, 0, 240, RECORD_DEAD_LETTERED);
+    feed_outcome(&s, 1, 5, RECORD_PROCESSED);
+    assert_says(&s, 80, 24, "1 refused (open)");
+    assert_says(&s, 80, 24, "success rate 100.00 % in 60 s");
+    assert_says(&s, 80, 24, "refused (DLQ) 1 in 15 min");
+    assert_says(&s, 120, 40, "REFUSED 60 s");
+    s.now_ms += 120000;
+    assert_says(&s, 80, 24, "success rate 50.00 % of last 2");
+    stage_release(&s);
+}
+
+TEST(a_dropped_order_is_not_counted_under_dlq)
+{
+    LOCAL_STRBUF screen = {0};
+    struct stage s;
+
+    stage_init(&s);
+    open_files(&s);
+    feed_outcome(&s, 0, 9, RECORD_DEAD_LETTERED);
+    assert_says(&s, 80, 24, "x Refused (DLQ)");
+    feed_outcome(&s, 1, 5, RECORD_DROPPED);
+    assert_says(&s, 80, 24, "refused 2 in 15 min, 1 dropped");
+    paint_text(&s, 120, 40, false, &screen);
+    assert_null(strstr(screen.data, "DLQ"));
+    stage_release(&s);
+}
+
+TEST(a_key_in_a_sentence_has_the_style_of_a_key)
+{
+    static const char text[] = "[x], then [Enter]: items[i] or [3] is [bad] [Esc";
+    static const char keys[] = "^^^       ^^^^^^^                               ";
+    struct screen screen;
+
+    screen_init(&screen, (int)strlen(text), 1, false);
+    panel_sentences(&screen, (struct rect){0, 0, screen.width, 1}, STYLE_DIM, text);
+    for (int x = 0; x < screen.width; x++)
+        assert_int_equal(screen_at(&screen, x, 0)->style, keys[x] == '^' ? STYLE_KEY : STYLE_DIM);
+    screen_release(&screen);
 }
 
 TEST(an_outage_has_its_reason_in_the_row_of_the_handler_and_no_success_rate)
@@ -924,7 +989,7 @@ TEST(the_number_of_open_refusals_is_in_every_view)
     feed_refused(&s, "orders", "SO-000777");
     for (const char *key = "ezlxa?"; *key; key++) {
         ui_press(&s.ui, s.flow, *key, 8);
-        assert_shows(&s, 80, 24, " 1 refused  [");
+        assert_shows(&s, 80, 24, " 1 refused (open)  [");
         assert_shows(&s, 40, 8, " 1 refused  [");
     }
     stage_release(&s);
@@ -967,9 +1032,9 @@ TEST(the_key_that_the_note_names_lists_the_overdue_orders_and_no_others)
     shop_take();
     s = (struct stage){.flow = shop.flow, .settings = usual_settings, .now_ms = shop.now_ms};
     ui_init(&s.ui);
-    assert_says(&s, 120, 40, "1 order is overdue: SO-0, created 25 min ago; u lists them");
+    assert_says(&s, 120, 40, "1 order is overdue: SO-0, created 25 min ago; [u] lists them");
     ui_press(&s.ui, s.flow, 'a', 8);
-    assert_says(&s, 120, 40, "overdue by an estimate; u lists them");
+    assert_says(&s, 120, 40, "overdue by an estimate; [u] lists them");
     ui_press(&s.ui, s.flow, 'u', 8);
     worklist_take(s.ui.work, store_answers(shop.stored.store));
     assert_int_equal(worklist_count(s.ui.work), 1);
@@ -994,7 +1059,7 @@ TEST(the_key_that_the_note_names_lists_the_unconfirmed_orders_and_no_others)
                      struct order_facts){.is_decoded = true, .id = i ? "B" : "A", .status = "paid"},
                  .assumed = i ? "the handler ended" : NULL,
                  .attempts = 1});
-    assert_says(&s, 120, 40, "also in the last 15 minutes; U lists them");
+    assert_says(&s, 120, 40, "also in the last 15 minutes; [U] lists them");
     ui_press(&s.ui, s.flow, 'U', 8);
     worklist_take(s.ui.work, s.flow->answers);
     assert_int_equal(worklist_count(s.ui.work), 1);
@@ -1012,7 +1077,7 @@ TEST(an_alarm_leaves_the_command_of_a_log_line_to_the_log)
              log_events[EVENT_OFFSETS_SKIPPED].message,
              "{\"partition\":0,\"from\":1,\"to\":9,\"remedy\":\"stop the group, then "
              "kafka-consumer-groups --reset-offsets\"}");
-    assert_says(&s, 200, 40, "; l shows the log, and Enter on the line its remedy");
+    assert_says(&s, 200, 40, "; [l] shows the log, and [Enter] on the line its remedy");
     assert_null(strstr(s.figures.health.findings[HEALTH_PROGRESS].screen_text, "--reset-offsets"));
     assert_non_null(strstr(s.figures.health.findings[HEALTH_PROGRESS].text, "--reset-offsets"));
     stage_release(&s);
@@ -1061,11 +1126,11 @@ TEST(an_alarm_takes_two_rows_and_says_where_the_rest_is)
              "knows who renews it, so that each of our requests is turned down at its door",
              "{}");
     assert_says(&s, 80, 24, "[X CRIT]");
-    assert_says(&s, 80, 24, "an error: the warehouse cannot be reached");
-    assert_says(&s, 80, 24, "be reached … a shows all");
+    assert_says(&s, 82, 24, "an error: the warehouse cannot be reached");
+    assert_says(&s, 82, 24, "be reached … [a] shows all");
     assert_says(&s, 200, 45, s.figures.health.findings[HEALTH_ERRORS].screen_text);
-    assert_says(&s, 50, 18, " a shows all ");
-    assert_says(&s, 50, 8, " … a shows all ");
+    assert_says(&s, 50, 18, " [a] shows all ");
+    assert_says(&s, 50, 8, " … [a] shows all ");
     ui_press(&s.ui, s.flow, 'a', 8);
     assert_says(&s, 80, 24, " door ");
     assert_says(&s, 160, 45, " docs/alarms.md#");
@@ -1079,7 +1144,7 @@ TEST(a_notice_is_never_cut_to_its_first_word)
     stage_init(&s);
     feed_traffic(&s, 0, 0);
     ui_notice(&s.ui, NOW + 30000, "us: /a/very/long/path/without/any/blank/in/it/at/all");
-    assert_shows(&s, 40, 8, "us: /a/very/long/path/ … a shows all");
+    assert_shows(&s, 40, 8, "us: /a/very/long/path/ … [a] for all");
     stage_release(&s);
 }
 
@@ -1492,11 +1557,11 @@ TEST(the_other_members_of_the_group_are_named_if_there_is_room)
     stage_init(&s);
     feed_log(s.flow, NOW, "INFO", "other members of the group have changed",
              "{\"others\":\"order-tracker on 10.0.0.5\"}");
-    paint_text(&s, 120, 40, false, &got);
+    paint_text(&s, 130, 40, false, &got);
     assert_non_null(
         strstr(got.data, "group order-tracker-group, also in it: order-tracker on 10.0.0.5 "));
     strbuf_reset(&got);
-    paint_text(&s, 80, 24, false, &got);
+    paint_text(&s, 90, 24, false, &got);
     assert_non_null(strstr(got.data, "group order-tracker-group "));
     strbuf_release(&got);
     stage_release(&s);

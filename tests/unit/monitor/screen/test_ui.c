@@ -590,7 +590,7 @@ TEST(a_search_leads_to_an_order_that_has_no_status)
 
     feed(1, 10);
     search("id-10"); /* its only record could not be read */
-    assert_non_null(strstr(strbuf_text(&ui.work->remarks), "Enter shows"));
+    assert_non_null(strstr(strbuf_text(&ui.work->remarks), "[Enter] shows"));
     assert_true(ui_chosen_order(&ui, flow, id));
     assert_string_equal(id, "id-10");
 }
