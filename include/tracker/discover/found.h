@@ -37,6 +37,8 @@ struct found_topic {
     const char *problem;      /* why it was not read, or not all of it; else NULL */
     const char *message_type; /* borrowed from the descriptor file, or NULL */
     struct sample sample;
+    size_t with_action; /* records of the first glance that our trackers have sent to each other */
+    bool is_of_actions; /* it is a tracker.actions_topic, and its sample is left empty */
 
     bool is_traced;
     enum topic_role role;

@@ -218,7 +218,7 @@ static int count_own_words(const struct discovery *d, const char *name, bool is_
  * is somebody else's, as clicks-dlq does beside clicks. */
 static bool awaits_copies(const struct discovery *d, const struct found_topic *t)
 {
-    if (t->is_traced || t->family || t->sample.count > 0 ||
+    if (t->is_traced || t->family || t->is_of_actions || t->sample.count > 0 ||
         (topic_name_hint(t->name) < TOPIC_HINT_RETRY && !is_named_for_errors(t)))
         return false;
     if (service_by_name(d, t))

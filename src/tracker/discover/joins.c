@@ -80,7 +80,7 @@ void discovery_follow_orders(struct discovery *d)
     complete(d, d->start); /* only another topic may know the ids at its other places */
     discovery_join_replies(d);
     for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++)
-        if (!t->is_traced && !t->family && discovery_may_have_copies(t))
+        if (!t->is_traced && !t->family && !t->is_of_actions && discovery_may_have_copies(t))
             suspects[count++] = t;
     /* payment-failed comes before payment-failed-dlq. */
     qsort(suspects, count, sizeof(struct found_topic *), compare_name_lengths);
@@ -116,7 +116,7 @@ void discovery_join_empty_outcomes(struct discovery *d)
     for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
         const struct found_topic *model;
 
-        if (t->is_traced || t->family || t->problem || t->sample.count > 0)
+        if (t->is_traced || t->family || t->problem || t->is_of_actions || t->sample.count > 0)
             continue;
         model = discovery_other_outcome(d, t);
         if (!model || model->request || model->message_type)

@@ -22,6 +22,8 @@
 #define SEEN_TOPICS_MAX  40
 #define SEEN_FIELDS_MAX  6
 
+#define TOPIC_OF_ACTIONS "it is the tracker.actions_topic of a group of trackers"
+
 void discovery_add_name(struct strbuf *out, const char *name)
 {
     printable_add(out, name, strlen(name), NAME_MAX_BYTES);
@@ -93,6 +95,15 @@ static void add_match(struct strbuf *out, const struct found_topic *t)
         strbuf_addf(out, " that %s has beside the order id", t->request->name);
 }
 
+static bool has_copies(const struct discovery *d, const struct found_topic *t)
+{
+    for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++)
+        for (size_t i = 0; o->is_traced && i < o->sample.origin_count; i++)
+            if (strcmp(o->sample.origins[i].topic, t->name) == 0)
+                return true;
+    return false;
+}
+
 static void add_readers(struct strbuf *out, const struct discovery *d, const struct found_topic *t)
 {
     size_t count = 0;
@@ -103,7 +114,12 @@ static void add_readers(struct strbuf *out, const struct discovery *d, const str
         strbuf_adds(out, count++ ? ", " : " Read by ");
         discovery_add_name(out, g->group->name);
     }
-    strbuf_adds(out, count ? "." : " No consumer group reads this topic.");
+    if (count > 0)
+        strbuf_addc(out, '.');
+    else if (has_copies(d, t))
+        strbuf_adds(out, " Only its failed records show a reader, which may be a share group.");
+    else
+        strbuf_adds(out, " No consumer group reads this topic.");
 }
 
 static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
@@ -327,14 +343,20 @@ static const char *round_limit(int64_t limit_ms)
     return limits[i];
 }
 
-static bool is_timed(const struct found_step *s)
+static bool is_open(const struct found_step *s)
 {
-    return s->ending == ENDING_OPEN &&
-           (wait_estimate_ms(s->waits) > 0 || wait_history_is_short(s->waits)) && *s->label;
+    return s->ending == ENDING_OPEN && s->topic->silence == SILENCE_NONE && *s->label;
+}
+
+static bool is_timed(struct wait_sample waits)
+{
+    return wait_estimate_ms(waits) > 0 || wait_history_is_short(waits);
 }
 
 static bool is_slower(const struct found_step *a, const struct found_step *b)
 {
+    if (is_timed(a->waits) != is_timed(b->waits))
+        return is_timed(a->waits);
     if (wait_history_is_short(a->waits) != wait_history_is_short(b->waits))
         return wait_history_is_short(a->waits);
     return a->wait_ms > b->wait_ms;
@@ -346,61 +368,87 @@ static bool is_slowest(const struct discovery *d, const struct found_step *s)
     const struct found_step *slowest = NULL;
 
     ARRAY_EACH (o, &d->flow.steps)
-        if (is_timed(*o) && status_is_same((*o)->label, s->label) &&
+        if (is_open(*o) && status_is_same((*o)->label, s->label) &&
             (!slowest || is_slower(*o, slowest)))
             slowest = *o;
     return slowest == s;
 }
 
-/* Appends to the limits, or to the names of what gets none. `kind` may be NULL. */
-static void add_limit(const struct found_step *s, const char *kind, struct wait_sample waits,
-                      struct strbuf *limits, struct strbuf *too_slow)
-{
-    bool is_short =
-        wait_history_is_short(waits) || WAIT_ESTIMATE_FACTOR * waits.p95_ms > LIMIT_MAX_MS;
-    struct strbuf *list = is_short ? too_slow : limits;
+/* One limit ends the monitor's estimates for all statuses. So each open status is in one of these
+ * lists: it gets a limit, or the comment says why it gets none. */
+enum proposal { PROPOSED, TOO_FEW, TOO_SLOW, NO_ROOM, PROPOSAL_COUNT };
 
-    if ((!is_short && wait_estimate_ms(waits) == 0) || list->len >= LIMITS_MAX_BYTES)
-        return;
+static enum proposal proposal_for(struct wait_sample waits, const struct strbuf *proposed)
+{
+    if (wait_history_is_short(waits) || WAIT_ESTIMATE_FACTOR * waits.p95_ms > LIMIT_MAX_MS)
+        return TOO_SLOW;
+    if (wait_estimate_ms(waits) == 0)
+        return TOO_FEW;
+    return proposed->len < LIMITS_MAX_BYTES ? PROPOSED : NO_ROOM;
+}
+
+/* `kind` may be NULL. */
+static void add_limit(const struct found_step *s, const char *kind, struct wait_sample waits,
+                      struct strbuf lists[PROPOSAL_COUNT])
+{
+    enum proposal proposal = proposal_for(waits, &lists[PROPOSED]);
+    struct strbuf *list = &lists[proposal];
+
     strbuf_addf(list, "%s%s", list->len > 0 ? ", " : "", s->label);
-    if (!is_short)
+    if (proposal == PROPOSED)
         strbuf_addf(list, " %s", round_limit(wait_estimate_ms(waits)));
     if (kind)
         strbuf_addf(list, " for %s", kind);
 }
 
-static void add_limits(struct strbuf *yaml, const struct discovery *d)
+static void list_limits(const struct discovery *d, struct strbuf lists[PROPOSAL_COUNT])
 {
-    LOCAL_STRBUF limits = {0}, too_slow = {0}, comment = {0};
-
     ARRAY_EACH (item, &d->flow.steps) {
         const struct found_step *s = *item;
 
         if (!is_slowest(d, s))
             continue;
         if (!discovery_separates_kinds(d, s)) {
-            add_limit(s, NULL, s->waits, &limits, &too_slow);
+            add_limit(s, NULL, s->waits, lists);
             continue;
         }
         ARRAY_EACH (w, &d->kind_waits)
             if (w->step == s)
-                add_limit(s, w->kind, w->sample, &limits, &too_slow);
+                add_limit(s, w->kind, w->sample, lists);
+        add_limit(s, "any other kind", (struct wait_sample){0}, lists);
     }
-    if (limits.len == 0 && too_slow.len == 0)
-        return;
-    strbuf_adds(&comment, "Overdue orders raise an alarm only if you set limits.");
-    if (too_slow.len > 0)
-        strbuf_addf(&comment,
-                    " The history is too short to propose one, or it would exceed three weeks, "
-                    "for: %s.",
-                    too_slow.data);
-    if (limits.len > 0)
-        strbuf_adds(&comment, " These leave at least three times as long as 95 of 100 orders "
-                              "needed. To use them, remove the # of the next line.");
+}
+
+static void add_limits(struct strbuf *yaml, const struct discovery *d)
+{
+    static const char *const reasons[PROPOSAL_COUNT] = {
+        [TOO_FEW] = "Too few orders have gone on to propose a limit",
+        [TOO_SLOW] = "The history is too short to propose one, or it would exceed three weeks,",
+        [NO_ROOM] = "The line below has no room",
+    };
+    struct strbuf lists[PROPOSAL_COUNT] = {0};
+
+    list_limits(d, lists);
     strbuf_addc(yaml, '\n');
-    add_comment(yaml, 0, comment.data);
-    if (limits.len > 0)
-        add_setting(yaml, 0, "# order.overdue_after", limits.data);
+    add_comment(yaml, 0,
+                "Overdue orders raise an alarm only if you set limits in order.overdue_after. The "
+                "monitor then estimates none, so an order is never overdue in a status without a "
+                "limit. A limit without a status, such as 2d, applies to all other statuses.");
+    for (int i = PROPOSED + 1; i < PROPOSAL_COUNT; i++) {
+        LOCAL_STRBUF text = {0};
+
+        if (lists[i].len > 0)
+            strbuf_addf(&text, "%s for: %s.", reasons[i], lists[i].data);
+        add_comment(yaml, 0, strbuf_text(&text));
+        strbuf_release(&lists[i]);
+    }
+    if (lists[PROPOSED].len > 0) {
+        add_comment(yaml, 0,
+                    "The following limits leave at least three times as long as 95 of 100 orders "
+                    "needed. To use them, remove the # of the next line.");
+        add_setting(yaml, 0, "# order.overdue_after", lists[PROPOSED].data);
+    }
+    strbuf_release(&lists[PROPOSED]);
 }
 
 /* ---- topics of copies ---- */
@@ -523,7 +571,9 @@ static void add_groups(struct strbuf *yaml, const struct discovery *d)
  * orders. It must not do so where the records have shown that they are no copies of orders. */
 static bool has_misleading_name(const struct discovery *d, const struct found_topic *t)
 {
-    if (t->is_traced || t->sample.count == 0 || topic_name_hint(t->name) == TOPIC_HINT_NONE)
+    bool has_records = t->sample.count > 0 || t->is_of_actions;
+
+    if (t->is_traced || !has_records || topic_name_hint(t->name) == TOPIC_HINT_NONE)
         return false;
     for (const struct found_topic *o = d->topics; o < d->topics + d->topic_count; o++)
         if (o->is_traced && o->role == TOPIC_ORDERS && topic_name_mentions(t->name, o->name))
@@ -577,7 +627,9 @@ static void add_empty_topics(struct strbuf *yaml, const struct discovery *d)
 /* Appends why a topic is left out. Returns false if there is nothing to say but "no order ids". */
 static bool add_doubt(struct strbuf *out, const struct discovery *d, const struct found_topic *t)
 {
-    if (t->problem) {
+    if (t->is_of_actions) {
+        strbuf_adds(out, TOPIC_OF_ACTIONS);
+    } else if (t->problem) {
         strbuf_adds(out, t->problem);
     } else if (t->objection) {
         strbuf_addf(out, "its records have the ids of these orders, but %s%s", t->objection,
@@ -658,10 +710,40 @@ bool discovery_has_schemas(const struct discovery *d)
     return false;
 }
 
+static bool is_consumer_group(const struct discovery *d, uint32_t code)
+{
+    for (const struct found_group *g = d->groups; g < d->groups + d->group_count; g++)
+        if (sample_code(g->group->name, strlen(g->group->name)) == code)
+            return g->group->commit_count + g->group->assigned_count > 0;
+    return false;
+}
+
+/* Counts the services that only their dead letters name, as the monitor will show them. */
+static size_t count_share_groups(const struct discovery *d)
+{
+    struct hash_table seen = {0};
+    size_t count = 0;
+
+    for (const struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
+        if (!t->is_traced || t->role != TOPIC_DEAD_LETTER || t->sample.origin_count != 1)
+            continue; /* a topic with several origins may name the readers of other topics */
+        for (size_t i = 0; i < t->sample.count; i++) {
+            uint32_t code = t->sample.records[i].group;
+
+            if (!code || hash_table_find(&seen, &code, sizeof(code)))
+                continue;
+            hash_table_get(&seen, &code, sizeof(code), 1);
+            count += !is_consumer_group(d, code);
+        }
+    }
+    hash_table_release(&seen);
+    return count;
+}
+
 void discovery_summarize(const struct discovery *d, struct strbuf *out)
 {
     size_t orders = count_role(d, TOPIC_ORDERS), retries = count_role(d, TOPIC_RETRY);
-    size_t dead = count_role(d, TOPIC_DEAD_LETTER), services = 0;
+    size_t dead = count_role(d, TOPIC_DEAD_LETTER), services = count_share_groups(d);
 
     for (size_t i = 0; i < d->group_count; i++)
         services += discovery_is_service(d, &d->groups[i]);
@@ -709,6 +791,10 @@ static void add_seen(struct strbuf *out, const struct discovery *d, const struct
     const struct sample *s = &t->sample;
 
     strbuf_addf(out, "  %s: ", t->name);
+    if (t->is_of_actions) {
+        strbuf_adds(out, TOPIC_OF_ACTIONS "\n");
+        return;
+    }
     if (t->problem || s->count == 0) {
         strbuf_addf(out, "%s\n", t->problem ? t->problem : "empty");
         return;

@@ -2,8 +2,7 @@
  * glance at its newest records. Those are cheap: Kafka answers a fetch with as much as it has from
  * the offset on, however little was wanted.
  *
- * A glance decides nothing. It only picks the topics that get a full sample, from both ends of all
- * partitions, and it picks too many rather than too few:
+ * A glance rules out only our own topic of actions. It picks the topics that get a full sample, from both ends of all partitions, and it picks too many rather than too few:
  *
  *   its names speak of orders        or its glance shows nothing
  *   it has a status                  and nothing in the cluster is called an order
@@ -17,6 +16,7 @@
 #include <sys/param.h>
 
 #include "order/detect/status_places.h"
+#include "record/actions/relay_record.h"
 #include "tracker/discover/stages.h"
 #include "tracker/trace/topic_name.h"
 
@@ -52,6 +52,38 @@ static void begin_sample(struct found_topic *t, size_t capacity)
     t->sample.is_whole = has_all_ranges && (int64_t)capacity == all;
 }
 
+/* A shop may have an event order.closed, too. But our key is TOPIC/GROUP, and names no order. */
+static bool is_action(const struct message *m)
+{
+    struct relay_record r = {0};
+    bool is_ours;
+
+    if (!m->key || !memchr(m->key, '/', m->key_len))
+        return false;
+    relay_record_read(&r, m->value, m->value_len);
+    is_ours = r.kind != RELAY_FOREIGN && r.kind != RELAY_DAMAGED;
+    if (r.kind == RELAY_ACTION && r.action.id)
+        is_ours = !memmem(m->key, m->key_len, r.action.id, strlen(r.action.id));
+    relay_record_release(&r);
+    return is_ours;
+}
+
+static void add_to_glance(void *ctx, struct found_topic *t, const struct message *m)
+{
+    t->with_action += is_action(m);
+    add_to_sample(ctx, t, m);
+}
+
+/* Actions have the ids, statuses and errors of orders, so each later stage would be misled. */
+static void leave_out_actions(struct discovery *d)
+{
+    for (struct found_topic *t = d->topics; t < d->topics + d->topic_count; t++) {
+        t->is_of_actions = t->with_action * 2 > t->sample.count;
+        if (t->is_of_actions)
+            begin_sample(t, 0);
+    }
+}
+
 static int glance(struct sampling *s, struct err *e)
 {
     struct windows w = {0};
@@ -60,7 +92,10 @@ static int glance(struct sampling *s, struct err *e)
         begin_sample(t, windows_add_fullest(&w, t, GLANCE_RECORDS));
         t->sample.is_glance = !t->sample.is_whole;
     }
-    return windows_read(&w, s->o, "a few records of each topic", add_to_sample, s, e);
+    if (windows_read(&w, s->o, "a few records of each topic", add_to_glance, s, e) < 0)
+        return -1;
+    leave_out_actions(s->d);
+    return 0;
 }
 
 /* Replaces the glance by a full sample in each topic for which `is_wanted` says so. */

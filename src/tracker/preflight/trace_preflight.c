@@ -201,8 +201,9 @@ static void check_group(struct preflight *p, const char *name)
                       "--operation Describe --group %s",
                       word.data);
     else if (answer == CLUSTER_OK && group.commit_count == 0)
-        preflight_say(p->report, PREFLIGHT_NOTE, "group.describe", what,
-                      "has no commits; it is new, has expired, or has another name");
+        preflight_say(
+            p->report, PREFLIGHT_NOTE, "group.describe", what,
+            "has no commits; it is new, has expired, has another name, or is a share group");
     else if (answer == CLUSTER_OK)
         preflight_say(p->report, PREFLIGHT_OK, "group.describe", what, "its commits can be read");
     else if (answer == CLUSTER_MISSING)

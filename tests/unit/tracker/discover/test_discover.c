@@ -684,6 +684,68 @@ TEST(a_history_that_shows_only_the_fast_parcels_gives_no_limit_for_them)
     assert_says("# order.overdue_after: created 5m\n");
 }
 
+TEST(each_open_status_without_a_limit_is_named)
+{
+    add_orders(ORDERS);
+    for (int n = 1; n <= ORDERS; n++) {
+        if (n % 50 == 0)
+            add_step("shipments", n, 30 * SECOND_MS, "REVIEWING");
+        add_step("shipments", n, 60 * SECOND_MS, n == 7 ? "PENDING" : "DELIVERED");
+    }
+    run_from(NULL);
+    assert_says("propose a limit for: pending, reviewing.\n");
+    assert_says("\n# order.overdue_after: created 5m\n");
+}
+
+TEST(a_shop_with_too_few_orders_for_any_limit_learns_of_the_setting)
+{
+    add_orders(5);
+    run_from("orders");
+    assert_says("propose a limit for: created.\n");
+    assert_null(strstr(w.yaml.data, "order.overdue_after:"));
+}
+
+/* Without `key`, the key is the order's id. */
+static void add_closings(const char *name, const char *key)
+{
+    for (int n = 1; n <= ORDERS; n++) {
+        struct message *m =
+            add(name, time_of(n) + 900,
+                "{'timestamp':'2026-01-01T00:00:00Z','event_type':'order.closed','id':'SO/%d'}", n);
+        LOCAL_STRBUF id = {0};
+
+        strbuf_addf(&id, "SO/%d", n);
+        m->key = key ? key : arena_strdup(&w.arena, id.data);
+        m->key_len = strlen(m->key);
+    }
+}
+
+TEST(our_topic_of_actions_is_left_out_whatever_its_name_is)
+{
+    for (int n = 1; n <= ORDERS; n++)
+        add("orders", time_of(n), "{'orderId':'SO/%d','status':'created','total':1.5}", n);
+    add_closings("ops", "orders/depot");
+    add_closings("orders-retry", "orders/depot");
+    add_closings("actions", NULL);
+    assert_flow("orders:/orderId actions:/id");
+    assert_says("ops: it is the tracker.actions_topic");
+    assert_says("ignore_topics:\n    - orders-retry\n");
+}
+
+TEST(a_topic_with_dead_letters_is_not_said_to_have_no_reader)
+{
+    add_orders(ORDERS);
+    for (int n = 7; n <= 8; n++) {
+        struct message *letter = add_order("orders-dlq", n, 100);
+
+        add_header(letter, "__dlq.errors.topic", "orders");
+        add_header(letter, "__dlq.errors.group", "workers");
+    }
+    assert_flow("orders:/orderId orders-dlq<orders");
+    assert_says("share group");
+    assert_says("1 service,");
+}
+
 TEST(no_limit_above_three_weeks_is_proposed)
 {
     add_orders(ORDERS);
@@ -715,6 +777,7 @@ TEST(a_field_that_separates_the_waits_is_the_kind_and_is_turned_on)
     assert_says("monitor.fields: \"Lane=lane, Country=country\"");
     assert_says("order.kind_field: Lane\n");
     assert_says("created 4h for by post, created 5m for quick");
+    assert_says("created for any other kind");
 }
 
 TEST(a_field_that_makes_little_difference_is_no_kind)
