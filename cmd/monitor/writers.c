@@ -102,6 +102,15 @@ static int check_status(const struct order_summary *orders, const char *name, st
     return err_set(e, ERR_RUNTIME, "no order has had the status %s%s", name, strbuf_text(&known));
 }
 
+/* A question that does not read the refusals lacks such a group among its services. */
+static bool is_share_group(const struct answers *a, const char *name)
+{
+    ARRAY_EACH (r, &a->services.refusers)
+        if (r->is_share_group && strcmp(r->group, name) == 0)
+            return true;
+    return false;
+}
+
 static bool is_known_service(const struct monitor *m, const char *name)
 {
     if (!*name || (m->figures.services && service_summary_find(m->figures.services, name)))
@@ -109,7 +118,7 @@ static bool is_known_service(const struct monitor *m, const char *name)
     ARRAY_EACH (r, &store_answers(m->store)->inbox.refusals)
         if ((*r)->service && strcmp((*r)->service, name) == 0)
             return true;
-    return false;
+    return is_share_group(store_answers(m->store), name);
 }
 
 static bool has_refused_status(const struct monitor *m, const char *name)
@@ -120,6 +129,17 @@ static bool has_refused_status(const struct monitor *m, const char *name)
         if (refusal_is_selected(*r, &one))
             return true;
     return false;
+}
+
+static void add_lag_doubts(const struct answers *a, const struct request *r, struct reply *out)
+{
+    ARRAY_EACH (name, &r->selection.values[SELECT_WAITS_FOR]) {
+        const struct service *v = service_summary_find(&a->services, *name);
+
+        if (v ? service_lag_doubt(v) != NULL : is_share_group(a, *name))
+            strbuf_addf(&out->remarks,
+                        "monitor: other orders may wait for %s, since its lag is unknown\n", *name);
+    }
 }
 
 /* A mistyped name must not look like good news. A status that no order has had is an error if it is
@@ -140,6 +160,7 @@ static int check_names(const struct monitor *m, const struct request *r, bool ma
             command_add_hint(&m->invocation, "monitor services lists them\n", &out->remarks);
         }
     }
+    add_lag_doubts(a, r, out);
     ARRAY_EACH (name, &r->selection.values[SELECT_STATUS]) {
         if (check_status(&a->orders, *name, &unknown) == 0 || has_refused_status(m, *name))
             continue;
@@ -370,10 +391,20 @@ int write_refusals_csv(struct monitor *m, const struct request *r, struct reply 
 
 /* ---- retrying events ---- */
 
+static bool has_only_commit(const struct deferred_events *all)
+{
+    ARRAY_EACH (d, &all->all) {
+        if ((*d)->is_traced && !(*d)->copy)
+            return true;
+    }
+    return false;
+}
+
 /* The remarks say why the list may lack what somebody looks for. */
 static int select_deferred(struct monitor *m, const struct request *r, struct deferred_events *all,
                            struct reply *out, struct err *e)
 {
+    all->with_trace = m->figures.services != NULL;
     if (store_select_deferred(m->store, &r->selection, all, e) < 0)
         return -1;
     selection_write_unmatched(&all->matches, &r->selection,
@@ -382,9 +413,10 @@ static int select_deferred(struct monitor *m, const struct request *r, struct de
         strbuf_addf(&out->remarks,
                     "monitor: %" PRId64 " retrying event%s left out: " RETRYING_WATCHED "\n",
                     all->watched, ONE_OR_MANY(all->watched, " is", "s are"));
-    if (m->figures.services)
-        strbuf_adds(&out->remarks, "monitor: a trace has no errors of retrying events; name the "
-                                   "journal of the tracker with --events\n");
+    if (has_only_commit(all))
+        strbuf_adds(&out->remarks,
+                    "monitor: a trace has no errors of the events that a tracker retries; name the "
+                    "journal of the tracker with --events\n");
     return 0;
 }
 

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "monitor/health/known_until.h"
+#include "monitor/report/deferred_list.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
 #include "monitor/report/search_report.h"
@@ -291,6 +292,20 @@ const char *shop_services(bool as_json)
 const char *shop_refusals(bool as_json)
 {
     refused_list(shop_take()->inbox, 0, utc, as_json, &shop.answer);
+    return strbuf_text(&shop.answer);
+}
+
+const char *shop_retrying(const char *cause, bool as_json)
+{
+    const struct selection selection = {.values[SELECT_CAUSE] = {&cause, cause != NULL}};
+    LOCAL_DEFERRED_EVENTS all = {.with_trace = true};
+
+    shop_take();
+    assert_int_equal(store_select_deferred(shop.stored.store, &selection, &all, NULL), 0);
+    if (as_json)
+        deferred_list_json(&all, shop.now_ms, &shop.answer);
+    else
+        deferred_list_text(&all, cause != NULL, shop.now_ms, utc, &shop.answer);
     return strbuf_text(&shop.answer);
 }
 

@@ -112,6 +112,9 @@ const char *shop_story(const char *id, bool as_json);
 const char *shop_services(bool as_json);
 const char *shop_refusals(bool as_json);
 
+/* What --retrying prints. `cause` may be NULL. */
+const char *shop_retrying(const char *cause, bool as_json);
+
 #define assert_has(text, part)   shop_assert_has(text, part, true, __LINE__)
 #define assert_lacks(text, part) shop_assert_has(text, part, false, __LINE__)
 void shop_assert_has(const char *text, const char *part, bool is_wanted, int line);

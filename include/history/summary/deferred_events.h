@@ -10,8 +10,10 @@
 
 /* The events that a tracker has deferred, and that have no outcome yet. store_select_deferred fills
  * it. --retrying, --give-up and --retry-now all take `failing`, so what is listed is what is acted
- * on. A watcher's records are left out, since it has no error and cannot act. Pure. Texts are not
- * safe to print. */
+ * on. A watcher's records are left out, since it has no error and cannot act.
+ *
+ * For --retrying, it also adds what the services of a trace retry, on which nobody can act here.
+ * Pure. Texts are not safe to print. */
 
 struct deferred_event {
     int journal;       /* with its last deferred line, for store_journal_path */
@@ -35,6 +37,9 @@ struct deferred_event {
     int64_t since_ms, until_ms, next_attempt_ms; /* see struct fact_detail */
     bool may_be_booked;
 
+    bool is_traced;   /* a service retries it, so it counts as failing even without an error */
+    const char *copy; /* the place at which it waits on a retry topic; or NULL */
+
     /* The events that only wait, and whose key has this one as its first deferred event. They may
      * be of other orders. `behind` is the next to go to the handler, and its `next` the one after
      * that. A journal does not say which events wait for another key of their partition. */
@@ -51,7 +56,7 @@ struct deferred_event {
 
 static inline bool deferred_event_fails(const struct deferred_event *d)
 {
-    return d->error != NULL;
+    return d->error != NULL || d->is_traced;
 }
 
 /* What a search for its order takes: the id, or else the place of the record. */
@@ -62,6 +67,8 @@ static inline const char *deferred_event_name(const struct deferred_event *d)
 
 /* A zeroed struct is empty. It owns all that it points to. */
 struct deferred_events {
+    bool with_trace; /* the caller sets it to get what the services of a trace retry, too */
+
     /* The selected events, the oldest first. An event that only waits has no cause, so only the
      * other filters can select it. --after and --before are about `since_ms`. */
     ARRAY(const struct deferred_event *) failing, waiting;
@@ -86,6 +93,16 @@ struct deferred_source {
 void deferred_events_add(struct deferred_events *all, const struct story *story,
                          const struct fact *f, const char *names, struct deferred_source source,
                          const struct selection *selection);
+
+/* The same for a trace. `f` is a copy on a retry topic, or a record that a commit calls deferred. */
+struct traced_retry {
+    const char *service; /* NULL: not known */
+    int64_t since_ms;
+};
+void deferred_events_add_traced(struct deferred_events *all, const struct story *story,
+                                const struct fact *f, const char *names, struct traced_retry retry,
+                                const struct selection *selection);
+
 void deferred_events_finish(struct deferred_events *all);
 
 void deferred_events_release(struct deferred_events *all);

@@ -47,13 +47,15 @@ struct service_unread {
 struct service {
     const char *name;
     struct group_facts group;
-    ARRAY(const char *) topics; /* those with orders that it reads, by name */
-    ARRAY(const char *) left;   /* those that it no longer reads, by name */
+    ARRAY(const char *) topics;   /* those with orders that it reads, by name */
+    ARRAY(const char *) left;     /* those that it no longer reads, by name */
+    ARRAY(const char *) inferred; /* those that only its dead letters show, as of a share group */
     ARRAY(struct service_partition) partitions;
     struct service_unread unread;
 
     int64_t waiting;        /* with the offsets on its internal topics, */
     int64_t waiting_orders; /* whose orders are not known */
+    bool may_owe_more; /* a partition has no commit, and records from before the trace saw it */
     int64_t retrying;
     int64_t missed;
     int64_t missed_ms; /* when the trace saw the latest of them go */
@@ -67,6 +69,8 @@ struct service {
 
     /* Set by service_summary_judge. */
     bool knows_progress; /* its commits can be read; otherwise nothing counts as waiting */
+    bool knows_lag;      /* and `waiting` is all that waits */
+    bool is_commit_late; /* a record waits longer than usual, if not long enough for an alarm */
     int64_t oldest_waiting_ms;
     const char *oldest_order; /* or NULL */
     bool commits_one_less;    /* perhaps: one record in each partition raises no alarm */
@@ -126,6 +130,9 @@ bool service_summary_knows_refusals(const struct service_summary *s);
 /* Returns the id of the order that shows best what is wrong with a service: the one that has waited
  * longest if it is stuck, else the latest that it has refused. Returns "" if there is none. */
 const char *service_example(const struct service *v);
+
+/* Returns a clause that says why more may wait for the service than is counted, or NULL. */
+const char *service_lag_doubt(const struct service *v);
 
 /* Why a record waits for a service. */
 struct service_wait {

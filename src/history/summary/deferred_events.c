@@ -39,6 +39,24 @@ static void take_error(struct deferred_event *d, const struct fact *f, struct ar
     d->cause = arena_strdup(arena, cause);
 }
 
+/* The summary and the cause are those that a dead letter with this error gets. */
+static void take_error_of_copy(struct deferred_event *d, const struct fact_detail *detail,
+                               struct arena *arena)
+{
+    char cause[CAUSE_SIZE];
+    size_t len;
+    const char *message = cause_message(detail->error, &len);
+
+    if (detail->summary)
+        cause_of_summary(cause, detail->summary);
+    else
+        cause_make(cause, detail->error_class, detail->error);
+    d->error = arena_strdup(arena, detail->error);
+    d->summary =
+        detail->summary ? arena_strdup(arena, detail->summary) : arena_strndup(arena, message, len);
+    d->cause = d->masked = arena_strdup(arena, cause);
+}
+
 /* The filters see the event as they will see its refusal, if it is given up for this error. */
 static void select_event(struct deferred_events *all, struct deferred_event *d,
                          const struct fact *f, const char *names, const struct selection *selection)
@@ -55,9 +73,9 @@ static void select_event(struct deferred_events *all, struct deferred_event *d,
                               .has_total = isfinite(d->total),
                               .is_open = true};
 
-    if (deferred_event_fails(d)) {
-        cause_make(cause, NULL, d->error);
-        cause_word(wording, NULL, d->error);
+    if (d->error) {
+        cause_make(cause, f->detail->error_class, d->error);
+        cause_word(wording, f->detail->error_class, d->error);
         view.error = d->error;
         view.cause = cause;
         view.wording = wording;
@@ -76,36 +94,60 @@ static int64_t turn_of(const struct fact *f)
                                                                            : f->offset;
 }
 
-void deferred_events_add(struct deferred_events *all, const struct story *story,
-                         const struct fact *f, const char *names, struct deferred_source source,
-                         const struct selection *selection)
+static struct deferred_event *add_event(struct deferred_events *all, const struct story *story,
+                                        const struct fact *f, const char *group)
 {
     struct arena *arena = &all->arena;
     struct deferred_event *d = arena_alloc(arena, sizeof(*d));
     char place[DISMISSAL_PLACE_SIZE];
 
     *d = (struct deferred_event){
-        .journal = source.journal,
-        .group = arena_strdup(arena, source.group),
+        .group = arena_strdup(arena, group),
         .record = {arena_strdup(arena, fact_place(f).topic), f->log->partition, f->offset},
         .place = arena_strdup(arena, record_place_text(place, fact_place(f))),
-        .record_ms = f->detail->kafka_ms,
         .id = arena_strdup(arena, story->id),
         .status = f->status ? arena_strdup(arena, f->status->name) : "",
         .customer = arena_strdup(arena, story->customer),
         .total = f->total,
         .currency = f->currency ? arena_strdup(arena, f->currency) : "",
-        .since_ms = f->detail->since_ms,
-        .until_ms = f->detail->until_ms,
-        .next_attempt_ms = f->detail->next_attempt_ms,
-        .may_be_booked = fact_is(f, FACT_MAY_BE_BOOKED),
         .log = f->log->number,
         .key = f->key ? f->key : stable_hash(0, story->key, strlen(story->key)),
         .turn = turn_of(f)};
-    if (f->detail->error)
-        take_error(d, f, arena);
-    select_event(all, d, f, names, selection);
     *array_add(&all->all) = d;
+    return d;
+}
+
+void deferred_events_add(struct deferred_events *all, const struct story *story,
+                         const struct fact *f, const char *names, struct deferred_source source,
+                         const struct selection *selection)
+{
+    struct deferred_event *d = add_event(all, story, f, source.group);
+
+    d->journal = source.journal;
+    d->record_ms = f->detail->kafka_ms;
+    d->since_ms = f->detail->since_ms;
+    d->until_ms = f->detail->until_ms;
+    d->next_attempt_ms = f->detail->next_attempt_ms;
+    d->may_be_booked = fact_is(f, FACT_MAY_BE_BOOKED);
+    if (f->detail->error)
+        take_error(d, f, &all->arena);
+    select_event(all, d, f, names, selection);
+}
+
+void deferred_events_add_traced(struct deferred_events *all, const struct story *story,
+                                const struct fact *f, const char *names, struct traced_retry retry,
+                                const struct selection *selection)
+{
+    struct deferred_event *d = add_event(all, story, f->original ? f->original : f, retry.service);
+    char place[DISMISSAL_PLACE_SIZE];
+
+    d->is_traced = true;
+    d->since_ms = retry.since_ms;
+    if (f->kind == FACT_COPY)
+        d->copy = arena_strdup(&all->arena, record_place_text(place, fact_place(f)));
+    if (f->kind == FACT_COPY && f->detail->error)
+        take_error_of_copy(d, f->detail, &all->arena);
+    select_event(all, d, f, names, selection);
 }
 
 /* ---- all events ---- */

@@ -7,11 +7,14 @@
 /* After so many commits just before the end, and none at the end, that is a habit. */
 #define ONE_LESS_SURE 2
 
+#define LATE_MIN_MS 10000 /* twice the default of auto.commit.interval.ms */
+
 void service_summary_release(struct service_summary *s)
 {
     ARRAY_EACH (v, &s->all) {
         free(v->topics.items);
         free(v->left.items);
+        free(v->inferred.items);
         free(v->partitions.items);
     }
     free(s->all.items);
@@ -42,6 +45,12 @@ static const struct waiting_record *oldest_of(const struct service_partition *p,
     return r->time_ms ? r : NULL;
 }
 
+/* A killed consumer stays a member until its session ends, so this is the first sign. */
+static bool is_late(const struct service *v, int64_t still_ms)
+{
+    return still_ms > MAX(2 * group_pace_usual_ms(&v->group.pace), LATE_MIN_MS);
+}
+
 static void judge_partition(struct service *v, struct service_partition *p, int64_t now_ms)
 {
     const struct waiting_record *shown = oldest_of(p, v->excuses_one);
@@ -52,6 +61,8 @@ static void judge_partition(struct service *v, struct service_partition *p, int6
         v->oldest_waiting_ms = shown->time_ms;
         v->oldest_order = shown->order;
     }
+    if (shown && is_late(v, now_ms - MAX(shown->since_ms, still_since_ms)))
+        v->is_commit_late = true;
     if (!v->beyond && !p->is_replaced && group_commit_is_beyond(&p->commit))
         v->beyond = p;
     p->state = oldest ? group_pace_judge(&v->group.pace, oldest->since_ms, still_since_ms, now_ms)
@@ -92,6 +103,7 @@ static bool is_behind(const struct service *v, const struct service_partition *p
 static void judge(struct service *v, int64_t now_ms)
 {
     v->knows_progress = v->topics.count > 0 && !v->group.is_denied;
+    v->knows_lag = v->knows_progress && !v->may_owe_more;
     v->commits_one_less = group_pace_may_commit_one_less(&v->group.pace, is_at_an_end(v));
     v->excuses_one = v->commits_one_less && v->group.pace.before_end >= ONE_LESS_SURE;
     v->oldest_waiting_ms = v->stuck_since_ms = 0;
@@ -99,7 +111,7 @@ static void judge(struct service *v, int64_t now_ms)
     v->state = GROUP_KEEPS_UP;
     v->stuck_partitions = 0;
     v->stuck = v->beyond = NULL;
-    v->keeps_up_elsewhere = v->is_behind = v->is_stuck_inside = false;
+    v->keeps_up_elsewhere = v->is_behind = v->is_stuck_inside = v->is_commit_late = false;
     ARRAY_EACH (p, &v->partitions)
         judge_partition(v, p, now_ms);
     if (v->knows_progress && v->group.internal.waiting > 0)
@@ -145,6 +157,13 @@ const char *service_example(const struct service *v)
     if (v->state == GROUP_KEEPS_UP && v->refused_order)
         return v->refused_order;
     return v->oldest_order ? v->oldest_order : "";
+}
+
+const char *service_lag_doubt(const struct service *v)
+{
+    if (v->group.line_ms == 0 || v->group.is_denied || v->inferred.count > 0)
+        return "its commits cannot be read";
+    return v->may_owe_more ? "it has never committed in a partition that has older records" : NULL;
 }
 
 struct service_wait service_summary_wait(const struct service_summary *s, const char *service,

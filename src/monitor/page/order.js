@@ -77,12 +77,24 @@ function amountOf(story, { total = null, currency, part, topic }) {
 }
 
 /**
+ * The dead letters of other orders show that a share group reads this event, too.
+ * @param {Shop} shop
+ * @param {OrderEvent} event
+ * @returns {Element[]}
+ */
+function inferredLines({ report }, { topic, services: visits = [] }) {
+  return (report.trace?.services ?? []).filter((s) => s.inferred_topics?.includes(topic) && !visits.some((v) => v.name === s.name))
+    .map((s) => h('p', null, badge('plain', 'unknown'), ' ', s.name, soft(': its commits cannot be read')));
+}
+
+/**
+ * @param {Shop} shop
  * @param {Story} story
  * @param {OrderEvent} event
  * @param {OrderEvent} [before]
  * @returns {Element}
  */
-function eventItem(story, event, before) {
+function eventItem(shop, story, event, before) {
   const { refusal, services: visits = [] } = event;
   const amount = amountOf(story, event);
   const gapMs = before ? Date.parse(event.time) - Date.parse(before.time) : 0;
@@ -101,6 +113,7 @@ function eventItem(story, event, before) {
       refusal.processed && soft(`; ${refusal.exact_state} at ${time(refusal.processed)}`)),
     event.retry && h('p', null, ...retryRemark(event.retry, story.events)),
     ...visits.map(visitLine),
+    ...inferredLines(shop, event),
     event.assumed && h('p', null, badge('warn', 'unconfirmed'), ` The success is only assumed: ${event.assumed}`),
     event.attempts > 1 && !event.retry && h('p.soft', null, `${event.attempts} attempts`),
     event.message !== undefined && fold('The message', h('pre', null, indented(event.message))));
@@ -162,7 +175,7 @@ function timeline(shop, story) {
   return card('history', 'History', null, h('ol.timeline', null,
     ...(story.dead_letters ?? []).map((letter) => h(`li${letter.refusal?.is_open ? '.crit' : ''}`, null,
       h('p', null, h('strong', null, 'An event that is in no journal'), soft(` ${time(letter.copy.time)}`)), visitLine(letter))),
-    ...events.flatMap((event, i) => [...actionsAt(i), eventItem(story, event, events[i - 1])]),
+    ...events.flatMap((event, i) => [...actionsAt(i), eventItem(shop, story, event, events[i - 1])]),
     ...actionsAt(-1),
     ...story.lacks.map((step) => lackingItem(shop, step))),
   events.length && events.every((e) => e.message === undefined) && h('p.blind', null,
@@ -242,7 +255,7 @@ export function orderParts(shop, story, place) {
     h('p.headline', null, headline(shop, story), story.is_unconfirmed && ' Check that your system has this order.',
       story.limit_text && h('br'), story.limit_text && soft(story.limit_text), contact && holdups.some(Boolean) && soft(` Who helps: ${contact}`)),
     ...story.events.map(retryCard),
-    ...story.open_refusals.map(refusalCard),
+    ...story.open_refusals.map((refusal) => refusalCard(refusal, story.events)),
     h('div.columns.story', { 'data-key': `${story.id} ${place}` }, timeline(shop, story),
       h('div.stack', null, partsCard(story), facts(story), refusalsCard(shop, story)))];
 }

@@ -14,6 +14,7 @@ import { askIncident, askList } from './monitor.js';
 import { badge, card, chip, link, orderCell, orderLink, soft, table } from './parts.js';
 import { refusalBadges } from './refused.js';
 import { failureRemark, retryingCard, retryingCommands } from './retrying.js';
+import { unknownLagLines } from './services.js';
 import { countOverdue } from './banner.js';
 import { age, capital, duration, money, number, plural, statusLabel, sum, time } from './words.js';
 
@@ -131,6 +132,7 @@ export async function ordersView(shop) {
     incident && incidentCard(incident),
     asked().get('retrying') === '' && !list.filters.length && retryingCard(shop),
     !list.filters.length && retryingCommands(shop, asked().get('retrying')),
+    ...unknownLagLines(shop, asked().getAll('waits_for')),
     asked().has('overdue') && unjudgedLine(shop),
     asked().has('overdue') && guessedLine(shop),
     listCard(shop, list, {

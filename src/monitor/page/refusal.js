@@ -1,7 +1,7 @@
 // All about one open refusal of an order.
 
 /** @import {Child} from './dom.js' */
-/** @import {OpenRefusal} from './types.js' */
+/** @import {OpenRefusal, OrderEvent} from './types.js' */
 
 import { h } from './dom.js';
 import { indented } from './message.js';
@@ -9,13 +9,16 @@ import { command, fold, redriveCommand } from './parts.js';
 import { saidOnce } from './words.js';
 
 /**
+ * The dead letter of a share group has only headers, so its original shows what was refused.
  * @param {OpenRefusal} refusal
+ * @param {OrderEvent[]} events of its order
  * @returns {Child[]}
  */
-function values({ message, detail }) {
+function values({ record, message, detail }, events) {
   if (message === undefined) return [h('p.blind', null, 'The record and the detail are shown only if monitor.show_message is set.')];
+  const value = message ?? events.find((e) => record === `${e.topic}/${e.partition} @${e.offset}`)?.message;
   return [
-    message === null ? h('p.blind', null, 'The journal has no value of this record.') : fold('The record', h('pre', null, indented(message))),
+    !value ? h('p.blind', null, 'The journal has no value of this record.') : fold('The record', h('pre', null, indented(value))),
     detail && fold('The detail', h('pre', null, saidOnce(detail)))];
 }
 
@@ -32,14 +35,15 @@ function commands({ redrive, earlier, edit, dismiss }) {
 
 /**
  * @param {OpenRefusal} refusal
+ * @param {OrderEvent[]} events of its order
  * @returns {Child}
  */
-export function refusalCard(refusal) {
+export function refusalCard(refusal, events) {
   const { record, refused_by: by, summary, error } = refusal;
   return h('section.card.commands.refusal', { 'data-key': `refusal ${record} ${by}` },
     h('div.head', null, h('h2', null, `Open refusal${by ? ` by ${by}` : ''}`), h('p', null, record)),
     h('p', null, h('strong', null, summary)),
     error !== summary && fold('The whole error', h('pre', null, saidOnce(error))),
-    ...values(refusal),
+    ...values(refusal, events),
     commands(refusal));
 }

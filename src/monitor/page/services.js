@@ -6,34 +6,73 @@
 import { address } from './address.js';
 import { h } from './dom.js';
 import { badge, card, countLink, empty, link, soft, table, whole } from './parts.js';
-import { age, number, soFar } from './words.js';
+import { age, now, number, soFar } from './words.js';
 
-/** @type {Record<Service['state']|'behind'|'absent', {rank: number, kind: 'ok'|'warn'|'crit'|'plain', text: string}>} */
+const FRESH_MS = 60000; // a trace that runs sees the commits every few seconds
+
+/** @type {Record<Service['state']|'behind'|'absent'|'late'|'uncommitted'|'past', {rank: number, kind: 'ok'|'warn'|'crit'|'plain', text: string}>} */
 const STATES = {
   stuck: { rank: 0, kind: 'crit', text: 'stuck' },
   silent: { rank: 1, kind: 'warn', text: 'seems stuck' },
   behind: { rank: 2, kind: 'warn', text: 'behind' },
   absent: { rank: 3, kind: 'plain', text: 'no members' },
+  uncommitted: { rank: 3, kind: 'plain', text: 'lag unknown' },
+  late: { rank: 3, kind: 'plain', text: 'no recent commit' },
+  past: { rank: 3, kind: 'plain', text: 'kept up' },
   ok: { rank: 3, kind: 'ok', text: 'keeps up' },
   unknown: { rank: 4, kind: 'plain', text: 'unknown' },
 };
 
 /**
+ * The state "ok" only says that there is no alarm, which is too little for "keeps up".
  * @param {Service} service
+ * @param {boolean} [isPast] the trace no longer sees the commits
  * @returns {typeof STATES.ok}
  */
-export function stateOf({ state, is_behind: isBehind, members, waiting_orders: count }) {
-  if (isBehind) return STATES.behind;
-  return STATES[state === 'ok' && members === 0 && count > 0 ? 'absent' : state];
+export function stateOf(service, isPast = false) {
+  if (service.is_behind) return STATES.behind;
+  if (service.state !== 'ok') return STATES[service.state];
+  if (service.members === 0) return STATES.absent;
+  if (service.lacks_commit) return STATES.uncommitted;
+  if (service.is_commit_late) return STATES.late;
+  return isPast ? STATES.past : STATES.ok;
+}
+
+/**
+ * @param {Service} service
+ * @returns {boolean}
+ */
+function knowsLag({ state, lacks_commit: lacksCommit }) {
+  return state !== 'unknown' && !lacksCommit;
+}
+
+/**
+ * @param {Shop} shop
+ * @param {string[]} names of the services for which the orders of a list wait
+ * @returns {Child[]}
+ */
+export function unknownLagLines({ report }, names) {
+  return (report.trace?.services ?? []).filter((s) => names.includes(s.name) && !knowsLag(s))
+    .map((s) => h('p.soft.unjudged', null, `The lag of ${s.name} is unknown, so other orders may wait for it.`));
+}
+
+/**
+ * @param {Service} service
+ * @returns {Child|Child[]}
+ */
+function waiting(service) {
+  const count = countLink(address({ orders: true, waits_for: service.name }), service.waiting_orders);
+  if (knowsLag(service)) return count;
+  return service.waiting_orders ? [count, '+'] : soft('unknown');
 }
 
 /**
  * @param {Service} service
  * @returns {Child}
  */
-function waiting({ name, state, waiting_orders: count }) {
-  if (state === 'unknown') return soft('unknown');
-  return countLink(address({ orders: true, waits_for: name }), count);
+function remarkLine(service) {
+  const remarks = [service.remark !== stateOf(service).text && service.remark, service.lacks_commit && 'it has never committed in a partition'];
+  return remarks.some(Boolean) && h('p.soft', null, remarks.filter(Boolean).join('; '));
 }
 
 /**
@@ -46,21 +85,22 @@ function refused({ name, refused: count, knows_refusals: isKnown }) {
 }
 
 /**
- * @param {Service[]} services
+ * @param {{services: Service[], known_until: ?string}} trace
  * @param {boolean} withRemarks
  * @returns {Element} those that are behind come first; the others keep their places while counts come and go
  */
-function servicesTable(services, withRemarks) {
+function servicesTable({ services, known_until: knownUntil }, withRemarks) {
   if (!services.length) return empty('The trace has seen no service that reads its topics.');
+  const isPast = knownUntil !== null && now() - Date.parse(knownUntil) > FRESH_MS;
   const sorted = [...services].sort((a, b) => stateOf(a).rank - stateOf(b).rank);
   return table([
     {
       title: 'Service',
       kind: 'long',
-      cell: (s) => [h('strong', null, whole(s.name)), withRemarks && s.remark !== stateOf(s).text && s.remark && h('p.soft', null, s.remark)],
+      cell: (s) => [h('strong', null, whole(s.name)), withRemarks && remarkLine(s)],
     },
-    { title: 'State', cell: (s) => badge(stateOf(s).kind, stateOf(s).text) },
-    { title: 'Reads', kind: 'named', cell: (s) => s.topics.flatMap((topic, i) => [i && ', ', whole(topic)]) },
+    { title: 'State', cell: (s) => badge(stateOf(s, isPast).kind, stateOf(s, isPast).text) },
+    { title: 'Reads', kind: 'named', cell: (s) => s.topics.concat(s.inferred_topics ?? []).flatMap((topic, i) => [i && ', ', whole(topic)]) },
     { title: 'Members', kind: 'number.named', cell: (s) => (s.members === null ? soft('unknown') : number(s.members)) },
     { title: 'Orders waiting', kind: 'number.named', cell: waiting },
     { title: 'Longest wait', kind: 'number.named', cell: (s) => (s.oldest_waiting ? age(s.oldest_waiting) : soft('–')) },
@@ -76,7 +116,7 @@ function servicesTable(services, withRemarks) {
 export function servicesCard(shop) {
   const { report } = shop;
   return report.trace
-    && card('services', soFar(shop, 'Services'), link(address({ services: true }), 'Details'), servicesTable(report.trace.services, false));
+    && card('services', soFar(shop, 'Services'), link(address({ services: true }), 'Details'), servicesTable(report.trace, false));
 }
 
 /**
@@ -87,7 +127,7 @@ export function servicesView(shop) {
   const { report } = shop;
   const former = report.trace?.former_services ?? [];
   return [h('h1', null, soFar(shop, 'Services')), h('div.card.services', null, report.trace
-    ? servicesTable(report.trace.services, true) : empty('Only a trace knows the services. This monitor shows a tracker.')),
+    ? servicesTable(report.trace, true) : empty('Only a trace knows the services. This monitor shows a tracker.')),
   former.length > 0 && card('former', 'No services any more', null, table([
     { title: 'Group', kind: 'long', cell: (g) => g.name },
     { title: 'Why', kind: 'long', cell: (g) => g.remark },

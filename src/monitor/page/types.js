@@ -22,7 +22,7 @@
  * @property {Orders} orders
  * @property {{open: number, is_complete: boolean, is_known: boolean, at_watcher: boolean}} refusals
  * @property {{orders: number, expired: number, cause_count: number, causes: RetryingCause[]}} retrying_orders
- * @property {?{services: Service[], former_services: {name: string, remark: string}[]}} trace
+ * @property {?{services: Service[], known_until: ?string, former_services: {name: string, remark: string}[]}} trace
  */
 
 /**
@@ -94,6 +94,9 @@
  * @property {number} retrying
  * @property {number} refused
  * @property {boolean} knows_refusals
+ * @property {true} [lacks_commit] so more may wait than is counted
+ * @property {true} [is_commit_late]
+ * @property {string[]} [inferred_topics] only its dead letters show that it reads them
  * @property {string} remark
  */
 

@@ -43,6 +43,10 @@ static void add_times(const struct deferred_event *d, int64_t now_ms, int (*offs
     int64_t next_ms = retrying_next_attempt_ms(d->next_attempt_ms, now_ms);
 
     strbuf_addf(out, "    since %s", format_minute(d->since_ms, offset_at(d->since_ms)).text);
+    if (d->copy) {
+        strbuf_adds(out, ", waits at ");
+        printable_adds(out, d->copy);
+    }
     if (d->until_ms)
         strbuf_addf(out, ", tried until %s",
                     format_minute(d->until_ms, offset_at(d->until_ms)).text);
@@ -66,7 +70,10 @@ static void add_head(const struct deferred_event *d, bool names_group, struct st
     if (names_group && d->group)
         strbuf_addf(&line, " at %s", d->group);
     strbuf_adds(&line, ": ");
-    culprit_unmask(d->summary, d->error, &line);
+    if (d->error)
+        culprit_unmask(d->summary, d->error, &line);
+    else
+        strbuf_adds(&line, "no error is known");
     printable_adds(out, line.data);
     strbuf_addc(out, '\n');
 }
@@ -119,9 +126,13 @@ static void add_sum(const struct deferred_events *all, bool is_narrowed, struct 
     ARRAY_EACH (d, &all->failing)
         behind += (*d)->behind_count;
     if (count > 0)
-        strbuf_addf(out, "%zu event%s failing", count, ONE_OR_MANY(count, " is", "s are"));
+        strbuf_addf(out, "%zu event%s %s", count, ONE_OR_MANY(count, " is", "s are"),
+                    all->with_trace ? "retrying" : "failing");
     else
-        strbuf_addf(out, "No deferred event is failing%s", is_narrowed ? " in this selection" : "");
+        strbuf_addf(out, "%s%s",
+                    all->with_trace ? "No event is known to be retrying"
+                                    : "No deferred event is failing",
+                    is_narrowed ? " in this selection" : "");
     if (behind > 0)
         strbuf_addf(out, ", and %" PRId64 " %s behind %s", behind,
                     ONE_OR_MANY(behind, "waits", "wait"), ONE_OR_MANY(count, "it", "them"));
@@ -131,7 +142,7 @@ static void add_sum(const struct deferred_events *all, bool is_narrowed, struct 
 void deferred_list_text(const struct deferred_events *all, bool is_narrowed, int64_t now_ms,
                         int (*offset_at)(int64_t ms), struct strbuf *out)
 {
-    bool names_groups = has_several_groups(all);
+    bool names_groups = all->with_trace || has_several_groups(all);
 
     ARRAY_EACH (d, &all->failing) {
         add_head(*d, names_groups, out);
@@ -162,6 +173,8 @@ static void put_event(struct json_writer *w, const struct deferred_event *d, int
     json_begin_object(w, NULL);
     put_record(w, d);
     json_text(w, "service", d->group);
+    if (d->copy)
+        json_text(w, "retry_record", d->copy);
     json_text(w, "error", d->error);
     json_text(w, "summary", d->summary);
     json_text(w, "summary_key", d->cause);
@@ -240,8 +253,8 @@ void deferred_list_csv(const struct deferred_events *all, int64_t now_ms, int of
         csv_text(c, isfinite(d->total) ? d->currency : "");
         csv_text(c, d->group ? d->group : "");
         csv_text(c, d->place);
-        csv_text(c, d->error);
-        csv_text(c, d->summary);
+        csv_text(c, d->error ? d->error : "");
+        csv_text(c, d->summary ? d->summary : "");
         csv_number(c, format_text("%" PRId64, d->behind_count).text);
         csv_text(c, strbuf_text(&behind));
         csv_end_row(c);

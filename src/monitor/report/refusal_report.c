@@ -18,7 +18,6 @@
 /* Each text is empty if there is none. */
 struct evidence {
     struct strbuf detail, record, send, edit, dismiss;
-    bool is_tombstone;
 };
 
 static void evidence_release(struct evidence *e)
@@ -48,18 +47,44 @@ static const struct fact *failure_of(const struct story *story, const struct ref
     return NULL;
 }
 
-static void take_line(struct evidence *e, const struct fact *f)
+static void add_value(struct strbuf *out, const struct fact *f)
 {
     const struct journal_line *line = f && f->text ? &f->text->parsed : NULL;
 
     if (!line)
         return;
-    e->is_tombstone = line->has_null_value && !fact_is(f, FACT_IS_LOST);
-    add_string(&e->detail, &line->error_detail);
     if (line->order.kind != JSON_NONE)
-        strbuf_add(&e->record, line->order.text, line->order.len);
+        strbuf_add(out, line->order.text, line->order.len);
     else
-        add_string(&e->record, &line->raw);
+        add_string(out, &line->raw);
+}
+
+static void add_detail(struct strbuf *out, const struct fact *f)
+{
+    if (f && f->text)
+        add_string(out, &f->text->parsed.error_detail);
+}
+
+static bool has_null_value(const struct fact *f)
+{
+    return f && f->text && f->text->parsed.has_null_value && !fact_is(f, FACT_IS_LOST);
+}
+
+/* The dead letter of a share group has only headers, so its original shows what was refused. */
+static const struct fact *record_of(const struct fact *f)
+{
+    if (!has_null_value(f) || !f->original)
+        return f;
+    return f->names_original || has_null_value(f->original) ? f->original : f;
+}
+
+static const char *why_no_value(const struct fact *f)
+{
+    if (!has_null_value(f))
+        return "not in the journal; see tracker.events_payload";
+    if (f->kind == FACT_COPY)
+        return "the dead letter has no value, and its original is not known";
+    return "a tombstone";
 }
 
 static struct evidence gather_commands(const struct search *s, const struct refusal *r)
@@ -102,18 +127,13 @@ static void add_answer(struct strbuf *out, const char *name, const char *text)
     refusal_report_row(out, name, strbuf_text(&shown));
 }
 
-static void add_record(struct evidence *e, struct strbuf *out)
+static void add_record(struct evidence *e, const struct fact *record, struct strbuf *out)
 {
     if (e->record.len > RECORD_MAX) {
         strbuf_cut(&e->record, RECORD_MAX);
         strbuf_adds(&e->record, CUT_MARK);
     }
-    if (e->record.len > 0)
-        refusal_report_row(out, "record", e->record.data);
-    else
-        refusal_report_row(out, "record",
-                           e->is_tombstone ? "a tombstone"
-                                           : "not in the journal; see tracker.events_payload");
+    refusal_report_row(out, "record", e->record.len > 0 ? e->record.data : why_no_value(record));
 }
 
 static void lay_out_record(struct evidence *e)
@@ -129,17 +149,19 @@ static void lay_out_record(struct evidence *e)
 void refusal_report_evidence(const struct fact *f, const char *summary, const char *error,
                              bool is_on_screen, struct strbuf *out)
 {
+    const struct fact *record = record_of(f);
     struct evidence e = {0};
 
-    take_line(&e, f);
+    add_detail(&e.detail, f);
+    add_value(&e.record, record);
     if (!is_on_screen)
-        add_record(&e, out);
+        add_record(&e, record, out);
     if (error && strcmp(error, summary) != 0)
         add_answer(out, "error", error);
     add_answer(out, "detail", strbuf_text(&e.detail));
     if (is_on_screen) { /* its many lines would push the error out of sight */
         lay_out_record(&e);
-        add_record(&e, out);
+        add_record(&e, record, out);
     }
     evidence_release(&e);
 }
@@ -231,7 +253,8 @@ void refusal_report_put(struct json_writer *w, const struct search *s, const str
         if (!refusal_is_open(*r) || count++ >= REFUSALS_MAX)
             continue;
         e = gather_commands(s, *r);
-        take_line(&e, failure_of(story, *r));
+        add_detail(&e.detail, failure_of(story, *r));
+        add_value(&e.record, failure_of(story, *r));
         put_refusal(w, &e, *r, shows_messages);
         evidence_release(&e);
     }

@@ -11,8 +11,8 @@
 #include "text/plural.h"
 #include "text/screen.h"
 
-#define NAME_MAX_WIDTH 40
-#define FORMER_SHOWN   10
+#define TOPICS_WIDTH 40 /* further topics go into the next line */
+#define FORMER_SHOWN 10
 
 static void add_line(struct strbuf *out, const struct strbuf *text)
 {
@@ -22,10 +22,27 @@ static void add_line(struct strbuf *out, const struct strbuf *text)
 
 /* ---- the table ---- */
 
+static size_t count_topics(const struct service *v)
+{
+    return v->topics.count + v->inferred.count;
+}
+
+static const char *topic_at(const struct service *v, size_t i)
+{
+    return i < v->topics.count ? v->topics.items[i] : v->inferred.items[i - v->topics.count];
+}
+
 void services_report_add_topics(const struct service *v, struct strbuf *out)
 {
-    for (size_t i = 0; i < v->topics.count; i++)
-        strbuf_addf(out, "%s%s", i ? ", " : "", v->topics.items[i]);
+    for (size_t i = 0; i < count_topics(v); i++)
+        strbuf_addf(out, "%s%s", i ? ", " : "", topic_at(v, i));
+}
+
+static struct text_buffer count_waiting(const struct service *v, int64_t count, const char *unknown)
+{
+    if (v->knows_lag)
+        return format_count(count);
+    return count > 0 ? format_text("%s+", format_count(count).text) : format_text("%s", unknown);
 }
 
 static struct text_buffer count_or_unknown(bool is_known, int64_t count)
@@ -39,8 +56,8 @@ struct service_cells services_report_cells(const struct service *v, int64_t now_
 
     return (struct service_cells){
         .members = count_or_unknown(v->group.pace.members >= 0, v->group.pace.members),
-        .waiting = count_or_unknown(v->knows_progress, v->waiting),
-        .orders = v->knows_progress ? format_count(v->waiting_orders) : none,
+        .waiting = count_waiting(v, v->waiting, "unknown"),
+        .orders = count_waiting(v, v->waiting_orders, none.text),
         .longest = v->oldest_waiting_ms ? format_wait(MAX(now_ms - v->oldest_waiting_ms, 0)) : none,
         .retrying = format_count(v->retrying),
         .refused = count_or_unknown(v->knows_refusals || v->refused > 0, v->refused),
@@ -49,24 +66,46 @@ struct service_cells services_report_cells(const struct service *v, int64_t now_
 
 static int width_of(const char *text)
 {
-    return text_width(text, strlen(text), false);
+    LOCAL_STRBUF shown = {0};
+
+    printable_adds(&shown, text);
+    return text_width(strbuf_text(&shown), shown.len, false);
 }
 
-/* Of the first two columns. A text that is wider moves the rest of its own row. */
+/* Replaces `line` with the topics from `at` on that fit into it. Returns the first that does not. */
+static size_t wrap_topics(const struct service *v, size_t at, struct strbuf *line)
+{
+    strbuf_reset(line);
+    for (; at < count_topics(v); at++) {
+        if (line->len > 0 && line->len + strlen(topic_at(v, at)) >= TOPICS_WIDTH)
+            break;
+        strbuf_addf(line, "%s%s%s", line->len > 0 ? " " : "", topic_at(v, at),
+                    at + 1 < count_topics(v) ? "," : "");
+    }
+    return at;
+}
+
 struct widths {
-    int name, topics;
+    int name, topics, waiting, retrying, refused;
 };
 
-static struct widths widths_of(const struct service_summary *s)
+static struct widths widths_of(const struct service_summary *s, int64_t now_ms)
 {
-    struct widths w = {width_of("service"), width_of("reads")};
+    struct widths w = {width_of("service"), width_of("reads"), width_of("1,000,000"),
+                       width_of("retrying"), width_of("refused")};
 
-    for (size_t i = 0; i < s->all.count; i++) {
+    ARRAY_EACH (v, &s->all) {
+        struct service_cells cells = services_report_cells(v, now_ms);
         LOCAL_STRBUF topics = {0};
 
-        services_report_add_topics(&s->all.items[i], &topics);
-        w.name = MAX(w.name, MIN(width_of(s->all.items[i].name), NAME_MAX_WIDTH));
-        w.topics = MAX(w.topics, MIN(width_of(strbuf_text(&topics)), NAME_MAX_WIDTH));
+        for (size_t at = 0; at < count_topics(v);) {
+            at = wrap_topics(v, at, &topics);
+            w.topics = MAX(w.topics, width_of(topics.data));
+        }
+        w.name = MAX(w.name, width_of(v->name));
+        w.waiting = MAX(w.waiting, width_of(cells.waiting.text));
+        w.retrying = MAX(w.retrying, width_of(cells.retrying.text));
+        w.refused = MAX(w.refused, width_of(cells.refused.text));
     }
     return w;
 }
@@ -74,7 +113,7 @@ static struct widths widths_of(const struct service_summary *s)
 static void add_padded(const char *text, int width, struct strbuf *out)
 {
     printable_adds(out, text);
-    strbuf_addf(out, "%*s", MAX(width - width_of(text), 0), "");
+    strbuf_addf(out, "%*s", width - width_of(text), "");
 }
 
 static void add_row(struct widths w, const char *name, const char *topics,
@@ -83,8 +122,9 @@ static void add_row(struct widths w, const char *name, const char *topics,
     add_padded(name, w.name, out);
     strbuf_adds(out, "  ");
     add_padded(topics, w.topics, out);
-    strbuf_addf(out, " %7s %9s %9s %11s %8s %7s", c->members.text, c->waiting.text, c->orders.text,
-                c->longest.text, c->retrying.text, c->refused.text);
+    strbuf_addf(out, " %7s %*s %*s %11s %*s %*s", c->members.text, w.waiting, c->waiting.text,
+                w.waiting, c->orders.text, c->longest.text, w.retrying, c->retrying.text, w.refused,
+                c->refused.text);
 }
 
 static const char *separator(const struct strbuf *out, size_t from)
@@ -165,13 +205,19 @@ void services_report_add_remark(const struct service *v, int64_t now_ms, struct 
 
 static void add_legend(const struct service_summary *s, struct strbuf *out)
 {
+    bool may_owe_more = false;
     bool has_unknown = false;
     bool has_placeholder = false;
 
     ARRAY_EACH (v, &s->all) {
+        may_owe_more |= v->may_owe_more;
         has_unknown |= !v->knows_refusals && v->refused == 0;
         has_placeholder |= v->cause && strchr(v->cause, '#');
     }
+    if (may_owe_more)
+        strbuf_adds(
+            out,
+            "Waiting is unknown, or has a +, if the service has never committed in a partition.\n");
     if (has_unknown)
         strbuf_adds(out, "Refused is unknown if the trace knows no dead letter topic of the "
                          "service.\n");
@@ -193,25 +239,35 @@ static void add_former(const struct service_summary *s, struct strbuf *out)
         strbuf_addf(out, "--json lists all %zu former services.\n", s->former.count);
 }
 
+static void add_service(struct widths w, const struct service *v, int64_t now_ms,
+                        struct strbuf *out)
+{
+    struct service_cells cells = services_report_cells(v, now_ms);
+    LOCAL_STRBUF topics = {0};
+    LOCAL_STRBUF remark = {0};
+    size_t next = wrap_topics(v, 0, &topics);
+
+    add_row(w, v->name, strbuf_text(&topics), &cells, out);
+    services_report_add_remark(v, now_ms, &remark);
+    strbuf_adds(out, remark.len ? "   " : "");
+    add_line(out, &remark);
+    while (next < count_topics(v)) {
+        next = wrap_topics(v, next, &topics);
+        strbuf_addf(out, "%*s  ", w.name, "");
+        add_line(out, &topics);
+    }
+}
+
 static void add_table(const struct service_summary *s, int64_t now_ms, struct strbuf *out)
 {
     static const struct service_cells titles = {{"members"}, {"waiting"},  {"orders"},
                                                 {"longest"}, {"retrying"}, {"refused"}};
-    struct widths widths = widths_of(s);
+    struct widths widths = widths_of(s, now_ms);
 
     add_row(widths, "service", "reads", &titles, out);
     strbuf_addc(out, '\n');
-    for (size_t i = 0; i < s->all.count; i++) {
-        struct service_cells cells = services_report_cells(&s->all.items[i], now_ms);
-        LOCAL_STRBUF topics = {0};
-        LOCAL_STRBUF remark = {0};
-
-        services_report_add_topics(&s->all.items[i], &topics);
-        add_row(widths, s->all.items[i].name, strbuf_text(&topics), &cells, out);
-        services_report_add_remark(&s->all.items[i], now_ms, &remark);
-        strbuf_adds(out, remark.len ? "   " : "");
-        add_line(out, &remark);
-    }
+    ARRAY_EACH (v, &s->all)
+        add_service(widths, v, now_ms, out);
     add_former(s, out);
     if (s->all.count + s->former.count == 0)
         strbuf_adds(out, "The trace has seen no consumer group that reads its topics.\n");
@@ -225,6 +281,21 @@ static void add_table(const struct service_summary *s, int64_t now_ms, struct st
 }
 
 /* ---- JSON ---- */
+
+/* The page needs these to word the other fields. Each is left out unless it applies. */
+static void put_doubts(struct json_writer *w, const struct service *v)
+{
+    if (v->may_owe_more)
+        json_bool(w, "lacks_commit", true);
+    if (v->is_commit_late && v->state == GROUP_KEEPS_UP)
+        json_bool(w, "is_commit_late", true);
+    if (v->inferred.count == 0)
+        return;
+    json_begin_array(w, "inferred_topics");
+    ARRAY_EACH (topic, &v->inferred)
+        json_text(w, NULL, *topic);
+    json_end_array(w);
+}
 
 static void put_service(struct json_writer *w, const struct service *v, int64_t now_ms)
 {
@@ -262,6 +333,7 @@ static void put_service(struct json_writer *w, const struct service *v, int64_t 
     json_bool(w, "knows_refusals", v->knows_refusals);
     json_text(w, "cause", v->cause);
     json_text(w, "remark", strbuf_text(&remark));
+    put_doubts(w, v);
     json_end_object(w);
 }
 

@@ -402,12 +402,41 @@ static void add_stray(struct table *table, const struct trace_story *t, const st
     add_remark(table, error_of(letter, error));
 }
 
+static bool has_view(const struct service_views *views, const char *name)
+{
+    ARRAY_EACH (v, views) {
+        if (strcmp(v->name, name) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* The dead letters of other orders show that a share group reads this record, too. */
+static void add_inferred(const struct trace_story *t, const struct fact *record,
+                         struct service_views *views)
+{
+    const struct catalog *c = t->story->catalog;
+
+    ARRAY_EACH (r, &t->answers->services.refusers) {
+        const struct group *g = groups_find(&c->groups, r->group);
+
+        if (!r->is_share_group || strcmp(r->topic, record->log->topic->facts.name) != 0)
+            continue;
+        if ((g && g->facts.end != GROUP_END_NONE) ||
+            groups_is_ignored(&c->groups, c->topics.settings, r->group))
+            continue;
+        if (!has_view(views, r->group))
+            *array_add(views) = (struct service_view){.name = r->group, .state = SERVICE_UNKNOWN};
+    }
+}
+
 static void add_record(struct table *table, const struct trace_story *t, size_t at)
 {
     struct service_views views = {0};
     const struct fact *shown = NULL;
 
     story_services(t->story, at, &views);
+    add_inferred(t, t->story->facts.items[at], &views);
     add_event_cells(table, t->story, t->story->facts.items[at]);
     if (views.count == 0)
         strbuf_adds(&table->rows, "no service reads it\n");

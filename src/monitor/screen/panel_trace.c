@@ -78,6 +78,8 @@ static void describe_partition(const struct view *v, const struct service_partit
 
 void panel_trace_describe(const struct view *v, const struct service *service, struct strbuf *out)
 {
+    struct service_cells cells = services_report_cells(service, v->figures->now_ms);
+    const char *doubt = service_lag_doubt(service);
     int64_t usual_ms = group_pace_usual_ms(&service->group.pace);
     LOCAL_STRBUF remark = {0};
 
@@ -86,11 +88,14 @@ void panel_trace_describe(const struct view *v, const struct service *service, s
     if (remark.len)
         strbuf_addf(out, "state: %s\n", remark.data);
     strbuf_addf(out, "members: %s\n", format_count_or_na(service->group.pace.members).text);
-    strbuf_addf(out, "records waiting: %s\norders waiting: %s\n",
-                format_count(service->waiting).text, format_count(service->waiting_orders).text);
+    strbuf_addf(out, "records waiting: %s", cells.waiting.text);
+    if (doubt)
+        strbuf_addf(out, ", since %s", doubt);
+    strbuf_addf(out, "\norders waiting: %s\n", cells.orders.text);
     if (usual_ms >= 0)
         strbuf_addf(out, "usually commits within: %s\n", format_duration(usual_ms).text);
-    strbuf_addf(out, "retrying: %s\n", format_count(service->retrying).text);
+    strbuf_addf(out, "retrying: %s%s\n", cells.retrying.text,
+                service->retrying > 0 ? "; monitor --retrying lists them" : "");
     strbuf_addf(out, "refused: %s\n\n",
                 service->knows_refusals || service->refused
                     ? format_count(service->refused).text

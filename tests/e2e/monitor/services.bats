@@ -168,3 +168,27 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   answers "/list?refused&service=$group-shipping" '[.rows[].refusal.error]' "$(jq -nc --arg e "$HOSTILE" '[$e]')"
   answers /overview "[.statuses[].topic] == [\"$orders\", \"$payments\"]" true
 }
+
+@test "--retrying lists what a share group retries, and no other command contradicts it" {
+  PYTHONPATH=$ROOT/tests/support python3 -B - <<'END'
+import shop, time
+journal, now, order = shop.Journal(), time.time(), {"id": "SO-1", "status": "created"}
+journal.topics(now - 9, {"orders": []})
+journal.traced(now - 8, "orders", order)
+journal.record(now - 7, "trace.copy", "retries", order,
+               copy={"role": "retry", "topic": "orders", "partition": 0, "offset": 0, "group": "billing"})
+journal.traced(now - 6, "orders", order | {"id": "SO-2"}, "mail", "rejected")
+journal.file.close()
+END
+  : >trace.yaml
+  run -0 "$monitor" --events tracker.events --retrying --json
+  [ "$(jq -c '[.id, .service]' <<<"$(grep '^{' <<<"$output")")" = '["SO-1","billing"]' ]
+  run -0 "$monitor" --events tracker.events --retrying --csv
+  [[ $output == *SO-1*billing* ]]
+  run ! "$monitor" --events tracker.events --give-up --order SO-1
+  [[ $output == *"a trace cannot act"* ]]
+  run -0 "$monitor" --events tracker.events orders --waits-for mail
+  [[ $output == *"other orders may wait for mail"* && $output != *"no service has"* ]]
+  run -0 "$monitor" --events tracker.events order SO-1
+  [[ $output =~ mail\ +unknown ]]
+}

@@ -156,6 +156,21 @@ static void take_waiting(struct store *s, struct service *v, const struct group 
     v->waiting += p->waiting;
 }
 
+/* True if group_debt leaves out a record, because the group may have begun after it. */
+static bool has_older_record(struct store *s, const struct partition_log *log,
+                             struct group_debt debt)
+{
+    LOCAL_RECORDS records = {s, log->number, .from = debt.waits_from, .to = INT64_MAX};
+
+    if (debt.since_ms == 0)
+        return false;
+    for (const struct stored_record *r; (r = offset_index_next(&records));) {
+        if (r->record_ms < debt.since_ms)
+            return true;
+    }
+    return false;
+}
+
 static void take_partition(struct store *s, struct service *v, const struct group *g,
                            const struct partition_log *log, const struct order_set *orders)
 {
@@ -175,6 +190,7 @@ static void take_partition(struct store *s, struct service *v, const struct grou
     if (passed && passed->offset == p->commit.offset - 1)
         p->passed_ms = passed->record_ms;
     take_waiting(s, v, g, log, orders);
+    v->may_owe_more = v->may_owe_more || has_older_record(s, log, debt);
     p->deferred = group_count_deferred(g, log);
     *(log->is_replaced ? &v->missed : &v->retrying) += p->deferred;
     v->missed_ms = MAX(v->missed_ms, position->missed_ms);
@@ -372,6 +388,22 @@ static void take_refusers(struct store *s)
     }
 }
 
+static void take_inferred(struct store *s)
+{
+    const struct service_summary *all = &s->asker->answers.services;
+
+    ARRAY_EACH (r, &all->refusers) {
+        const struct topic *topic = topics_find(&s->catalog.topics, r->topic);
+        struct service *v;
+
+        if (!r->is_share_group || !topic || !topic_is_traced(topic))
+            continue;
+        v = service_summary_find(all, r->group) ? service_named(s, r->group) : NULL;
+        if (v && v->group.end == GROUP_END_NONE)
+            *array_add(&v->inferred) = r->topic;
+    }
+}
+
 /* With tracker.actions_topic, only the watcher has the dismissals. */
 static void take_journaled(struct store *s)
 {
@@ -469,5 +501,6 @@ void store_take_services(struct store *s, bool with_refusals)
     take_refusers(s);
     take_journaled(s);
     drop_former(all);
+    take_inferred(s);
     take_topics(s);
 }

@@ -176,14 +176,27 @@ static void add_others(const struct figures *f, const struct service *worst, str
         strbuf_addf(out, " and %d more", count - OTHERS_NAMED);
 }
 
+static void add_none_stuck(const struct service_summary *services, struct strbuf *out)
+{
+    size_t count = services->all.count;
+    size_t unknown = 0;
+
+    ARRAY_EACH (v, &services->all)
+        unknown += service_lag_doubt(v) != NULL;
+    strbuf_addf(out, "none of %zu service%s is ", count, PLURAL_S(count));
+    if (unknown > 0)
+        strbuf_addf(out, "known to be stuck, but the lag of %zu is unknown", unknown);
+    else
+        strbuf_adds(out, "stuck");
+}
+
 static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
 {
     const struct service *v = p->service;
-    size_t count = f->services->all.count;
 
     switch ((enum kind)p->kind) {
     case NONE_STUCK:
-        strbuf_addf(&w->what, "none of %zu service%s is stuck", count, PLURAL_S(count));
+        add_none_stuck(f->services, &w->what);
         return;
     case NO_SERVICE:
         strbuf_adds(&w->what, "no service is known");

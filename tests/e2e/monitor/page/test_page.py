@@ -362,7 +362,7 @@ class Questions(PageTest):
             self.journal.traced(self.now - HOUR + n * MINUTE, "orders", {"id": f"SO-{n}", "status": "created"})
         for commit in range(1, 21):
             self.journal.group(self.now - 20 + commit, "invoices", "orders", commit, 1)
-            self.journal.group(self.now - 20 + commit, "mail", "orders", 35 + commit, 1)
+            self.journal.group(self.now - 20 + commit, "mail", "orders", 40 + commit, 1)
         shop.write_log(self.now)
         self.listen()
         self.open()
@@ -377,6 +377,56 @@ class Questions(PageTest):
         self.listen()
         self.open()
         self.assertNotIn("keeps up", self.tab.wait(".services tbody", "no members"))
+
+    def test_only_a_service_that_is_seen_to_work_keeps_up(self):
+        self.journal.topics(self.now - HOUR, {"orders": []})
+        self.journal.traced(self.now - 30, "orders", {"id": "SO-1", "status": "created"})
+        for name, commit, members in (("fine", 1, 1), ("gone", 1, 0), ("killed", 0, 1)):
+            self.journal.group(self.now - 20, name, "orders", commit, members)
+        at = shop.in_ms(self.now - 20)
+        self.journal.add(shop.group_line(at, "new", 1, [shop.reading("orders", at, [-1], [1])]))
+        shop.write_log(self.now - 21)
+        self.listen()
+        self.open()
+        self.tab.wait(".services tbody", "fine keeps up", "gone no members", "killed no recent commit", "new lag unknown orders 1 unknown")
+        self.open("orders&waits_for=new")
+        self.tab.wait("#view", "The lag of new is unknown")
+
+    def test_a_trace_that_has_ended_does_not_say_that_a_service_keeps_up(self):
+        self.journal.topics(self.now - HOUR, {"orders": []})
+        self.journal.traced(self.now - HOUR, "orders", {"id": "SO-1", "status": "created"})
+        self.journal.group(self.now - HOUR, "mail", "orders", 1, 1)
+        self.listen()
+        self.open()
+        self.tab.wait(".services tbody", "mail kept up")
+
+    def test_a_share_group_reads_all_orders_and_has_refused_the_original(self):
+        self.journal.topics(self.now - HOUR, {"orders": []})
+        for order_id in ("SO-1", "SO-2"):
+            self.journal.traced(self.now - 30, "orders", {"id": order_id, "status": "created"})
+        self.journal.write(self.now - 20, event_type="trace.copy", kafka_topic="dead-letters", kafka_partition=0, kafka_offset=0,
+                           message_size=None, deserialized=False, copy={
+                               "role": "dead_letter", "topic": "orders", "partition": 0, "offset": 0, "group": "billing", "error": "rejected"})
+        self.listen(MONITOR_SHOW_MESSAGE="true")
+        self.open()
+        self.tab.wait(".services tbody", "billing unknown orders")
+        self.open("order=SO-1")
+        self.assertNotIn("no value", self.tab.wait(".card.refusal", "The record"))
+        self.open("order=SO-2")
+        self.tab.wait(".timeline", "unknown billing")
+
+    def test_a_status_stays_whole_beside_a_uuid(self):
+        topic, part = "shop.payment-service.payment-events", "0f8fad5b-d9cb-469f-a165-70867728950e"
+        self.journal.topics(self.now - HOUR, {topic: []})
+        self.journal.traced(self.now - HOUR, topic, {"id": "SO-1", "status": "AUTHORIZED", "part": part})
+        self.listen()
+        self.open("order=SO-1")
+        self.tab.wait(".parts", part)
+        for width in (1440, 1130, 900, 390):
+            self.tab.look(width)
+            self.assertLess(self.tab.value("document.querySelector('.parts .badge').offsetHeight"), 30, width)
+            self.assertGreater(self.tab.value("document.querySelector('.history').offsetWidth"), width / 2)
+            self.assertLessEqual(self.tab.value("document.documentElement.scrollWidth"), width)
 
     def test_was_today_busier_than_usual(self):
         start = datetime.fromtimestamp(self.now - 2 * HOUR, READER).replace(minute=0, second=0).timestamp()

@@ -76,6 +76,15 @@ TEST(a_deferred_record_is_retrying_and_the_later_ones_are_taken)
     assert_has(shop_story("1", true), "\"holdup\":\"retrying\",\"service\":\"billing\"");
 }
 
+TEST(the_list_of_retrying_events_has_what_a_commit_calls_deferred)
+{
+    three_orders();
+    DEFERS(1, 3, 0, 2);
+    assert_has(shop_retrying(NULL, false), "3  created  orders/0 @2 at billing: no error is known");
+    assert_has(shop_retrying(NULL, false), "2 events are retrying");
+    assert_has(shop_retrying(NULL, true), "\"service\":\"billing\",\"error\":null");
+}
+
 TEST(a_deferred_record_is_taken_when_the_commit_no_longer_names_it)
 {
     three_orders();
