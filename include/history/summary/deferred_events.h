@@ -94,7 +94,7 @@ void deferred_events_add(struct deferred_events *all, const struct story *story,
                          const struct fact *f, const char *names, struct deferred_source source,
                          const struct selection *selection);
 
-/* The same for a trace. `f` is a copy on a retry topic, or a record that a commit calls deferred. */
+/* The same for a trace. `f` is a copy on a retry topic, or a record that a commit defers. */
 struct traced_retry {
     const char *service; /* NULL: not known */
     int64_t since_ms;

@@ -72,7 +72,7 @@ static int width_of(const char *text)
     return text_width(strbuf_text(&shown), shown.len, false);
 }
 
-/* Replaces `line` with the topics from `at` on that fit into it. Returns the first that does not. */
+/* Replaces `line` with the topics from `at` on that fit. Returns the first that does not. */
 static size_t wrap_topics(const struct service *v, size_t at, struct strbuf *line)
 {
     strbuf_reset(line);
