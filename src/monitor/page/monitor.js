@@ -42,7 +42,11 @@ async function ask(path, options = { headers: { accept: 'application/json' } }) 
 /** @returns {Promise<Shop>} */
 export async function askShop() {
   const [report, overview, acting] = await Promise.all([ask('json'), ask('overview'), ask('acting')]);
-  return /** @type {Shop} */ ({ report, overview, acting });
+  const shop = /** @type {Shop} */ ({ report, overview, acting });
+  for (const service of shop.report.trace?.services ?? []) {
+    Object.assign(service, shop.overview.services.find((more) => more.name === service.name));
+  }
+  return shop;
 }
 
 /** @type {Map<string, {answer: unknown, at: number, restMs: number, alarms: string, counts: string}>} */

@@ -94,8 +94,8 @@
  * @property {number} retrying
  * @property {number} refused
  * @property {boolean} knows_refusals
- * @property {true} [lacks_commit] so more may wait than is counted
- * @property {true} [is_commit_late]
+ * @property {boolean} [lacks_commit] so more may wait than is counted
+ * @property {boolean} [is_commit_late]
  * @property {string[]} [inferred_topics] only its dead letters show that it reads them
  * @property {string} remark
  */
@@ -103,6 +103,7 @@
 /**
  * @typedef {object} Overview /overview
  * @property {string} midnight of the monitor, from which `today` counts
+ * @property {Partial<Service>[]} services their optional fields, which /json lacks
  * @property {string[]} fields the names of monitor.fields
  * @property {{status: string, label: string, topic: string, stage: string}[]} statuses with a topic only in a trace; those
  *   that run side by side have the same stage

@@ -211,6 +211,24 @@ static void put_causes(struct json_writer *w, const struct inbox *inbox, int64_t
     free(all);
 }
 
+/* What the page needs to word the services of /json. */
+static void put_services(struct json_writer *w, const struct service_summary *services)
+{
+    json_begin_array(w, "services");
+    ARRAY_EACH (v, &services->all) {
+        json_begin_object(w, NULL);
+        json_text(w, "name", v->name);
+        json_bool(w, "lacks_commit", v->may_owe_more);
+        json_bool(w, "is_commit_late", v->is_commit_late);
+        json_begin_array(w, "inferred_topics");
+        ARRAY_EACH (topic, &v->inferred)
+            json_text(w, NULL, *topic);
+        json_end_array(w);
+        json_end_object(w);
+    }
+    json_end_array(w);
+}
+
 void overview_report(const struct answers *a, const struct figures *f,
                      const struct field_list *fields, struct strbuf *out)
 {
@@ -228,6 +246,7 @@ void overview_report(const struct answers *a, const struct figures *f,
     put_arrivals(&w, r, &a->inbox);
     put_incidents(&w, &a->incidents);
     put_unconfirmed(&w, &a->inbox);
+    put_services(&w, &a->services);
     report_put_problems(&w, f);
     put_causes(&w, &a->inbox, r->midnight_ms);
     json_end_object(&w);

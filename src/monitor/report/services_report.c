@@ -282,21 +282,6 @@ static void add_table(const struct service_summary *s, int64_t now_ms, struct st
 
 /* ---- JSON ---- */
 
-/* The page needs these to word the other fields. Each is left out unless it applies. */
-static void put_doubts(struct json_writer *w, const struct service *v)
-{
-    if (v->may_owe_more)
-        json_bool(w, "lacks_commit", true);
-    if (v->is_commit_late && v->state == GROUP_KEEPS_UP)
-        json_bool(w, "is_commit_late", true);
-    if (v->inferred.count == 0)
-        return;
-    json_begin_array(w, "inferred_topics");
-    ARRAY_EACH (topic, &v->inferred)
-        json_text(w, NULL, *topic);
-    json_end_array(w);
-}
-
 static void put_service(struct json_writer *w, const struct service *v, int64_t now_ms)
 {
     static const char *const states[] = {
@@ -333,7 +318,6 @@ static void put_service(struct json_writer *w, const struct service *v, int64_t 
     json_bool(w, "knows_refusals", v->knows_refusals);
     json_text(w, "cause", v->cause);
     json_text(w, "remark", strbuf_text(&remark));
-    put_doubts(w, v);
     json_end_object(w);
 }
 
