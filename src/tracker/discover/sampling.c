@@ -2,8 +2,8 @@
  * glance at its newest records. Those are cheap: Kafka answers a fetch with as much as it has from
  * the offset on, however little was wanted.
  *
- * A glance rules out only our own topic of actions. It picks the topics that get a full sample, from
- * both ends of all partitions, and it picks too many rather than too few:
+ * A glance rules out only our own topic of actions. It picks the topics that get a full sample,
+ * from both ends of all partitions, and it picks too many rather than too few:
  *
  *   its names speak of orders        or its glance shows nothing
  *   it has a status                  and nothing in the cluster is called an order
