@@ -50,6 +50,8 @@ static void say_none_open(const struct view *v, struct strbuf *out)
         strbuf_addf(out, "no cause with \"%s\"   [Esc] shows all", v->ui->filter);
     else if (!inbox->is_complete)
         strbuf_adds(out, "none so far; not all of the journal is counted");
+    else if (inbox->cut_ms && health_knows_refusals(&v->figures->health))
+        strbuf_adds(out, "no open refusal is known; older files were deleted");
     else if (!health_knows_refusals(&v->figures->health))
         strbuf_adds(out, v->figures->services ? "refusals are unknown without a dead letter topic"
                                               : "refusals may be unknown");
