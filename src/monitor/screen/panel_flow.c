@@ -228,14 +228,19 @@ static void add_services(struct fields *t, const struct view *v)
     struct field *row = fields_add(t, 8, "services");
     int64_t stuck = 0;
     int64_t behind = 0;
+    int64_t unknown = 0;
 
     for (size_t i = 0; i < s->all.count; i++) {
         stuck += s->all.items[i].state != GROUP_KEEPS_UP || s->all.items[i].beyond;
         behind += s->all.items[i].is_behind;
+        unknown += service_lag_doubt(&s->all.items[i]) != NULL;
     }
     row->style = judged(v, HEALTH_SERVICES);
     field_add(row, "%zu", s->all.count);
-    field_add(row, "%s stuck", stuck ? format_count(stuck).text : "none");
+    if (stuck || !unknown)
+        field_add(row, "%s stuck", stuck ? format_count(stuck).text : "none");
+    if (unknown)
+        field_add(row, "%s with unknown lag", format_count(unknown).text);
     if (behind)
         field_add(row, "%s behind", format_count(behind).text);
     row = fields_add(t, 7, "refused (DLQ)");

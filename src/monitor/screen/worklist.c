@@ -127,6 +127,8 @@ struct worklist *worklist_of_service(const struct service *service)
     w = worklist_new(WORKLIST_ORDERS, subject.data, &waiting);
     if (service->refused > 0)
         w->hint = "The service has also refused records; [x] lists them.";
+    else if (service_lag_doubt(service))
+        w->hint = "The lag of the service is unknown, so other orders may wait for it.";
     return w;
 }
 

@@ -191,4 +191,6 @@ END
   [[ $output == *"other orders may wait for mail"* && $output != *"no service has"* ]]
   run -0 "$monitor" --events tracker.events order SO-1
   [[ $output =~ mail\ +unknown ]]
+  run "$monitor" --events tracker.events --once --size 120x36
+  [[ $output == *"2 with unknown lag"* && $output != *"none stuck"* ]]
 }

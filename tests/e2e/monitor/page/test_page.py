@@ -253,6 +253,25 @@ class Questions(PageTest):
         self.open()
         self.tab.wait(".flow", "3 events in the last minute")
 
+    def test_the_overview_has_success_rate_lag_and_simulation_also_during_an_alarm(self):
+        for n, error in enumerate(("", "no stock", "")):
+            self.event(4, f"SO-{n}", "paid", error)
+        shop.write_log(self.now, topic="shop", processor="simulate")
+        self.listen()
+        self.open()
+        self.tab.wait("#state", "no stock", "Processing is simulated")
+        for lag in (0, 7):
+            append("tracker.log", log_line(shop.in_ms(time.time()), "tracker.metrics", message="m", metadata={"lag": lag}))
+            self.tab.wait(".flow", "Success rate 66.66 % in 15 min", "(lag): ", f" {lag}.")
+        self.assertNotIn("Loading", self.tab.text("main"))
+
+    def test_the_page_is_not_blank_while_it_loads(self):
+        self.small_shop()
+        self.listen()
+        self.tab.call("Page.addScriptToEvaluateOnNewDocument", source="fetch = () => new Promise(() => {});")
+        self.open()
+        self.tab.wait("main", "Loading")
+
     def test_what_is_the_most_frequent_reason_for_refusals_today(self):
         for n in range(5):
             self.event(2 * 24 * 60, f"OLD-{n}", "paid", "no VAT number")
@@ -851,7 +870,7 @@ class State(PageTest):
     def test_a_pause_is_an_end_when_it_is_twice_as_long_as_those_before(self):
         self.listen()
         self.open()
-        self.tab.wait("#state")
+        self.tab.wait("#state .state")
         levels = {0: "crit", 20: "warn", 40: "crit", 60: "warn", 125: "warn", 135: "", 210: "warn", 220: "", 370: "", 420: "",
                   900: "warn", 910: ""}
         shown = self.tab.value(f"""import('./steady.js?fresh').then(({{steady}}) => {json.dumps(list(levels.items()))}.map(([s, level]) =>
