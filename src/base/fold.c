@@ -85,7 +85,8 @@ static uint32_t plain_arabic(uint32_t code)
     return fold_digit(code);
 }
 
-/* Forms ask for the reading of a name in hiragana, or in wide or narrow katakana. */
+/* Forms ask for the reading of a name in hiragana, or in wide or narrow katakana. Kanji are not
+ * folded: they differ from kana, from their variants, and from their simplified forms. */
 static uint32_t as_katakana(uint32_t code)
 {
     if (code - 0xff66 < sizeof(narrow_kana) / sizeof(*narrow_kana) - 1)

@@ -1,6 +1,6 @@
 /* The help: the keys, and below them the words of the screen. In a terminal of 80x24, the keys fill
- * the first page exactly: two columns of 20 rows, each at most KEYS_WIDTH wide. A new key also
- * needs a row in the table of docs/monitor.md. */
+ * the first page exactly: two columns of 20 rows, each at most KEYS_WIDTH wide. The manual names
+ * only a few keys, so each key must be here. */
 
 #include "monitor/screen/panel.h"
 

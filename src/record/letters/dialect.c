@@ -94,6 +94,7 @@ static const struct dialect dialects[] = {
      .prefixes = "original_topic original_partition original_offset original_consumer_group "
                  "original_key original_attempts",
      .needs = "original_consumer_group"},
+    /* A redrive must remove kafka_*, or Benthos takes them for the place of the new record. */
     {.name = "benthos",
      .fields = {"kafka_topic", "kafka_partition", "kafka_offset", NULL, "fallback_error"},
      .prefixes = "fallback_error kafka_topic kafka_partition kafka_offset",

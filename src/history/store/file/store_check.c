@@ -1,6 +1,7 @@
 /* SQLite notices damage only on the pages that a question reads, and not all of it even there: a
  * block of zeros may just look like fewer rows. So the whole file is checked from time to time.
- * That takes seconds, so a running monitor leaves it to a thread with a connection of its own. */
+ * That takes seconds, so a running monitor leaves it to a thread with a connection of its own.
+ * Even this check does not find every kind of damage. */
 
 #include "history/store/file/store_home.h"
 

@@ -4,7 +4,10 @@
  *                                 \------ no body ----------answered-->
  *
  * So a filter that loops delays the calls behind it by a second, but neither the answers of the
- * endpoint, nor the journal and the commits. */
+ * endpoint, nor the journal and the commits.
+ *
+ * For the flow, a call that waits here has begun. So a pause does not hold it back, and with
+ * no_answer: reject it can count as unanswered at the end of a stop. */
 
 #include "tracker/processor/http/http_internal.h"
 

@@ -150,7 +150,7 @@ static bool fits(int64_t count, int64_t offsets_apart, int64_t seconds_apart, si
     return percent != COMMIT_TEXT_OVERFLOW;
 }
 
-/* The table is in docs/guarantee.md. */
+/* docs/guarantee.md quotes the first and the last row. */
 TEST(as_many_offsets_fit_as_the_manual_says_and_not_a_tenth_more)
 {
     static const struct {
