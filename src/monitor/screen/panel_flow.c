@@ -53,9 +53,9 @@ static void add_success(struct fields *t, const struct view *v)
     row->style = judged(v, HEALTH_SUCCESS);
     if (retrying > 0 && row->style == STYLE_TEXT)
         row->style = STYLE_WARN;
-    field_add(row, "%s", success_rate(v->tiles).text);
-    if (retrying > 0)
+    if (retrying > 0) /* first, since a narrow screen drops the later parts */
         field_add(row, "%s retrying", format_count(retrying).text);
+    field_add(row, "%s", success_rate(v->tiles).text);
     if (figures_only_takes(v->tiles))
         field_add(row, "as far as is known");
     if (retries > 0 && retrying == 0) /* "1 retrying, 45 retries" would read as one order */

@@ -1357,6 +1357,7 @@ TEST(acting_on_a_retrying_order)
         &s.stored, "{\"timestamp\":\"2026-11-22T17:04:30.000Z\",\"event_type\":\"journal.skip\","
                    "\"kafka_topic\":\"t\",\"kafka_partition\":0,\"from\":0,\"to\":1,"
                    "\"cause\":\"deferred\",\"error\":\"locked\",\"order_id\":\"A\"}\n");
+    assert_says(&s, 80, 24, "success rate 1 retrying");
     ui_press(&s.ui, s.flow, 'x', 8);
     assert_says(&s, 80, 24, "X Give up (needs --act)");
     s.ui.can_act = true;
