@@ -32,6 +32,7 @@ struct group_member {
 struct group_members {
     struct group_member *items;
     size_t count, capacity;
+    bool is_rebalancing; /* Kafka waits for them to join again, so some may be dead */
 };
 
 struct action_topic {

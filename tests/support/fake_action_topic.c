@@ -84,6 +84,7 @@ static int list_members(void *self, struct group_members *out, struct err *e)
         return err_set(e, ERR_RUNTIME, "no DESCRIBE permission");
     ARRAY_EACH (m, &c->topic->members)
         *array_add(out) = *m;
+    out->is_rebalancing = c->topic->members.is_rebalancing;
     return 0;
 }
 

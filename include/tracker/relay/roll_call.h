@@ -23,6 +23,7 @@ struct heard_member {
 struct roll_call {
     ARRAY(struct heard_member) heard;
     struct group_members members;
+    size_t size; /* of the group, without newcomers that may only replace a dead member */
     int64_t listed_ms;
     int64_t changed_ms, worked_ms; /* as in struct relay_report */
     bool is_paused;                /* by the watcher's own file; the caller sets it */

@@ -31,8 +31,10 @@ static void add_member(struct group_members *out, const char *id, const char *cl
 static void take_description(void *ctx, const rd_kafka_ConsumerGroupDescription_t *d)
 {
     struct listing *l = ctx;
+    rd_kafka_consumer_group_state_t state = rd_kafka_ConsumerGroupDescription_state(d);
 
-    l->exists = rd_kafka_ConsumerGroupDescription_state(d) != RD_KAFKA_CONSUMER_GROUP_STATE_DEAD;
+    l->exists = state != RD_KAFKA_CONSUMER_GROUP_STATE_DEAD;
+    l->members->is_rebalancing = state == RD_KAFKA_CONSUMER_GROUP_STATE_PREPARING_REBALANCE;
     for (size_t i = 0; i < rd_kafka_ConsumerGroupDescription_member_count(d); i++) {
         const rd_kafka_MemberDescription_t *m = rd_kafka_ConsumerGroupDescription_member(d, i);
 

@@ -68,15 +68,15 @@ bool roll_call_wants_members(const struct roll_call *r, int64_t now_ms)
     return llabs(now_ms - r->listed_ms) >= (r->called_ms > 0 ? CALL_LIST_MS : LIST_MS);
 }
 
-static void compare_lists(struct heard_member *h, const struct group_members *before,
+static void compare_lists(struct heard_member *h, const struct roll_call *r,
                           const struct group_members *now, int64_t now_ms)
 {
-    const struct group_member *was = find_member(before, h->status.member);
+    const struct group_member *was = find_member(&r->members, h->status.member);
 
     h->has_left = !find_member(now, h->status.member);
     if (was && h->has_left) {
         h->vanished_ms = now_ms;
-        h->members_before = before->count;
+        h->members_before = r->size;
         h->was = *was;
     }
     if (now->count >= h->members_before)
@@ -94,7 +94,9 @@ void roll_call_note_members(struct roll_call *r, const struct group_members *mem
     }
     r->receipt.knows_members = true;
     ARRAY_EACH (h, &r->heard)
-        compare_lists(h, &r->members, members, now_ms);
+        compare_lists(h, r, members, now_ms);
+    r->size =
+        members->is_rebalancing && r->size > 0 ? MIN(r->size, members->count) : members->count;
     if (members->count < r->members.count)
         r->changed_ms = now_ms;
     r->members.count = 0;

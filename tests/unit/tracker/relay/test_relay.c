@@ -523,6 +523,17 @@ TEST(a_tracker_that_leaves_without_a_last_status_is_named_until_another_one_come
     assert_int_equal(report->vanished_ms, 0);
 }
 
+TEST(a_tracker_is_not_missed_if_its_replacement_has_joined_before_its_session_ended)
+{
+    *array_add(&topic.members) = (struct group_member){"m3", "a new one"};
+    topic.members.is_rebalancing = true;
+    run(2 * SETTLE_MS);
+    array_remove(&topic.members, &topic.members.items[1]);
+    topic.members.is_rebalancing = false;
+    run(MINUTE_MS);
+    assert_int_equal(watcher->relay.report.vanished_ms, 0);
+}
+
 TEST(a_tracker_of_a_version_that_reports_no_success_is_not_taken_for_an_idle_one)
 {
     *array_add(&topic.members) = (struct group_member){"m3", "an old version"};
