@@ -172,9 +172,8 @@ static const struct fact *find_failure_of(struct history *h, const struct refusa
     return failure;
 }
 
-static struct redrive_history find_refusal(void *self, const struct refusal *r)
+static struct redrive_history ask_about_refusal(struct history *h, const struct refusal *r)
 {
-    struct history *h = self;
     const struct fact *failure = find_failure_of(h, r);
     struct redrive_history known = {0};
 
@@ -182,6 +181,17 @@ static struct redrive_history find_refusal(void *self, const struct refusal *r)
         known = describe(h, failure);
         known.evidence.place = store_failures_place_of(&h->failures, known.refusal);
     }
+    return known;
+}
+
+/* A recovery frees what the result points to, so none may be left for the next question. */
+static struct redrive_history find_refusal(void *self, const struct refusal *r)
+{
+    struct redrive_history known;
+
+    do
+        known = ask_about_refusal(self, r);
+    while (history_recovers(self));
     return known;
 }
 
