@@ -45,12 +45,12 @@ struct recreation {
 struct merge_source {
     int fd;            /* to read its lines again */
     int64_t malformed; /* lines that are not journal lines */
+    bool is_settled;   /* it is a temporary copy, or cannot get one */
 };
 
 struct merge {
     struct journal_files files;
     struct merge_source *sources; /* for each of the files */
-    bool has_waited;              /* for the reader, so the files are closed */
     int64_t since_ms;
     struct partition_table partitions;
     struct merge_entry *entries;
@@ -228,40 +228,35 @@ static void report(struct reported *r, const struct merge_entry *entry, size_t c
     r->last = entry;
 }
 
-/* What was compressed is in a temporary file, which stays open. */
-static void put_files_aside(void *merge)
+/* A forgotten pager must not keep the room of a deleted file, and a slow script must still get its
+ * lines. If there is no room for a copy, the file stays open. */
+static void copy_deleted_files(void *merge)
 {
     struct merge *m = merge;
 
-    m->has_waited = true;
     for (size_t i = 0; i < m->files.count; i++) {
-        if (m->files.items[i].is_gzip)
+        struct merge_source *source = &m->sources[i];
+        struct stat st;
+        int copy;
+
+        if (source->is_settled || fstat(source->fd, &st) < 0 || st.st_nlink > 0)
             continue;
-        m->files.items[i].fd = m->sources[i].fd;
-        m->sources[i].fd = -1;
-        journal_file_put_aside(&m->files.items[i]);
+        source->is_settled = true;
+        if (m->files.items[i].is_gzip || lseek(source->fd, 0, SEEK_SET) < 0)
+            continue;
+        copy = line_file_unpack(dup(source->fd), &(struct err){0});
+        if (copy < 0)
+            continue;
+        close(source->fd);
+        source->fd = copy;
     }
 }
 
-/* A file that has gone is an error only if one of its lines is still needed. */
-static int open_again(struct merge *m, size_t i, struct err *e)
-{
-    struct journal_file *file = &m->files.items[i];
-    int fd = journal_file_open_again(file, &file->is_gzip);
-
-    m->sources[i].fd = file->is_gzip ? line_file_unpack(fd, e) : fd;
-    return file->is_gzip && m->sources[i].fd < 0 ? err_wrap(e, "%s", file->path) : 0;
-}
-
-/* Empties `lines`. Returns 0, -1 with `e`, or what standard_output_failed returns. */
+/* Empties `lines`. Returns 0, or what standard_output_failed returns. */
 static int print_lines(struct merge *m, struct strbuf *lines, struct err *e)
 {
-    int rc = standard_print_patiently(lines, put_files_aside, m, e);
+    int rc = standard_print_patiently(lines, copy_deleted_files, m, e);
 
-    for (size_t i = 0; rc == 0 && m->has_waited && i < m->files.count; i++)
-        if (m->sources[i].fd < 0)
-            rc = open_again(m, i, e);
-    m->has_waited = false;
     strbuf_reset(lines);
     return rc;
 }
@@ -274,9 +269,6 @@ static int write_line(struct merge *m, const struct merge_entry *entry, struct s
     int fd = m->sources[entry->source].fd;
     size_t end = lines->len + entry->len;
 
-    if (fd < 0)
-        return err_set(e, ERR_RUNTIME, "%s: was deleted while the output waited; merge into a file",
-                       path);
     if (disk_read(fd, entry->at, (size_t)entry->len + 1, lines) == (ssize_t)entry->len)
         strbuf_addc(lines, '\n'); /* the last line of the file has none */
     if (lines->len != end + 1 || lines->data[end] != '\n')

@@ -146,14 +146,13 @@ holds_no() { # PATTERN
   kill -0 "$started_pid" && [ -z "$(find "/proc/$started_pid/fd" -lname "$1")" ]
 }
 
-@test "a monitor that waits for a pager holds no file, and a merge goes on after a rotation" {
+@test "a monitor that waits for a pager holds no file, and a merge is whole after a deletion" {
   busy_journal 3000 60
   page_through sql 'SELECT * FROM events' --json
   holds_no '*/tracker.*'
   page_through --merge
+  rm tracker.events
   wait_for holds_no '*/tracker.*'
-  mv tracker.events tracker.events.1
-  gzip tracker.events.1
   [ "$(wc -l <&"$pager")" -eq 3000 ]
 }
 
