@@ -49,15 +49,14 @@ static const struct lag_reading *begin_of_trend(const struct tracker_log *log)
     return peak < last ? &r[peak] : &r[0];
 }
 
-/* With retry.keep_trying, a few orders are always in their quick attempts during an outage. Their
+/* In a busy shop, a few orders are always in progress or between their quick attempts. Their
  * number does not grow, but it may never fall for some readings by chance. */
 static bool is_only_chance(const struct tracker_log *log)
 {
     const struct lag_reading *first = &log->readings[0];
     const struct lag_reading *last = &log->readings[log->reading_count - 1];
 
-    return log->deferred.is_known &&
-           last->lag * (last->at_ms - first->at_ms) < QUEUE_MS * (last->offsets - first->offsets);
+    return last->lag * (last->at_ms - first->at_ms) < QUEUE_MS * (last->offsets - first->offsets);
 }
 
 /* Compares the last readings of lag and offsets, as Burrow does, instead of setting a limit. */

@@ -382,6 +382,8 @@ TEST(a_lag_of_a_few_quick_attempts_is_no_trend)
     begin_keeping();
     live(92, 10);
     assert_int_equal(with_lags(1, 2), LEVEL_OK);
+    summary->log.deferred.is_known = false; /* as without retry.keep_trying */
+    assert_int_equal(with_lags(1, 2), LEVEL_OK);
     assert_int_equal(with_lags(1, 30), LEVEL_WARN);
 }
 
