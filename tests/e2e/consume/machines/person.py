@@ -128,13 +128,20 @@ class Person:
         is_outdated = refusal["is_outdated"] and self.diary.later(same[-1])
         return is_outdated or refusal["record"] not in same[-1].places
 
+    def pass_forgotten(self, output):
+        """Follows a redrive's advice for the events that wait behind one which the journal has forgotten."""
+        held = re.search(r"an earlier event of the order is held back\n((?: .*\n)+)", output)
+        if held and "older than what is left of the journal" in output:
+            places = re.findall(r"\S+ @\d+", held[1])
+            self.type("producer", "--redrive", "--skip-outdated", "--ask", *(word for place in places for word in ("--refusal", place)))
+
     def work_off_inbox(self):
         """Returns True if it was empty."""
         refusals = self.open_refusals()
         self.day.shop.look_into_kafka()
         if refusals:
             for command in self.printed_redrives(self.day.desk):
-                self.type(*command)
+                self.pass_forgotten(self.type(*command).stdout)
         if unwanted := [row for row in refusals if row["state"] == "refused" and self.is_unwanted(row)]:
             self.dismiss_all(unwanted)
         return not refusals
