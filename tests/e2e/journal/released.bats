@@ -279,7 +279,7 @@ finishes_only_the_deferred() {
   "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" delete "$KAFKA_TOPIC"
   [ "$(requested | sort -s -t : -k 1,1 | xargs)" = 'A:paid A:shipped A:delivered D:paid' ] ||
     fail "it has posted: $(requested | xargs)"
-  [ "$offset" -eq 9 ]
+  [ "$offset" = 9 ] || fail "the commit is at \"$offset\": $(tail -n 12 tracker.log)"
   [ "$(count_records "$DLQ_TOPIC")" -eq 0 ]
 }
 
