@@ -261,7 +261,8 @@ static int print_lines(struct merge *m, struct strbuf *lines, struct err *e)
     return rc;
 }
 
-/* Adds the line to those that wait to be printed. Returns as print_lines does. */
+/* Adds the line to those that wait to be printed. Returns 0, -1 with `e`, or the result of
+ * print_lines. */
 static int write_line(struct merge *m, const struct merge_entry *entry, struct strbuf *lines,
                       struct err *e)
 {
