@@ -152,7 +152,8 @@ static bool is_companion(const struct found_journals *found, const struct tracke
 }
 
 /* A pattern such as tracker.* also matches settings, other logs and copies of side files. What is
- * empty or unreadable may be a journal, and so may the zeros that a truncation has left. */
+ * unreadable may be a journal, and so may the zeros that a truncation has left. Of an empty file,
+ * such as nohup.out, only the name is known. */
 static bool has_other_content(const char *pattern, const char *path)
 {
     LOCAL_STRBUF head = {0};
@@ -161,7 +162,11 @@ static bool has_other_content(const char *pattern, const char *path)
     if (pattern[strlen(pattern) - 1] != '*' || side_file_exists(path, SIDE_STATE))
         return false;
     fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    if (fd < 0 || disk_read(fd, 0, HEAD_BYTES, &head) <= 0 || *head.data == '\0')
+    if (fd < 0 || disk_read(fd, 0, HEAD_BYTES, &head) < 0)
+        return false;
+    if (head.len == 0)
+        return !strstr(disk_file_name(path), "events");
+    if (*head.data == '\0')
         return false;
     for (const char *at = head.data, *end; (end = strchr(at, '\n')); at = end + 1) {
         struct journal_line line;

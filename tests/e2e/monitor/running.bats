@@ -122,7 +122,7 @@ END
 
 @test "a pattern for a whole folder matches only its journal" {
   busy_journal 30 60
-  touch tracker.events.{relay,relay.tmp,actions~,state.bak,dismissed.old,1.actions}
+  touch tracker.events.{relay,relay.tmp,actions~,state.bak,dismissed.old,1.actions} nohup.out tracker.log.1
   echo 'kafka.topic: orders' >shop.yaml
   echo '{"timestamp":"2026-11-22T17:00:00.000Z","level":"INFO","event":"tracker.started"}' >service.log.1
   echo '{"timestamp":"2026-11-22T17:00:00.000Z","event_type":"order.noted","id":"A","note":"x"}' >actions.copy
