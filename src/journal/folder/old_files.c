@@ -91,7 +91,7 @@ int old_files_mark(struct old_files *files, const char *path, const struct old_f
     LOCAL_STRBUF name = {0};
     LOCAL_FD fd = -1;
 
-    if (file->number > 0 ? file->number < files->last_number : mark->path != NULL)
+    if (file->number > 0 && file->number < files->last_number)
         return 0;
     fd = open(mark_path(path, number, &name), O_RDONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW,
               FILE_MODE);
@@ -203,11 +203,12 @@ bool old_file_is_cut_off(const struct old_files *files, const char *path,
                          const struct old_file *file)
 {
     const struct old_file *first = &files->first_limited;
+    const struct old_file *mark = &files->mark;
 
+    if (mark->path && file_name_is_backup(file->plain) && file->written_ms <= mark->written_ms)
+        return true;
     /* After the mark, the tracker may have run without tracker.keep_mb for a while. */
-    if (files->mark.number > 0 && (!first->path || first->number == files->mark.number + 1))
-        return file_name_is_backup(file->plain) && file->written_ms <= files->mark.written_ms;
-    return first->number > 1 && file_name_is_older(path, file->path, first->path);
+    return first->number > mark->number + 1 && file_name_is_older(path, file->path, first->path);
 }
 
 void old_files_release(struct old_files *files)

@@ -60,7 +60,7 @@ def copy_for_kafka(folder: str) -> None:
     for name, topic in ("topic", f"{RELEASE}-{folder}"), ("dead_letters", f"{RELEASE}-{folder}-dlq"):
         if Path(f"{name}.jsonl").exists():
             Path(f"{name}.jsonl").rename(f"{topic}.jsonl")
-    for state in Path().glob("*.state"):
+    for state in Path().glob("*.events.state"):
         state.write_text(json.dumps(json.loads(state.read_text()) | {"cluster_id": ""}) + "\n")
 
 

@@ -255,6 +255,41 @@ TEST(after_the_last_file_has_expired_the_history_has_all_later_ones_but_no_old_b
         assert_int_equal(old_file_is_cut_off(&files, JOURNAL, file), file == files.items);
 }
 
+static bool has_backup_in_history(void)
+{
+    LOCAL_OLD_FILES files = {0};
+
+    assert_int_equal(old_files_find(&files, JOURNAL, OLD_UNSORTED), 0);
+    ARRAY_EACH (file, &files)
+        if (strcmp(file->path, JOURNAL ".bak") == 0)
+            return !old_file_is_cut_off(&files, JOURNAL, file);
+    fail_msg("the backup is gone");
+    return false;
+}
+
+TEST(without_numbers_a_backup_leaves_the_history_with_the_files_of_its_time)
+{
+    k.max_bytes = 0;
+    k.max_days = 3;
+    rotate(1, 1);
+    now_ms += 4 * DAY_MS;
+    write_file(JOURNAL ".bak", 1);
+    rotate(1, 1);
+    keeper_delete(&k, NOTHING, now_ms);
+    assert_true(is_cut());
+    assert_true(has_backup_in_history());
+    keeper_delete(&k, NOTHING, now_ms + 4 * DAY_MS);
+    assert_false(has_backup_in_history());
+}
+
+TEST(a_backup_does_not_return_when_an_older_release_numbers_from_1_again)
+{
+    write_file(JOURNAL ".bak", 1);
+    write_file(JOURNAL ".deleted.7.state", 0);
+    write_file(JOURNAL ".20270105T120000.000Z.1", 1);
+    assert_false(has_backup_in_history());
+}
+
 /* ---- failures ---- */
 
 TEST(a_symbolic_link_stays_and_the_log_says_so_once)
