@@ -8,8 +8,8 @@
 #include "base/list.h"
 #include "config/suggest.h"
 #include "config/value.h"
-#include "journal/tracker_paths.h"
 #include "journal/folder/journal_folder.h"
+#include "journal/tracker_paths.h"
 
 /* ---- journals ---- */
 

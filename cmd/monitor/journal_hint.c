@@ -5,8 +5,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "monitor/follow/tail.h"
 #include "instance/instance.h"
+#include "monitor/follow/tail.h"
 
 /* The files of a trace have other names, which only its settings tell. start.sh writes these. */
 static const struct {

@@ -8,9 +8,9 @@
 #include "base/mem.h"
 #include "choose_question.h"
 #include "instance/instance.h"
+#include "journal/folder/journal_folder.h"
 #include "journal/tracker_paths.h"
 #include "text/plural.h"
-#include "journal/folder/journal_folder.h"
 
 static int check_files(const struct arg_list *files, const char *option, struct err *e)
 {

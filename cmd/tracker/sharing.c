@@ -6,11 +6,11 @@
 #include "base/mem.h"
 #include "base/stop.h"
 #include "base/utf8.h"
+#include "journal/folder/journal_folder.h"
 #include "journal/state_file.h"
 #include "kafka/client/kafka_topic_id.h"
 #include "record/log/log_event.h"
 #include "tracker/relay/adoption.h"
-#include "journal/folder/journal_folder.h"
 
 #define IDLE_MS  200
 #define CLOSE_MS 1500 /* for each of two rounds */

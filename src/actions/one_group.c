@@ -4,8 +4,8 @@
 
 #include "base/array.h"
 #include "base/utf8.h"
-#include "journal/state_file.h"
 #include "journal/folder/journal_folder.h"
+#include "journal/state_file.h"
 
 /* What all journals must agree on, as the first one has it that knows it. */
 struct agreement {

@@ -2,12 +2,12 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <glob.h>
 
 #include "base/disk.h"
 #include "base/mem.h"

@@ -11,8 +11,8 @@
 
 #include "base/disk.h"
 #include "base/stable_hash.h"
-#include "text/plural.h"
 #include "journal/folder/journal_folder.h"
+#include "text/plural.h"
 
 const char *action_file_path(const char *journal, enum action_file file, struct strbuf *out)
 {

@@ -8,10 +8,10 @@
 
 #include "base/disk.h"
 #include "base/rfc3339.h"
+#include "journal/folder/journal_folder.h"
 #include "journal/journal_file.h"
 #include "journal/state_file.h"
 #include "settings/trace_settings.h"
-#include "journal/folder/journal_folder.h"
 
 #define FOLDER_MODE 0750
 

@@ -21,11 +21,11 @@
 #include <unistd.h>
 
 #include "base/array.h"
+#include "base/disk.h"
 #include "base/time_units.h"
+#include "journal/folder/journal_folder.h"
 #include "journal/state_file.h"
 #include "record/log/log_event.h"
-#include "journal/folder/journal_folder.h"
-#include "base/disk.h"
 
 #define SPARE_PERCENT 2 /* of the disk, to keep free if there is no limit on the size */
 

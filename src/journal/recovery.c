@@ -9,11 +9,11 @@
 
 #include "base/disk.h"
 #include "base/line_reader.h"
+#include "journal/folder/journal_folder.h"
 #include "journal/journal_file.h"
 #include "journal/state_file.h"
 #include "record/lines/journal_line.h"
 #include "record/message.h"
-#include "journal/folder/journal_folder.h"
 
 #define BLOCK_BYTES ((size_t)1 << 18)
 #define TAIL_BYTES  ((int64_t)4 << 20)

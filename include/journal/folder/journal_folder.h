@@ -4,8 +4,8 @@
 #include <stdint.h>
 
 #include "base/arena.h"
-#include "base/strbuf.h"
 #include "base/array.h"
+#include "base/strbuf.h"
 
 /* Names, lists and orders the files that belong to a journal or a log. The name of a rotated file
  * says whether tracker.keep_mb applies to it, so no list has to survive a crash:

@@ -9,9 +9,9 @@
 
 #include "base/disk.h"
 #include "base/mem.h"
-#include "record/lines/journal_line.h"
-#include "journal/folder/journal_folder.h"
 #include "base/stable_hash.h"
+#include "journal/folder/journal_folder.h"
+#include "record/lines/journal_line.h"
 
 #define SLICE_MS   20
 #define HEAD_BYTES ((size_t)4 << 10) /* of a file, to know its place and whether it is a copy */

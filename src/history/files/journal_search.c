@@ -1,18 +1,18 @@
 #include "history/files/journal_search.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <glob.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <fcntl.h>
 
 #include "base/array.h"
 #include "base/disk.h"
 #include "base/mem.h"
 #include "instance/instance.h"
-#include "journal/tracker_paths.h"
 #include "journal/folder/journal_folder.h"
+#include "journal/tracker_paths.h"
 #include "record/lines/journal_line.h"
 
 #define HEAD_BYTES ((size_t)64 << 10)

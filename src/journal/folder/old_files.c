@@ -1,14 +1,14 @@
 #include "journal/folder/journal_folder.h"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <time.h>
-#include <fcntl.h>
-#include <stdio.h>
 
 #include "base/array.h"
 #include "base/disk.h"

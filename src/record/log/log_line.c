@@ -9,8 +9,8 @@
 #include "base/rfc3339.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
-#include "record/log/log_member.h"
 #include "record/log/hold_report.h"
+#include "record/log/log_member.h"
 
 /* Which metrics a summary shows, and how it calls them. */
 static const struct {

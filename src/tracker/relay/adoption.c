@@ -2,9 +2,9 @@
 
 #include <string.h>
 
+#include "journal/folder/journal_folder.h"
 #include "record/log/log_event.h"
 #include "tracker/relay/outbox.h"
-#include "journal/folder/journal_folder.h"
 
 static bool is_other(const char *before, const char *now)
 {

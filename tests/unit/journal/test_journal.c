@@ -12,12 +12,12 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/time_units.h"
 #include "base/wake.h"
 #include "journal/journal.h"
 #include "journal/journal_file.h"
-#include "support/test.h"
 #include "journal/state_file.h"
-#include "base/time_units.h"
+#include "support/test.h"
 
 #define PATIENCE_MS 60000 /* limit for what happens soon, even on the slowest machine */
 

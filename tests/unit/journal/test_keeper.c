@@ -7,12 +7,12 @@
 
 #include "base/disk.h"
 #include "base/time_units.h"
+#include "journal/folder/journal_folder.h"
 #include "journal/keeper.h"
 #include "journal/state_file.h"
 #include "support/fake_log.h"
 #include "support/no_settings.h"
 #include "support/test.h"
-#include "journal/folder/journal_folder.h"
 
 #define JOURNAL "a.events"
 #define NOON_MS INT64_C(1798718400000) /* 2026-12-31 */

@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "journal/folder/journal_folder.h"
 #include "journal/tracker_paths.h"
 #include "support/test.h"
-#include "journal/folder/journal_folder.h"
 
 TEST(a_log_belongs_to_its_journal)
 {

@@ -4,11 +4,11 @@
 
 #include "history/store/file/store_home.h"
 
+#include <errno.h>
+#include <string.h>
 #include <sys/param.h>
 #include <sys/statvfs.h>
-#include <string.h>
 #include <unistd.h>
-#include <errno.h>
 
 #define RESERVE_BYTES ((int64_t)1 << 30)
 #define RESERVE_SHARE 4                    /* a small disk keeps a quarter */
