@@ -98,6 +98,15 @@ def expect_agreement(when: str, plain: Files, rotated: Files, running: Page) -> 
         time.sleep(0.05)
 
 
+def await_rotations(running: Page, count: int) -> None:
+    """A monitor that finds its file deleted and a further one rotated cannot know how many files it has missed."""
+    deadline = time.monotonic() + CATCH_UP_SECONDS
+    while json.loads(running.get("/json")[1])["reader"]["rotations"] < count:
+        if time.monotonic() > deadline:
+            raise Disagreement(f"the running monitor has not noticed rotation {count}")
+        time.sleep(0.05)
+
+
 def play(scene: Scene, folder: Path, rng: random.Random) -> None:
     with contextlib.ExitStack() as stack:
         plain, rotated = (Files(folder / name, scene, stack) for name in ("plain", "rotated"))
@@ -113,6 +122,7 @@ def play(scene: Scene, folder: Path, rng: random.Random) -> None:
             for name in names:
                 rotated.rotate(name)
             expect_agreement(f"after part {number}, with {names or 'nothing'} rotated", plain, rotated, running)
+            await_rotations(running, len(list(rotated.folder.glob("tracker.events.[12]*"))))
 
 
 def check(scene: Scene, seed: int) -> bool:
