@@ -90,6 +90,8 @@ const struct action *refusal_find_dismissal(const struct refusal *r, const struc
 
 /* ---- sends ---- */
 
+/* A send without --to stops counting when the journal proves that the record was refused on another
+ * topic. */
 static bool is_astray(const struct refusal *r, const struct action *send)
 {
     if (!r->record.topic || r->topic_evidence != TOPIC_IS_PROVED || !send->sent_to)

@@ -283,6 +283,13 @@ static void write_left(const struct redrive_progress *p, int64_t first, struct s
     }
 }
 
+/* Each number after "=" is a distance from the committed offset. If that is 1000, these are open:
+ *
+ *   next=120             all from 1120 on
+ *   topic:orders-old=17  a rule: those from 1017 on that meet this condition
+ *   left=5,2+2,30        1005, 1007 to 1009, and 1039; each entry counts from the last offset
+ *   span=1+19998:A&B     those at 1001 and the next 19,998 offsets that meet the URL-encoded
+ *                        conditions A and B (redrive_condition.c) */
 void redrive_progress_write(const struct redrive_progress *p, struct strbuf *out)
 {
     int64_t first = redrive_progress_first(p);

@@ -1,4 +1,6 @@
-/* Does each record of the last 15 minutes have its line in a journal? */
+/* Does each record of the last 15 minutes have its line in a journal? A jump between two files is
+ * no gap but a hole (completeness.h), if their names skip a number or their lines are over 15
+ * minutes apart. */
 
 #include "monitor/health/rules/shared.h"
 

@@ -1,5 +1,9 @@
 /* How long after they were made are the orders handled? A delay is over when later orders were in
- * time, or when the outage that caused it has ended. A note then names it for 15 minutes. */
+ * time, or when the outage that caused it has ended. A note then names it for 15 minutes.
+ *
+ * An event does not count if it was created before the tracker started, was sent again, or was over
+ * 10 seconds old when it reached Kafka. With little traffic, the last 100 events count, and five of
+ * them may be slow. */
 
 #include "monitor/health/rules/shared.h"
 
