@@ -30,23 +30,54 @@ TEST(a_stop_handles_what_is_there_and_nothing_that_comes_later)
     assert_int_equal(w->c.remaining, 0);
 }
 
-TEST(a_stop_waits_for_the_disk)
+static void begin_with_busy_disk(struct world *w)
 {
-    struct world *w = *state;
-
     w->journal.is_manual = true;
     world_add_orders(w, 0, 5);
     world_begin(w);
     fake_source_assign(&w->source, 0, 0);
     world_settle(w);
-    consume_stop(&w->c);
-    world_run_for(w, 1500);
+}
+
+static void expect_commit_after_slow_sync(struct world *w)
+{
+    world_run_for(w, w->policy.lane.drain_timeout_ms - 500);
     assert_false(w->c.phase == CONSUME_DONE);
     assert_true(w->journal.flushes > 0);
     fake_journal_sync(&w->journal);
     world_run_to_end(w, 400);
     assert_int_equal(world_committed(w, 0), 5);
     assert_true(consume_is_drained(&w->c));
+}
+
+TEST(a_stop_uses_all_its_time_to_wait_for_the_disk)
+{
+    struct world *w = *state;
+
+    begin_with_busy_disk(w);
+    consume_stop(&w->c);
+    expect_commit_after_slow_sync(w);
+}
+
+TEST(a_drain_waits_as_long_for_the_disk)
+{
+    struct world *w = *state;
+
+    w->policy.lane.is_drain = true;
+    begin_with_busy_disk(w);
+    expect_commit_after_slow_sync(w);
+}
+
+TEST(a_second_stop_shortens_the_wait_for_the_disk)
+{
+    struct world *w = *state;
+
+    begin_with_busy_disk(w);
+    consume_stop(&w->c);
+    world_run_for(w, 500);
+    consume_abort(&w->c);
+    world_run_to_end(w, 2500);
+    assert_int_equal(w->c.remaining, 5);
 }
 
 TEST(a_stop_does_not_wait_forever_for_the_disk)
