@@ -253,16 +253,17 @@ static struct gaps find_gaps(struct store *s, int64_t journal, struct store_jour
     return all;
 }
 
-/* Returns the newest file of a journal that begins at this time or before it, or else `other`. */
-static const char *path_at(const struct store *s, int64_t journal, int64_t ms, const char *other)
+/* Names the rotated file that begins at this time. Of several, it takes the first, since a later
+ * one may follow the gap, and nobody must move that away. */
+static const char *name_file_at(const struct store *s, int64_t journal, int64_t ms)
 {
-    const char *path = other;
-
     ARRAY_EACH (f, &s->loader->files) {
-        if (f->file && f->journal == journal && f->first_ms <= ms)
-            path = f->file->path;
+        bool is_rotated = f->file && !journal_file_is_current(f->file);
+
+        if (is_rotated && f->journal == journal && f->first_ms == ms)
+            return f->file->path;
     }
-    return path;
+    return "the rotated file before them";
 }
 
 static void add_gaps(struct store *s, size_t number, bool names_them)
@@ -276,7 +277,7 @@ static void add_gaps(struct store *s, size_t number, bool names_them)
                   "%s: the lines of %s/%" PRId64 " @%" PRId64 " to @%" PRId64
                   " are missing; restore their file, or move %s and all older files away",
                   j->path, found.before.topic, found.before.partition, found.before.next,
-                  found.to - 1, path_at(s, journal, found.after_ms, j->path));
+                  found.to - 1, name_file_at(s, journal, found.after_ms));
     s->status.holes.until_ms = MAX(s->status.holes.until_ms, found.until_ms);
 }
 

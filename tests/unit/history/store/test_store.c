@@ -448,6 +448,13 @@ TEST(a_file_that_is_missing_in_the_middle_is_a_hole_until_the_older_ones_have_go
     assert_true(completeness_is_whole(&take(store)->completeness));
 }
 
+TEST(the_advice_for_a_hole_spares_a_later_file_that_begins_in_the_same_millisecond)
+{
+    shell("cd j && rm tracker.events.1 && time=$(zcat tracker.events.2.gz | head -c 38) && "
+          "sed -Ei \"1s/.{38}/$time/\" tracker.events");
+    assert_has(take(store)->completeness.why, "move j/tracker.events.2.gz and");
+}
+
 TEST(the_state_file_shows_a_missing_file_that_no_record_follows)
 {
     struct checkpoint_entry entry = {.topic = (char[]){"orders"}, .next = 6 * ORDERS};
