@@ -152,12 +152,17 @@ static void write_names(const char *before, const struct trace_names *names, str
 
 static void write_records(const struct preview_topic *t, struct strbuf *out)
 {
+    int64_t without_total = t->orders;
+
     strbuf_addf(out, "%s of %s", counted(t->records, "record").text,
                 counted(t->orders, "order").text);
     MONEY_EACH (m, &t->value) {
         strbuf_adds(out, m == money_sum_first(&t->value) ? " (" : ", ");
         printable_adds(out, money_text(money_total(m), m->currency).text);
+        without_total -= m->orders;
     }
+    if (t->value.count > 0 && without_total > 0)
+        strbuf_addf(out, "; %" PRId64 " without a known total", without_total);
     strbuf_addf(out, "%s would go to ", t->value.count > 0 ? ")" : "");
     printable_adds(out, *t->name ? t->name : "a topic that the journal does not name");
     strbuf_addc(out, '\n');

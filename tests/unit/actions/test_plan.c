@@ -101,6 +101,14 @@ TEST(the_preview_of_the_screen_has_what_is_sent_before_what_is_not)
     assert_has(text, "would be held back");
 }
 
+TEST(a_preview_says_how_many_orders_its_sum_leaves_out)
+{
+    refuse(RECORD("orders", "A", "paid", .total = "12.00"));
+    assert_lacks(preview_sending(true, PREVIEW_FOR_PAGE), "without a known total");
+    refuse(RECORD("orders", "B", "paid"));
+    assert_has(preview_sending(true, PREVIEW_FOR_PAGE), "; 1 without a known total) would go");
+}
+
 TEST(a_preview_names_the_topic_and_the_broker)
 {
     refuse(RECORD("orders", "A", "paid"));
