@@ -31,16 +31,19 @@ static void add_older(const struct search *s, int (*offset_at)(int64_t ms), stru
 /* Appends the sentences about what the search has left out. */
 static void add_limits(const struct search *s, struct strbuf *out)
 {
-    LOCAL_STRBUF gaps = {0};
+    LOCAL_STRBUF gaps = {0}, limits = {0};
 
     if (s->similar.count == 0 && s->matches.count == 0)
         field_gaps_explain(&s->answers->field_gaps, s->fields, &gaps);
-    if ((gaps.len > 0 || s->is_id_cut) && out->data[out->len - 1] != '.')
-        strbuf_addc(out, '.');
+    if (s->answers->inbox.cut_ms)
+        strbuf_adds(&limits, " The oldest files of the journal were deleted.");
     if (s->is_id_cut)
-        strbuf_addf(out, " Only the first %d bytes of the text were searched.", ORDER_ID_SIZE - 1);
+        strbuf_addf(&limits, " Only the first %d bytes of the text were searched.",
+                    ORDER_ID_SIZE - 1);
     if (gaps.len > 0)
-        strbuf_addf(out, " %s.", gaps.data);
+        strbuf_addf(&limits, " %s.", gaps.data);
+    if (limits.len > 0)
+        strbuf_addf(out, "%s%s", out->data[out->len - 1] == '.' ? "" : ".", limits.data);
 }
 
 static void add_searched_fields(const struct search *s, struct strbuf *out)

@@ -127,6 +127,8 @@ defer_a_payment() {
   run -0 --separate-stderr monitor refused --by-cause
   [[ $output == 'The history begins at 20'*'refusals may be missing.'?'No open refusal is known' ]]
   [ -z "$stderr" ]
+  run -1 monitor order A
+  [[ $output == *'The oldest files of the journal were deleted.'* ]]
   send B:delivered
   wait_for has_line_of 1
   monitor --json | jq -e '.gaps_total == 0 and .coverage.level == "whole"'

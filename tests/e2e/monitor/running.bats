@@ -98,6 +98,8 @@ time.sleep(120)' cache/*/*.db
   busy_journal 20000 600
   "$monitor" --json -s monitor.index_max_mb=1 | jq -e '.notes[] | select(.note == "no_store") | .text | test("index_max_mb")'
   "$monitor" --json -s monitor.index_max_mb=1 | jq -e 'any(.reasons[]; .rule == "reader" and .level == "unknown")'
+  run -1 "$monitor" orders -s monitor.index_max_mb=1
+  [[ $output == *'; raise monitor.index_max_mb'* ]]
   [ -z "$(find cache -name '*.db' -o -name '*-wal')" ]
 }
 

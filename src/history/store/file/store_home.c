@@ -100,10 +100,13 @@ void store_home_give_up(struct store *s)
         snprintf(status->warning, sizeof(status->warning), "%.280s: %s", s->home->path, s->db.why);
         status->path = NULL;
     } else if (!can_repair) {
+        const char *remedy = status->is_outgrown
+                                 ? "raise monitor.index_max_mb"
+                                 : "make room, or name another folder in monitor.index_folder";
+
         err_set(&status->failure, ERR_RUNTIME,
-                "the monitor cannot write its store: %s%sa temporary one: %s; make room, "
-                "or name another folder in monitor.index_folder",
-                status->warning, *status->warning ? "; " : "", s->db.why);
+                "the monitor cannot write its store: %s%sa temporary one: %s; %s", status->warning,
+                *status->warning ? "; " : "", s->db.why, remedy);
         s->home->retry_ms = clock_mono_ms(s->options.clock) + (RETRY_MS << s->home->failures);
         s->home->failures = MIN(s->home->failures + 1, RETRY_DOUBLINGS);
     }
