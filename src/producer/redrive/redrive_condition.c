@@ -9,6 +9,22 @@
 
 #define VALUE_SIZE 1100 /* a header's text has at most 1 KiB */
 
+/* These names are stored in commits. A dead letter meets the condition if it
+ *
+ *   reason:REASON       has this dlq.reason; OTHER means any unknown reason
+ *   topic:TOPIC         came from this topic, which did not exist when it was to be sent
+ *   replays:COUNT       has this dlq.replay-count
+ *   other-groups        belongs to another consumer group
+ *   group:NAME          belongs to this consumer group
+ *   foreign             was written by another program
+ *   not-text:TEXT       lacks this text in its cause and its error
+ *   not-cause:TEXT      lacks it in the first line of its raw error (written up to 0.4.0)
+ *   other-cause:TEXT    has another cause than exactly this text
+ *   other-summary:TEXT  is not selected by --summary TEXT
+ *   dismissed:MS        had been dismissed at this time, in milliseconds since 1970
+ *   outdated:MS         was outdated at this time
+ *   unsent:...          has no send in the files of actions that counts for this group and its
+ *                       service; see redrive_conditions_seal */
 static const char *const names[REDRIVE_CONDITIONS] = {
     [REDRIVE_IF_REASON] = "reason",
     [REDRIVE_IF_TOPIC] = "topic",

@@ -1,9 +1,6 @@
 /* A cache must never cost the journal its room. So the store leaves a reserve on its disk, and asks
  * before each transaction how much it may grow. If other files eat into the reserve, the store
- * fails as well, and store.c removes it.
- *
- * If not even a temporary file can be written, the store is in memory, where it has room for about
- * a million journal lines. */
+ * fails as well, and store.c removes it. */
 
 #include "history/store/file/store_home.h"
 
