@@ -19,18 +19,23 @@ static enum style judged(const struct view *v, int rule)
 
 /* ---- flow ---- */
 
-static void add_rates(struct fields *t, const struct view *v)
+/* The columns that the labels and two large rates need, if the first has its period. */
+#define RATES_WIDTH 48
+
+/* In a narrow tile, the period moves into the label, which leaves room for a second rate. */
+static void add_rates(struct fields *t, const struct view *v, bool is_narrow)
 {
     const struct figures *f = v->tiles;
-    struct field *row = fields_add(t, 10, "messages");
+    struct field *row = fields_add(t, 10, is_narrow ? "messages 10 s" : "messages");
 
     row->style = judged(v, HEALTH_PROGRESS);
-    field_add(row, "%s/s in 10 s", format_rate(f->rate_10s).text);
+    field_add(row, "%s/s%s", format_rate(f->rate_10s).text, is_narrow ? "" : " in 10 s");
     if (isfinite(f->rate_before_silence))
         field_add(row, "%s/s before", format_rate(f->rate_before_silence).text);
     if (isfinite(f->arriving))
         field_add(row, "%s/s arriving", format_rate(f->arriving).text);
-    field_add(row, "%s/s in 15 min", format_rate(f->rate_15m).text);
+    if (!is_narrow)
+        field_add(row, "%s/s in 15 min", format_rate(f->rate_15m).text);
 }
 
 /* Of the last minute; of the latest records if no order came in it. */
@@ -253,9 +258,9 @@ static void add_services(struct fields *t, const struct view *v)
         field_add(row, "%s by no known service", format_count(s->refused_by_nobody).text);
 }
 
-static void take_flow(struct fields *t, const struct view *v)
+static void take_flow(struct fields *t, const struct view *v, bool is_narrow)
 {
-    add_rates(t, v);
+    add_rates(t, v, is_narrow);
     if (v->figures->services) {
         add_lag(t, v);
         add_services(t, v);
@@ -274,7 +279,7 @@ int panel_flow_rows(const struct view *v)
 {
     struct fields t = {.count = 0};
 
-    take_flow(&t, v);
+    take_flow(&t, v, false);
     return t.count;
 }
 
@@ -283,10 +288,10 @@ void panel_flow(struct screen *s, const struct view *v, struct rect r)
     bool is_frozen = v->tiles != v->figures;
     struct fields t = {.count = 0};
 
-    take_flow(&t, v);
     r = panel_frame(
         s, r, STYLE_FRAME, is_frozen ? "Flow at stop" : "Flow",
         format_text("%s%s", is_frozen ? "frozen, " : "", all_events(v->figures).text).text);
+    take_flow(&t, v, r.width < RATES_WIDTH);
     fields_put(&t, s, r);
 }
 
