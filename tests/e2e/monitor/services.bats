@@ -194,3 +194,28 @@ END
   run "$monitor" --events tracker.events --once --size 120x36
   [[ $output == *"2 with unknown lag"* && $output != *"none stuck"* ]]
 }
+
+@test "with a trace and a tracker, --give-up blames the trace only for an event that a service retries" {
+  PYTHONPATH=$ROOT/tests/support python3 -B - <<'END'
+import os, shop, time
+from journal_lines import append, deferred, record_line, with_end
+journal, now = shop.Journal(), time.time()
+order, ms = {"id": "SO-1", "status": "created"}, shop.in_ms(now)
+journal.topics(now - 9, {"orders": []})
+journal.traced(now - 8, "orders", order)
+journal.record(now - 7, "trace.copy", "retries", order,
+               copy={"role": "retry", "topic": "orders", "partition": 0, "offset": 0, "group": "billing"})
+journal.file.close()
+os.rename("tracker.events", "trace.events")
+line = record_line(ms, "message.received", "shop", 0, 0, 9, order_id="SO-2", outcome="processed", attempts=1)
+append("calm.events", with_end(line))
+append("failing.events", with_end(deferred(line | {"error": "locked"}, ms + 3600000)))
+END
+  : >trace.yaml
+  for tracker in calm failing; do
+    run ! "$monitor" --events trace.events --events "$tracker.events" --give-up --order SO-1
+    [[ $output == *"a trace cannot act"* ]]
+  done
+  run ! "$monitor" --events trace.events --events calm.events --give-up --order SO-2
+  [[ $output == *"no failing event matches"* && $output != *"a trace cannot act"* ]]
+}
