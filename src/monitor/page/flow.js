@@ -11,7 +11,7 @@ import { address } from './address.js';
 import { h } from './dom.js';
 import { endingsLine, guessedLine } from './endings.js';
 import { badge, card, empty, link } from './parts.js';
-import { stateOf } from './services.js';
+import { stateOf, topicsOf } from './services.js';
 import { countOverdue } from './banner.js';
 import { age, capital, number, plural, roughly, roughSum, soFar, statusLabel, sum } from './words.js';
 
@@ -193,7 +193,7 @@ function readerLink(service) {
 function readersOf({ report, overview }, { stage }) {
   const topics = overview.statuses.filter((s) => s.stage === stage).map((s) => s.topic);
   const isShared = overview.statuses.every((s) => !s.topic || s.topic === topics[0]) && overview.steps.length > 1;
-  return isShared ? [] : (report.trace?.services ?? []).filter((s) => topics.some((topic) => s.topics.includes(topic)));
+  return isShared ? [] : (report.trace?.services ?? []).filter((s) => topics.some((topic) => topicsOf(s).includes(topic)));
 }
 
 /**
@@ -212,7 +212,7 @@ function usually(step) {
  */
 function arrowOf(readers, step) {
   // The count of a service with several topics would appear at several arrows.
-  const [refuser, ...others] = readers.filter((s) => s.refused && s.topics.length === 1);
+  const [refuser, ...others] = readers.filter((s) => s.refused && topicsOf(s).length === 1);
   return h('div.arrow', null,
     h('p', null, ...readers.slice(0, NAMED).map(readerLink),
       readers.length > NAMED && link(address({ services: true }), `${readers.length - NAMED} more`)),

@@ -40,6 +40,14 @@ export function stateOf(service, isPast = false) {
 
 /**
  * @param {Service} service
+ * @returns {string[]} also those that only its dead letters show, as with a share group
+ */
+export function topicsOf(service) {
+  return service.topics.concat(service.inferred_topics ?? []);
+}
+
+/**
+ * @param {Service} service
  * @returns {boolean}
  */
 function knowsLag({ state, lacks_commit: lacksCommit }) {
@@ -100,7 +108,7 @@ function servicesTable({ services, known_until: knownUntil }, withRemarks) {
       cell: (s) => [h('strong', null, whole(s.name)), withRemarks && remarkLine(s)],
     },
     { title: 'State', cell: (s) => badge(stateOf(s, isPast).kind, stateOf(s, isPast).text) },
-    { title: 'Reads', kind: 'named', cell: (s) => s.topics.concat(s.inferred_topics ?? []).flatMap((topic, i) => [i && ', ', whole(topic)]) },
+    { title: 'Reads', kind: 'named', cell: (s) => topicsOf(s).flatMap((topic, i) => [i && ', ', whole(topic)]) },
     { title: 'Members', kind: 'number.named', cell: (s) => (s.members === null ? soft('unknown') : number(s.members)) },
     { title: 'Orders waiting', kind: 'number.named', cell: waiting },
     { title: 'Longest wait', kind: 'number.named', cell: (s) => (s.oldest_waiting ? age(s.oldest_waiting) : soft('–')) },

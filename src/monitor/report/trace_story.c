@@ -438,8 +438,8 @@ static void add_record(struct table *table, const struct trace_story *t, size_t 
     story_services(t->story, at, &views);
     add_inferred(t, t->story->facts.items[at], &views);
     add_event_cells(table, t->story, t->story->facts.items[at]);
-    if (views.count == 0)
-        strbuf_adds(&table->rows, "no service reads it\n");
+    if (views.count == 0) /* a share group without dead letters may read it */
+        strbuf_adds(&table->rows, "no known service reads it\n");
     ARRAY_EACH (v, &views) {
         LOCAL_STRBUF text = {0};
         char error[ERROR_SIZE];

@@ -21,6 +21,7 @@
 #define LIMITS_MAX_BYTES 3500 /* with one more limit, the setting still takes them */
 #define SEEN_TOPICS_MAX  40
 #define SEEN_FIELDS_MAX  6
+#define SEEN_GROUPS_MAX  10
 
 #define TOPIC_OF_ACTIONS "it is the tracker.actions_topic of a group of trackers"
 
@@ -119,7 +120,7 @@ static void add_readers(struct strbuf *out, const struct discovery *d, const str
     else if (has_copies(d, t))
         strbuf_adds(out, " Only its failed records show a reader, which may be a share group.");
     else
-        strbuf_adds(out, " No consumer group reads this topic.");
+        strbuf_adds(out, " No known service reads this topic.");
 }
 
 static void add_order_comment(struct strbuf *yaml, const struct discovery *d,
@@ -545,6 +546,35 @@ static void add_ignored_group(struct strbuf *yaml, const struct found_group *g)
                 g->behind_ms / DAY_MS, PLURAL_S((size_t)(g->behind_ms / DAY_MS)));
 }
 
+/* Of a share group, librdkafka gives only the name. */
+static bool hides_its_topics(const struct cluster_group *g)
+{
+    return g->state != CLUSTER_GROUP_EMPTY && g->commit_count + g->assigned_count == 0;
+}
+
+static void add_possible_readers(struct strbuf *yaml, const struct discovery *d)
+{
+    LOCAL_STRBUF text = {0};
+    size_t count = 0;
+
+    for (const struct found_group *g = d->groups; g < d->groups + d->group_count; g++) {
+        if (!hides_its_topics(g->group))
+            continue;
+        if (count < SEEN_GROUPS_MAX) {
+            strbuf_adds(&text, count ? ", " : "The topics of ");
+            discovery_add_name(&text, g->group->name);
+        }
+        count++;
+    }
+    if (count == 0)
+        return;
+    if (count > SEEN_GROUPS_MAX)
+        strbuf_addf(&text, " and %zu more", count - SEEN_GROUPS_MAX);
+    strbuf_adds(&text, " cannot be seen. That is usual for a share group, which the trace knows "
+                       "only by its dead letters.");
+    add_comment(yaml, 2, text.data);
+}
+
 static void add_groups(struct strbuf *yaml, const struct discovery *d)
 {
     LOCAL_STRBUF text = {0};
@@ -556,6 +586,7 @@ static void add_groups(struct strbuf *yaml, const struct discovery *d)
                 d->group_count, ONE_OR_MANY(d->group_count, " was", "s were"),
                 d->lacks_groups ? ", but not every broker answered" : "");
     add_comment(yaml, 2, text.data);
+    add_possible_readers(yaml, d);
     strbuf_adds(yaml, "  ignore_groups:\n");
     for (const char *const *pattern = discovery_ignored_groups; *pattern; pattern++) {
         strbuf_adds(yaml, "    - ");

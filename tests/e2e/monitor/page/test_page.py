@@ -434,6 +434,15 @@ class Questions(PageTest):
         self.open("order=SO-2")
         self.tab.wait(".timeline", "unknown billing")
 
+    def test_a_share_group_and_its_refusals_are_at_the_arrow_of_its_topic(self) -> None:
+        self.journal.topics(self.now - HOUR, {"orders": [], "payments": []})
+        self.journal.traced(self.now - 30, "orders", {"id": "SO-1", "status": "created"})
+        self.journal.traced(self.now - 20, "payments", {"id": "SO-1", "status": "paid"})
+        self.journal.traced(self.now - 10, "orders", {"id": "SO-2", "status": "created"}, "billing", "rejected")
+        self.listen()
+        self.open()
+        self.assertIn("1 refused", self.tab.wait(".arrow", "billing"))
+
     def test_a_status_stays_whole_beside_a_uuid(self):
         topic, part = "shop.payment-service.payment-events", "0f8fad5b-d9cb-469f-a165-70867728950e"
         self.journal.topics(self.now - HOUR, {topic: []})

@@ -127,7 +127,7 @@ TEST(a_share_group_also_reads_the_records_that_it_has_not_refused)
     order("B");
     RECORD("mails", "C");
     assert_has(shop_story("B", false), "workers  unknown");
-    assert_has(shop_story("C", false), "no service reads it");
+    assert_has(shop_story("C", false), "no known service reads it");
     assert_lacks(shop_story("A", false), "workers  unknown");
     assert_has(shop_services(false), "workers  orders");
     assert_has(shop_services(true), "\"topics\":[]");

@@ -746,6 +746,17 @@ TEST(a_topic_with_dead_letters_is_not_said_to_have_no_reader)
     assert_says("1 service,");
 }
 
+TEST(a_group_whose_topics_cannot_be_seen_is_named_as_a_possible_reader)
+{
+    add_orders(ORDERS);
+    add_group("elsewhere", "clicks", 0, CLUSTER_GROUP_ACTIVE);
+    w.groups[w.group_count++] = (struct cluster_group){.name = "old", .state = CLUSTER_GROUP_EMPTY};
+    w.groups[w.group_count++] = (struct cluster_group){.name = "pickers"};
+    assert_flow("orders:/orderId");
+    assert_says("No known service reads");
+    assert_says("The topics of pickers cannot be seen");
+}
+
 TEST(no_limit_above_three_weeks_is_proposed)
 {
     add_orders(ORDERS);
