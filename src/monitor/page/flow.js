@@ -10,7 +10,7 @@
 import { address } from './address.js';
 import { h } from './dom.js';
 import { endingsLine, guessedLine } from './endings.js';
-import { badge, card, empty, link } from './parts.js';
+import { badge, card, empty, link, whole } from './parts.js';
 import { stateOf, topicsOf } from './services.js';
 import { countOverdue } from './banner.js';
 import { age, capital, number, plural, roughly, roughSum, soFar, statusLabel, sum } from './words.js';
@@ -156,7 +156,7 @@ function statusBox(shop, counts, remark) {
       h(`span.figure${count ? '' : '.none'}`, null, number(count), isFinal && h('small', null, ' today'))),
     isFinal ? h('p', null, link(address(list), `${number(orders)} in all`))
       : h('p', { title: amounts.length > 1 && sum(amounts, Infinity) }, roughSum(amounts)),
-    !isFinal && oldest && h('p', null, link(address({ order: oldestId }), `oldest ${age(oldest)}`)),
+    !isFinal && oldest && h('p', null, link(address({ order: oldestId }), 'oldest ', whole(age(oldest)))),
     overdue && countOverdue(shop.report)
       && badge('warn', `${number(overdue)} overdue`, address({ ...list, overdue: true })),
     counts.without_beginning && h('p', null, `${number(counts.without_beginning)} without a known beginning`),
