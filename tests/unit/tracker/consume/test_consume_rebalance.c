@@ -128,20 +128,40 @@ TEST(a_watch_does_not_wait_for_commits_of_a_topic_that_was_recreated)
     assert_int_equal(w->lines, 2);
 }
 
-TEST(a_disk_that_does_not_answer_holds_partitions_for_two_seconds_at_most)
+TEST(a_busy_disk_gets_all_the_time_of_a_handover)
 {
     struct world *w = *state;
 
+    w->policy.handover_ms = 10000;
     w->journal.is_manual = true;
     world_add_orders(w, 0, 5);
     world_begin(w);
     fake_source_assign(&w->source, 0, 0);
     world_settle(w);
     fake_source_revoke(&w->source, 0, 0, false);
+    world_run_for(w, 9999);
+    assert_int_equal(w->source.releases, 0);
+    world_run_for(w, 1);
+    assert_int_equal(w->source.releases, 1);
+}
+
+TEST(a_full_disk_holds_partitions_for_two_seconds_at_most)
+{
+    struct world *w = *state;
+
+    w->policy.handover_ms = 10000;
+    w->journal.is_manual = true;
+    world_add_orders(w, 0, 5);
+    world_begin(w);
+    fake_source_assign(&w->source, 0, 0);
+    world_settle(w);
+    w->journal.state = JOURNAL_BLOCKED;
+    fake_source_revoke(&w->source, 0, 0, false);
     world_run_for(w, 1999);
     assert_int_equal(w->source.releases, 0);
     world_run_for(w, 1);
     assert_int_equal(w->source.releases, 1);
+    w->journal.state = JOURNAL_RUNNING;
     fake_journal_sync(&w->journal);
     world_settle(w);
     assert_int_equal(world_committed(w, 0), 0);

@@ -68,6 +68,17 @@ TEST(a_drain_waits_as_long_for_the_disk)
     expect_commit_after_slow_sync(w);
 }
 
+TEST(a_full_disk_leaves_the_rest_of_a_stop_to_the_workers)
+{
+    struct world *w = *state;
+
+    begin_with_busy_disk(w);
+    w->journal.state = JOURNAL_BLOCKED;
+    consume_stop(&w->c);
+    world_run_to_end(w, 2500);
+    assert_int_equal(w->c.remaining, 5);
+}
+
 TEST(a_second_stop_shortens_the_wait_for_the_disk)
 {
     struct world *w = *state;
