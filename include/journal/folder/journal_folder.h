@@ -111,7 +111,8 @@ int old_files_mark(struct old_files *files, const char *path, const struct old_f
 /* True if the tracker has ever deleted a file. */
 bool old_files_are_cut(const struct old_files *files);
 
-/* True if the tracker has deleted a later file. A hole would follow this one, so it is no part of the history. */
+/* True if the tracker has deleted a later file. A hole would follow this one, so it is no part of
+ * the history. */
 bool old_file_is_cut_off(const struct old_files *files, const char *path,
                          const struct old_file *file);
 

@@ -125,7 +125,7 @@ TEST(an_alarm_about_outdated_events_says_so_instead_of_a_command)
     EVENT("A", "cancelled");
     assert_offers_nothing("no rate");
     found = alarm_of("no rate");
-    assert_has(found.remedy, "are outdated, since their orders have moved on; monitor refused");
+    assert_has(found.remedy, "are outdated: their orders have moved on; monitor refused");
     assert_has(found.chat.remedy, "the events of the named cause are outdated");
 
     EVENT("B", "paid", NO_RATE);
