@@ -129,10 +129,10 @@ class Person:
         return is_outdated or refusal["record"] not in same[-1].places
 
     def pass_forgotten(self, output):
-        """Follows a redrive's advice for the events that wait behind one which the journal has forgotten."""
-        held = re.search(r"an earlier event of the order is held back\n((?: .*\n)+)", output)
+        """Follows a redrive's advice for the events that follow or repeat one which the journal has forgotten."""
+        held = re.findall(r"(?:an earlier event of the order is held back|not agreed to send such records)\n((?: .*\n)+)", output)
         if held and "older than what is left of the journal" in output:
-            places = re.findall(r"\S+ @\d+", held[1])
+            places = re.findall(r"\S+ @\d+", "".join(held))
             self.type("producer", "--redrive", "--skip-outdated", "--ask", *(word for place in places for word in ("--refusal", place)))
 
     def work_off_inbox(self):
