@@ -167,13 +167,16 @@ static void begin_flow(struct pod *p)
 
 static void end_flow(struct pod *p)
 {
+    LOCAL_STRBUF metrics = {0};
+
+    consume_write_metrics(&p->world->c, &metrics);
     p->status.hold = (struct hold){0};
     *p->status.member = '\0';
     run_relay(p);
     relay_release(&p->relay);
     world_end(p->world);
     fake_source_leave(&p->world->source);
-    log_plain(&p->world->log_port, EVENT_TRACKER_STOPPED, NULL);
+    log_with(&p->world->log_port, EVENT_TRACKER_STOPPED, NULL, LOG_JSON(NULL, metrics.data));
     p->is_flowing = false;
 }
 
@@ -671,6 +674,30 @@ TEST(after_a_bad_release_they_leave_the_trackers_ready)
         assert_int_equal(pods[i].worst, LEVEL_WARN);
     }
     assert_says(watcher, LEVEL_CRIT, "");
+}
+
+TEST(an_outage_does_not_end_because_the_metrics_are_late)
+{
+    suffer(REFUSED_CONNECTION, 60);
+    forget_levels();
+    for (int second = 0; second < 90; second++) {
+        fake_clock_advance(&watcher->world->clock, 1000);
+        judge(watcher);
+    }
+    assert_true(watcher->best >= LEVEL_WARN);
+}
+
+TEST(the_metrics_of_a_stop_do_not_make_those_of_the_next_run_look_late)
+{
+    suffer(QUOTA, 120);
+    while (now_ms() - watcher->summary->log.metrics_ms > 1000)
+        live(1);
+    restart(watcher, 1);
+    live(4);
+    log_plain(&watcher->world->log_port, EVENT_ACTIONS_READ, NULL);
+    forget_levels();
+    live(70);
+    assert_int_equal(watcher->best, LEVEL_WARN);
 }
 
 TEST(a_long_pause_stays_a_warning_when_the_watcher_restarts)
