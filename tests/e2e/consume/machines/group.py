@@ -156,7 +156,8 @@ class Group:
             "tracker": {"metrics_interval_seconds": 2, "drain_timeout_ms": 1000},
         }
         kafka_admin.create(broker.split(",")[0], self.name, replicas)
-        self.producer = confluent_kafka.Producer({"bootstrap.servers": broker, "enable.idempotence": True})
+        # With several requests in flight, a lack of replicas can end an idempotent producer with a fatal error.
+        self.producer = confluent_kafka.Producer({"bootstrap.servers": broker, "enable.idempotence": True, "max.in.flight": 1})
         self.watcher = Machine(self, "watcher", PROCESSOR_KIND="watch")
 
     def add(self, **variables):
