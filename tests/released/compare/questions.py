@@ -42,7 +42,7 @@ def lists(incident: str) -> list[str]:
         *both("orders --since 1h", "refused --since 1h", f"orders --incident {incident}", "orders --open --after 30m"),
         *(f"orders {options}" for options in FILTERS),
         *(f"refused {options}" for options in REFUSAL_FILTERS),
-        *(f"sql 'SELECT * FROM {view} ORDER BY 1, 2, 3 LIMIT 300' --csv" for view in VIEWS),
+        *(f"sql 'SELECT * FROM {view} ORDER BY 1, 2, 3, 4 LIMIT 300' --csv" for view in VIEWS),
         *both("sql 'SELECT status, count(*), round(sum(total), 2), NULL FROM orders GROUP BY 1'"),
         *(f"sql {shlex.quote(query)}" for query in QUERIES),
         "--merge --since 10m", "--index",
