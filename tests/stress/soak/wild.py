@@ -250,6 +250,7 @@ class Endpoint(asyncio.Protocol):
     notes = None
     refuses_until = 0
     refuses_from = 0
+    last_requests = {}  # the time for each life of a tracker
 
     def __init__(self):
         self.buffer = b""
@@ -282,8 +283,12 @@ class Endpoint(asyncio.Protocol):
             self.give(request)
 
     @classmethod
-    def is_refusing(cls):
+    def is_refusing(cls, life=None):
         now = time.monotonic()
+        silence = now - cls.last_requests.get(life, now)
+        cls.last_requests[life] = now
+        if silence > 20:  # two short outages must not look like one of a minute, which ends a --drain with an error
+            return False
         if now > cls.refuses_until:
             cls.refuses_from = now + cls.notes.soon("refusal")
             cls.refuses_until = cls.refuses_from + cls.notes.rng.uniform(0.1, 2)
@@ -292,7 +297,7 @@ class Endpoint(asyncio.Protocol):
     def give(self, request):
         rng, token, result, body = self.notes.rng, self.notes.token(request), None, ""
         what, headers = self.notes.fate(request), {}
-        if self.is_refusing():
+        if self.is_refusing(request.life):
             what, token, status, body = "refused", "-", rng.choice(REFUSALS), "who are you"
         elif what == "hang":
             token = "-"
