@@ -253,8 +253,8 @@ static struct gaps find_gaps(struct store *s, int64_t journal, struct store_jour
     return all;
 }
 
-/* Names the rotated file that begins at this time. Of several, it takes the first, since a later
- * one may follow the gap, and nobody must move that away. */
+/* Names the rotated file that begins at this time. If several files do, the first is named: a later
+ * file may follow the gap, and must stay. */
 static const char *name_file_at(const struct store *s, int64_t journal, int64_t ms)
 {
     ARRAY_EACH (f, &s->loader->files) {
