@@ -858,6 +858,26 @@ class OracleTest(Judged):
         asked.requests.insert(0, {**third, "at": TIME - 500, "what": "retry"})
         self.accepts_code()
 
+    def test_a_dead_letter_that_a_crash_has_left_without_its_line_needs_a_last_attempt(self):
+        self.case.dead.append([0, 4, b"key-2", order(2), f"orders/0/2/{GROUP}"])
+        for answers, storm, is_good in (
+            (("retry", "retry"), "", False),
+            (("retry", "retry"), f"K {TIME - 400}\n", True),
+            (("retry", "ok"), f"K {TIME - 400}\n", False),
+            (("retry", "retry", None), "", True),
+            (("retry", "retry", "ok"), "", False),
+        ):
+            with self.subTest(answers=answers, storm=storm):
+                asked = self.ask_code()
+                line = self.case.a[self.case.find(0, 2)]
+                for n, what in enumerate(answers, 1):
+                    asked.add("a", dict(line), life="b.1", kind="http", attempt=n, what=what, at=TIME - 500 + 10 * n)
+                asked.storm = storm
+                if is_good:
+                    self.accepts_code()
+                else:
+                    self.objects_code("dlq_unexplained")
+
     def test_an_attempt_that_was_refused_is_not_counted(self):
         self.ask_code().fail(2, "PROCESS", "retry", "refused", "retry")
         self.objects_code("uncounted")
@@ -953,6 +973,26 @@ class OracleTest(Judged):
     def test_an_order_whose_forerunner_another_life_was_given_and_this_one_had_not_finished(self):
         self.same_key(("b.1", 6, 1, "ok"), ("a.1", 6, 1, "retry"), ("a.1", 7, 1, "ok"), ("a.1", 6, 2, "ok"))
         self.objects_code("key_order")
+
+    def test_an_order_whose_forerunner_lost_its_last_attempt_with_a_killed_endpoint(self):
+        for kind, answers, killed_at, is_good in (
+            ("http", ("retry", "retry"), TIME - 75, True),
+            ("http", ("retry", "retry"), TIME - 85, False),
+            ("http", ("retry", "retry"), TIME - 65, False),
+            ("http", ("retry", "refused"), TIME - 75, False),
+            ("http", ("retry",), TIME - 85, False),
+            ("command", ("retry", "retry"), TIME - 75, False),
+        ):
+            with self.subTest(kind=kind, answers=answers, killed_at=killed_at):
+                attempts = [("a.1", 6, n, what) for n, what in enumerate(answers, 1)]
+                asked = self.same_key(*attempts, ("a.1", 7, 1, "ok"), ("a.2", 6, 1, "ok"))
+                for r in asked.requests[-2 - len(answers) : -2]:
+                    r["kind"] = kind
+                asked.storm = f"K {killed_at}\n"
+                if is_good:
+                    self.accepts_code()
+                else:
+                    self.objects_code("key_order")
 
     def test_an_order_whose_forerunner_compaction_removed_while_it_waited(self):
         self.same_key(("a.1", 6, 1, "refused"), ("a.1", 7, 1, "ok"))
