@@ -47,6 +47,7 @@ ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", "..", "..")
 sys.path[:0] = [os.path.join(ROOT, "tests", name) for name in ("stress/soak", "support")]
 sys.dont_write_bytecode = True
 
+import kafka_admin
 import oracle
 from cluster import free_port
 from on_call import OnCall, deferred_lines
@@ -78,6 +79,7 @@ JOURNAL, STATE_FILE, TEMPORARY, LOG, TORN = (
 ROTATED = "tracker.events.[0-9]*Z.*"
 OLD_FILES = [f"tracker.events.2020010{day}T000000.000Z.{day}" for day in (1, 2, 3)]  # each is as large as the limit
 FOLDER = "files"  # of the journal
+REQUESTS, COMMITS, LETTERS = "requests", "offsets.dump", "orders-dlq.dump"  # what the oracle reads in a case's folder
 ALL_UP_TO = 40
 LATER = 10
 RUN_SECONDS = 100
@@ -149,7 +151,7 @@ class Runner:
         self.numbers = itertools.count(1)
         self.folder = tempfile.mkdtemp(prefix="faults.", dir=os.path.join(ROOT, "build"))
         self.name = os.path.basename(self.folder)
-        self.requests = os.path.join(self.folder, "requests")
+        self.requests = os.path.join(self.folder, REQUESTS)  # of the endpoints, which all cases share
         self.endpoints = {}  # rates: process and port
         os.mkdir(self.requests)
 
@@ -162,7 +164,8 @@ class Runner:
             return {"simulate.latency_ms": 10, "processor.ordering": "partition"}
         own = {"processor.kind": case.processor, **OWN_CODE_SETTINGS}
         if case.processor == "command":
-            words = ["env", "-u", "LD_PRELOAD", *WILD, "command", self.requests, str(self.options.seed), case.rates, life]
+            requests = os.path.join(case.folder, REQUESTS)
+            words = ["env", "-u", "LD_PRELOAD", *WILD, "command", requests, str(self.options.seed), case.rates, life]
             return {**own, "processor.command": f"exec {shlex.join(words)}"}
         return {**own, "processor.url": f"http://127.0.0.1:{self.endpoints[case.rates][1]}/{life}"}
 
@@ -178,7 +181,7 @@ class Runner:
 
     def note_limit(self, case, step):
         """Tells the oracle which retry.keep_trying holds from now on."""
-        with open(os.path.join(self.requests, "storm"), "a", encoding="utf-8") as f:
+        with open(os.path.join(case.folder, REQUESTS, "storm"), "a", encoding="utf-8") as f:
             f.write(f"L {os.path.basename(case.folder)} {time.time_ns() // 1000000} {step.keep_trying_ms}\n")
 
     def tracker(self, case, number, step, log):
@@ -345,6 +348,7 @@ class Runner:
             case.tries += 1
             self.run_once(case)
             if "never fell" not in case.wrong or case.tries == TRIES:
+                self.take_dead_letters(case)
                 return case
             if case.is_any_call:
                 step = next(step for step in case.steps if step.faults)
@@ -357,6 +361,8 @@ class Runner:
         case.wrong = ""
         os.makedirs(os.path.join(case.folder, FOLDER))
         os.symlink(self.options.library, os.path.join(case.folder, "faults.so"))
+        if case.processor != "simulate":
+            os.mkdir(os.path.join(case.folder, REQUESTS))
         if case.has_limit:
             add_old_files(case)
         steps = list(case.steps)
@@ -391,24 +397,52 @@ class Runner:
                 check=True,
             )
 
-    def judge(self, case, offsets):
+    def take_dead_letters(self, case):
+        """Deletes their topic, since thousands of topics would slow Kafka down."""
+        topic, path = f"{self.name_of(case)}-dlq", os.path.join(case.folder, LETTERS)
+        if case.has_dlq and not case.wrong:
+            self.dump(topic, path)
+            kafka_admin.delete(self.options.broker, topic)
+        else:
+            open(path, "wb").close()
+
+    def hand_out_commits(self, cases):
+        """Gives each case its own, or the oracle would read those of all cases for each of them."""
+        path = os.path.join(self.folder, COMMITS)
+        self.dump("__consumer_offsets", path)
+        records = collections.defaultdict(list)  # by group, which follows a version and its length in the key
+        for p, o, when, key, value, _ in oracle.read_dump(path):
+            if key is not None and value is not None:
+                group = key[4 : 4 + int.from_bytes(key[2:4], "big")]
+                records[group].append(b"%d %d %d %d %d\n%b%b\n" % (p, o, when, len(key), len(value), key, value))
+        for case in cases:
+            with open(os.path.join(case.folder, COMMITS), "wb") as f:
+                f.writelines(records[self.name_of(case).encode()])
+
+    def hand_out_requests(self):
+        """The same for what the endpoints have logged."""
+        for name in os.listdir(self.requests):
+            owners = {}  # number of a request: the folder of its case
+            lines = collections.defaultdict(list)  # by that folder
+            for line in read_lines(os.path.join(self.requests, name)):
+                kind, _, number, life = line.split()[:4]
+                if kind == "R":
+                    owners[number] = life.rpartition(".")[0]
+                lines[owners[number]].append(line + "\n")
+            for owner, own in lines.items():
+                with open(os.path.join(self.folder, owner, REQUESTS, name), "w", encoding="utf-8") as f:
+                    f.writelines(own)
+
+    def judge(self, case):
         if case.has_limit and not case.wrong:
             case.wrong = number_rotated_files(case)
         if case.wrong:
             return
         topic = topic_of(case)
         shutil.copy(os.path.join(self.options.work, f"{topic}.dump"), os.path.join(case.folder, "orders.dump"))
-        os.symlink(offsets, os.path.join(case.folder, "offsets.dump"))
         os.makedirs(os.path.join(case.folder, "trackers"))
         os.symlink(os.path.join(case.folder, FOLDER), os.path.join(case.folder, "trackers", os.path.basename(case.folder)))
-        if case.processor != "simulate":
-            os.symlink(self.requests, os.path.join(case.folder, "requests"))
         group = self.name_of(case)
-        letters = os.path.join(case.folder, "orders-dlq.dump")
-        if case.has_dlq:
-            self.dump(f"{group}-dlq", letters)
-        else:
-            open(letters, "wb").close()
         flags = {"--json": self.options.json, "--deferred": case.defers(), "--no-dlq": not case.has_dlq}
         options = oracle.make_parser().parse_args(
             [f"--group={group}", f"--topic={topic}", f"--dlq-topic={group}-dlq", "--timeout-ms=20000",
@@ -424,10 +458,10 @@ class Runner:
         started = time.monotonic()
         with concurrent.futures.ThreadPoolExecutor(self.options.jobs) as pool:
             cases = list(pool.map(self.run_case, cases))
-        offsets = os.path.join(self.folder, "offsets.dump")
-        self.dump("__consumer_offsets", offsets)
-        with concurrent.futures.ThreadPoolExecutor(self.options.jobs) as pool:
-            list(pool.map(lambda case: self.judge(case, offsets), cases))
+        self.hand_out_commits(cases)
+        self.hand_out_requests()
+        for case in cases:
+            self.judge(case)
         self.print_results(cases, time.monotonic() - started)
         return all(not case.wrong for case in cases)
 
