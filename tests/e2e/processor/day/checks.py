@@ -191,6 +191,17 @@ def chat_says(pattern):
     return chat_has_message
 
 
+def chat_ends_outage(shop):
+    """On a slow machine, the handler may have had a warning before. The end of a problem that has come back is announced
+    at least 15 minutes late, so the chat may only lower its verdict then."""
+    earlier = shop.lines("messages")[:shop.earlier_messages]
+    if any(re.search(OUTAGE_IS_OVER, message["text"]) for message in earlier):
+        shop.wait_for("the chat's verdict leaves CRIT", lambda: any(
+            message["previous_verdict"] == "CRIT" != message["verdict"] for message in shop.lines("messages")[len(earlier):]))
+    else:
+        chat_says(OUTAGE_IS_OVER)(shop)
+
+
 def calls_handler_down(found):
     return re.search(HANDLER_IS_DOWN, found["text"]) or (found["rule"], found["level"]) == ("processor", "crit")
 

@@ -36,7 +36,7 @@ SCENES = {
     ],
     "database": [
         (do.stop_database, [see.alarm("processor", "crit", see.DATABASE_ERROR), see.chat_says(see.HANDLER_IS_DOWN)]),
-        (do.start_database_with_cold_cache, [see.chat_says(see.OUTAGE_IS_OVER)]),
+        (do.start_database_with_cold_cache, [see.chat_ends_outage]),
     ],
     "repair": [
         (do.paste_printed_commands, [see.verdict_becomes_ok, see.inbox_is_empty, see.no_alarm_returns_later,
