@@ -10,7 +10,7 @@ in their current file, from ten minutes and from a day. --growth adds a shop wit
 times the orders, which needs 3 GB of disk. --groups gives the orders fields, with the largest number of groups
 for the incidents. With --folder the journals are kept there, and used again by the next run.
 
-The idle page is measured only if chromium is installed.
+The idle page is measured only if chromium-headless-shell is installed.
 Times are CPU times, unless a row says otherwise. Each answer is compared with the truth about the shop. Prints tables
 with the goals and whether they were reached, and writes the figures to build/bench-month.json.
 
@@ -204,7 +204,7 @@ def print_table(title: str, heads: list[str], rows: list[tuple]) -> None:
 def compare_with_zcat(month: Month) -> dict[str, float]:
     f = {"zcat": month.zcat(), **month.measure_commands(), **month.measure_corrections(), **month.measure_page()}
     idle = []
-    if shutil.which("chromium"):
+    if shutil.which("chromium-headless-shell"):
         f["idle"] = month.measure_idle_page()
         idle = [("an open page that nobody uses, % of a core", f["idle"], 2)]
     f |= month.measure_deletion()

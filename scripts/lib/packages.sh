@@ -38,7 +38,7 @@ e2e     python3-jsonschema    python  jsonschema
 all     faketime              command faketime
 all     logrotate             command logrotate
 e2e     python3               command python3
-all     python3-pip           command pip3
+all     python3-pip           python  pip
 all     zsh                   command zsh
 e2e     groff-base            command groff
 e2e     bsdextrautils         command col
@@ -63,7 +63,7 @@ all     libprotobuf-dev       file    /usr/include/google/protobuf/timestamp.pro
 all     debhelper             command dh
 all     lintian               command lintian
 all     systemd               command systemd-analyze
-all     chromium              command chromium
+all     chromium-headless-shell command chromium-headless-shell
 all     musl-tools            command musl-gcc
 all     npm                   command npm
 all     golang-go             command go

@@ -1,4 +1,4 @@
-"""A headless Chromium for the tests of the monitor's page."""
+"""Chromium for the tests of the monitor's page. Its headless shell opens a tab with a fifth of the whole browser's work."""
 
 import base64
 import json
@@ -22,7 +22,7 @@ class Browser:
         answers, from_browser = os.pipe()
         flags = FLAGS + [f"--user-data-dir={self.folder.name}"] + (["--no-sandbox"] if os.getuid() == 0 else [])
         self.process = subprocess.Popen(
-            ["sh", "-c", f'exec chromium "$@" 3<&{to_browser} 4>&{from_browser}', "sh", *flags],
+            ["sh", "-c", f'exec chromium-headless-shell "$@" 3<&{to_browser} 4>&{from_browser}', "sh", *flags],
             pass_fds=(to_browser, from_browser), stderr=subprocess.DEVNULL)
         os.close(to_browser)
         os.close(from_browser)

@@ -90,7 +90,7 @@ rows() { # QUERY
 }
 
 @test "in a browser, with the example shop: three of ten refusals are sent, each once" {
-  command -v chromium >/dev/null || skip "chromium is not installed"
+  command -v chromium-headless-shell >/dev/null || skip "chromium-headless-shell is not installed"
   command -v npm >/dev/null || skip "npm is not installed"
   "$ROOT/tests/support/npm_install.sh" "$ROOT/tests/e2e/monitor/page"
   has_kafka=yes
@@ -108,7 +108,7 @@ rows() { # QUERY
 }
 
 @test "a provider fails: one message names it, its link opens those orders, and a second one reports the end" {
-  command -v chromium >/dev/null || skip "chromium is not installed"
+  command -v chromium-headless-shell >/dev/null || skip "chromium-headless-shell is not installed"
   has_kafka=yes
   start_kafka
   be_patient

@@ -96,7 +96,7 @@ monitor() {
 }
 
 @test "the fields on the page, in a browser" {
-  command -v chromium >/dev/null || skip "chromium is not installed"
+  command -v chromium-headless-shell >/dev/null || skip "chromium-headless-shell is not installed"
   command -v npm >/dev/null || skip "npm is not installed"
   "$ROOT/tests/support/npm_install.sh" "$ROOT/tests/e2e/monitor/page"
   PYTHONDONTWRITEBYTECODE=1 WAIT_SECONDS=$WAIT_SECONDS "$ROOT/tests/e2e/monitor/page/test_fields.py" --failfast

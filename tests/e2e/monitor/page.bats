@@ -174,7 +174,7 @@ END
 }
 
 @test "in a browser: people's questions are answered, hostile texts are texts, and axe-core finds nothing" {
-  command -v chromium >/dev/null || skip "chromium is not installed"
+  command -v chromium-headless-shell >/dev/null || skip "chromium-headless-shell is not installed"
   command -v npm >/dev/null || skip "npm is not installed"
   "$ROOT/tests/support/npm_install.sh" "$ROOT/tests/e2e/monitor/page"
   PYTHONDONTWRITEBYTECODE=1 WAIT_SECONDS=$WAIT_SECONDS MONITOR=$ROOT/bin/monitor "$ROOT/tests/e2e/monitor/page/test_page.py" --failfast
