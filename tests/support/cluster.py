@@ -31,6 +31,7 @@ LOCAL_KAFKA = os.path.join(ROOT, "scripts", "local_kafka.sh")
 # Three of these fit on a small machine. With only the fast compiler a node starts in half of the time. Java reads file
 # names in the encoding of the locale.
 JAVA = ["env", "LC_ALL=C.UTF-8", "java", "-Xms64m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+        "-XX:+UseTransparentHugePages",
         "-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS"]
 
 # A killed broker leaves the cluster when its session ends. Only then its leaders move.

@@ -16,8 +16,9 @@ unset KAFKA_BROKER CONFIG_FILE START_KAFKA START_KAFKA_PORT LOG_LEVEL "${!KAFKA_
 [ -z "$chosen_kafka" ] || export KAFKA_VERSION=$chosen_kafka
 # A monitor must not write its index into the user's cache.
 export CACHE_DIRECTORY=${BATS_TEST_TMPDIR:-${BATS_RUN_TMPDIR:-$BATS_FILE_TMPDIR}}/cache
-# Java lives only for a minute here; the optimizing compiler would take half of that time.
-LIGHT_JAVA=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1)
+# Java lives only for a minute here; the optimizing compiler would take half of that time. Huge pages save page
+# faults, which are slow in a virtual machine.
+LIGHT_JAVA=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages)
 export KAFKA_HEAP_OPTS="-Xms128m -Xmx1g ${LIGHT_JAVA[*]}"
 
 . "$ROOT/scripts/lib/process.sh"
