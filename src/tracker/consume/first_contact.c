@@ -70,5 +70,5 @@ void first_contact_check(struct consume *c)
         return;
     err_set(&c->failure, ERR_USAGE, "none of %zu records fits the settings: %s; %s", waiting,
             slot->error, first_contact_remedy(c));
-    consume_abort(c);
+    consume_halt(c);
 }

@@ -68,6 +68,22 @@ TEST(a_drain_waits_as_long_for_the_disk)
     expect_commit_after_slow_sync(w);
 }
 
+TEST(a_halt_waits_as_long_for_the_disk)
+{
+    struct world *w = *state;
+
+    w->policy.lane.dlq_topic = NULL;
+    w->policy.lane.halts = true;
+    begin_with_busy_disk(w);
+    w->processor.otherwise.kind = ATTEMPT_REJECT;
+    world_add_orders(w, 0, 1);
+    world_run_for(w, w->policy.lane.drain_timeout_ms - 500);
+    assert_int_equal(w->c.phase, CONSUME_FLUSHING);
+    fake_journal_sync(&w->journal);
+    world_run_to_end(w, 1);
+    assert_int_equal(world_committed(w, 0), 5);
+}
+
 TEST(a_full_disk_leaves_the_rest_of_a_stop_to_the_workers)
 {
     struct world *w = *state;
