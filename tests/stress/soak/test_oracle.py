@@ -866,6 +866,7 @@ class OracleTest(Judged):
             (("retry", "ok"), f"K {TIME - 400}\n", False),
             (("retry", "retry", None), "", True),
             (("retry", "retry", "ok"), "", False),
+            (("retry", "retry", "ok"), f"K {TIME - 475}\n", False),
         ):
             with self.subTest(answers=answers, storm=storm):
                 asked = self.ask_code()
