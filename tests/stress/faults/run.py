@@ -880,13 +880,14 @@ def main():
     parser = argparse.ArgumentParser(description="one fault per run of the tracker")
     parser.add_argument("--all", action="store_true")
     parser.add_argument("--seed", type=int, default=int.from_bytes(os.urandom(2), "big"))
-    parser.add_argument("--jobs", type=int, default=6)
+    parser.add_argument("--jobs", type=int, help="cases at the same time (default: 6, or 14 with --all)")
     parser.add_argument("--only", default="", help="cases whose kind holds this text")
     parser.add_argument("--broker", required=True)
     parser.add_argument("--work", required=True)
     parser.add_argument("--library", default=os.path.join(ROOT, "build", "faults.so"))
     parser.add_argument("groups", nargs="+", choices=GROUPS)
     options = parser.parse_args()
+    options.jobs = options.jobs or (14 if options.all else 6)  # only the short run shares the cores with other tests
     options.json = options.seed % 2 == 1
     options.work = os.path.realpath(options.work)
     options.library = os.path.realpath(options.library)
