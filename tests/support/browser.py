@@ -4,6 +4,7 @@ import base64
 import json
 import os
 import select
+import signal
 import subprocess
 import tempfile
 import time
@@ -23,7 +24,7 @@ class Browser:
         flags = FLAGS + [f"--user-data-dir={self.folder.name}"] + (["--no-sandbox"] if os.getuid() == 0 else [])
         self.process = subprocess.Popen(
             ["sh", "-c", f'exec chromium-headless-shell "$@" 3<&{to_browser} 4>&{from_browser}', "sh", *flags],
-            pass_fds=(to_browser, from_browser), stderr=subprocess.DEVNULL)
+            pass_fds=(to_browser, from_browser), stderr=subprocess.DEVNULL, process_group=0)
         os.close(to_browser)
         os.close(from_browser)
         self.answers = os.fdopen(answers, "rb", buffering=0)
@@ -52,7 +53,8 @@ class Browser:
             self.call("Browser.close")
             self.process.wait(30)
         finally:
-            self.process.kill()
+            if self.process.poll() is None:  # it is a script, and Chromium is its child
+                os.killpg(self.process.pid, signal.SIGKILL)
             self.answers.close()
             self.folder.cleanup()
 
