@@ -35,9 +35,20 @@ fail() {
   return 1
 }
 
+# untraced FUNCTION...: bats notes the call stack at each statement, which takes more than half of the time of a loop.
+untraced() {
+  local -
+  set +T
+  "$@"
+}
+
 # wait_for COMMAND...: repeats COMMAND until it succeeds. Fails the test after $WAIT_SECONDS. Also stops then if a
 # failure does not end the test, as after `if` and before `||`.
 wait_for() {
+  untraced poll_until "$@"
+}
+
+poll_until() {
   local deadline=$((SECONDS + WAIT_SECONDS)) pause=0.1 checks=0
   until "$@"; do
     if [ "$SECONDS" -ge "$deadline" ]; then
@@ -63,7 +74,7 @@ process_start_ticks() { # PID: in clock ticks since boot
 }
 
 start_detached() { # LOG COMMAND...: sets $started_pid
-  become_detached "$@" &
+  untraced become_detached "$@" &
   started_pid=$!
 }
 
@@ -85,7 +96,7 @@ end_background() {
   local pid ticks
   [ -f "$BATS_TEST_TMPDIR/background" ] || return 0
   while read -r pid ticks; do
-    [ "$(process_start_ticks "$pid")" != "${ticks:-gone}" ] || end_process "$pid" 10 || :
+    [ "$(process_start_ticks "$pid")" != "${ticks:-gone}" ] || untraced end_process "$pid" 10 || :
   done <"$BATS_TEST_TMPDIR/background"
 }
 

@@ -56,7 +56,7 @@ start_producer() {
 # fast it ends sets WAIT_SECONDS for the call.
 ends_with() {
   local status=0
-  wait_for_exit "$2" "$WAIT_SECONDS" || {
+  untraced wait_for_exit "$2" "$WAIT_SECONDS" || {
     fail "pid $2 does not end"
     return 1
   }

@@ -84,7 +84,7 @@ start_in_terminal() {
   local regex
   start_detached "$2" stdbuf -oL bash -c "$typed"
   wait_for is_group "$started_pid"
-  rules_for prints "$1" || return 0
+  untraced rules_for prints "$1" || return 0
   for regex in "${values[@]}"; do
     wait_for output_matches "$2" "$regex" || fail "does not print /$regex/: $typed: $(<"$2")"
   done
@@ -95,9 +95,9 @@ run_to_end() {
   local status=0 regex
   eval "$typed" </dev/null >"$2" 2>&1 3>&- || status=$?
   tail -n 40 "$2"
-  rules_for exits "$1" || values=(0)
+  untraced rules_for exits "$1" || values=(0)
   [[ " ${values[*]} " == *" $status "* ]] || fail "exit status $status: $typed"
-  rules_for prints "$1" || return 0
+  untraced rules_for prints "$1" || return 0
   for regex in "${values[@]}"; do
     output_matches "$2" "$regex" || fail "does not print /$regex/: $typed"
   done
@@ -105,19 +105,19 @@ run_to_end() {
 
 type_command() {
   local values typed code log
-  ! rules_for not_run "$1" || return 0
+  ! untraced rules_for not_run "$1" || return 0
   echo "\$ $1"
   log=$(mktemp "$BATS_TEST_TMPDIR/output.XXXX")
-  if rules_for before "$1"; then
+  if untraced rules_for before "$1"; then
     for code in "${values[@]}"; do
       eval "$code"
     done
   fi
-  replace_placeholders "$1"
-  if rules_for endless "$1"; then
+  untraced replace_placeholders "$1"
+  if untraced rules_for endless "$1"; then
     start_in_terminal "$1" "$log"
     block_pids+=("$started_pid")
-  elif rules_for keeps_running "$1"; then
+  elif untraced rules_for keeps_running "$1"; then
     start_in_terminal "$1" "$log"
     page_pids+=("$started_pid")
   else

@@ -18,7 +18,7 @@ load ../../support/flow_on_kafka
   [ "$(line_count journaled)" -eq 20000 ]
   [ "$(line_count "$journal")" -eq 20000 ]
   kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -o beginning -f '%p\t%o\t%S\t%s\n' |
-    sed 's/{.*"total":\([0-9]*\)\.\([0-9][0-9]\).*}$/\1\2/' |
+    LC_ALL=C sed 's/{.*"total":\([0-9]*\)\.\([0-9][0-9]\).*}$/\1\2/' |
     awk -F '\t' -v OFS='\t' '{ print $1, $2, $3, $4 + 0, "processed", 1 }' >there
   cmp there journaled
   awk -F '\t' '{ n++; bytes += $3; cents += $4 } END { printf "%d %d %d\n", n, bytes, cents }' there >sums

@@ -16,8 +16,8 @@ has_tools() {
 setup_file() {
   has_tools || return 0
   use_kafka
-  # Not optimized, to save time.
-  DEB_BUILD_OPTIONS='noopt noautodbgsym parallel=2' \
+  # Not optimized, and hardly compressed, to save time.
+  DEB_BUILD_OPTIONS='noopt noautodbgsym parallel=2' DPKG_DEB_COMPRESSOR_LEVEL=1 \
     make -C "$ROOT" -s deb DEB="$BATS_FILE_TMPDIR/deb" >"$BATS_FILE_TMPDIR/deb.log" 2>&1 ||
     fail "$(tail -n 40 "$BATS_FILE_TMPDIR/deb.log")"
 }

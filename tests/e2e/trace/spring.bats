@@ -28,7 +28,7 @@ fetch_spring() (
 start_stock() {
   local jars
   jars=$(fetch_spring)
-  javac -cp "$jars/*" -d classes "$ROOT/tests/e2e/trace/spring/stock/Stock.java"
+  javac "${LIGHT_JAVA[@]/#/-J}" -cp "$jars/*" -d classes "$ROOT/tests/e2e/trace/spring/stock/Stock.java"
   start_in_background stock.out java "${LIGHT_JAVA[@]}" -Xmx256m -cp "$jars/*:classes" stock.Stock \
     "--spring.kafka.bootstrap-servers=$KAFKA_BROKER" --spring.kafka.consumer.auto-offset-reset=earliest \
     --logging.level.org.apache.kafka=WARN "--topic=$orders" "--group=$group"
