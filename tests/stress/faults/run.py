@@ -67,6 +67,7 @@ OWN_CODE_SETTINGS = {
     "retry.initial_delay_ms": 20,
     "retry.max_delay_ms": 50,
     "processor.timeout_ms": 20000,
+    "dlq.breaker_pause_ms": 3000,  # each short outage of the endpoint may cost a pause, and a run has only RUN_SECONDS
 }
 
 JOURNAL, STATE_FILE, TEMPORARY, LOG, TORN = (
