@@ -53,7 +53,7 @@ class Browser:
             self.call("Browser.close")
             self.process.wait(30)
         finally:
-            if self.process.poll() is None:  # it is a script, and Chromium is its child
+            if self.process.poll() is None:  # the process is a script, and Chromium is its child
                 os.killpg(self.process.pid, signal.SIGKILL)
             self.answers.close()
             self.folder.cleanup()

@@ -399,7 +399,7 @@ class Runner:
             )
 
     def take_dead_letters(self, case):
-        """Deletes their topic, since thousands of topics would slow Kafka down."""
+        """Saves the dead letters and deletes their topic, since thousands of topics would slow Kafka down."""
         topic, path = f"{self.name_of(case)}-dlq", os.path.join(case.folder, LETTERS)
         if case.has_dlq and not case.wrong:
             self.dump(topic, path)
@@ -408,7 +408,7 @@ class Runner:
             open(path, "wb").close()
 
     def hand_out_commits(self, cases):
-        """Gives each case its own, or the oracle would read those of all cases for each of them."""
+        """Gives each case only its own commits. Otherwise the oracle would read all commits again for each case."""
         path = os.path.join(self.folder, COMMITS)
         self.dump("__consumer_offsets", path)
         records = collections.defaultdict(list)  # by group, which follows a version and its length in the key

@@ -296,7 +296,7 @@ class OwnCode:
             )
 
     def kill_endpoint(self):
-        """Freezes it first, so that the noted time is after its last request, and before its connections break."""
+        """Freezes the endpoint first, so that the noted time is after its last request, and before its connections break."""
         self.process.send_signal(signal.SIGSTOP)
         os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
         self.note(f"K {now_ms()}")
