@@ -195,7 +195,7 @@ producer:
   interval_ms  the pause between two orders; 0 is full speed
 
 retry:
-  keep_trying  with your own handler and 6h, a failing order is tried for six hours while others go on
+  keep_trying  6h retries a failing order for six hours while others go on; needs your own handler
   max_attempts  including the first attempt
   initial_delay_ms  the backoff before the second attempt
   multiplier  the backoff grows by this factor
@@ -232,7 +232,7 @@ order:
   format  `json`, `avro`, `protobuf` or `bytes` for your own orders
   id_path  such as payload.orderId; if empty, the record's key is the id
   status_path  such as eventType
-  time_path  such as updatedAt; if empty, the record's timestamp counts
+  time_path  such as updatedAt; if empty, the record's timestamp is used
   registry_url  the schema registry, for Avro and Protobuf
 
 # ---- The web UI (`monitor --listen 9464`) and the chat (docs/monitor.md)

@@ -11,6 +11,19 @@
 #define QUESTION_COLUMN 22
 #define ACT             "act" /* an option of the screen, which has no name to ask help for */
 
+/* The short help of an option under an action for which its usual first sentence would be wrong. */
+static const struct {
+    const char *action, *option, *help;
+} meanings[] = {
+    {"close", "order", "Close the order with this id."},
+    {"close", "give-up", "Also give up the order's unfinished events."},
+    {"close", "service", "With --ensure: also cover this consumer group."},
+    {"unclose", "order", "Open the order with this id again."},
+    {"note", "order", "Add the note to the order with this id."},
+    {"pause", "service", "Pause only this consumer group."},
+    {"resume", "service", "Resume only this consumer group."},
+};
+
 static void add_head(const struct question *q, struct strbuf *out)
 {
     if (q->name)
@@ -34,6 +47,15 @@ static bool is_own_option(const struct question *q, const struct arg *arg)
 {
     return strcmp(arg->name, q->option) != 0 && question_takes(q, arg->name) &&
            !question_is_common_option(arg->name);
+}
+
+static void add_own_option(const struct question *q, struct arg arg, struct strbuf *out)
+{
+    for (size_t i = 0; i < sizeof(meanings) / sizeof(*meanings); i++) {
+        if (strcmp(meanings[i].action, q->option) == 0 && strcmp(meanings[i].option, arg.name) == 0)
+            arg.help = meanings[i].help;
+    }
+    usage_add_option(&arg, false, out);
 }
 
 static const char *help_of_act(const struct arg *args)
@@ -85,7 +107,7 @@ static void add_details(const struct arg_program *program, const struct question
             continue;
         strbuf_adds(out, has_options ? "" : "\nOptions:\n");
         has_options = true;
-        usage_add_option(arg, false, out);
+        add_own_option(q, *arg, out);
     }
     strbuf_adds(out, q->filters ? "\nFilters:\n" : "");
     selection_args_add_help(q->filters, out);

@@ -13,7 +13,8 @@ static int check(const struct options *o, struct config *cfg, struct err *e)
         return err_set(e, ERR_USAGE, "--porcelain: needs --print-config or --preflight");
     if (o->read_again && (!config_is_trace(cfg) || finds_settings || o->preflight))
         return err_set(e, ERR_USAGE,
-                       "--read-again: needs the settings of a trace, and no other command");
+                       "--read-again: needs the settings of a trace, and cannot be combined with "
+                       "--detect, --discover or --preflight");
     if (o->topics && !o->discover)
         return err_set(e, ERR_USAGE, "--topics: needs --discover");
     /* A service keeps the variables of its unit, which its handler inherits. */
@@ -49,9 +50,9 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
                  "up to their current end."),
         arg_flag(0, "read-again", &o->read_again,
                  "Read a trace's topics into a new journal, then exit. Use this after you have "
-                 "corrected its paths. If the checks of `--preflight` pass, the old journal moves "
-                 "to a folder `old-trace-TIME`. Dismissals and other actions are kept. The new "
-                 "journal has only the records that Kafka still has."),
+                 "corrected a setting such as `id_path`. If the checks of `--preflight` pass, the "
+                 "old journal moves to a folder `old-trace-TIME`. Dismissals and other actions are "
+                 "kept. The new journal has only the records that Kafka still has."),
         arg_flag('q', "quiet", &o->quiet, "Do not print the orders and the counters."),
     };
     const struct arg_program program = {

@@ -31,7 +31,8 @@ static const struct {
 } parts[PART_COUNT] = {
     {"topics", "The topics with orders, as a map from the name of each topic to its settings. A "
                "trace needs at least one topic. A change of `done`, `failed`, `failed_attempts`, "
-               "`final`, `sets_status`, `follows` or trace.tolerate_skew applies to all history."},
+               "`final`, `sets_status`, `follows` or trace.tolerate_skew also applies to the "
+               "records that are already in the journal."},
     {"retry_topics", "The topics to which a service copies a record that it will try again, as a "
                      "map from the name of each topic to its settings."},
     {"dead_letter_topics", "The topics to which a service copies a record that it has refused, as "
@@ -40,8 +41,9 @@ static const struct {
                       "retry or dead letter topic, such as `orders-dlq`. List the topics that it "
                       "must not add, and the new topics that the monitor must not report. The "
                       "wildcards `*` and `?` are allowed."},
-    {"empty_topics", "The topics that discovery has left out because they were empty. The monitor "
-                     "reports such a topic as new when it has records and a service reads it."},
+    {"empty_topics",
+     "The topics that `tracker --discover` has left out because they were empty. The monitor "
+     "reports such a topic as new when it has records and a service reads it."},
     {"ignore_groups", "A list of consumer groups that the trace must not treat as services. The "
                       "wildcards `*` and `?` are allowed."},
     {"groups", "A list of consumer groups to follow even if Kafka does not list them or "
@@ -50,14 +52,15 @@ static const struct {
      "Whether to sort the events of an order by their Kafka timestamps instead of their event "
      "times. In one partition, events less than ten seconds apart are sorted by offset. Discovery "
      "writes `true`. See docs/answers.md#when-clocks-disagree."},
-    {"endings",
-     "Whether somebody has checked how the orders end. Discovery writes `guessed`, and the monitor "
-     "then says that the endings are guesses. `monitor --confirm` removes the setting."},
+    {"endings", "Whether somebody has checked which statuses finish an order. Discovery writes "
+                "`guessed`, and the monitor then says that the endings are guesses. `monitor "
+                "--confirm` removes the setting."},
     {TRACE_CONFIRMED,
      "The statuses that somebody has checked, as a map from the name of each topic to a list of up "
-     "to 100 statuses. `monitor --confirm` writes it. The monitor reports any other status as new, "
-     "and a new word for success finishes no order unless a setting lists it as an ending. A topic "
-     "that is missing here has the statuses of all others, and `['*']` accepts every status."},
+     "to 100 statuses. `monitor --confirm` writes it. The monitor reports any other status as new. "
+     "A new status that sounds like a success finishes no order until you list it in a setting "
+     "such as `done`. For a topic that is missing from the map, the lists of all other topics "
+     "apply. `['*']` accepts every status."},
 };
 
 enum { ENDINGS_CONFIRMED, ENDINGS_GUESSED };
@@ -96,9 +99,9 @@ static const struct topic_key {
     {"ignore_leading_zeros", true, VALUE_BOOL, AT(ignore_leading_zeros),
      "Whether this topic pads the order's id with zeros. If so, `0001007` is the order `1007`."},
     {"ignore_key", true, VALUE_BOOL, AT(ignore_key),
-     "Whether the keys of this topic are something else than the ids of orders or parts, such as "
+     "Whether the keys of this topic are something other than the ids of orders or parts, such as "
      "customer numbers. If so, a record without an id belongs to no order. Otherwise its key is "
-     "taken for the id."},
+     "used as the id."},
     {"total_in_cents", true, VALUE_BOOL, AT(total_in_cents), NULL},
     {"minor_units", true, VALUE_UNITS, AT(minor_units), NULL},
     {"message_type", true, VALUE_TEXT, AT(message_type),
@@ -109,25 +112,27 @@ static const struct topic_key {
      "is the status."},
     {"done", true, VALUE_LIST, AT(done),
      "The statuses that finish an order on this topic as a success, in addition to `final` or the "
-     "known words. `monitor --ending` writes this list."},
+     "default words such as `delivered`. `monitor --ending` writes this list."},
     {"failed", true, VALUE_LIST, AT(failed),
      "The same as `done`, for the statuses that finish an order as a failure. A status in both "
      "lists is a failure."},
     {"failed_attempts", true, VALUE_LIST, AT(failed_attempts),
-     "The statuses that fail an order only while it has no step on a later topic, such as a "
-     "declined card. `monitor --ending` writes this list. See docs/answers.md#failed-attempts."},
+     "The statuses of failures from which an order can recover, such as a declined card. The order "
+     "counts as failed only until it has an event on a topic further down in trace.topics. "
+     "`monitor --ending` writes this list. See docs/answers.md#failed-attempts."},
     {"final", true, VALUE_LIST, AT(final),
      "The only statuses that finish an order on this topic, apart from `done`, `failed` and "
-     "`failed_attempts`. `[]` means that none does, as on a topic of payments. If you leave this "
-     "setting out, order.done, order.failed and order.final_statuses apply. Only the first 1,999 "
-     "bytes of the list count."},
+     "`failed_attempts`. Write `[]` for a topic that finishes no orders, such as payments. If you "
+     "leave this setting out, order.done, order.failed and order.final_statuses apply. Only the "
+     "first 1,999 bytes of the list are used."},
     {"sets_status", true, VALUE_BOOL, AT(sets_status),
      "Whether the records of this topic are steps of an order. Set it to `false` for a topic such "
-     "as sent mails: its records then appear in the story of an order, but do not change its "
+     "as sent mails: its records then appear in the history of an order, but do not change its "
      "status."},
     {"follows", true, VALUE_NAME, AT(follows),
-     "The topic on which an order always is before it comes to this one. A topic that is not "
-     "traced has no effect. See docs/answers.md#when-clocks-disagree."},
+     "The topic that every order reaches before this one, such as `orders` for a topic of "
+     "payments. This keeps the events in sequence if clocks differ by a few seconds. It has no "
+     "effect unless that topic is traced. See docs/answers.md#when-clocks-disagree."},
     {"source", false, VALUE_NAME, AT(source),
      "The topic with orders whose records are copied to this topic. Leave this setting empty if "
      "the copies come from several topics."},

@@ -18,15 +18,17 @@
     /* The tracker has reached Kafka and begins to read.
      * Metadata: `broker`, `topic`, `group`, `cluster`, `librdkafka`, `processor` (the value of
      * `processor.kind`, or `trace`), and `keep_trying` if that setting applies. `reports_holds`
-     * says whether this run writes `tracker.hold`, and `gives_up_orders` is as in the metrics. A
-     * trace has `topics` (their number) instead of `topic` and `group`. */ \
+     * says whether this run writes `tracker.hold`, and `gives_up_orders` whether `monitor --close
+     * --give-up` also covers events that it has not read yet. A trace has `topics` (their number)
+     * instead of `topic` and `group`. */ \
     ROW(EVENT_TRACKER_STARTED, "tracker.started", LOG_INFO, "tracker started") \
     /* The tracker writes its counters and its lag every `tracker.metrics_interval_seconds`. A
      * trace also writes this line as soon as it has caught up.
      * Metadata: See [the metrics in the log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_TRACKER_METRICS, "tracker.metrics", LOG_INFO, "periodic metrics") \
-    /* One of the [reasons](alarms.md#processor) `paused`, `journal`, `unreachable` and `failing`
-     * has begun or ended, or `quota` has begun. Without `hold`, no orders are held any more.
+    /* The tracker has begun or stopped making orders wait, for one of the
+     * [reasons](alarms.md#processor) `paused`, `journal`, `unreachable` and `failing`. For `quota`,
+     * only the beginning is logged. A line without `hold` means that no orders are held any more.
      * Metadata: `hold` and `last_hold`, as in [the metrics in the
      * log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_TRACKER_HOLD, "tracker.hold", LOG_INFO, "the reason for holding orders has changed") \
@@ -102,7 +104,8 @@
      * Metadata: `instance_id` (the new id). */ \
     ROW(EVENT_KAFKA_INSTANCE_RENEWED, "kafka.instance_renewed", LOG_WARN, \
         "another tracker uses the same group.instance.id, switching to a new id") \
-    /* The other members of the group may get its partitions only when its session times out. */ \
+    /* The other members of the group may have to wait for this tracker's partitions until its
+     * session times out. */ \
     ROW(EVENT_KAFKA_CONSUMER_NOT_CLOSED, "kafka.consumer_not_closed", LOG_ERROR, \
         "Kafka consumer cannot be closed") \
     /* This keeps the tracker within `tracker.max_buffered_bytes`.
@@ -150,14 +153,15 @@
      * causes this.
      * Remedy: If nobody recreated the topic, check the brokers. See also [the
      * guarantee](guarantee.md#because-of-another-program).
-     * Metadata: `partition`, `from` (where reading continues), `journal` (its offset). A trace has
-     * `topic`, and `to` instead of `journal`. */ \
+     * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
+     * journal had reached). A trace has `topic`, and `to` instead of `journal`. */ \
     ROW(EVENT_TOPIC_RECREATED, "topic.recreated", LOG_ERROR, \
         "the topic was recreated or truncated, reading its new records") \
     /* The partition ends before the last offset in the journal, for example after an unclean leader
      * election. Orders that the tracker had not read yet may be lost.
      * Remedy: Check the brokers, and have any missing orders sent again from their source.
-     * Metadata: `partition`, `from` (where reading continues), `journal` (its offset). */ \
+     * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
+     * journal had reached). */ \
     ROW(EVENT_TOPIC_RECORDS_LOST, "topic.records_lost", LOG_ERROR, \
         "Kafka has lost records that are in the journal, continuing at the end of the partition") \
     /* The tracker has decided [where to start reading](internals.md#where-a-partition-starts).
@@ -224,7 +228,8 @@
      * Remedy: If this lasts, check the brokers. */ \
     ROW(EVENT_OFFSETS_QUERY_FAILED, "offsets.query_failed", LOG_WARN, \
         "cannot read partition offsets, retrying") \
-    /* These orders are lost. For a watched group, they are the records that it had not committed.
+    /* These orders are lost. A watcher reports the deleted records that the watched group had not
+     * committed.
      * Remedy: Send the orders again from their source. To prevent this, raise `retention.ms` of the
      * topic, or add trackers.
      * Metadata: `partition`, `from`, `to`. A trace also has `topic`. */ \
@@ -248,8 +253,8 @@
      * Metadata: `partition`, `from`, `to`. */ \
     ROW(EVENT_OFFSETS_REWOUND, "offsets.rewound", LOG_WARN, \
         "the group's offset was moved back, reprocessing records") \
-    /* Another program has committed the offset of the oldest deferred record, which the group had
-     * already. `kafka-consumer-groups --reset-offsets --to-current` does that.
+    /* The group's offset was at the oldest deferred record, and another program has committed the
+     * same offset again. `kafka-consumer-groups --reset-offsets --to-current` does that.
      * Remedy: If you want to reprocess the later records, reset the group to a lower offset.
      * Metadata: `partition`, `offset`, `journal_offset`. */ \
     ROW(EVENT_OFFSETS_UNMOVED, "offsets.unmoved", LOG_INFO, \
@@ -267,7 +272,7 @@
     /* Only earlier versions wrote this event. */ \
     ROW(EVENT_OFFSETS_JUMPED, "offsets.jumped", LOG_ERROR, \
         "the consumer skipped records, reading again from the first skipped one") \
-    /* For this check, the tracker regularly reads its last record again.
+    /* To notice a replaced topic, the tracker regularly reads its last record again.
      * Remedy: If this lasts, check the brokers and their quotas.
      * Metadata: `partition`, `from` (the offset of that record), `to` (the next offset). */ \
     ROW(EVENT_OFFSETS_CHECK_DELAYED, "offsets.check_delayed", LOG_WARN, \
@@ -319,32 +324,35 @@
      * is given up). */ \
     ROW(EVENT_RECORD_DEFERRED, "record.deferred", LOG_WARN, \
         "order deferred, other orders go on") \
-    /* The deferred records take half of `tracker.max_buffered_bytes`. Their partitions are not read
-     * until some have ended. `error` has the most frequent error.
+    /* The deferred records have reached their limit, which is half of `tracker.max_buffered_bytes`.
+     * The tracker stops reading their partitions until some of the records are processed or
+     * refused. `error` has the most frequent error.
      * Remedy: Repair the cause, or raise `tracker.max_buffered_bytes`. With a lower
      * `retry.keep_trying`, the orders become dead letters instead.
      * Metadata: `records`, `bytes`, `remedy`. */ \
     ROW(EVENT_DEFERRED_FULL, "deferred.full", LOG_ERROR, \
         "the memory for deferred orders is full, new orders wait") \
-    /* At least a tenth of that memory is free. */ \
+    /* At least a tenth of the memory for deferred records is free. */ \
     ROW(EVENT_DEFERRED_NOT_FULL, "deferred.not_full", LOG_INFO, \
         "the memory for deferred orders has room again") \
-    /* The deferred records of a partition take three quarters of [the room in its
-     * commit](guarantee.md#how-many-deferred-records-a-commit-can-name).
+    /* The tracker lists a partition's deferred records in the commit metadata. This list now fills
+     * three quarters of [the available
+     * space](guarantee.md#how-many-deferred-records-a-commit-can-name).
      * Remedy: Repair what makes the orders fail.
      * Metadata: `partition`, `percent`, `room_bytes` (for the whole metadata), `remedy`. */ \
     ROW(EVENT_DEFERRED_COMMIT_NEARLY_FULL, "deferred.commit_nearly_full", LOG_WARN, \
         "a partition's commit has little room left for deferred records") \
-    /* No order is lost. But a tracker without the same files that takes the partition over repeats
-     * all orders from `from` on.
+    /* No order is lost. But if another tracker takes over the partition without this tracker's
+     * files, it repeats all orders from the offset `from` on.
      * Remedy: Repair what makes the orders fail. Until then, keep the tracker's files, and neither
      * add nor remove a tracker.
-     * Metadata: `partition`, `from` (the first deferred offset that the commit does not name),
-     * `room_bytes`, `remedy`. */ \
+     * Metadata: `partition`, `from` (the first deferred offset that is missing from the commit
+     * metadata), `room_bytes`, `remedy`. */ \
     ROW(EVENT_DEFERRED_COMMIT_FULL, "deferred.commit_full", LOG_WARN, \
         "a partition's commit cannot name all deferred records, a takeover would repeat orders") \
-    /* The monitor's note `commit_room` follows this line.
-     * Metadata: `nearly_full`, `full`. */ \
+    /* The monitor bases its [note](alarms.md#notes) `commit_room` on this line.
+     * Metadata: `nearly_full` and `full` (the number of partitions whose commit metadata is in that
+     * state). */ \
     ROW(EVENT_DEFERRED_COMMITS, "deferred.commits", LOG_INFO, \
         "counted the commits that are full or nearly full") \
     /* Retention, compaction or a recreated topic has removed a deferred record, and the tracker had
@@ -354,33 +362,38 @@
      * Metadata: `partition`, `offset`, `remedy`. */ \
     ROW(EVENT_DEFERRED_LOST, "deferred.lost", LOG_ERROR, \
         "Kafka has deleted a deferred order") \
-    /* Metadata: `newest` (the newest action's timestamp), and `given_up` and `retried`, which count
-     * the deferred records that the new lines have hit. `unbounded` counts the given-up orders
-     * whose offsets are not known yet. `too_late_for` is the timestamp of the newest give-up of an
-     * order for which a request had already begun, and `too_late` has a hash of each such order, if
-     * they are at most 256. `file_bytes` is how much of the file has been read. */ \
+    /* The monitor passes commands such as `--give-up` to the tracker through [this
+     * file](formats.md#actions).
+     * Metadata: `newest` (the newest action's timestamp), `given_up` and `retried` (how many
+     * deferred records were affected), `unbounded` (the number of given-up orders whose offsets are
+     * not known yet), `file_bytes` (how much of the file has been read). If orders were given up
+     * after their requests had begun, `too_late_for` is the timestamp of the newest such action.
+     * `too_late` then has a hash of each of these orders, unless there are more than 256. */ \
     ROW(EVENT_ACTIONS_READ, "actions.read", LOG_INFO, "read new lines in the file of actions") \
     /* The tracker goes on with the other lines. If `error` is set, it cannot read the file at all.
      * Remedy: Correct or delete the lines, or let the tracker's user read the file.
      * Metadata: `path`, `lines` (their number). */ \
     ROW(EVENT_ACTIONS_SKIPPED, "actions.skipped", LOG_WARN, \
         "cannot use some lines in the file of actions") \
-    /* An order was closed with `--give-up`, and the tracker has to record which offsets that
-     * covers. While Kafka does not respond, the order's events wait. If the file cannot be written,
-     * the tracker still obeys, but its next start takes the offsets of that time.
+    /* An order was closed with `--give-up`, and the tracker has to ask Kafka up to which offsets
+     * the order's events are given up. While Kafka does not respond, the order's events wait. If
+     * the offsets cannot be written to the file of actions, the tracker still gives up the events.
+     * But after a restart it asks Kafka again, and may get later offsets.
      * Remedy: Correct what `error` reports. */ \
     ROW(EVENT_ACTIONS_UNBOUNDED, "actions.unbounded", LOG_WARN, \
         "cannot record the offsets of a given-up order") \
-    /* A pause, a resume, a give-up or a retry is in `tracker.actions_topic`. A watcher repeats the
-     * line while the trackers answer. The monitor waits for it.
-     * Metadata: `newest` (the timestamp of the newest such action), and `file_bytes` (how much of
-     * the file of actions has been sent). A watcher adds `members` (their
-     * number), `answered`, `paused` (how many of these are), `silent` (who has not answered, or why
-     * that is unknown), and `given_up`, `retried`, `too_late_for` and `too_late` as in
-     * `actions.read`. `unable` counts the members that cannot give up a whole order, and
-     * `unable_silent` those of them that have not answered. */ \
+    /* A `--pause`, `--resume`, `--give-up` or `--retry-now` was written to `tracker.actions_topic`.
+     * The monitor's command waits for this line. A watcher logs it again as the trackers confirm
+     * the action.
+     * Metadata: `newest` (the timestamp of the newest action sent), `file_bytes` (how much of the
+     * file of actions has been sent). A watcher adds these counts of trackers: `members` (all in
+     * the group), `answered`, `paused`, `unable` (cannot give up a whole order) and `unable_silent`
+     * (are unable and have not answered). It also adds `silent` (who has not answered, or why that
+     * is unknown), and `given_up`, `retried`, `too_late_for` and `too_late` as in
+     * `actions.read`. */ \
     ROW(EVENT_RELAY_SENT, "relay.sent", LOG_INFO, "Kafka has an action for the other trackers") \
-    /* A tracker that starts waits, and one that runs goes on. Both keep trying.
+    /* A running tracker continues to process orders, but a starting tracker waits for the topic.
+     * Both keep trying to reach it.
      * Remedy: Correct what `error` reports. `tracker --preflight` checks the topic.
      * Metadata: `relay`, as in [the metrics in the log](metrics.md#metrics-in-the-log), and
      * `remedy`. */ \
@@ -390,7 +403,7 @@
      * Metadata: `relay`. */ \
     ROW(EVENT_RELAY_AVAILABLE, "relay.available", LOG_INFO, "actions are shared again") \
     /* The tracker reads the new topic from its beginning. A new tracker does not learn of the
-     * actions that were in the old one.
+     * actions that were in the old topic.
      * Remedy: If the group is paused, repeat the pause.
      * Metadata: `relay`, `remedy`. */ \
     ROW(EVENT_RELAY_RECREATED, "relay.recreated", LOG_WARN, "the topic of actions was recreated") \
@@ -399,12 +412,14 @@
      * Metadata: `records` (their number), `offset` (of the last one). */ \
     ROW(EVENT_RELAY_SKIPPED, "relay.skipped", LOG_WARN, \
         "skipped some records in the topic of actions") \
-    /* If the file is damaged, the tracker sends and reads all actions again. If it is from another
-     * cluster, group or topic of orders, the existing actions are not sent.
+    /* The file in `path` records which actions the tracker has already sent and read. If the file
+     * is damaged, the tracker sends and reads all actions again. If it belongs to another cluster,
+     * group or order topic, the existing actions are not sent.
      * Metadata: `path`. */ \
     ROW(EVENT_RELAY_RESET, "relay.reset", LOG_WARN, \
         "the positions in the topic of actions do not apply") \
-    /* Until it is written, the monitor does not know that `tracker.actions_topic` has changed.
+    /* Until the file is written, the monitor does not know that `tracker.actions_topic` has
+     * changed.
      * Remedy: Make room on the disk, or let the tracker create files in the journal's folder. */ \
     ROW(EVENT_RELAY_NOT_SAVED, "relay.not_saved", LOG_WARN, \
         "cannot write the file with the positions in the topic of actions") \
@@ -427,7 +442,8 @@
         "order dropped, dead letters are disabled") \
     /* `error` has the response, such as a 2xx with an error message or a whole web page, or a [409
      * that is assumed to mean success](protocol.md#409-conflict). If your system did not process
-     * the order, the order is lost. An empty 200 from Caddy itself is logged once for each start.
+     * the order, the order is lost. The empty 200 that the proxy Caddy returns for an unknown host
+     * is logged only once per run.
      * Remedy: Look the order up in your system. Make the endpoint [respond
      * unambiguously](protocol.md#what-each-answer-causes).
      * Metadata: `partition`, `offset`. */ \
@@ -468,8 +484,8 @@
      * command has printed lines, but never a valid answer). */ \
     ROW(EVENT_PROCESSOR_ENDED, "processor.ended", LOG_WARN, "the command ended, restarting it") \
     /* `error` has the line.
-     * Metadata: `worker`, or `similar_lines_omitted` (how many lines were beyond the limit of the
-     * last minute). */ \
+     * Metadata: `worker`, or `similar_lines_omitted` (how many lines of the last minute were not
+     * logged because there were too many). */ \
     ROW(EVENT_PROCESSOR_STDERR, "processor.stderr", LOG_WARN, "command wrote to standard error") \
     /* `error` has the line from standard output. The `id` of a [valid answer](protocol.md) is the
      * record id, not the order id.
@@ -515,7 +531,7 @@
     /* This ends `dead_letter.delayed`. */ \
     ROW(EVENT_DEAD_LETTER_NOT_DELAYED, "dead_letter.not_delayed", LOG_INFO, \
         "dead letters are acknowledged again") \
-    /* These are the dead letters of a watched group.
+    /* A watcher logs this event about the dead letters of the group that it watches.
      * Metadata: `topic`. */ \
     ROW(EVENT_DEAD_LETTER_UNKNOWN, "dead_letter.unknown", LOG_WARN, \
         "dead letters do not name their original offset, matching them by key and value") \
@@ -544,7 +560,7 @@
      * Metadata: `partition`, `from`, `to`. */ \
     ROW(EVENT_REDRIVE_OFFSETS_EXPIRED, "redrive.offsets_expired", LOG_WARN, \
         "retention deleted dead letters before they were read, continuing after them") \
-    /* Those redrives committed their offsets in other consumer groups.
+    /* Earlier versions saved the progress of a redrive under other consumer groups.
      * Remedy: If you ran redrives with an earlier version, grant READ on the groups in `groups`.
      * Metadata: `groups`. */ \
     ROW(EVENT_REDRIVE_COMMITS_UNKNOWN, "redrive.commits_unknown", LOG_WARN, \
@@ -635,7 +651,8 @@
         "an incomplete line at the end of the journal was moved to another file") \
     /* The usual cause is a power failure. The tracker reads those records from Kafka again, so your
      * handler gets the orders again.
-     * Remedy: Check the disk, unless the machine has restarted or the files are from another one.
+     * Remedy: Check the disk, unless the machine has restarted or the files were copied from
+     * another machine.
      * Metadata: `journal`, `moved_to`; `bytes` and `lines` count what was moved. */ \
     ROW(EVENT_JOURNAL_TORN_END, "journal.torn_end", LOG_WARN, \
         "the end of the journal may be damaged and was moved to another file") \
@@ -654,7 +671,8 @@
     /* The tracker starts at the offsets that the group has committed in the new cluster.
      * Remedy: Use a separate journal for each cluster.
      * Metadata: `cluster` (the id of the new cluster). The line for a single partition has
-     * `partition`, `from` (where reading starts) and `journal` (its offset) instead. */ \
+     * `partition`, `from` (where reading starts) and `journal` (the offset that the journal had
+     * reached) instead. */ \
     ROW(EVENT_JOURNAL_OTHER_CLUSTER, "journal.other_cluster", LOG_WARN, \
         "the journal was written for another cluster, the offsets in it are ignored") \
     /* `kafka.consumer_group` has changed. Your handler gets the orders again, and their new journal
@@ -695,20 +713,21 @@
     ROW(EVENT_FILES_ROTATED, "files.rotated", LOG_INFO, "rotated a file") \
     /* Metadata: `file`, `bytes` and `setting`. */ \
     ROW(EVENT_FILES_DELETED, "files.deleted", LOG_INFO, "deleted an old file") \
-    /* The file was not both begun and rotated under that setting.
-     * Remedy: Move it to your archive, or set `tracker.keep_days`.
+    /* `tracker.keep_mb` was not set when the file was begun, or when it was rotated.
+     * Remedy: Move the file to your archive, or set `tracker.keep_days`.
      * Metadata: `file` and `bytes`. */ \
     ROW(EVENT_FILES_EARLIER, "files.earlier", LOG_INFO, \
         "tracker.keep_mb neither counts nor deletes this earlier file") \
     /* The files grow beyond `tracker.keep_mb` or `tracker.keep_days`. The tracker keeps trying.
-     * Remedy: Read `error`. The tracker must be allowed to change the folder, and the file must
-     * not be a symbolic link or be mounted by itself.
+     * Remedy: Read `error`. The tracker must be allowed to change the folder, and the file must not
+     * be a symbolic link or a mount point.
      * Metadata: `remedy`. */ \
     ROW(EVENT_FILES_NOT_LIMITED, "files.not_limited", LOG_ERROR, \
         "a file could not be rotated or deleted") \
-    /* The tracker still retries these orders, but the monitor may not know them, and a give-up
-     * without `--close` exits with status 1 meanwhile.
-     * Remedy: Enlarge the disk. A restart writes the lines of the retrying events again. */ \
+    /* The tracker still retries these orders, but the monitor may no longer list them. Meanwhile,
+     * `monitor --give-up` exits with status 1 unless you add `--close`.
+     * Remedy: Enlarge the disk. Then restart the tracker, which writes the journal lines of the
+     * retrying events again. */ \
     ROW(EVENT_FILES_RETRYING_DELETED, "files.retrying_deleted", LOG_WARN, \
         "the disk is nearly full, so files with retrying orders were deleted") \
     /* This follows a SIGHUP, and is the normal end of a [rotation](operations.md#rotation). */ \

@@ -256,7 +256,8 @@ static void write_logged(struct writer *w)
     }
     begin(w, "retrying_orders", "gauge",
           "Orders that are tried again under retry.keep_trying, or wait for such an order. They do "
-          "not count as lag. It is left out while the tracker does not run. Labels: tracker.");
+          "not count as lag. The metric is left out while the tracker does not run. Labels: "
+          "tracker.");
     while ((t = next_tracker(w)))
         add_int(w,
                 t->log_metrics && deferred_orders_are_known(t) ? deferred_orders_of(t).orders : -1);
@@ -277,13 +278,14 @@ static void write_logged(struct writer *w)
     begin(w, "processor_unavailable_seconds", "gauge",
           "How long orders have been held up by the handler, the circuit breaker or the schema "
           "registry. It is 0 while orders can be processed. A pause or a restart does not end an "
-          "outage, and a watcher has the outages that its trackers report. Labels: tracker.");
+          "outage. For a watcher, the value covers the outages that the group's trackers report. "
+          "Labels: tracker.");
     while ((t = next_tracker(w)))
         add_outage(w, t, t->processor_down_ms);
     begin(w, "hold", "gauge",
-          "1 for the reason for which the tracker holds orders, such as `quota`, and 0 for the "
-          "others. For a tracker up to 0.11.0, the reason is a guess. It is left out while the "
-          "tracker does not run. Labels: tracker, reason.");
+          "Why the tracker makes orders wait: 1 for the current reason, such as `quota`, and 0 for "
+          "the other reasons. For a tracker up to version 0.11.0, the monitor guesses the reason. "
+          "The metric is left out while the tracker does not run. Labels: tracker, reason.");
     while ((t = next_tracker(w)))
         add_holds(w, t);
     begin(w, "handler_seconds", "gauge",
@@ -511,20 +513,21 @@ static void write_for_pager(struct writer *w)
     const struct figures *t;
 
     begin(w, "recent_records", "gauge",
-          "Records of the last five minutes, without the refusals that were given up by hand or "
-          "processed since. A tracker whose inbox is at the watcher leaves out its dead letters "
-          "after a minute without a refusal. Labels: tracker.");
+          "Records of the last five minutes. Refused records are left out if they were given up by "
+          "hand or have been processed since. If a watcher keeps the inbox, the tracker cannot "
+          "tell which dead letters were sent again, so all of them are left out after a minute "
+          "without a refusal. Labels: tracker.");
     while ((t = next_tracker(w)))
         add_int(w, has_recent_outcomes(t) ? real_failures_in_5m(t).received : -1);
     begin(w, "recent_refused_ratio", "gauge",
-          "Share of the recent records that were refused, from 0 to 1. It is 0 without such "
-          "records. Labels: tracker.");
+          "Share of the recent records that were refused, from 0 to 1. It is 0 if there are no "
+          "recent records. Labels: tracker.");
     while ((t = next_tracker(w)))
         add_refused_ratio(w, t);
     begin(w, "urgent", "gauge",
-          "1 if the rule is CRIT because orders have stopped, too few succeed, or the disk is "
-          "full, otherwise 0. The rule is `disk`, `freshness`, `processor`, `progress` or "
-          "`success`. Labels: tracker, rule.");
+          "1 if the alarm rule in the label reports CRIT because orders have stopped, too few "
+          "succeed, or the disk is full, otherwise 0. The rule is `disk`, `freshness`, "
+          "`processor`, `progress` or `success`. Labels: tracker, rule.");
     while ((t = next_tracker(w)))
         add_urgency(w, t);
 }

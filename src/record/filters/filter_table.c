@@ -342,34 +342,33 @@ static bool is_open(const struct selection *s, const struct selectable *r)
  *    reference`. */
 const struct filter filter_table[SELECT_KEYS] = {
     [SELECT_SERVICE] = {"service", "service", "NAME",
-                        "Select the refusals of this consumer group. In a trace, an empty NAME "
-                        "selects those whose service is not known.",
+                        "Select by consumer group. In a trace, an empty NAME selects the refusals "
+                        "whose service is not known.",
                         FOR_FAILURES, .may_be_empty = true, .fits = is_of_service},
     [SELECT_CAUSE] = {"cause", "cause_contains", "TEXT",
-                      "Select those whose cause or error contains TEXT. A `#` in TEXT matches any "
+                      "Select by a part of the cause or error message. A `#` in TEXT matches any "
                       "word that contains a digit.",
                       FOR_FAILURES, .read = read_cause, .fits = contains_cause},
     [SELECT_EXACT_CAUSE] = {"exact-cause", "cause", "TEXT",
-                            "Select those whose whole cause is TEXT.", FOR_FAILURES,
+                            "Select by the whole text of the cause.", FOR_FAILURES,
                             .fits = has_cause},
     [SELECT_SUMMARY] =
         {"summary", "summary", "TEXT",
-         "Select the entry of the inbox with this summary. As in the commands that "
-         "`monitor refused --by-cause` prints, `#` replaces all words that contain a "
-         "digit. A refusal without a summary has its cause instead.",
+         "Select by the summary of the error. Copy TEXT from a command that `monitor refused "
+         "--by-cause` prints, where `#` replaces each word that contains a digit. If a refusal has "
+         "no summary, TEXT is compared with its cause.",
          FOR_FAILURES, .fits = has_summary},
     [SELECT_SHAPE] = {"like", "like", "TEXT",
-                      "Select the similar causes that are shown as TEXT. The grouping is a guess, "
-                      "so the commands that change something do not take it.",
+                      "Select the group of similar causes shown as TEXT. The monitor only guesses "
+                      "which causes are similar, so actions do not accept this filter.",
                       FOR_REFUSALS, .last_in_url = true, .fits = has_shape},
-    [SELECT_ORDER] =
-        {"order", "id", "ID",
-         "Select those of the order with this id. A list also takes the order's number, but an "
-         "action takes only the id.",
-         FOR_ALL, .noun = "order", .fits = is_of_order},
+    [SELECT_ORDER] = {"order", "id", "ID",
+                      "Select by order id. For a list, ID may also be the order number "
+                      "(order.number_path). An action needs the id.",
+                      FOR_ALL, .noun = "order", .fits = is_of_order},
     [SELECT_REASON] = {"reason", "reason", "CODE",
-                       "Select those with this reason. CODE is DESERIALIZE, VALIDATE, NULL_VALUE, "
-                       "TOO_LARGE, PROCESS, TIMEOUT, or OTHER for any other reason.",
+                       "Select by the reason code of the refusal. CODE is DESERIALIZE, VALIDATE, "
+                       "NULL_VALUE, TOO_LARGE, PROCESS, TIMEOUT, or OTHER for any other reason.",
                        FOR_REFUSALS | FOR_ACTIONS, .read = read_reason, .fits = has_reason},
     [SELECT_FIELD] = {"field", "field", "NAME=VALUE",
                       "Select by a field of monitor.fields. One of the order's records must have "
@@ -386,32 +385,30 @@ const struct filter filter_table[SELECT_KEYS] = {
                     .is_sorted = true,
                     .noun = "row",
                     .fits_all = is_row},
-    [SELECT_STATUS] =
-        {"status", "status", "NAME",
-         "Select those with this status. A refusal has the status of the refused event. If you "
-         "repeat this option, only the last one counts.",
-         FOR_ALL, .needs_journal = true, .last_option = true, .fits = has_status},
+    [SELECT_STATUS] = {"status", "status", "NAME",
+                       "Select by status. A refusal has the status of the refused event. If you "
+                       "repeat this option, only the last one counts.",
+                       FOR_ALL, .needs_journal = true, .last_option = true, .fits = has_status},
     [SELECT_CUSTOMER] = {"customer", "customer", "ID",
-                         "Select those of the customer with exactly this id.", FOR_ALL,
+                         "Select by customer id, which must match exactly.", FOR_ALL,
                          .needs_journal = true, .last_in_url = true, .read = read_customer,
                          .fits = is_of_customer},
     [SELECT_MIN_TOTAL] =
         {"min-total", "min", "AMOUNT",
-         "Select those whose total is at least AMOUNT. The currency does not matter.", FOR_ALL,
+         "Select by an order total of at least AMOUNT. The currency does not matter.", FOR_ALL,
          .needs_journal = true, .last_in_url = true, .read = read_amount, .fits = is_at_least},
     [SELECT_MAX_TOTAL] = {"max-total", "max", "AMOUNT",
-                          "Select those whose total is at most AMOUNT.", FOR_ALL,
+                          "Select by an order total of at most AMOUNT.", FOR_ALL,
                           .needs_journal = true, .last_in_url = true, .read = read_amount,
                           .fits = is_at_most},
     [SELECT_AFTER] =
         {"after", "from", "WHEN",
-         "Select those from WHEN on. A refusal has the time of its latest failure, and an order "
-         "the time at which it entered its status. A retrying event has the time at which its "
-         "retries began. WHEN is an age such as `2h`, a local time such "
-         "as `2026-12-26 14:00`, or a time with a zone such as `2026-12-26T13:00:00Z`. "
-         "`today` and `yesterday` mean the beginning of that day.",
+         "Select what happened at or after WHEN. The filter compares the time at which a refusal "
+         "last failed, an order entered its status, or an event began retrying. WHEN is an age "
+         "such as `2h`, a local time such as `2026-12-26 14:00`, or a time with a zone such as "
+         "`2026-12-26T13:00:00Z`. `today` and `yesterday` mean the beginning of that day.",
          FOR_ALL, .last_in_url = true, .read = read_time, .fits_all = is_after},
-    [SELECT_BEFORE] = {"before", "to", "WHEN", "Select those from before WHEN.", FOR_ALL,
+    [SELECT_BEFORE] = {"before", "to", "WHEN", "Select what happened before WHEN.", FOR_ALL,
                        .last_in_url = true, .read = read_time, .fits_all = is_before},
     [SELECT_OPEN] = {"open", "open", NULL, "Select the open orders or refusals.",
                      FOR_ORDERS | FOR_REFUSALS, .fits_all = is_open},
@@ -420,8 +417,8 @@ const struct filter filter_table[SELECT_KEYS] = {
     [SELECT_WAITS_FOR] = {"waits-for", "waits_for", "SERVICE",
                           "Select the orders that wait for this service. This needs a trace.",
                           FOR_ORDERS, .last_in_url = true},
-    [SELECT_INCIDENT] = {"incident", "incident", "ID",
-                         "Select the orders that this incident has hit. `monitor incidents` prints "
-                         "the ids.",
-                         FOR_ORDERS, .last_in_url = true, .read = read_incident},
+    [SELECT_INCIDENT] =
+        {"incident", "incident", "ID",
+         "Select the orders affected by this incident. `monitor incidents` prints the ids.",
+         FOR_ORDERS, .last_in_url = true, .read = read_incident},
 };

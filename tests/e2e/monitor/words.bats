@@ -163,7 +163,7 @@ END
     [ "$output" = "monitor: $message" ] || fail "$options: $output"
   done <<'END'
 --csv needs monitor orders, monitor overdue, monitor refused, --retrying or monitor sql|services --csv
---act is for the screen; to act on the page, set monitor.operator_key, and run --listen PORT without --act|--listen --act
+--act is for the terminal; to allow actions in the web UI, set monitor.operator_key, and run --listen PORT without --act|--listen --act
 --watch needs monitor report or monitor metrics|--orders --watch 1
 --cause needs monitor refused, --retrying, --dismiss, --reopen, --give-up or --retry-now|services --cause stock
 --by-cause needs monitor refused|--by-cause
@@ -212,6 +212,16 @@ END
     run env MONITOR_FIELDS=Country=country bash -c "${example/ --watch [0-9]*/}"
     [ "$status" -ne 2 ] || [[ $output == CRIT* || $output == *settings* ]] || fail "$example: $output"
   done < <(awk '!seen[$0]++' examples.txt)
+}
+
+@test "the help of an action says what each option does in that action" {
+  local name
+  for name in close unclose note pause resume give-up retry-now; do
+    monitor help "$name" | grep -e '^      --' >options.txt
+    run -1 grep -E 'Print|refusals|inbox|dead letters' options.txt
+  done
+  monitor help close | grep -e '--order ID  *Close the order'
+  monitor help pause | grep -e '--service NAME  *Pause only'
 }
 
 @test "of a repeated --status only the last one counts, and the monitor says so" {
