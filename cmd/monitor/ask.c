@@ -25,7 +25,7 @@ static int report_no_trace(const struct monitor *m, struct err *e)
 
     if (r->state == READER_WAITING)
         return err_set(e, ERR_RUNTIME, "%s not found%s", r->path,
-                       has_hint ? "" : "; -c FILE names the settings of a trace");
+                       has_hint ? "" : "; give the trace's settings file with -c FILE");
     if (r->error)
         return err_set(e, ERR_RUNTIME, "%s: %s", r->path, strerror(r->error));
     return err_set(e, ERR_RUNTIME, "%s has no line of a trace%s", r->path,
@@ -126,8 +126,8 @@ static void report_gaps(const struct monitor *m, const struct err *e)
         fprintf(stderr, "monitor: %s\n", status->actions.text);
     if (store_lacks_watcher(m->store) && e->kind != ERR_IN_USE &&
         !monitor_has_trait(m, IGNORES_LAG))
-        fputs("monitor: only the group's watcher knows what other trackers and people have done "
-              "since\n",
+        fputs("monitor: this answer may be out of date; only the group's watcher sees what other "
+              "trackers and operators do\n",
               stderr);
     if (m->figures.completeness.is_recent_only)
         fputs("monitor: with --no-history, only the latest orders are counted\n", stderr);

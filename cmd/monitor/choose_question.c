@@ -360,7 +360,7 @@ void words_warn_of_journals(const struct options *o, const struct config *cfg)
         strbuf_adds(&advice, "`monitor order ID` searches for an order");
     else
         return;
-    fprintf(stderr, "monitor: %s is taken for a journal; %s\n", value_quote(w->value).text,
+    fprintf(stderr, "monitor: %s is treated as a journal file; %s\n", value_quote(w->value).text,
             advice.data);
 }
 

@@ -42,7 +42,10 @@ static int report(const struct order_action *a, struct err *e)
         strbuf_adds(&out, "order ");
         printable_adds(&out, o->story->id);
         if (order_action_repeats(a, o))
-            strbuf_addf(&out, " was given up at %s; this repeat lets later events pass", time);
+            strbuf_addf(&out,
+                        " was given up at %s; this command repeats that give-up, so later events "
+                        "are still processed",
+                        time);
         else
             add_deed(a, o, &out);
         strbuf_addc(&out, '\n');
@@ -111,7 +114,9 @@ static int await_trackers(struct monitor *m, const struct order_action *a,
     status = on_call_await(m, reply, prefix.data, e);
     if (status < 0 || tracker_reply_is_confirmed(reply))
         return status;
-    strbuf_adds(&m->last_words, "monitor: to make sure, repeat this until it exits with 0:\n");
+    strbuf_adds(
+        &m->last_words,
+        "monitor: to make sure that all trackers obey, repeat this until it exits with 0:\n");
     add_command(m, m->options->selection.values[SELECT_SERVICE]);
     return status;
 }

@@ -42,7 +42,7 @@ static void name_found_settings(struct monitor *m)
     if (found->problem.kind != ERR_NONE)
         ui_notice(&m->ui, INT64_MAX, "Settings ignored: %s   [Esc] dismisses", found->problem.text);
     else if (found->is_adopted && m->options->act)
-        ui_notice(&m->ui, INT64_MAX, "To send again, add -c %s   [Esc] dismisses", m->cfg->file);
+        ui_notice(&m->ui, INT64_MAX, "To resend orders, add -c %s   [Esc] dismisses", m->cfg->file);
 }
 
 /* A report would ignore a filter, and could not act. */

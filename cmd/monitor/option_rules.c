@@ -36,7 +36,7 @@ int check_dismissal(const struct options *o, struct err *e)
 {
     if (selection_first_option(&o->selection))
         return 0;
-    return err_set(e, ERR_USAGE, "--%s needs --cause TEXT or --order ID, or another selection",
+    return err_set(e, ERR_USAGE, "--%s needs --cause TEXT or --order ID, or another filter",
                    o->question->option);
 }
 

@@ -27,7 +27,8 @@ static int replace_file(const char *path, const struct strbuf *out, struct err *
     if (f)
         fclose(f);
     if (is_there && !is_ours)
-        return err_set(e, ERR_USAGE, "--output: %s has no metrics and would be replaced", path);
+        return err_set(e, ERR_USAGE,
+                       "--output: %s is not a file of metrics, so it is not overwritten", path);
     return disk_replace(path, out, 0666) < 0
                ? err_set(e, ERR_RUNTIME, "%s: %s", path, strerror(errno))
                : 0;

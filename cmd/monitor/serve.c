@@ -19,7 +19,7 @@
 
 #define KEYS_EVERY_MS 1000
 
-#define NO_PAGE "; outside a terminal, the page needs an access key: set monitor.page_key"
+#define NO_PAGE "; outside a terminal, the web UI needs an access key: set monitor.page_key"
 
 static const struct figures *take_figures(void *self)
 {

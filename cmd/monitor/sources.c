@@ -21,8 +21,8 @@ static int check_files(const struct arg_list *files, const char *option, struct 
         if (!*file)
             return err_set(e, ERR_USAGE, "%s: FILE must not be empty", option);
         if (ending && (strcmp(ending, ".yaml") == 0 || strcmp(ending, ".yml") == 0))
-            return err_set(e, ERR_USAGE, "%s: has the ending of a settings file; write -c %s", file,
-                           file);
+            return err_set(e, ERR_USAGE, "%s: has the extension of a settings file; write -c %s",
+                           file, file);
     }
     return 0;
 }
@@ -35,7 +35,8 @@ static int check_path(const char *path, struct err *e)
     if (stat(path, &st) < 0 || S_ISREG(st.st_mode))
         return 0;
     return err_set(e, ERR_USAGE, "%s: %s", path,
-                   S_ISDIR(st.st_mode) ? "is a directory, a file is needed" : "is no regular file");
+                   S_ISDIR(st.st_mode) ? "is a directory, a file is needed"
+                                       : "is not a regular file");
 }
 
 /* "-" is for a tracker without a log file: it logs to standard error. */

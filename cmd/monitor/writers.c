@@ -435,9 +435,8 @@ static int select_deferred(struct monitor *m, const struct request *r, struct de
                     "monitor: %" PRId64 " retrying event%s left out: " RETRYING_WATCHED "\n",
                     all->watched, ONE_OR_MANY(all->watched, " is", "s are"));
     if (has_only_commit(all))
-        strbuf_adds(&out->remarks,
-                    "monitor: a trace has no errors of the events that a tracker retries; name the "
-                    "journal of the tracker with --events\n");
+        strbuf_adds(&out->remarks, "monitor: a trace does not know why a tracker retries an event; "
+                                   "give the tracker's own journal with --events\n");
     return 0;
 }
 
@@ -533,7 +532,8 @@ int write_incidents(struct monitor *m, const struct request *r, struct reply *ou
     store_find_incidents(m->store, r->since_ms, r->max_rows, &all);
     incidents_report_text(&all, m->figures.inbox, m->figures.now_ms, clock_utc_offset, out->body);
     if (all.is_too_young_for_stalls)
-        strbuf_addf(&out->remarks, "A stall cannot be seen yet: that needs %d days of history.\n",
+        strbuf_addf(&out->remarks,
+                    "Stalled orders cannot be detected yet: that needs %d days of history.\n",
                     STALL_HISTORY / DAY_SLOTS);
     close_text(m, out);
     return 0;

@@ -16,8 +16,9 @@ static const struct {
     const char *words[ANSWER_NEWEST + 1];
 } offers[DOUBTS] = {
     [DOUBT_STALE] = {"Send anyway, or hold back? [send/HOLD] ", {"hold", "send"}},
-    [DOUBT_TWIN] = {"Send all, only the newest of each step, or hold back? [all/newest/HOLD] ",
-                    {"hold", "all", "newest"}},
+    [DOUBT_TWIN] =
+        {"Send all, only the newest of each order and status, or hold back? [all/newest/HOLD] ",
+         {"hold", "all", "newest"}},
     [DOUBT_READERS] = {"Send to these groups too, or hold back? [send/HOLD] ", {"hold", "send"}},
     [DOUBT_OLDER] = {"Send the older ones too, or hold back? [send/HOLD] ", {"hold", "send"}},
     [DOUBT_TRACKER] = {"Send from here anyway, or hold back? [send/HOLD] ", {"hold", "send"}},
@@ -42,7 +43,7 @@ static const char *why_stale(const struct doubt_facts *facts)
     if (!facts->is_stale)
         return "warning: the tracker is behind: newer records of these orders wait for it\n";
     if (facts->warnings.len == 0)
-        return "warning: there is no journal here; --events names it\n";
+        return "warning: there is no journal here; give its path with --events\n";
     return facts->warnings.data;
 }
 

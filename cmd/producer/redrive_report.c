@@ -93,8 +93,8 @@ static void add_unusable(const struct redrive *r, const struct redrive_tally *t,
     if (t->totals[REDRIVE_UNREAD] > 0)
         strbuf_addf(out, "producer: %s\n", r->unread.text);
     add_named(t, REDRIVE_DIVERTED, noun,
-              "left out: an earlier run with --to has sent these, and its progress is gone; "
-              "--send-diverted sends them, and monitor --dismiss drops them",
+              "left out: an earlier run with --to has sent these, but its committed offsets are "
+              "gone; --send-diverted sends them again, and monitor --dismiss drops them",
               out);
 }
 
@@ -117,8 +117,8 @@ void redrive_report_unjudged(const struct redrive_tally *t, const char *journal_
                     held, are(held));
     if (t->older > 0)
         strbuf_addf(out,
-                    "producer: %" PRId64 " dead letter%s older than what is left of the journal, "
-                    "and may be settled; --ask lets you decide\n",
+                    "producer: %" PRId64 " dead letter%s older than the remaining journal files, "
+                    "and may have been dealt with; --ask lets you decide\n",
                     t->older, are(t->older));
 }
 
@@ -130,7 +130,7 @@ static void add_foreign(const struct redrive_source *s, struct strbuf *out)
 
     if (others > 0)
         strbuf_addf(out,
-                    "producer: %" PRId64 " dead letter%s of other programs, and not sent; "
+                    "producer: %" PRId64 " dead letter%s from other programs, and not sent; "
                     "--service NAME or -c trace.yaml sends them\n",
                     others, are(others));
     if (untraced > 0)
@@ -141,8 +141,8 @@ static void add_foreign(const struct redrive_source *s, struct strbuf *out)
                                     : "the original topic is unknown; set kafka.topic");
     if (t->ownerless > 0)
         strbuf_addf(out,
-                    "producer: %" PRId64 " dead letter%s of a service that is not known; a run "
-                    "without --service sends them\n",
+                    "producer: %" PRId64
+                    " dead letter%s from an unknown service; a run without --service sends them\n",
                     t->ownerless, are(t->ownerless));
     if (t->headerless > 0)
         strbuf_addf(out,
@@ -158,8 +158,8 @@ static void add_guessed_headers(const struct redrive_tally *t, struct strbuf *ou
     if (t->guessed_headers.count == 0)
         return;
     trace_names_join(&t->guessed_headers, &names);
-    strbuf_adds(out, "producer: without the original, these headers are taken for those of the "
-                     "dead letter, and removed: ");
+    strbuf_adds(out, "producer: the original record is not available, and these headers seem to "
+                     "belong to the dead letter, so they are removed: ");
     printable_add(out, names.data, names.len, SIZE_MAX);
     strbuf_addc(out, '\n');
 }
@@ -190,7 +190,7 @@ void redrive_report_left_out(const struct redrive *r, const struct redrive_sourc
         strbuf_addf(
             out,
             "producer: %" PRId64
-            " dead letter%s of other consumer groups than %s; --all-groups sends them too\n",
+            " dead letter%s from consumer groups other than %s; --all-groups sends them too\n",
             t->other_groups.count, are(t->other_groups.count), s->policy.group);
     add_over_limit(s, out);
     if (t->timeless > 0)
@@ -216,8 +216,8 @@ void redrive_report_left_out(const struct redrive *r, const struct redrive_sourc
     if (t->unsure > 0)
         strbuf_addf(out,
                     "producer: %" PRId64
-                    " dead letter%s left out: an earlier run has sent some of them, and only the "
-                    "journal of that run and the files beside the journal tell which\n",
+                    " dead letter%s left out: an earlier run has sent some of them; to send the "
+                    "others, use the journal of that run, with the files beside it\n",
                     t->unsure, are(t->unsure));
     if (t->full.count > 0)
         strbuf_addf(
@@ -253,8 +253,8 @@ void redrive_report_given_up(const struct redrive_tally *t, const struct options
         return;
     strbuf_addf(out,
                 "producer: %zu dead letter%s left out: the event was given up when its order was "
-                "closed, and the files here do not tell whether that still holds. Send it only if "
-                "the handler needs it:\n",
+                "closed, and the files here do not show whether the order is still closed. Send it "
+                "only if the handler needs it:\n",
                 count, are((int64_t)count));
     for (size_t i = 0; i < named; i++)
         add_command(o, record_place_text(place, t->given_up.items[i]), "", out);
@@ -320,8 +320,8 @@ void redrive_report_end(const struct redrive *r, struct strbuf *out)
                     "run\n",
                     r->in_flight, PLURAL_S(r->in_flight));
     if (r->is_unsaved)
-        strbuf_adds(out, "producer: stopped, because this redrive must record its sends; what was "
-                         "sent last may be sent again\n");
+        strbuf_adds(out, "producer: stopped, because this redrive cannot record what it sends; "
+                         "what was sent last may be sent again\n");
 }
 
 void redrive_report_next(const struct redrive *r, const struct options *o, struct strbuf *out)

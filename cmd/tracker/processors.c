@@ -125,7 +125,8 @@ int processors_check(const struct config *cfg, struct err *e)
         return 0;
     /* The error of value_check_url could show a secret. */
     if (!*cfg->processor.url || value_check_url(cfg->processor.url, NULL) < 0)
-        return err_set(e, ERR_USAGE, "processor.url: what it refers to makes no URL");
+        return err_set(e, ERR_USAGE,
+                       "processor.url: the value of its ${...} reference is not a valid URL");
     if (*cfg->processor.body && cfg->order.format == ORDER_BYTES)
         return err_set(
             e, ERR_USAGE,

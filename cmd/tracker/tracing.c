@@ -130,7 +130,7 @@ static int check_progress(const struct tracing *t, struct err *e)
         return 0;
     return err_set(e, ERR_RUNTIME, "--drain: %s for %" PRId64 " s; see the log %s",
                    trace->has_goals ? "no more records could be read"
-                                    : "Kafka has not said where all groups and topics are",
+                                    : "Kafka has not reported the offsets of all groups and topics",
                    limit_ms / 1000, t->cfg->tracker.log_file);
 }
 

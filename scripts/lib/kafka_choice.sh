@@ -164,11 +164,11 @@ flow_runs() {
 # What runs already keeps its Kafka, and the others get the same.
 choose_as_before() {
   [ "$(state rung)" ] && flow_runs || return 1
-  rung=$(state rung) address=$(state address) why="it is the one this flow already uses"
+  rung=$(state rung) address=$(state address) why="it is the one that the programs here already use"
   case $kafka in
   auto | "$rung" | "$address") ;;
-  java) use_local || die "the flow already runs on the Kafka at $address ($rung)" "./stop.sh first" ;;
-  *) die "the flow already runs on the Kafka at $address ($rung)" "./stop.sh first" ;;
+  java) use_local || die "the programs already run on the Kafka at $address ($rung)" "./stop.sh first" ;;
+  *) die "the programs already run on the Kafka at $address ($rung)" "./stop.sh first" ;;
   esac
   # The topic is somebody's own, and this call may only be to see whether all runs.
   [ "$rung" != given ] || [ "$(state no_producer)" != "$as_asked" ] || no_producer=$as_asked

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # What start.sh does with the findings of `tracker --preflight`. Sourced, not run, after settings.sh.
 #
-# The topic is checked before anything is created: if it has other messages than the settings say, it is somebody
+# The topic is checked before anything is created: if it has records that do not fit the settings, it is somebody
 # else's, and start.sh proposes settings that fit. On a Kafka that start.sh has not started, made-up orders also need a
 # topic that nobody else uses. Permissions and files are checked before the tracker starts.
 # Decisions depend on the state and the name of a check, never on its text.
@@ -70,7 +70,7 @@ check_use() {
 propose_settings() {
   local old=${CONFIG_FILE:-config.yaml} new=.kafka/run/config.yaml file failed
   file=${own_settings:-$old}
-  failed="the topic $(setting kafka.topic) has other messages than the settings say"
+  failed="the topic $(setting kafka.topic) has records that do not fit the settings"
   bin/tracker --detect >.kafka/run/order.yaml 2>.kafka/run/detect.log 8>&- || die "$(tail -n 1 .kafka/run/detect.log)"
   sed 's/^/       | /' .kafka/run/order.yaml
   complete_settings "$old" "$new" || die "$failed" "enter the lines above in $old, then run ./start.sh again"
@@ -125,7 +125,7 @@ check_needs() {
     die "the tracker lacks something that it needs" "$advice"
   fi
   if [ "$watch" ]; then
-    note "without it, refused orders count as taken; if the group has dead letters, name their topic: DLQ_TOPIC=NAME"
+    note "without it, refused orders look successful; if the group has dead letters, name their topic: DLQ_TOPIC=NAME"
   else
     note "the tracker runs without it until a dead letter has to be written"
   fi

@@ -66,7 +66,7 @@ choose_shop_kafka() {
     rung=given address=$kafka
   elif [ -z "$rung" ] && flow_runs; then
     if ! kafka_runs || [ "$(state rung)" = embedded ]; then
-      die "the shop needs a real Kafka of its own, and the flow here has none" "./stop.sh first"
+      die "the shop needs a real Kafka of its own, and none runs here" "./stop.sh first"
     fi
     rung=$(state rung) address=$(state address)
   else
@@ -84,7 +84,7 @@ start_shop() {
   choose_shop_kafka
   [ "$rung" = given ] || force=yes
   start_program shop examples/shop/shop.py "$address" ${force:+--force} || return 0
-  await_line 60 .kafka/run/shop.out 0 'the shop is open' shop || die "the shop does not open" "see .kafka/run/shop.out"
+  await_line 60 .kafka/run/shop.out 0 'the shop is open' shop || die "the example shop does not start" "see .kafka/run/shop.out"
 }
 
 # discover_flow: the new file is private, since it repeats the login. It appears only when it is complete.

@@ -305,12 +305,13 @@ void doubts_write_one(const struct doubts *d, enum doubt_kind doubt, const char 
     static const char *const texts[DOUBTS] = {
         [DOUBT_STALE] = "may no longer be needed; let the tracker catch up to find out",
         [DOUBT_TWIN] = ("may repeat a step: another record of the same order and status is refused "
-                        "too, is on its way, or was taken"),
+                        "too, waits in Kafka, or was committed"),
         [DOUBT_READERS] = "would reach other services again",
-        [DOUBT_OLDER] = "may be settled: the dead letter is older than what is left of the journal",
+        [DOUBT_OLDER] =
+            "may have been dealt with: the dead letter is older than the remaining journal files",
         [DOUBT_TRACKER] = "may be dismissed or closed at a tracker, which a trace does not see",
         [DOUBT_SHARE_GROUP] =
-            "would reach a group that only its dead letters show, such as a share group",
+            "would reach a group that is known only from its dead letters, such as a share group",
         [DOUBT_BOOKED] = "may be booked already, since a request had no final answer",
         [DOUBT_OVERTAKES] = "would overtake an earlier refusal of its order",
         [DOUBT_UNREAD] = ("may be outdated: the records that wait in that partition were not read "

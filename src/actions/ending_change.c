@@ -13,7 +13,7 @@
 
 static void add_restarts(const struct config *cfg, struct strbuf *out)
 {
-    strbuf_adds(out, "Restart each screen or page of the monitor that is running.\n");
+    strbuf_adds(out, "Restart each monitor that is running.\n");
     if (config_is_trace(cfg))
         strbuf_adds(out, "The tracker needs a restart only if a monitor reads its journal without "
                          "these settings.\n");

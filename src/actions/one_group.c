@@ -44,7 +44,8 @@ static int check_journal(const char *path, struct agreement *group, struct agree
     }
     if (state.group && strcmp(state.group, CHECKPOINT_TRACE) == 0)
         return err_set(e, ERR_USAGE,
-                       "a monitor acts for a trace only without other journals; start one for %s",
+                       "a monitor that acts on a trace cannot read other journals, too; start a "
+                       "separate monitor for %s",
                        path);
     if (agree(group, path, state.group, e) < 0)
         return -1;

@@ -52,8 +52,8 @@ static void warn_of_unclosing(const struct order_action *a, const struct acted_o
     ARRAY_EACH (t, &a->trackers) {
         if (order_action_leaves_rule(o, t))
             say(out,
-                "warning: %s has another give-up of an order %s, which stays. To end that one, "
-                "unclose the order with only the journal %s",
+                "warning: %s has given up an order %s separately, and that stays in force. To undo "
+                "it, run --unclose with only the journal %s",
                 t->group, order->id, t->journal);
     }
     if (retrying && is_given_up(order, retrying))
@@ -82,8 +82,8 @@ static void write_unfinished(const struct order_action *a, const struct acted_or
                     PLURAL_S(count));
     else
         strbuf_addf(out,
-                    "warning: the tracker still tries %zu event%s of this order, and a closing "
-                    "does not stop that: ",
+                    "warning: the tracker still tries %zu event%s of this order, and closing the "
+                    "order does not stop that: ",
                     count, PLURAL_S(count));
     event_words_statuses(&o->events, out);
     strbuf_addc(out, '\n');
@@ -168,7 +168,7 @@ static void explain_ensuring(const struct order_action *a, const struct acted_or
 
     rfc3339_format(o->ruled_ms, time);
     if (order_action_repeats(a, o))
-        say(out, "this repeats the give-up of %s, so later events still pass", time);
+        say(out, "this repeats the give-up of %s, so later events are still processed", time);
     else if (o->story->facts.count == 0)
         say(out, "warning: no journal has an order %s, so check the id", o->story->id);
 }

@@ -221,9 +221,10 @@ static void write_lists(const struct preview *p, const char *would_be, struct st
     static const struct {
         const char *noun, *verb, *why;
     } texts[PREVIEW_REMARKS] = {
-        [REMARK_GUESSED_TOPIC] = {"dead letter", "sent to a topic that is a guess",
-                                  "the dead letter names no topic, and no journal has a record of "
-                                  "its order, so the settings or a name stand in"},
+        [REMARK_GUESSED_TOPIC] =
+            {"dead letter", "sent to a topic that is a guess",
+             "the dead letter names no topic, and no journal has a record of its order, so the "
+             "topic is guessed from the settings or the name of the dead letter topic"},
         [REMARK_UNCOMPARED] = {"dead letter", "sent unchecked",
                                "the journal does not have the refused record to compare with"},
         [REMARK_DIFFERS] = {"dead letter", "sent instead of the original",
@@ -231,8 +232,8 @@ static void write_lists(const struct preview *p, const char *would_be, struct st
                             "distinguished from other records of the order"},
         [REMARK_REPLACED] = {"dead letter", "replaced by the original", "the value differs"},
         [REMARK_MAY_BE_REPLACED] = {"dead letter", "replaced by the original",
-                                    "the value differs. If the redrive cannot get the original any "
-                                    "more, it sends the dead letter"},
+                                    "the value differs from the refused record. If the redrive "
+                                    "cannot get the original any more, it sends the dead letter"},
         [REMARK_MAY_BE_LEFT] = {"dead letter", "replaced by the original",
                                 "the format or the status differs. If the redrive cannot get the "
                                 "original any more, it sends nothing"},

@@ -74,10 +74,10 @@ static const struct {
     [OBJECTION_CUT_BY_MAX] = {"the topic is compacted, and --max leaves out a later record with "
                               "the same key, which this one would replace",
                               "raise --max, or choose whole orders with --order"},
-    [OBJECTION_EARLIER_REFUSAL] = {"an earlier refusal of the order stays open, and the events "
-                                   "would change places",
-                                   "monitor order ID shows the earlier refusal; send or dismiss it "
-                                   "first"},
+    [OBJECTION_EARLIER_REFUSAL] =
+        {"an earlier refusal of the order stays open, and this event would overtake it",
+         "monitor order ID shows the earlier refusal; send or dismiss it "
+         "first"},
     [OBJECTION_WAITS] = {"a newer record of the order waits in Kafka, so the event may be outdated",
                          "let the tracker catch up, and then send them again"},
     [OBJECTION_UNREAD] = {"the records that wait in the partition were not read to their end, so "
@@ -85,12 +85,14 @@ static const struct {
                           "send them again when the tracker has caught up, or decide with "
                           "producer --redrive --skip-outdated --ask"},
     [OBJECTION_OLDER] =
-        {"the dead letter is older than what is left of the journal, and may be settled",
+        {"the dead letter is older than the remaining journal files, and may have been dealt with",
          "if your system lacks the event, run the command again with --order ID, and answer send"},
     [OBJECTION_DOUBT] = {"you have not agreed to send such records", ANSWER_OR_DISMISS},
-    [OBJECTION_NEW_DOUBT] = {"there is a doubt that no question has covered", ANSWER_OR_DISMISS},
+    [OBJECTION_NEW_DOUBT] = {"these records have a risk that you were not asked about",
+                             ANSWER_OR_DISMISS},
     [OBJECTION_NOT_NEWEST] =
-        {"the other record of the step was taken, is on its way, or cannot be sent in its place",
+        {"another record of the same order and status was committed, waits in Kafka, or cannot be "
+         "sent in place of this one",
          "compare both with monitor order ID, and then answer all, or dismiss one"},
     [OBJECTION_EARLIER_EVENT] =
         {"an earlier event of the order is held back",

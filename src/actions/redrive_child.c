@@ -76,8 +76,8 @@ static bool reap(struct redrive_child *s, int flags)
         strbuf_adds(&s->output, "the producer was stopped before it began to send\n");
     else if (WIFSIGNALED(s->status))
         strbuf_addf(&s->output,
-                    "the producer was ended by signal %d; Kafka may have more records than it has "
-                    "recorded\n",
+                    "the producer was ended by signal %d; it may have sent more records than it "
+                    "has recorded\n",
                     WTERMSIG(s->status));
     else if (s->status != 0 && s->output.len == 0)
         strbuf_addf(&s->output, "%s has ended with exit status %d\n", s->program,

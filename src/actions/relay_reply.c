@@ -59,8 +59,8 @@ static void explain_unanswered(const struct relay_receipt *receipt, enum action_
                 receipt->members, ONE_OR_MANY(silent, "has", "have"));
     printable_adds(out, receipt->silent);
     strbuf_addf(out,
-                ". Such a tracker may have just started or died, %s. Otherwise it "
-                "lacks tracker.actions_topic, or its own monitor names the cause\n",
+                ". Such a tracker may have just started or died, %s. Otherwise it lacks "
+                "tracker.actions_topic, or monitor check on its machine shows the cause\n",
                 kind == ACTION_ORDER_GIVEN_UP ? "and each one that starts reads the action first"
                                               : "so try again");
 }

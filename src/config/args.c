@@ -96,8 +96,8 @@ static void init(struct command_line *cl, const struct arg_program *program, int
                  "Print tab-separated columns for scripts. This applies to --print-config and to "
                  "`tracker --preflight`."),
         {"help", 'h', ARG_HELP, "[all]",
-         .help = "Print the help, then exit. With `all`, print all about each option, and the "
-                 "settings."},
+         .help = "Print the help, then exit. With `all`, print the full text of each option, and "
+                 "the settings."},
         arg_flag('V', "version", &cl->wants_version,
                  "Print the version, then exit. The line also has the version of librdkafka."),
     };
@@ -529,8 +529,8 @@ static void warn_of_long_lists(const char *program, const struct trace_settings 
     for (const struct trace_topic *t = trace->topics; t < trace->topics + trace->topic_count; t++)
         if (trace_section_cuts_final(t))
             fprintf(stderr,
-                    "%s: topic %s: final is too long, and the monitor ignores all but its first %d "
-                    "bytes\n",
+                    "%s: topic %s: the setting final is too long, and the monitor ignores all but "
+                    "its first %d bytes\n",
                     program, t->name, TRACE_LIST_SIZE - 1);
 }
 

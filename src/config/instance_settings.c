@@ -50,7 +50,8 @@ static void follow_to_journal(struct config *cfg, const char *program)
     if (!is_journal_without_unit(cfg->monitor.events_file))
         lead_to_journal(cfg, &i);
     else if (access(i.journal, F_OK) == 0)
-        fprintf(stderr, "%s: the journal is %s; for that of the service, add --events %s\n",
+        fprintf(stderr,
+                "%s: the journal is %s; for the journal of the systemd service, add --events %s\n",
                 program, cfg->monitor.events_file, i.journal);
 }
 

@@ -165,9 +165,10 @@ int key_store(const struct key *key, struct config *cfg, const char *text, struc
         if (key->check == value_check_brokers)
             return store_brokers(place, text, e);
         if (key->is_secret && !key->check && value_check_text(text, key->min, key->max, NULL) < 0)
-            return err_set(e, ERR_USAGE,
-                           "is too long, or no text on one line (allowed: up to %lld bytes)",
-                           (long long)key->max);
+            return err_set(
+                e, ERR_USAGE,
+                "is too long, or is not a single line of text (allowed: up to %lld bytes)",
+                (long long)key->max);
         if ((key->check ? key->check(text, e) : value_check_text(text, key->min, key->max, e)) < 0)
             return -1;
         mem_replace(place, text);

@@ -97,8 +97,9 @@ static int check_together(const struct selection *s, struct err *e)
         return err_set(e, ERR_USAGE,
                        "--after is later than --before, so nothing would be selected");
     if (selection_uses(s, SELECT_ROW) && selection_uses(s, SELECT_PLACE))
-        return err_set(e, ERR_USAGE,
-                       "--refusals: a table of the page cannot be combined with positions");
+        return err_set(
+            e, ERR_USAGE,
+            "--refusals: a CSV file from the web UI cannot be combined with record positions");
     return 0;
 }
 

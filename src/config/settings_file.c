@@ -27,7 +27,7 @@ int settings_file_open(struct settings_file *f, const char *path, struct err *e)
 
     *f = (struct settings_file){.folder_fd = -1};
     if (stat(path, &st) == 0 && !S_ISREG(st.st_mode))
-        return err_set(e, ERR_RUNTIME, "it is no regular file");
+        return err_set(e, ERR_RUNTIME, "it is not a regular file");
     f->path = realpath(path, NULL);
     if (!f->path)
         return fail(e, "");
@@ -69,7 +69,7 @@ static int check_loads(const char *path, struct err *e)
     config_init(&cfg);
     rc = load_file(&cfg, path, e);
     config_release(&cfg);
-    return rc < 0 ? err_wrap(e, "the result would not load") : 0;
+    return rc < 0 ? err_wrap(e, "the changed file would be invalid") : 0;
 }
 
 static int fill_and_rename(const struct settings_file *f, const char *next, int fd, struct err *e)

@@ -50,7 +50,7 @@ static const char *read_file(struct action_feed *f, struct reading *r, const cha
     bool has_grown;
 
     if (stat(path, &file) == 0 && !S_ISREG(file.st_mode))
-        return "this is no regular file";
+        return "this is not a regular file";
     /* The cursor notices only an edit that moves or changes the last lines. */
     has_grown = disk_is_same_file(&file, &f->file) && file.st_size > f->file.st_size;
     if (!has_grown && f->cursor.offset > 0) {

@@ -33,8 +33,8 @@ bool monitor_update_store(struct monitor *m, int64_t slice_ms)
     has_more = store_update(m->store, slice_ms);
     if (*status->warning && !m->has_warned && !m->has_screen && !m->needs_kept_store)
         fprintf(stderr,
-                "monitor: the store cannot be written, so a temporary one is used: %s; "
-                "monitor.index_folder names another folder, or none with \"-\"\n",
+                "monitor: the store cannot be written, so a temporary one is used: %s; set "
+                "monitor.index_folder to another folder, or to \"-\"\n",
                 status->warning);
     m->has_warned = *status->warning;
     return has_more;

@@ -87,8 +87,8 @@ int date_list_check(const char *list, struct err *e)
             continue;
         printable_add(&shown, item, len, 60);
         return err_set(e, ERR_USAGE,
-                       "\"%s\" is no date (allowed: 2026-04-03, 2026-12-24..2026-12-26, or 12-25 "
-                       "for every year)",
+                       "\"%s\" is not a date (allowed: 2026-04-03, 2026-12-24..2026-12-26, or "
+                       "12-25 for every year)",
                        shown.data);
     }
     return 0;

@@ -29,8 +29,8 @@ int max_rate_read(const char *text, int64_t *gap_us, struct err *e)
         return 0;
     if (count <= 0 || period_us / count < GAP_MIN_US)
         return err_set(e, ERR_USAGE,
-                       "is no rate (allowed: a whole number with /s, /m or /h, as in 5/s or 300/m, "
-                       "up to 1000/s)");
+                       "is not a rate (allowed: a whole number with /s, /m or /h, as in 5/s or "
+                       "300/m, up to 1000/s)");
     *gap_us = (period_us + count - 1) / count;
     return 0;
 }

@@ -71,7 +71,7 @@ void order_detect_add_zone_hint(const struct order_field *time, struct strbuf *o
     "all amounts are whole numbers; if they are cents, add total_in_cents: true"
 
 /* And that for `piece_price`. */
-#define ORDER_PIECE_HINT "the price stands beside a quantity, so it may be that of one piece"
+#define ORDER_PIECE_HINT "the price is next to a quantity, so it may be a unit price"
 
 /* Calls `visit` for each text and number in an object of order_object, with its JSON Pointer and
  * its type if that is Avro. What is in arrays belongs to the items of an order and is left out,

@@ -359,8 +359,9 @@ static void refuse_early(struct correction *c, const struct route_samples *sampl
         strbuf_adds(&c->refusal,
                     "For each one that is wrong, too, add an --ending to the same command.\n");
     } else {
-        strbuf_adds(&c->refusal,
-                    "Somebody may have settled your example by hand, so look up another one.\n");
+        strbuf_adds(
+            &c->refusal,
+            "Somebody may have finished your example order by hand, so check another order.\n");
     }
     c->needs_force = true;
 }

@@ -403,6 +403,7 @@ void inbox_add_cut(const struct inbox *s, int utc_offset, struct strbuf *out)
         out, "The history begins at %s, since older files were deleted, so refusals may be missing",
         format_minute(s->cut_ms, utc_offset).text);
     if (s->is_trace)
-        strbuf_adds(out, ". If the first reading exceeded tracker.keep_mb, even new ones may be: "
-                         "raise it, and start the trace with --read-again");
+        strbuf_adds(out, ". If the trace exceeded tracker.keep_mb when it first read the topics, "
+                         "recent refusals may be missing, too: raise that limit, and start the "
+                         "trace with --read-again");
 }

@@ -324,8 +324,8 @@ void kafka_conf_review(struct config *cfg, bool commits, const struct log *log)
         }
         if (reference_is_misspelt(p->value))
             log_doubt(log, p,
-                      "its ${ begins no reference and is used as it is (references: ${file:PATH}, "
-                      "${env:NAME}, ${credential:NAME})");
+                      "the ${ in its value is not a known reference, and is used as it is "
+                      "(references: ${file:PATH}, ${env:NAME}, ${credential:NAME})");
         if (commits && strcmp(p->name, "enable.auto.commit") == 0 && strcmp(p->value, "false") != 0)
             log_doubt(log, p, "ignored: offsets are committed when the journal has their records");
         i++;

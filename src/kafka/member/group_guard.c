@@ -20,8 +20,8 @@ int group_allows(const struct config *cfg, const char *processor, struct err *e)
     if (cfg->processor.kind != PROCESSOR_SIMULATE || !processor_is_code(processor))
         return 0;
     return err_set(e, ERR_USAGE,
-                   "processor.kind is simulate (from %s), but code (%s) has processed the orders "
-                   "of the group %s.\n"
+                   "processor.kind is simulate (from %s), but a handler (%s) has processed the "
+                   "orders of the group %s.\n"
                    "To process them, set processor.kind: %s and its settings as before.\n"
                    "To simulate, set another kafka.consumer_group.",
                    config_origin(cfg, "processor.kind"), processor, cfg->kafka.consumer_group,
@@ -93,8 +93,8 @@ int group_check_name(const struct config *cfg, struct err *e)
         return 1;
     return err_set(
         e, ERR_USAGE,
-        "kafka.consumer_group: %s is not replaced here, and a group without commits would process "
-        "all orders again; write the name itself, or set KAFKA_CONSUMER_GROUP",
+        "kafka.consumer_group: %s is not expanded in this setting, and a new group of that name "
+        "would process all orders again; write the name itself, or set KAFKA_CONSUMER_GROUP",
         cfg->kafka.consumer_group);
 }
 
@@ -134,6 +134,7 @@ int group_check(const struct config *cfg, const char *recorded, const struct log
     else if (warning != EVENT_NONE)
         log_with(log, warning, NULL, LOG_INT("orders", past.records),
                  LOG_TEXT("group", cfg->kafka.consumer_group),
-                 LOG_TEXT("remedy", "if your code has, stop this tracker, and set processor.kind"));
+                 LOG_TEXT("remedy", "if your handler has processed this group's orders before, "
+                                    "stop this tracker, and set processor.kind"));
     return 0;
 }

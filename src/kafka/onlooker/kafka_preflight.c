@@ -340,12 +340,12 @@ static void check_reading(struct preflight *p, const char *topic, const char *le
         err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED ? RD_KAFKA_RESP_ERR_NO_ERROR : err,
         e.text);
     report_permission(p, "topic.read", "READ", topic, is_denied ? RD_KAFKA_RESP_ERR__FAIL : err,
-                      is_denied ? "that takes READ on the group" : e.text);
+                      is_denied ? "the check needs READ on the group" : e.text);
     if (letters_err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
         letters_err = RD_KAFKA_RESP_ERR_NO_ERROR;
     if (letters)
         report_permission(p, "dlq.read", "READ", letters, letters_err,
-                          is_denied ? "that takes READ on the group"
+                          is_denied ? "the check needs READ on the group"
                                     : rd_kafka_err2str(letters_err));
 }
 
@@ -481,7 +481,7 @@ static void check_reading_actions(struct preflight *p, const char *resource)
         err = RD_KAFKA_RESP_ERR_NO_ERROR;
     if (err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
         report_permission(p, "actions.read", "READ", resource, RD_KAFKA_RESP_ERR__FAIL,
-                          "that takes READ on the group");
+                          "the check needs READ on the group");
     else
         report_permission(p, "actions.read", "READ", resource, err, rd_kafka_err2str(err));
 }

@@ -60,7 +60,7 @@ int schema_fetch_check_urls(const char *urls, struct err *e)
             return err_set(e, ERR_USAGE,
                            "not a URL of a schema registry: %s (allowed: https://host:port/path, "
                            "comma-separated; in a user and a password, %%2F is a slash, and a "
-                           "reference such as ${env:NAME} needs no such codes)",
+                           "reference such as ${env:NAME} needs no such escapes)",
                            curl_url_strerror(code));
     }
     return 0;
@@ -81,7 +81,7 @@ static size_t on_body(char *bytes, size_t size, size_t count, void *body)
 static const char *remedy_of(long status, bool is_registry)
 {
     if (!is_registry && getenv("http_proxy"))
-        return "; if the proxy that http_proxy names has answered, name the registry in no_proxy";
+        return "; if this answer comes from the proxy in http_proxy, add the registry to no_proxy";
     if (status == 403 && is_registry)
         return "; allow it to the user in order.registry_url";
     if (status == 401 || status == 403)

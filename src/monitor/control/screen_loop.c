@@ -196,9 +196,9 @@ static const char *find_chosen_order(const struct monitor *m, char id[ORDER_ID_S
                        (parsed.kind == JOURNAL_MESSAGE || parsed.is_deferred) &&
                        journal_line_id(&parsed, id)
                    ? NULL
-                   : "this row is about no order";
+                   : "this row belongs to no order";
     if (m->ui.work)
-        return worklist_row(m->ui.work) ? "this row is about no order" : "this list is empty";
+        return worklist_row(m->ui.work) ? "this row belongs to no order" : "this list is empty";
     order_id_copy(id, m->ui.filter); /* no row has it, but perhaps an older journal */
     return *id ? NULL : "this list is empty";
 }
@@ -310,7 +310,7 @@ static bool act(struct monitor *m, struct loop *l, enum ui_action action)
         break;
     case UI_STRAY_PASTE:
         ui_notice(&m->ui, clock_wall_ms(m->clock) + SHORT_MS,
-                  "pasted text is never taken for keys; to search for it, press [/] first");
+                  "pasted text is not treated as keys; to search for it, press [/] first");
         break;
     case UI_REDRAW:
         term_redraw();

@@ -37,7 +37,7 @@ static void add_new_status(const struct shop_change *c, struct strbuf *out)
         strbuf_addf(out, "the topic %.100s now has records without a status", c->topic);
     else if (may_be_named(c))
         strbuf_addf(out, "the status \"%s\" is new on %.100s%s", c->status, c->topic,
-                    c->is_held ? ", and finishes no order yet" : "");
+                    c->is_held ? ", and does not count as final yet" : "");
     else
         strbuf_addf(out, "the topic %.100s has a new status", c->topic);
 }
@@ -47,7 +47,7 @@ void change_note_add_what(enum change_kind kind, const struct shop_change *c, st
     if (kind == CHANGE_NEW_STATUS)
         add_new_status(c, out);
     else if (kind == CHANGE_LOST_STATUS)
-        strbuf_addf(out, "the records of %.100s have lost their status", c->topic);
+        strbuf_addf(out, "the records of %.100s no longer have a status", c->topic);
     else if (*c->service)
         strbuf_addf(out, "the service %.60s reads the new topic %.100s, which is not traced",
                     c->service, c->topic);

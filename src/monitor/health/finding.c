@@ -109,7 +109,7 @@ static void add_clause(struct strbuf *text, const char *clause)
         strbuf_addf(text, "%s%s", text->len > 0 ? "; " : "", clause);
 }
 
-#define EXPIRING "Kafka will soon delete the first: raise retention.ms"
+#define EXPIRING "Kafka will soon delete the oldest order: raise retention.ms"
 
 static bool is_expiring(const struct figures *f, const struct problem *p)
 {

@@ -73,7 +73,7 @@ static void add_doubt_of_stopped(const struct figures *f, struct strbuf *out)
             continue;
         add_transaction(&log->metrics.open_transaction, out);
         strbuf_adds(
-            out, " from the tracker's last run, so orders may be missing, or further than shown");
+            out, " from the tracker's last run, so orders may be missing or have a newer status");
         return;
     }
 }
@@ -87,6 +87,6 @@ void held_back_add_doubt(const struct figures *f, struct strbuf *out)
         return;
     }
     held_back_add_what(f, out);
-    strbuf_addf(out, " for %s, so orders may be missing, or further than shown",
+    strbuf_addf(out, " for %s, so orders may be missing or have a newer status",
                 format_duration(f->now_ms - since_ms).text);
 }

@@ -81,7 +81,7 @@ static size_t size_of(const struct chat_line *line)
 /* The page has what was left out. It also stands in if no line has a list. */
 static void add_rest(struct excerpt *x, int left_out)
 {
-    struct text_buffer text = format_text("There is no room for %d more.", left_out);
+    struct text_buffer text = format_text("This message has no room for %d more.", left_out);
     bool has_link = false;
 
     ARRAY_EACH (line, &x->lines)

@@ -225,7 +225,7 @@ static void word_episode(const struct figures *f, const struct episode *e, struc
     if (e->news == NEWS_OVER) {
         chat_words_add_end(f, e, headline);
     } else if (e->news == NEWS_UNREPORTED) {
-        strbuf_adds(headline, "No longer reported, but it may go on: ");
+        strbuf_adds(headline, "No longer reported, but perhaps not solved: ");
         chat_words_add_name(f, e, headline);
     } else {
         chat_words_of_problem(f, e, headline, details);

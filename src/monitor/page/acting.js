@@ -264,7 +264,7 @@ export function isInProgress({ acting }) {
 function newest(known, replies) {
   const found = replies.find(({ token }) => token === known.token);
   if (found || performance.now() - confirmedAt < FORGOTTEN_MS) return found ?? known;
-  return { ...known, state: 'failed', summary: 'the action is recorded, but the monitor has forgotten what the tracker said' };
+  return { ...known, state: 'failed', summary: 'the action is recorded, but the monitor no longer has the reply of the tracker' };
 }
 
 /**

@@ -116,7 +116,7 @@ function warnings({ stale_since: staleSince, notes, contact, health, coverage })
     staleSince && h('p.stale', null,
       `Not up to date since ${time(staleSince)}. An order may be further along, or too new to be shown.`),
     history && h('p.stale', null, `${history.text}. Until then, the counts are partial.`),
-    coverage.level === 'hole' && h('p.stale', null, 'The history has a hole. Orders and refusals may be missing, or further along.'),
+    coverage.level === 'hole' && h('p.stale', null, 'A part of the journal is missing. Orders and refusals may be missing or out of date.'),
     contact && health !== 'ok' && h('p.stale', null, `Who helps: ${contact}`)];
 }
 

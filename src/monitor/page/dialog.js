@@ -51,7 +51,7 @@ function wording({ action, order, give_up: givesUp }, { refusals = 0, records = 
       `Dismiss ${plural(refusals, 'refusal')}`],
     close: [`Close order ${order}`, `It will count as settled by hand until a newer event arrives.${its('dismissed')}`
       + ` Your services are not told.\n${text}`, givesUp ? `Close, and give up ${events ? plural(events, 'event') : 'what waits'}` : 'Close the order'],
-    unclose: [`Unclose order ${order}`, `It will have the status of its events again.${its('reopened')}\n${text}`, 'Unclose the order'],
+    unclose: [`Unclose order ${order}`, `It will no longer count as closed by hand.${its('reopened')}\n${text}`, 'Unclose the order'],
     note: [`Note on order ${order}`, 'Everybody who can see the order can read the note.', 'Add the note'],
     give_up: [`Give up ${whose}`, text, `Give up ${plural(events, 'event')}`],
     retry_now: [`Retry ${whose} now`, text, `Retry ${plural(events, 'event')}`],

@@ -38,7 +38,7 @@ function remark(shop, row) {
   const { refusal, is_overdue: isOverdue, lacks_beginning: lacksBeginning } = row;
   if (refusal) return [...refusalBadges(refusal), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.summary)];
   if (row.retry) return failureRemark(row.retry, row.retry.status && statusLabel(shop, row.retry.status));
-  if (lacksBeginning) return [soft('its beginning is no longer known')];
+  if (lacksBeginning) return [soft('its earlier events are no longer known')];
   return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${limitOf(row)}`)] : [];
 }
 
@@ -109,7 +109,7 @@ function unjudgedLine(shop) {
     const orders = (/** @type {number} */ count) => link(address({ orders: true, status, sort: 'since' }),
       `${plural(count, 'order')} in ${statusLabel(shop, status)}`);
     return [...(noLimit ? [[orders(noLimit), ' without a limit']] : []),
-      ...(noBeginning ? [[orders(noBeginning), ' whose beginning is no longer known']] : [])];
+      ...(noBeginning ? [[orders(noBeginning), ' whose earlier events are no longer known']] : [])];
   });
   return groups.length && h('p.soft.unjudged', { 'data-key': 'unjudged' }, 'Not judged: ',
     ...groups.flatMap((group, i) => [i > 0 && '; ', ...group]), '.');
@@ -123,7 +123,7 @@ export async function ordersView(shop) {
   const id = asked().getAll('incident').at(-1);
   const [list, incident] = await Promise.all([askList(location.search), id ? askIncident(shop, id) : null]);
   if (incident?.list === null) {
-    return [h('h1', null, 'Incident'), incidentCard(incident), h('p.soft', null, 'Orders that never came are in no list.')];
+    return [h('h1', null, 'Incident'), incidentCard(incident), h('p.soft', null, 'No list can show the orders that never arrived.')];
   }
   const { lacks } = shop.report.orders;
   return [

@@ -20,7 +20,7 @@ const WHY_NO_OUTCOME = 'The tracker may be stopped or still trying, or another j
 function ending({ until }) {
   if (!until) return '';
   const leftMs = Date.parse(until) - now();
-  return leftMs < 0 ? `Its time ended at ${time(until)}, but no outcome is known. ${WHY_NO_OUTCOME}`
+  return leftMs < 0 ? `Its retries should have ended at ${time(until)}, but no outcome is known. ${WHY_NO_OUTCOME}`
     : `It is given up at ${time(until)}, in ${roughly(leftMs)}, if it still fails then.`;
 }
 
@@ -137,7 +137,7 @@ export function retryingCard(shop, rows = Infinity) {
       retryingColumn(shop, (/** @type {RetryingCause} */ c) => (rows === Infinity ? { retrying: c.key } : null)),
     ], causes, (c) => c.key),
     all.cause_count > causes.length && h('p.soft.more', null, `and ${plural(all.cause_count - causes.length, 'more cause')}`),
-    all.expired && h('p.soft.more', null, `The time of ${number(all.expired)} has passed, but no outcome is known. ${WHY_NO_OUTCOME}`),
+    all.expired && h('p.soft.more', null, `The retries of ${number(all.expired)} should have ended, but no outcome is known. ${WHY_NO_OUTCOME}`),
     h('p.soft.more', null, 'These orders are not refused, so there is nothing to send or dismiss.'));
 }
 

@@ -55,7 +55,8 @@ static void add_times(const struct deferred_event *d, int64_t failing, int64_t n
                     retrying_report_how_often(d->since_ms, failing, now_ms).text);
     if (d->until_ms)
         strbuf_addf(out, ", %s %s",
-                    is_expired ? "no outcome although its time ended at" : "gives up at",
+                    is_expired ? "no outcome, although its retries should have ended at"
+                               : "gives up at",
                     format_minute(d->until_ms, offset_at(d->until_ms)).text);
     if (next_ms)
         strbuf_addf(out, ", %s",

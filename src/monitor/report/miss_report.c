@@ -84,7 +84,7 @@ void miss_report_text(const struct search *s, int (*offset_at)(int64_t ms), stru
         strbuf_addf(out, " since %s, and --since leaves out older events",
                     format_minute(s->since_ms, offset_at(s->since_ms)).text);
     if (has_example) {
-        strbuf_adds(out, ". Customers are found by their number, as ");
+        strbuf_adds(out, ". Customers are found by their number, such as ");
         printable_adds(out, s->similar.example);
         strbuf_adds(out, fields->count > 0 ? "." : ", not by name or e-mail address.");
     }
@@ -101,9 +101,9 @@ void miss_report_error(const struct search *s, const char *paths, int (*offset_a
                        struct strbuf *out)
 {
     if (s->field) {
-        strbuf_addf(out, "%s is no order, but a value of the field %s", s->id, s->field);
+        strbuf_addf(out, "%s is not an order, but a value of the field %s", s->id, s->field);
     } else if (s->related.count > 0) {
-        strbuf_addf(out, "%s is no order, but the id of a customer", s->id);
+        strbuf_addf(out, "%s is not an order, but the id of a customer", s->id);
     } else if (s->is_older) {
         add_older(s, offset_at, out);
     } else if (may_exist(s)) {

@@ -127,8 +127,8 @@ static void add_never_left(const struct order_summary *r, int64_t now_ms, struct
     }
     if (last.len)
         strbuf_addf(out,
-                    "%s orders never left: %.*s; if that is the end, set order.final_statuses "
-                    "to: %s%s%s\n",
+                    "%s orders never left: %.*s; if orders end there, set order.final_statuses to: "
+                    "%s%s%s\n",
                     are_most ? "most" : "many", (int)last.len - 2, last.data, last.data,
                     strbuf_text(&final), list);
 }
@@ -246,7 +246,7 @@ void orders_text_add_order(const struct list_row *order, int64_t now_ms, int utc
         strbuf_addf(&line, ", usual %s%s", order->is_history_short ? "over " : "",
                     format_wait(order->usual_ms).text);
     if (order->lacks_beginning)
-        strbuf_adds(&line, ", its beginning is no longer known");
+        strbuf_adds(&line, ", its earlier events are no longer known");
     if (order->working_days > 0)
         strbuf_addf(&line, ", limit %d working day%s", order->working_days,
                     PLURAL_S(order->working_days));

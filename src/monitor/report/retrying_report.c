@@ -91,7 +91,8 @@ static void add_times(const struct retrying_sum *sum, int (*offset_at)(int64_t m
                     minute(sum->until_ms, offset_at).text);
     if (sum->expired > 0)
         strbuf_addf(out,
-                    "    no outcome  for %" PRId64 " whose time has passed; " WHY_NO_OUTCOME "\n",
+                    "    no outcome  for %" PRId64
+                    " whose retries should have ended; " WHY_NO_OUTCOME "\n",
                     sum->expired);
 }
 
@@ -289,7 +290,9 @@ static void add_end(const struct fact_detail *d, int64_t now_ms, int (*offset_at
         strbuf_addf(out, "    postponed   as the handler has asked; %s\n",
                     retrying_report_next_attempt(next_ms, now_ms, offset_at(next_ms)).text);
     if (retrying_is_expired(d->until_ms, now_ms))
-        strbuf_addf(out, "    no outcome  although its time ended at %s; " WHY_NO_OUTCOME "\n",
+        strbuf_addf(out,
+                    "    no outcome  although its retries should have ended at %s; " WHY_NO_OUTCOME
+                    "\n",
                     minute(d->until_ms, offset_at).text);
     else if (d->until_ms)
         strbuf_addf(out, "    given up    at %s, in %s, if it still fails then\n",

@@ -174,7 +174,7 @@ void services_report_add_remark(const struct service *v, int64_t now_ms, struct 
     if (!v->beyond && v->keeps_up_elsewhere && v->stuck_partitions == 1)
         strbuf_addf(out, " in %s/%" PRId32, v->stuck->topic, v->stuck->partition);
     if (v->group.line_ms == 0)
-        strbuf_addf(out, "%sits commits cannot be read, as those of a share group",
+        strbuf_addf(out, "%sits commits cannot be read; it may be a share group",
                     separator(out, from));
     else if (v->group.end != GROUP_END_NONE && v->topics.count == 0)
         add_why_former(&v->group, out);
@@ -215,12 +215,11 @@ static void add_legend(const struct service_summary *s, struct strbuf *out)
         has_placeholder |= v->cause && strchr(v->cause, '#');
     }
     if (may_owe_more)
-        strbuf_adds(
-            out,
-            "Waiting is unknown, or has a +, if the service has never committed in a partition.\n");
+        strbuf_adds(out, "The number waiting is unknown, or a minimum (+), if the service has "
+                         "never committed in a partition.\n");
     if (has_unknown)
-        strbuf_adds(out, "Refused is unknown if the trace knows no dead letter topic of the "
-                         "service.\n");
+        strbuf_adds(out, "The number refused is unknown if the trace knows no dead letter topic of "
+                         "the service.\n");
     if (has_placeholder)
         strbuf_adds(out, "In a cause, " CAUSE_LEGEND ".\n");
     ARRAY_EACH (v, &s->all) {
@@ -237,7 +236,7 @@ static void add_former(const struct service_summary *s, struct strbuf *out)
     for (size_t i = 0; i < MIN(s->former.count, FORMER_SHOWN); i++) {
         LOCAL_STRBUF line = {0};
 
-        strbuf_addf(&line, "%s is no service any more: ", s->former.items[i].name);
+        strbuf_addf(&line, "%s no longer counts as a service: ", s->former.items[i].name);
         add_why_former(&s->former.items[i].group, &line);
         add_unread(&s->former.items[i].unread, &line);
         add_line(out, &line);

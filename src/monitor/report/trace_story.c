@@ -122,7 +122,8 @@ static void add_state(const struct trace_story *t, const struct service_view *v,
         break;
     case SERVICE_UNKNOWN:
         if (!v->copy || v->copy->state == SERVICE_TAKEN) {
-            strbuf_adds(out, "unknown: the trace has seen no commit that tells");
+            strbuf_adds(out,
+                        "unknown: the trace has seen no commit that shows whether it was taken");
             break;
         }
         strbuf_addf(out, "unknown: %s by ",
@@ -209,8 +210,9 @@ static void add_status(const struct trace_story *t, const struct holdup *h, stru
     size_t at = s->facts.count;
 
     if (!s->exists) {
-        strbuf_adds(out, s->event_count ? "The order was deleted"
-                                        : "Only copies of the order are known");
+        strbuf_adds(out, s->event_count
+                             ? "The order was deleted"
+                             : "The order is known only from retry or dead letter topics");
         return;
     }
     strbuf_addf(out, "%s: %s", word_for_standing(t),

@@ -85,7 +85,7 @@ static void describe_order(struct dialog *d, const struct plan_preview *preview)
     if (d->kind == ACTION_NOTED)
         strbuf_adds(&d->text, " gets a note, which everybody who can see the order can read.\n");
     else if (d->kind == ACTION_UNCLOSED)
-        strbuf_adds(&d->text, " will have the status of its events again.\n");
+        strbuf_adds(&d->text, " will no longer count as closed by hand.\n");
     else
         strbuf_adds(&d->text, " will count as settled by hand until a newer event arrives. Your "
                               "services are not told.\n");

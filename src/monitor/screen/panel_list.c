@@ -16,7 +16,7 @@ static void say_unread(const struct reader *r, const char *what, struct strbuf *
     if (r->state == READER_WAITING)
         strbuf_addf(out, "%s: not found", r->path);
     else if (r->state == READER_NONE)
-        strbuf_adds(out, "the log goes to standard error: what only it holds is not known here");
+        strbuf_adds(out, "the log goes to standard error, so the monitor cannot read it");
     else if (r->state == READER_FAILED)
         strbuf_addf(out, "%s: %s", r->path, strerror(r->error));
     else

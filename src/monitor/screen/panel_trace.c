@@ -71,7 +71,7 @@ static void describe_partition(const struct view *v, const struct service_partit
     if (p->deferred > 0)
         strbuf_addf(out, ", %s retrying before it", format_count(p->deferred).text);
     if (p->waiting > 0)
-        strbuf_addf(out, ", %s after it, the oldest of %s", format_count(p->waiting).text,
+        strbuf_addf(out, ", %s after it, the oldest from %s", format_count(p->waiting).text,
                     figures_moment(v->figures, p->oldest[0].time_ms, TO_SECONDS).text);
     strbuf_addc(out, '\n');
 }
@@ -99,7 +99,7 @@ void panel_trace_describe(const struct view *v, const struct service *service, s
     strbuf_addf(out, "refused: %s\n\n",
                 service->knows_refusals || service->refused
                     ? format_count(service->refused).text
-                    : "unknown, since no dead letter topic is known to be its own");
+                    : "unknown, since the trace knows no dead letter topic of this service");
     ARRAY_EACH (p, &service->partitions) {
         if (!p->is_replaced)
             describe_partition(v, p, out);

@@ -351,8 +351,7 @@ const char *term_copy(const char *bytes, size_t len)
     base64_encode(&out, bytes, len < COPY_MAX ? len : COPY_MAX);
     strbuf_adds(&out, "\a");
     send(strbuf_text(&out));
-    return len > COPY_MAX
-               ? "the first 100,000 bytes were sent to the terminal; not every one has a "
-                 "clipboard (OSC 52)"
-               : "sent to the terminal; not every one has a clipboard (OSC 52)";
+    return len > COPY_MAX ? "the first 100,000 bytes were sent to the terminal; copying needs its "
+                            "support for OSC 52"
+                          : "sent to the terminal; copying needs its support for OSC 52";
 }

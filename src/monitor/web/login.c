@@ -25,7 +25,7 @@ static int check_key(const struct strbuf *key, struct err *e)
     if (is_good)
         return 0;
     return err_set(e, ERR_USAGE,
-                   "needs 16 to 200 letters, digits and signs of ASCII but \" , ; \\");
+                   "needs 16 to 200 ASCII letters, digits or signs, except \" , ; \\");
 }
 
 int login_use_setting(struct login *l, const char *name, const char *setting, struct err *e)
@@ -46,7 +46,7 @@ int login_use_random(struct login *l, struct err *e)
     uint64_t random[2];
 
     if (getentropy(random, sizeof(random)) < 0)
-        return err_set(e, ERR_RUNTIME, "no random key for the page");
+        return err_set(e, ERR_RUNTIME, "no random key can be generated for the web UI");
     if (asprintf(&l->key, "%016" PRIx64 "%016" PRIx64, random[0], random[1]) < 0)
         mem_die();
     return 0;

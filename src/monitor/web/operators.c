@@ -52,11 +52,11 @@ int operators_init(struct operators *o, const struct config *cfg, const struct l
         return -1;
     if (!readers->key)
         return err_set(e, ERR_USAGE,
-                       "monitor.operator_key needs a page: set monitor.page_key, too");
+                       "monitor.operator_key needs the web UI: set monitor.page_key, too");
     if (strcmp(readers->key, o->login.key) == 0)
         return err_set(e, ERR_USAGE,
-                       "monitor.operator_key must differ from monitor.page_key, or everybody who "
-                       "may look could send");
+                       "monitor.operator_key must differ from monitor.page_key, or every reader "
+                       "could also act on orders");
     o->user_header = cfg->monitor.user_header;
     if (add_proxies(o, "127.0.0.1, ::1", e) < 0)
         return -1;

@@ -306,7 +306,7 @@ void routes_answer(void *self, const struct httpd_request *r, struct httpd_answe
         answer_open(site, route, r, answer);
     else if (!site->login.key)
         httpd_refuse(answer, 404,
-                     "only /metrics and /health; the setting monitor.page_key adds a page with "
+                     "only /metrics and /health; the setting monitor.page_key adds the web UI with "
                      "the orders");
     else if (route)
         answer_data(site, route, r, answer);

@@ -459,7 +459,7 @@ void field_proposal_offer(const struct field_proposal *p, struct strbuf *yaml)
     if (offers.len == 0)
         return;
     strbuf_adds(yaml, "# The records have these values, too. Add those to monitor.fields that the "
-                      "page's users may see:\n#   ");
+                      "web UI's users may see:\n#   ");
     printable_add(yaml, offers.data, offers.len, SIZE_MAX);
     strbuf_addc(yaml, '\n');
 }

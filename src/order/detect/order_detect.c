@@ -783,10 +783,9 @@ static void add_fields(const struct order_detect *d, struct strbuf *yaml)
                        FIELD_FINDS | FIELD_GROUPS | FIELD_LISTS);
     field_proposal_write(&proposal, &setting, &titles);
     if (setting.len > 0) {
-        strbuf_adds(yaml,
-                    "# The monitor's page can show this personal data, and find orders by it:\n"
-                    "# monitor:\n"
-                    "#   fields: ");
+        strbuf_adds(yaml, "# The web UI can show this personal data, and find orders by it:\n"
+                          "# monitor:\n"
+                          "#   fields: ");
         yaml_string(yaml, setting.data);
         strbuf_adds(yaml, "\n#   show_message: true\n");
     }
@@ -800,12 +799,12 @@ static void warn_of_shared_ids(const struct order_detect *d, struct strbuf *yaml
 
     if (count == 0)
         return;
-    strbuf_addf(yaml,
-                "# Warning: %zu of them may be of another order than an earlier record with the "
-                "same id, since the keys differ.\n"
-                "# The monitor shows such orders as one. If the key names the order, set id_path: "
-                "key\n",
-                count);
+    strbuf_addf(
+        yaml,
+        "# Warning: %zu of them have the id of an earlier record but another key, so they may be "
+        "different orders.\n"
+        "# The monitor shows such orders as one. If the key names the order, set id_path: key\n",
+        count);
 }
 
 /* Reads the sample as a tracker will with the proposed paths. */

@@ -70,7 +70,8 @@ const struct protobuf_type *order_schema_message(const struct order_schema *s, c
     for (t = first; t && count++ < CHOICES_SHOWN; t = t->sibling)
         strbuf_addf(&choices, "%s%s", t == first ? "" : ", ", t->name);
     if (*name)
-        err_set(e, ERR_RUNTIME, "order.descriptor_file has no single message %s (it has %s%s)",
+        err_set(e, ERR_RUNTIME,
+                "order.descriptor_file does not have exactly one message named %s (it has %s%s)",
                 name, first ? choices.data : "none in its last file", t ? ", ..." : "");
     else
         err_set(e, ERR_RUNTIME, "message_type has to say which message the records are (%s%s)",

@@ -162,8 +162,8 @@ static int check_store(const struct history *h, struct err *e)
 
     if (store_lacks_actions(h->store))
         return err_set(e, ERR_RUNTIME,
-                       "the watcher has not read tracker.actions_topic yet, so it may lack "
-                       "closings and dismissals; try again, or see monitor check");
+                       "the watcher has not read tracker.actions_topic yet, so it may not know "
+                       "which orders were closed or dismissed; try again, or see monitor check");
     *e = status->failure.kind != ERR_NONE ? status->failure : status->dismissals;
     return e->kind == ERR_NONE ? 0 : -1;
 }

@@ -273,12 +273,14 @@ static int read_position_row(struct table *t, const struct csv_row *row, struct 
     const char *text;
 
     if (column < 0 && count_positions(row, &column) > 1)
-        return err_set(e, ERR_USAGE,
-                       "the row has several positions, so the table needs the title dead_letter");
+        return err_set(
+            e, ERR_USAGE,
+            "the row has several positions, so the table needs a column named dead_letter");
     if (column < 0 && row->cells.count > 1)
-        return err_set(e, ERR_USAGE,
-                       "the row has no position such as 'orders-dlq/0 @17'; a table needs one in "
-                       "its column dead_letter or record, or the titles of the page's refusals");
+        return err_set(
+            e, ERR_USAGE,
+            "the row has no position such as 'orders-dlq/0 @17'; a table needs one in its column "
+            "dead_letter or record, or the column titles of the web UI's download of refusals");
     text = trimmed_cell(row, column < 0 ? 0 : column, &cell);
     return add_value(t, row, SELECT_PLACE, text, e) < 0 ? name_cell(text, e) : 0;
 }
@@ -304,7 +306,7 @@ static int check_heading(const struct table *t, const struct csv_row *row, struc
         return 0;
     if (!sheet_time_read(trimmed_cell(row, l->time, &cell), l->zone, &time))
         return 0;
-    return err_set(e, ERR_USAGE, "this refusal is above the titles, which are in line %zu",
+    return err_set(e, ERR_USAGE, "this refusal is above the header row, which is in line %zu",
                    t->titles_line);
 }
 
@@ -337,7 +339,7 @@ static int read_row(struct table *t, const struct csv_row *row, bool is_first, s
     struct layout layout;
 
     if (row->is_unclosed)
-        return err_set(e, ERR_USAGE, "a quote in this row has no end");
+        return err_set(e, ERR_USAGE, "a quote in this row is not closed");
     if (row->line < t->titles_line)
         return check_heading(t, row, e);
     if (has_titles_again(t, row, &layout))

@@ -118,7 +118,8 @@ static void add_readers(struct strbuf *out, const struct discovery *d, const str
     if (count > 0)
         strbuf_addc(out, '.');
     else if (has_copies(d, t))
-        strbuf_adds(out, " Only its failed records show a reader, which may be a share group.");
+        strbuf_adds(out,
+                    " Its reader is known only from failed records, and may be a share group.");
     else
         strbuf_adds(out, " No known service reads this topic.");
 }
@@ -195,8 +196,8 @@ static void add_paths(struct strbuf *yaml, const struct found_topic *t)
         strbuf_addc(yaml, '\n');
     }
     if (g->piece_price == PIECE_PRICE_YES)
-        strbuf_adds(yaml, "      # no total_path: the price is that of one piece, whatever the "
-                          "quantity is\n");
+        strbuf_adds(yaml, "      # no total_path: the price is a unit price, since it does not "
+                          "grow with the quantity\n");
     if (!*t->paths[ORDER_PATH_TOTAL])
         return;
     if (g->piece_price == PIECE_PRICE_PERHAPS)
@@ -293,8 +294,8 @@ static void add_order_topic(struct strbuf *yaml, const struct discovery *d,
                                           [ORDER_BYTES] = "bytes"};
     static const char *const silences[] = {
         [SILENCE_ECHO] = "most orders get the same status here after each step",
-        [SILENCE_MESSAGES] = "by its name or its fields, it has messages about orders",
-        [SILENCE_DETAILS] = "it has no status, and by its name it has details of orders"};
+        [SILENCE_MESSAGES] = "its name or its fields suggest notifications about orders",
+        [SILENCE_DETAILS] = "it has no status, and its name suggests details of orders"};
 
     add_order_comment(yaml, d, t);
     add_topic_key(yaml, t);
@@ -445,8 +446,8 @@ static void add_limits(struct strbuf *yaml, const struct discovery *d)
     }
     if (lists[PROPOSED].len > 0) {
         add_comment(yaml, 0,
-                    "The following limits leave at least three times as long as 95 of 100 orders "
-                    "needed. To use them, remove the # of the next line.");
+                    "The following limits are at least three times the 95th percentile of the "
+                    "waits. To use them, remove the # of the next line.");
         add_setting(yaml, 0, "# order.overdue_after", lists[PROPOSED].data);
     }
     strbuf_release(&lists[PROPOSED]);
@@ -514,10 +515,11 @@ static void add_fields(struct strbuf *yaml, const struct discovery *d)
     if (setting.len == 0)
         return;
     add_comment(yaml, 0,
-                d->keeps_no_values ? "To find orders by these values, remove the # of the next "
-                                     "line, and set tracker.events_payload to fields."
-                                   : "The monitor and its page show these values, and find orders "
-                                     "by them. Remove those that its users must not see.");
+                d->keeps_no_values
+                    ? "To find orders by these values, remove the # of the next "
+                      "line, and set tracker.events_payload to fields."
+                    : "The monitor shows these values, also in the web UI, and finds orders by "
+                      "them. Remove those that its users must not see.");
     add_setting(yaml, 0, d->keeps_no_values ? "# monitor.fields" : "monitor.fields", setting.data);
 }
 
@@ -526,8 +528,8 @@ static void add_kind(struct strbuf *yaml, const struct discovery *d)
     if (!d->kind_name)
         return;
     add_comment(yaml, 0,
-                "Orders wait for very different times, depending on this field. So each "
-                "is compared with those of its kind.");
+                "Orders wait for very different times, depending on this field. So each order is "
+                "compared with those that have the same value.");
     add_setting(yaml, 0, "order.kind_field", d->kind_name);
 }
 

@@ -99,7 +99,7 @@ void discovery_tell_omissions(const struct discovery *d, struct strbuf *out)
     struct name_list list = {0};
 
     if (d->is_cut)
-        strbuf_adds(out, "Orders take longer than the newest records reach back, so these routes "
+        strbuf_adds(out, "The sampled records cover less time than an order takes, so these routes "
                          "are incomplete.\n");
     if (!has_total(d))
         strbuf_adds(out,
@@ -107,7 +107,7 @@ void discovery_tell_omissions(const struct discovery *d, struct strbuf *out)
     ARRAY_EACH (t, &d->ranked)
         if ((*t)->silence != SILENCE_NONE)
             list_add(&list, (*t)->name);
-    list_end(&list, out, "Shown, but no step of an order: ", "");
+    list_end(&list, out, "Shown, but without changing an order's status: ", "");
     ARRAY_EACH (t, &d->ranked)
         if ((*t)->with_several > 0)
             list_add(&list, (*t)->name);
@@ -128,7 +128,7 @@ void discovery_tell_omissions(const struct discovery *d, struct strbuf *out)
         if (t->family == t)
             list_add(&list, t->name);
     list_end(&list, out,
-             "Left out with their families: ", ". To trace one of them, set KAFKA_TOPIC.");
+             "Left out with their related topics: ", ". To trace one of them, set KAFKA_TOPIC.");
     for (const struct found_topic *t = d->topics; t < end; t++)
         if (t->objection || (!t->is_traced && t->match.evidence == MATCH_TOO_FEW))
             list_add(&list, t->name);
@@ -145,5 +145,5 @@ void discovery_tell_fields(const struct discovery *d, struct strbuf *out)
 
     field_proposal_write(&d->fields, &setting, &names);
     if (names.len > 0 && !d->keeps_no_values)
-        strbuf_addf(out, "The page will show these values (monitor.fields): %s\n", names.data);
+        strbuf_addf(out, "The web UI will show these values (monitor.fields): %s\n", names.data);
 }

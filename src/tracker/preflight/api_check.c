@@ -33,9 +33,9 @@ static void check_token(const struct config *cfg, struct preflight_report *r)
 static void check_reference(const char *setting, const char *value, struct preflight_report *r)
 {
     if (reference_is_misspelt(value))
-        preflight_say(
-            r, PREFLIGHT_NOTE, "endpoint.secret", setting,
-            "its ${ begins no reference, and is sent as it is; for a variable, write ${env:NAME}");
+        preflight_say(r, PREFLIGHT_NOTE, "endpoint.secret", setting,
+                      "the ${ in its value is not a known reference, and is sent as it is; for a "
+                      "variable, write ${env:NAME}");
 }
 
 /* The start has refused a secret that cannot be read, and a header with a line break. */
@@ -93,7 +93,7 @@ static void check_repeats(const struct config *cfg, struct preflight_report *r)
     if (no_answer == MEANING_USUAL && may_store_twice(&cfg->processor))
         preflight_say(r, PREFLIGHT_NOTE, "endpoint.repeats", "processor.statuses",
                       "a POST without an answer is sent again; if the API would store it twice, "
-                      "list no_answer: reject, and otherwise no_answer: retry");
+                      "set no_answer: reject, and otherwise no_answer: retry");
     if (no_answer != MEANING_REJECT)
         return;
     if (config_deferring_ms(cfg) == 0)

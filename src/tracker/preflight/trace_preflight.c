@@ -208,7 +208,7 @@ static void check_group(struct preflight *p, const char *name)
         preflight_say(p->report, PREFLIGHT_OK, "group.describe", what, "its commits can be read");
     else if (answer == CLUSTER_MISSING)
         preflight_say(p->report, PREFLIGHT_NOTE, "group.describe", what,
-                      "is no consumer group; the progress of a share group cannot be read");
+                      "is not a consumer group; the progress of a share group cannot be read");
     else
         preflight_say(p->report, PREFLIGHT_UNKNOWN, "group.describe", what, "Kafka did not answer");
 }
@@ -249,8 +249,8 @@ static void check_listed_groups(struct preflight *p)
     if (is_too_old)
         preflight_say(p->report, PREFLIGHT_NOTE, "groups", "groups",
                       "the broker is too old to list the commits of a group (Kafka before 2.4 "
-                      "needs librdkafka 2.3 for that); the trace asks for those on its topics, and "
-                      "on others up to %d partitions",
+                      "needs librdkafka 2.3 for that); so the trace asks for the commits on its "
+                      "own topics, and on other topics up to a limit of %d partitions",
                       CLUSTER_NAMED_MAX);
     state = may_be_hidden || services == 0 ? PREFLIGHT_NOTE : PREFLIGHT_OK;
     if (may_be_hidden && services == 0 && p->cfg->trace.groups.count == 0)

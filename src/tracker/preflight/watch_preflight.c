@@ -83,7 +83,7 @@ static void check_group(struct preflight *p)
                       what);
     else if (group.commits_answer == CLUSTER_MISSING)
         preflight_say(p->report, PREFLIGHT_NOTE, "watched.describe", what,
-                      "is no consumer group; share groups commit no offsets that can be read");
+                      "is not a consumer group; share groups commit no offsets that can be read");
     else if (group.commits_answer == CLUSTER_NO_ANSWER)
         preflight_say(p->report, PREFLIGHT_UNKNOWN, "watched.describe", what,
                       "DESCRIBE cannot be checked: Kafka did not answer");
@@ -136,9 +136,10 @@ static void propose_letters(struct preflight *p)
     if (!best)
         return;
     snprintf(what, sizeof(what), "topic %s", best);
-    preflight_say(p->report, PREFLIGHT_NOTE, "dlq.beside", what,
-                  "by its name it has the dead letters of %s; if so, set dlq.topic: DLQ_TOPIC=%s",
-                  cfg->kafka.topic, best);
+    preflight_say(
+        p->report, PREFLIGHT_NOTE, "dlq.beside", what,
+        "its name suggests that it has the dead letters of %s; if so, set dlq.topic: DLQ_TOPIC=%s",
+        cfg->kafka.topic, best);
 }
 
 int watch_preflight_run(const struct config *cfg, const struct log *log,

@@ -248,7 +248,7 @@ static void count_late(struct watcher *w, int64_t now_ms, struct watch_report *r
     log_with(w->log, EVENT_DEAD_LETTER_LATE, NULL, LOG_TEXT("topic", w->dlq_topic),
              LOG_INT("count", count), LOG_INT("partition", w->letters.late_partition),
              LOG_INT("offset", w->letters.late_offset),
-             LOG_TEXT("remedy", "a trace shows such refusals: start.sh --trace"));
+             LOG_TEXT("remedy", "to see such refusals, run a trace: start.sh --trace"));
 }
 
 static void log_report(const struct watcher *w)

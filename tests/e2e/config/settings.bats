@@ -153,7 +153,7 @@ without_comments() {
 
 @test "what only looks like a setting ends no program and is named once, its value never" {
   local program texts=(KAFKA_PROPERTIES_FILE KAFKA_PROPERTIES_sasl_password 'set kafka.consumer_group instead'
-    'begins no reference')
+    'is not a known reference')
   export KAFKA_PROPERTIES_FILE=/etc/hunter2 KAFKA_PROPERTIES_sasl_password=hunter2 KAFKA_PROPERTIES_GROUP_ID=hunter2
   for program in "producer -n 1" "tracker -q"; do
     # shellcheck disable=SC2086 # with its option

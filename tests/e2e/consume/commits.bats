@@ -79,7 +79,7 @@ skipped() { # [CAUSE]: how many offsets the journal reports as skipped
   done
   has_logged journal.set_back 2
   # The handler had them: to reset the offsets is no advice without a condition.
-  logged journal.set_back | jq -e '.metadata.remedy | startswith("if your code lacks them, ")'
+  logged journal.set_back | jq -e '.metadata.remedy | startswith("if your handler has not received these records, ")'
 }
 
 @test "a member with a name of its own that returns with another topic reads that topic" {

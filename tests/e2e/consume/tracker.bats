@@ -524,7 +524,7 @@ END
   cp "$journal.state" before
   export KAFKA_CONSUMER_GROUP="$KAFKA_TOPIC-\${env:GROUP}"
   run -2 "$ROOT/bin/tracker" --drain
-  [[ $output == *"is not replaced"* ]]
+  [[ $output == *"is not expanded"* ]]
   cmp before "$journal.state"
   kcat -b "$KAFKA_BROKER" -G "$KAFKA_CONSUMER_GROUP" -X auto.offset.reset=earliest -e -q "$KAFKA_TOPIC"
   produce -n 1
@@ -532,7 +532,7 @@ END
   sed -i 's/env:GROUP/env:EXPIRED/' "$journal.state" # as if Kafka had forgotten the commits
   export KAFKA_CONSUMER_GROUP="$KAFKA_TOPIC-\${env:EXPIRED}"
   run "$ROOT/bin/tracker" --preflight
-  [[ $output != *"is not replaced"* ]]
+  [[ $output != *"is not expanded"* ]]
   drain
 }
 

@@ -152,7 +152,7 @@ defer_a_payment() {
   send A:cancelled
   wait_for has_line_of 201
   any_log_has files.retrying_deleted
-  [[ $(monitor --json) == *'Some retrying orders may be in no list'* ]]
+  [[ $(monitor --json) == *'The lists may lack some retrying orders'* ]]
   run -1 monitor --give-up --order A
   [[ $output == *'has deleted journal files with retrying events'* ]]
 

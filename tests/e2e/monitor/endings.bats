@@ -109,7 +109,7 @@ END
 @test "settings without guesses get their statuses if they can be written, and are confirmed anyway" {
   sed -i /endings/d trace.yaml
   run -0 monitor -c <(cat trace.yaml) --confirm
-  [[ $output == *'cannot notice'*'orders: [approved, created]'* && $output == *'no regular file'* ]]
+  [[ $output == *'cannot notice'*'orders: [approved, created]'* && $output == *'not a regular file'* ]]
   ask --confirm
   confirmed before | cmp - trace.yaml
 }
@@ -198,7 +198,7 @@ END
   run -1 monitor -c alias.yaml --ending 4=failed
   [[ $output == *$'    stock:\n      failed: [depleted]\n'*'alias.yaml was not changed: an alias'* && $output != *hush* ]]
   run -1 monitor -c <(cat before) --ending 4=failed
-  [[ $output == *'failed: [depleted]'*'no regular file'* ]]
+  [[ $output == *'failed: [depleted]'*'not a regular file'* ]]
   run -1 bash -c 'trap "" XFSZ; ulimit -f 0; monitor -c trace.yaml --confirm'
   [[ $output == *yourself*'too large'* ]]
   cat trace.yaml* | cmp - before

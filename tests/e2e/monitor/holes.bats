@@ -34,7 +34,7 @@ teardown() {
   run -1 "$monitor" --check
   rm tracker.events.1
   run -3 "$monitor" --check
-  [[ $output == 'UNKNOWN reader the history has a hole'* ]]
+  [[ $output == 'UNKNOWN reader a part of the journal is missing'* ]]
   "$monitor" --json | jq -e '.coverage.level == "hole" and .coverage.lost_refusals == 1 and (.refusals.is_complete | not)'
   run -0 "$monitor" --metrics
   [[ $output == *'health{rule="reader"} 3'* && $output != *$'\norder_tracker_open_refusals '* ]]
@@ -47,7 +47,7 @@ teardown() {
   run -0 "$monitor" --check
 }
 
-@test "a text answer says on standard output that the history has a hole" {
+@test "a text answer says on standard output that a part of the journal is missing" {
   local closing='This covers only the history that could be read.' question
   local questions=(refused 'refused --by-cause' orders overdue 'orders --customer nobody')
   for question in "${questions[@]}"; do

@@ -141,7 +141,7 @@ END
   make_topics 1
   spring_letters 30000
   run -0 "$ROOT/bin/producer" --redrive
-  [[ $output == *"30000 dead letters are of other programs"*"sent 0, "* ]]
+  [[ $output == *"30000 dead letters are from other programs"*"sent 0, "* ]]
   run -1 "$ROOT/bin/producer" --redrive --all-groups
   run -0 "$ROOT/bin/producer" --redrive --service mail
   [[ $output == *"sent 0, "* ]]

@@ -108,7 +108,7 @@ screen_shows() { # TEXT
   run -1 "$monitor" orders --incident "$(id_of failures)" --since 6h
   [[ $output == *'try without --since'* ]]
   run -0 --separate-stderr "$monitor" incidents
-  [[ $stderr == *'A stall cannot be seen yet'* ]]
+  [[ $stderr == *'Stalled orders cannot be detected yet'* ]]
 }
 
 @test "a journal file that is missing is no silence of the shop" {

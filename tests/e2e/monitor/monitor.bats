@@ -126,12 +126,12 @@ screen_shows() { # TEXT
   mkfifo pipe
   for odd in pipe /dev/zero; do
     run -2 --separate-stderr "$monitor" --once --log "$odd"
-    [ "$stderr" = "monitor: $odd: is no regular file" ]
+    [ "$stderr" = "monitor: $odd: is not a regular file" ]
   done
   run -2 --separate-stderr "$monitor" --once --events ''
   [ "$stderr" = "monitor: --events: FILE must not be empty" ]
   run -2 --separate-stderr "$monitor" --once shop.yaml
-  [ "$stderr" = "monitor: shop.yaml: has the ending of a settings file; write -c shop.yaml" ]
+  [ "$stderr" = "monitor: shop.yaml: has the extension of a settings file; write -c shop.yaml" ]
   run -2 --separate-stderr "$monitor" --once --metrics
   [ "$stderr" = "monitor: --once and --metrics: only one of them at a time" ]
   run -3 --separate-stderr "$monitor" --check --events .
@@ -541,7 +541,7 @@ without_rights() {
   keys M-q l # Alt+q is not q
   wait_for screen_shows "[Log]"
   tmux -L "$terminal" set-buffer quinn \; paste-buffer -p
-  wait_for screen_shows "pasted text is never taken for keys"
+  wait_for screen_shows "pasted text is not treated as keys"
   keys q
   wait_for screen_shows "prompt> fg"
 }

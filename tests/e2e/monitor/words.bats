@@ -88,7 +88,7 @@ journals_of() { # ARGUMENT...
   [ "$(journals_of report --once)" = report ]
   run -0 --separate-stderr monitor 1008 --json
   jq -e .health <<<"$output"
-  [[ $stderr == *'"1008" is taken for a journal; `monitor order ID`'* ]]
+  [[ $stderr == *'"1008" is treated as a journal file; `monitor order ID`'* ]]
   mkdir orders
   same orders --orders
 }
@@ -101,11 +101,11 @@ journals_of() { # ARGUMENT...
   run -1 monitor refusd
   [[ $output == *'did you mean the question `refused`?'* ]]
   run -1 monitor --refused 1009
-  [[ $output == *'"1009" is taken for a journal; `monitor order ID`'* ]]
+  [[ $output == *'"1009" is treated as a journal file; `monitor order ID`'* ]]
   run -1 monitor dismiss --order 1009
-  [[ $output == *'"dismiss" is taken for a journal; see `monitor help dismiss`'* ]]
+  [[ $output == *'"dismiss" is treated as a journal file; see `monitor help dismiss`'* ]]
   run -1 monitor refused --overdue
-  [[ $output == *'"refused" is taken for a journal; see `monitor help refused`'* ]]
+  [[ $output == *'"refused" is treated as a journal file; see `monitor help refused`'* ]]
   run -1 monitor nobody
   [[ $output != *"did you mean"* ]]
   run -3 --separate-stderr monitor check -c missing.yaml
@@ -118,7 +118,7 @@ journals_of() { # ARGUMENT...
   run -2 monitor close 1009 --note refunded
   [[ $output == *"needs its dashes: --close;"* ]]
   run -1 monitor --dismiss --cause no stock
-  [[ $output == *'"stock" is taken for a journal; a value with spaces needs quotes'* ]]
+  [[ $output == *'"stock" is treated as a journal file; a value with spaces needs quotes'* ]]
   monitor refused | grep 1009
   run -2 monitor refused --cause no stock
   [ "$output" = 'monitor: "stock": unexpected argument after --cause; a value with spaces needs quotes' ]
@@ -316,7 +316,7 @@ END
   [[ $output != *'set monitor.fields' ]]
   start_in_background out monitor refused --listen "127.0.0.1:$(random_free_port)"
   wait_for grep -q serving out
-  grep -F '"refused" is taken for a journal; see `monitor help refused`' out
+  grep -F '"refused" is treated as a journal file; see `monitor help refused`' out
 }
 
 @test "a route takes the last customer, and names the filters that it ignores in a header" {

@@ -62,7 +62,7 @@ END
   # a file that has the section already
   "$ROOT/bin/tracker" --detect >config.yaml
   run --separate-stderr "$ROOT/bin/tracker" --detect
-  [[ $stderr == *"config.yaml:4: there is a section order already"* ]]
+  [[ $stderr == *"config.yaml:4: it already has a section named order"* ]]
   cp config.yaml before
   run ! bash -c "\"$ROOT/bin/tracker\" --detect >>config.yaml"
   cmp before config.yaml

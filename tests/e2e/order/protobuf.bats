@@ -35,12 +35,12 @@ start_registry() {
   [[ $output == *"probably Protobuf"*"protoc --include_imports -o"* ]]
   export ORDER_FORMAT=protobuf ORDER_DESCRIPTOR_FILE=$ROOT/tests/e2e/order/protobuf/order.proto
   run -2 "$ROOT/bin/tracker" --detect
-  [[ $output == *"it is no Protobuf descriptor; make one of your .proto file"* ]]
+  [[ $output == *"it is not a Protobuf descriptor; make one of your .proto file"* ]]
   export ORDER_DESCRIPTOR_FILE=orders.desc
   run -2 "$ROOT/bin/tracker" --drain
   [[ $output == *"which message the records are (shop.Numbers, shop.Order)"* ]]
   ORDER_MESSAGE_TYPE=Ordre run -2 "$ROOT/bin/tracker" --drain
-  [[ $output == *"no single message Ordre (it has shop.Numbers, shop.Order)"* ]]
+  [[ $output == *"exactly one message named Ordre (it has shop.Numbers, shop.Order)"* ]]
   ORDER_MESSAGE_TYPE=Order "$ROOT/bin/tracker" --detect >config.yaml
   unset ORDER_FORMAT ORDER_DESCRIPTOR_FILE
   drain

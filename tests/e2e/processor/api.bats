@@ -114,7 +114,7 @@ keeps_secrets() { # FILE...
   [[ $output == *'wrong'*'through processor.proxy'* && $output != *other-phrase* ]]
   [[ $output == *"processor.url needs a tunnel (CONNECT) to port $gateway"* ]]
   run -1 "$ROOT/bin/tracker" --preflight -s "processor.oauth_client_secret=\${PHRASE}"
-  [[ $output == *'note '*'oauth_client_secret: its '*'begins no reference'* ]]
+  [[ $output == *'note '*'oauth_client_secret: the '*'is not a known reference'* ]]
   PHRASE=$SECRET$'\n' run -1 "$ROOT/bin/tracker" --preflight -s "processor.oauth_client_secret=\${env:PHRASE}"
   [[ $output == *'note '*'oauth_client_secret: it ends in a line break'* ]]
   echo 'the old secret' >secret

@@ -276,7 +276,7 @@ END
   start_endpoint 0
   use_endpoint
   run -0 "$ROOT/bin/tracker" --preflight -s processor.headers=idempotency-key:
-  [[ $output == *'note '*'list no_answer: reject'* ]]
+  [[ $output == *'note '*'set no_answer: reject'* ]]
   export PROCESSOR_STATUSES='no_answer: reject'
   run -0 "$ROOT/bin/tracker" --preflight -s tracker.drain_timeout_ms=60000
   [[ $output == *'retry.keep_trying: it is not set, so a stop'*'set it above processor.timeout_ms'*'note '*'set it to 45000'* ]]
@@ -563,7 +563,7 @@ start_posting_over_tls() {
 processor.kind: "http" (from flag -s) needs processor.url, which is not set|
 -s: processor.url: "localhost:80" is not a URL (allowed: http://host/path, https://host/path, unix:/path/to/socket:/url/path)|-s processor.url=localhost:80
 -s: processor.url: "htp://********@a/" is not a URL (allowed: http://host/path, https://host/path, unix:/path/to/socket:/url/path)|-s processor.url=htp://me:secret@a/
-processor.url: what it refers to makes no URL|-s processor.url=${env:NOT_A_URL}
+processor.url: the value of its ${...} reference is not a valid URL|-s processor.url=${env:NOT_A_URL}
 processor.url: environment variable UNSET: not set|-s processor.url=http://a:${env:UNSET}@b/
 processor.url: not a URL: Port number was not a decimal number between 0 and 65535|-s processor.url=http://a:99999
 processor.token_file: none: No such file or directory|-s processor.url=http://a -s processor.token_file=none

@@ -134,7 +134,7 @@ class Asking(ShopTest):
             self.redrive("--order", "nobody")
             self.refused("B", "new", 4)
             self.shop.trace()
-            self.assertIn("no question has covered", redrive.communicate("all\n", WAIT_SECONDS)[0])
+            self.assertIn("you were not asked about", redrive.communicate("all\n", WAIT_SECONDS)[0])
         self.assertEqual(self.numbers(), [0, 1, 2])
 
     def test_a_service_that_has_refused_the_record_too_is_no_doubt(self):
@@ -292,13 +292,13 @@ class Asking(ShopTest):
         self.shop.event("A", "shipped", hours_ago(1), n=3)
         self.shop.event("D", "paid", hours_ago(1), n=4)
         self.shop.process()
-        self.assertRegex(self.redrive("--ask", status=1).stderr, "(?s)3 records may be settled.*an earlier event")
+        self.assertRegex(self.redrive("--ask", status=1).stderr, "(?s)3 records may have been dealt with.*an earlier event")
         self.assertEqual(self.numbers(), [4])
         self.redrive("--ask", "--skip-outdated", "--order", "A", text="send\n")
         self.assertEqual(self.numbers(), [0, 3])
         self.assertIn("2 refusals held back", self.redrive("--ask", "--skip-outdated").stderr)
         self.redrive("--skip-outdated", status=1)
-        self.assertIn("1 record may be settled", self.redrive("--order", "B").stderr)
+        self.assertIn("1 record may have been dealt with", self.redrive("--order", "B").stderr)
         self.assertEqual(self.redrive("--quiet").stderr, "")
         self.assertEqual(self.numbers(), [1, 2])
 

@@ -582,10 +582,10 @@ producer: searched topic $DLQ_TOPIC for consumer group $KAFKA_CONSUMER_GROUP; -c
   "$ROOT/bin/tracker" --drain --quiet
   [ "$(count "$DLQ_TOPIC")" -eq 20 ]
   redrive 0 "sent 10, acknowledged 10, over --max-replays 0, cannot be sent 0, failed 0"
-  [ "${stderr_lines[-1]}" = "producer: 10 dead letters are of other consumer groups than $ours-other; --all-groups sends them too" ]
+  [ "${stderr_lines[-1]}" = "producer: 10 dead letters are from consumer groups other than $ours-other; --all-groups sends them too" ]
   [ "$(redriven_ids | grep -vc "/$ours-other$")" -eq 0 ]
   redrive 0 "" --quiet
-  [[ $stderr == "producer: 10 dead letters are of other consumer groups than $ours-other; "* ]]
+  [[ $stderr == "producer: 10 dead letters are from consumer groups other than $ours-other; "* ]]
   redrive 0 "sent 10, acknowledged 10, over --max-replays 0, cannot be sent 0, failed 0" --all-groups
   redrive 0 "sent 0, acknowledged 0, over --max-replays 0, cannot be sent 0, failed 0"
   [ -z "$stderr" ]

@@ -121,7 +121,7 @@ advised_commands() {
   start --kafka "$given"
   failed_with 1
   says "id_path: data.orderNumber"
-  says "start.sh: nothing is started yet: the topic shop has other messages"
+  says "start.sh: nothing is started yet: the topic shop has records that do not fit"
   nothing_is_left
   topics=$(kcat -b "$given" -L -J | jq -c '[.topics[].topic | select(startswith("__") | not)]')
   [ "$topics" = '["shop"]' ] || fail "$topics"

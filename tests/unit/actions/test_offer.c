@@ -126,7 +126,7 @@ TEST(an_alarm_about_outdated_events_says_so_instead_of_a_command)
     assert_offers_nothing("no rate");
     found = alarm_of("no rate");
     assert_has(found.remedy, "are outdated: their orders have moved on; monitor refused");
-    assert_has(found.chat.remedy, "the events of the named cause are outdated");
+    assert_has(found.chat.remedy, "the events with this cause are outdated");
 
     EVENT("B", "paid", NO_RATE);
     found = alarm_of("no rate");

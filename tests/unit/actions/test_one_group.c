@@ -94,7 +94,7 @@ TEST(a_trace_is_accepted_only_by_itself)
     start_tracker(0, CHECKPOINT_TRACE, "eu");
     start_tracker(1, CHECKPOINT_TRACE, "eu");
     assert_string_equal(objection(1), "");
-    assert_has(objection(2), "a trace only without other journals");
+    assert_has(objection(2), "a trace cannot read other journals");
 }
 
 TEST(a_damaged_state_file_matters_only_among_several)

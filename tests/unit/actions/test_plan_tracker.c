@@ -355,8 +355,8 @@ static const char *pause_tracker_with(const char *processor)
 TEST(a_pause_says_that_a_command_works_off_its_requests)
 {
     EVENT("A", "paid");
-    assert_lacks(pause_tracker_with("http"), "works off");
-    assert_has(pause_tracker_with("command"), "still works off the requests");
+    assert_lacks(pause_tracker_with("http"), "still finishes");
+    assert_has(pause_tracker_with("command"), "still finishes the requests");
 }
 
 TEST(a_pause_that_the_metrics_lack_has_failed)
@@ -663,7 +663,7 @@ TEST(an_order_at_an_older_tracker_does_not_end_the_wait_for_the_other_orders)
     assert_int_equal(order_action_carry_out(&a, (struct action){.note = "x"}, &result, &e), 0);
     assert_non_null(result.reply);
     answers(0, "\"unbounded\":0", OBEYS_RULES);
-    assert_has(reply_after(0), "not each tracker has confirmed");
+    assert_has(reply_after(0), "not all trackers have confirmed");
     assert_false(tracker_reply_has_failed(result.reply));
     assert_int_equal(lines_beside(1), 2);
 }
@@ -750,7 +750,7 @@ TEST(the_rule_of_another_shop_is_not_repeated)
     lines_beside(0);
     assert_int_equal(written.newest_ms, tracked.now_ms);
     act(ACTION_UNCLOSED, SELECT_ORDER, "new");
-    assert_has(strbuf_text(&preview.text), "mail has another give-up");
+    assert_has(strbuf_text(&preview.text), "mail has given up an order");
 }
 
 TEST(a_later_action_confirms_no_repeat_that_the_tracker_has_not_read)

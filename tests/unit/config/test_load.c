@@ -530,7 +530,8 @@ TEST(a_file_beyond_the_limits_is_refused_before_it_is_parsed)
     for (int n = 0; n < 100; n++)
         strbuf_addf(&text, ", p%d: *long", n);
     strbuf_adds(&text, "}}");
-    assert_refused(text.data, FILE_NAME ":1: too many aliases for a file with so long a value");
+    assert_refused(text.data, FILE_NAME
+                   ":1: too many YAML aliases: they could expand to more text than is allowed");
     strbuf_release(&text);
 }
 

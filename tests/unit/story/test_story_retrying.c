@@ -318,8 +318,9 @@ TEST(a_time_that_has_passed_without_an_outcome_is_named)
 {
     DEFERRED("A", "paid", .error = DOWN);
     tracked.now_ms = UNTIL + 1;
-    assert_has(tracked_text("A", 0), "no outcome  although its time ended at 2026-11-22 16:00");
-    assert_has(inbox_text(), "no outcome  for 1 whose time has passed");
+    assert_has(tracked_text("A", 0),
+               "no outcome  although its retries should have ended at 2026-11-22 16:00");
+    assert_has(inbox_text(), "no outcome  for 1 whose retries should have ended");
     assert_lacks(inbox_text(), "given up");
 }
 

@@ -36,7 +36,7 @@ bool rule_hole_hides_overdue(const struct figures *f);
 
 /* ---- wording ---- */
 
-#define WORDS_PARTIAL "known when the history is read"
+#define WORDS_PARTIAL "unknown until the history is read"
 #define WORDS_SEE_LOG "the log says more"
 #define WORDS_HOLE    "unknown, as a journal file cannot be read"
 

@@ -150,7 +150,8 @@ static void find_in_traffic(struct store *s, int64_t since_ms, struct incidents 
     struct traffic traffic;
 
     if (why_unjudged(s)) {
-        snprintf(out->blind, sizeof(out->blind), "Silences and failures cannot be seen, as %s.",
+        snprintf(out->blind, sizeof(out->blind),
+                 "Gaps in new orders and unusual failures cannot be detected, as %s.",
                  why_unjudged(s));
         return;
     }

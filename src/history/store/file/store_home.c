@@ -120,5 +120,5 @@ void store_home_wait_for_writer(struct store *s, int64_t now_ms)
         s->home->busy_since_ms = now_ms;
     s->home->busy_version = version;
     if (now_ms - s->home->busy_since_ms > STALLED_MS)
-        db_fail(&s->db, DB_FAILED, "another monitor holds it and does nothing");
+        db_fail(&s->db, DB_FAILED, "another monitor has locked it, and makes no progress");
 }

@@ -174,7 +174,7 @@ static void add_headings(struct store *s, const struct store_file *f)
         if (text && journal_line_parse(&line, text, len) == 0)
             add_to_catalog(s, f, &line, &group);
         else
-            db_fail(&s->db, DB_DAMAGED, "a saved line makes no sense");
+            db_fail(&s->db, DB_DAMAGED, "a saved line is invalid");
         arena_reset(&s->loader->story.arena);
     }
 }

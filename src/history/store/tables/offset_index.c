@@ -44,7 +44,7 @@ static void load_row(struct record_cursor *c, struct db_rows *rows)
             *array_add(&c->loaded) = r;
     }
     if (u.is_damaged)
-        db_fail(rows->db, DB_DAMAGED, "a saved record makes no sense");
+        db_fail(rows->db, DB_DAMAGED, "a saved record is invalid");
 }
 
 /* Loads the next span that has rows, and takes it out of the range. False if there is none. */

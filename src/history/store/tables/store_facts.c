@@ -32,7 +32,7 @@ static bool advance(struct pack_reader *r)
         r->bytes.is_damaged = true;
     }
     if (r->bytes.is_damaged)
-        db_fail(&s->db, DB_DAMAGED, "a saved fact makes no sense");
+        db_fail(&s->db, DB_DAMAGED, "a saved event is invalid");
     return false;
 }
 

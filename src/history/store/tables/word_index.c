@@ -51,7 +51,7 @@ static const char *read_run(struct db_rows *rows, size_t *len)
 
     if (*len > 0 && run[*len - 1] == '\0')
         return run;
-    db_fail(rows->db, DB_DAMAGED, "the index of words makes no sense");
+    db_fail(rows->db, DB_DAMAGED, "the search index is invalid");
     *len = 0;
     return "";
 }

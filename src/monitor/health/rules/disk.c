@@ -30,7 +30,8 @@ static void warn_of_stop(const struct figures *f, struct strbuf *remedy)
 {
     if (f->services || f->flow->is_watched || f->state == FLOW_STOPPED || f->state == FLOW_GONE)
         return;
-    strbuf_addf(remedy, "%sa stop before there is room repeats orders", remedy->len ? "; " : "");
+    strbuf_addf(remedy, "%sstopping the tracker before that repeats orders",
+                remedy->len ? "; " : "");
 }
 
 static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
@@ -42,7 +43,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_addf(&w->what, "%s free for the journal", left.text);
         break;
     case NO_FIGURE:
-        strbuf_adds(&w->what, "each tracker has its own, or no journal yet");
+        strbuf_adds(&w->what, "checked for each tracker, once it has a journal");
         break;
     case NEARLY_FULL:
         strbuf_adds(&w->what, "The disk is nearly full");
@@ -51,7 +52,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_adds(&w->remedy, "move or delete old files");
         break;
     case RETRYING_DELETED:
-        strbuf_adds(&w->what, "Some retrying orders may be in no list");
+        strbuf_adds(&w->what, "The lists may lack some retrying orders");
         strbuf_adds(&w->cause, "the disk was nearly full, so their journal files were deleted");
         strbuf_adds(&w->remedy, "restart the tracker, which records them again");
         break;

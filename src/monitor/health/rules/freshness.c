@@ -226,20 +226,21 @@ static struct problem judge(const struct figures *f)
 static const struct {
     const char *what, *remedy;
 } fixed_words[] = {
-    [WAITS_FOR_HOLD] = {"no new journal line is due while the orders wait", ""},
+    [WAITS_FOR_HOLD] = {"no new journal line is expected while the orders wait", ""},
     [WAITS_FOR_PAUSE] = {"orders wait because of a pause", ""},
     [STANDS_BY] = {"stands by: another tracker of the group gets all orders", ""},
     [TRACE_HAS_NO_RECORD] = {"no record yet", ""},
     [NOTHING_READ] = {"nothing read yet", ""},
     [NO_EVENT_NO_LAG] = {"no event yet, lag unknown", ""},
     [NO_LOG] = {"whether orders wait is unknown without a log: name it with --log", ""},
-    [STARTS_WITH_FAILING_ORDERS] = {"Orders have failed, and the new run has no metrics yet", ""},
+    [STARTS_WITH_FAILING_ORDERS] =
+        {"Orders have failed, and the restarted tracker has no metrics yet", ""},
     [WATCHER_STARTS] = {"The watcher is starting, and knows nothing of its group yet", ""},
     [FLOW_BROKE_OFF] = {UNHANDLED, ""},
-    [QUIET_WITHOUT_LAG] = {UNHANDLED, "whether some wait is unknown"},
+    [QUIET_WITHOUT_LAG] = {UNHANDLED, "it is unknown whether orders are waiting"},
     [REPLACED_BY_ANOTHER] = {"Another tracker of the group has got all orders",
-                             "if it should not run, end it: pwdx $(pgrep -x tracker) lists the "
-                             "folders of those on its machine"},
+                             "if it should not run, end it: pwdx $(pgrep -x tracker) on its "
+                             "machine shows each tracker's folder"},
     [WATCHED_GROUP_STUCK] = {"The group has committed nothing", ""},
     [STUCK_WITH_ERROR] = {UNHANDLED, ""},
     [STUCK] = {UNHANDLED, ""},
@@ -258,13 +259,13 @@ static const struct {
 static const struct chat_wording chat_words[] = {
     [CLOCKS_DISAGREE] = {.end = "The clocks agree again"},
     [FILE_UNREADABLE] = {.end = SEEN_AGAIN},
-    [NO_JOURNAL_LINE] = {"The monitor's file is no journal of a tracker", .end = SEEN_AGAIN},
+    [NO_JOURNAL_LINE] = {"The monitor's file is not a tracker's journal", .end = SEEN_AGAIN},
     [JOURNAL_MISSING] = {"The monitor cannot find the journal", .end = SEEN_AGAIN},
     [NOTHING_READ] = {.what = "The tracker has recorded nothing yet"},
     [TRACE_HAS_NO_RECORD] = {.what = "The trace has recorded nothing yet"},
     [NO_EVENT_NO_LAG] = {.what = "The tracker has recorded nothing yet, and orders may wait"},
     [NO_LOG] = {"The monitor cannot find the log, so orders may wait", .end = SEEN_AGAIN},
-    [STARTS_WITH_FAILING_ORDERS] = {.end = "The new run has written its metrics"},
+    [STARTS_WITH_FAILING_ORDERS] = {.end = "The restarted tracker reports its metrics"},
     [WATCHER_STARTS] = {.end = "The watcher has started"},
     [REPLACED_BY_ANOTHER] = {.remedy = "if it should not run, end it",
                              .end = "The takeover by another tracker is no longer an alarm"},

@@ -225,7 +225,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_addf(&w->what, "orders are committed within %s", latency.text);
         break;
     case BACKLOG_OF_THE_START:
-        strbuf_adds(&w->what, "orders from before the start are processed");
+        strbuf_adds(&w->what, "the backlog from before the start is being processed");
         break;
     case TOO_FEW:
         strbuf_adds(&w->what, "too few orders so far");

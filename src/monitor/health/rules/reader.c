@@ -82,7 +82,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_addf(&w->what, "reading history, %d %%", (int)(f->read_share * 100));
         break;
     case NO_STORE:
-        strbuf_adds(&w->what, "some rules cannot judge without a store");
+        strbuf_adds(&w->what, "some alarms cannot be checked without a store");
         w->chat.what = "The monitor cannot check the orders, because it has no store";
         break;
     case OUTGROWN:
@@ -95,8 +95,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
                     (double)f->read_lag_ms / 1000.0);
         break;
     case HOLE:
-        strbuf_adds(&w->what, "the history has a hole");
-        w->chat.what = "The monitor may miss an alarm, because its history has a hole";
+        strbuf_adds(&w->what, "a part of the journal is missing");
+        w->chat.what = "The monitor may miss an alarm, because a part of the journal is missing";
         break;
     case ONLY_A_HOLE:
         strbuf_addf(&w->what, "cannot read %s", f->completeness.why);

@@ -148,13 +148,13 @@ static void word(const struct figures *f, const struct problem *p, struct proble
                     real_failures_of_last(f).received);
         break;
     case NO_OUTCOME:
-        strbuf_adds(&w->what, "the journal has got no outcome in 60 s");
+        strbuf_adds(&w->what, "no record was finished in 60 s");
         break;
     case ALL_CLOSED:
         strbuf_adds(&w->what, "all refused orders have been dealt with");
         break;
     case AT_WATCHER:
-        strbuf_adds(&w->what, "the group's watcher judges the earlier refusals");
+        strbuf_adds(&w->what, "the group's watcher reports the earlier refusals");
         break;
     case REFUSALS_UNKNOWN:
         strbuf_adds(&w->what, "refusals may be unknown");

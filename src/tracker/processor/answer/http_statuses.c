@@ -41,8 +41,8 @@ static int status_of(const char *name)
 static int refuse_without_no_answer(int status, struct err *e)
 {
     return err_set(e, ERR_USAGE,
-                   "%d: cannot be listed, because its rule protects the orders during an outage "
-                   "(allowed: reject, together with no_answer: reject)",
+                   "%d: cannot be overridden, because its built-in rule protects the orders during "
+                   "an outage (allowed: reject, together with no_answer: reject)",
                    status);
 }
 
@@ -51,17 +51,16 @@ static int check_status(int status, enum http_meaning meaning, struct err *e)
     if (may_hide_success(status))
         return meaning == MEANING_REJECT ? 0 : refuse_without_no_answer(status, e);
     if (status < 400 || status > HTTP_STATUS_LAST)
-        return err_set(
-            e, ERR_USAGE,
-            "each entry needs one status from 400 to 599 or no_answer, as in \"400: retry\"; "
-            "a flag or a variable has no braces");
+        return err_set(e, ERR_USAGE,
+                       "each entry needs one status from 400 to 599 or no_answer, as in \"400: "
+                       "retry\"; leave out the braces in a flag or a variable");
     if (meaning == MEANING_USUAL)
         return err_set(e, ERR_USAGE, "%d: has no known meaning (allowed: retry, reject, ok)",
                        status);
     if (is_about_login(status) || is_about_moment(status))
         return err_set(e, ERR_USAGE,
-                       "%d: cannot be listed, because its rule protects the orders %s", status,
-                       is_about_login(status) ? "while a login fails" : "during an outage");
+                       "%d: cannot be overridden, because its built-in rule protects the orders %s",
+                       status, is_about_login(status) ? "while a login fails" : "during an outage");
     if (meaning == MEANING_OK && status != 409 && status != 412)
         return err_set(e, ERR_USAGE,
                        "%d: cannot be ok, because a wrong address or an outage would then lose all "

@@ -48,7 +48,7 @@ static int choose_source(struct http_placeholder *place, struct err *e)
         place->format = order_format_make(ORDER_JSON, paths);
     } else {
         return err_set(e, ERR_USAGE,
-                       "{%.100s} is no placeholder (allowed: {order_id}, {status}, {key}, and a "
+                       "{%.100s} is not a placeholder (allowed: {order_id}, {status}, {key}, and a "
                        "field such as {order.shop.id})",
                        name);
     }

@@ -48,7 +48,7 @@ int oauth_fetch_read_secret(const struct processor_options *o, struct strbuf *ou
     int rc = o->read_secret(o->settings->oauth_client_secret, out, e);
 
     if (rc == 0 && out->len == 0)
-        rc = err_set(e, ERR_USAGE, "what it refers to is empty");
+        rc = err_set(e, ERR_USAGE, "the value of its ${...} reference is empty");
     return rc < 0 ? err_wrap(e, "processor.oauth_client_secret") : 0;
 }
 

@@ -156,7 +156,7 @@ class Person:
     def pass_forgotten(self, output):
         """Follows a redrive's advice for the events that follow or repeat one which the journal has forgotten."""
         held = re.findall(r"(?:an earlier event of the order is held back|not agreed to send such records)\n((?: .*\n)+)", output)
-        if held and "older than what is left of the journal" in output:
+        if held and "older than the remaining journal files" in output:
             self.send(re.findall(r"\S+ @\d+", "".join(held)), "--ask")
 
     def look_up_doubtful(self):

@@ -1072,7 +1072,7 @@ class Acting(PageTest):
         self.tab.wait("main", "may still wait in Kafka")
         self.check_view("unknown-order")
         self.act("Close and give up NEW-77", "check the id", "refunded")
-        self.assertEqual([(line["event_type"], line["id"]) for line in obey("not each tracker has confirmed")],
+        self.assertEqual([(line["event_type"], line["id"]) for line in obey("not all trackers have confirmed")],
                          [("retry.order_given_up", "NEW-77"), ("order.closed", "NEW-77")])
 
         self.tab.click("#tabs a", "Overview")

@@ -683,7 +683,7 @@ TEST(neither_abandoned_checkouts_nor_one_rare_status_hide_a_stall)
 TEST(the_rule_does_not_call_the_flow_usual_before_it_can_see_a_stall)
 {
     SELL(17);
-    assert_has(rule_text_at(AT(10, 12)), "a stall cannot be seen yet");
+    assert_has(rule_text_at(AT(10, 12)), "too early to see stalls");
     assert_has(rule_text_at(AT(16, 12)), "orders flow as usual");
 }
 

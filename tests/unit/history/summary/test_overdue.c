@@ -291,8 +291,8 @@ TEST(the_rest_of_an_order_that_began_before_the_history_is_counted_apart)
     sell_on_invoice(1000);
     assert_string_equal(overdue(), "lost never created");
     assert_int_equal(tracked_status("paid")->without_beginning, 1);
-    assert_has(table(), "not judged: 1 open order whose beginning is no longer known");
-    assert_has(tracked_text("rest", 0), "Its beginning is no longer known");
+    assert_has(table(), "not judged: 1 open order whose earlier events are no longer known");
+    assert_has(tracked_text("rest", 0), "Its earlier events are no longer known");
 }
 
 TEST(a_parcel_stays_overdue_without_its_first_line_and_a_limit_beyond_the_history_is_named)
@@ -308,7 +308,7 @@ TEST(a_parcel_stays_overdue_without_its_first_line_and_a_limit_beyond_the_histor
     }
     EVENT("lost", "shipped", AGO(DAYS(29)));
     assert_string_equal(overdue(), "lost");
-    assert_has(unjudged(), "the limit \"created 40d\" outlasts the history");
+    assert_has(unjudged(), "the limit \"created 40d\" is too long for the journal files");
 }
 
 TEST(an_order_that_has_lost_its_kind_gets_the_longest_limit)

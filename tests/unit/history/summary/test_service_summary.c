@@ -281,11 +281,12 @@ TEST(nothing_waits_for_a_group_that_has_ended_but_a_dead_one_is_stuck)
     assert_has(shop_check(), "OK ");
     assert_string_equal(shop_states("1"), "back taken, new taken");
     assert_string_equal(shop_states("2"), "new taken");
-    assert_has(shop_services(false),
-               "back is no service any more: Kafka has deleted the group (1 unread)\n"
-               "moved is no service any more: it no longer reads a topic with orders (2 unread)\n"
-               "old is no service any more: replaced by new (2 unread)\n");
-    assert_has(shop_check(), "Note: moved has left a topic (2 unread)");
+    assert_has(
+        shop_services(false),
+        "back no longer counts as a service: Kafka has deleted the group (1 unread)\n"
+        "moved no longer counts as a service: it no longer reads a topic with orders (2 unread)\n"
+        "old no longer counts as a service: replaced by new (2 unread)\n");
+    assert_has(shop_check(), "Note: moved has stopped reading a topic (2 unread)");
     assert_lacks(shop_services(true), "ignored");
     GROUP("back", 0, "orders", 1);
     assert_has(shop_check(), "CRIT services The service back has been stuck");
@@ -312,11 +313,11 @@ TEST(a_note_doubts_a_topic_that_was_left_for_a_week_if_records_are_unread)
     RECORD("payments", "1");
     GROUP_LEFT("shipping", 1, "orders", 1);
     GROUP("shipping", 1, "payments", AT_END);
-    assert_lacks(shop_check(), "has left");
+    assert_lacks(shop_check(), "has stopped reading");
     order("2");
-    assert_has(shop_check(), "Note: shipping has left a topic (1 unread)");
+    assert_has(shop_check(), "Note: shipping has stopped reading a topic (1 unread)");
     shop.now_ms += HOURS(7 * 24 + 1);
-    assert_lacks(shop_check(), "has left");
+    assert_lacks(shop_check(), "has stopped reading");
 }
 
 TEST(the_successor_of_a_replaced_group_is_stuck_when_it_dies)

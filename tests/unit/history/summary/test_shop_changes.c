@@ -63,8 +63,9 @@ TEST(a_new_word_for_success_finishes_no_order_but_a_new_cancellation_does)
     confirm();
     PAY(3, "COMPLETED");
     assert_int_equal(count_of(ENDING_OPEN), 3);
-    assert_string_equal(changed(), "The status \"COMPLETED\" is new on pay, and finishes no order "
-                                   "yet; check it with monitor routes, then run monitor --confirm");
+    assert_string_equal(changed(),
+                        "The status \"COMPLETED\" is new on pay, and does not count as final yet; "
+                        "check it with monitor routes, then run monitor --confirm");
     PAY(2, "CANCELLED");
     assert_int_equal(count_of(ENDING_FAILED), 2);
     assert_has(changed(), "\"CANCELLED\" is new on pay (and 1 more);");
@@ -162,8 +163,8 @@ TEST(records_that_lose_their_status_are_noticed_until_the_path_is_corrected)
     assert_string_equal(changed(), "");
     PAY(21, NULL);
     shop.now_ms += HOURS(2);
-    assert_string_equal(changed(), "The records of pay have lost their status; correct the topic's "
-                                   "status_path and restart the trace");
+    assert_string_equal(changed(), "The records of pay no longer have a status; correct the "
+                                   "topic's status_path and restart the trace");
     assert_string_equal(note(NOTE_MISSING_FINAL), "");
     PAY(10, "DELIVERED");
     assert_string_equal(changed(), "");
@@ -178,7 +179,7 @@ TEST(it_is_enough_that_one_of_two_producers_loses_the_status)
         PAY(1, NULL, .partition = 1);
         PAY(1, "PAID", .partition = 2);
     }
-    assert_has(changed(), "lost their status");
+    assert_has(changed(), "no longer have a status");
     assert_lacks(changed(), "--confirm");
 }
 

@@ -331,7 +331,7 @@ TEST(a_proxy_is_not_asked_for_this_machine_and_named_if_it_answers_itself)
     setenv("http_proxy", f->url, 1);
     f->server.urls = "http://registry.example:81";
     assert_int_equal(schema_fetch(&f->server, "/schemas/ids/1", &s), SCHEMA_UNAVAILABLE);
-    assert_non_null(strstr(s.error.text, "the proxy that http_proxy names"));
+    assert_non_null(strstr(s.error.text, "the proxy in http_proxy"));
     unsetenv("http_proxy");
 }
 

@@ -303,10 +303,10 @@ TEST(a_tracker_without_partitions_says_who_has_them)
     feed_log(*state, NOW - 119000, "INFO", "partitions revoked", "{}");
     feed_log(*state, NOW - 1000, "INFO", "periodic metrics",
              "{\"lag\":null,\"partitions\":[],\"topic_partitions\":1}");
-    assert_string_equal(take(*state).health.findings[HEALTH_FRESHNESS].text,
-                        "Another tracker of the group has got all orders since 17:02; if it "
-                        "should not run, end it: pwdx $(pgrep -x tracker) lists the folders of "
-                        "those on its machine");
+    assert_string_equal(
+        take(*state).health.findings[HEALTH_FRESHNESS].text,
+        "Another tracker of the group has got all orders since 17:02; if it should not run, end "
+        "it: pwdx $(pgrep -x tracker) on its machine shows each tracker's folder");
     assert_int_equal(take(*state).health.stale_since_ms, NOW - 119000);
 }
 
@@ -319,8 +319,8 @@ TEST(a_tracker_that_never_had_a_partition_stands_by)
     } cases[] = {
         {60000, LEVEL_WARN,
          "Another tracker of the group has got all orders since 17:03: order-tracker on 10.0.0.5; "
-         "if it should not run, end it: pwdx $(pgrep -x tracker) lists the folders of those on its "
-         "machine"},
+         "if it should not run, end it: pwdx $(pgrep -x tracker) on its machine shows each "
+         "tracker's folder"},
         {1200000, LEVEL_OK,
          "stands by: another tracker of the group gets all orders; also in the group: "
          "order-tracker on 10.0.0.5"},
@@ -389,8 +389,8 @@ TEST(a_journal_that_cannot_be_written_is_why_orders_wait)
              "{\"lag\":5331,\"partitions\":[{\"partition\":0,\"offset\":1,\"lag\":5331}]}");
     assert_string_equal(
         take(*state).health.findings[HEALTH_DISK].text,
-        "No order can be handled since 17:02, 5 331 records wait: write a: No space "
-        "left on device; make room; a stop before there is room repeats orders");
+        "No order can be handled since 17:02, 5 331 records wait: write a: No space left on "
+        "device; make room; stopping the tracker before that repeats orders");
 }
 
 TEST(nothing_read_means_nothing_known)
@@ -1050,9 +1050,9 @@ TEST(a_command_runs_its_old_code_until_the_tracker_is_restarted)
     feed_refusal(*state, NOW - 5000, "no stock");
     assert_string_equal(
         take(*state).health.findings[HEALTH_DLQ].text,
-        "1 order has been refused since 17:04: your handler says: no stock; once "
-        "that is corrected (restart the tracker for new code), producer --redrive "
-        "--exact-cause 'no stock' --skip-outdated --with-earlier --ask sends them again");
+        "1 order has been refused since 17:04: your handler says: no stock; once that is corrected "
+        "(restart the tracker to load your fix), producer --redrive --exact-cause 'no stock' "
+        "--skip-outdated --with-earlier --ask sends them again");
 }
 
 TEST(an_old_refusal_is_a_note_and_with_the_setting_an_alarm)

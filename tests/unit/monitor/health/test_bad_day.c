@@ -530,7 +530,7 @@ TEST(the_backlog_of_a_rate_is_a_warning_that_blames_no_order)
         for (int k = 0; k < tracker_count; k++)
             trackers[k].world->c.env.pace.rate.gap_us = 1000 * gaps_ms[i / 2];
         assert_int_equal(live(NONE, 150), LEVEL_WARN);
-        assert_has(leading_text(), "The limit on the rate has held orders back");
+        assert_has(leading_text(), "The rate limit has held orders back");
         assert_lacks(leading_text(), "A-");
         figures.arriving = NAN; /* as just after a start */
         health_take(&figures);

@@ -339,11 +339,11 @@ TEST(an_alarm_that_repeats_its_cause_is_marked)
     health_judge(&h, &f);
     assert_string_equal(h.findings[HEALTH_PROCESSOR].text,
                         "Orders cannot be processed since 17:03, 5 records wait: the handler is "
-                        "unavailable; Kafka will soon delete the first: raise retention.ms");
+                        "unavailable; Kafka will soon delete the oldest order: raise retention.ms");
     assert_string_equal(h.findings[HEALTH_PROCESSOR].what, "Orders cannot be processed");
     assert_string_equal(h.findings[HEALTH_PROCESSOR].cause, "the handler is unavailable");
     assert_string_equal(h.findings[HEALTH_PROCESSOR].remedy,
-                        "Kafka will soon delete the first: raise retention.ms");
+                        "Kafka will soon delete the oldest order: raise retention.ms");
     assert_true(h.findings[HEALTH_PROCESSOR].waits);
     assert_int_equal(h.findings[HEALTH_PROCESSOR].count, 5);
 }
@@ -500,7 +500,7 @@ TEST(late_bookings_are_counted_beside_a_refusal_too)
     f.inbox = &box;
     health_judge(&h, &f);
     assert_non_null(strstr(h.findings[HEALTH_DLQ].text,
-                           "too late for paid of order A, and events of 1 more order"));
+                           "too late to stop paid of order A, and events of 1 more order"));
 }
 
 TEST(dead_letters_that_begin_after_a_good_minute_are_seen_in_ten_seconds)

@@ -83,7 +83,7 @@ TEST(an_alarm_whose_file_is_missing_in_the_middle_gives_way_to_unknown_and_not_t
     refuse_in_second_file(MINUTES(1));
     assert_has(shop_check(), "WARN dlq");
     unlink(file(2, "").text);
-    assert_has(shop_check(), "UNKNOWN reader the history has a hole");
+    assert_has(shop_check(), "UNKNOWN reader a part of the journal is missing");
     assert_has(shop_check(), "orders/0 @1 to @1 are missing");
     assert_has(shop_check(), "1 open refusal is no longer shown");
     assert_has(shop_check(), " waiting=U retrying=U refused=U");

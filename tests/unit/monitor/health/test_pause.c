@@ -462,8 +462,8 @@ TEST(a_pause_warns_of_retention)
     begin_pause(a);
     log_event(a, EVENT_OFFSETS_EXPIRING);
     live(1);
-    assert_has(printed(report_check), "Kafka will soon delete the first");
-    assert_has(finding(HEALTH_PROCESSOR)->chat.remedy, "Kafka will soon delete the first");
+    assert_has(printed(report_check), "Kafka will soon delete the oldest");
+    assert_has(finding(HEALTH_PROCESSOR)->chat.remedy, "Kafka will soon delete the oldest");
 }
 
 TEST(the_chat_hears_of_each_pause_and_does_not_take_it_for_the_end_of_an_earlier_alarm)

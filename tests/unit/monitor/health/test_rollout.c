@@ -569,7 +569,7 @@ static const struct outage {
     {KAFKA_DOWN, LEVEL_CRIT, "Kafka is unavailable"},
     {MAINTENANCE, LEVEL_WARN, "paused"},
     {QUOTA, LEVEL_WARN, "quota"},
-    {LOW_RATE, LEVEL_WARN, "limit on the rate"},
+    {LOW_RATE, LEVEL_WARN, "rate limit"},
 };
 
 static bool survives(const struct outage *o, int per_second, int at_once)

@@ -87,7 +87,8 @@ TEST(a_service_that_once_had_members_may_commit_without_them)
     run((struct habit){20, 1, 1, 0}, 5);
     assert_int_equal(run((struct habit){20, 1, 0, 0}, 10), LEVEL_OK);
     assert_has(shop_services(false), "commits without members");
-    assert_has(shop_services(false), "\nRefused is unknown if the trace knows no dead letter");
+    assert_has(shop_services(false),
+               "\nThe number refused is unknown if the trace knows no dead letter");
 }
 
 TEST(a_service_that_commits_one_less_is_not_stuck_when_it_is_quiet)
@@ -164,7 +165,8 @@ TEST(a_trace_that_has_ended_or_does_not_see_the_groups_blames_no_service)
     shop.now_ms += MINUTES(5);
     feed_log(shop.flow, shop.now_ms, "INFO", log_events[EVENT_TRACKER_METRICS].message,
              "{\"lag\":0,\"groups_age_ms\":299000}");
-    assert_has(shop_check(), "WARN progress Kafka has not told where the groups are since 10:02");
+    assert_has(shop_check(),
+               "WARN progress Kafka has not reported the groups' offsets since 10:02");
     assert_int_equal(shop_service("sink")->state, GROUP_KEEPS_UP);
     shop.now_ms += MINUTES(5);
     feed_log(shop.flow, shop.now_ms, "INFO", log_events[EVENT_TRACKER_STARTED].message, "{}");
@@ -389,7 +391,7 @@ TEST(a_share_group_is_named_and_its_dead_letters_count)
     DEAD_LETTER("dlt", RECORD("orders", "1"), .topic = NAMED, .group = "workers");
     shop.now_ms += HOURS(1);
     assert_has(shop_check(),
-               "Note: The commits of workers cannot be read, as those of a share group");
+               "Note: The commits of workers cannot be read, as is usual for a share group");
     assert_int_equal(shop_service("workers")->refused, 1);
 }
 

@@ -730,7 +730,7 @@ static bool warns_of_shared_ids(const char *second_key, const char *second_custo
                                               .value_len = value.len});
     }
     report(d, &yaml);
-    return strstr(yaml.data, "# Warning: 10 of them may be of another order") != NULL;
+    return strstr(yaml.data, "# Warning: 10 of them have the id of an earlier record") != NULL;
 }
 
 TEST(a_number_with_two_keys_and_two_customers_gets_a_warning)

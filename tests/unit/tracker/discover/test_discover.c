@@ -867,7 +867,7 @@ TEST(if_orders_take_longer_than_what_was_read_no_unknown_word_is_final)
         add_step("payments", n, SECOND_MS, "CAPTURED");
     }
     assert_setting("done", "shipments=[DELIVERED]");
-    assert_summary("Orders take longer");
+    assert_summary("less time than an order takes");
 }
 
 TEST(orders_with_one_event_are_not_finished_by_it)
@@ -1810,6 +1810,6 @@ TEST(a_price_beside_a_quantity_is_doubted_and_left_out_if_it_ignores_the_quantit
     }
     run_from(NULL);
     assert_string_equal(w.found.start->paths[ORDER_PATH_TOTAL], "");
-    assert_says("# no total_path: the price is that of one piece");
+    assert_says("# no total_path: the price is a unit price");
     assert_says(ORDER_PIECE_HINT);
 }

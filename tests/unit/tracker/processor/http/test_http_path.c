@@ -67,9 +67,9 @@ TEST(a_wrong_path_is_refused_with_its_cause)
 {
     static const char *const cases[][2] = {
         {"orders", "must begin with"},
-        {"/{orderid}", "{orderid} is no placeholder"},
-        {"/{order.}", "no placeholder"},
-        {"/{order.a,b}", "no placeholder"},
+        {"/{orderid}", "{orderid} is not a placeholder"},
+        {"/{order.}", "not a placeholder"},
+        {"/{order.a,b}", "not a placeholder"},
         {"/{order_id", "has no }"},
         {"/order_id}", "has no {"},
         {"/orders/${order_id}", "without $"},
