@@ -39,20 +39,22 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
                  "With --discover: search only these topics. Separate the patterns with commas, as "
                  "in `--topics 'shop.*,*-dlq'`. The wildcards are `*` and `?`."),
         arg_flag(0, "detect", &o->detect,
-                 "Print the format and paths of a topic, then exit. The tracker reads the newest "
-                 "records of kafka.topic, and prints the settings that fit them as YAML."),
+                 "Propose settings for your record format, then exit. The tracker reads the newest "
+                 "records of kafka.topic. It prints matching settings as YAML: order.format, and "
+                 "field paths such as order.id_path."),
         arg_flag(0, "preflight", &o->preflight,
                  "Check topics, permissions and files, then exit. The exit status is 1 if a check "
                  "fails."),
         arg_group("Run"),
         arg_flag(0, "drain", &o->drain,
-                 "Process the records that are there now, then exit. A trace reads all its topics "
+                 "Process the topic up to its current end, then exit. A trace reads all its topics "
                  "up to their current end."),
         arg_flag(0, "read-again", &o->read_again,
                  "Read a trace's topics into a new journal, then exit. Use this after you have "
-                 "corrected a setting such as `id_path`. If the checks of `--preflight` pass, the "
-                 "old journal moves to a folder `old-trace-TIME`. Dismissals and other actions are "
-                 "kept. The new journal has only the records that Kafka still has."),
+                 "corrected a setting such as `id_path`. The tracker first runs the checks of "
+                 "--preflight. If they pass, it moves the old journal to a folder "
+                 "`old-trace-TIME`. Dismissals and other actions are kept. The new journal has "
+                 "only the records that Kafka still has."),
         arg_flag('q', "quiet", &o->quiet, "Do not print the orders and the counters."),
     };
     const struct arg_program program = {

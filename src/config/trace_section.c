@@ -30,17 +30,17 @@ static const struct {
     const char *help;
 } parts[PART_COUNT] = {
     {"topics", "The topics with orders, as a map from the name of each topic to its settings. A "
-               "trace needs at least one topic. A change of `done`, `failed`, `failed_attempts`, "
-               "`final`, `sets_status`, `follows` or trace.tolerate_skew also applies to the "
-               "records that are already in the journal."},
+               "trace needs at least one topic. If you change a topic's `done`, `failed`, "
+               "`failed_attempts`, `final`, `sets_status` or `follows`, or trace.tolerate_skew, "
+               "the change also applies to the records that are already in the journal."},
     {"retry_topics", "The topics to which a service copies a record that it will try again, as a "
                      "map from the name of each topic to its settings."},
     {"dead_letter_topics", "The topics to which a service copies a record that it has refused, as "
                            "a map from the name of each topic to its settings."},
-    {"ignore_topics", "A running trace automatically adds a topic whose name looks like that of a "
-                      "retry or dead letter topic, such as `orders-dlq`. List the topics that it "
-                      "must not add, and the new topics that the monitor must not report. The "
-                      "wildcards `*` and `?` are allowed."},
+    {"ignore_topics",
+     "A running trace automatically adds a topic whose name looks like that of a retry or dead "
+     "letter topic, such as `orders-dlq`. The monitor also reports new topics that are not traced. "
+     "Topics in this list are neither added nor reported. The wildcards `*` and `?` are allowed."},
     {"empty_topics",
      "The topics that `tracker --discover` has left out because they were empty. The monitor "
      "reports such a topic as new when it has records and a service reads it."},
@@ -48,19 +48,20 @@ static const struct {
                       "wildcards `*` and `?` are allowed."},
     {"groups", "A list of consumer groups to follow even if Kafka does not list them or "
                "trace.ignore_groups matches them. The trace finds all other groups automatically."},
-    {"tolerate_skew",
-     "Whether to sort the events of an order by their Kafka timestamps instead of their event "
-     "times. In one partition, events less than ten seconds apart are sorted by offset. Discovery "
-     "writes `true`. See docs/answers.md#when-clocks-disagree."},
-    {"endings", "Whether somebody has checked which statuses finish an order. Discovery writes "
-                "`guessed`, and the monitor then says that the endings are guesses. `monitor "
-                "--confirm` removes the setting."},
+    {"tolerate_skew", "Whether to sort the events of an order by their Kafka timestamps instead of "
+                      "their event times. With `true`, events of the same partition that are less "
+                      "than ten seconds apart are sorted by offset. `tracker --discover` sets this "
+                      "to `true`. See docs/answers.md#when-clocks-disagree."},
+    {"endings", "Whether somebody has checked which statuses finish an order. `tracker --discover` "
+                "sets this to `guessed`, and the monitor then points out that the final statuses "
+                "are only guesses. `monitor --confirm` removes the setting."},
     {TRACE_CONFIRMED,
-     "The statuses that somebody has checked, as a map from the name of each topic to a list of up "
-     "to 100 statuses. `monitor --confirm` writes it. The monitor reports any other status as new. "
-     "A new status that sounds like a success finishes no order until you list it in a setting "
-     "such as `done`. For a topic that is missing from the map, the lists of all other topics "
-     "apply. `['*']` accepts every status."},
+     "The statuses for which somebody has checked whether they finish an order. The value is a map "
+     "from the name of each topic to a list of up to 100 statuses. `monitor --confirm` writes it. "
+     "If a status is not listed, the monitor reports it as new. Even if the name of a new status "
+     "suggests a success, the status does not finish an order until you list it in a setting such "
+     "as `done`. If a topic is missing from the map, a status counts as checked there if any other "
+     "topic lists it. `['*']` accepts every status."},
 };
 
 enum { ENDINGS_CONFIRMED, ENDINGS_GUESSED };
@@ -111,34 +112,37 @@ static const struct topic_key {
      "The status for records that have none at `status_path`. By default, the name of the topic "
      "is the status."},
     {"done", true, VALUE_LIST, AT(done),
-     "The statuses that finish an order on this topic as a success, in addition to `final` or the "
-     "default words such as `delivered`. `monitor --ending` writes this list."},
+     "The statuses on this topic that finish an order as a success. They apply in addition to the "
+     "topic's `final` list, or to the statuses that the monitor recognizes by default, such as "
+     "`delivered`. `monitor --ending` writes this list."},
     {"failed", true, VALUE_LIST, AT(failed),
-     "The same as `done`, for the statuses that finish an order as a failure. A status in both "
-     "lists is a failure."},
+     "The statuses on this topic that finish an order as a failure. The list works like `done`. A "
+     "status that is in both lists counts as a failure."},
     {"failed_attempts", true, VALUE_LIST, AT(failed_attempts),
      "The statuses of failures from which an order can recover, such as a declined card. The order "
-     "counts as failed only until it has an event on a topic further down in trace.topics. "
-     "`monitor --ending` writes this list. See docs/answers.md#failed-attempts."},
+     "counts as failed only until it has an event on a topic that is listed after this one in "
+     "trace.topics. `monitor --ending` writes this list. See docs/answers.md#failed-attempts."},
     {"final", true, VALUE_LIST, AT(final),
-     "The only statuses that finish an order on this topic, apart from `done`, `failed` and "
-     "`failed_attempts`. Write `[]` for a topic that finishes no orders, such as payments. If you "
-     "leave this setting out, order.done, order.failed and order.final_statuses apply. Only the "
-     "first 1,999 bytes of the list are used."},
+     "The statuses on this topic that finish an order. If you set this list, no other status "
+     "finishes an order here, unless it is listed under `done`, `failed` or `failed_attempts`. "
+     "Write `[]` for a topic that finishes no orders, such as payments. If you leave this setting "
+     "out, order.done, order.failed and order.final_statuses apply. Only the first 1,999 bytes of "
+     "the list are used."},
     {"sets_status", true, VALUE_BOOL, AT(sets_status),
      "Whether the records of this topic are steps of an order. Set it to `false` for a topic such "
      "as sent mails: its records then appear in the history of an order, but do not change its "
      "status."},
     {"follows", true, VALUE_NAME, AT(follows),
      "The topic that every order reaches before this one, such as `orders` for a topic of "
-     "payments. This keeps the events in sequence if clocks differ by a few seconds. It has no "
-     "effect unless that topic is traced. See docs/answers.md#when-clocks-disagree."},
+     "payments. This keeps the events in sequence if clocks differ by a few seconds. The earlier "
+     "topic must also be in trace.topics, or the setting has no effect. See "
+     "docs/answers.md#when-clocks-disagree."},
     {"source", false, VALUE_NAME, AT(source),
      "The topic with orders whose records are copied to this topic. Leave this setting empty if "
      "the copies come from several topics."},
     {"service", false, VALUE_TEXT, AT(service),
-     "The consumer group that writes to this topic. The trace uses this name for records that do "
-     "not specify their group."},
+     "The consumer group that writes to this topic. The trace assumes this group if a record does "
+     "not say which group wrote it."},
 #undef AT
 };
 #define TOPIC_KEY_COUNT (sizeof(topic_keys) / sizeof(topic_keys[0]))

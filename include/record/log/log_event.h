@@ -17,18 +17,19 @@
 #define LOG_EVENTS(ROW) \
     /* The tracker has reached Kafka and begins to read.
      * Metadata: `broker`, `topic`, `group`, `cluster`, `librdkafka`, `processor` (the value of
-     * `processor.kind`, or `trace`), and `keep_trying` if that setting applies. `reports_holds`
-     * says whether this run writes `tracker.hold`, and `gives_up_orders` whether `monitor --close
-     * --give-up` also covers events that it has not read yet. A trace has `topics` (their number)
-     * instead of `topic` and `group`. */ \
+     * `processor.kind`, or `trace`), and `keep_trying` if that setting applies. `reports_holds` is
+     * true if this tracker logs `tracker.hold` events. `gives_up_orders` is true if `monitor
+     * --close --give-up` also applies to events that this tracker has not read from Kafka yet. A
+     * trace has `topics` (their number) instead of `topic` and `group`. */ \
     ROW(EVENT_TRACKER_STARTED, "tracker.started", LOG_INFO, "tracker started") \
     /* The tracker writes its counters and its lag every `tracker.metrics_interval_seconds`. A
      * trace also writes this line as soon as it has caught up.
      * Metadata: See [the metrics in the log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_TRACKER_METRICS, "tracker.metrics", LOG_INFO, "periodic metrics") \
-    /* The tracker has begun or stopped making orders wait, for one of the
-     * [reasons](alarms.md#processor) `paused`, `journal`, `unreachable` and `failing`. For `quota`,
-     * only the beginning is logged. A line without `hold` means that no orders are held any more.
+    /* The tracker has started or stopped holding orders back. The field `hold` gives the
+     * [reason](alarms.md#processor): `paused`, `journal`, `unreachable`, `failing` or `quota`. If
+     * the field is missing, orders are no longer held back. The end of a hold for `quota` is not
+     * logged.
      * Metadata: `hold` and `last_hold`, as in [the metrics in the
      * log](metrics.md#metrics-in-the-log). */ \
     ROW(EVENT_TRACKER_HOLD, "tracker.hold", LOG_INFO, "the reason for holding orders has changed") \
@@ -42,15 +43,16 @@
      * Metadata: `librdkafka`. */ \
     ROW(EVENT_TRACKER_RESTARTING, "tracker.restarting", LOG_WARN, \
         "the topic was recreated, restarting the tracker because librdkafka cannot continue") \
-    /* The tracker has waited 5 seconds. Another tracker may pass the last orders to your handler
-     * again. */ \
+    /* The tracker waited 5 seconds for Kafka before it exited. Another tracker may pass the last
+     * orders to your handler again. */ \
     ROW(EVENT_TRACKER_GROUP_NOT_LEFT, "tracker.group_not_left", LOG_WARN, \
         "Kafka did not answer during the shutdown, the last records may be processed again") \
     /* Remedy: Run `chmod o-r` on the file, or [keep the secret elsewhere](security.md#secrets).
      * Metadata: `file`, `remedy`. */ \
     ROW(EVENT_SETTINGS_EXPOSED, "settings.exposed", LOG_WARN, \
         "a settings file contains a secret and is readable by all users") \
-    /* Examples are a variable with an unknown name and a misspelled reference to a secret.
+    /* Examples are an environment variable for a property that does not exist, and a misspelled
+     * reference to a secret.
      * Remedy: Correct or remove the property.
      * Metadata: `property`, `from` (where the property was set). */ \
     ROW(EVENT_SETTINGS_DOUBTFUL, "settings.doubtful", LOG_WARN, \
@@ -62,7 +64,8 @@
     ROW(EVENT_SECRETS_KEPT, "secrets.kept", LOG_WARN, \
         "secrets cannot be reloaded, the old ones stay in use") \
     /* No broker can be reached, or authentication fails.
-     * Remedy: Follow `remedy`. If there is none, check `kafka.broker` and the network.
+     * Remedy: Follow the advice in the `remedy` field. If the line has no such field, check
+     * `kafka.broker` and the network.
      * Metadata: If the cause is known, [`reason`](alarms.md#kafka-cannot-be-reached) and `remedy`.
      * Otherwise, `broker`. */ \
     ROW(EVENT_KAFKA_UNAVAILABLE, "kafka.unavailable", LOG_WARN, "Kafka is unavailable, retrying") \
@@ -112,7 +115,7 @@
      * Metadata: `partitions`, `bytes` (the new limit for each partition). */ \
     ROW(EVENT_KAFKA_FETCH_REDUCED, "kafka.fetch_reduced", LOG_INFO, \
         "the topic has more partitions now, fetching less per partition") \
-    /* The other members usually have another version of librdkafka.
+    /* The usual cause is that the other members of the group run a different version of librdkafka.
      * Metadata: `assignor`. */ \
     ROW(EVENT_KAFKA_ASSIGNOR_SWITCHED, "kafka.assignor_switched", LOG_INFO, \
         "switching to the partition assignor that the rest of the group uses") \
@@ -224,12 +227,13 @@
     ROW(EVENT_OFFSETS_COMMIT_MISSING, "offsets.commit_missing", LOG_WARN, \
         "the group has lost its committed offset, continuing after the last record in the " \
         "journal") \
-    /* Newly assigned partitions wait meanwhile. For the first 3 seconds, the level is DEBUG.
+    /* The tracker does not read newly assigned partitions until it has their offsets. For the first
+     * 3 seconds, the level is DEBUG.
      * Remedy: If this lasts, check the brokers. */ \
     ROW(EVENT_OFFSETS_QUERY_FAILED, "offsets.query_failed", LOG_WARN, \
         "cannot read partition offsets, retrying") \
-    /* These orders are lost. A watcher reports the deleted records that the watched group had not
-     * committed.
+    /* These orders are lost. A watcher logs this event if records were deleted before the watched
+     * group had committed them.
      * Remedy: Send the orders again from their source. To prevent this, raise `retention.ms` of the
      * topic, or add trackers.
      * Metadata: `partition`, `from`, `to`. A trace also has `topic`. */ \
@@ -272,12 +276,14 @@
     /* Only earlier versions wrote this event. */ \
     ROW(EVENT_OFFSETS_JUMPED, "offsets.jumped", LOG_ERROR, \
         "the consumer skipped records, reading again from the first skipped one") \
-    /* To notice a replaced topic, the tracker regularly reads its last record again.
+    /* The tracker regularly fetches its most recent record again, to detect whether the topic has
+     * been deleted and recreated.
      * Remedy: If this lasts, check the brokers and their quotas.
      * Metadata: `partition`, `from` (the offset of that record), `to` (the next offset). */ \
     ROW(EVENT_OFFSETS_CHECK_DELAYED, "offsets.check_delayed", LOG_WARN, \
         "the check for a replaced topic is delayed, retrying") \
-    /* Kafka returned an error when the tracker read its last record again.
+    /* The tracker regularly fetches its most recent record again, to detect whether the topic has
+     * been deleted and recreated. Kafka has returned an error for this fetch.
      * Remedy: If this lasts, correct what `error` reports. */ \
     ROW(EVENT_OFFSETS_CHECK_FAILED, "offsets.check_failed", LOG_WARN, \
         "the check for a replaced topic failed, retrying") \
@@ -289,9 +295,9 @@
     ROW(EVENT_GROUP_UNKNOWN, "group.unknown", LOG_WARN, \
         "this tracker only simulates processing, but its consumer group may belong to a real " \
         "handler") \
-    /* Unless `format` is `builtin`, the monitor shows this as a note until the orders are read
-     * again.
-     * Remedy: To process the orders, follow `remedy`.
+    /* The monitor shows a note about these orders until the tracker reads them again. There is no
+     * note for demonstration orders (`order.format: builtin`).
+     * Remedy: To process the orders, follow the advice in the `remedy` field.
      * Metadata: `group`, `orders` (how many were simulated), `format` (the value of
      * `order.format`), `remedy`. */ \
     ROW(EVENT_GROUP_SIMULATED, "group.simulated", LOG_WARN, \
@@ -309,8 +315,9 @@
     /* The consumer delivered an offset that the tracker had already read.
      * Metadata: `partition`, `offset`, `position` (the offset that was expected). */ \
     ROW(EVENT_RECORD_DUPLICATE, "record.duplicate", LOG_WARN, "duplicate record skipped") \
-    /* A tracker that watches another group writes this event.
-     * Remedy: Run `tracker --detect`, which proposes `order.format` and the paths.
+    /* A watcher logs this event if it finds no order id with the current `order` settings.
+     * Remedy: Run `tracker --detect`, which proposes `order.format` and field paths such as
+     * `order.id_path`.
      * Metadata: `records` (how many had no id), `remedy`. */ \
     ROW(EVENT_RECORD_WITHOUT_ID, "record.without_id", LOG_WARN, \
         "no order id found in the records, so their orders cannot be looked up") \
@@ -326,9 +333,9 @@
         "order deferred, other orders go on") \
     /* The deferred records have reached their limit, which is half of `tracker.max_buffered_bytes`.
      * The tracker stops reading their partitions until some of the records are processed or
-     * refused. `error` has the most frequent error.
+     * refused. `error` has the most frequent error of the deferred records.
      * Remedy: Repair the cause, or raise `tracker.max_buffered_bytes`. With a lower
-     * `retry.keep_trying`, the orders become dead letters instead.
+     * `retry.keep_trying`, failing orders become dead letters sooner, which frees their memory.
      * Metadata: `records`, `bytes`, `remedy`. */ \
     ROW(EVENT_DEFERRED_FULL, "deferred.full", LOG_ERROR, \
         "the memory for deferred orders is full, new orders wait") \
@@ -341,20 +348,23 @@
      * Remedy: Repair what makes the orders fail.
      * Metadata: `partition`, `percent`, `room_bytes` (for the whole metadata), `remedy`. */ \
     ROW(EVENT_DEFERRED_COMMIT_NEARLY_FULL, "deferred.commit_nearly_full", LOG_WARN, \
-        "a partition's commit has little room left for deferred records") \
-    /* No order is lost. But if another tracker takes over the partition without this tracker's
-     * files, it repeats all orders from the offset `from` on.
+        "the list of deferred records nearly fills a partition's commit metadata") \
+    /* The tracker lists a partition's deferred records in the commit metadata, and this list no
+     * longer fits. No order is lost. But if another tracker takes over the partition without this
+     * tracker's files, it processes all orders again, starting at the offset in `from`.
      * Remedy: Repair what makes the orders fail. Until then, keep the tracker's files, and neither
      * add nor remove a tracker.
      * Metadata: `partition`, `from` (the first deferred offset that is missing from the commit
      * metadata), `room_bytes`, `remedy`. */ \
     ROW(EVENT_DEFERRED_COMMIT_FULL, "deferred.commit_full", LOG_WARN, \
-        "a partition's commit cannot name all deferred records, a takeover would repeat orders") \
-    /* The monitor bases its [note](alarms.md#notes) `commit_room` on this line.
+        "too many deferred records for the commit metadata, another tracker would repeat orders") \
+    /* The tracker lists each partition's deferred records in the commit metadata, where space is
+     * limited. The monitor reads this line to decide whether to show the [note](alarms.md#notes)
+     * `commit_room`.
      * Metadata: `nearly_full` and `full` (the number of partitions whose commit metadata is in that
      * state). */ \
     ROW(EVENT_DEFERRED_COMMITS, "deferred.commits", LOG_INFO, \
-        "counted the commits that are full or nearly full") \
+        "counted the partitions whose commit metadata is full or nearly full") \
     /* Retention, compaction or a recreated topic has removed a deferred record, and the tracker had
      * no copy in memory. The record gets the outcome `dropped`. The order may be lost.
      * Remedy: Find the [deferred line](formats.md#deferred-and-late-lines) of this offset in the
@@ -365,35 +375,39 @@
     /* The monitor passes commands such as `--give-up` to the tracker through [this
      * file](formats.md#actions).
      * Metadata: `newest` (the newest action's timestamp), `given_up` and `retried` (how many
-     * deferred records were affected), `unbounded` (the number of given-up orders whose offsets are
-     * not known yet), `file_bytes` (how much of the file has been read). If orders were given up
-     * after their requests had begun, `too_late_for` is the timestamp of the newest such action.
-     * `too_late` then has a hash of each of these orders, unless there are more than 256. */ \
+     * deferred records were affected), `unbounded` (the number of given-up orders for which the
+     * tracker still needs the end offsets from Kafka), `file_bytes` (how much of the file has been
+     * read). A `--give-up` comes too late if the order's request to the handler has already
+     * started. `too_late_for` is the timestamp of the newest action that came too late. `too_late`
+     * lists the affected orders as hashes, unless there are more than 256. */ \
     ROW(EVENT_ACTIONS_READ, "actions.read", LOG_INFO, "read new lines in the file of actions") \
-    /* The tracker goes on with the other lines. If `error` is set, it cannot read the file at all.
-     * Remedy: Correct or delete the lines, or let the tracker's user read the file.
+    /* The monitor passes commands such as `--give-up` to the tracker through this file. The tracker
+     * skips the invalid lines and applies the rest. If `error` is set, the tracker cannot read the
+     * file at all.
+     * Remedy: Correct or delete the invalid lines, or let the tracker's user read the file.
      * Metadata: `path`, `lines` (their number). */ \
     ROW(EVENT_ACTIONS_SKIPPED, "actions.skipped", LOG_WARN, \
         "cannot use some lines in the file of actions") \
-    /* An order was closed with `--give-up`, and the tracker has to ask Kafka up to which offsets
-     * the order's events are given up. While Kafka does not respond, the order's events wait. If
-     * the offsets cannot be written to the file of actions, the tracker still gives up the events.
-     * But after a restart it asks Kafka again, and may get later offsets.
+    /* `monitor --close --give-up` applies only to the order's events that are already in Kafka, so
+     * the tracker asks Kafka for the current end offsets and saves them in the file of actions. If
+     * Kafka does not respond, the order's events wait. If the offsets cannot be saved, the tracker
+     * still gives up the events. But after a restart it asks Kafka again, and may then give up
+     * newer events, too.
      * Remedy: Correct what `error` reports. */ \
     ROW(EVENT_ACTIONS_UNBOUNDED, "actions.unbounded", LOG_WARN, \
         "cannot record the offsets of a given-up order") \
     /* A `--pause`, `--resume`, `--give-up` or `--retry-now` was written to `tracker.actions_topic`.
-     * The monitor's command waits for this line. A watcher logs it again as the trackers confirm
-     * the action.
+     * The `monitor` command that requested the action waits until this line appears in the log. A
+     * watcher logs the event again as the trackers confirm the action.
      * Metadata: `newest` (the timestamp of the newest action sent), `file_bytes` (how much of the
      * file of actions has been sent). A watcher adds these counts of trackers: `members` (all in
-     * the group), `answered`, `paused`, `unable` (cannot give up a whole order) and `unable_silent`
-     * (are unable and have not answered). It also adds `silent` (who has not answered, or why that
-     * is unknown), and `given_up`, `retried`, `too_late_for` and `too_late` as in
-     * `actions.read`. */ \
-    ROW(EVENT_RELAY_SENT, "relay.sent", LOG_INFO, "Kafka has an action for the other trackers") \
-    /* A running tracker continues to process orders, but a starting tracker waits for the topic.
-     * Both keep trying to reach it.
+     * the group), `answered`, `paused`, `unable` (those that cannot carry out `--close --give-up`)
+     * and `unable_silent` (those in `unable` that have not answered). In a watcher's line, `silent`
+     * names the trackers that have not answered, or says why the watcher cannot tell. `given_up`,
+     * `retried`, `too_late_for` and `too_late` are as in `actions.read`. */ \
+    ROW(EVENT_RELAY_SENT, "relay.sent", LOG_INFO, "sent an action to the other trackers") \
+    /* A running tracker continues to process orders, but a starting tracker waits for the topic. In
+     * both cases, the tracker keeps trying to reach the topic.
      * Remedy: Correct what `error` reports. `tracker --preflight` checks the topic.
      * Metadata: `relay`, as in [the metrics in the log](metrics.md#metrics-in-the-log), and
      * `remedy`. */ \
@@ -404,28 +418,30 @@
     ROW(EVENT_RELAY_AVAILABLE, "relay.available", LOG_INFO, "actions are shared again") \
     /* The tracker reads the new topic from its beginning. A new tracker does not learn of the
      * actions that were in the old topic.
-     * Remedy: If the group is paused, repeat the pause.
+     * Remedy: If you have paused the group, run `monitor --pause` again.
      * Metadata: `relay`, `remedy`. */ \
     ROW(EVENT_RELAY_RECREATED, "relay.recreated", LOG_WARN, "the topic of actions was recreated") \
-    /* The records have the key of this group, but are damaged or too large.
+    /* According to their keys, these records of `tracker.actions_topic` are meant for this consumer
+     * group, but they are damaged or too large.
      * Remedy: Find out which other program writes to the topic.
      * Metadata: `records` (their number), `offset` (of the last one). */ \
     ROW(EVENT_RELAY_SKIPPED, "relay.skipped", LOG_WARN, \
         "skipped some records in the topic of actions") \
     /* The file in `path` records which actions the tracker has already sent and read. If the file
-     * is damaged, the tracker sends and reads all actions again. If it belongs to another cluster,
-     * group or order topic, the existing actions are not sent.
+     * is damaged, the tracker sends and reads all actions again. If the file was written for
+     * another cluster, group or order topic, the tracker does not send its earlier actions to the
+     * other trackers.
      * Metadata: `path`. */ \
     ROW(EVENT_RELAY_RESET, "relay.reset", LOG_WARN, \
-        "the positions in the topic of actions do not apply") \
-    /* Until the file is written, the monitor does not know that `tracker.actions_topic` has
-     * changed.
+        "cannot use the file that records which actions were sent and read") \
+    /* This file also tells the monitor whether the tracker shares its actions. Until it is written,
+     * the monitor does not notice that you have changed the setting `tracker.actions_topic`.
      * Remedy: Make room on the disk, or let the tracker create files in the journal's folder. */ \
     ROW(EVENT_RELAY_NOT_SAVED, "relay.not_saved", LOG_WARN, \
-        "cannot write the file with the positions in the topic of actions") \
+        "cannot write the file that records which actions were sent and read") \
     /* Remedy: `monitor --resume` ends the pause sooner.
      * Metadata: `until`, `by`. */ \
-    ROW(EVENT_TRACKER_PAUSED, "tracker.paused", LOG_INFO, "paused, no attempt begins") \
+    ROW(EVENT_TRACKER_PAUSED, "tracker.paused", LOG_INFO, "paused, starting no new attempts") \
     /* Metadata: `lasted_ms`. */ \
     ROW(EVENT_TRACKER_RESUMED, "tracker.resumed", LOG_INFO, "the pause is over") \
     /* Remedy: [Deal with the refusal](dead-letters.md).
@@ -442,15 +458,15 @@
         "order dropped, dead letters are disabled") \
     /* `error` has the response, such as a 2xx with an error message or a whole web page, or a [409
      * that is assumed to mean success](protocol.md#409-conflict). If your system did not process
-     * the order, the order is lost. The empty 200 that the proxy Caddy returns for an unknown host
-     * is logged only once per run.
+     * the order, the order is lost. One such response, the empty 200 that the proxy Caddy returns
+     * for an unknown host, is logged only once per run.
      * Remedy: Look the order up in your system. Make the endpoint [respond
      * unambiguously](protocol.md#what-each-answer-causes).
      * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_RECORD_ASSUMED, "record.assumed", LOG_WARN, \
         "the order counts as processed, but the endpoint's answer is ambiguous") \
-    /* `error` names the headers that [do not fit](protocol.md#requests-to-an-endpoint), or says
-     * that the endpoint has rejected them.
+    /* `error` names the headers that [cannot be passed on in the HTTP
+     * request](protocol.md#requests-to-an-endpoint), or says that the endpoint has rejected them.
      * Remedy: If your endpoint needs these values, put them into the order itself.
      * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_RECORD_HEADERS_OMITTED, "record.headers_omitted", LOG_WARN, \
@@ -458,8 +474,8 @@
     /* Metadata: `program` (the path of jq or gojq). */ \
     ROW(EVENT_PROCESSOR_FILTER, "processor.filter", LOG_INFO, \
         "a jq filter makes the body of each request") \
-    /* The tracker cannot connect to the endpoint, or cannot run the command. That uses up no
-     * attempts.
+    /* The tracker cannot connect to the endpoint, or cannot run the command. These failures do not
+     * count toward `retry.max_attempts`.
      * Remedy: Repair the handler, or correct the settings in the section `processor`.
      * Metadata: `partitions` (how many wait), `remedy`. */ \
     ROW(EVENT_PROCESSOR_UNAVAILABLE, "processor.unavailable", LOG_ERROR, \
@@ -483,7 +499,7 @@
      * and offset of the oldest one), `delay_ms` (the time until the restart), `remedy` (if the
      * command has printed lines, but never a valid answer). */ \
     ROW(EVENT_PROCESSOR_ENDED, "processor.ended", LOG_WARN, "the command ended, restarting it") \
-    /* `error` has the line.
+    /* `error` contains the line that the command wrote.
      * Metadata: `worker`, or `similar_lines_omitted` (how many lines of the last minute were not
      * logged because there were too many). */ \
     ROW(EVENT_PROCESSOR_STDERR, "processor.stderr", LOG_WARN, "command wrote to standard error") \
@@ -497,9 +513,10 @@
         "request") \
     /* The handler seems to be down, so orders wait until one succeeds. The rules differ
      * [with](protocol.md#deferred-orders) and [without](protocol.md#the-circuit-breaker)
-     * `retry.keep_trying`. `error` has the newest error. With the `reason` `DESERIALIZE` or
-     * `VALIDATE`, the handler is not at fault: no record has fitted the settings yet.
-     * Remedy: Follow `remedy`.
+     * `retry.keep_trying`. `error` has the newest error. If `reason` is `DESERIALIZE` or
+     * `VALIDATE`, the handler is not at fault: no record so far has matched the `order` settings,
+     * such as `order.format`.
+     * Remedy: Follow the advice in the `remedy` field.
      * Metadata: `partition`, `offset`, `reason` (as in the journal), `waiting` (the number of
      * parked orders in the partition), `pause_ms` (the time between two tries), `failing_ms` (with
      * `retry.keep_trying`: the time since the first of these failures), `may_be_deployment` (the
@@ -509,7 +526,7 @@
     /* Metadata: `partition`. */ \
     ROW(EVENT_CIRCUIT_BREAKER_CLOSED, "circuit_breaker.closed", LOG_INFO, \
         "the partition has no more parked orders") \
-    /* The partition of the order waits.
+    /* The order's partition is held up until the dead letter is written.
      * Remedy: Check that `dlq.topic` exists, that the user may write to it, and that its
      * `max.message.bytes` is large enough.
      * Metadata: `partition` and `offset` (of the original record), `topic`, `sends` (the number of
@@ -534,7 +551,7 @@
     /* A watcher logs this event about the dead letters of the group that it watches.
      * Metadata: `topic`. */ \
     ROW(EVENT_DEAD_LETTER_UNKNOWN, "dead_letter.unknown", LOG_WARN, \
-        "dead letters do not name their original offset, matching them by key and value") \
+        "dead letters lack the original offset, matching them to records by key and value") \
     /* Remedy: Check that `dlq.topic` is the dead letter topic of that group, and that the user may
      * read it. */ \
     ROW(EVENT_DEAD_LETTER_HIDDEN, "dead_letter.hidden", LOG_WARN, \
@@ -550,7 +567,7 @@
      * Metadata: `remedy`, `partition`, `from`, `to`. */ \
     ROW(EVENT_DEAD_LETTER_TOPIC_RECREATED, "dead_letter.topic_recreated", LOG_WARN, \
         "the dead letter topic was deleted and created again, its earlier dead letters are lost") \
-    /* The topic is shorter than at the last redrive.
+    /* The partition now ends before the offset that the last redrive had reached.
      * Metadata: `partition`, `committed` (the position of the last redrive), `end` (the end of the
      * partition). */ \
     ROW(EVENT_REDRIVE_TOPIC_RECREATED, "redrive.topic_recreated", LOG_WARN, \
@@ -576,7 +593,7 @@
      * Metadata: `topic`. */ \
     ROW(EVENT_TRACE_TOPIC_READABLE, "trace.topic_readable", LOG_INFO, \
         "a previously unreadable topic can now be read") \
-    /* Remedy: If the guess is wrong, add the topic to `trace.ignore_topics`.
+    /* Remedy: If it is not a retry or dead letter topic, add it to `trace.ignore_topics`.
      * Metadata: `topic`, `role` (`retry` or `dead_letter`), `source` (the traced topic). */ \
     ROW(EVENT_TRACE_TOPIC_ADDED, "trace.topic_added", LOG_INFO, \
         "added a topic that is named like a retry or dead letter topic; see trace.ignore_topics") \
@@ -605,8 +622,8 @@
     ROW(EVENT_TRACE_NO_GROUPS, "trace.no_groups", LOG_INFO, \
         "found no consumer group that reads the traced topics; check the permissions with " \
         "tracker --preflight") \
-    /* This has lasted for 20 seconds. Records may appear to wait for a service that has already
-     * taken them.
+    /* The offsets have been unavailable for 20 seconds. Records may appear to wait for a service
+     * that has already taken them.
      * Remedy: If this lasts, check the brokers. */ \
     ROW(EVENT_TRACE_GROUPS_UNAVAILABLE, "trace.groups_unavailable", LOG_WARN, \
         "Kafka does not report the offsets of some consumer groups") \
@@ -614,13 +631,15 @@
     ROW(EVENT_TRACE_GROUPS_AVAILABLE, "trace.groups_available", LOG_INFO, \
         "Kafka reports the offsets of all consumer groups again") \
     /* Metadata: `journal` (the path), `after_clean_stop` (false if the last run was killed),
-     * `scanned_lines` and `scanned_bytes` (how much of the journal the state file did not cover
-     * yet). `previous_group` is empty unless `kafka.consumer_group` has changed. */ \
+     * `scanned_lines` and `scanned_bytes` (how much of the journal had to be read because it was
+     * newer than the tracker's state file). `previous_group` is empty unless `kafka.consumer_group`
+     * has changed. */ \
     ROW(EVENT_JOURNAL_OPENED, "journal.opened", LOG_INFO, "journal opened") \
     /* After a SIGHUP, the tracker has reopened the journal, but could not reopen the log.
      * Remedy: See `log.reopen_failed`, which is logged as well. */ \
     ROW(EVENT_JOURNAL_REOPENED, "journal.reopened", LOG_INFO, "journal reopened") \
-    /* Editors and `sed -i` also replace a file. The lines of a deleted file are gone.
+    /* Editing the journal in an editor or with `sed -i` can also replace the file. The lines of a
+     * deleted file are gone.
      * Remedy: To [rotate the journal](operations.md#rotation), rename it and send SIGHUP. */ \
     ROW(EVENT_JOURNAL_REPLACED, "journal.replaced", LOG_ERROR, \
         "the journal was deleted or replaced, a new file was opened") \
@@ -670,8 +689,8 @@
         "it") \
     /* The tracker starts at the offsets that the group has committed in the new cluster.
      * Remedy: Use a separate journal for each cluster.
-     * Metadata: `cluster` (the id of the new cluster). The line for a single partition has
-     * `partition`, `from` (where reading starts) and `journal` (the offset that the journal had
+     * Metadata: `cluster` (the id of the new cluster). If the line is about a single partition, it
+     * has `partition`, `from` (where reading starts) and `journal` (the offset that the journal had
      * reached) instead. */ \
     ROW(EVENT_JOURNAL_OTHER_CLUSTER, "journal.other_cluster", LOG_WARN, \
         "the journal was written for another cluster, the offsets in it are ignored") \
@@ -713,7 +732,7 @@
     ROW(EVENT_FILES_ROTATED, "files.rotated", LOG_INFO, "rotated a file") \
     /* Metadata: `file`, `bytes` and `setting`. */ \
     ROW(EVENT_FILES_DELETED, "files.deleted", LOG_INFO, "deleted an old file") \
-    /* `tracker.keep_mb` was not set when the file was begun, or when it was rotated.
+    /* `tracker.keep_mb` was not set when the file was created, or when it was rotated.
      * Remedy: Move the file to your archive, or set `tracker.keep_days`.
      * Metadata: `file` and `bytes`. */ \
     ROW(EVENT_FILES_EARLIER, "files.earlier", LOG_INFO, \
@@ -724,8 +743,8 @@
      * Metadata: `remedy`. */ \
     ROW(EVENT_FILES_NOT_LIMITED, "files.not_limited", LOG_ERROR, \
         "a file could not be rotated or deleted") \
-    /* The tracker still retries these orders, but the monitor may no longer list them. Meanwhile,
-     * `monitor --give-up` exits with status 1 unless you add `--close`.
+    /* The tracker still retries these orders, but the monitor may no longer list them. While their
+     * journal lines are missing, `monitor --give-up` exits with status 1 unless you add `--close`.
      * Remedy: Enlarge the disk. Then restart the tracker, which writes the journal lines of the
      * retrying events again. */ \
     ROW(EVENT_FILES_RETRYING_DELETED, "files.retrying_deleted", LOG_WARN, \

@@ -211,8 +211,8 @@ static void write_lag(struct writer *w)
     const struct figures *f = w->all;
 
     begin(w, "partition_lag_records", "gauge",
-          "Records from the oldest record without a journal line to the end of the partition. "
-          "Labels: topic, partition, consumergroup.");
+          "The consumer lag: the number of records from the oldest one that has no journal line "
+          "yet to the end of the partition. Labels: topic, partition, consumergroup.");
     if (f->state == FLOW_STOPPED || f->state == FLOW_GONE) /* it may have grown since */
         return;
     for (int i = 0; i < f->partition_count; i++) {
@@ -255,9 +255,9 @@ static void write_logged(struct writer *w)
         add_labelled(w, "state", "blocked", t->log_metrics->lanes_blocked);
     }
     begin(w, "retrying_orders", "gauge",
-          "Orders that are tried again under retry.keep_trying, or wait for such an order. They do "
-          "not count as lag. The metric is left out while the tracker does not run. Labels: "
-          "tracker.");
+          "Orders that are being retried because of retry.keep_trying, or that wait behind such an "
+          "order. They do not count as lag. The metric is left out while the tracker does not run. "
+          "Labels: tracker.");
     while ((t = next_tracker(w)))
         add_int(w,
                 t->log_metrics && deferred_orders_are_known(t) ? deferred_orders_of(t).orders : -1);
@@ -277,9 +277,9 @@ static void write_logged(struct writer *w)
         add_outage(w, t, t->kafka_down_ms);
     begin(w, "processor_unavailable_seconds", "gauge",
           "How long orders have been held up by the handler, the circuit breaker or the schema "
-          "registry. It is 0 while orders can be processed. A pause or a restart does not end an "
-          "outage. For a watcher, the value covers the outages that the group's trackers report. "
-          "Labels: tracker.");
+          "registry. It is 0 while orders can be processed. Pausing or restarting the tracker does "
+          "not reset the value. For a watcher, the value covers the outages that the group's "
+          "trackers report. Labels: tracker.");
     while ((t = next_tracker(w)))
         add_outage(w, t, t->processor_down_ms);
     begin(w, "hold", "gauge",
@@ -404,8 +404,8 @@ static const struct {
     {"service_retrying_records",
      "Records that wait in a retry topic of the service. Labels: service.", retrying_of},
     {"service_refused_records",
-     "Open refusals of the service, including those that were sent again and are not taken yet. "
-     "Labels: service.",
+     "Open refusals of the service, including records that were sent again but that the service "
+     "has not committed yet. Labels: service.",
      refused_of},
     {"service_missed_records",
      "Records that Kafka deleted before the service had committed them. Labels: service.",
@@ -471,14 +471,14 @@ static void write_services(struct writer *w)
 static void write_incidents(struct writer *w)
 {
     begin(w, "incidents", "gauge",
-          "Incidents that have not ended. The kind is `silence`, `failures` or `stall`. The value "
-          "is absent "
-          "while the latest orders are not known. Labels: kind.");
+          "Ongoing incidents. The kind is `silence` (orders stop arriving), `failures` (unusually "
+          "many fail) or `stall` (unusually many get stuck). The metric is left out while the "
+          "monitor's view of the orders is incomplete or out of date. Labels: kind.");
     for (enum incident_kind kind = INCIDENT_SILENCE; kind <= INCIDENT_STALL; kind++)
         add_labelled(w, "kind", incident_kind_names[kind], incident_alarm_count(w->all, kind));
     begin(w, "severe_incidents", "gauge",
-          "Severe incidents that have not ended. The value is absent while the latest orders are "
-          "not known. Labels: kind.");
+          "Severe incidents that have not ended. The metric is left out while the monitor's view "
+          "of the orders is incomplete or out of date. Labels: kind.");
     for (enum incident_kind kind = INCIDENT_SILENCE; kind <= INCIDENT_STALL; kind++)
         add_labelled(w, "kind", incident_kind_names[kind],
                      incident_alarm_count_severe(w->all, kind));
@@ -514,14 +514,14 @@ static void write_for_pager(struct writer *w)
 
     begin(w, "recent_records", "gauge",
           "Records of the last five minutes. Refused records are left out if they were given up by "
-          "hand or have been processed since. If a watcher keeps the inbox, the tracker cannot "
-          "tell which dead letters were sent again, so all of them are left out after a minute "
-          "without a refusal. Labels: tracker.");
+          "hand or have been processed since. If the group's refusals are handled on a watcher's "
+          "machine, this tracker cannot tell which were sent again. In that case, all refused "
+          "records are left out once a minute has passed without a new refusal. Labels: tracker.");
     while ((t = next_tracker(w)))
         add_int(w, has_recent_outcomes(t) ? real_failures_in_5m(t).received : -1);
     begin(w, "recent_refused_ratio", "gauge",
-          "Share of the recent records that were refused, from 0 to 1. It is 0 if there are no "
-          "recent records. Labels: tracker.");
+          "Share of the records of the last five minutes that were refused, from 0 to 1. It is 0 "
+          "if there are no recent records. Labels: tracker.");
     while ((t = next_tracker(w)))
         add_refused_ratio(w, t);
     begin(w, "urgent", "gauge",
@@ -553,7 +553,8 @@ void openmetrics_write(const struct figures *f, enum metrics_format format, stru
         add_int(&w, is_running(t));
     begin(&w, "watching", "gauge",
           "1 if the tracker only watches another consumer group, otherwise 0. Leave such a tracker "
-          "out of sums, because it repeats the records of other trackers. Labels: tracker.");
+          "out of sums, because it counts the same records as the trackers that it watches. "
+          "Labels: tracker.");
     while ((t = next_tracker(&w)))
         add_int(&w, t->flow->is_watched);
     write_records(&w);

@@ -359,20 +359,21 @@ const struct filter filter_table[SELECT_KEYS] = {
          "no summary, TEXT is compared with its cause.",
          FOR_FAILURES, .fits = has_summary},
     [SELECT_SHAPE] = {"like", "like", "TEXT",
-                      "Select the group of similar causes shown as TEXT. The monitor only guesses "
-                      "which causes are similar, so actions do not accept this filter.",
+                      "Select a group of similar causes. TEXT is the cause that the monitor shows "
+                      "for the group. The monitor only guesses which causes are similar, so "
+                      "actions do not accept this filter.",
                       FOR_REFUSALS, .last_in_url = true, .fits = has_shape},
     [SELECT_ORDER] = {"order", "id", "ID",
-                      "Select by order id. For a list, ID may also be the order number "
-                      "(order.number_path). An action needs the id.",
+                      "Select by order id. When you filter a list, ID may also be the order number "
+                      "(order.number_path). Actions accept only the order id.",
                       FOR_ALL, .noun = "order", .fits = is_of_order},
     [SELECT_REASON] = {"reason", "reason", "CODE",
                        "Select by the reason code of the refusal. CODE is DESERIALIZE, VALIDATE, "
                        "NULL_VALUE, TOO_LARGE, PROCESS, TIMEOUT, or OTHER for any other reason.",
                        FOR_REFUSALS | FOR_ACTIONS, .read = read_reason, .fits = has_reason},
     [SELECT_FIELD] = {"field", "field", "NAME=VALUE",
-                      "Select by a field of monitor.fields. One of the order's records must have "
-                      "had VALUE, as in `Country=FR`.",
+                      "Select by a field of monitor.fields. For example, `Country=FR` selects an "
+                      "order if the field Country is FR in any of its records.",
                       FOR_ALL, .needs_journal = true, .read = read_field, .fits_all = has_fields},
     [SELECT_PLACE] =
         {"refusal", "refusal", "POSITION",
@@ -386,8 +387,8 @@ const struct filter filter_table[SELECT_KEYS] = {
                     .noun = "row",
                     .fits_all = is_row},
     [SELECT_STATUS] = {"status", "status", "NAME",
-                       "Select by status. A refusal has the status of the refused event. If you "
-                       "repeat this option, only the last one counts.",
+                       "Select by status. For a refusal, NAME is compared with the status in the "
+                       "refused event. If you repeat this option, only the last one counts.",
                        FOR_ALL, .needs_journal = true, .last_option = true, .fits = has_status},
     [SELECT_CUSTOMER] = {"customer", "customer", "ID",
                          "Select by customer id, which must match exactly.", FOR_ALL,
