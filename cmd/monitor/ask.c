@@ -28,7 +28,7 @@ static int report_no_trace(const struct monitor *m, struct err *e)
                        has_hint ? "" : "; give the trace's settings file with -c FILE");
     if (r->error)
         return err_set(e, ERR_RUNTIME, "%s: %s", r->path, strerror(r->error));
-    return err_set(e, ERR_RUNTIME, "%s has no line of a trace%s", r->path,
+    return err_set(e, ERR_RUNTIME, "%s contains no lines written by a trace%s", r->path,
                    has_hint ? "" : "; tracker --discover sets one up");
 }
 
@@ -279,7 +279,7 @@ int ask_run(struct monitor *m, struct err *e)
     if (monitor_has_trait(m, NEEDS_KEPT_STORE) && !store_status(m->store)->path)
         return err_set(e, ERR_USAGE, "--index needs a folder: set monitor.index_folder");
     if (monitor_has_trait(m, NEEDS_KEPT_STORE) && !store_check(m->store))
-        fputs("monitor: the store is damaged, and is built again\n", stderr);
+        fputs("monitor: the store is damaged, and is being rebuilt\n", stderr);
     m->scope = scope_of(m->options);
     if (m->options->is_attempt && !has_order(m))
         return ASK_NO_ORDER;

@@ -43,8 +43,8 @@ static int report(const struct order_action *a, struct err *e)
         printable_adds(&out, o->story->id);
         if (order_action_repeats(a, o))
             strbuf_addf(&out,
-                        " was given up at %s; this command repeats that give-up, so later events "
-                        "are still processed",
+                        " was given up at %s; this command only repeats that give-up, so events "
+                        "after that time are still processed",
                         time);
         else
             add_deed(a, o, &out);

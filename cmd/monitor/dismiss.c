@@ -90,7 +90,7 @@ static int change_refusals(const struct monitor *m, const struct inbox *box, str
     return err_set(e, ERR_RUNTIME, "no %s refusal matches; %s",
                    m->options->reopen ? "dismissed" : "open",
                    box->assumptions.count > 0 && !names_only_orders(m->options)
-                       ? "an unconfirmed order needs --order ID, and no other filter"
+                       ? "to select an unconfirmed order, use --order ID without other filters"
                        : hint.data);
 }
 

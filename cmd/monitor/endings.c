@@ -153,7 +153,8 @@ int endings_confirm(struct monitor *m, const struct request *r, struct reply *ou
     int rc;
 
     if (!config_is_trace(m->cfg))
-        return err_set(e, ERR_USAGE, "--confirm " NEEDS_TRACE "; other settings have no guesses");
+        return err_set(e, ERR_USAGE,
+                       "--confirm " NEEDS_TRACE "; only a trace has guessed endings to confirm");
     take_table(m, r, &table, out);
     rc = ending_change_confirm(m->cfg, m->store, &table, out->body, &out->remarks, e);
     route_table_release(&table);

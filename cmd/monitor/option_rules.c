@@ -26,7 +26,7 @@ int check_causes(const struct options *o, struct err *e)
 int check_report(const struct options *o, struct err *e)
 {
     if (o->size && o->json)
-        return err_set(e, ERR_USAGE, "--size needs monitor report, and no --json");
+        return err_set(e, ERR_USAGE, "--size cannot be combined with --json");
     if (o->ascii && !o->size)
         fputs("monitor: --ascii has no effect on a report without --size\n", stderr);
     return 0;

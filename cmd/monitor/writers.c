@@ -289,8 +289,8 @@ static const struct inbox *select_refusals(struct monitor *m, const struct reque
     if (box->refusals.count == 0 && store_answers(m->store)->inbox.has_summaries &&
         selection_uses(&r->selection, SELECT_SUMMARY))
         command_add_hint(&m->invocation,
-                         "monitor: --summary needs a whole summary; "
-                         "monitor refused --by-cause prints the filter of each entry\n",
+                         "monitor: --summary must match the full text of a summary; monitor "
+                         "refused --by-cause prints the filter of each entry\n",
                          &out->remarks);
     ARRAY_EACH (refusal, &box->refusals)
         refusal_match(*refusal, &r->selection, &matches);
@@ -502,7 +502,7 @@ int write_retrying_csv(struct monitor *m, const struct request *r, struct reply 
 static int list_services(const struct monitor *m, bool as_json, struct reply *out, struct err *e)
 {
     if (!m->figures.services)
-        return err_set(e, ERR_RUNTIME, "the journal has no line of a trace");
+        return err_set(e, ERR_RUNTIME, "the journal contains no lines written by a trace");
     services_report(m->figures.services, m->figures.now_ms, as_json, out->body);
     if (!as_json)
         close_text(m, out);

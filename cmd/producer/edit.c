@@ -122,7 +122,7 @@ static int check_count(const struct edit *edit, struct err *e)
     if (edit->record_count == 0)
         return err_set(e, ERR_RUNTIME, "no record that can be sent is selected");
     if (edit->record_count > 1)
-        return err_set(e, ERR_USAGE, "%zu records are selected; choose one, as with%s",
+        return err_set(e, ERR_USAGE, "%zu records are selected; choose one, for example with%s",
                        edit->record_count, edit->choices.data);
     return 0;
 }

@@ -20,12 +20,13 @@ static int protect_traced_topics(struct config *cfg, const struct options *o, st
     if (!config_is_trace(cfg) || o->init)
         return 0;
     if (!config_is_set(cfg, "kafka.topic"))
-        return err_set(e, ERR_USAGE,
-                       "these are the settings of a trace, so nothing was written; %s",
-                       o->input ? "name the topic with -s kafka.topic=TOPIC, or correct a refused "
-                                  "record with --redrive --ask --order ID --edit"
-                                : "add --redrive to send dead letters again, or set kafka.topic to "
-                                  "send made-up orders");
+        return err_set(
+            e, ERR_USAGE,
+            "nothing was sent, because these settings are for a trace and have no kafka.topic; %s",
+            o->input ? "name the topic with -s kafka.topic=TOPIC, or correct a refused "
+                       "record with --redrive --ask --order ID --edit"
+                     : "add --redrive to send dead letters again, or set kafka.topic to "
+                       "send made-up orders");
     if (o->input)
         cfg->kafka.create_topics = false;
     return 0;

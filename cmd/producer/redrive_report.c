@@ -79,8 +79,8 @@ static void add_unusable(const struct redrive *r, const struct redrive_tally *t,
                          struct strbuf *out)
 {
     add_named(t, REDRIVE_ALTERED, noun,
-              "not the original, which cannot be restored with certainty; send the order again "
-              "yourself",
+              "different from the original record, which cannot be restored reliably; send the "
+              "order again yourself",
               out);
     if (!r->policy.is_dry) /* the preview has them */
         add_named(
@@ -137,7 +137,7 @@ static void add_foreign(const struct redrive_source *s, struct strbuf *out)
         strbuf_addf(out, "producer: %" PRId64 " dead letter%s not sent: %s\n", untraced,
                     are(untraced),
                     s->policy.trace ? "the original topic is unknown, or not among trace.topics; "
-                                      "--to TOPIC sends a dead letter that names none"
+                                      "if a dead letter names no topic, give one with --to TOPIC"
                                     : "the original topic is unknown; set kafka.topic");
     if (t->ownerless > 0)
         strbuf_addf(out,
@@ -196,7 +196,7 @@ void redrive_report_left_out(const struct redrive *r, const struct redrive_sourc
     if (t->timeless > 0)
         strbuf_addf(out,
                     "producer: %" PRId64 " dead letter%s held back: neither Kafka nor the journal "
-                    "has a time for --after or --before\n",
+                    "has a timestamp to compare with --after or --before\n",
                     t->timeless, are(t->timeless));
     if (t->nameless > 0 && !is_quiet)
         strbuf_addf(out,
@@ -209,16 +209,17 @@ void redrive_report_left_out(const struct redrive *r, const struct redrive_sourc
     add_unusable(r, t, "dead letter", out);
     if (t->incomplete.count > 0)
         strbuf_addf(out,
-                    "producer: cannot be sent, since value, headers or key %s %s: %" PRId64
-                    ", the first is partition %" PRId32 " offset %" PRId64 "\n",
+                    "producer: dead letters that cannot be sent, because the value, headers or key "
+                    "%s %s: %" PRId64 ", the first is partition %" PRId32 " offset %" PRId64 "\n",
                     s->policy.takes_foreign ? "are missing in" : "were too large for", dlq,
                     t->incomplete.count, t->incomplete.partition, t->incomplete.offset);
     if (t->unsure > 0)
-        strbuf_addf(out,
-                    "producer: %" PRId64
-                    " dead letter%s left out: an earlier run has sent some of them; to send the "
-                    "others, use the journal of that run, with the files beside it\n",
-                    t->unsure, are(t->unsure));
+        strbuf_addf(
+            out,
+            "producer: %" PRId64
+            " dead letter%s left out: an earlier run sent some of them, but it is not known which; "
+            "to send the others, use the journal of that run, with the files beside it\n",
+            t->unsure, are(t->unsure));
     if (t->full.count > 0)
         strbuf_addf(
             out,
@@ -287,9 +288,10 @@ void redrive_report_copies(const struct redrive *r, struct strbuf *remarks, stru
                     "--from-journal sends\n",
                     r->with_letter);
     if (t->headerless > 0)
-        strbuf_adds(remarks,
-                    "a copy has the key and the value, but lacks the headers of the original\n");
-    add_named(t, REDRIVE_NO_VALUE, "refusal", "without a copy, and cannot be sent", out);
+        strbuf_adds(remarks, "the journal's copy of a record has the key and the value, but lacks "
+                             "the headers of the original\n");
+    add_named(t, REDRIVE_NO_VALUE, "refusal",
+              "without a copy of the record in the journal, and cannot be sent", out);
     add_unusable(r, t, "refusal", out);
     ARRAY_EACH (topic, &t->topics) {
         int64_t count = (*topic)->failed.count;

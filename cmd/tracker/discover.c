@@ -142,12 +142,11 @@ static int explain_failure(const struct discovery *d, const struct discover_opti
     if (o->id_path)
         return err_set(e, ERR_RUNTIME,
                        "no record of the topic %s has a text or a number at %s (order.id_path); "
-                       "tracker --detect lists the places that could have the id",
+                       "tracker --detect lists the paths that may contain the id",
                        topic, o->id_path);
-    return err_set(e, ERR_RUNTIME,
-                   "found no id in the records of the topic %s; name its place with "
-                   "ORDER_ID_PATH=PATH",
-                   topic);
+    return err_set(
+        e, ERR_RUNTIME,
+        "found no id in the records of the topic %s; give its path with ORDER_ID_PATH=PATH", topic);
 }
 
 /* True if standard output is a file that no other user may read. */
@@ -350,7 +349,7 @@ int discover_refuse_empty_settings(const struct config *cfg, struct err *e)
         return 0;
     printable_adds(&shown, path);
     return err_set(e, ERR_USAGE,
-                   "the settings file is empty, as a failed discovery leaves it, and the tracker "
+                   "the settings file is empty, perhaps after a failed --discover, so the tracker "
                    "would simulate instead of trace; run tracker --discover >%s again",
                    shown.data);
 }

@@ -28,7 +28,7 @@ use_trace_file() {
     trace_file=$CONFIG_FILE
   fi
   [ ! -s "$trace_file" ] || is_trace_file "$trace_file" ||
-    die "$trace_file has no section trace" "correct it, or remove it: the next start then writes a new one"
+    die "$trace_file has no trace section" "correct it, or remove it: the next start then writes a new one"
   [ ! -s "$trace_file" ] || export CONFIG_FILE=$trace_file
   read_settings
 }

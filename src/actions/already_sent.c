@@ -74,7 +74,7 @@ static void write_line(const struct sent_names *names, const char *prefix, const
 
 void already_sent_write(const struct already_sent *late, const char *prefix, struct strbuf *out)
 {
-    write_line(&late->sent, prefix, "the record was already sent again, and cannot be called back",
+    write_line(&late->sent, prefix, "the record was already sent again, and that cannot be undone",
                out);
     write_line(&late->on_the_way, prefix,
                "a redrive has already handed the record to Kafka, so it may still arrive", out);

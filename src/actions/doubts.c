@@ -294,7 +294,8 @@ static void write_readers(const struct doubts *d, enum doubt_kind doubt, const c
 
 static void write_trackers(const struct doubts *d, const char *indent, struct strbuf *out)
 {
-    strbuf_addf(out, "%s    send such records from the tracker or the watcher of ", indent);
+    strbuf_addf(out, "%s    redrive such records with the journal of the tracker or watcher of ",
+                indent);
     write_names(&d->groups[DOUBT_TRACKER], out);
     strbuf_addc(out, '\n');
 }
@@ -305,7 +306,7 @@ void doubts_write_one(const struct doubts *d, enum doubt_kind doubt, const char 
     static const char *const texts[DOUBTS] = {
         [DOUBT_STALE] = "may no longer be needed; let the tracker catch up to find out",
         [DOUBT_TWIN] = ("may repeat a step: another record of the same order and status is refused "
-                        "too, waits in Kafka, or was committed"),
+                        "too, waits in Kafka, or was taken by the service"),
         [DOUBT_READERS] = "would reach other services again",
         [DOUBT_OLDER] =
             "may have been dealt with: the dead letter is older than the remaining journal files",
@@ -314,8 +315,8 @@ void doubts_write_one(const struct doubts *d, enum doubt_kind doubt, const char 
             "would reach a group that is known only from its dead letters, such as a share group",
         [DOUBT_BOOKED] = "may be booked already, since a request had no final answer",
         [DOUBT_OVERTAKES] = "would overtake an earlier refusal of its order",
-        [DOUBT_UNREAD] = ("may be outdated: the records that wait in that partition were not read "
-                          "to their end"),
+        [DOUBT_UNREAD] =
+            ("may be outdated: not all records waiting in that partition could be checked"),
     };
     int64_t count = d->records[doubt];
 

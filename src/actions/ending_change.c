@@ -168,8 +168,8 @@ static int confirm(const struct config *cfg, const struct correction *c,
         return 0;
     }
     if (is_optional && ending_settings_save(cfg, &change, &why) < 0) {
-        strbuf_adds(out, "The endings are confirmed already, but the monitor cannot notice "
-                         "a new status.\n");
+        strbuf_adds(out, "The endings are confirmed already, but the list of known statuses could "
+                         "not be saved. The monitor needs it to notice a new status.\n");
         add_by_hand(&change, out);
         strbuf_addf(remarks, "monitor: %s\n", why.text);
         return 0;

@@ -103,8 +103,9 @@ static void write_held_back(struct earlier_check *check, const struct refusal *c
     hash_table_release(&named);
     if (held == 0)
         return;
-    strbuf_addf(out, "%sthis holds back %zu event%s, because it cannot send an earlier refusal:\n",
-                indent, held, PLURAL_S(held));
+    strbuf_addf(
+        out, "%sthis redrive holds back %zu event%s, because it cannot send an earlier refusal:\n",
+        indent, held, PLURAL_S(held));
     earlier_write(&obstacles, indent, out);
     strbuf_addf(out,
                 "%s    raise --max-replays, use --from-journal if the dead letter is gone, or "
@@ -125,9 +126,10 @@ static void write_over_limit(const struct refusal *const *refusals, size_t count
         over++;
     }
     if (over > 0)
-        strbuf_addf(
-            out, "%sthis leaves out %zu, sent too often already; add --max-replays %" PRId64 "\n",
-            indent, over, most + 1);
+        strbuf_addf(out,
+                    "%sthis redrive leaves out %zu that reached the replay limit; add "
+                    "--max-replays %" PRId64 "\n",
+                    indent, over, most + 1);
 }
 
 void offer_write_remarks(const struct refusal *const *refusals, size_t count, const char *indent,

@@ -28,8 +28,8 @@ static int agree(struct agreement *a, const char *journal, const char *value, st
     if (strcmp(a->value, own) == 0)
         return 0;
     return err_set(e, ERR_USAGE,
-                   "a monitor acts for only one %s, but %s belongs to %s, and %s to %s; start a "
-                   "monitor for each",
+                   "a monitor can take actions for only one %s, but %s belongs to %s, and %s to "
+                   "%s; start a monitor for each",
                    a->what, a->journal, a->value, journal, own);
 }
 
@@ -58,7 +58,8 @@ int one_group_check(const struct found_journals *journals, struct err *e)
     struct agreement cluster = {.what = "Kafka cluster"};
 
     if (journals->left_out > 0)
-        return err_set(e, ERR_USAGE, "a monitor acts for at most %d journals", JOURNALS_MAX);
+        return err_set(e, ERR_USAGE, "a monitor can take actions on at most %d journals",
+                       JOURNALS_MAX);
     if (journals->count < 2)
         return 0;
     ARRAY_EACH (j, journals) {

@@ -59,7 +59,7 @@ static void warn_of_unclosing(const struct order_action *a, const struct acted_o
     if (retrying && is_given_up(order, retrying))
         say(out,
             "warning: the unfinished events of order %s will still be given up, unless you delete "
-            "their lines from the file of actions",
+            "their lines from the .actions file next to the journal",
             order->id);
 }
 
@@ -135,12 +135,13 @@ static bool warn_of_unreached(const struct order_action *a, const struct acted_o
     if (is_watched)
         say(&out->risks,
             "warning: nothing is given up at the watched trackers, which %s order %s, and may book "
-            "it. A watcher reaches them only with tracker.actions_topic, so do this at a tracker",
+            "it. A watcher reaches them only with tracker.actions_topic, so run this with a "
+            "tracker's own journal",
             is_retrying ? "still try" : "have had", o->story->id);
     else if (!order_action_covers_any(a, o))
         say(&out->risks,
-            "warning: nothing is given up, so order %s may still be booked. That needs the journal "
-            "of a tracker that processes the order; a trace cannot stop any service",
+            "warning: nothing is given up, so order %s may still be booked. Giving up needs the "
+            "journal of a tracker that processes the order; a trace cannot stop any service",
             o->story->id);
     else
         return false;
@@ -168,7 +169,10 @@ static void explain_ensuring(const struct order_action *a, const struct acted_or
 
     rfc3339_format(o->ruled_ms, time);
     if (order_action_repeats(a, o))
-        say(out, "this repeats the give-up of %s, so later events are still processed", time);
+        say(out,
+            "this only repeats the give-up made at %s, so events after that time are still "
+            "processed",
+            time);
     else if (o->story->facts.count == 0)
         say(out, "warning: no journal has an order %s, so check the id", o->story->id);
 }
@@ -231,8 +235,8 @@ static void preview_give_up(const struct order_action *a, struct plan_preview *o
             warn_of_other_group(a, t, out);
     }
     if (out->reaches_kafka)
-        strbuf_adds(&out->text, "each earlier event that waits in Kafka would be given up, "
-                                "even a refund or a cancellation\n");
+        strbuf_adds(&out->text, "every event of the order that is already waiting in Kafka would "
+                                "be given up, even a refund or a cancellation\n");
     else
         warn_of_unlisted(a, out);
     targets_warn_of_partitions(&a->covered, &out->text);

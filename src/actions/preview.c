@@ -235,8 +235,8 @@ static void write_lists(const struct preview *p, const char *would_be, struct st
                                     "the value differs from the refused record. If the redrive "
                                     "cannot get the original any more, it sends the dead letter"},
         [REMARK_MAY_BE_LEFT] = {"dead letter", "replaced by the original",
-                                "the format or the status differs. If the redrive cannot get the "
-                                "original any more, it sends nothing"},
+                                "the format or the status differs from the refused record. If the "
+                                "redrive cannot get the original any more, it sends nothing"},
         [REMARK_NO_RECORD] =
             {"dead letter", "left out",
              "the format, order or status differs from the refused record, which "

@@ -52,8 +52,8 @@ static const struct {
     [OBJECTION_OTHER_CLUSTER] = {"the tracker reads another Kafka cluster",
                                  "set kafka.broker as the tracker has it, or name the journal of "
                                  "this cluster with --events"},
-    [OBJECTION_OTHER_LETTER] = {"the journal knows another dead letter at that place, so the topic "
-                                "was recreated, or this is another Kafka",
+    [OBJECTION_OTHER_LETTER] = {"the journal has a different dead letter at that offset, so the "
+                                "topic was recreated, or this is another cluster",
                                 "check kafka.broker, and let the tracker catch up; producer "
                                 "--redrive --ask --as-is sends such dead letters anyway"},
     [OBJECTION_UNPROVED_TOPIC] = {"the dead letter names no topic, and the order's records in the "
@@ -80,20 +80,22 @@ static const struct {
          "first"},
     [OBJECTION_WAITS] = {"a newer record of the order waits in Kafka, so the event may be outdated",
                          "let the tracker catch up, and then send them again"},
-    [OBJECTION_UNREAD] = {"the records that wait in the partition were not read to their end, so "
-                          "the event may be outdated",
-                          "send them again when the tracker has caught up, or decide with "
-                          "producer --redrive --skip-outdated --ask"},
+    [OBJECTION_UNREAD] =
+        {"not all records waiting in the partition could be checked, so the event may be outdated",
+         "send them again when the tracker has caught up, or decide with "
+         "producer --redrive --skip-outdated --ask"},
     [OBJECTION_OLDER] =
         {"the dead letter is older than the remaining journal files, and may have been dealt with",
-         "if your system lacks the event, run the command again with --order ID, and answer send"},
+         "if your system lacks the event, run the command again with --order ID, and answer "
+         "`send`"},
     [OBJECTION_DOUBT] = {"you have not agreed to send such records", ANSWER_OR_DISMISS},
     [OBJECTION_NEW_DOUBT] = {"these records have a risk that you were not asked about",
                              ANSWER_OR_DISMISS},
     [OBJECTION_NOT_NEWEST] =
-        {"another record of the same order and status was committed, waits in Kafka, or cannot be "
-         "sent in place of this one",
-         "compare both with monitor order ID, and then answer all, or dismiss one"},
+        {"another record of the same order and status was taken by the service, waits in Kafka, or "
+         "cannot be sent in place of this one",
+         "compare both with monitor order ID, and then run the redrive again and answer `all`, or "
+         "dismiss one"},
     [OBJECTION_EARLIER_EVENT] =
         {"an earlier event of the order is held back",
          "deal with that event first, or choose only the later one with --refusal"},

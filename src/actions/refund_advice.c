@@ -33,8 +33,8 @@ void refund_advice_warn_of_lost(const struct store *store, const struct invocati
 
         strbuf_addf(out, "%swarning: order ", prefix);
         printable_adds(out, (*rule)->id);
-        strbuf_adds(out, " may be booked, because version 0.13.0 has damaged its give-up. Look the "
-                         "order up, and give it up again:\n  ");
+        strbuf_adds(out, " may be booked, because version 0.13.0 recorded its give-up incorrectly. "
+                         "Look the order up, and give it up again:\n  ");
         refund_advice_add_command(i, &again, out);
     }
 }

@@ -30,8 +30,8 @@ static void explain_unsent(const struct target *target, struct strbuf *out)
 
     if (!target->runs) {
         strbuf_addf(out,
-                    "the %s is stopped, and sends the action at its next start; until then, act at "
-                    "a tracker that runs\n",
+                    "the %s is stopped, and sends the action at its next start; until then, use "
+                    "the monitor of a running tracker\n",
                     target->role == ROLE_WATCHER ? "watcher" : "tracker");
         return;
     }
@@ -59,8 +59,8 @@ static void explain_unanswered(const struct relay_receipt *receipt, enum action_
                 receipt->members, ONE_OR_MANY(silent, "has", "have"));
     printable_adds(out, receipt->silent);
     strbuf_addf(out,
-                ". Such a tracker may have just started or died, %s. Otherwise it lacks "
-                "tracker.actions_topic, or monitor check on its machine shows the cause\n",
+                ". Such a tracker may have just started or died, %s. Otherwise, make sure that it "
+                "has tracker.actions_topic set, and run monitor check on its machine\n",
                 kind == ACTION_ORDER_GIVEN_UP ? "and each one that starts reads the action first"
                                               : "so try again");
 }

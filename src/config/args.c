@@ -529,8 +529,8 @@ static void warn_of_long_lists(const char *program, const struct trace_settings 
     for (const struct trace_topic *t = trace->topics; t < trace->topics + trace->topic_count; t++)
         if (trace_section_cuts_final(t))
             fprintf(stderr,
-                    "%s: topic %s: the setting final is too long, and the monitor ignores all but "
-                    "its first %d bytes\n",
+                    "%s: topic %s: the list of statuses in `final` is too long, and the monitor "
+                    "ignores all but its first %d bytes\n",
                     program, t->name, TRACE_LIST_SIZE - 1);
 }
 

@@ -223,7 +223,7 @@ int value_check_brokers(const char *text, struct err *e)
                            "to %d)",
                            value_quote(text).text,
                            *broker || !strchr(text, ',') ? "is not a list of brokers"
-                                                         : "has a comma too many",
+                                                         : "has an extra comma",
                            PORT_MAX);
     }
     return 0;
@@ -254,10 +254,11 @@ int value_check_page_url(const char *text, struct err *e)
 
     if (*text == '\0' || (strlen(text) <= PAGE_URL_LONGEST && regex_matches(text, form, NULL, 0)))
         return 0;
-    return err_set(e, ERR_USAGE,
-                   "is not the address of a page (allowed: https://host/path or http://host/path "
-                   "in at most %d ASCII characters, without a login and without ?key=)",
-                   PAGE_URL_LONGEST);
+    return err_set(
+        e, ERR_USAGE,
+        "is not a valid URL for the web UI (allowed: https://host/path or http://host/path in at "
+        "most %d ASCII characters, without a login and without ?key=)",
+        PAGE_URL_LONGEST);
 }
 
 static int check_lines(const char *text, int64_t max, struct err *e)
@@ -402,11 +403,12 @@ int value_check_durations(const char *text, struct err *e)
         if (limit_read(item, len, &limit))
             continue;
         strbuf_add(&shown, item, len);
-        return err_set(e, ERR_USAGE,
-                       "%s is not a limit (allowed: 2h, or paid 30m, shipped 1d12h, packed 3wd, "
-                       "created 5d for invoice; the units and \"for\" are in lower case; at "
-                       "most " DURATION_LONGEST " or %dwd)",
-                       value_quote(shown.data).text, LIMIT_WORKING_DAYS_MAX);
+        return err_set(
+            e, ERR_USAGE,
+            "%s is not a time limit (examples: 2h, or paid 30m, shipped 1d12h, packed 3wd, created "
+            "5d for invoice; the units and \"for\" are in lower case; at most " DURATION_LONGEST
+            " or %dwd)",
+            value_quote(shown.data).text, LIMIT_WORKING_DAYS_MAX);
     }
     return 0;
 }

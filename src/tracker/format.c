@@ -74,7 +74,7 @@ static int read_descriptors(const struct config *cfg, struct order_schema *s, st
         return err_wrap(e, "order.descriptor_file: %s", path);
     if (order_schema_from_descriptors(s, &file, cfg->order.message_type, &why) < 0)
         return err_set(e, ERR_USAGE,
-                       "order.descriptor_file: %s: %s; make one of your .proto file: protoc "
+                       "order.descriptor_file: %s: %s; generate one from your .proto file: protoc "
                        "--include_imports -o orders.desc orders.proto",
                        path, why.text);
     return check_message_types(cfg, s, &why) < 0 ? err_set(e, ERR_USAGE, "%s", why.text) : 0;

@@ -60,9 +60,10 @@ struct late_booking {
 #define INBOX_LATEST_ASSUMPTIONS 5
 
 /* A zeroed struct is empty. It owns all that it points to. */
-#define INBOX_IS_AT_WATCHER "ask the group's watcher for the refused and the retrying orders"
-#define INBOX_GO_TO_WATCHER                                                                        \
-    "do this at the group's watcher; with tracker.actions_topic, only its journal has all orders " \
+#define INBOX_IS_AT_WATCHER \
+    "for refused and retrying orders, use the monitor of the group's watcher"
+#define INBOX_GO_TO_WATCHER                                                                       \
+    "use the journal of the group's watcher; with tracker.actions_topic, only it has all orders " \
     "and actions (docs/machines.md)"
 
 struct inbox {

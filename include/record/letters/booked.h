@@ -16,7 +16,7 @@
 #define BOOKED_SUMMARY "(may be booked) "
 
 /* For people; no program reads it. */
-#define BOOKED_ADVICE "look the order up first: your system may have it"
+#define BOOKED_ADVICE "look the order up first: the event may be stored"
 
 /* True if an error or a summary has the remark. Accepts NULL. */
 bool booked_is_in(const char *text);

@@ -85,7 +85,7 @@ static void confirm_topic(struct confirmation *c, const struct catalog *catalog,
         trace_names_release(&change.after);
         trace_names_split(&change.after, CONFIRMED_ANY);
         strbuf_addf(&c->remarks,
-                    "The topic %s has more than %d statuses, or one that is no text, so its "
+                    "The topic %s has more than %d statuses, or one that is not text, so its "
                     "status_path is probably wrong. No status of this topic will count as new.\n",
                     name, CONFIRMED_MAX);
     }

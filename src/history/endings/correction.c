@@ -311,8 +311,9 @@ static void refuse_impossible(struct correction *c, const struct route_samples *
                               const struct route_sample *stuck, const struct route_sample *rival)
 {
     strbuf_adds(&c->refusal,
-                rival ? "No list of statuses can tell these two routes apart:\n"
-                      : "No status on a topic of these settings can give this route its ending:\n");
+                rival
+                    ? "No list of statuses can tell these two routes apart:\n"
+                    : "No status on the traced topics can give this route the requested ending:\n");
     add_route(stuck, samples, &c->refusal);
     if (rival)
         add_route(rival, samples, &c->refusal);
@@ -354,7 +355,8 @@ static void refuse_early(struct correction *c, const struct route_samples *sampl
                 "Every order that gets stuck at this step would then count as finished.\n",
                 plan->early.go_on, plan->early.reached);
     if (plan->early.cause) {
-        strbuf_adds(&c->refusal, "That is needed to keep these endings:\n");
+        strbuf_adds(&c->refusal,
+                    "The status would have to be final for these routes to keep their endings:\n");
         add_peers(plan->early.cause, samples, &c->refusal);
         strbuf_adds(&c->refusal,
                     "For each one that is wrong, too, add an --ending to the same command.\n");

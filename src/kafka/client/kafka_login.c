@@ -142,7 +142,7 @@ static int get_token(rd_kafka_t *rk, const char *from, struct err *e)
                               e);
     if (rc == 0 && rd_kafka_oauthbearer_set_token(rk, token.value, token.expires_ms,
                                                   token.principal, NULL, 0, why, sizeof(why)))
-        rc = err_set(e, ERR_RUNTIME, "librdkafka does not take the token");
+        rc = err_set(e, ERR_RUNTIME, "librdkafka rejects the token");
     oauth_token_release(&token);
     return rc < 0 ? err_wrap(e, "%.*s", key_len, from) : 0;
 }

@@ -50,8 +50,8 @@ int oauth_token_read(struct oauth_token *t, const char *text, size_t len, int64_
         t->expires_ms = strtoll(all.data + part[3].rm_so, NULL, 10);
     if (t->expires_ms == 0)
         return err_set(e, ERR_RUNTIME,
-                       "the token is no JWT with the claim exp, so its expiry (milliseconds since "
-                       "1970) must follow it");
+                       "the token is not a JWT with an exp claim, so its expiry (milliseconds "
+                       "since 1970) must follow it");
     return t->expires_ms <= now_ms ? err_set(e, ERR_RUNTIME, "the token has expired") : 0;
 }
 

@@ -72,7 +72,7 @@ static bool is_lost(struct kafka_member *m)
     bool is_known = rd_kafka_assignment_lost(m->consumer.client.rk);
 
     if (is_other && !is_known)
-        m->outdated = "the group has removed it";
+        m->outdated = "the group has removed this consumer";
     return m->outdated || is_known;
 }
 
@@ -342,14 +342,15 @@ static void on_rebalance(rd_kafka_t *rk, rd_kafka_resp_err_t err,
     /* A static member that returns within its session gets its old assignment back. If its topic
      * was another one then, nothing of it is ours. */
     if (list->cnt > 0 && strcmp(list->elems[0].topic, m->consumer.topic) != 0) {
-        m->outdated = "its partitions are those of another topic";
+        m->outdated = "the consumer was assigned partitions of another topic";
         while (list->cnt > 0)
             rd_kafka_topic_partition_list_del_by_idx(list, list->cnt - 1);
     }
     if (!kafka_has_new_protocol(m->consumer.client.cfg))
         note_overtaking(m, is_assign);
     else if (is_assign && is_revoking(m)) /* the flow would release partitions that stay ours */
-        m->outdated = "it got partitions before it had released others";
+        m->outdated =
+            "the consumer was assigned new partitions before it had released the old ones";
     clear_rebalance(m);
     m->rebalance.step = is_assign ? REBALANCE_ASSIGN : REBALANCE_REVOKE;
     m->rebalance.list = is_assign || is_cooperative(m) ? rd_kafka_topic_partition_list_copy(list)

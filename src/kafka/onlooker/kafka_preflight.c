@@ -460,8 +460,8 @@ static void check_writing(struct preflight *p, const char *check, char *topic, c
 
     if (err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
         why = can_ask ? "the topic does not exist yet"
-                      : "that needs librdkafka 2.3.0 or newer; this user may write to some topic, "
-                        "maybe not to this one";
+                      : "that needs librdkafka 2.3.0 or newer; this user may write to at least one "
+                        "topic, but not necessarily to this one";
     report_permission(p, check, "WRITE", resource, err, why ? why : rd_kafka_err2str(err));
 }
 

@@ -83,7 +83,7 @@ static const char *remedy_of(long status, bool is_registry)
     if (!is_registry && getenv("http_proxy"))
         return "; if this answer comes from the proxy in http_proxy, add the registry to no_proxy";
     if (status == 403 && is_registry)
-        return "; allow it to the user in order.registry_url";
+        return "; in the registry, grant read access to the user of order.registry_url";
     if (status == 401 || status == 403)
         return "; check the user and the password in order.registry_url";
     if (status >= 500 || status == 408 || status == 429 || is_registry)
@@ -253,7 +253,7 @@ static enum schema_answer read_answer(struct fetch *f, const struct strbuf *body
     size_t len;
 
     if (text.kind != JSON_STRING) {
-        err_set(f->e, ERR_RUNTIME, "what answers at order.registry_url is no schema registry");
+        err_set(f->e, ERR_RUNTIME, "the server at order.registry_url is not a schema registry");
         return SCHEMA_UNAVAILABLE;
     }
     if (++f->schemas > SCHEMAS_MAX) {

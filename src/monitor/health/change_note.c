@@ -59,7 +59,7 @@ void change_note_add_what(enum change_kind kind, const struct shop_change *c, st
 const char *change_note_repair(enum change_kind kind, const struct shop_change *c)
 {
     if (kind == CHANGE_NEW_TOPIC)
-        return "add it to trace.topics and restart the trace, or else to trace.ignore_topics";
+        return "add it to trace.topics and restart the trace, or add it to trace.ignore_topics";
     if (kind == CHANGE_LOST_STATUS)
         return "correct the topic's status_path and restart the trace";
     if (strcmp(c->status, c->topic) == 0 || change_note_is_flood(c))

@@ -150,7 +150,7 @@ static void word_for_screen(const struct figures *f, int rule, const struct prob
 
     strbuf_add(&out, text, len);
     if (text[len])
-        add_clause(&out, "[l] shows the log, and [Enter] on the line its remedy");
+        add_clause(&out, "[l] shows the log, where [Enter] shows a line's remedy");
     add_clause(&out, w->keys);
     add_clause(&out, w->screen_remedy ? w->screen_remedy : strbuf_text(&w->remedy));
     if (w->is_command_in_guide)

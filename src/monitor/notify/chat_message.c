@@ -417,7 +417,7 @@ void chat_message_of_test(struct chat_message *m, const struct figures *f, struc
     m->tag = "";
     m->says = arena_strdup(&m->arena, format_text(" is %s.", level_names[f->health.level]).text);
     m->verdict = m->previous_verdict = f->health.level;
-    add_line(m, "", "Problems and their ends will be reported here.");
+    add_line(m, "", "Problems will be reported here when they begin and when they end.");
 }
 
 void chat_message_release(struct chat_message *m)

@@ -47,7 +47,7 @@ function wording({ action, order, give_up: givesUp }, { refusals = 0, records = 
   const its = (/** @type {string} */ what) => (refusals ? ` ${plural(refusals, 'refusal')} will be ${what}.` : '');
   const [title, effect, verb] = {
     send: ['Send again', text, `Send ${plural(records, 'record')}`],
-    dismiss: ['Dismiss', `${plural(refusals, 'refusal')} will be closed, and no redrive will send ${refusals === 1 ? 'it' : 'them'}.`,
+    dismiss: ['Dismiss', `${plural(refusals, 'refusal')} will be dismissed, and no redrive will send ${refusals === 1 ? 'it' : 'them'}.`,
       `Dismiss ${plural(refusals, 'refusal')}`],
     close: [`Close order ${order}`, `It will count as settled by hand until a newer event arrives.${its('dismissed')}`
       + ` Your services are not told.\n${text}`, givesUp ? `Close, and give up ${events ? plural(events, 'event') : 'what waits'}` : 'Close the order'],

@@ -66,7 +66,7 @@ export async function routesView() {
   const needsCheck = !isConfirmed || hasNew;
   return [
     h('div.title', null, h('h1', null, 'How orders end'),
-      !isConfirmed && h('p', null, 'These endings are guesses. Look the examples up in your shop.'),
+      !isConfirmed && h('p', null, 'These endings are guesses. Check in your shop how the example orders really ended.'),
       hasNew && h('p', null, 'There are new statuses since the endings were confirmed. Check the rows that have them.')),
     h('div.card.routes', null, routes.length ? routesTable(answer) : empty('No order is on a route yet.')),
     h('div.card.commands', { 'data-key': 'commands' }, fold('For operators: correct an ending',

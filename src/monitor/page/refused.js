@@ -27,7 +27,7 @@ const KINDS = { refused: 'crit', 'sent again': 'warn', processed: 'ok', correcte
 function whyNone({ report: { coverage, refusals, notes, trace } }, none) {
   if (coverage.level === 'reading') return 'The refusals are being counted.';
   if (coverage.level !== 'whole') return `No refusal is known, but history is missing: ${coverage.why}.`;
-  if (refusals.at_watcher) return 'The group\'s watcher has the refused and the retrying orders.';
+  if (refusals.at_watcher) return 'For refused and retrying orders, use the monitor of the group\'s watcher.';
   if (!refusals.is_known) return trace ? 'Refusals are unknown without a dead letter topic.' : 'Refusals may be unknown.';
   const blind = notes.find((n) => n.note === 'unknown_refusals' || n.note === 'history_cut');
   return blind ? `No refusal is known. ${blind.text}.` : none;

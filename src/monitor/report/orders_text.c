@@ -127,8 +127,8 @@ static void add_never_left(const struct order_summary *r, int64_t now_ms, struct
     }
     if (last.len)
         strbuf_addf(out,
-                    "%s orders never left: %.*s; if orders end there, set order.final_statuses to: "
-                    "%s%s%s\n",
+                    "%s orders never left these statuses: %.*s; if orders end there, set "
+                    "order.final_statuses to: %s%s%s\n",
                     are_most ? "most" : "many", (int)last.len - 2, last.data, last.data,
                     strbuf_text(&final), list);
 }

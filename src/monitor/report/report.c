@@ -113,7 +113,7 @@ static void text_reader(const struct reader *r, const char *name, struct strbuf 
          format_bytes(r->state == READER_OPEN ? (double)r->size : NAN).text, r->error ? ", " : "",
          r->error ? strerror(r->error) : "");
     if (r->malformed)
-        line(out, "", "%" PRIu64 " lines were not written by a tracker", r->malformed);
+        line(out, "", "%" PRIu64 " lines are damaged, or not from a tracker", r->malformed);
 }
 
 static void text_trackers(const struct figures *f, struct strbuf *out)

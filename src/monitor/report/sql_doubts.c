@@ -233,8 +233,8 @@ static void check_sums(const struct tokens *all, const struct sql_result *result
         if (!has_sum || !has_dust(cell))
             continue;
         strbuf_addf(out,
-                    WARNING "the last digits of %s come from binary arithmetic; round a sum of "
-                            "money, as in round(sum(total), 3)\n",
+                    WARNING "the last digits of %s are a floating-point rounding error; round a "
+                            "sum of money, as in round(sum(total), 3)\n",
                     cell->text);
         return;
     }

@@ -42,7 +42,7 @@ static void describe_refusals(struct dialog *d, const struct plan_preview *previ
     if (d->kind == ACTION_SENT)
         strbuf_adds(&d->text, strbuf_text(&preview->text));
     else
-        strbuf_addf(&d->text, "%s will be closed, and no redrive will send %s.\n",
+        strbuf_addf(&d->text, "%s will be dismissed, and no redrive will send %s.\n",
                     plural(count, "refusal").text, ONE_OR_MANY(count, "it", "them"));
     add_examples(d, preview);
     if (preview->gone > 0)

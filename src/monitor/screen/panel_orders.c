@@ -212,7 +212,7 @@ static void put_life_cycle(struct screen *s, const struct view *v, struct rect r
     if (all->has_guessed_endings && inside.height > 2) {
         inside.height--;
         screen_put(s, inside.x, inside.y + inside.height, inside.width, STYLE_DIM,
-                   "endings are guesses: monitor routes");
+                   "endings are guesses: run monitor routes");
     }
     left_out = choose_statuses(all, inside.height - 1, &rows, chosen);
     put_statuses(s, v, inside, &rows, false);

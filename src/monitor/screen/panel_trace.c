@@ -71,7 +71,7 @@ static void describe_partition(const struct view *v, const struct service_partit
     if (p->deferred > 0)
         strbuf_addf(out, ", %s retrying before it", format_count(p->deferred).text);
     if (p->waiting > 0)
-        strbuf_addf(out, ", %s after it, the oldest from %s", format_count(p->waiting).text,
+        strbuf_addf(out, ", %s waiting, the oldest from %s", format_count(p->waiting).text,
                     figures_moment(v->figures, p->oldest[0].time_ms, TO_SECONDS).text);
     strbuf_addc(out, '\n');
 }

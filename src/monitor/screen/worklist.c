@@ -499,7 +499,7 @@ void worklist_take_search(struct worklist *w, const struct search *found,
     ARRAY_EACH (row, &w->orders.rows)
         row->names = search_shown_names(found, row->id, row->names, &w->orders.arena);
     if (found->similar.count > 0 && typed_id_is_shortened(found->id)) {
-        strbuf_adds(&w->remarks, "These are the newest orders whose ids fit.\n");
+        strbuf_adds(&w->remarks, "These are the newest orders whose ids match.\n");
     } else if (found->orders.count + found->related.count + found->matches.count == 0) {
         miss_report_text(found, offset_at, &w->remarks);
         strbuf_addc(&w->remarks, '\n');

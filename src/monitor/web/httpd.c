@@ -154,7 +154,7 @@ static size_t count_arguments(const char *address)
 static const char *judge_address(const char *address, struct strbuf *why)
 {
     if (count_arguments(address) > HTTPD_ARGUMENTS_MAX) {
-        strbuf_addf(why, "the address may have at most %d arguments\n", HTTPD_ARGUMENTS_MAX);
+        strbuf_addf(why, "the URL may have at most %d query parameters\n", HTTPD_ARGUMENTS_MAX);
         return "400 Bad Request";
     }
     if (strlen(address) > HTTPD_ADDRESS_MAX) {

@@ -131,7 +131,8 @@ int list_request_read_first(const struct httpd_request *r, size_t *max_rows, str
         return 0;
     number = strtod(text, &end);
     if (end == text || end[strspn(end, " ")] || number != floor(number) || number < -1)
-        return err_set(e, ERR_USAGE, "first must be a whole number: 0 or more, or -1 for all");
+        return err_set(e, ERR_USAGE,
+                       "the parameter \"first\" must be a whole number: 0 or more, or -1 for all");
     *max_rows = number < 0 || number > INT32_MAX ? SIZE_MAX : (size_t)number;
     return 0;
 }
@@ -179,7 +180,8 @@ static int check_journals(const struct site *site, const struct list_spec *q, st
 
     if (q->retrying && site->trace->topic_count > 0)
         return err_set(e, ERR_USAGE,
-                       "retrying: a trace has no such list; ask the tracker's monitor");
+                       "retrying: a trace has no such list; use the monitor of the tracker that "
+                       "processes the orders");
     if (selection_uses(s, SELECT_REASON) && site->trace->topic_count > 0)
         return err_set(e, ERR_USAGE, "reason: the journal of a trace has no reasons; use cause");
     if (!completeness_is_read(&store_status(site->store)->completeness) ||

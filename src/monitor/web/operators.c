@@ -39,8 +39,8 @@ static int add_proxies(struct operators *o, const char *list, struct err *e)
     while (list_next(&list, &item, &len))
         if (len > 0 && !read_network(item, len, array_add(&o->proxies)))
             return err_set(e, ERR_USAGE,
-                           "monitor.trusted_proxies: %.*s is no address such as 10.0.0.7, and no "
-                           "network such as 10.0.0.0/24",
+                           "monitor.trusted_proxies: %.*s is neither an address such as 10.0.0.7 "
+                           "nor a network such as 10.0.0.0/24",
                            (int)len, item);
     return 0;
 }

@@ -74,7 +74,8 @@ const struct protobuf_type *order_schema_message(const struct order_schema *s, c
                 "order.descriptor_file does not have exactly one message named %s (it has %s%s)",
                 name, first ? choices.data : "none in its last file", t ? ", ..." : "");
     else
-        err_set(e, ERR_RUNTIME, "message_type has to say which message the records are (%s%s)",
+        err_set(e, ERR_RUNTIME,
+                "set message_type to the Protobuf message type of the records (%s%s)",
                 first ? choices.data : "the last file has none", t ? ", ..." : "");
     return NULL;
 }

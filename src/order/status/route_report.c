@@ -121,7 +121,9 @@ static void add_new_steps(const struct route_table *t, struct strbuf *out)
 void route_report_advice(const struct route_table *t, const char *monitor, struct strbuf *out)
 {
     if (t->is_guessed)
-        strbuf_adds(out, "These endings are guesses. Look the examples up in your shop.\n");
+        strbuf_adds(
+            out,
+            "These endings are guesses. Check in your shop how the example orders really ended.\n");
     if (t->has_new_statuses)
         add_new_steps(t, out);
     strbuf_addf(out, "If a row is wrong:  %s --ending ORDER=done, =failed or =open\n", monitor);

@@ -431,8 +431,9 @@ static int check_all(struct order_file *f, bool has_lines, struct err *e)
         return refuse_list(f, &only_list, e);
     if (rc == 0 && f->is_at_end && f->without_id > 0 && f->not_orders == f->items)
         return err_set(e, ERR_RUNTIME,
-                       "%s: no order has an id, nothing was sent: line %" PRId64 ": %s (see "
-                       "order.format and order.id_path; with - as FILE, a pipe is sent as it is)",
+                       "%s: no order has an id, nothing was sent: line %" PRId64
+                       ": %s (see order.format and order.id_path; to skip this check, pipe the "
+                       "file into --input -)",
                        f->path, f->first_not_order, f->why.text);
     f->total = f->items;
     return rc < 0 ? -1 : begin(f, e);

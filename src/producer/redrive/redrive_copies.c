@@ -189,8 +189,9 @@ int redrive_copies_plan(struct redrive *r, struct err *e)
     ARRAY_EACH (s, &r->sources) {
         if ((*s)->error.kind != ERR_NONE && (*s)->access != LETTERS_MISSING) {
             *e = (*s)->error;
-            return err_wrap(e, "nothing was sent, because %s may still have dead letters",
-                            (*s)->policy.dlq_topic);
+            return err_wrap(
+                e, "nothing was sent, because %s cannot be read and may still have dead letters",
+                (*s)->policy.dlq_topic);
         }
     }
     if (r->refusals.rows.count > 0 && redrive_prove_cluster(r) < 0) {

@@ -34,12 +34,11 @@ static int fail_foreign(const struct dead_letter_partition *d, struct err *e)
     LOCAL_STRBUF text = {0};
 
     printable_add(&text, d->description, d->description_len, SHOWN_TEXT_BYTES);
-    return err_set(
-        e, ERR_RUNTIME,
-        "partition %" PRId32 ": the offset %" PRId64
-        " was committed by another program, with \"%s\": reset the offsets of that group with "
-        "kafka-consumer-groups",
-        d->partition, d->committed, strbuf_text(&text));
+    return err_set(e, ERR_RUNTIME,
+                   "partition %" PRId32 ": the offset %" PRId64
+                   " was committed by another program, with the metadata \"%s\": reset the offsets "
+                   "of that group with kafka-consumer-groups",
+                   d->partition, d->committed, strbuf_text(&text));
 }
 
 /* Returns where to begin. The commit may belong to a topic that was recreated since, or to records

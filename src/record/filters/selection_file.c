@@ -275,7 +275,7 @@ static int read_position_row(struct table *t, const struct csv_row *row, struct 
     if (column < 0 && count_positions(row, &column) > 1)
         return err_set(
             e, ERR_USAGE,
-            "the row has several positions, so the table needs a column named dead_letter");
+            "the row has several Kafka positions, so the table needs a column named dead_letter");
     if (column < 0 && row->cells.count > 1)
         return err_set(
             e, ERR_USAGE,

@@ -358,7 +358,8 @@ static int read_int(const cJSON *object, const char *key, int64_t min, int64_t *
 {
     if (json_doc_get(object, key))
         *value = json_doc_integer(json_doc_get(object, key), INT64_MIN);
-    return *value < min ? err_set(e, ERR_RUNTIME, "%s is not a number that fits", key) : 0;
+    return *value < min ? err_set(e, ERR_RUNTIME, "%s is not an integer in the allowed range", key)
+                        : 0;
 }
 
 static int read_u64(const cJSON *object, const char *key, uint64_t *value, struct err *e)
@@ -372,7 +373,7 @@ static int read_u64(const cJSON *object, const char *key, uint64_t *value, struc
     if (text && isdigit((unsigned char)*text))
         *value = strtoull(text, &end, 10);
     if (!end || *end || errno)
-        return err_set(e, ERR_RUNTIME, "%s is not a number as text", key);
+        return err_set(e, ERR_RUNTIME, "%s is not a string of digits", key);
     return 0;
 }
 

@@ -93,7 +93,7 @@ static void add_match(struct strbuf *out, const struct found_topic *t)
                 t->request ? "no order id, but an id" : "the id of an order");
     add_place(out, t->match.field);
     if (t->request)
-        strbuf_addf(out, " that %s has beside the order id", t->request->name);
+        strbuf_addf(out, " that %s links to an order id", t->request->name);
 }
 
 static bool has_copies(const struct discovery *d, const struct found_topic *t)
@@ -240,7 +240,7 @@ static void add_step_evidence(struct strbuf *text, const struct found_step *s)
     discovery_add_name(text, s->status);
     strbuf_adds(text, s->ending != ENDING_OPEN || s->go_on > 0
                           ? "."
-                          : ", but it is not what finishes them.");
+                          : ", but it does not seem to be a final status.");
 }
 
 static void add_ending(struct strbuf *yaml, const struct discovery *d, const struct found_topic *t,
@@ -424,18 +424,20 @@ static void list_limits(const struct discovery *d, struct strbuf lists[PROPOSAL_
 static void add_limits(struct strbuf *yaml, const struct discovery *d)
 {
     static const char *const reasons[PROPOSAL_COUNT] = {
-        [TOO_FEW] = "Too few orders have gone on to propose a limit",
-        [TOO_SLOW] = "The history is too short to propose one, or it would exceed three weeks,",
-        [NO_ROOM] = "The line below has no room",
+        [TOO_FEW] = "Too few orders have reached a later status to propose a limit",
+        [TOO_SLOW] =
+            "The history is too short to propose a limit, or the limit would exceed three weeks,",
+        [NO_ROOM] = "The proposed setting below is too long to include a limit",
     };
     struct strbuf lists[PROPOSAL_COUNT] = {0};
 
     list_limits(d, lists);
     strbuf_addc(yaml, '\n');
-    add_comment(yaml, 0,
-                "Overdue orders raise an alarm only if you set limits in order.overdue_after. The "
-                "monitor then estimates none, so an order is never overdue in a status without a "
-                "limit. A limit without a status, such as 2d, applies to all other statuses.");
+    add_comment(
+        yaml, 0,
+        "Overdue orders raise an alarm only if you set limits in order.overdue_after. The monitor "
+        "then stops estimating limits, so an order is never overdue in a status without a limit. A "
+        "limit without a status, such as 2d, applies to all other statuses.");
     for (int i = PROPOSED + 1; i < PROPOSAL_COUNT; i++) {
         LOCAL_STRBUF text = {0};
 
@@ -648,8 +650,8 @@ static void add_empty_topics(struct strbuf *yaml, const struct discovery *d)
         if (t->is_traced || t->family || !is_empty(t))
             continue;
         if (count++ == 0)
-            strbuf_adds(yaml, "  # The monitor reports such a topic when it has records and a "
-                              "service reads it.\n"
+            strbuf_adds(yaml, "  # These topics are empty. The monitor reports one when it has "
+                              "records and a service reads it.\n"
                               "  empty_topics:\n");
         strbuf_adds(yaml, "    - ");
         yaml_string(yaml, t->name);
@@ -798,8 +800,8 @@ void discovery_print(const struct discovery *d, const char *connection, struct s
     field_proposal_offer(&d->fields, yaml);
     add_kind(yaml, d);
     add_comment(yaml, 0,
-                "The monitor warns when orders stop coming, or fail far more often than usual. "
-                "For a pager, write crit: a severe incident is then CRIT.");
+                "The monitor warns when orders stop coming, or fail far more often than usual. To "
+                "be paged, change warn to crit below: a severe incident is then CRIT.");
     add_setting(yaml, 0, "monitor.incidents", "warn");
     strbuf_adds(yaml,
                 "trace:\n"

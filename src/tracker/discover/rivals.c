@@ -85,7 +85,7 @@ static const char *object_by_records(const struct found_topic *start, const stru
         (m->delay_ms < -CLOSELY_MS || m->delay_ms + m->spread_ms > CLOSELY_MS))
         return "the totals are others";
     if (m->timing == TIMING_UNRELATED || (has_own_orders && m->timing == TIMING_LATER))
-        return "their times do not fit";
+        return "their timestamps do not match those of the orders";
     return NULL;
 }
 

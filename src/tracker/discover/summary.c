@@ -136,7 +136,7 @@ void discovery_tell_omissions(const struct discovery *d, struct strbuf *out)
     for (const struct found_topic *t = d->topics; t < end; t++)
         if (!t->family && (t->problem || discovery_schema_advice(d, t)))
             list_add(&list, t->name);
-    list_end(&list, out, "Could not be read; the settings say why: ", "");
+    list_end(&list, out, "Could not be read; comments in the proposed settings say why: ", "");
 }
 
 void discovery_tell_fields(const struct discovery *d, struct strbuf *out)

@@ -98,11 +98,12 @@ static void check_repeats(const struct config *cfg, struct preflight_report *r)
         return;
     if (config_deferring_ms(cfg) == 0)
         preflight_say(r, PREFLIGHT_NOTE, "endpoint.stop", "retry.keep_trying",
-                      "it is not set, so a stop can send an order twice despite no_answer: reject");
+                      "it is not set, so stopping the tracker can cause an order to be sent twice "
+                      "despite no_answer: reject");
     if (cfg->processor.timeout_ms >= cfg->tracker.drain_timeout_ms)
         preflight_say(r, PREFLIGHT_NOTE, "endpoint.stop", "tracker.drain_timeout_ms",
-                      "a stop may not wait for an answer, and no_answer: reject then refuses the "
-                      "order; set it above processor.timeout_ms");
+                      "the tracker may stop before an answer arrives, and no_answer: reject then "
+                      "refuses the order; set it above processor.timeout_ms");
     if (has_short_session(cfg))
         preflight_say(r, PREFLIGHT_NOTE, "endpoint.session", "session.timeout.ms",
                       "the session may end when a broker fails, and orders are then sent twice "

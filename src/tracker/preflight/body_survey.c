@@ -171,7 +171,7 @@ void body_survey_report(const struct body_survey *s, struct preflight_report *r)
         strbuf_adds(&shown, CUT_MARK);
     if (shown.len > 0)
         preflight_say(r, PREFLIGHT_OK, "endpoint.body", SETTING,
-                      "a recent order would be sent as %s (# hides its texts)", shown.data);
+                      "a recent order would be sent as %s (strings are masked with #)", shown.data);
     if (s->failures > 0)
         preflight_say(r, PREFLIGHT_NOTE, "endpoint.no_body", SETTING,
                       "%d of %d recent orders would be refused: %s", s->failures, s->orders,

@@ -28,11 +28,11 @@ static void add_advice(const struct path_survey *survey, const struct order_form
     for (const char *p = strbuf_text(&survey->places); *p; p = strchr(p, '\n') + 1)
         suggest_consider_path(&s, p, strcspn(p, "\n"));
     if (path == ORDER_PATH_STATUS && survey->has_flag)
-        strbuf_addf(out, "; they have true or false there, which flag:%s reads", s.asked);
+        strbuf_addf(out, "; they have true or false there, so write the path as flag:%s", s.asked);
     else if (survey->has_place[path])
-        strbuf_adds(out, "; they have something else there");
+        strbuf_adds(out, "; the value there has another type or format");
     else if (s.word)
-        strbuf_addf(out, "; the nearest path in them is %.*s", (int)s.word_len, s.word);
+        strbuf_addf(out, "; the most similar path in them is %.*s", (int)s.word_len, s.word);
 }
 
 void path_check_report(const struct path_survey *survey, const struct order_format *format,

@@ -66,7 +66,8 @@ static void propose_group(struct preflight *p, const char *what)
     else
         strbuf_adds(&advice, "share groups and Spark commit no offsets that can be read");
     preflight_say(p->report, PREFLIGHT_NOTE, "watched.similar", what,
-                  "has committed nothing of the topic %s; %s", p->cfg->kafka.topic, advice.data);
+                  "has no committed offsets for the topic %s; %s", p->cfg->kafka.topic,
+                  advice.data);
 }
 
 static void check_group(struct preflight *p)

@@ -15,11 +15,14 @@ static bool is_other(const char *before, const char *now)
 static const char *find_objection(const struct relay_state *before, const struct relay_state *now)
 {
     if (is_other(before->cluster, now->cluster))
-        return "the files come from another cluster, so their actions are not sent";
+        return "the tracker's files come from another cluster, so their actions are not sent to "
+               "tracker.actions_topic";
     if (is_other(before->group, now->group))
-        return "the files come from another group, so their actions are not sent";
+        return "the tracker's files come from another group, so their actions are not sent to "
+               "tracker.actions_topic";
     if (is_other(before->topic, now->topic))
-        return "the files come from another topic, so their actions are not sent";
+        return "the tracker's files come from another topic, so their actions are not sent to "
+               "tracker.actions_topic";
     return NULL;
 }
 

@@ -131,8 +131,7 @@ static void explain_trouble(const struct watcher *w, const struct group_judgemen
         break;
     case TROUBLE_NO_COMMIT:
         snprintf(out, size,
-                 "the group has committed nothing of this topic (consumer group %s); " NO_OFFSETS,
-                 group);
+                 "the group has no commits for this topic (consumer group %s); " NO_OFFSETS, group);
         break;
     case TROUBLE_STANDS_STILL:
         snprintf(out, size,
@@ -164,8 +163,8 @@ static void explain_unknown_refusals(const struct watcher *w, char *out, size_t 
                  w->dlq_topic);
     else if (w->letters.without_place > 0)
         snprintf(out, size,
-                 "dead letters in %s do not name their record, and count only if they repeat its "
-                 "value",
+                 "dead letters in %s lack the original offset, and are matched only by an "
+                 "identical value",
                  w->dlq_topic);
     else if (w->has_doubt)
         snprintf(out, size, "Kafka has deleted the dead letters in %s from before %.19sZ",
@@ -186,7 +185,7 @@ static void explain_missing_lines(const struct watcher *w, int64_t now_ms, char 
     if (w->held_ms && now_ms - w->held_ms >= HELD_BACK_MS)
         snprintf(out, size, "an open transaction in %s may hide dead letters", w->dlq_topic);
     else if (count > 0 && !watched_group_has_commit(&w->group))
-        snprintf(out, size, "the group has committed nothing of this topic; " NO_OFFSETS);
+        snprintf(out, size, "the group has no commits for this topic; " NO_OFFSETS);
     else if (count == 1)
         snprintf(out, size, "the group has no commit in partition %" PRId32, first);
     else if (count > 1)

@@ -417,7 +417,7 @@ END
     rm -f events.state
     run_program tracker -s tracker.events_file=events -s "tracker.log_file=$log" -s kafka.broker=127.0.0.1:1
     [ "$status" -eq 2 ] || fail "$log: status $status: $stderr"
-    [ "$stderr" = "tracker: tracker.log_file: $log is the journal tracker.events_file: events, or belongs to it" ] ||
+    [ "$stderr" = "tracker: tracker.log_file: $log is the journal (tracker.events_file: events) or one of its files; choose another path" ] ||
       fail "$stderr"
     [ ! -s events ] || fail "$log: $(cat events)"
   done

@@ -61,7 +61,7 @@ orders  ending  examples  route
      2  done    4 5       created > depleted
      1  open    'a=b'     created > reserved
 
-These endings are guesses. Look the examples up in your shop.
+These endings are guesses. Check in your shop how the example orders really ended.
 If a row is wrong:  monitor -c trace.yaml --ending ORDER=done, =failed or =open
 If all are right:   monitor -c trace.yaml --confirm
 END
@@ -109,7 +109,7 @@ END
 @test "settings without guesses get their statuses if they can be written, and are confirmed anyway" {
   sed -i /endings/d trace.yaml
   run -0 monitor -c <(cat trace.yaml) --confirm
-  [[ $output == *'cannot notice'*'orders: [approved, created]'* && $output == *'not a regular file'* ]]
+  [[ $output == *'could not be saved'*'orders: [approved, created]'* && $output == *'not a regular file'* ]]
   ask --confirm
   confirmed before | cmp - trace.yaml
 }

@@ -153,7 +153,7 @@ END
 @test "the page's address is refused with a key or a login, which the error does not repeat" {
   for url in 'http://shop.example/?key=sesame' http://anna:sesame@shop.example/ 'http://shop.example/|sesame>'; do
     run -2 "$ROOT/bin/monitor" --test-message -s "monitor.page_url=$url"
-    [[ $output == *'is not the address of a page'* && $output != *sesame* ]] || fail "$output"
+    [[ $output == *'is not a valid URL for the web UI'* && $output != *sesame* ]] || fail "$output"
   done
   [ ! -e requests ]
 }

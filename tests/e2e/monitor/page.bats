@@ -136,7 +136,7 @@ story_of() { # ID: asks until the search has ended
   [ "$(status_of /json)" = 404 ]
   port=$(random_free_port)
   MONITOR_PAGE_KEY=short run -2 "$ROOT/bin/monitor" --listen "127.0.0.1:$port"
-  [[ $output == *"monitor.page_key: needs 16 to 200 letters"* ]]
+  [[ $output == *"monitor.page_key: needs 16 to 200 ASCII letters"* ]]
   [[ $(MONITOR_PAGE_KEY=$KEY "$ROOT/bin/monitor" --print-config) != *"$KEY"* ]]
   echo "$KEY" >key
   [[ $(MONITOR_PAGE_KEY="\${file:$PWD/key}" "$ROOT/bin/monitor" --print-config) == *"$PWD/key"* ]]
@@ -253,7 +253,7 @@ END
     s/SO-/TO-/g' tracker.events >other.events
   [ "$(alarm)" = "warn 2 orders are unconfirmed" ]
   run -1 "$ROOT/bin/monitor" "${both[@]}" --dismiss --order TO-1 --status paid
-  [[ $output == *"needs --order ID, and no other filter"* ]]
+  [[ $output == *"use --order ID without other filters"* ]]
   run -1 "$ROOT/bin/monitor" "${both[@]}" --reopen --order TO-1
   run -0 "$ROOT/bin/monitor" "${both[@]}" --dismiss --order TO-1 --order TO-2 --note 'both are booked'
   [[ $output == "2 unconfirmed events dismissed, none open;"* ]]

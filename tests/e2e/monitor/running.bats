@@ -120,7 +120,7 @@ END
   busy_journal 30 60
   LD_PRELOAD=$PWD/locks.so "$monitor" --index
   run -1 env NO_LOCKS=1 "LD_PRELOAD=$PWD/locks.so" "$monitor" --index
-  [[ $output == *"its file system has no locks"* ]]
+  [[ $output == *"its file system cannot lock files"* ]]
 }
 
 @test "a pattern for a whole folder matches only its journal" {

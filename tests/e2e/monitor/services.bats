@@ -90,7 +90,7 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   run -1 --separate-stderr "$monitor" --services missing.events
   [[ $stderr == *"missing.events not found"* ]]
   run -1 --separate-stderr "$monitor" --services "$ROOT/tests/released/0.1.0-bc34e8d/stopped/tracker.events"
-  [[ $stderr == *"has no line of a trace"* ]]
+  [[ $stderr == *"no lines written by a trace"* ]]
 }
 
 @test "in a folder with only a trace, each report names the option for it" {

@@ -51,7 +51,7 @@ payment received          1     12.50 EUR           -    4 h 0 min        0
 open                      2     19.50 EUR           -    4 h 0 min        0
 today 1 delivered
 finished in all: 1 done, 0 failed
-most orders never left: payment received; if that is the end, set order.final_statuses to: payment received, delivered, completed, complete, closed, done, finished, fulfilled, cancelled, canceled, refunded, rejected, declined, expired, abandoned, voided, archived
+most orders never left: payment received; if orders end there, set order.final_statuses to: payment received, delivered, completed, complete, closed, done, finished, fulfilled, cancelled, canceled, refunded, rejected, declined, expired, abandoned, voided, archived
 END
   "$monitor" --orders --json 'us/*' eu/tracker.events >table
   jq -e '[.orders, .open, .done, .since] == [3, 2, 1, "2026-12-23T07:00:00.000Z"]' table
@@ -164,9 +164,9 @@ log_line() {
     jq -c --arg group $group '.group = $group' "$ROOT"/tests/released/0.9.0-*/inbox/tracker.events.state >$group/tracker.events.state
   done
   tmux -L "$terminal" send-keys S
-  wait_for screen_shows 'read-only: a monitor acts for only one consumer group'
+  wait_for screen_shows 'read-only: a monitor can take actions for only one consumer group'
   run -2 "$monitor" --act eu/tracker.events us/tracker.events
-  [[ $output == *'--act: a monitor acts for only one consumer group, but eu/tracker.events belongs to eu,'* ]]
+  [[ $output == *'--act: a monitor can take actions for only one consumer group, but eu/tracker.events belongs to eu,'* ]]
 }
 
 @test "with --act, an id or overdue opens its orders on the screen" {

@@ -216,11 +216,11 @@ END
   run -0 "$ROOT/bin/tracker" --preflight -s order.status_path=stauts -s 'order.time_path=$.at' \
     -s order.customer_path=buyer -s order.total_path=/total -s order.currency_path=header:curency
   diff - <(sed -n 's/^note  *order\.\(.*\): none of the newest 6 records has/\1/p' <<<"$output") <<'END'
-time_path a time in a known format with a zone at $.at; they have something else there
-status_path a status at stauts; the nearest path in them is status
-customer_path a customer at buyer; the nearest path in them is buyer.id
-total_path a plain number at /total; the nearest path in them is data.total
-currency_path a currency at header:curency; the nearest path in them is header:currency
+time_path a time in a known format with a zone at $.at; the value there has another type or format
+status_path a status at stauts; the most similar path in them is status
+customer_path a customer at buyer; the most similar path in them is buyer.id
+total_path a plain number at /total; the most similar path in them is data.total
+currency_path a currency at header:curency; the most similar path in them is header:currency
 END
   run -0 "$ROOT/bin/tracker" --preflight -s order.status_path=rarely
   [[ $output != *"note     order."* ]]

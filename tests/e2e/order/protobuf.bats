@@ -35,10 +35,10 @@ start_registry() {
   [[ $output == *"probably Protobuf"*"protoc --include_imports -o"* ]]
   export ORDER_FORMAT=protobuf ORDER_DESCRIPTOR_FILE=$ROOT/tests/e2e/order/protobuf/order.proto
   run -2 "$ROOT/bin/tracker" --detect
-  [[ $output == *"it is not a Protobuf descriptor; make one of your .proto file"* ]]
+  [[ $output == *"it is not a Protobuf descriptor; generate one from your .proto file"* ]]
   export ORDER_DESCRIPTOR_FILE=orders.desc
   run -2 "$ROOT/bin/tracker" --drain
-  [[ $output == *"which message the records are (shop.Numbers, shop.Order)"* ]]
+  [[ $output == *"message type of the records (shop.Numbers, shop.Order)"* ]]
   ORDER_MESSAGE_TYPE=Ordre run -2 "$ROOT/bin/tracker" --drain
   [[ $output == *"exactly one message named Ordre (it has shop.Numbers, shop.Order)"* ]]
   ORDER_MESSAGE_TYPE=Order "$ROOT/bin/tracker" --detect >config.yaml

@@ -410,7 +410,7 @@ has_mark_or_is_gone() { # PID
   run --separate-stderr "$producer" --redrive
   [ "$status" -eq 0 ]
   [ "$output" = "sent 2, acknowledged 2, over --max-replays 0, cannot be sent 3, failed 0" ]
-  [ "${stderr_lines[-1]}" = "producer: cannot be sent, since value, headers or key were too large for $DLQ_TOPIC: 1, the first is partition 0 offset 2" ]
+  [ "${stderr_lines[-1]}" = "producer: dead letters that cannot be sent, because the value, headers or key were too large for $DLQ_TOPIC: 1, the first is partition 0 offset 2" ]
   [ "$(dump "$KAFKA_TOPIC" '%S\n' | sort | tr '\n' ' ')" = "-1 2 " ]
 }
 

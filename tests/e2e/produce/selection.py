@@ -177,7 +177,7 @@ class Progress(ShopTest):
 
         lines = self.actions.read_text()
         self.actions.write_text(lines.partition("\n")[2])
-        self.assertIn("an earlier run has sent", self.redrive().stderr)
+        self.assertIn("an earlier run sent", self.redrive().stderr)
         self.assert_arrived([])
         self.actions.write_text(lines)
 

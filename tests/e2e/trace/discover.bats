@@ -157,7 +157,7 @@ services_are() {
   run -0 "$ROOT/bin/tracker" -c trace.yaml --print-config
   says "created 5m"
   run -0 "$ROOT/bin/tracker" -c trace.yaml --preflight
-  says "at totl; the nearest path in them is total"
+  says "at totl; the most similar path in them is total"
   says "which flag:authorized reads"
 }
 

@@ -324,7 +324,7 @@ traced_order() {
 @test "with the settings of a trace, the producer makes up no orders, and --read-again waits for its end" {
   traced_order
   run -2 env -u KAFKA_TOPIC "$ROOT/bin/producer" -n 1
-  [[ $output == *"settings of a trace, so nothing was written"* ]]
+  [[ $output == *"nothing was sent, because these settings are for a trace"* ]]
   start_tracker
   orders_from 2 2 | send "$orders"
   wait_for has_traced 2

@@ -27,7 +27,7 @@ TEST(a_record_is_on_its_way_while_it_is_marked_and_sent_once_that_is_recorded)
     already_sent_write(&late, "> ", &text);
     assert_string_equal(
         strbuf_text(&text),
-        "> too late for A: the record was already sent again, and cannot be called back\n"
+        "> too late for A: the record was already sent again, and that cannot be undone\n"
         "> too late for B, orders/0 @4: a redrive has already handed the record to Kafka, so it "
         "may still arrive\n");
     stored_journal_close(&j);

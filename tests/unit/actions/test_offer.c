@@ -76,7 +76,7 @@ TEST(an_entry_says_if_an_earlier_refusal_cannot_be_sent)
     EVENT("A", "shipped", NOT_PAID);
     refuse_three_more_times(&paid);
     assert_has(entry("not paid", false),
-               "this holds back 1 event, because it cannot send an earlier refusal:\n"
+               "this redrive holds back 1 event, because it cannot send an earlier refusal:\n"
                "                    A paid: no rate\n");
     assert_lacks(entry("not paid", false), "first sends");
 }
@@ -157,5 +157,5 @@ TEST(an_alarm_offers_no_command_for_what_a_redrive_would_not_send)
     found = alarm_of("no rate");
     assert_lacks(found.text, "outdated");
     assert_has(entry("no rate", false),
-               "leaves out 1, sent too often already; add --max-replays 4");
+               "leaves out 1 that reached the replay limit; add --max-replays 4");
 }

@@ -187,10 +187,10 @@ TEST(a_wrong_setting_is_refused_with_what_is_allowed)
         {"retry.multiplier", "02.5",
          "retry.multiplier: \"02.5\" has a + or a 0 before its digits (allowed: 1 to 100)"},
         {"kafka.broker", "a:9092, ",
-         "kafka.broker: \"a:9092, \" has a comma too many (allowed: host:port without kafka://, "
+         "kafka.broker: \"a:9092, \" has an extra comma (allowed: host:port without kafka://, "
          "comma-separated, port 1 to 65535)"},
         {"kafka.broker", "a:9092,",
-         "kafka.broker: \"a:9092,\" has a comma too many (allowed: host:port without kafka://, "
+         "kafka.broker: \"a:9092,\" has an extra comma (allowed: host:port without kafka://, "
          "comma-separated, port 1 to 65535)"},
         {"retry.max_attempts", "0",
          "retry.max_attempts: \"0\" is out of range (allowed: 1 to 100)"},

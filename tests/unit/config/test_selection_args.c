@@ -138,7 +138,7 @@ TEST(a_table_of_sql_gives_its_dead_letters_or_else_its_records)
                         expected);
     assert_string_equal(READ_FILE("error;record;dead_letter\nno, sir;c/0 @9;a/0 @1\n;b/2 @3;\n"),
                         expected);
-    assert_non_null(strstr(READ_FILE("\"c/0 @9\",\"a/0 @1\"\n"), "several positions"));
+    assert_non_null(strstr(READ_FILE("\"c/0 @9\",\"a/0 @1\"\n"), "several Kafka positions"));
     assert_non_null(strstr(READ_FILE("\"dead_letter\"\r\n"), "the list is empty"));
 }
 

@@ -230,7 +230,7 @@ TEST(a_list_names_what_is_wrong_in_it)
         {value_check_durations, "", NULL},
         {value_check_durations, "2h", NULL},
         {value_check_durations, "payment received 30m, shipped  1d12h, 2h", NULL},
-        {value_check_durations, "paid 2h, shipped", "\"shipped\" is not a limit"},
+        {value_check_durations, "paid 2h, shipped", "\"shipped\" is not a time limit"},
         {value_check_durations, "paid 2 h", "\"paid 2 h\" is not"},
         {value_check_durations, "paid=2h", "\"paid=2h\" is not"},
         {value_check_durations, "0s", "\"0s\" is not"},

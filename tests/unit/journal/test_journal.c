@@ -1256,7 +1256,7 @@ TEST(a_deleted_file_is_created_again_though_nothing_is_written)
     assert_int_equal(unlink(f->path), 0);
     WAIT_UNTIL(file_size(f->path) == 0);
     WAIT_UNTIL(take_news(f, EVENT_JOURNAL_REPLACED, &e));
-    assert_non_null(strstr(e.text, "the lines of a deleted journal are lost"));
+    assert_non_null(strstr(e.text, "if it was deleted, its lines are lost"));
     assert_false(take_news(f, EVENT_JOURNAL_REPLACED, &e));
     assert_position(f, 3, 5, -1, -1, -1);
 }

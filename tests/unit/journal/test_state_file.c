@@ -180,7 +180,7 @@ TEST(a_state_file_that_is_not_exact_is_refused)
                  nexts[i]);
         write_text(f->path, text);
         assert_int_equal(state_file_read(f->journal, &in, &e), -1);
-        assert_non_null(strstr(e.text, "next is not a number that fits"));
+        assert_non_null(strstr(e.text, "next is not an integer in the allowed range"));
         checkpoint_release(&in);
     }
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {

@@ -138,7 +138,7 @@ static const char *why_unjudged(const struct store *s)
     if (!completeness_can_judge(&a->completeness) || a->completeness.lacks_store)
         return "the history is not read";
     if (a->completeness.is_recent_only)
-        return "the history is left out";
+        return "--no-history is given";
     return *a->orders.lacks ? "these journals have only a part of the orders" : NULL;
 }
 

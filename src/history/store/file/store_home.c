@@ -78,7 +78,7 @@ void store_home_open(struct store *s)
         store_connect(s, s->home->path);
     else
         db_fail(&s->db, disk_is_full(errno) ? DB_FULL : DB_FAILED,
-                errno == ENOLCK ? "its file system has no locks" : strerror(errno));
+                errno == ENOLCK ? "its file system cannot lock files" : strerror(errno));
     store_space_recall(s);
 }
 

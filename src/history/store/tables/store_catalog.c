@@ -53,7 +53,7 @@ static void *unpack(struct db_rows *rows, size_t size, size_t *count)
     *count = 0;
     if (len < sizeof(hash) || memcmp(&hash, bytes, sizeof(hash)) != 0 ||
         (len - sizeof(hash)) % size != 0) {
-        db_fail(rows->db, DB_DAMAGED, "a saved struct has changed");
+        db_fail(rows->db, DB_DAMAGED, "a saved row has a wrong checksum or size");
         return NULL;
     }
     *count = (len - sizeof(hash)) / size;

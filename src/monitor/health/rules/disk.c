@@ -30,7 +30,7 @@ static void warn_of_stop(const struct figures *f, struct strbuf *remedy)
 {
     if (f->services || f->flow->is_watched || f->state == FLOW_STOPPED || f->state == FLOW_GONE)
         return;
-    strbuf_addf(remedy, "%sstopping the tracker before that repeats orders",
+    strbuf_addf(remedy, "%sfree space before stopping, or orders are repeated",
                 remedy->len ? "; " : "");
 }
 

@@ -238,7 +238,7 @@ static const struct {
     [WATCHER_STARTS] = {"The watcher is starting, and knows nothing of its group yet", ""},
     [FLOW_BROKE_OFF] = {UNHANDLED, ""},
     [QUIET_WITHOUT_LAG] = {UNHANDLED, "it is unknown whether orders are waiting"},
-    [REPLACED_BY_ANOTHER] = {"Another tracker of the group has got all orders",
+    [REPLACED_BY_ANOTHER] = {"Another tracker of the group has taken over all orders",
                              "if it should not run, end it: pwdx $(pgrep -x tracker) on its "
                              "machine shows each tracker's folder"},
     [WATCHED_GROUP_STUCK] = {"The group has committed nothing", ""},
@@ -264,11 +264,11 @@ static const struct chat_wording chat_words[] = {
     [NOTHING_READ] = {.what = "The tracker has recorded nothing yet"},
     [TRACE_HAS_NO_RECORD] = {.what = "The trace has recorded nothing yet"},
     [NO_EVENT_NO_LAG] = {.what = "The tracker has recorded nothing yet, and orders may wait"},
-    [NO_LOG] = {"The monitor cannot find the log, so orders may wait", .end = SEEN_AGAIN},
+    [NO_LOG] = {"The monitor cannot find the log, so the lag is unknown", .end = SEEN_AGAIN},
     [STARTS_WITH_FAILING_ORDERS] = {.end = "The restarted tracker reports its metrics"},
     [WATCHER_STARTS] = {.end = "The watcher has started"},
     [REPLACED_BY_ANOTHER] = {.remedy = "if it should not run, end it",
-                             .end = "The takeover by another tracker is no longer an alarm"},
+                             .end = "The alarm about another tracker's takeover has ended"},
     [WATCHED_GROUP_STUCK] = {.end = "The group commits again"},
     [STUCK] = {.remedy = WORDS_SEE_LOG},
     [TRACE_STUCK] = {.remedy = WORDS_SEE_LOG, .end = "The trace reads records again"},
@@ -276,7 +276,7 @@ static const struct chat_wording chat_words[] = {
     [KILLED] = {.end = RUNS_AGAIN},
     [STOPPED] = {.end = RUNS_AGAIN},
     [NO_SIGN] = {.end = RUNS_AGAIN},
-    [MEMBER_HAS_VANISHED] = {.end = "The tracker that was missing is no longer an alarm",
+    [MEMBER_HAS_VANISHED] = {.end = "The alarm about the missing tracker has ended",
                              .subject = "a tracker is missing"},
 };
 

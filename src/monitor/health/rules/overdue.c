@@ -115,7 +115,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_adds(&w->what, NOT_SET);
         break;
     case LIMIT_FOR_UNKNOWN_STATUS:
-        strbuf_addf(&w->what, "no order was ever \"%s\", as order.overdue_after says",
+        strbuf_addf(&w->what, "order.overdue_after names \"%s\", which no order has had",
                     f->order_summary->unknown_limit);
         break;
     case JOURNALS_LACK_SOME:

@@ -87,7 +87,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case OUTGROWN:
         strbuf_adds(&w->what,
-                    "the store has outgrown monitor.index_max_mb, so questions and redrives fail");
+                    "the store has outgrown monitor.index_max_mb, so queries and redrives fail");
         w->chat.what = "The monitor cannot find orders, because its store has outgrown its limit";
         break;
     case BEHIND:

@@ -185,7 +185,7 @@ static void add_none_stuck(const struct service_summary *services, struct strbuf
         unknown += service_lag_doubt(v) != NULL;
     strbuf_addf(out, "none of %zu service%s is ", count, PLURAL_S(count));
     if (unknown > 0)
-        strbuf_addf(out, "known to be stuck, but the lag of %zu is unknown", unknown);
+        strbuf_addf(out, "known to be stuck, but the lag of %zu of them is unknown", unknown);
     else
         strbuf_adds(out, "stuck");
 }

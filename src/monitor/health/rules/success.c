@@ -154,7 +154,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_adds(&w->what, "all refused orders have been dealt with");
         break;
     case AT_WATCHER:
-        strbuf_adds(&w->what, "the group's watcher reports the earlier refusals");
+        strbuf_adds(&w->what, "the watcher's monitor reports the earlier refusals");
         break;
     case REFUSALS_UNKNOWN:
         strbuf_adds(&w->what, "refusals may be unknown");

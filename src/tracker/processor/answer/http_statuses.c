@@ -55,7 +55,7 @@ static int check_status(int status, enum http_meaning meaning, struct err *e)
                        "each entry needs one status from 400 to 599 or no_answer, as in \"400: "
                        "retry\"; leave out the braces in a flag or a variable");
     if (meaning == MEANING_USUAL)
-        return err_set(e, ERR_USAGE, "%d: has no known meaning (allowed: retry, reject, ok)",
+        return err_set(e, ERR_USAGE, "%d: has an unknown value (allowed: retry, reject, ok)",
                        status);
     if (is_about_login(status) || is_about_moment(status))
         return err_set(e, ERR_USAGE,
@@ -84,8 +84,7 @@ static int add(struct http_statuses *s, const char *name, enum http_meaning mean
     if (strcasecmp(name, "no_answer") != 0)
         return add_status(s, status_of(name), meaning, e);
     if (meaning != MEANING_RETRY && meaning != MEANING_REJECT)
-        return err_set(e, ERR_USAGE,
-                       "no_answer: cannot have this meaning (allowed: retry, reject)");
+        return err_set(e, ERR_USAGE, "no_answer: cannot have this value (allowed: retry, reject)");
     if (s->no_answer != MEANING_USUAL)
         return err_set(e, ERR_USAGE, "no_answer: given twice");
     s->no_answer = meaning;

@@ -227,8 +227,10 @@ static void judge(struct http *h, const struct http_call *c, struct attempt_resu
     else
         doubt_route(h, c, r);
     if (c->answer.lacked_others)
-        log_omitted(h, c,
-                    "the endpoint has answered 431, so the request has none of " HTTP_OTHERS "*");
+        log_omitted(
+            h, c,
+            "the endpoint has answered 431, so the request is sent without the headers " HTTP_OTHERS
+            "*");
 }
 
 static void judge_without_body(const struct http *h, const struct http_call *c,

@@ -63,10 +63,9 @@ int http_path_read(struct http_path *p, const char *text, struct err *e)
     if (*text != '/' && *text != '?')
         return err_set(e, ERR_USAGE, "must begin with / or ?");
     if (strstr(text, "${") || strstr(text, "/:"))
-        return err_set(
-            e, ERR_USAGE,
-            "write a placeholder as {order_id}, without $ or :, and put a reference to a "
-            "secret into processor.url; as text, these signs are %%24 and %%3A");
+        return err_set(e, ERR_USAGE,
+                       "write a placeholder as {order_id}, without $ or :, and put a reference to "
+                       "a secret into processor.url; for a literal $ and :, write %%24 and %%3A");
     for (const char *open; (open = strchr(text, '{'));) {
         const char *close = strchr(open, '}');
         struct http_placeholder *place = array_add(&p->placeholders);

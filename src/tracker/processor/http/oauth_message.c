@@ -34,7 +34,9 @@ static int check_params(const struct processor_settings *s, struct err *e)
             return err_set(e, ERR_USAGE,
                            "each parameter needs a name and a value, as in \"audience: erp\"");
         if (list_has("grant_type, client_id, client_secret, scope", name))
-            return err_set(e, ERR_USAGE, "%s: comes from the other settings processor.oauth_*",
+            return err_set(e, ERR_USAGE,
+                           "%s: cannot be set here, because the tracker derives it from the other "
+                           "processor.oauth_* settings",
                            name);
     }
     return 0;

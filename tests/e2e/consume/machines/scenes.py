@@ -90,7 +90,7 @@ def refund_in_pause(g, desk, restart):
     desk.insist("monitor report", 0, "has processed paid of order A-3", "also given up, because", "and 2 more")
     desk.expect("monitor order A-3", 0, "came too late for paid")
     desk.expect("monitor --unclose --order A-3", 0)
-    desk.expect("monitor report", 0, "A waiting event was given up", "and 2 more", "--reopen --refusal", "--skip-outdated --ask --refusal")
+    desk.expect("monitor report", 0, "Closing an order gave up", "and 2 more", "--reopen --refusal", "--skip-outdated --ask --refusal")
     desk.expect("producer --redrive", 0, "sent 0")
     assert desk.run("monitor", "--reopen", "--refusal", f"{g.name}/4 @2").returncode == 0
     desk.expect("monitor report", 0, "its order was closed: paid of order")
@@ -185,7 +185,7 @@ def permissions(g):
     one.insist("tracker --preflight", 1, f"{g.actions}: no READ permission")
     g.send([0], "created")
     one.expect("tracker --drain", 1, "tracker.actions_topic", "no READ permission")
-    one.start().insist("monitor check", 2, "waited for tracker.actions_topic", "no READ permission")
+    one.start().insist("monitor check", 2, "waited to read tracker.actions_topic", "no READ permission")
     assert not g.endpoint.requests
     kafka_admin.allow(BROKER, g.actions)
     g.await_booked()

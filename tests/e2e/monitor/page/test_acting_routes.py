@@ -203,7 +203,7 @@ class Routes(unittest.TestCase):
         for route, body, status, text in (
                 ("preview", {"action": "send", "refusals": "all"}, 400, "at most 10000 refusals"),
                 ("preview", {"action": "send", "refusals": [f"{n:016}" for n in range(10001)]}, 400, "at most 10000 refusals"),
-                ("preview?" + "a&" * 2000 + "id=SO-1", {"action": "send", "refusals": "all"}, 400, "at most 2000 arguments"),
+                ("preview?" + "a&" * 2000 + "id=SO-1", {"action": "send", "refusals": "all"}, 400, "at most 2000 query parameters"),
                 ("preview", {"action": "send"}, 400, "refusals must be"), ("preview", {"action": "eat"}, 400, "action must be"),
                 ("preview", {}, 400, "JSON object"), ("preview", {"action": "close", "order": "SO"}, 409, "no journal has"),
                 ("confirm", note | {"note": "é" * 2001}, 400, "at most 2000"), ("confirm", note, 400, "needs a note"),
@@ -462,7 +462,7 @@ class Routes(unittest.TestCase):
                 ("monitor.operator_key: needs 16", [], {"MONITOR_OPERATOR_KEY": "short"}),
                 ("set monitor.page_key", [], {"MONITOR_PAGE_KEY": ""}), ("--since", ["--since", "1h"], {}),
                 ("missing.yaml", [], {"MONITOR_PRODUCER_SETTINGS": "missing.yaml"}),
-                ("proxy.example is no address", [], {"MONITOR_TRUSTED_PROXIES": "proxy.example"}),
+                ("proxy.example is neither an address", [], {"MONITOR_TRUSTED_PROXIES": "proxy.example"}),
                 ("install the producer", [], {"program": shutil.copy(BIN / "monitor", "./monitor")}),
                 ("missing/a.events.actions", ["missing/a.events"], {})):
             self.assertEqual(self.monitor.wait(PATIENCE_S), 2)

@@ -1066,7 +1066,7 @@ class Acting(PageTest):
         self.assertEqual({(line["event_type"], line["note"]) for line in obey("2 events given up")},
                          {("retry.order_given_up", None), ("retry.given_up", "refunded"), ("order.closed", "refunded")})
         self.tab.click("button", "Make sure")
-        self.tab.wait("dialog", "this repeats the give-up")
+        self.tab.wait("dialog", "this only repeats the give-up")
         self.tab.click("dialog button", "Cancel")
         self.open("order=NEW-77")
         self.tab.wait("main", "may still wait in Kafka")
@@ -1119,7 +1119,7 @@ class Acting(PageTest):
         self.tab.click("dialog .main:enabled")
         self.tab.wait(".banner.warn", "Stopped. 2 of 3 sent")
         self.open("order=SO-1")
-        self.act("Dismiss", "1 refusal will be closed", "")
+        self.act("Dismiss", "1 refusal will be dismissed", "")
         self.tab.wait("#banners", "Too late for SO-1")
         self.check_view("too-late")
 
@@ -1139,7 +1139,7 @@ class Acting(PageTest):
         self.tab.wait("[aria-sort]")
         self.assertEqual(self.tab.text("tr:has(:checked) td:nth-child(2)"), "SO-0 SO-1 SO-3")
         self.check_view("ticks")
-        self.act("Dismiss", "3 refusals will be closed", "")
+        self.act("Dismiss", "3 refusals will be dismissed", "")
         self.tab.wait("#banners", "3 refusals dismissed")
         self.tab.wait(".title", "1 refusal")
 
@@ -1159,7 +1159,7 @@ class Acting(PageTest):
         self.tab.wait(".toolbar", "All open")
         self.tab.value("document.querySelector('[aria-label=\"Select SO-2\"]').click()")
         self.tab.wait(".toolbar", "except 1")
-        self.act("Dismiss", "59 refusals will be closed", "")
+        self.act("Dismiss", "59 refusals will be dismissed", "")
         self.tab.wait(".list tbody tr:only-child", "SO-2 ")
 
     def test_an_action_has_the_filters_of_its_list_whatever_else_a_shared_address_has(self):
@@ -1170,7 +1170,7 @@ class Acting(PageTest):
         self.tab.click(".toolbar button", "Select all")
         self.tab.wait(".toolbar", "All open")
         self.begin_action("Dismiss", self.OPERATOR)
-        self.assertIn("2 refusals will be closed", self.tab.wait("dialog"))
+        self.assertIn("2 refusals will be dismissed", self.tab.wait("dialog"))
 
     def test_similar_causes_are_one_row_whose_list_and_command_have_just_those(self):
         for city in ("Lyon", "Bonn", "Gent", "Graz", "Pisa"):
@@ -1184,7 +1184,7 @@ class Acting(PageTest):
         self.assertEqual(self.tab.text(".commands pre:last-child").count("--exact-cause"), 5)
         self.tab.click(".toolbar button", "Select all")
         self.tab.wait(".toolbar", "All open")
-        self.act("Dismiss", "5 refusals will be closed", "")
+        self.act("Dismiss", "5 refusals will be dismissed", "")
 
     def test_a_read_only_page_has_just_the_button_that_copies_a_text_for_a_ticket(self):
         self.small_shop()

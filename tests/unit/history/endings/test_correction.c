@@ -358,7 +358,7 @@ TEST(a_topic_that_has_left_the_settings_is_not_added_again)
 {
     orders('A', 1, "o:created s:delivered");
     settings("o: {}");
-    assert_has(FORCE({"A0", ENDING_OPEN}), "No status on a topic of these settings");
+    assert_has(FORCE({"A0", ENDING_OPEN}), "No status on the traced topics");
 }
 
 /* ---- failed attempts ---- */

@@ -221,7 +221,7 @@ TEST(an_estimate_needs_a_history_of_three_times_the_wait)
     deliver(30, "parcel", DAYS(7), DAYS(3));
     create("waits", "parcel", AGO(DAYS(1)));
     assert_has(unjudged(), "(oldest waits, 24 h");
-    assert_has(unjudged(), "the history of 7 days is too short for waits of ");
+    assert_has(unjudged(), "the history covers only 7 days, too little to judge waits of ");
     assert_has(table(), "> the history is too short to know the usual wait in: created");
     tracked.now_ms += DAYS(9);
     assert_string_equal(overdue(), "waits");

@@ -168,8 +168,8 @@ TEST(a_schema_that_may_not_be_read_stops_no_other_one)
 
     open_registry(f, pages);
     assert_string_equal(READ(f, "\0\0\0\0\7\2A"),
-                        "schema 7: the schema registry answers 403 to /schemas/ids/7; allow it to "
-                        "the user in order.registry_url");
+                        "schema 7: the schema registry answers 403 to /schemas/ids/7; in the "
+                        "registry, grant read access to the user of order.registry_url");
     assert_string_equal(READ(f, "\0\0\0\0\10\2A"),
                         "schema 8: the schema registry answers 503 to /schemas/ids/8");
     assert_string_equal(READ(f, "\0\0\0\0\11\2A"), "{\"id\":\"A\"}");

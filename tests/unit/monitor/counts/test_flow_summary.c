@@ -305,8 +305,8 @@ TEST(a_tracker_without_partitions_says_who_has_them)
              "{\"lag\":null,\"partitions\":[],\"topic_partitions\":1}");
     assert_string_equal(
         take(*state).health.findings[HEALTH_FRESHNESS].text,
-        "Another tracker of the group has got all orders since 17:02; if it should not run, end "
-        "it: pwdx $(pgrep -x tracker) on its machine shows each tracker's folder");
+        "Another tracker of the group has taken over all orders since 17:02; if it should not run, "
+        "end it: pwdx $(pgrep -x tracker) on its machine shows each tracker's folder");
     assert_int_equal(take(*state).health.stale_since_ms, NOW - 119000);
 }
 
@@ -318,9 +318,9 @@ TEST(a_tracker_that_never_had_a_partition_stands_by)
         const char *text;
     } cases[] = {
         {60000, LEVEL_WARN,
-         "Another tracker of the group has got all orders since 17:03: order-tracker on 10.0.0.5; "
-         "if it should not run, end it: pwdx $(pgrep -x tracker) on its machine shows each "
-         "tracker's folder"},
+         "Another tracker of the group has taken over all orders since 17:03: order-tracker on "
+         "10.0.0.5; if it should not run, end it: pwdx $(pgrep -x tracker) on its machine shows "
+         "each tracker's folder"},
         {1200000, LEVEL_OK,
          "stands by: another tracker of the group gets all orders; also in the group: "
          "order-tracker on 10.0.0.5"},
@@ -390,7 +390,7 @@ TEST(a_journal_that_cannot_be_written_is_why_orders_wait)
     assert_string_equal(
         take(*state).health.findings[HEALTH_DISK].text,
         "No order can be handled since 17:02, 5 331 records wait: write a: No space left on "
-        "device; make room; stopping the tracker before that repeats orders");
+        "device; make room; free space before stopping, or orders are repeated");
 }
 
 TEST(nothing_read_means_nothing_known)
@@ -1051,7 +1051,7 @@ TEST(a_command_runs_its_old_code_until_the_tracker_is_restarted)
     assert_string_equal(
         take(*state).health.findings[HEALTH_DLQ].text,
         "1 order has been refused since 17:04: your handler says: no stock; once that is corrected "
-        "(restart the tracker to load your fix), producer --redrive --exact-cause 'no stock' "
+        "(restart the tracker with the fix), producer --redrive --exact-cause 'no stock' "
         "--skip-outdated --with-earlier --ask sends them again");
 }
 

@@ -362,7 +362,7 @@ static const struct scene {
      LEVEL_CRIT,
      LEVEL_CRIT,
      HEALTH_PROCESSOR,
-     "Requests; wait for the quota"},
+     "Requests; wait until the endpoint's quota"},
     {"one with a long wait",
      WITH,
      {{LONG_QUOTA, 110}},

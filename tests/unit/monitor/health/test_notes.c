@@ -342,10 +342,12 @@ TEST(a_commit_that_is_short_of_room_is_noted_until_it_has_room_again)
     metrics(f->d, 0, 1, 5);
     count_commits(f->d, 2, 0);
     assert_string_equal(take(f), "commit_room ");
-    assert_non_null(strstr(report(f, report_check), "nearly fills the commits of 2 partitions"));
+    assert_non_null(
+        strstr(report(f, report_check), "nearly fill the commit metadata of 2 partitions"));
     count_commits(f->d, 1, 1);
     assert_string_equal(take(f), "commit_room ");
-    assert_non_null(strstr(report(f, report_check), "to list them in the commit of 1 partition,"));
+    assert_non_null(
+        strstr(report(f, report_check), "records fill the commit metadata of 1 partition,"));
     count_commits(f->d, 0, 0);
     assert_string_equal(take(f), "");
 }

@@ -1102,7 +1102,7 @@ TEST(an_alarm_leaves_the_command_of_a_log_line_to_the_log)
              log_events[EVENT_OFFSETS_SKIPPED].message,
              "{\"partition\":0,\"from\":1,\"to\":9,\"remedy\":\"stop the group, then "
              "kafka-consumer-groups --reset-offsets\"}");
-    assert_says(&s, 200, 40, "; [l] shows the log, and [Enter] on the line its remedy");
+    assert_says(&s, 200, 40, "; [l] shows the log, where [Enter] shows a line's remedy");
     assert_null(strstr(s.figures.health.findings[HEALTH_PROGRESS].screen_text, "--reset-offsets"));
     assert_non_null(strstr(s.figures.health.findings[HEALTH_PROGRESS].text, "--reset-offsets"));
     stage_release(&s);

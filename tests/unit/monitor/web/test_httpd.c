@@ -196,8 +196,8 @@ TEST(an_address_arrives_whole_or_is_refused_with_its_limit)
     } cases[] = {
         {2000, 48, "HTTP/1.1 200 ", "2000 arguments; "},
         {1, 90000, "HTTP/1.1 200 ", "1 arguments; "},
-        {2001, 3, "HTTP/1.1 400 ", "at most 2000 arguments"},
-        {20000, 9, "HTTP/1.1 400 ", "at most 2000 arguments"},
+        {2001, 3, "HTTP/1.1 400 ", "at most 2000 query parameters"},
+        {20000, 9, "HTTP/1.1 400 ", "at most 2000 query parameters"},
         {1, 200000, "HTTP/1.1 414 ", "at most 98304 bytes"},
     };
     struct stage *s = *state;

@@ -680,7 +680,7 @@ TEST(a_history_that_shows_only_the_fast_parcels_gives_no_limit_for_them)
     }
     w.clock.wall = time_of(ORDERS + 1);
     run_from(NULL);
-    assert_says("The history is too short to propose one");
+    assert_says("The history is too short to propose a limit");
     assert_says("# order.overdue_after: created 5m\n");
 }
 
@@ -1271,7 +1271,7 @@ TEST(equal_ids_from_long_before_the_orders_are_other_orders)
     for (int n = 1; n <= ORDERS; n++)
         add("procurement", time_of(n * 9 - 1700), "{'purchaseOrderId':%d,'supplier':7}", n);
     assert_flow("orders:/orderId");
-    assert_says("their times do not fit");
+    assert_says("their timestamps do not match those of the orders");
 }
 
 TEST(binary_records_lead_to_the_descriptor_file)

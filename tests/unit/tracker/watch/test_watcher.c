@@ -470,7 +470,7 @@ TEST(dead_letters_of_any_dialect_count_with_their_error_and_reason)
     assert_string_equal(f->lines[2].text, "no stock");
     assert_string_equal(f->lines[4].text, "no address");
     assert_int_equal(f->lines[4].dlq_offset, 3);
-    assert_has(f->w.report.refusals_unknown, "do not name their record");
+    assert_has(f->w.report.refusals_unknown, "lack the original offset");
 }
 
 #define TEN_TIMES(text) text text text text text text text text text text

@@ -21,7 +21,7 @@ TEST(a_meaning_that_could_lose_orders_is_refused)
         {"200: retry", "from 400 to 599"},
         {"4xx: retry", "from 400 to 599"},
         {"400", "from 400 to 599"},
-        {"400: again", "no known meaning"},
+        {"400: again", "an unknown value"},
         {"400: retry, 400: reject", "twice"},
         {"no_answer: ok", "allowed: retry, reject"},
         {"no_answer: retry, no_answer: reject", "twice"},

@@ -50,7 +50,7 @@ TEST(incomplete_or_conflicting_settings_are_refused)
         {&s.headers, "Authorization: x", "processor.headers: only one"},
         {&s.oauth_send_secret, "both", "allowed: header, body"},
         {&s.oauth_params, "audience=erp", "a name and a value"},
-        {&s.oauth_params, "client_secret: x", "comes from the other settings"},
+        {&s.oauth_params, "client_secret: x", "derives it from the other"},
     };
     struct err e;
 
