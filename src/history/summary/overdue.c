@@ -112,8 +112,8 @@ void overdue_explain(const struct order_summary *r, const struct story *s, int64
     if (standing == STANDING_FINISHED || (standing == STANDING_NO_LIMIT && r->shown_count < 2))
         return;
     if (standing == STANDING_NO_BEGINNING) {
-        strbuf_adds(out, "Its earlier events are no longer known. It may be finished, so it never "
-                         "counts as overdue.");
+        strbuf_adds(
+            out, "Its beginning is no longer known, so it may be finished, and is never overdue.");
         return;
     }
     strbuf_adds(out, p->limit_ms > 0 ? "An order" : "No order");
@@ -126,7 +126,7 @@ void overdue_explain(const struct order_summary *r, const struct story *s, int64
     wait_group_add_reason(p, out);
     strbuf_addc(out, '.');
     if (misses_kinds(r))
-        strbuf_addf(out, " The field %s has more than %d values, so orders are not grouped by it.",
+        strbuf_addf(out, " The field %s has more than %d values, so it gives no kinds.",
                     r->rules.kind_field, KINDS_MAX);
 }
 
@@ -152,7 +152,7 @@ void overdue_add_without_beginning(const struct order_summary *r, const char *pr
     bool is_one = r->without_beginning == 1;
 
     if (r->without_beginning > 0)
-        strbuf_addf(out, "%snot judged: %s open order%s whose earlier events are no longer known\n",
+        strbuf_addf(out, "%snot judged: %s open order%s whose beginning is no longer known\n",
                     prefix, format_count(r->without_beginning).text, is_one ? "" : "s");
 }
 

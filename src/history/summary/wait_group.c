@@ -136,7 +136,7 @@ void wait_group_add_reason(const struct wait_group *p, struct strbuf *out)
         strbuf_addf(out, "most orders%s never leave this status", like);
         break;
     case LIMIT_SHORT_HISTORY:
-        strbuf_addf(out, "the history covers only %s, too little to judge waits of %s",
+        strbuf_addf(out, "the history of %s is too short for waits of %s",
                     format_bound(s->history_ms).text, format_bound(s->p95_ms).text);
         break;
     }

@@ -38,7 +38,7 @@ function remark(shop, row) {
   const { refusal, is_overdue: isOverdue, lacks_beginning: lacksBeginning } = row;
   if (refusal) return [...refusalBadges(refusal), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.summary)];
   if (row.retry) return failureRemark(row.retry, row.retry.status && statusLabel(shop, row.retry.status));
-  if (lacksBeginning) return [soft('its earlier events are no longer known')];
+  if (lacksBeginning) return [soft('its beginning is no longer known')];
   return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${limitOf(row)}`)] : [];
 }
 
@@ -109,7 +109,7 @@ function unjudgedLine(shop) {
     const orders = (/** @type {number} */ count) => link(address({ orders: true, status, sort: 'since' }),
       `${plural(count, 'order')} in ${statusLabel(shop, status)}`);
     return [...(noLimit ? [[orders(noLimit), ' without a limit']] : []),
-      ...(noBeginning ? [[orders(noBeginning), ' whose earlier events are no longer known']] : [])];
+      ...(noBeginning ? [[orders(noBeginning), ' whose beginning is no longer known']] : [])];
   });
   return groups.length && h('p.soft.unjudged', { 'data-key': 'unjudged' }, 'Not judged: ',
     ...groups.flatMap((group, i) => [i > 0 && '; ', ...group]), '.');

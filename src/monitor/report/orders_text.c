@@ -246,7 +246,7 @@ void orders_text_add_order(const struct list_row *order, int64_t now_ms, int utc
         strbuf_addf(&line, ", usual %s%s", order->is_history_short ? "over " : "",
                     format_wait(order->usual_ms).text);
     if (order->lacks_beginning)
-        strbuf_adds(&line, ", its earlier events are no longer known");
+        strbuf_adds(&line, ", its beginning is no longer known");
     if (order->working_days > 0)
         strbuf_addf(&line, ", limit %d working day%s", order->working_days,
                     PLURAL_S(order->working_days));

@@ -221,7 +221,7 @@ TEST(an_estimate_needs_a_history_of_three_times_the_wait)
     deliver(30, "parcel", DAYS(7), DAYS(3));
     create("waits", "parcel", AGO(DAYS(1)));
     assert_has(unjudged(), "(oldest waits, 24 h");
-    assert_has(unjudged(), "the history covers only 7 days, too little to judge waits of ");
+    assert_has(unjudged(), "the history of 7 days is too short for waits of ");
     assert_has(table(), "> the history is too short to know the usual wait in: created");
     tracked.now_ms += DAYS(9);
     assert_string_equal(overdue(), "waits");
@@ -291,8 +291,8 @@ TEST(the_rest_of_an_order_that_began_before_the_history_is_counted_apart)
     sell_on_invoice(1000);
     assert_string_equal(overdue(), "lost never created");
     assert_int_equal(tracked_status("paid")->without_beginning, 1);
-    assert_has(table(), "not judged: 1 open order whose earlier events are no longer known");
-    assert_has(tracked_text("rest", 0), "Its earlier events are no longer known");
+    assert_has(table(), "not judged: 1 open order whose beginning is no longer known");
+    assert_has(tracked_text("rest", 0), "Its beginning is no longer known");
 }
 
 TEST(a_parcel_stays_overdue_without_its_first_line_and_a_limit_beyond_the_history_is_named)
