@@ -20,10 +20,11 @@ static struct arg option_of(struct selection_args *a, enum selection_key key)
     struct arg arg = arg_texts(f->option, f->operand, &a->values[key], f->help);
 
     if (!f->option)
-        return arg_texts(selection_option_name(key), "FILE|-", &a->files,
-                         "Select the refusals that FILE lists. It has a position on each line, or "
-                         "is a CSV file of `monitor sql` or of the web UI's refusals. With `-`, "
-                         "read standard input. The limit is 100,000 refusals.");
+        return arg_texts(
+            selection_option_name(key), "FILE|-", &a->files,
+            "Select the refusals that FILE lists. Each line of FILE has one position, such as "
+            "`orders-dlq/0 @17`. FILE may also be CSV from `monitor sql`, or refusals downloaded "
+            "from the web UI. With `-`, read standard input. The limit is 100,000 refusals.");
     if (!f->operand)
         arg.kind = ARG_FLAG;
     else if (f->may_be_empty)

@@ -51,7 +51,7 @@ payment received          1     12.50 EUR           -    4 h 0 min        0
 open                      2     19.50 EUR           -    4 h 0 min        0
 today 1 delivered
 finished in all: 1 done, 0 failed
-most orders never left: payment received; if orders end there, set order.final_statuses to: payment received, delivered, completed, complete, closed, done, finished, fulfilled, cancelled, canceled, refunded, rejected, declined, expired, abandoned, voided, archived
+most orders never left these statuses: payment received; if orders end there, set order.final_statuses to: payment received, delivered, completed, complete, closed, done, finished, fulfilled, cancelled, canceled, refunded, rejected, declined, expired, abandoned, voided, archived
 END
   "$monitor" --orders --json 'us/*' eu/tracker.events >table
   jq -e '[.orders, .open, .done, .since] == [3, 2, 1, "2026-12-23T07:00:00.000Z"]' table

@@ -221,7 +221,7 @@ TEST(long_names_are_whole_and_the_hint_names_no_status_that_was_reached_a_moment
     EVENT("b", "warten auf zahlungseingang", AGO(MINUTES(1)));
     assert_has(report(false), "\nwarten auf zahlungsbestätigung 1 ");
     assert_has(report(false), "\nwarten auf zahlungseingang     1 ");
-    assert_has(report(false), "never left: warten auf zahlungsbestätigung;");
+    assert_has(report(false), "never left these statuses: warten auf zahlungsbestätigung;");
 }
 
 TEST(where_no_open_order_has_a_status_none_is_the_oldest)

@@ -1271,7 +1271,7 @@ TEST(equal_ids_from_long_before_the_orders_are_other_orders)
     for (int n = 1; n <= ORDERS; n++)
         add("procurement", time_of(n * 9 - 1700), "{'purchaseOrderId':%d,'supplier':7}", n);
     assert_flow("orders:/orderId");
-    assert_says("their timestamps do not match those of the orders");
+    assert_says("their timestamps do not match");
 }
 
 TEST(binary_records_lead_to_the_descriptor_file)
