@@ -142,7 +142,7 @@ def without_second_copy(setting: Setting, settings: list[Setting]) -> Setting:
     """A key of a dead letter topic points to the same key of a retry topic, if both have the same help."""
     twin = setting.name.replace(".dead_letter_topics.", ".retry_topics.")
     if twin != setting.name and any(s.name == twin and s.meaning == setting.meaning for s in settings):
-        return dataclasses.replace(setting, meaning="The same as for a retry topic, above.")
+        return dataclasses.replace(setting, meaning=f"Works like `{twin}`, but for a dead letter topic.")
     return setting
 
 
@@ -158,7 +158,7 @@ def settings_section(settings: list[Setting]) -> str:
     if not retired:
         return text
     names = listed([anchored(s.name) for s in retired])
-    return paragraphs(text, f"Older settings files may keep {names}, without any effect.")
+    return paragraphs(text, f"The programs ignore {names}, which you may still have in an older settings file.")
 
 
 def settings_parts(settings: list[Setting]) -> Parts:
@@ -316,8 +316,9 @@ def questions_table(questions: list[Question], groups: dict[str, Options]) -> st
         takes = [f"`{name}`" for name in q.takes if name not in set(of_all).union(*families.values())]
         takes += [family for family, names in families.items() if names.intersection(q.takes)]
         rows.append([f"`{q.head}`, `{head}`", marked_up(groups[MONITOR_QUESTIONS].pop(head)), ", ".join(takes)])
-    return paragraphs(marked_up(f"Each question has a word and an option. All of them take {' and '.join(of_all)}."),
-                      table(["Question", "Meaning", "Also takes"], rows))
+    lead = ("You can ask each question in two ways: `monitor check` does the same as `monitor --check`. "
+            f"All questions accept {' and '.join(of_all)}.")
+    return paragraphs(wrapped(marked_up(lead)), table(["Question", "Meaning", "Also takes"], rows))
 
 
 def filters_table(questions: list[Question], groups: dict[str, Options], of_redrive: Options) -> str:

@@ -37,9 +37,10 @@ static int find_order(struct order_action *a, const char *id, struct err *e)
     if (found->orders.count == 0 || !o->story->id)
         return err_set(e, ERR_IN_USE, "no journal has an order %s", found->id);
     if (found->is_other_id)
-        return err_set(e, ERR_IN_USE,
-                       "%s is the order number or a part's id of order %s; use the order's own id",
-                       found->id, o->story->id);
+        return err_set(
+            e, ERR_IN_USE,
+            "%s is the number, a part's id or a Kafka position of order %s; use the order's own id",
+            found->id, o->story->id);
     if (found->orders.count > 1)
         return err_set(
             e, ERR_IN_USE,

@@ -235,7 +235,7 @@ static void preview_give_up(const struct order_action *a, struct plan_preview *o
             warn_of_other_group(a, t, out);
     }
     if (out->reaches_kafka)
-        strbuf_adds(&out->text, "every event of the order that is already waiting in Kafka would "
+        strbuf_adds(&out->text, "every earlier event of the order that waits in Kafka would "
                                 "be given up, even a refund or a cancellation\n");
     else
         warn_of_unlisted(a, out);

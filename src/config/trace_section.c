@@ -58,10 +58,10 @@ static const struct {
     {TRACE_CONFIRMED,
      "The statuses for which somebody has checked whether they finish an order. The value is a map "
      "from the name of each topic to a list of up to 100 statuses. `monitor --confirm` writes it. "
-     "If a status is not listed, the monitor reports it as new. Even if the name of a new status "
-     "suggests a success, the status does not finish an order until you list it in a setting such "
-     "as `done`. If a topic is missing from the map, a status counts as checked there if any other "
-     "topic lists it. `['*']` accepts every status."},
+     "If a status is not listed, the monitor reports it as new. While a status is new, a name that "
+     "suggests a success is not enough to finish an order: the status must be listed in a setting "
+     "such as `done`. If a topic is missing from the map, a status counts as checked there if any "
+     "other topic lists it. `['*']` accepts every status."},
 };
 
 enum { ENDINGS_CONFIRMED, ENDINGS_GUESSED };
@@ -120,7 +120,7 @@ static const struct topic_key {
      "status that is in both lists counts as a failure."},
     {"failed_attempts", true, VALUE_LIST, AT(failed_attempts),
      "The statuses of failures from which an order can recover, such as a declined card. The order "
-     "counts as failed only until it has an event on a topic that is listed after this one in "
+     "counts as failed only until it gets a status on a topic that is listed after this one in "
      "trace.topics. `monitor --ending` writes this list. See docs/answers.md#failed-attempts."},
     {"final", true, VALUE_LIST, AT(final),
      "The statuses on this topic that finish an order. If you set this list, no other status "

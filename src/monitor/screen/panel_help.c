@@ -78,9 +78,9 @@ static const char words[] =
     "REFUSED      the last event of the order was refused\n"
     "\n"
     "Lists\n"
-    "following    new rows appear at the top; held: paused by the cursor\nshop/3 @123  the record "
-    "in Kafka: topic shop, partition 3, offset 123\nredelivered  Kafka sent it again. Reprocessed: "
-    "again, on purpose\n"
+    "following    new rows appear at the top; held: paused by the cursor\n"
+    "shop/3 @123  the record in Kafka: topic shop, partition 3, offset 123\n"
+    "redelivered  Kafka sent it again. Reprocessed: again, on purpose\n"
     "EVENTS/S     of a partition: in the last 60 s\n"
     "BEHIND       age of the event done last, while others wait behind it\n"
     "LATEST       the newest event, or the newest refusal with this cause\n"
@@ -107,8 +107,10 @@ static const char trace_words[] =
     "\n"
     "Orders\n"
     "open         in a status that is not final\n"
-    "overdue      in its status for longer than the limit; ▲ in the bar\n\nLists\nfollowing    new "
-    "rows appear at the top; held: paused by the cursor\n"
+    "overdue      in its status for longer than the limit; ▲ in the bar\n"
+    "\n"
+    "Lists\n"
+    "following    new rows appear at the top; held: paused by the cursor\n"
     "shop/3 @123  the record in Kafka: topic shop, partition 3, offset 123\n";
 
 static struct line_look help_look(const char *line, size_t len)

@@ -466,7 +466,7 @@ has_kept_refunds() {
   start_tracker
   wait_for bash -c "\"\$0\" $repair" "$ROOT/bin/monitor"
   run -0 "$ROOT/bin/monitor" refused
-  [[ $output != *'has damaged'* ]]
+  [[ $output != *'because version 0.13.0'* ]]
   stop_with TERM
   "$ROOT/bin/monitor" --resume
   drain

@@ -41,7 +41,7 @@ in_page, retired = {}, []
 for line in open(sys.argv[1], encoding="utf-8"):
     if line.startswith("These settings are used by"):
         usual = programs(line)
-    elif line.startswith("Older settings files"):
+    elif line.startswith("The programs ignore"):
         retired += re.findall("</a>`(.*?)`", line)
     elif row := re.match(r"\| <a .*?</a>`(.*?)` \| [^|]+ \| (.+) \|$", line):
         in_page[row[1]] = programs(row[2].partition("*Used by:*")[2]) or usual

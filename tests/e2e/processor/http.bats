@@ -279,7 +279,7 @@ END
   [[ $output == *'note '*'set no_answer: reject'* ]]
   export PROCESSOR_STATUSES='no_answer: reject'
   run -0 "$ROOT/bin/tracker" --preflight -s tracker.drain_timeout_ms=60000
-  [[ $output == *'retry.keep_trying: it is not set, so a stop'*'set it above processor.timeout_ms'*'note '*'set it to 45000'* ]]
+  [[ $output == *'retry.keep_trying: it is not set, so stopping the tracker'*'set it above processor.timeout_ms'*'note '*'set it to 45000'* ]]
   run -0 "$ROOT/bin/tracker" --preflight -X session.timeout.ms=45000
   [[ $output != *session.timeout.ms* ]]
   drain -s processor.ordering=partition

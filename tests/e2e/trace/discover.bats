@@ -158,7 +158,7 @@ services_are() {
   says "created 5m"
   run -0 "$ROOT/bin/tracker" -c trace.yaml --preflight
   says "at totl; the most similar path in them is total"
-  says "which flag:authorized reads"
+  says "so write the path as flag:authorized"
 }
 
 @test "with the payload fields, a trace and a tracker keep only what finds an order" {

@@ -30,8 +30,7 @@ static void warn_of_stop(const struct figures *f, struct strbuf *remedy)
 {
     if (f->services || f->flow->is_watched || f->state == FLOW_STOPPED || f->state == FLOW_GONE)
         return;
-    strbuf_addf(remedy, "%sfree space before stopping, or orders are repeated",
-                remedy->len ? "; " : "");
+    strbuf_addf(remedy, "%sstopping the tracker now would repeat orders", remedy->len ? "; " : "");
 }
 
 static void word(const struct figures *f, const struct problem *p, struct problem_words *w)

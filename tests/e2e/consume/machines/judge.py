@@ -19,7 +19,7 @@ REMINDER = "A warning lasts for 15 minutes"
 UNCOMMITTED = "A tracker stops before it can commit"
 EXCEPTIONS = [FORGOTTEN, LOST_ACTIONS, UNDER_WAY, UNSENT, UNCONFIRMED, UNCOMMITTED, OVERTAKEN, REMINDER]
 
-REMINDERS = "Closing an order gave up|[Aa] give-up has come too late"
+REMINDERS = "Closing an order has given up|[Aa] give-up has come too late"
 REMINDER_SECONDS = 15 * 60
 BACKLOG_SECONDS = 2
 

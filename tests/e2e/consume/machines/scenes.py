@@ -90,7 +90,7 @@ def refund_in_pause(g, desk, restart):
     desk.insist("monitor report", 0, "has processed paid of order A-3", "also given up, because", "and 2 more")
     desk.expect("monitor order A-3", 0, "came too late for paid")
     desk.expect("monitor --unclose --order A-3", 0)
-    desk.expect("monitor report", 0, "Closing an order gave up", "and 2 more", "--reopen --refusal", "--skip-outdated --ask --refusal")
+    desk.expect("monitor report", 0, "Closing an order has given up", "and 2 more", "--reopen --refusal", "--skip-outdated --ask --refusal")
     desk.expect("producer --redrive", 0, "sent 0")
     assert desk.run("monitor", "--reopen", "--refusal", f"{g.name}/4 @2").returncode == 0
     desk.expect("monitor report", 0, "its order was closed: paid of order")

@@ -390,7 +390,7 @@ TEST(a_journal_that_cannot_be_written_is_why_orders_wait)
     assert_string_equal(
         take(*state).health.findings[HEALTH_DISK].text,
         "No order can be handled since 17:02, 5 331 records wait: write a: No space left on "
-        "device; make room; free space before stopping, or orders are repeated");
+        "device; make room; stopping the tracker now would repeat orders");
 }
 
 TEST(nothing_read_means_nothing_known)
