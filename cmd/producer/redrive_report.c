@@ -283,10 +283,11 @@ void redrive_report_copies(const struct redrive *r, struct strbuf *remarks, stru
     const struct redrive_tally *t = &r->copies->tally;
 
     if (r->with_letter > 0)
-        strbuf_addf(remarks,
-                    "%" PRId64 " left out: Kafka still has the dead letter, which a run without "
-                    "--from-journal sends\n",
-                    r->with_letter);
+        strbuf_addf(
+            remarks,
+            "%" PRId64
+            " left out: Kafka still has the dead letter; run without --from-journal to send it\n",
+            r->with_letter);
     if (t->headerless > 0)
         strbuf_adds(remarks, "the journal's copy of a record has the key and the value, but lacks "
                              "the headers of the original\n");

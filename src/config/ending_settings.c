@@ -65,7 +65,7 @@ static int edit_order(const struct config *cfg, struct strbuf *text, const struc
         origin = config_origin(cfg, name.data);
         if (strncmp(origin, "env ", strlen("env ")) == 0 ||
             strncmp(origin, "flag ", strlen("flag ")) == 0)
-            return err_set(e, ERR_RUNTIME, "%s comes from %s, which overrides it", name.data,
+            return err_set(e, ERR_RUNTIME, "%s comes from %s, which overrides the file", name.data,
                            origin);
         if (yaml_edit_list(text, path, lists[i].before, lists[i].after, e) < 0)
             return -1;

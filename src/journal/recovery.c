@@ -212,7 +212,7 @@ static int recover(struct recovery *r, int fd, struct err *e)
     find_processor(r->state, renamed);
     if (journal_lock_take(renamed) < 0) { /* the tracker still runs, and knows of no rotation */
         journal_lock_refuse(renamed, e);
-        return err_wrap(e, "the file that was %s until it was renamed", r->path);
+        return err_wrap(e, "%s, which has been renamed", r->path);
     }
     if (recover_file(r, renamed, r->state->length, is_trusted, e) < 0)
         return -1;

@@ -359,12 +359,11 @@ void silence_explain(const struct traffic *t, struct incidents *out)
 
     if (slots < HISTORY_DAYS * DAY_SLOTS)
         snprintf(out->blind, sizeof(out->blind),
-                 "A gap in new orders cannot be detected yet: that needs %d days of history, and "
-                 "the journals have %d.",
+                 "A silence cannot be seen yet: that needs %d days of history, and the journals "
+                 "have %d.",
                  HISTORY_DAYS, slots / DAY_SLOTS);
     else if (count * DAY_SLOTS < (int64_t)DAILY_ORDERS * (t->slots - from))
-        snprintf(
-            out->blind, sizeof(out->blind),
-            "A gap in new orders cannot be detected with fewer than about %d new orders a day.",
-            DAILY_ORDERS);
+        snprintf(out->blind, sizeof(out->blind),
+                 "A silence cannot be seen with fewer than about %d new orders a day.",
+                 DAILY_ORDERS);
 }

@@ -72,8 +72,8 @@ static void add_doubt_of_stopped(const struct figures *f, struct strbuf *out)
         if (log->metrics.open_transaction.partitions == 0)
             continue;
         add_transaction(&log->metrics.open_transaction, out);
-        strbuf_adds(
-            out, " from the tracker's last run, so orders may be missing or have a newer status");
+        strbuf_adds(out,
+                    " until the tracker stopped, so orders may be missing or have a newer status");
         return;
     }
 }

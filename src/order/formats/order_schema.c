@@ -72,11 +72,12 @@ const struct protobuf_type *order_schema_message(const struct order_schema *s, c
     if (*name)
         err_set(e, ERR_RUNTIME,
                 "order.descriptor_file does not have exactly one message named %s (it has %s%s)",
-                name, first ? choices.data : "none in its last file", t ? ", ..." : "");
+                name, first ? choices.data : "none in its last .proto file", t ? ", ..." : "");
     else
         err_set(e, ERR_RUNTIME,
                 "set message_type to the Protobuf message type of the records (%s%s)",
-                first ? choices.data : "the last file has none", t ? ", ..." : "");
+                first ? choices.data : "the descriptor's last .proto file has no message",
+                t ? ", ..." : "");
     return NULL;
 }
 

@@ -224,7 +224,9 @@ static void add_time_doubts(struct strbuf *yaml, const struct found_topic *t)
             "Kafka has no timestamps for these records, and no time of the event was "
             "recognized. Without a time_path, an event gets the time at which the trace reads it.");
     } else if (t->untimed && !t->model) {
-        strbuf_addf(&text, "No time_path is set, because the earlier topic %s has none.",
+        strbuf_addf(&text,
+                    "No time_path is set, because the earlier topic %s has none, and both must use "
+                    "the same clock.",
                     t->untimed->name);
     }
     add_comment(yaml, 6, strbuf_text(&text));

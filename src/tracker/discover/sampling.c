@@ -114,8 +114,10 @@ static int read_more(struct sampling *s,
         begin_sample(t, windows_add_topic(&oldest, t, WINDOW_OLDEST, SAMPLING_RECORDS) +
                             windows_add_topic(&newest, t, WINDOW_NEWEST, SAMPLING_RECORDS));
     }
-    rc = windows_read(&oldest, s->o, "the oldest records where orders may be", add_to_sample, s, e);
-    if (windows_read(&newest, s->o, "the newest records where orders may be", add_to_sample, s, e))
+    rc = windows_read(&oldest, s->o, "the oldest records of likely order topics", add_to_sample, s,
+                      e);
+    if (windows_read(&newest, s->o, "the newest records of likely order topics", add_to_sample, s,
+                     e))
         return -1;
     return rc;
 }

@@ -138,7 +138,7 @@ static const char *why_unjudged(const struct store *s)
     if (!completeness_can_judge(&a->completeness) || a->completeness.lacks_store)
         return "the history is not read";
     if (a->completeness.is_recent_only)
-        return "--no-history is given";
+        return "the history is left out";
     return *a->orders.lacks ? "these journals have only a part of the orders" : NULL;
 }
 
@@ -150,8 +150,7 @@ static void find_in_traffic(struct store *s, int64_t since_ms, struct incidents 
     struct traffic traffic;
 
     if (why_unjudged(s)) {
-        snprintf(out->blind, sizeof(out->blind),
-                 "Gaps in new orders and unusual failures cannot be detected, as %s.",
+        snprintf(out->blind, sizeof(out->blind), "Silences and failures cannot be seen, as %s.",
                  why_unjudged(s));
         return;
     }
