@@ -165,6 +165,8 @@ static const struct question *find_topic(const char *word)
 
 static int refuse_topic(const char *word, struct err *e)
 {
+    const char *option = word + strspn(word, "-");
+    const char *program = suggest_program_of(option);
     struct suggestion s = {.asked = word};
 
     EACH_QUESTION (q) {
@@ -174,7 +176,13 @@ static int refuse_topic(const char *word, struct err *e)
             suggest_consider(&s, name, strlen(name));
     }
     suggest_consider(&s, ACT, strlen(ACT));
-    suggest_refuse(&s, "unknown question", "", e);
+    if (program)
+        err_set(e, ERR_USAGE, "not an option of the monitor; see %s --%s --help", program, option);
+    else if (suggest_is_near(&s))
+        suggest_refuse(&s, "unknown question", "", e);
+    else
+        err_set(e, ERR_USAGE,
+                "unknown question; monitor --help all lists the questions and the settings");
     return err_wrap(e, "help %s", value_quote(word).text);
 }
 

@@ -198,6 +198,12 @@ END
   same "--act --help" "help act"
   run -2 monitor help refusd
   [ "$output" = 'monitor: help "refusd": unknown question (did you mean refused?)' ]
+  run -2 monitor help redrive
+  [[ $output == *'see producer --redrive --help' ]]
+  run -2 monitor help --preflight
+  [[ $output == *'see tracker --preflight --help' ]]
+  run -2 monitor help keep_trying
+  [[ $output == *'monitor --help all lists the questions and the settings' ]]
   rm config.yaml
   for name in $(monitor --help | sed -n 's/^  \([a-z]\+\) .*/\1/p') --act \
     $(monitor --help all | sed -n '/^Choose what/,/^$/s/^ \{2,6\}\(--[a-z-]*\).*/\1/p'); do
