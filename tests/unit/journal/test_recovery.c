@@ -586,7 +586,7 @@ TEST(a_renamed_journal_that_is_still_written_to_is_refused)
         checkpoint_release(&f->state);
         recovery_report_release(&f->report);
         assert_int_equal(recovery_run(f->path, fd, &f->state, &f->report, &e), -1);
-        assert_non_null(strstr(e.text, "until it was renamed"));
+        assert_non_null(strstr(e.text, "which has been renamed"));
         assert_non_null(strstr(e.text, "another tracker writes to it"));
         close(fd);
         close(writer);

@@ -73,7 +73,7 @@ static int64_t recall(void *self, const struct stat *file, int64_t from,
         to = db_int(&rows);
         bytes = db_blob(&rows, &len);
         if (!digest_read(bytes, len, sink))
-            db_fail(&s->db, DB_DAMAGED, "the saved summary of an order is invalid");
+            db_fail(&s->db, DB_DAMAGED, "a saved summary of journal lines is invalid");
     }
     return db_end(&s->db) ? to : 0;
 }
