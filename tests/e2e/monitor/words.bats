@@ -200,7 +200,7 @@ END
   [ "$output" = 'monitor: help "refusd": unknown question (did you mean refused?)' ]
   run -2 monitor help redrive
   [[ $output == *'see producer --redrive --help' ]]
-  run -2 monitor help --preflight
+  run -2 monitor help preflight
   [[ $output == *'see tracker --preflight --help' ]]
   run -2 monitor help keep_trying
   [[ $output == *'monitor --help all lists the questions and the settings' ]]
