@@ -28,8 +28,8 @@ static int agree(struct agreement *a, const char *journal, const char *value, st
     if (strcmp(a->value, own) == 0)
         return 0;
     return err_set(e, ERR_USAGE,
-                   "a monitor can take actions for only one %s, but %s belongs to %s, and %s to "
-                   "%s; start a monitor for each",
+                   "a monitor acts for only one %s, but %s belongs to %s, and %s to %s; start a "
+                   "monitor for each",
                    a->what, a->journal, a->value, journal, own);
 }
 

@@ -168,6 +168,6 @@ END
   TRACKER_EVENTS_PAYLOAD=failures drain
   "$ROOT/build/kafka-topic" cut "$orders" 0 3
   run -1 "$ROOT/bin/producer" --redrive --to "$payments"
-  [[ $output == *"1 dead letter is not the original"*"$letters/0 @1  2"*"sent 2, "* ]]
+  [[ $output == *"1 dead letter is different from the original"*"$letters/0 @1  2"*"sent 2, "* ]]
   [ "$(kcat -b "$KAFKA_BROKER" -t "$payments" -C -e -q -f '%k %s,')" = '1 {"id":"1"},3 {"id":"3"},' ]
 }

@@ -164,9 +164,9 @@ log_line() {
     jq -c --arg group $group '.group = $group' "$ROOT"/tests/released/0.9.0-*/inbox/tracker.events.state >$group/tracker.events.state
   done
   tmux -L "$terminal" send-keys S
-  wait_for screen_shows 'read-only: a monitor can take actions for only one consumer group'
+  wait_for screen_shows 'read-only: a monitor acts for only one consumer group'
   run -2 "$monitor" --act eu/tracker.events us/tracker.events
-  [[ $output == *'--act: a monitor can take actions for only one consumer group, but eu/tracker.events belongs to eu,'* ]]
+  [[ $output == *'--act: a monitor acts for only one consumer group, but eu/tracker.events belongs to eu,'* ]]
 }
 
 @test "with --act, an id or overdue opens its orders on the screen" {

@@ -68,7 +68,7 @@ services_are() {
   says "run tracker --discover >my-trace.yaml again"
   echo "trace: {topics: {logs: {id_path: id, final: [$(seq -s , -f 'a-long-final-status-%g' 120)]}}}" >long.yaml
   run -0 "$ROOT/bin/tracker" -c long.yaml --print-config
-  says "topic logs: final is too long, and the monitor ignores all but its first 1999 bytes"
+  says "topic logs: the list of statuses in \`final\` is too long, and the monitor ignores all but its first 1999 bytes"
   echo 'discovery_failed: found no topic with orders' >failed.yaml
   run -2 "$ROOT/bin/tracker" -c failed.yaml --drain
   says "failed.yaml:1: run tracker --discover again, because it has failed: found no topic with orders"
