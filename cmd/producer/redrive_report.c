@@ -218,7 +218,7 @@ void redrive_report_left_out(const struct redrive *r, const struct redrive_sourc
             out,
             "producer: %" PRId64
             " dead letter%s left out: an earlier run sent some of them, but it is not known which; "
-            "to send the others, use the journal of that run, with the files beside it\n",
+            "to send the others, use the journal of that run, and the other files in its folder\n",
             t->unsure, are(t->unsure));
     if (t->full.count > 0)
         strbuf_addf(

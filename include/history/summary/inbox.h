@@ -62,8 +62,9 @@ struct late_booking {
 /* A zeroed struct is empty. It owns all that it points to. */
 #define INBOX_IS_AT_WATCHER \
     "for refused and retrying orders, use the monitor of the group's watcher"
-#define INBOX_GO_TO_WATCHER                                                                       \
-    "use the journal of the group's watcher; with tracker.actions_topic, only it has all orders " \
+#define INBOX_GO_TO_WATCHER                                                                      \
+    "use the journal of the group's watcher; with tracker.actions_topic, only that journal has " \
+    "all orders "                                                                                \
     "and actions (docs/machines.md)"
 
 struct inbox {

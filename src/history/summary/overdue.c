@@ -197,8 +197,8 @@ static void add_long_limits(const struct order_summary *r, const char *prefix, s
     printable_add(out, longest->setting.text, longest->setting.len, SIZE_MAX);
     strbuf_addf(out,
                 "\" is too long for the journal files, which cover %s now and less after a "
-                "rotation, so orders may be deleted before they are overdue; lower the limit, or "
-                "keep more journal files\n",
+                "rotation, so the monitor may forget orders before they are overdue; lower the "
+                "limit, or keep more journal files\n",
                 format_bound(history_ms).text);
 }
 

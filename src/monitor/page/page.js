@@ -95,7 +95,7 @@ function showLogin() {
   show('pause');
   show('view', h('form.card.login', null,
     h('h1', null, h('label', { for: 'key' }, 'The key for this page')),
-    query.has('key') ? h('p.notice', null, 'This key is wrong. Each monitor has its own key, and a generated key changes when the monitor restarts.')
+    query.has('key') ? h('p.notice', null, 'This key is wrong. Keys can differ between monitors, and a generated key changes when the monitor restarts.')
       : h('p.soft', null, 'Your colleague or the administrator of this monitor has it.'),
     h('input', { id: 'key', name: 'key', type: 'password', autocomplete: 'current-password', required: true }),
     ...kept.map(([name, value]) => h('input', { type: 'hidden', name, value })),

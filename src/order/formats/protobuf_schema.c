@@ -267,7 +267,7 @@ int protobuf_schema_add_file(struct protobuf_schema *s, struct wire d, struct er
     struct file file = {s, .has_presence = !is_proto3, .has_closed_enums = !is_proto3, .e = e};
 
     if (!wire_is_message(d))
-        return err_set(e, ERR_RUNTIME, "it is not a Protobuf descriptor");
+        return err_set(e, ERR_RUNTIME, "it is no Protobuf descriptor");
     if (strcmp(syntax, "editions") == 0) {
         file.has_presence =
             feature(d, FILE_OPTIONS, FILE_FEATURES, FEATURE_PRESENCE) != PRESENCE_IMPLICIT;
@@ -284,7 +284,7 @@ int protobuf_schema_add_set(struct protobuf_schema *s, struct wire set, struct e
     struct wire file;
 
     if (!wire_is_message(set) || count_of(set, SET_FILE) == 0)
-        return err_set(e, ERR_RUNTIME, "it is not a Protobuf descriptor");
+        return err_set(e, ERR_RUNTIME, "it is no Protobuf descriptor");
     while (next_of(&set, SET_FILE, &file))
         if (protobuf_schema_add_file(s, file, e) < 0)
             return -1;

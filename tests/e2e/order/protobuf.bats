@@ -35,7 +35,7 @@ start_registry() {
   [[ $output == *"probably Protobuf"*"protoc --include_imports -o"* ]]
   export ORDER_FORMAT=protobuf ORDER_DESCRIPTOR_FILE=$ROOT/tests/e2e/order/protobuf/order.proto
   run -2 "$ROOT/bin/tracker" --detect
-  [[ $output == *"it is not a Protobuf descriptor; generate one from your .proto file"* ]]
+  [[ $output == *"it is no Protobuf descriptor; generate one from your .proto file"* ]]
   export ORDER_DESCRIPTOR_FILE=orders.desc
   run -2 "$ROOT/bin/tracker" --drain
   [[ $output == *"message type of the records (shop.Numbers, shop.Order)"* ]]

@@ -248,7 +248,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_adds(&w->what, "no unusual failures; cannot tell if orders stop arriving");
         break;
     case STALL_UNSEEN:
-        strbuf_adds(&w->what, "orders arrive and fail as usual; too early to see stalls");
+        strbuf_adds(&w->what, "no silence or unusual failures; too early to see stalls");
         break;
     case LATEST_UNKNOWN:
         strbuf_adds(&w->what, "the latest orders are not known");

@@ -148,7 +148,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
                     real_failures_of_last(f).received);
         break;
     case NO_OUTCOME:
-        strbuf_adds(&w->what, "no record was finished in 60 s");
+        strbuf_adds(&w->what, "the journal has no new outcome in 60 s");
         break;
     case ALL_CLOSED:
         strbuf_adds(&w->what, "all refused orders have been dealt with");

@@ -507,7 +507,7 @@ TEST(a_full_memory_is_critical_and_names_the_setting)
     }
     assert_int_equal(live(10, 0), LEVEL_CRIT);
     assert_has(finding(HEALTH_PROCESSOR)->text,
-               "are being retried, and the tracker's memory is full");
+               "are being retried, and the memory for retries is full");
     assert_has(finding(HEALTH_PROCESSOR)->text, "raise tracker.max_buffered_bytes");
 }
 
