@@ -44,7 +44,7 @@ from measure import Failed, own_cpu_seconds  # noqa: E402
 from month_shop import USUAL  # noqa: E402
 from report import table  # noqa: E402
 
-RELEASE = "0547eedc"
+RELEASE = (ROOT / "tests/released/last").read_text().strip()
 UPDATE = "--sql 'SELECT 1'"  # --index would also check the whole store
 QUESTIONS = ["--services", "--orders", "--routes", "--refused --by-cause", "--order", "--check", "--incidents"]
 ROUNDS = 5

@@ -119,6 +119,21 @@ SCENES: dict[str, tuple[list[str], list[str]]] = {
     "0547eedc/refunds": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D", "E")),
     "0547eedc/refunds_watcher": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D", "E")),
     "0547eedc/refunds_member": ([], REPORTS + about_orders("A")),
+    "73da625f/stopped": ([], REPORTS + about_orders("o-3")),
+    "73da625f/crashed": ([], REPORTS),
+    "73da625f/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
+    "73da625f/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
+    "73da625f/deferred": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D")),
+    "73da625f/on_call": ([], REPORTS + VIEWS + about_orders("A", "B", "C")),
+    **{f"73da625f/hold_{reason}": ([], ["--json", "--metrics", "--check"]) for reason in HOLDS},
+    "73da625f/watcher": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D", "E")),
+    "73da625f/member": ([], REPORTS + about_orders("A")),
+    "73da625f/rotated": ([], REPORTS + about_orders("A", "B", "C")),
+    "73da625f/deleted": ([], REPORTS + about_orders("A", "B", "C")),
+    "73da625f/refunds": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D", "E")),
+    "73da625f/refunds_watcher": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D", "E")),
+    "73da625f/refunds_member": ([], REPORTS + about_orders("A")),
+    "73da625f/repeats": ([], REPORTS + VIEWS + about_orders("A", "B", "D", "E")),
 }
 
 

@@ -16,6 +16,7 @@
 #   member    the tracker of that group
 #   refunds   --close --give-up: rules with bounds and their dead letters, an --unclose, and a rule without bounds
 #   refunds_watcher, refunds_member   the same, typed at a watcher
+#   repeats   refunds that --ensure has repeated, given-up errors, and what a redrive by cause has left of these
 #   rotated   tracker.keep_mb: the files from before that setting, and those that it has rotated
 #   deleted   the same, after it has deleted a journal file with an open refusal
 #
@@ -25,8 +26,7 @@
 #
 # Then add COMMIT to RELEASES in released.bats, and the lines of names.sh and answers.py to names/ and answers. Replace
 # outputs.jsonl by what outputs.py prints for CHECKOUT, and empty `corrections`. Before that, give the new folder
-# its SCENES in outputs.py. COMMIT is also the last release in compare/released_scenes.py, e2e/produce/selection.bats,
-# bench/month.py and .ci/run.
+# its SCENES in outputs.py. Write COMMIT into the file `last`, which the tests, the benchmarks and CI read.
 
 # shellcheck disable=SC2030,SC2031 # a scene has a subshell so that its variables end with it
 set -euo pipefail
@@ -414,6 +414,43 @@ record_refunds_at_watcher() (
   keep_group refunds_member
 )
 
+ensure() { # ORDER
+  "$bin/monitor" --close --give-up --ensure --order "$1" --note refunded
+}
+
+#   A      A:paid is given up by a refund. A:shipped comes before that refund is repeated, and stays retrying.
+#   B, C   They are given up alone. The redrives name their masked summary, which selects nothing in 0.14.0.
+#   D      It is rejected, and sent again.
+#   E      It is refunded twice during a pause, while no journal has it.
+record_repeats() (
+  begin_with_endpoint repeats
+  jq -n '[{offset: (0, 1, 2, 4), status: 500, body: ({error: "the card is blocked"} | tojson)},
+          {offset: 3, status: 422, body: "no postcode"}]' >rules
+  send {A..D}:paid
+  "$bin/tracker" -q &
+  await has_lines tracker.events 4
+  "$bin/monitor" --give-up --order B --order C
+  await ensure A
+  send A:shipped
+  await grep -q '"kafka_offset":4' tracker.events
+  ensure A
+  "$bin/monitor" --pause 10m
+  send E:paid
+  ensure E
+  ensure E
+  "$bin/monitor" --resume
+  await has_outcomes 5
+  stop_children
+  "$bin/producer" --redrive --quiet --exact-cause 'given up by hand: answered #: the card is blocked'
+  "$bin/producer" --redrive --quiet --cause 'answered 500: the card'
+  "$bin/producer" --redrive --quiet --cause postcode
+  dump "$KAFKA_TOPIC" >topic.jsonl
+  dump "$DLQ_TOPIC" >dead_letters.jsonl
+  print_commits >commits
+  print_commits "$KAFKA_CONSUMER_GROUP-redrive" "$DLQ_TOPIC" >>commits
+  keep commits dead_letters.jsonl tracker.*
+)
+
 # send_large COUNT: each of these events takes a little more than 30 kB of the journal.
 send_large() {
   jq -nc --argjson count "$1" 'range($count) | {id: "L", status: "created", padding: ("x" * 15000)}' |
@@ -512,6 +549,7 @@ record_holds
 record_watcher
 record_refunds
 record_refunds_at_watcher
+record_repeats
 record_limited rotated 3
 record_limited deleted 30
 # The id of the boot would name the machine that has recorded the files.

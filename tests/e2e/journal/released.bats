@@ -10,7 +10,7 @@ load ../../support/flow_on_kafka
 load ../../support/deferring
 
 RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c a5b1a20a 3277edf4 ce4bf109
-  08a98817 0547eedc)
+  08a98817 0547eedc 73da625f)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
@@ -423,6 +423,10 @@ continues_group() {
   continues_group 0547eedc E:paid
 }
 
+@test "so does a group of 0.14.0" {
+  continues_group 73da625f E:paid
+}
+
 # has_kept_refunds: the rules have given up C:paid and E:paid, and only the unclosed order B has an open refusal.
 has_kept_refunds() {
   [ "$(requested | sort | xargs)" = 'C:refunded D:paid' ] || fail "it has posted: $(requested | xargs)"
@@ -432,20 +436,46 @@ has_kept_refunds() {
   [ "$(kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -o "$(line_count topic.jsonl)" -f '%k')" = B ]
 }
 
-@test "a tracker gives up the waiting events of the orders that 0.13.0 has refunded, and no others" {
-  restore_deferred 0547eedc refunds
+continues_refunds() { # RELEASE
+  restore_deferred "$1" refunds
   restore_commits
   fill_topic "$DLQ_TOPIC" <dead_letters.jsonl
   drain
   has_kept_refunds
 }
 
-@test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.13.0, and no others" {
-  restore_group 0547eedc refunds_watcher refunds_member
+continues_refunds_at_watcher() { # RELEASE
+  restore_group "$1" refunds_watcher refunds_member
   in_folder member drain
   export PROCESSOR_KIND=watch
   drain
   has_kept_refunds
+}
+
+@test "a tracker gives up the waiting events of the orders that 0.13.0 has refunded, and no others" {
+  continues_refunds 0547eedc
+}
+
+@test "a tracker gives up the waiting events of the orders that 0.14.0 has refunded, and no others" {
+  continues_refunds 73da625f
+}
+
+@test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.13.0, and no others" {
+  continues_refunds_at_watcher 0547eedc
+}
+
+@test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.14.0, and no others" {
+  continues_refunds_at_watcher 73da625f
+}
+
+@test "a refund that 0.14.0 has repeated spares the newer event, and what its redrives have left is sent once" {
+  restore_deferred 73da625f repeats
+  restore_commits
+  fill_topic "$DLQ_TOPIC" <dead_letters.jsonl
+  "$ROOT/bin/producer" --redrive --quiet
+  "$ROOT/bin/producer" --redrive --quiet
+  drain
+  [ "$(requested | sort | xargs)" = 'A:shipped B:paid C:paid D:paid' ] || fail "it has posted: $(requested | xargs)"
 }
 
 @test "a refund that 0.13.0 has damaged blocks nothing, and the printed command repairs it" {

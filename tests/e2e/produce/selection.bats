@@ -47,8 +47,8 @@ check_with_release() { # COMMIT TEST
   check Correcting
 }
 
-@test "the producer of 0.13.0 and this one take turns, and send each record once" {
-  check_with_release 0547eedc Progress.test_the_last_release_and_this_one_take_turns_and_send_each_record_once
+@test "the producer of the last release and this one take turns, and send each record once" {
+  check_with_release "$(<"$ROOT/tests/released/last")" Progress.test_the_last_release_and_this_one_take_turns_and_send_each_record_once
 }
 
 @test "the producer of 0.6.0 and this one take turns, and send each record once" {

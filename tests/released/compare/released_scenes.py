@@ -17,7 +17,7 @@ from masks import OF_BROKER, OF_REAL_TIME
 from stage import Scene, Visit
 from with_kafka import with_kafka
 
-RELEASE = "0547eedc"
+RELEASE = (outputs.HERE / "last").read_text().strip()
 # The embedded broker does not list its groups, and the producer waits this long for them.
 PATIENCE = {"KAFKA_CONNECT_TIMEOUT_MS": "8000"}
 MASKS = OF_BROKER | OF_REAL_TIME
