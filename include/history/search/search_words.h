@@ -51,7 +51,7 @@ void typed_text_init(struct typed_text *t, const char *typed);
 bool typed_text_loosen(struct typed_text *t);
 
 /* Returns how many of the spellings count, from the first one on. */
-size_t typed_text_spellings(const struct typed_text *t, bool is_whole);
+size_t typed_text_spellings(const struct typed_text *t);
 
 /* An order must be filed under one of these words, or under a longer one if `may_go_on`. */
 struct word_choice {

@@ -232,11 +232,9 @@ bool typed_text_loosen(struct typed_text *t)
     return t->is_loose;
 }
 
-size_t typed_text_spellings(const struct typed_text *t, bool is_whole)
+size_t typed_text_spellings(const struct typed_text *t)
 {
-    if (!t->is_loose)
-        return 1;
-    return is_whole ? SPELLING_COUNT : SPELLING_SHORT;
+    return t->is_loose ? SPELLING_COUNT : 1;
 }
 
 /* One word of a text, in each of its spellings. */
@@ -271,7 +269,7 @@ void typed_text_each_choice(const struct typed_text *t, bool is_whole,
                 take(self, &(struct word_choice){{search_word(WORD_OF_VALUE, c, len)}, .count = 1});
             continue;
         }
-        for (size_t i = 0; i < typed_text_spellings(t, is_whole); i++)
+        for (size_t i = 0; i < typed_text_spellings(t); i++)
             if (*w.at[i])
                 choice.words[choice.count++] =
                     search_word(WORD_OF_VALUE, w.at[i], strcspn(w.at[i], " "));
@@ -319,10 +317,13 @@ static bool matches_code(const struct typed_text *t, const struct order_name *na
         return false;
     fold(&words, name->text, name->len);
     fold_compact(&compact, &words);
-    for (size_t i = 0; i < typed_text_spellings(t, is_whole); i++)
-        if (t->compact[i].len > 0 &&
-            strncmp(compact.text, t->compact[i].text, t->compact[i].len + is_whole) == 0)
+    for (size_t i = 0; i < typed_text_spellings(t); i++) {
+        const struct folded *typed = &t->compact[i];
+        bool must_end = is_whole || i == SPELLING_SHORT;
+
+        if (typed->len > 0 && strncmp(compact.text, typed->text, typed->len + must_end) == 0)
             return true;
+    }
     return false;
 }
 
@@ -407,10 +408,12 @@ static bool matches_words(const struct typed_text *t, const char *names, bool is
     for (struct typed_word w = first_typed_word(t); *w.at[SPELLING_TYPED]; next_typed_word(&w)) {
         bool is_found = false;
 
-        for (size_t i = 0; !is_found && i < typed_text_spellings(t, is_whole); i++)
-            is_found = matches_word(
-                names, &(struct wanted_word){w.at[i], strcspn(w.at[i], " "), is_whole, t->is_loose},
-                matched);
+        for (size_t i = 0; !is_found && i < typed_text_spellings(t); i++) {
+            const struct wanted_word wanted = {w.at[i], strcspn(w.at[i], " "),
+                                               is_whole || i == SPELLING_SHORT, t->is_loose};
+
+            is_found = matches_word(names, &wanted, matched);
+        }
         if (!is_found)
             return false;
     }

@@ -74,7 +74,7 @@ static void ask_for(struct candidates *c, const struct typed_text *t, bool is_wh
     enum word_match match = is_whole && !t->is_loose ? WORD_IS_FIRST : WORD_BEGINS;
 
     typed_text_each_choice(t, is_whole, ask_for_choice, c);
-    for (size_t i = 0; i < typed_text_spellings(t, is_whole); i++) {
+    for (size_t i = 0; i < typed_text_spellings(t); i++) {
         const struct folded *compact = &t->compact[i];
 
         if (compact->len != t->words[i].len)

@@ -102,6 +102,7 @@ TEST(a_name_is_found_in_its_usual_variants_and_in_no_others)
         {"Uwe Mueller", "", "MÜLL", true},
         {"Uwe Mueller", "", "Mu\u0308ller", true},
         {"Manuel Muller", "", "Manuel Mueller", true},
+        {"Manuel Muller", "", "Mueller Man", true},
         {"Søren Kierkegård", "", "Soeren Kierkegaard", true},
         {"muller@mail.example", "", "mueller@mail.example", true},
         {"mueller@mail.example", "", "müller@", true},
