@@ -140,6 +140,13 @@ TEST(the_usual_currency_comes_first_and_any_text_may_be_one)
     assert_has(report(true), "\"\\\"\\\\\\n\":1.00");
 }
 
+TEST(the_sequence_of_currencies_does_not_depend_on_which_status_came_first)
+{
+    EVENT("a", "CREATED", .total = "1", .currency = "USD");
+    EVENT("b", "PAID", .total = "2", .currency = "CHF");
+    assert_string_equal(money_sum_first(&tracked_take()->orders.value)->currency, "CHF");
+}
+
 TEST(an_order_keeps_its_currency_however_many_there_are)
 {
     for (int i = 0; i < 266; i++) {
