@@ -46,15 +46,18 @@ fi
 WORK=$(mktemp -d)
 trap 'rm -rf "$WORK"' EXIT
 unnoticed=0
+# The code is compiled far more often than it runs, and a mutant may leave a variable unused.
+export CFLAGS=-O0 WERROR='' TMPDIR=$WORK
 
 # objection PROGRAM: prints the first test that failed, or how the program ended.
 objection() {
-  local log=$WORK/log status
-  # Some changes make test after test wait in vain: line by line, the log has what failed until then.
-  CMOCKA_MESSAGE_OUTPUT=tap timeout -k 5 300 stdbuf -oL "build/tests/$1" >"$log" 2>&1
+  local first status
+  # Some changes make test after test wait in vain. The closed pipe ends the program soon after its first failure.
+  first=$(CMOCKA_MESSAGE_OUTPUT=tap timeout -k 5 300 stdbuf -oL "build/tests/$1" 2>&1 </dev/null |
+    sed -n '/# SKIP/d; s/^not ok [0-9]* *-* *//; T; p; q')
   status=$?
   [ "$status" -ne 0 ] || return 1
-  sed -n 's/^not ok [0-9]* *-* *//p' "$log" | grep -v '^tests$' | head -n 1 | grep . || echo "(ended with status $status)"
+  echo "${first:-(ended with status $status)}"
 }
 
 git ls-files --cached --others --exclude-standard -z | xargs -0 cp --parents -t "$WORK"

@@ -432,6 +432,14 @@ TEST(an_edit_of_a_compressed_file_is_noticed_also_if_all_lines_keep_their_places
     assert_false(has_order("SO-0-100"));
 }
 
+TEST(an_edit_just_before_a_file_is_compressed_is_noticed)
+{
+    take(store);
+    shell("cd j && sed -i s/SO-1-100/LONGER-100/ tracker.events.1 && gzip -1 tracker.events.1");
+    assert_true(has_order("LONGER-100"));
+    assert_false(has_order("SO-1-100"));
+}
+
 TEST(a_file_that_is_missing_in_the_middle_is_a_hole_until_the_older_ones_have_gone)
 {
     take(store);
