@@ -78,7 +78,7 @@ def paste(text: str, *options: str, until: str) -> None:
 
 
 def marked() -> list[str]:
-    return sorted(re.findall(r"\[x\] +(\S+)", screen()))
+    return sorted(re.findall(r"\[x\] +(\d+)", screen()))  # an alarm may say "[x] shows ..."
 
 
 class ExampleShop(unittest.TestCase):
