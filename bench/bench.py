@@ -8,7 +8,8 @@ redrive, large_cluster; default: all. processing includes endpoints, for which -
 
 Starts a Kafka of its own and stops it at the end. Contenders take turns (A B C A B C).
 Prints tables in Markdown and writes all rounds to FILE (default: build/bench.json). The variable MONTH has options for
-month.py, as in `make bench B=month MONTH="--orders-a-day 100000"`, and LARGE_CLUSTER has those for large_cluster.py.
+month.py, as in `make bench B=month MONTH="--orders-a-day 100000"`. MONITOR, REDRIVE and LARGE_CLUSTER have those for
+the programs of these names.
 
 The orders are those of `bin/producer --seed 1`, and all consumers find them in memory. All senders use the producer's
 settings of librdkafka; each record has a key and seven headers, about 280 bytes. Columns, medians of all rounds:
@@ -197,8 +198,9 @@ def bench_producer(bench):
     race(bench, "producer", PRODUCERS)
 
 
-def run_own_program(bench: Bench, name: str, *options: str) -> None:
-    """The parts about the monitor and about a large cluster are programs of their own."""
+def run_own_program(bench: Bench, name: str, variable: str, *options: str) -> None:
+    """The parts about the monitor and about a large cluster are programs of their own. The variable has further options."""
+    options += tuple(shlex.split(os.environ.get(variable, "")))
     status = subprocess.run([os.path.join(HERE, f"{name}.py"), *options], stdin=subprocess.DEVNULL, check=False).returncode
     if status != 0:
         bench.problem(name, name, Failed(f"status {status}"))
@@ -206,7 +208,7 @@ def run_own_program(bench: Bench, name: str, *options: str) -> None:
 
 def bench_month(bench: Bench) -> None:
     for name in "month", "month_fields":
-        run_own_program(bench, name, *shlex.split(os.environ.get("MONTH", "")))
+        run_own_program(bench, name, "MONTH")
 
 
 # name: function, table (title, columns, the row that others are compared with), whether it needs Kafka
@@ -221,11 +223,11 @@ BENCHES = {
     "memory": (probes.memory, ("resident memory", MEMORY_COLUMNS, None), True),
     "idle": (probes.idle, ("idle", IDLE_COLUMNS, None), True),
     "trace": (tracing.trace, ("catching up", RUN_COLUMNS, tracing.TRACE), True),
-    "monitor": (lambda bench: run_own_program(bench, "monitor"), None, False),
+    "monitor": (lambda bench: run_own_program(bench, "monitor", "MONITOR"), None, False),
     "month": (bench_month, None, False),
-    "redrive": (lambda bench: run_own_program(bench, "redrive", f"--rounds={bench.rounds}", bench.broker.address), None, True),
-    "large_cluster": (lambda bench: run_own_program(bench, "large_cluster", *shlex.split(os.environ.get("LARGE_CLUSTER", ""))),
-                      None, False),
+    "redrive": (lambda bench: run_own_program(bench, "redrive", "REDRIVE", f"--rounds={bench.rounds}", bench.broker.address),
+                None, True),
+    "large_cluster": (lambda bench: run_own_program(bench, "large_cluster", "LARGE_CLUSTER"), None, False),
 }
 
 
