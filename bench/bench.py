@@ -304,7 +304,7 @@ def save(bench, facts, path):
 
 def run_benches(bench, options):
     install(bench)
-    facts = machine.facts(bench.folder)
+    facts = machine.facts(bench.folder, bench.orders)
     if any(BENCHES[what][2] for what in options.what):
         start_kafka(bench)
     print(f"{machine.in_words(facts)}.\n{bench.orders:,} orders, {bench.rounds} round{'s' * (bench.rounds != 1)}.",

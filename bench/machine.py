@@ -8,7 +8,8 @@ import time
 from broker import ROOT, run
 from measure import Failed
 
-DISK_MB = 1024
+MAX_DISK_MB = 1024
+ORDERS_PER_DISK_MB = 100  # so that a short trial is short
 
 
 def first_match(path, pattern):
@@ -35,20 +36,20 @@ def file_system(folder):
         return None
 
 
-def disk_mb_per_second(folder):
+def disk_mb_per_second(folder: str, megabytes: int) -> float | None:
     """Returns the speed of dd, to compare runs on different days."""
     path = os.path.join(folder, "disk")
     began = time.monotonic()
     try:
-        run(["dd", "if=/dev/zero", f"of={path}", "bs=1M", f"count={DISK_MB}", "conv=fdatasync"], 300)
+        run(["dd", "if=/dev/zero", f"of={path}", "bs=1M", f"count={megabytes}", "conv=fdatasync"], 300)
     except Failed:
         return None
     seconds = time.monotonic() - began
     os.unlink(path)
-    return DISK_MB * 1.048576 / seconds
+    return megabytes * 1.048576 / seconds
 
 
-def facts(folder):
+def facts(folder: str, orders: int) -> dict:
     memory = first_match("/proc/meminfo", r"^MemTotal:\s+(\d+)")
     return {
         "cores": len(os.sched_getaffinity(0)),
@@ -57,7 +58,7 @@ def facts(folder):
         "kernel": platform.release(),
         "system": first_match("/etc/os-release", r'^PRETTY_NAME="(.*)"$'),
         "file_system": file_system(folder),
-        "disk_mb_per_second": disk_mb_per_second(folder),
+        "disk_mb_per_second": disk_mb_per_second(folder, min(orders // ORDERS_PER_DISK_MB + 1, MAX_DISK_MB)),
         "librdkafka": said([os.path.join(ROOT, "bin", "tracker"), "--version"], r"librdkafka ([0-9.]+)"),
         "kafka": first_match(os.path.join(ROOT, "scripts", "kafka", "pom.xml"), r"<kafka.version>(.*)</kafka.version>"),
         "load_before": os.getloadavg()[0],
