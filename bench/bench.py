@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """Compares the speed of producer and tracker with other programs, on the same machine and with the same Kafka.
 
-    bench.py [--rounds N] [--orders N] [--json FILE] [WHAT]...
+    bench.py [--rounds N] [--orders N] [--trace-percent N] [--json FILE] [WHAT]...
 
 WHAT: tracker, producer, processing, endpoints, latency, startup, recovery, memory, idle, trace, monitor, month,
 redrive, large_cluster; default: all. processing includes endpoints, for which --orders is only an upper limit.
+--trace-percent scales the second half of trace: its 500 topics, its 200 groups, and how long it is measured.
 
 Starts a Kafka of its own and stops it at the end. Contenders take turns (A B C A B C).
 Prints tables in Markdown and writes all rounds to FILE (default: build/bench.json). The variable MONTH has options for
@@ -72,6 +73,7 @@ class Bench:
     def __init__(self, options, folder):
         self.orders = options.orders
         self.rounds = options.rounds
+        self.trace_percent = options.trace_percent
         self.folder = folder
         self.broker = Broker(folder)
         self.not_installed = ""
@@ -250,6 +252,7 @@ def parse(argv):
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=positive, default=5)
     parser.add_argument("--orders", type=positive, default=500000)
+    parser.add_argument("--trace-percent", type=positive, default=100)
     parser.add_argument("--json", default=os.path.join(ROOT, "build", "bench.json"))
     parser.add_argument("what", nargs="*", metavar="WHAT", help=", ".join(BENCHES))
     options = parser.parse_args(argv)

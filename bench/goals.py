@@ -170,8 +170,8 @@ GOALS = [
     ("monitor of that trace, peak MB", peak("monitor", FIGURES), -1, 250, "{:.0f}"),
     ("trace, longest s from a record to its line", value(FIGURES, "running", "record_seconds"), -1, 2, "{:.2f}"),
     ("trace, longest s from a commit to its line", value(FIGURES, "running", "commit_seconds"), -1, 5, "{:.2f}"),
-    ("idle trace, 10 of 200 groups, requests a second", value(FIGURES, "running", "requests_per_second"), -1, 20, "{:.1f}"),
-    ("discovery of 500 topics and 200 groups, s", value(FIGURES, "discovery", "seconds"), -1, 60, "{:.1f}"),
+    ("idle trace, 10 of many groups, requests a second", value(FIGURES, "running", "requests_per_second"), -1, 20, "{:.1f}"),
+    ("discovery among many topics and groups, s", value(FIGURES, "discovery", "seconds"), -1, 60, "{:.1f}"),
 ]
 
 

@@ -1,10 +1,11 @@
 """The trace: catching up, memory, how soon a record and a commit are journaled, requests when idle, and discovery.
 
 Catching up takes twice the benchmark's orders: a million by default. The other figures are measured on a second
-Kafka with 500 topics and 200 groups, which logs each request.
+Kafka with 500 topics and 200 groups, which logs each request. --trace-percent scales that part.
 """
 
 import json
+import math
 import os
 import subprocess
 import sys
@@ -108,21 +109,25 @@ def catch_up(bench: "Bench") -> None:
 # ---- a large cluster
 
 
+def scaled(bench: "Bench", usual: int, least: int = 1) -> int:
+    return max(math.ceil(usual * bench.trace_percent / 100), least)
+
+
 def send(address: str, topic: str, values: list[str]) -> None:
     subprocess.run(["kcat", "-P", "-b", address, "-t", topic], input="\n".join(values) + "\n", text=True, timeout=60,
                    check=True)
 
 
-def fill_cluster(address: str) -> None:
+def fill_cluster(address: str, topics: int, groups: int) -> None:
     """Three topics have the same orders, and the others something else. The other groups read those."""
-    others = [f"other-{i}" for i in range(ALL_TOPICS - len(TOPICS))]
+    others = [f"other-{i}" for i in range(topics - len(TOPICS))]
     for topic in TOPICS + others:
         kafka_admin.create(address, topic, [[1]])
     for topic in TOPICS:
         send(address, topic, [json.dumps({"orderId": f"A-{i}", "status": topic, "total": 5}) for i in range(2000)])
     for topic in others:
         send(address, topic, [json.dumps({"sensor": f"{topic}-{i}", "value": i}) for i in range(200)])
-    for i in range(ALL_GROUPS):
+    for i in range(groups):
         kafka_admin.commit(address, f"group-{i}", TOPICS[i % len(TOPICS)] if i < SERVICES else others[i], 0, 1)
 
 
@@ -135,22 +140,22 @@ def discover(bench: "Bench", address: str) -> Figures:
     return figures
 
 
-def requests_per_second(kafka: Broker) -> float:
+def requests_per_second(kafka: Broker, seconds: int) -> float:
     path = os.path.join(kafka.folder, "kafka.log")
     before = size_of(path)
-    time.sleep(IDLE_SECONDS)
+    time.sleep(seconds)
     with open(path, "rb") as f:
         f.seek(before)
         count = sum(b'"clientId":"order-tracker"' in line for line in f)
     if count == 0:
         raise Failed("the broker has logged no request")
-    return count / IDLE_SECONDS
+    return count / seconds
 
 
-def longest_delay(journal: str, act: Callable[[int], str]) -> float:
+def longest_delay(journal: str, act: Callable[[int], str], samples: int) -> float:
     """Returns the most seconds from the end of `act` until the journal has the text that it returns."""
     delays = []
-    for i in range(SAMPLES):
+    for i in range(samples):
         time.sleep(SAMPLE_PAUSE_SECONDS)
         text = act(i)
         began = time.monotonic()
@@ -179,8 +184,9 @@ def follow(bench: "Bench", kafka: Broker) -> Figures:
         settings = write_settings(folder, address, TOPICS, "id_path: orderId")
         running.append(start(program("tracker") + settings, folder, clean_environment()))
         wait_until(lambda: holds(os.path.join(folder, "trace.log"), '"caught_up":true'), "catching up")
-        return {"record_seconds": longest_delay(journal, new_record), "commit_seconds": longest_delay(journal, new_commit),
-                "requests_per_second": requests_per_second(kafka)}
+        return {"record_seconds": longest_delay(journal, new_record, scaled(bench, SAMPLES)),
+                "commit_seconds": longest_delay(journal, new_commit, scaled(bench, SAMPLES)),
+                "requests_per_second": requests_per_second(kafka, scaled(bench, IDLE_SECONDS))}
     finally:
         for process in running:
             end(process)
@@ -188,10 +194,11 @@ def follow(bench: "Bench", kafka: Broker) -> Figures:
 
 def large_cluster(bench: "Bench") -> None:
     kafka = Broker(os.path.join(bench.folder, "large"))
+    topics, groups = scaled(bench, ALL_TOPICS, len(TOPICS)), scaled(bench, ALL_GROUPS, SERVICES)
     try:
-        bench.say(f"starting a Kafka with {ALL_TOPICS} topics and {ALL_GROUPS} groups")
+        bench.say(f"starting a Kafka with {topics} topics and {groups} groups")
         kafka.start(LOG_REQUESTS)
-        fill_cluster(kafka.address)
+        fill_cluster(kafka.address, topics, groups)
         bench.once(FIGURES, "discovery", lambda: discover(bench, kafka.address))
         bench.once(FIGURES, "running", lambda: follow(bench, kafka))
     finally:
