@@ -160,10 +160,9 @@ class Bench:
             self.problem(group, name, e)
 
 
-def check_lines(bench, job, folder):
+def check_lines(bench, job):
     """Fails if lines are missing: the figures would be worthless."""
-    there = [p for p in (job.output, os.path.join(folder, "tracker.events")) if os.path.exists(p)]
-    lines = count_lines(there[0]) if there else 0
+    lines = count_lines(job.output) if os.path.exists(job.output) else 0
     if lines != bench.orders:
         raise Failed(f"{lines} lines for {bench.orders} orders")
 
@@ -173,7 +172,7 @@ def run_row(bench, row):
     job = row.job(bench, folder, row)
     figures = measure(job, folder, RUN_SECONDS)
     if job.is_lines and not bench.result("tracker", row.name)["rounds"]:
-        check_lines(bench, job, folder)
+        check_lines(bench, job)
     if row is CONSUMERS[0]:
         bench.journal_bytes = size_of(job.output)
     return figures

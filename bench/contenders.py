@@ -116,17 +116,16 @@ def dd(bench, folder, row):
 class Lines:
     """Counts the lines of a growing file. Reads only the new part each time."""
 
-    def __init__(self, paths):
-        self.paths = paths
+    def __init__(self, path: str) -> None:
+        self.path = path
         self.file = None
         self.count = 0
 
     def __call__(self):
         if self.file is None:
-            there = [p for p in self.paths if os.path.exists(p)]
-            if not there:
+            if not os.path.exists(self.path):
                 return 0
-            self.file = open(there[0], "rb")
+            self.file = open(self.path, "rb")
         while chunk := self.file.read(1 << 20):
             self.count += chunk.count(b"\n")
         return self.count
@@ -136,13 +135,12 @@ def peer(bench, folder, row):
     path = os.environ.get("PEER_TRACKER")
     if not path:
         raise Missing("PEER_TRACKER is not set")
-    os.mkdir(os.path.join(folder, "logs"))
-    outputs = [os.path.join(folder, "logs", "tracker.events"), os.path.join(folder, "tracker.events")]
-    lines = Lines(outputs)
+    os.symlink(".", os.path.join(folder, "logs"))  # so both of its possible journals are the same file
+    output = os.path.join(folder, "tracker.events")
+    lines = Lines(output)
     environment = clean_environment(KAFKA_BROKER=bench.broker.address, KAFKA_TOPIC=topic_of(row.partitions),
                                     KAFKA_CONSUMER_GROUP=new_group())
-    return Job([os.path.abspath(path)], outputs[0], environment, is_done=lambda: lines() >= bench.orders,
-               written=lambda: sum(size_of(p) for p in outputs))
+    return Job([os.path.abspath(path)], output, environment, is_done=lambda: lines() >= bench.orders)
 
 
 def performance_program(bench):

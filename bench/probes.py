@@ -94,7 +94,7 @@ def one_latency(bench, rate, seconds):
     bench.broker.create(topic, 1)
     journal, notes = os.path.join(folder, "tracker.events"), os.path.join(folder, "durable")
     count = int(rate * seconds)
-    lines = Lines([journal])
+    lines = Lines(journal)
     os.symlink(DURABLE, os.path.join(folder, "durable.so"))
     # Relative to the tracker's folder, since a path in LD_PRELOAD must not have blanks.
     running = [start_tracker(bench, folder, topic, LD_PRELOAD="./durable.so", DURABLE_FILE="tracker.events", DURABLE_LOG=notes)]
