@@ -58,12 +58,15 @@ class Broker:
         run(program("producer", f"kafka.broker={self.address}", f"kafka.topic={topic}",
                     f"kafka.partitions={partitions}", f"dlq.topic={topic}-dlq") + ["--init"], 60, env=clean_environment())
 
-    def fill(self, topic, partitions, orders, seed=SEED):
-        """Creates the topic with orders and reads it once, so that each contender finds it in memory."""
-        self.create(topic, partitions)
+    def send(self, topic: str, orders: int, seed: int | str = SEED) -> None:
         words = program("producer", f"kafka.broker={self.address}", f"kafka.topic={topic}",
                         "producer.flush_timeout_ms=60000", "producer.interval_ms=0")
         run(words + ["-n", str(orders), "--seed", str(seed)], 60 + orders // 5000, env=clean_environment())
+
+    def fill(self, topic, partitions, orders, seed=SEED):
+        """Creates the topic with orders and reads it once, so that each contender finds it in memory."""
+        self.create(topic, partitions)
+        self.send(topic, orders, seed)
         run(["kcat", "-C", "-b", self.address, "-t", topic, "-o", "beginning", "-e", "-q", "-f", ""],
             60 + orders // 5000)
         self.filled.add(topic)

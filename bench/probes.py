@@ -203,7 +203,7 @@ def one_memory(bench):
     whole = size_of(journal)
     quarters = {f"quarter{q + 1}_bytes": max((rss for size, rss in samples if q * whole / 4 <= size <= (q + 1) * whole / 4),
                                              default=None) for q in range(4)}
-    return quarters | {"orders": LONG * bench.orders, "seconds": took, "written_bytes": whole}
+    return quarters | {"orders": next_offset(journal), "seconds": took, "written_bytes": whole}
 
 
 def memory(bench):
@@ -220,6 +220,13 @@ def whole_lines_end(path):
         f.seek(max(size - (1 << 22), 0))
         tail = f.read()
     return size - len(tail) + tail.rfind(b"\n") + 1
+
+
+def next_offset(path: str) -> int:
+    """Returns the offset after the highest one near the end of a journal of one partition."""
+    with open(path, "rb") as f:
+        f.seek(max(size_of(path) - (1 << 16), 0))
+        return max(map(int, re.findall(rb'"kafka_offset":(\d+)', f.read())), default=-1) + 1
 
 
 def state_length(folder):
@@ -240,10 +247,19 @@ class Restarts:
         self.words = tracker_words(bench, "bench-long")
         self.dynamic = ["-X", "group.instance.id="]
         self.named = ["-X", "group.instance.id=bench"]
+        self.sent = LONG * bench.orders
+
+    def refill(self) -> None:
+        """A tracker may read all of a small topic before it is killed, and the next one needs orders, too."""
+        if self.sent - next_offset(self.journal) < self.bench.orders:
+            self.bench.broker.send("bench-long", self.bench.orders, seed=self.sent)
+            self.sent += self.bench.orders
 
     def begin(self, words):
         """Returns the tracker after it has written its first new line, and the seconds until then."""
         before = size_of(self.journal)
+        if before:
+            self.refill()
         whole = whole_lines_end(self.journal) if before else 0
 
         def has_new_line():
