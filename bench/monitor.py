@@ -180,6 +180,9 @@ class Watcher:
         return os.waitpid(self.pid, os.WNOHANG) == (0, 0)
 
     def end(self):
+        if not self.is_alive():
+            self.running.remove(self)
+            raise ChildProcessError("it has ended while it was measured")
         os.kill(self.pid, signal.SIGTERM)
         for _ in range(50):
             if not self.is_alive():
