@@ -30,11 +30,11 @@ others() {
       if (!n++) first = t
       last = t
     }
-    END { print n + 0, last - first }' "$1"
+    END { print n + 0, (last - first + 86400) % 86400 }' "$1"
 }
 
 # run NAME SETTING...: starts a tracker with its own journal and group, waits until the other partitions are
-# journaled, and prints their rate.
+# journaled, and sets $rate to theirs. In a subshell, it would hide the tracker from cleanup.
 run() {
   local name=$1 deadline=$((SECONDS + 300)) lines=0 seconds
   shift
@@ -43,19 +43,20 @@ run() {
   TRACKER=$!
   until [ "$lines" -ge "$expected" ]; do
     sleep 1
-    lines=$(others "$WORK/$name.events" | cut -d ' ' -f 1)
+    kill -0 "$TRACKER"
+    [ ! -f "$WORK/$name.events" ] || lines=$(others "$WORK/$name.events" | cut -d ' ' -f 1)
     [ "$SECONDS" -lt "$deadline" ] || {
       echo "isolation: $name journaled only $lines of $expected orders" >&2
       exit 1
     }
   done
   kill -INT "$TRACKER"
-  kill -INT "$TRACKER"
+  kill -INT "$TRACKER" 2>/dev/null || :
   wait "$TRACKER" || :
   TRACKER=
   seconds=$(others "$WORK/$name.events" | cut -d ' ' -f 2)
   rm -f "$WORK/$name".events*
-  awk -v n="$lines" -v s="$seconds" 'BEGIN { printf "%.0f\n", n / s }'
+  rate=$(awk -v n="$lines" -v s="$seconds" 'BEGIN { printf "%.0f", n / s }')
 }
 
 "$ROOT/scripts/local_kafka.sh" start "$WORK/kafka" 0 group.initial.rebalance.delay.ms=0 >/dev/null
@@ -68,7 +69,8 @@ expected=$(kcat -b "$KAFKA_BROKER" -Q -t isolation:1:-1 -t isolation:2:-1 -t iso
 
 printf '%5s %14s %14s %7s\n' round 'A good /s' 'B one fails /s' B/A
 for ((i = 1; i <= ROUNDS; i++)); do
-  a=$(run "good-$i")
-  b=$(run "stuck-$i" SIMULATE_TRANSIENT_RATE=1 SIMULATE_ONLY_PARTITION=0)
-  awk -v i="$i" -v a="$a" -v b="$b" 'BEGIN { printf "%5d %14d %14d %7.3f\n", i, a, b, b / a }'
+  run "good-$i"
+  a=$rate
+  run "stuck-$i" SIMULATE_TRANSIENT_RATE=1 SIMULATE_ONLY_PARTITION=0
+  awk -v i="$i" -v a="$a" -v b="$rate" 'BEGIN { printf "%5d %14d %14d %7.3f\n", i, a, b, b / a }'
 done
