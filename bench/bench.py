@@ -161,10 +161,12 @@ class Bench:
 
 
 def check_lines(bench, job):
-    """Fails if lines are missing: the figures would be worthless."""
+    """Fails if lines are missing, or if our tracker has refused orders: the figures would be worthless."""
     lines = count_lines(job.output) if os.path.exists(job.output) else 0
     if lines != bench.orders:
         raise Failed(f"{lines} lines for {bench.orders} orders")
+    if "--drain" in job.argv:
+        processing.check_processed(job.output, bench.orders)
 
 
 def run_row(bench, row):
