@@ -1,5 +1,5 @@
-/* libFuzzer target: the reader of settings files. Corpus: tests/fuzz/corpus/load; dictionary:
- * load.dict.
+/* libFuzzer target: the readers of settings files and properties files. Corpus:
+ * tests/fuzz/corpus/load; dictionary: load.dict.
  *
  * Each input must be accepted, or refused with one printable line. The settings of an accepted file
  * are printed as YAML, which must be accepted and give the same settings. */
@@ -8,8 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <unistd.h>
 
 #include "base/strbuf.h"
 #include "base/utf8.h"
@@ -17,19 +15,9 @@
 #include "config/key.h"
 
 #include "expect.h"
+#include "memory_file.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
-
-/* Creates a file in memory with these bytes. Returns its descriptor; `path` gets its name. */
-static int open_file(const void *bytes, size_t len, char path[64])
-{
-    int fd = memfd_create("settings", MFD_CLOEXEC);
-
-    EXPECT(fd >= 0);
-    EXPECT(write(fd, bytes, len) == (ssize_t)len);
-    snprintf(path, 64, "/proc/self/fd/%d", fd);
-    return fd;
-}
 
 static void expect_one_printable_line(const struct err *e)
 {
@@ -57,13 +45,10 @@ static void expect_reads_back(const struct config *cfg)
     struct strbuf printed = {0}, values = {0}, values_again = {0};
     struct config again;
     struct err e = {0};
-    char path[64];
-    int fd;
 
     config_print(cfg, &printed);
-    fd = open_file(printed.data, printed.len, path);
     config_init(&again);
-    if (load_file(&again, path, &e) < 0) {
+    if (load_file(&again, memory_file(printed.data, printed.len), &e) < 0) {
         fprintf(stderr, "%s\n%s", e.text, printed.data);
         abort();
     }
@@ -74,22 +59,24 @@ static void expect_reads_back(const struct config *cfg)
     strbuf_release(&printed);
     strbuf_release(&values);
     strbuf_release(&values_again);
-    close(fd);
 }
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+static void check_file(int (*load)(struct config *, const char *, struct err *), const char *path)
 {
     struct config cfg;
     struct err e = {0};
-    char path[64];
-    int fd = open_file(data, size, path);
 
     config_init(&cfg);
-    if (load_file(&cfg, path, &e) < 0)
+    if (load(&cfg, path, &e) < 0)
         expect_one_printable_line(&e);
     else
         expect_reads_back(&cfg);
     config_release(&cfg);
-    close(fd);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    check_file(load_file, memory_file(data, size));
+    check_file(load_properties, memory_file(data, size));
     return 0;
 }

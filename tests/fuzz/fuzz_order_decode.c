@@ -18,6 +18,7 @@
 #include "base/strbuf.h"
 #include "base/utf8.h"
 #include "order/order.h"
+#include "producer/redrive/journal_copy.h"
 #include "record/lines/journal_line.h"
 #include "record/lines/journal_line_write.h"
 #include "support/cjson_agrees.h"
@@ -73,6 +74,19 @@ static void expect_agreement(struct arena *arena, const char *bytes, size_t len)
         expect_printable(why.text);
 }
 
+/* A redrive from the journal must send the very bytes of the record. */
+static void expect_restored(const struct strbuf *line, const struct message *m)
+{
+    const struct journal_copy copy = {.record = {JSON_OBJECT, line->data, line->len - 1}};
+    struct arena arena = {0};
+    struct message got;
+
+    EXPECT(journal_copy_restore(&copy, NULL, &arena, &got, NULL) == 0);
+    EXPECT(got.key_len == m->key_len && memcmp(got.key, m->key, m->key_len) == 0);
+    EXPECT(got.value_len == m->value_len && memcmp(got.value, m->value, m->value_len) == 0);
+    arena_release(&arena);
+}
+
 static void expect_line(const char *bytes, size_t len, const struct order *o, struct strbuf *line)
 {
     const int64_t written_ms = 1797754312650;
@@ -103,6 +117,7 @@ static void expect_line(const char *bytes, size_t len, const struct order *o, st
     expect_json(line->data, line->len);
     EXPECT(memchr(line->data, '\n', line->len) == line->data + line->len - 1);
     EXPECT(journal_line_parse(&read, line->data, line->len - 1) == 0);
+    expect_restored(line, &r.message);
 }
 
 static void expect_same_order(struct bench *b, const char *bytes, size_t len, bool is_compact)
