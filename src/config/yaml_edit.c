@@ -96,6 +96,13 @@ static bool descend(struct spot *s)
     return false;
 }
 
+/* libyaml also ends a line at U+0085, U+2028 and U+2029. The edits do not, so they would remove the
+ * setting after such a character together with the line before it. */
+static bool has_unicode_line_end(const char *text)
+{
+    return strstr(text, "\xc2\x85") || strstr(text, "\xe2\x80\xa8") || strstr(text, "\xe2\x80\xa9");
+}
+
 static int find(struct spot *s, struct strbuf *text, const char *const *path, struct err *e)
 {
     yaml_parser_t parser;
@@ -106,7 +113,7 @@ static int find(struct spot *s, struct strbuf *text, const char *const *path, st
     yaml_text_begin(text, &parser);
     is_valid = yaml_parser_load(&parser, &s->document);
     yaml_parser_delete(&parser);
-    if (!is_valid)
+    if (!is_valid || has_unicode_line_end(strbuf_text(text)))
         return err_set(e, ERR_RUNTIME, "its style of YAML cannot be edited");
     s->value = yaml_document_get_root_node(&s->document);
     while (*s->missing && descend(s))
