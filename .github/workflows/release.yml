@@ -1,5 +1,5 @@
-# Attaches the archives for x86-64 and arm64, with their checksums, to the release of a tag such as v0.7.0, if the tests
-# and the linters pass.
+# Attaches the archives for x86-64 and arm64, with their checksums, to the release of a tag such as v0.7.0, if all jobs
+# of test.yml and thorough.yml pass.
 name: release
 
 on:
@@ -13,8 +13,11 @@ jobs:
   test:
     uses: ./.github/workflows/test.yml
 
+  thorough:
+    uses: ./.github/workflows/thorough.yml
+
   archive:
-    needs: test
+    needs: [test, thorough]
     permissions:
       contents: write
     strategy:

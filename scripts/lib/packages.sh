@@ -79,6 +79,8 @@ lint    shellcheck            command shellcheck
 lint    pyflakes3             command pyflakes3
 lint    mypy                  command mypy
 lint    git                   command git
+fuzz    clang                 command clang
+fuzz    libclang-rt-dev       runtime fuzzer
 fresh   debootstrap           file    /usr/sbin/debootstrap
 vm      build-essential       file    /usr/share/build-essential
 vm      debhelper             command dh
@@ -95,6 +97,8 @@ rivals  rsyslog-kafka         rsyslog imkafka
 rivals  nginx-light           file    /usr/sbin/nginx
 rivals  jq                    command jq
 rivals  gojq                  jq      exact
+rivals  goaccess              command goaccess
+rivals  lnav                  command lnav
 rivals  wrk                   command wrk
 rivals  golang-go             command go
 '
@@ -116,6 +120,7 @@ NEWER_LIBRDKAFKA='
 
 have_command() { command -v "$1" >/dev/null; }
 have_file() { [ -e "$1" ]; }
+have_runtime() { compgen -G "$(clang -print-runtime-dir 2>/dev/null)/libclang_rt.$1*.a" >/dev/null; }
 have_library() { pkg-config --exists "$1" 2>/dev/null; }
 have_header() { echo "#include <$1>" | cc -E - >/dev/null 2>&1; }
 have_python() { /usr/bin/python3 -c "import $1" 2>/dev/null; } # Debian's, even if $PATH has another

@@ -41,6 +41,7 @@ scene() { # NAME [ARGUMENT]
   scene ensured_refund "$("$ROOT/tests/released/build.sh" 0547eedc tracker)"
 }
 
+# bats test_tags=costly
 @test "a refund at the watcher says what a tracker of 0.12.0 may still book" {
   scene refund_with_older_tracker "$("$ROOT/tests/released/build.sh" 08a98817 tracker)"
 }
@@ -89,6 +90,7 @@ scene() { # NAME [ARGUMENT]
   scene foreign_volume
 }
 
+# bats test_tags=costly
 @test "the files hold when version 0.11.0 returns, or the setting goes" {
   scene going_back "$("$ROOT/tests/released/build.sh" ce4bf109 tracker)"
 }

@@ -586,6 +586,7 @@ this_version_returns() {
   [ "$(count_records "$DLQ_TOPIC")" -eq 0 ]
 }
 
+# bats test_tags=costly
 @test "0.9.0 skips no deferred order in the folder of a stopped tracker, and this version continues after it" {
   defer_payment TERM
   released_takes_over
@@ -593,6 +594,7 @@ this_version_returns() {
   this_version_returns
 }
 
+# bats test_tags=costly
 @test "0.9.0 skips no deferred order after a kill that came before the next commit, and this version continues after it" {
   defer_payment KILL -X auto.commit.interval.ms=600000
   released_takes_over
@@ -600,6 +602,7 @@ this_version_returns() {
   this_version_returns
 }
 
+# bats test_tags=costly
 @test "0.9.0 skips no deferred order if it gets only the group, and this version continues after it" {
   defer_payment TERM
   released_takes_over -s tracker.events_file=other.events -s tracker.log_file=other.log

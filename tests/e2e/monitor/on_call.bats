@@ -136,6 +136,7 @@ actions() {
   [ ! -s "$journal.actions" ]
 }
 
+# bats test_tags=costly
 @test "the programs of 0.10.0 read the journal and the file of actions, and its tracker is reported as silent" {
   local released
   git -C "$ROOT" cat-file -e 3277edf4 || skip 'needs the history of git'

@@ -51,10 +51,12 @@ check_with_release() { # COMMIT TEST
   check_with_release "$(<"$ROOT/tests/released/last")" Progress.test_the_last_release_and_this_one_take_turns_and_send_each_record_once
 }
 
+# bats test_tags=costly
 @test "the producer of 0.6.0 and this one take turns, and send each record once" {
   check_with_release 0a5d9fd4 Progress.test_the_last_release_and_this_one_take_turns_and_send_each_record_once
 }
 
+# bats test_tags=costly
 @test "the producer of 0.5.0 and this one take turns, and send each record once" {
   check_with_release e6a4ea6c Progress.test_a_release_that_cannot_read_the_file_of_actions_repeats_nothing
 }

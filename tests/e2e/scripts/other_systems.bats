@@ -1,6 +1,8 @@
 #!/usr/bin/env bats
 # Systems other than Debian: old libraries, another C library, and no Linux at all.
 
+# bats file_tags=costly
+
 # shellcheck disable=SC2154 # set by the helpers
 
 bats_require_minimum_version 1.5.0
