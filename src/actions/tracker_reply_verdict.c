@@ -1,0 +1,91 @@
+/* Whether the trackers have confirmed an action, or have failed. */
+
+#include "actions/tracker_reply_state.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+bool reply_is_silent(const struct tracker_reply *r, size_t i)
+{
+    const struct listener *l = &r->listeners[i];
+
+    return r->targets.items[i].runs && !l->has_read && !l->has_outcome;
+}
+
+bool reply_is_contradicted(const struct tracker_reply *r, size_t i)
+{
+    const struct tracker_log *known = &r->targets.items[i].known;
+
+    if (action_is_about_events(r->kind) || !r->listeners[i].has_metrics)
+        return false;
+    if (r->kind == ACTION_RESUMED)
+        return known->pause.until_ms > 0;
+    return known->pause.until_ms == 0 && known->metrics_ms < r->until_ms;
+}
+
+int64_t reply_count_missed(const struct tracker_reply *r)
+{
+    if (!reply_any_tracker_runs(r) || !reply_have_all_answered(r) ||
+        reply_is_ignored(r, &(struct err){0}))
+        return 0;
+    return MAX((int64_t)r->events.count - MAX(r->hits, reply_count_known(r)), 0);
+}
+
+void reply_add_relay_failures(const struct tracker_reply *r, struct strbuf *out)
+{
+    enum action_kind kind = r->is_for_whole_order ? ACTION_ORDER_GIVEN_UP : r->kind;
+    bool have_outcomes = !r->is_for_all && r->counts[FATE_GIVEN_UP] == (int64_t)r->events.count;
+
+    if (have_outcomes && !reply_has_rule(r) && targets_have_role(&r->targets, ROLE_WATCHER))
+        return;
+    for (size_t i = 0; i < r->targets.count; i++)
+        if (r->targets.items[i].runs == targets_run(&r->targets))
+            relay_reply_add_failure(&r->listeners[i].relay, &r->targets.items[i], kind, out);
+}
+
+bool reply_has_relay_failed(const struct tracker_reply *r)
+{
+    LOCAL_STRBUF failures = {0};
+
+    reply_add_relay_failures(r, &failures);
+    return failures.len > 0;
+}
+
+static bool has_confirmed(const struct tracker_reply *r, size_t i)
+{
+    const struct target *target = &r->targets.items[i];
+    const struct listener *l = &r->listeners[i];
+
+    if (reply_is_vouched_for(r, target))
+        return true;
+    if (!l->has_bounds || !target->known.gives_up_orders)
+        return false;
+    return relay_reply_is_complete(&l->relay, target) && !relay_reply_has_no_members(&l->relay);
+}
+
+bool tracker_reply_is_confirmed(const struct tracker_reply *r)
+{
+    for (size_t i = 0; i < r->targets.count; i++)
+        if (!has_confirmed(r, i))
+            return false;
+    return reply_has_rule(r) && !r->terms.is_out_of_reach &&
+           targets_reach_all_partitions(&r->targets);
+}
+
+bool tracker_reply_has_failed(const struct tracker_reply *r)
+{
+    if (r->terms.must_confirm)
+        return !tracker_reply_is_confirmed(r);
+    if (reply_has_relay_failed(r))
+        return true;
+    for (size_t i = 0; i < r->targets.count; i++)
+        if (reply_is_silent(r, i) || reply_is_contradicted(r, i))
+            return true;
+    if (r->kind == ACTION_RETRIED && !reply_any_tracker_runs(r))
+        return true;
+    if (r->kind == ACTION_GIVEN_UP && !reply_has_rule(r) && targets_lack_lines(&r->targets))
+        return true;
+    if (reply_is_only_rule(r) && !reply_has_rule(r) && targets_have_stale_watcher(&r->targets))
+        return true;
+    return reply_count_missed(r) > 0 || reply_is_ignored(r, &(struct err){0});
+}
