@@ -8,6 +8,7 @@
 #include "base/err.h"
 #include "base/hash_table.h"
 #include "base/strbuf.h"
+#include "record/stored_words.h"
 
 /* An action is what a person has done about an order: who, when and why. Actions are lines in two
  * files beside the journal (journal/action_file.h). Pure. */
@@ -84,14 +85,8 @@ const char *action_kind_name(enum action_kind kind);
 
 #define ACTION_PAUSE_MAX_MS INT64_C(86400000)
 
-/* How the error of a record begins that a person has given up. */
-#define ACTION_GIVEN_UP_ERROR "given up by hand"
-
-/* The error of one that no line names, and that was given up as a part of its order. */
-#define ACTION_UNLISTED_ERROR ACTION_GIVEN_UP_ERROR " when its order was closed"
-
-/* A handler may quote these texts, so they count only at the beginning of an error. Both functions
- * accept NULL. The first returns what follows "given up by hand: ", or NULL. */
+/* A handler may quote the words of a give-up, so they count only at the beginning of an error. Both
+ * functions accept NULL. The first returns what follows "given up by hand: ", or NULL. */
 const char *action_given_up_cause(const char *error);
 bool action_is_unlisted_error(const char *error);
 

@@ -8,6 +8,7 @@
 
 #include "base/time_units.h"
 #include "base/utf8.h"
+#include "record/stored_words.h"
 
 #define STALLED_MS 120000
 
@@ -32,7 +33,7 @@ static bool waits_for_quota(const struct tracker_log *log, const char *error)
 
     if (!log->keeps_trying || m->in_flight > 0)
         return false;
-    return m->head_ms >= HOLD_QUOTA_WAIT_MS && strstr(error, "answered 429");
+    return m->head_ms >= HOLD_QUOTA_WAIT_MS && strstr(error, BEFORE_HTTP_STATUS "429");
 }
 
 static struct clues find_clues(const struct tracker_signs *s)

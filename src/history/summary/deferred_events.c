@@ -6,9 +6,8 @@
 
 #include "base/stable_hash.h"
 #include "record/letters/cause.h"
+#include "record/stored_words.h"
 #include "story/story_retrying.h"
-
-#define HTTP_HEAD "answered " /* and the status */
 
 /* ---- one event ---- */
 
@@ -16,11 +15,11 @@
 static const char *mask_error(const struct fact_detail *d, struct arena *arena)
 {
     LOCAL_STRBUF text = {0};
-    size_t head = strlen(HTTP_HEAD);
+    size_t head = strlen(BEFORE_HTTP_STATUS);
 
     if (!d->summary)
         return arena_strdup(arena, d->masked ? d->masked : d->error);
-    if (strncmp(d->error, HTTP_HEAD, head) == 0) {
+    if (strncmp(d->error, BEFORE_HTTP_STATUS, head) == 0) {
         strbuf_add(&text, d->error, head + strspn(d->error + head, "0123456789"));
         strbuf_adds(&text, ": ");
     }

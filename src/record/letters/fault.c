@@ -6,15 +6,14 @@
 #include "base/stable_hash.h"
 #include "base/strbuf.h"
 #include "record/letters/cause.h"
-
-#define BEFORE_STATUS "answered "
+#include "record/stored_words.h"
 
 /* A cause hides all numbers, but 401 and 503 are different faults even without a body. */
 static uint64_t status_of(const char *error)
 {
-    const char *at = strstr(error, BEFORE_STATUS);
+    const char *at = strstr(error, BEFORE_HTTP_STATUS);
 
-    return at ? strtoul(at + strlen(BEFORE_STATUS), NULL, 10) : 0;
+    return at ? strtoul(at + strlen(BEFORE_HTTP_STATUS), NULL, 10) : 0;
 }
 
 uint64_t fault_of_error(const char *error)

@@ -3,9 +3,10 @@
 #include <ctype.h>
 
 #include "base/utf8.h"
+#include "record/stored_words.h"
 
 /* The beginning stays as it is, because it has the status: "answered 503". */
-#define EXACT_BYTES 12
+#define EXACT_BYTES (sizeof(BEFORE_HTTP_STATUS "503") - 1)
 
 uint64_t error_tally_hash(const char *error)
 {

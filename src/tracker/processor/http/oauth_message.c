@@ -11,6 +11,7 @@
 #include "base/list.h"
 #include "base/regex.h"
 #include "base/url.h"
+#include "record/stored_words.h"
 #include "settings/header_list.h"
 
 #define TOKEN_MAX  65536 /* bytes */
@@ -145,7 +146,7 @@ static void explain(const cJSON *doc, int status, struct strbuf *out)
     };
     bool has_reason = false;
 
-    strbuf_addf(out, "answered %d", status);
+    strbuf_addf(out, BEFORE_HTTP_STATUS "%d", status);
     for (size_t i = 0; i < sizeof(members) / sizeof(*members); i++) {
         const char *text = json_doc_text(doc, members[i]);
 
