@@ -10,6 +10,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "record/actions/refund.h"
 #include "story/story_actions.h"
 
 static bool is_same(const char *a, const char *b)
@@ -52,8 +53,9 @@ static void cover_named(const struct order_action *a, struct acted_order *o)
         o->is_covered[t->number] |= has_one_group || trace_names_has(&a->plan->groups, t->group);
 }
 
-/* Returns the time of the tracker's last rule for the order, or 0 if none holds. The rule may have
- * lost its topic (lost_rule.h), and the tracker may have changed its group. */
+/* Returns the time of the tracker's last rule for the order, or 0 if none holds. Unlike
+ * refund_find, this takes a rule that has lost its topic (lost_rule.h), or whose tracker has since
+ * changed its group: a repeat repairs such a rule, and must not give up later events. */
 static int64_t find_ruled_ms(const struct acted_order *o, const struct target *t)
 {
     for (const struct action_link *l = actions_of(o); l; l = l->older) {
@@ -113,18 +115,8 @@ void order_action_cover(struct order_action *a, struct acted_order *o)
 
 const struct action *order_action_rule_of(const struct acted_order *o, const struct target *t)
 {
-    const struct action *found = NULL;
-
-    for (const struct action_link *l = actions_of(o); l; l = l->older) {
-        const struct action *rule = l->action;
-
-        if (rule->kind != ACTION_ORDER_GIVEN_UP || rule->at_ms != o->ruled_ms)
-            continue;
-        if (is_same(rule->group, t->group) && is_same(rule->topic, t->topic) &&
-            (!found || rule->bounds))
-            found = rule;
-    }
-    return found;
+    return refund_rule((struct refund){actions_of(o), o->ruled_ms},
+                       (struct refund_scope){t->group, t->topic});
 }
 
 bool order_action_covers_any(const struct order_action *a, const struct acted_order *o)

@@ -12,7 +12,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "record/actions/order_rule.h"
+#include "record/actions/refund.h"
 #include "story/refusal.h"
 
 struct inquiry {
@@ -33,10 +33,9 @@ static bool is_same(const char *a, const char *b)
     return a && b && strcmp(a, b) == 0;
 }
 
-/* Two shops may use the same id. */
-static bool is_for_our_tracker(const struct inquiry *q, const struct action *rule)
+static struct refund_scope scope_of(const struct inquiry *q)
 {
-    return is_same(rule->group, q->traits->group) && is_same(rule->topic, q->record.topic);
+    return (struct refund_scope){q->traits->group, q->record.topic};
 }
 
 /* ---- does a closing still hold? ---- */
@@ -54,11 +53,11 @@ static bool is_taken_back(const struct inquiry *q, int64_t at_ms)
 {
     const struct action *next = NULL;
 
+    if (refund_is_ended((struct refund){q->of_order, at_ms}, scope_of(q)))
+        return true;
     for (const struct action_link *l = q->of_order; l && l->action->at_ms > at_ms; l = l->older) {
         const struct action *a = l->action;
 
-        if (a->kind == ACTION_ORDER_RESUMED && is_for_our_tracker(q, a))
-            return true;
         if (a->topic && !is_same(a->topic, q->record.topic))
             continue;
         if (a->kind == ACTION_CLOSED || a->kind == ACTION_UNCLOSED)
@@ -138,7 +137,7 @@ static void weigh(struct inquiry *q, const struct action *a)
 {
     if (lists_record(q, a) && find_closing(q, a->at_ms, a->at_ms))
         note_covering(q, a->at_ms);
-    if (a->kind != ACTION_ORDER_GIVEN_UP || !is_for_our_tracker(q, a))
+    if (a->kind != ACTION_ORDER_GIVEN_UP || !refund_is_in_scope(a, scope_of(q)))
         return;
     if (covers(q, a))
         note_covering(q, a->at_ms);
