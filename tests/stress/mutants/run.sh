@@ -51,13 +51,18 @@ export CFLAGS=-O0 WERROR='' TMPDIR=$WORK
 
 # objection PROGRAM: prints the first test that failed, or how the program ended.
 objection() {
-  local first status
-  # Some changes make test after test wait in vain. The closed pipe ends the program soon after its first failure.
-  first=$(CMOCKA_MESSAGE_OUTPUT=tap timeout -k 5 300 stdbuf -oL "build/tests/$1" 2>&1 </dev/null |
-    sed -n '/# SKIP/d; s/^not ok [0-9]* *-* *//; T; p; q')
-  status=$?
-  [ "$status" -ne 0 ] || return 1
-  echo "${first:-(ended with status $status)}"
+  local output pid first
+  exec {output}< <(CMOCKA_MESSAGE_OUTPUT=tap exec timeout -k 5 300 stdbuf -oL "build/tests/$1" 2>&1 </dev/null)
+  pid=$!
+  first=$(sed -n '/# SKIP/d; s/^not ok [0-9]* *-* *//; T; p; q' <&"$output")
+  if [ "$first" ]; then
+    kill "$pid" 2>/dev/null # some changes make test after test wait in vain
+    echo "$first"
+  elif wait "$pid"; then
+    return 1
+  else
+    echo "(ended with status $?)"
+  fi
 }
 
 git ls-files --cached --others --exclude-standard -z | xargs -0 cp --parents -t "$WORK"
