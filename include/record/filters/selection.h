@@ -126,6 +126,9 @@ extern const struct filter filter_table[SELECT_KEYS];
 enum selection_key filter_of_option(const char *option);
 enum selection_key filter_of_argument(const char *argument);
 
+/* Reads a time in RFC 3339, or a local one such as "2026-12-26 14:00". */
+bool filter_read_absolute_time(const char *text, int64_t *ms);
+
 /* ---- Reading a selection ---- */
 
 /* The caller sets `now_ms`, and `trace` and `fields` of the selection. The rest begins zeroed. */
