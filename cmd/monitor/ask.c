@@ -146,7 +146,8 @@ static void report_lost_rules(struct monitor *m)
 
     if (store_status(m->store)->lost_rules.count > 0 && m->options->question->act)
         monitor_read_store(m, INT64_MAX); /* the action may have been the repair */
-    refund_advice_warn_of_lost(m->store, &m->invocation, "monitor: ", &warnings);
+    refund_advice_warn_of_lost(&store_status(m->store)->lost_rules, &m->invocation,
+                               "monitor: ", &warnings);
     fputs(strbuf_text(&warnings), stderr);
 }
 

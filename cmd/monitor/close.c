@@ -6,7 +6,6 @@
 
 #include "actions/order_action.h"
 #include "actions/refund_advice.h"
-#include "base/rfc3339.h"
 #include "base/standard.h"
 #include "base/utf8.h"
 #include "journal/action_file.h"
@@ -27,7 +26,7 @@ static void add_deed(const struct order_action *a, const struct acted_order *o, 
                     kind == ACTION_CLOSED ? "dismissed" : "reopened");
     if (o->story->facts.count == 0)
         strbuf_adds(out, ", although no journal has it, so check the id");
-    if (kind == ACTION_CLOSED && (o->events.count == 0 || !a->plan->gives_up))
+    if (kind == ACTION_CLOSED)
         strbuf_adds(out, "; --unclose instead of --close takes this back");
 }
 
@@ -36,18 +35,9 @@ static int report(const struct order_action *a, struct err *e)
     LOCAL_STRBUF out = {0};
 
     ARRAY_EACH (o, &a->orders) {
-        char time[RFC3339_SIZE];
-
-        rfc3339_format(o->ruled_ms, time);
         strbuf_adds(&out, "order ");
         printable_adds(&out, o->story->id);
-        if (order_action_repeats(a, o))
-            strbuf_addf(&out,
-                        " was given up at %s; this command only repeats that give-up, so events "
-                        "after that time are still processed",
-                        time);
-        else
-            add_deed(a, o, &out);
+        add_deed(a, o, &out);
         strbuf_addc(&out, '\n');
     }
     return standard_print(&out, e);
@@ -62,10 +52,10 @@ static struct selection_values ids_of(const struct options *o)
     return (struct selection_values){ids->items, (size_t)ids->count};
 }
 
-static void add_command(struct monitor *m, struct selection_values services)
+static void add_command(struct monitor *m, struct selection_values services, int64_t new_since_ms)
 {
     const struct refund_command command = {ids_of(m->options), services, m->options->note,
-                                           .ensures = true};
+                                           .ensures = true, .new_since_ms = new_since_ms};
 
     strbuf_adds(&m->last_words, "  ");
     refund_advice_add_command(&m->invocation, &command, &m->last_words);
@@ -84,12 +74,14 @@ static int advise_ensuring(struct monitor *m, const struct order_action *a, stru
         strbuf_adds(&m->last_words,
                     ". If the id is right, run the command for each group of the shop:\n");
         ARRAY_EACH (group, &groups)
-            add_command(m, SELECTION_OF(*group));
+            add_command(m, SELECTION_OF(*group), a->plan->new_since_ms);
+    } else if (a->needs_group) {
+        strbuf_adds(&m->last_words, ". If the id is right, run:\n");
+        add_command(m, (struct selection_values){0}, a->plan->new_since_ms);
     } else {
-        strbuf_adds(&m->last_words, a->needs_group
-                                        ? ". If the id is right, run:\n"
-                                        : ". If the id is right, ask the trackers again with:\n");
-        add_command(m, (struct selection_values){0});
+        strbuf_adds(&m->last_words, ". If the id is right, ask the trackers again with:\n");
+        add_command(m, (struct selection_values){0}, 0);
+        strbuf_adds(&m->last_words, "Only for a new refund, add --new-since with its time.\n");
     }
     trace_names_release(&groups);
     *why = (struct err){0};
@@ -98,27 +90,44 @@ static int advise_ensuring(struct monitor *m, const struct order_action *a, stru
 
 /* ---- the run ---- */
 
-static int await_trackers(struct monitor *m, const struct order_action *a,
-                          struct tracker_reply *reply, struct err *e)
+static int print_refunds(const struct monitor *m, const struct refund_results *all, struct err *e)
 {
-    LOCAL_STRBUF prefix = {0};
-    int status;
+    LOCAL_STRBUF out = {0};
 
-    if (a->orders.count > 1) {
-        strbuf_addf(&prefix, "%zu orders", a->orders.count);
-    } else {
-        strbuf_adds(&prefix, "order ");
-        printable_adds(&prefix, a->orders.items[0].story->id);
+    if (!m->options->json)
+        refund_report_add_text(all, clock_wall_ms(m->clock), &out);
+    for (size_t i = 0; m->options->json && i < all->count; i++) {
+        struct json_writer w = json_writer_on(&out);
+
+        refund_report_put(&w, NULL, all, &all->items[i]);
+        strbuf_addc(&out, '\n');
     }
-    strbuf_adds(&prefix, ": ");
-    status = on_call_await(m, reply, prefix.data, e);
-    if (status < 0 || tracker_reply_is_confirmed(reply))
+    return standard_print(&out, e);
+}
+
+/* Waits for the trackers first. Returns the exit status, or -1. */
+static int report_refunds(struct monitor *m, struct plan_result *result, struct err *e)
+{
+    struct tracker_reply *reply = result->reply;
+    int status = reply ? on_call_await(m, reply) : 0;
+    LOCAL_STRBUF warnings = {0};
+
+    if (reply && !tracker_reply_is_confirmed(reply)) {
+        strbuf_adds(
+            &m->last_words,
+            "monitor: to make sure that all trackers obey, repeat this until it exits with 0:\n");
+        add_command(m, m->options->selection.values[SELECT_SERVICE], 0);
+    }
+    if (status != 0)
         return status;
-    strbuf_adds(
-        &m->last_words,
-        "monitor: to make sure that all trackers obey, repeat this until it exits with 0:\n");
-    add_command(m, m->options->selection.values[SELECT_SERVICE]);
-    return status;
+    refund_results_finish(&result->refunds, reply, m->store, m->clock);
+    if (print_refunds(m, &result->refunds, e) < 0)
+        return -1;
+    refund_report_add_warnings(&result->refunds, &warnings);
+    if (reply)
+        tracker_reply_add_warnings(reply, &warnings);
+    on_call_warn(&warnings);
+    return reply && tracker_reply_has_failed(reply);
 }
 
 static int act(struct monitor *m, struct order_action *a, struct err *e)
@@ -133,10 +142,9 @@ static int act(struct monitor *m, struct order_action *a, struct err *e)
     status = order_action_carry_out(a, what, &result, e);
     already_sent_write(&result.late, "monitor: ", &too_late);
     fputs(strbuf_text(&too_late), stderr);
-    if (status < 0 || report(a, e) < 0)
+    if (status < 0)
         return -1;
-    if (result.reply)
-        status = await_trackers(m, a, result.reply, e);
+    status = a->plan->gives_up ? report_refunds(m, &result, e) : report(a, e);
     on_call_warn(result.reply ? &preview.risks : &preview.text);
     return status != 0 ? status : preview.may_miss_events;
 }
@@ -152,8 +160,10 @@ int close_run(struct monitor *m, struct err *e)
 {
     const struct options *o = m->options;
     const struct store_status *status = store_status(m->store);
-    LOCAL_PLAN plan = {
-        .kind = kind_of(o), .gives_up = options_has(o, "give-up"), .ensures = o->ensure};
+    LOCAL_PLAN plan = {.kind = kind_of(o),
+                       .gives_up = options_has(o, "give-up"),
+                       .ensures = o->ensure,
+                       .new_since_ms = o->new_since_ms};
     LOCAL_ORDER_ACTION a = {
         .plan = &plan, .store = m->store, .now_ms = m->figures.now_ms, .note = o->note};
 

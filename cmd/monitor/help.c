@@ -18,6 +18,7 @@ static const struct {
     {"close", "order", "Close the order with this id."},
     {"close", "give-up", "Also give up the order's unfinished events."},
     {"close", "service", "With --ensure: also cover this consumer group."},
+    {"close", "json", "With --give-up: print each order's result as JSON."},
     {"unclose", "order", "Open the order with this id again."},
     {"note", "order", "Add the note to the order with this id."},
     {"pause", "service", "Pause only this consumer group."},

@@ -61,6 +61,10 @@ int check_closing(const struct options *o, struct err *e)
         return -1;
     if (o->ensure && !options_has(o, "give-up"))
         return err_set(e, ERR_USAGE, "--ensure needs --close --give-up");
+    if (o->new_since && !o->ensure)
+        return err_set(e, ERR_USAGE, "--new-since needs --close --give-up --ensure");
+    if (o->json && !options_has(o, "give-up"))
+        return err_set(e, ERR_USAGE, "--close takes --json only with --give-up");
     if (!o->ensure && options_has(o, "service"))
         return err_set(e, ERR_USAGE, "--close takes --service only with --give-up --ensure");
     if (!o->note)

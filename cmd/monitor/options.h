@@ -28,6 +28,8 @@ struct options {
     int64_t frames;
     const char *note;
     int64_t pause_ms;
+    const char *new_since;
+    int64_t new_since_ms; /* from `new_since` */
     struct arg_list endings;
     struct selection_args selecting;
     struct selection selection; /* from `selecting` */

@@ -48,10 +48,9 @@ int close_run(struct monitor *m, struct err *e);
 int on_call_events_run(struct monitor *m, struct err *e);
 int on_call_pause_run(struct monitor *m, struct err *e);
 
-/* Waits for what the trackers do, and prints that after `prefix`. Returns the same. */
+/* Waits until the reply is final. Returns 0, or the exit status for a signal that came first. */
 struct tracker_reply;
-int on_call_await(const struct monitor *m, struct tracker_reply *reply, const char *prefix,
-                  struct err *e);
+int on_call_await(const struct monitor *m, struct tracker_reply *reply);
 
 /* Prints each of the lines as a remark on standard error. */
 void on_call_warn(const struct strbuf *lines);

@@ -3,6 +3,7 @@
 #include "actions/already_sent.h"
 #include "actions/preview.h"
 #include "actions/redrive_child.h"
+#include "actions/refund_result.h"
 #include "actions/tracker_reply.h"
 #include "base/uuid.h"
 #include "history/store/store.h"
@@ -28,8 +29,9 @@ struct plan {
     struct hash_table excepted; /* the keys of the refusals that the operator has left out */
     bool takes_long_note;       /* as --dismiss and --reopen promise */
     bool gives_up;              /* a closing also gives up the order's unfinished events */
-    bool ensures;     /* and it takes an unknown or closed order, and needs each confirmation */
-    int64_t pause_ms; /* of ACTION_PAUSED */
+    bool ensures;         /* and it takes an unknown or closed order, and needs each confirmation */
+    int64_t new_since_ms; /* with `ensures`: an earlier give-up does not count; or 0 */
+    int64_t pause_ms;     /* of ACTION_PAUSED */
 
     struct hash_table refusals; /* by refusal_key: the set of doubts that was shown */
     char order[ORDER_ID_SIZE];  /* if the action is about a whole order */
@@ -75,6 +77,7 @@ struct plan_result {
     /* Only this says what the tracker has done. NULL unless it has got a line. To keep it beyond
      * the release of the result, take it and set this to NULL. */
     struct tracker_reply *reply;
+    struct refund_results refunds; /* of a closing that gives up; it can be taken, too */
 };
 
 void plan_release(struct plan *p);
@@ -106,6 +109,9 @@ void plan_refusals(struct plan *p, struct store *store, const struct refusal *co
 int plan_list(struct plan *p, struct store *store, const struct selection *selection,
               const struct hash_table *ticked, int64_t now_ms, struct plan_preview *out,
               struct err *e);
+
+/* Reads the value of --new-since. The caller puts the option's name before an error. */
+int plan_read_new_since(const char *text, int64_t now_ms, int64_t *ms, struct err *e);
 
 /* Plans to close, unclose or note an order. If the preview of a closing has `events` or
  * `reaches_kafka`, offer to plan again with `gives_up`. */

@@ -25,8 +25,19 @@ bool tracker_reply_poll(struct tracker_reply *r, int64_t now_ms);
 bool tracker_reply_has_failed(const struct tracker_reply *r);
 
 /* Of a final reply about whole orders: true if each tracker of their groups has said that it obeys
- * the rules. A stopped tracker has not, nor has one that cannot give up a whole order. */
+ * the rules. A stopped tracker need not, if the others have taken over its partitions. */
 bool tracker_reply_is_confirmed(const struct tracker_reply *r);
+
+/* What the result of a refund needs to know of such a reply. */
+struct reply_standing {
+    bool is_confirmed;
+    bool is_for_next_start; /* no tracker runs */
+    bool reaches_kafka;     /* the events that wait there will be given up, too */
+    bool has_others;        /* see struct reply_terms */
+    bool has_watcher;
+    size_t obeying; /* trackers */
+};
+struct reply_standing tracker_reply_standing(const struct tracker_reply *r);
 
 /* All three append text that is safe to print. The summary is one line without a newline, and says
  * how far it is, as in "3 events given up" or "waiting for the tracker". The other two are whole

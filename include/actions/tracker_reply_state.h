@@ -29,6 +29,7 @@ struct listener {
     int64_t file_bytes; /* where the action ends in its file */
     bool has_read;      /* the action */
     bool has_metrics;   /* from after that */
+    bool has_counts;    /* and these have its partitions, which early metrics may lack */
     bool has_outcome;   /* its journal shows that it has obeyed, even if its log does not */
     bool has_bounds;    /* for all its rules */
     struct relay_reply relay;
@@ -100,3 +101,8 @@ int64_t reply_count_missed(const struct tracker_reply *r);
 void reply_add_relay_failures(const struct tracker_reply *r, struct strbuf *out);
 
 bool reply_has_relay_failed(const struct tracker_reply *r);
+size_t reply_count_obeying(const struct tracker_reply *r);
+
+/* True for a stopped tracker that would obey the rule for an order, while the confirming trackers
+ * report all its partitions. */
+bool reply_is_retired(const struct tracker_reply *r, const struct target *stopped);

@@ -75,6 +75,10 @@ size_t printable_add(struct strbuf *out, const char *text, size_t len, size_t ma
 /* The same for a whole string. */
 void printable_adds(struct strbuf *out, const char *text);
 
+/* Appends a formatted text in the same way, up to 1 KiB of it, and then a newline. */
+void printable_add_line(struct strbuf *out, const char *fmt, ...)
+    __attribute__((format(printf, 2, 3)));
+
 /* Like printable_add, but '?' also replaces each tab and line break. It is for texts that are
  * stored, or by which commands select, and that therefore must not change. */
 size_t printable_add_marked(struct strbuf *out, const char *text, size_t len, size_t max);

@@ -111,6 +111,8 @@ void order_action_cover(struct order_action *a, struct acted_order *o)
     }
     ARRAY_EACH (t, &a->trackers)
         o->is_covered[t->number] |= shares_rule(o, t, is_unclosing);
+    if (o->ruled_ms < a->plan->new_since_ms) /* the new rule goes to all that had the old one */
+        o->ruled_ms = 0;
 }
 
 const struct action *order_action_rule_of(const struct acted_order *o, const struct target *t)

@@ -41,8 +41,10 @@ static void take_log_line(struct tracker_reply *r, size_t i, const struct log_li
     begun_orders_take_log_line(&r->orders, line);
     if (line->event == EVENT_TRACKER_STOPPED)
         target->runs = false;
-    if (line->event == EVENT_TRACKER_METRICS)
+    if (line->event == EVENT_TRACKER_METRICS) {
         l->has_metrics = l->has_read;
+        l->has_counts = l->has_read && target->known.metrics_ms == line->timestamp_ms;
+    }
     if (line->event == EVENT_RELAY_SENT)
         take_receipt(r, l, line);
     if (line->event != EVENT_ACTIONS_READ || !is_answer(r, l, line))

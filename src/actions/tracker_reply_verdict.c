@@ -63,10 +63,36 @@ static bool has_confirmed(const struct tracker_reply *r, size_t i)
     return relay_reply_is_complete(&l->relay, target) && !relay_reply_has_no_members(&l->relay);
 }
 
+/* A watcher reads all partitions, and processes none. */
+static bool may_replace(const struct target *t, const struct target *stopped)
+{
+    return t->runs && t->role != ROLE_WATCHER && strcmp(t->group, stopped->group) == 0 &&
+           strcmp(t->topic, stopped->topic) == 0;
+}
+
+/* tracker_reply_ask has put the rule into its file, which it reads before any record. */
+bool reply_is_retired(const struct tracker_reply *r, const struct target *stopped)
+{
+    int64_t assigned = 0;
+    int64_t partitions = 0;
+
+    if (stopped->runs || !stopped->known.gives_up_orders)
+        return false;
+    for (size_t i = 0; i < r->targets.count; i++) {
+        const struct target *t = &r->targets.items[i];
+
+        if (!may_replace(t, stopped) || !has_confirmed(r, i) || !r->listeners[i].has_counts)
+            continue;
+        assigned += t->known.metrics.assigned;
+        partitions = MAX(partitions, t->known.metrics.topic_partitions);
+    }
+    return partitions > 0 && assigned >= partitions;
+}
+
 bool tracker_reply_is_confirmed(const struct tracker_reply *r)
 {
     for (size_t i = 0; i < r->targets.count; i++)
-        if (!has_confirmed(r, i))
+        if (!has_confirmed(r, i) && !reply_is_retired(r, &r->targets.items[i]))
             return false;
     return reply_has_rule(r) && !r->terms.is_out_of_reach &&
            targets_reach_all_partitions(&r->targets);
@@ -88,4 +114,31 @@ bool tracker_reply_has_failed(const struct tracker_reply *r)
     if (reply_is_only_rule(r) && !reply_has_rule(r) && targets_have_stale_watcher(&r->targets))
         return true;
     return reply_count_missed(r) > 0 || reply_is_ignored(r, &(struct err){0});
+}
+
+size_t reply_count_obeying(const struct tracker_reply *r)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < r->targets.count; i++) {
+        const struct target *target = &r->targets.items[i];
+
+        if (target->role == ROLE_WATCHER)
+            count += (size_t)relay_reply_count_obeying(&r->listeners[i].relay, r->kind);
+        else if (target->runs && !reply_is_vouched_for(r, target))
+            count += !reply_is_silent(r, i) && !reply_is_contradicted(r, i);
+    }
+    return count;
+}
+
+struct reply_standing tracker_reply_standing(const struct tracker_reply *r)
+{
+    return (struct reply_standing){
+        .is_confirmed = r->is_for_whole_order && tracker_reply_is_confirmed(r),
+        .is_for_next_start = !reply_any_tracker_runs(r) && !reply_has_relay_failed(r),
+        .reaches_kafka = reply_has_rule(r) && !tracker_reply_has_failed(r),
+        .has_others = r->terms.has_others,
+        .has_watcher = targets_have_role(&r->targets, ROLE_WATCHER),
+        .obeying = reply_count_obeying(r),
+    };
 }

@@ -7,21 +7,6 @@
 #include "text/format.h"
 #include "text/plural.h"
 
-static size_t count_obeying(const struct tracker_reply *r)
-{
-    size_t count = 0;
-
-    for (size_t i = 0; i < r->targets.count; i++) {
-        const struct target *target = &r->targets.items[i];
-
-        if (target->role == ROLE_WATCHER)
-            count += (size_t)relay_reply_count_obeying(&r->listeners[i].relay, r->kind);
-        else if (target->runs && !reply_is_vouched_for(r, target))
-            count += !reply_is_silent(r, i) && !reply_is_contradicted(r, i);
-    }
-    return count;
-}
-
 static struct text_buffer until(const struct tracker_reply *r, int64_t ms)
 {
     enum precision to = ms - r->wall_ms < 10 * MINUTE_MS ? TO_SECONDS : TO_MINUTES;
@@ -38,7 +23,7 @@ static struct text_buffer events(int64_t count)
 
 static void add_state(const struct tracker_reply *r, struct strbuf *out)
 {
-    size_t count = count_obeying(r);
+    size_t count = reply_count_obeying(r);
     int64_t until_ms = targets_paused_until(&r->targets, r->wall_ms);
 
     if (reply_has_relay_failed(r))
@@ -123,7 +108,7 @@ void tracker_reply_add_summary(const struct tracker_reply *r, struct strbuf *out
         add_for_stopped(r, out);
     else if (!has_fates && !r->is_final)
         strbuf_adds(out, "waiting for the tracker");
-    else if (!has_fates && (count_obeying(r) == 0 || reply_is_ignored(r, &(struct err){0})))
+    else if (!has_fates && (reply_count_obeying(r) == 0 || reply_is_ignored(r, &(struct err){0})))
         strbuf_adds(out, "the action is recorded, but no tracker has confirmed it");
     else if (reply_is_only_rule(r) && tracker_reply_is_confirmed(r))
         add_confirmation(r, out);
@@ -181,11 +166,31 @@ static void warn_of_others(const struct tracker_reply *r, struct strbuf *out)
     }
 }
 
+static void warn_of_stopped(const struct tracker_reply *r, const struct target *t,
+                            struct strbuf *out)
+{
+    if (t->runs || t->role == ROLE_WATCHER || reply_is_vouched_for(r, t) || reply_is_retired(r, t))
+        return;
+    if (t->known.gives_up_orders)
+        printable_add_line(out,
+                           "for a confirmation, start the tracker of %s, or name the journals of "
+                           "the trackers that have its partitions now",
+                           t->journal);
+    else
+        printable_add_line(out,
+                           "nothing shows that the tracker of %s can give up orders. Start it once "
+                           "with this version and a dead letter topic. If it will never run again, "
+                           "leave its journal out of this command",
+                           t->journal);
+}
+
 static void warn_of_order(const struct tracker_reply *r, struct strbuf *out)
 {
     int64_t unable = reply_count_unable(r);
 
     begun_orders_warn(&r->orders, out);
+    for (size_t i = 0; r->terms.must_confirm && i < r->targets.count; i++)
+        warn_of_stopped(r, &r->targets.items[i], out);
     if (reply_lacks_bounds(r))
         strbuf_adds(out,
                     "warning: Kafka has not reported yet which records wait. Until it does, a new "
@@ -246,7 +251,7 @@ void tracker_reply_add_advice(const struct tracker_reply *r, struct strbuf *out)
 
     if (r->counts[FATE_GIVEN_UP] > 0 || is_to_come)
         strbuf_adds(out, strbuf_text(&r->advice));
-    if (reply_has_rule(r) && !tracker_reply_has_failed(r))
+    if (tracker_reply_standing(r).reaches_kafka)
         strbuf_adds(out, "every earlier event of the order that waits in Kafka will be given "
                          "up, even a refund or a cancellation\n");
     if (r->kind == ACTION_PAUSED && has_paused_command(r))

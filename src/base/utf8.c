@@ -1,6 +1,8 @@
 #include "base/utf8.h"
 
 #include <locale.h>
+#include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
 #include <wctype.h>
 
@@ -392,4 +394,16 @@ size_t printable_add_marked(struct strbuf *out, const char *text, size_t len, si
 void printable_adds(struct strbuf *out, const char *text)
 {
     printable_add(out, text, strlen(text), SIZE_MAX);
+}
+
+void printable_add_line(struct strbuf *out, const char *fmt, ...)
+{
+    char line[1024];
+    va_list ap;
+
+    va_start(ap, fmt);
+    vsnprintf(line, sizeof(line), fmt, ap);
+    va_end(ap);
+    printable_adds(out, line);
+    strbuf_addc(out, '\n');
 }

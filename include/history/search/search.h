@@ -61,6 +61,10 @@ struct search {
 
 void search_release(struct search *s);
 
+/* For a text that is the id of no order: appends the first orders that it has led to, as in
+ * "SO-303, SO-1303", or nothing. They are not safe to print. */
+void search_add_similar_ids(const struct search *s, struct strbuf *out);
+
 /* Returns what people call a kind of name, such as "number" or "E-mail". */
 const char *search_kind_name(const struct search *s, int kind);
 

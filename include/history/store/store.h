@@ -154,6 +154,9 @@ void store_chart(struct store *s, int days, struct traffic_chart *out);
  * by the last store_take. The caller releases `out`. */
 void store_search(struct store *s, const char *id, int64_t since_ms, struct search *out);
 
+/* Finds only `orders`, and reads none of their lines. */
+void store_search_order(struct store *s, const char *id, struct search *out);
+
 /* Gives a search that has found no order a story without facts. People may act on an order that
  * still waits in Kafka, or whose lines are deleted. */
 void store_search_add_unknown(struct store *s, struct search *found);

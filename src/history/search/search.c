@@ -19,6 +19,26 @@ void search_release(struct search *s)
     *s = (struct search){0};
 }
 
+void search_add_similar_ids(const struct search *s, struct strbuf *out)
+{
+    enum { NAMED = 5 };
+    struct trace_names ids = {0};
+
+    for (int i = 0; i < s->similar.count; i++)
+        if (!s->similar.items[i].is_customer)
+            trace_names_add_once(&ids, s->similar.items[i].id);
+    for (size_t i = s->related.count; i-- > 0 && ids.count <= NAMED;)
+        if (s->related.items[i].id)
+            trace_names_add_once(&ids, s->related.items[i].id);
+    ARRAY_EACH (match, &s->matches)
+        trace_names_add_once(&ids, match->id);
+    for (size_t i = 0; i < ids.count && i < NAMED; i++)
+        strbuf_addf(out, "%s%s", i > 0 ? ", " : "", ids.items[i]);
+    if (ids.count > NAMED)
+        strbuf_adds(out, " and more");
+    trace_names_release(&ids);
+}
+
 const char *search_kind_name(const struct search *s, int kind)
 {
     if ((size_t)(kind - NAME_FIELD) < s->fields->count)

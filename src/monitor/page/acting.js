@@ -9,6 +9,7 @@ import { address, changed } from './address.js';
 import { lines, openDialog } from './dialog.js';
 import { h, redraw } from './dom.js';
 import { fold, link } from './parts.js';
+import { refundParts } from './refund.js';
 import { capital, DAY_MS, HOUR_MS, now, number, time } from './words.js';
 
 const USUAL_PAUSE_MS = HOUR_MS / 2;
@@ -145,12 +146,32 @@ export function pauseButton({ acting, report }, isOverview) {
 
 /**
  * @param {Shop} shop
+ * @returns {boolean} false for a trace, which gives nothing up
+ */
+export function canRefund({ acting, report }) {
+  return acting.is_on && !report.trace;
+}
+
+/**
  * @param {string} order which may be unknown, or closed already
  * @param {string} label
- * @returns {Child} nothing for a trace, which gives nothing up
+ * @param {string} [newSince]
+ * @returns {Element}
  */
-function ensureButton({ acting, report }, order, label) {
-  return acting.is_on && !report.trace && button(label, () => act({ action: 'close', order, give_up: true, ensure: true }));
+function refundButton(order, label, newSince) {
+  return button(label, () => act({ action: 'close', order, give_up: true, ensure: true, new_since: newSince }));
+}
+
+/**
+ * A new give-up counts from the old one, so the browser's clock does not matter, and two operators make only one.
+ * @param {string} order
+ * @param {string} [givenUpAt]
+ * @returns {Element[]}
+ */
+function refundButtons(order, givenUpAt) {
+  if (!givenUpAt) return [refundButton(order, 'Close and give up …')];
+  return [refundButton(order, 'New give-up …', new Date(Date.parse(givenUpAt) + 1).toISOString()),
+    refundButton(order, 'Make sure that it is given up …')];
 }
 
 /**
@@ -159,8 +180,8 @@ function ensureButton({ acting, report }, order, label) {
  * @returns {Child}
  */
 export function unknownOrderCard(shop, order) {
-  const close = ensureButton(shop, order, `Close and give up ${order} …`);
-  return close && h('div.card', { 'data-key': 'unknown order' }, h('p', null, 'A new order may still wait in Kafka.'),
+  const close = refundButton(order, `Close and give up ${order} …`);
+  return canRefund(shop) && h('div.card', { 'data-key': 'unknown order' }, h('p', null, 'A new order may still wait in Kafka.'),
     h('p.buttons.more', null, close, button(`Unclose ${order} …`, () => act({ action: 'unclose', order }))));
 }
 
@@ -169,16 +190,15 @@ export function unknownOrderCard(shop, order) {
  * @param {Story} story
  * @returns {Child[]}
  */
-export function orderButtons(shop, { id: order, closed, retry, actions, refusals: all }) {
-  const wasClosed = actions.filter((a) => a.action === 'closed' || a.action === 'unclosed').pop()?.action === 'closed';
+export function orderButtons(shop, { id: order, closed, retry, given_up_at: givenUpAt, refusals: all }) {
   const refusals = all.filter((r) => r.is_open).map((r) => r.key);
   if (!shop.acting.is_on) return [];
   return [
     refusals.length && button('Send again …', () => act({ action: 'send', refusals })),
     refusals.length && button('Dismiss …', () => act({ action: 'dismiss', refusals })),
+    ...(canRefund(shop) ? refundButtons(order, givenUpAt) : []),
     ...(retry ? retryingButtons({ order }) : []),
     button(closed ? 'Unclose …' : 'Close …', () => act({ action: closed ? 'unclose' : 'close', order })),
-    wasClosed && ensureButton(shop, order, 'Make sure that it is given up …'),
     button('Add a note …', () => act({ action: 'note', order }))];
 }
 
@@ -231,19 +251,27 @@ function redriveBanner(redrive) {
 }
 
 /**
+ * @param {string} line of a warning or an advice; a command is indented
+ * @returns {Element}
+ */
+function replyLine(line) {
+  return line.startsWith(' ') ? h('pre', null, line.trim()) : h('p', null, capital(line));
+}
+
+/**
  * @param {Reply} shown
  * @returns {Element}
  */
-function replyBanner({ token, state, summary, warnings, advice }) {
+function replyBanner({ token, state, summary, warnings, advice, refund }) {
   const kind = { running: 'plain', done: warnings ? 'warn' : 'plain', failed: 'crit' }[state];
   const hide = () => {
     reply = null;
     redraw();
   };
   return h(`div.banner.reply.${kind}`, { 'data-key': token },
-    h('div', null, h('p', null, h('strong', null, `${capital(summary)}.`)),
-      ...lines(warnings + advice).map((line) => h('p', null, capital(line.trim()))),
-      advice && h('p', null, link(address({ refused: true, open: true, cause_contains: 'given up by hand' }), 'Show the refusals'))),
+    h('div', null, ...(refund ? refundParts(refund) : [h('p', null, h('strong', null, `${capital(summary)}.`))]),
+      ...lines(refund ? warnings : warnings + advice).map(replyLine),
+      !refund && advice && h('p', null, link(address({ refused: true, open: true, cause_contains: 'given up by hand' }), 'Show the refusals'))),
     button('Hide', hide));
 }
 

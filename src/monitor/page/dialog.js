@@ -42,14 +42,15 @@ let talk = /** @type {?Talk} */ (null);
  * @param {Partial<Preview>} preview
  * @returns {{title: string, effect: string, verb: string}}
  */
-function wording({ action, order, give_up: givesUp }, { refusals = 0, records = 0, events = 0, text = '' }) {
+function wording({ action, order, give_up: givesUp, new_since: isNew }, { refusals = 0, records = 0, events = 0, text = '' }) {
   const whose = order ? `order ${order}` : 'the orders with this cause';
   const its = (/** @type {string} */ what) => (refusals ? ` ${plural(refusals, 'refusal')} will be ${what}.` : '');
   const [title, effect, verb] = {
     send: ['Send again', text, `Send ${plural(records, 'record')}`],
     dismiss: ['Dismiss', `${plural(refusals, 'refusal')} will be dismissed, and no redrive will send ${refusals === 1 ? 'it' : 'them'}.`,
       `Dismiss ${plural(refusals, 'refusal')}`],
-    close: [`Close order ${order}`, `It will count as settled by hand until a newer event arrives.${its('dismissed')}`
+    close: [isNew ? `New give-up of order ${order}` : `Close order ${order}`,
+      `It will count as settled by hand until a newer event arrives.${its('dismissed')}`
       + ` Your services are not told.\n${text}`, givesUp ? `Close, and give up ${events ? plural(events, 'event') : 'what waits'}` : 'Close the order'],
     unclose: [`Unclose order ${order}`, `It will no longer count as closed by hand.${its('reopened')}\n${text}`, 'Unclose the order'],
     note: [`Note on order ${order}`, 'Everybody who can see the order can read the note.', 'Add the note'],
@@ -285,12 +286,14 @@ function submit(t, event) {
   }
   sessionStorage.setItem('name', name);
   attempt(t, async (key) => {
-    const { refusals, gone, too_late: tooLate, reply } = await confirmPreview(key,
+    const { refusals, gone, too_late: tooLate, reply, refund } = await confirmPreview(key,
       { token: preview.token, name, note, rate: rate ? Number(rate) : null });
+    /** @type {Reply|undefined} */
+    const unanswered = refund && { token: preview.token, state: 'failed', summary: '', warnings: refund.warnings, advice: '', refund };
     if (t === talk) dialog.close();
     t.onDone([t.wish.action === 'dismiss' && `${plural(refusals, 'refusal')} dismissed.`,
       gone && `${plural(gone, reply ? 'event' : 'refusal')} had changed since the preview, and ${gone === 1 ? 'was' : 'were'} left out.`]
-      .filter(Boolean).join(' '), lines(tooLate?.text ?? ''), reply);
+      .filter(Boolean).join(' '), lines(tooLate?.text ?? ''), reply ?? unanswered);
   }, 'The monitor does not answer, so this may or may not have been done. It is safe to confirm again.');
 }
 

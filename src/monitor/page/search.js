@@ -4,7 +4,7 @@
 /** @import {Column} from './parts.js' */
 /** @import {Customer, Field, Match, Shop, Similar, SimilarId} from './types.js' */
 
-import { unknownOrderCard } from './acting.js';
+import { canRefund, unknownOrderCard } from './acting.js';
 import { address } from './address.js';
 import { h } from './dom.js';
 import { fieldOf } from './fields.js';
@@ -152,6 +152,17 @@ function namesakeText(orderId, { id, field }) {
 }
 
 /**
+ * Next to other orders, a button would seem to be about them.
+ * @param {Shop} shop
+ * @param {string} id
+ * @returns {Child}
+ */
+function newOrderLink(shop, id) {
+  return canRefund(shop) && h('p.more', { 'data-key': 'new order' },
+    link(address({ order: id, new_order: true }), `I mean a new order whose id is exactly ${id}`));
+}
+
+/**
  * The monitor finds exact ids only. If it suggests a single other one, the page shows that order, and says so.
  * @param {Shop} shop
  * @param {string} id
@@ -161,16 +172,20 @@ function namesakeText(orderId, { id, field }) {
 export async function searchView(shop, id, followsSimilar = true) {
   const answer = await askOrder(id);
   const retries = (answer.retrying ?? '').split('\n').filter(Boolean).map(notice);
+  const newOrder = followsSimilar && newOrderLink(shop, id);
+  if (!('status' in answer) && !retries.length && new URLSearchParams(location.search).has('new_order')) {
+    return [h('h1', null, `No journal has an order ${id}`), unknownOrderCard(shop, id)];
+  }
   if ('similar' in answer) {
     if (retries.length) return [h('h1', null, `Order ${answer.id}`), ...retries];
     const hasSimilar = answer.similar.length > 0;
-    const newOrder = unknownOrderCard(shop, answer.id);
     if (answer.matches.length) return [...(hasSimilar ? similarParts(shop, answer) : []), ...matchParts(shop, answer, hasSimilar), newOrder];
-    if (answer.similar.length !== 1 || !followsSimilar) return [...similarParts(shop, answer), newOrder];
-    return [notice(`No order ${answer.id} is known. This is the only similar id.`), newOrder,
-      ...await searchView(shop, answer.similar[0].id, false)];
+    if (!hasSimilar) return [...similarParts(shop, answer), unknownOrderCard(shop, answer.id)];
+    if (answer.similar.length > 1 || !followsSimilar) return [...similarParts(shop, answer), newOrder];
+    return [notice(`No order ${answer.id} is known. This is the only similar id.`),
+      ...await searchView(shop, answer.similar[0].id, false), newOrder];
   }
-  if (!('status' in answer)) return [...retries, ...customerParts(shop, answer, 'h1'), ...matchParts(shop, answer, true)];
+  if (!('status' in answer)) return [...retries, ...customerParts(shop, answer, 'h1'), ...matchParts(shop, answer, true), newOrder];
   const stories = [answer, ...answer.same_id ?? []];
   const customer = answer.same_customer;
   return [...retries, customer && notice(namesakeText(answer.id, customer)),

@@ -232,6 +232,7 @@
  * @property {boolean} is_overdue
  * @property {boolean} is_unconfirmed
  * @property {?Action} closed
+ * @property {string} [given_up_at] the time of the newest give-up that holds
  * @property {?Refusal} refusal the latest open one
  * @property {Retry} [retry] of its first failing record
  * @property {string} [headline] this and the next two only in a trace
@@ -328,6 +329,7 @@
  * @property {string} [retrying] the key of a cause of retrying orders
  * @property {boolean} [give_up] a closing also gives up the unfinished events
  * @property {boolean} [ensure] and takes an unknown or closed order, too
+ * @property {string} [new_since] an earlier give-up does not count
  * @property {string[]} [groups] that give the order up although they do not know it
  * @property {number} [duration_ms] of a pause
  */
@@ -352,9 +354,17 @@
  */
 
 /**
- * @typedef {{refusals: number, gone?: number, too_late?: {text: string}, reply?: Reply}} Confirmed /acting/confirm
- * @typedef {{token: string, state: 'running'|'done'|'failed', summary: string, warnings: string, advice: string}} Reply what the
- *   tracker has done about an action
+ * @typedef {{refusals: number, gone?: number, too_late?: {text: string}, reply?: Reply, refund?: Refund}} Confirmed /acting/confirm
+ * @typedef {{token: string, state: 'running'|'done'|'failed', summary: string, warnings: string, advice: string,
+ *   refund?: Refund}} Reply what the tracker has done about an action
+ */
+
+/**
+ * @typedef {object} Refund
+ * @property {string} headline
+ * @property {{status: ?string, part: ?string, group: ?string, record: string, fate: string, reason: ?string, time: string}[]} events
+ * @property {string} remark
+ * @property {string} warnings
  */
 
 /**

@@ -100,6 +100,8 @@ static void put_status(const struct writing *x)
     overdue_explain(orders, s, x->order.now_ms, &why);
     json_text(x->w, "limit_text", why.data);
     action_report_put(x->w, "closed", story_closing(s));
+    if (story_refund_ms(s))
+        json_time(x->w, "given_up_at", story_refund_ms(s));
     json_bool(x->w, "refused", story_open_refusal(s) != NULL);
     list_report_put_refusal(x->w, "refusal", story_open_refusal(s));
     put_retrying(x->w, s, x->order.now_ms);

@@ -21,6 +21,7 @@
     ROW(orders)      \
     ROW(page)        \
     ROW(parts)       \
+    ROW(refund)      \
     ROW(refusal)     \
     ROW(refused)     \
     ROW(retrying)    \

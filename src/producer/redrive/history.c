@@ -380,7 +380,7 @@ struct redrive_journal history_journal(struct history *h, bool can_record)
 void history_warn_of_lost_rules(const struct history *h, const struct invocation *i,
                                 struct strbuf *out)
 {
-    refund_advice_warn_of_lost(h->store, i, "producer: ", out);
+    refund_advice_warn_of_lost(&store_status(h->store)->lost_rules, i, "producer: ", out);
 }
 
 void history_write_retrying(struct history *h, const struct still_retrying *action,

@@ -140,8 +140,8 @@ defer_a_payment() {
   send_large 150
   wait_for has_line_of 150
   [ "$(limited_bytes)" -gt 3000000 ]
-  run -0 monitor --close --give-up --order A --note refunded
-  [[ $output == *'1 event given up'* ]]
+  run -0 monitor --close --give-up --order A --note refunded --json
+  [[ $output == *'"fate":"given up"'* ]]
   wait_for is_within_limit
 }
 

@@ -185,8 +185,8 @@ drop_orders() {
   prints "* --cause 'order.id_path' *" '3 refusals dismissed, 18 open'
 
   prints '* --order SO-301 *' '^1 event given up.*next for the handler: cancelled of order SO-301'
-  prints '* --give-up --order SO-302 *' 'order SO-302: 1 event given up'
-  prints '* --ensure *' 'was given up at .*the give-up is confirmed'
+  prints '* --give-up --order SO-302 *' '^SO-302 is closed.*paid +given up'
+  prints '* --ensure *' 'already given up at .*has confirmed'
   prints '* --retry-now' '1 event failed again'
   prints '* --pause *' 'the tracker is paused until'
   prints '* --resume' 'no longer paused'

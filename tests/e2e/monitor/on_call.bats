@@ -83,12 +83,97 @@ actions() {
   [ "$(count_where '.order_id == "A" and .outcome == "processed"')" -eq 2 ]
 }
 
+# refund_a [OPTION]...: prints the fate of each event.
+refund_a() {
+  monitor --close --give-up --order A --note refunded --json "$@" >result 2>warnings || return
+  jq -r '[.events[] | "\(.status):\(.fate)"] | join(",")' result
+}
+
+# alarm_in MINUTES: prints what the rule `dlq` says at that time.
+alarm_in() {
+  faketime "+$1 minutes" "$ROOT/bin/monitor" --json | jq -r '.reasons[] | select(.rule == "dlq") | .text'
+}
+
+@test "an ending that a refund has given up comes first in the alarm, and the printed commands send only that event" {
+  defer_payments
+  stop_tracker
+  send A:noted
+  [ "$(refund_a)" = 'paid:give-up requested,cancelled:give-up requested' ]
+  start_tracker
+  wait_for has_outcomes A:{paid,cancelled,noted}
+  wait_for refund_a --ensure
+  [[ $(alarm_in 0) == *'cancelled of order A, and 1 more'* ]]
+  PATH=$ROOT/bin:$PATH bash -c "$(grep '^  .*--reopen' warnings)" </dev/null
+  wait_for has_outcomes A:{paid,cancelled,noted,cancelled}
+  [ "$(requested | grep ^A)" = A:cancelled ]
+  [ "$(refund_a --ensure)" = 'paid:given up,cancelled:processed,noted:given up' ]
+}
+
+@test "an ending that was refused days before a refund has dismissed it raises the alarm for 15 minutes" {
+  begin_deferring
+  answer 1 422
+  send A:paid A:refunded
+  drain
+  faketime '+5000 minutes' "$ROOT/bin/monitor" --close --give-up --order A --note refunded
+  [[ $(alarm_in 5001) == *'refunded of order A'* ]]
+  [[ $(alarm_in 5016) != *'refunded of order A'* ]]
+}
+
+@test "the command that a repeat prints for a new refund gives up the newer event, and repeats itself after that" {
+  local again
+  begin_deferring
+  fail_for_long locked 1 2
+  send A:paid
+  start_tracker
+  wait_for has_outcomes A:paid
+  wait_for refund_a --ensure
+  send A:shipped
+  wait_for has_deferred A:shipped
+  [ "$(refund_a --ensure)" = 'paid:processed,shipped:still tried' ]
+  again=$(sed -n "s/.*--new-since '\([^']*\)'.*/\1/p" warnings)
+  run -2 refund_a --new-since "$again"
+  run -2 refund_a --ensure --new-since 2h
+  [ "$(refund_a --ensure --new-since "$again")" = 'paid:processed,shipped:given up' ]
+  send A:refunded
+  wait_for has_deferred A:shipped A:refunded
+  [ "$(refund_a --ensure --new-since "$again")" = 'paid:processed,shipped:given up,refunded:still tried' ]
+  run -1 grep new-since warnings
+}
+
+resent() {
+  kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -C -e -q -o 600 -f '%k\n' | sort -n
+}
+
+# Only with so many scattered dead letters does a redrive store its condition, instead of their offsets.
+@test "give-ups that a redrive of 0.14.0 has left for their cause are sent once, although that cause selects them now" {
+  local released cause='answered 500: the card'
+  git -C "$ROOT" cat-file -e 73da625f || skip 'the history of git is not here'
+  released=$("$ROOT/tests/released/build.sh" 73da625f producer)
+  begin_deferring
+  jq -n '["the card is blocked", "no stock", "no ledger"] | to_entries |
+    map({modulo: [3, .key], status: 500, headers: {"Retry-After": "1800"}, body: ({error: .value} | tojson)})' >rules
+  send {1000..1599}:paid
+  start_tracker
+  wait_for are_failing 600
+  monitor --give-up --cause answered
+  wait_for has_outcomes {1000..1599}:paid
+  stop_tracker
+
+  "$released" --redrive --quiet --cause stock --cause "$cause"
+  [ "$(resent)" = "$(seq 1001 3 1599)" ]
+  "$ROOT/tests/support/kafka_admin.py" "$KAFKA_BROKER" commits "$KAFKA_CONSUMER_GROUP-redrive" "$DLQ_TOPIC" | grep not-text
+  "$ROOT/bin/producer" --redrive --quiet --cause "$cause"
+  [ "$(resent | wc -l)" -eq 400 ]
+  "$ROOT/bin/producer" --redrive --quiet --events elsewhere.events
+  "$released" --redrive --quiet
+  [ "$(resent)" = "$(seq 1000 1599)" ]
+}
+
 @test "a closing warns that the order is still tried, and with --give-up none of its events is ever sent" {
   defer_payments
   run -0 monitor --close --order A --note refunded
   says 'the tracker still tries 2 events of this order'
-  run -0 monitor --close --give-up --order A --note refunded
-  says 'order A: 2 events given up'
+  [ "$(refund_a)" = 'paid:given up,cancelled:given up' ]
   [ "$(count_records "$DLQ_TOPIC")" -eq 2 ]
   [ -z "$(requested)" ]
   [ -z "$(monitor refused --open --json)" ]

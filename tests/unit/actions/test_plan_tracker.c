@@ -689,7 +689,7 @@ static const char *lost_rules(void)
     tracked_take();
     assert_int_equal(store_status(STORE)->actions.kind, ERR_NONE);
     strbuf_reset(&said);
-    refund_advice_warn_of_lost(STORE, NULL, "", &said);
+    refund_advice_warn_of_lost(&store_status(STORE)->lost_rules, NULL, "", &said);
     return strbuf_text(&said);
 }
 

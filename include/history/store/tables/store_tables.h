@@ -269,8 +269,9 @@ void store_oldest_note(struct store *s, int64_t status, int64_t since_ms, const 
     "r.summary_key, r.masked, r.other_refusers, r.turn, r.replays, "                           \
     "r.dismissed_ms, r.dismissed_by, r.dismissal_note"
 
-#define REFUSAL_ROW_WAS_SENT_ASTRAY 32  /* a bit of the column `flags` */
-#define REFUSAL_ROW_IS_BY_TRACKER   128 /* likewise */
+#define REFUSAL_ROW_WAS_SENT_ASTRAY    32  /* a bit of the column `flags` */
+#define REFUSAL_ROW_IS_BY_TRACKER      128 /* likewise */
+#define REFUSAL_ROW_IS_WITHHELD_ENDING 131072
 
 void store_refusal_save(struct store *s, int64_t order, const struct refusal *r);
 struct refusal *store_refusal_load(struct store *s, struct db_rows *rows, struct arena *arena);

@@ -18,7 +18,7 @@ enum dlq_kind {
     DLQ_ALL_PROCESSED,
     DLQ_ALL_DEALT_WITH,
     DLQ_LATE_LETTERS,
-    DLQ_UNLISTED,    /* it has a refusal, and `records` counts the others */
+    DLQ_WITHHELD,    /* it has a refusal, and `records` counts the others */
     DLQ_BOOKED_LATE, /* it has a booking, and `count` includes the others */
     /* These have a cause. */
     DLQ_REFUSED,

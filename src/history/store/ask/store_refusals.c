@@ -156,11 +156,12 @@ static void take_late_bookings(struct store *s, struct inbox *box)
 
 static void take_refusals(struct store *s, enum store_scope scope, struct inbox *box)
 {
-    struct db_rows rows = db_select(
-        &s->db,
-        "SELECT " REFUSAL_COLUMNS " FROM refusal_rows r WHERE state < 2"
-        " OR refused_ms >= ?",
-        DB_INT(scope == STORE_RECENT_REFUSALS ? s->asker->now_ms - RECENT_MS : INT64_MIN));
+    struct db_rows rows =
+        db_select(&s->db,
+                  "SELECT " REFUSAL_COLUMNS " FROM refusal_rows r WHERE state < 2"
+                  " OR refused_ms >= ?1 OR (flags & ?2 AND dismissed_ms >= ?1)",
+                  DB_INT(scope == STORE_RECENT_REFUSALS ? s->asker->now_ms - RECENT_MS : INT64_MIN),
+                  DB_INT(REFUSAL_ROW_IS_WITHHELD_ENDING));
 
     while (db_next(&rows))
         *array_add(&box->refusals) = store_refusal_load(s, &rows, &box->arena);

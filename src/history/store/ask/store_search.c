@@ -295,6 +295,16 @@ void store_search(struct store *s, const char *id, int64_t since_ms, struct sear
     db_end(&s->db);
 }
 
+void store_search_order(struct store *s, const char *id, struct search *out)
+{
+    *out = (struct search){.answers = &s->asker->answers, .fields = s->options.fields};
+    order_id_copy(out->id, id);
+    if (!store_begin(s, false))
+        return;
+    find_orders(s, out);
+    db_end(&s->db);
+}
+
 void store_search_add_unknown(struct store *s, struct search *found)
 {
     struct story *story;

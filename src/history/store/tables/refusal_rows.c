@@ -17,6 +17,7 @@ enum {
     TOPIC_EVIDENCE = 1024, /* likewise */
     TWINS = 4096,          /* times the set, which is below 16 */
     HAD_NO_ANSWER = 65536,
+    IS_WITHHELD_ENDING = REFUSAL_ROW_IS_WITHHELD_ENDING,
 };
 
 static int flags_of(const struct refusal *r)
@@ -26,7 +27,8 @@ static int flags_of(const struct refusal *r)
            r->lacks_original * LACKS_ORIGINAL + (int)r->twins * TWINS +
            r->was_sent_astray * WAS_SENT_ASTRAY + r->is_order_closed * IS_ORDER_CLOSED +
            r->is_by_tracker * IS_BY_TRACKER + (int)r->likeness * LIKENESS +
-           (int)r->topic_evidence * TOPIC_EVIDENCE + r->had_no_answer * HAD_NO_ANSWER;
+           (int)r->topic_evidence * TOPIC_EVIDENCE + r->had_no_answer * HAD_NO_ANSWER +
+           r->is_withheld_ending * IS_WITHHELD_ENDING;
 }
 
 static void take_flags(struct refusal *r, uint64_t flags)
@@ -39,6 +41,7 @@ static void take_flags(struct refusal *r, uint64_t flags)
     r->is_end_refused = flags & IS_END_REFUSED;
     r->twins = (unsigned)(flags % HAD_NO_ANSWER / TWINS);
     r->had_no_answer = flags & HAD_NO_ANSWER;
+    r->is_withheld_ending = flags & IS_WITHHELD_ENDING;
     r->was_sent_astray = flags & WAS_SENT_ASTRAY;
     r->is_order_closed = flags & IS_ORDER_CLOSED;
     r->likeness = (enum letter_likeness)(flags / LIKENESS % (LETTER_NO_RECORD + 1));

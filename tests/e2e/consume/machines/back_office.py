@@ -34,7 +34,9 @@ class BackOffice:
         for words in commands:
             done = self.person.type(*words)
             refund.text += done.stdout
+            refund.results.append((self.diary.commands[-1].begin, done.stdout))
             printed = [shlex.split(line) for line in re.findall(r"^  (monitor .*--give-up .*)", done.stdout, re.M)]
+            printed = [each for each in printed if "--new-since" not in each]  # that is only for a new refund
             commands += [each for each in printed if each not in commands]
             if done.returncode != 0 and (words in printed or not printed):
                 failed.append(words)

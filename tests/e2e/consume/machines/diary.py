@@ -46,6 +46,7 @@ class Refund:
     confirmed: float = math.inf
     is_taken_back: bool = False
     text: str = ""  # the output of its commands
+    results: list = dataclasses.field(default_factory=list)  # the beginning and the output of each command
     story: str = ""  # what the monitor says of the order at the end of the day
 
     @property

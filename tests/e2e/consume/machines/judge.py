@@ -141,6 +141,36 @@ def late_refunds_are_named(diary):
             yield Breach(f"the story of {refund.order} wrongly says that the refund came too late for {status}", refund.order)
 
 
+def judge_fate(diary, event, fate, begin):
+    """`begin` is that of the command which has printed the fate."""
+    if fate == "processed" and not event.is_stored:
+        yield Breach(f"a refund calls {event} processed, which is not stored", event.order)
+    if fate != "given up" or not event.is_stored:
+        return
+    if any_between(event.copies, begin, event.stored):  # decisions_hold judges whether somebody had reopened it
+        return
+    given_up = max(at for at, _ in event.letters)
+    exception = first((has_break(diary, event.stored, given_up), UNCOMMITTED),
+                      (has_lost_actions(diary, event, begin, event.stored), LOST_ACTIONS))
+    yield Breach(f"a refund calls {event} given up, which is stored", event.order, exception)
+
+
+def fates_of(refund):
+    """Yields the beginning of a command, a status and its fate. With two topics, a group stands between them."""
+    for begin, output in refund.results:
+        for status, fate in re.findall(r"^  (\w+)  +(?:\S+  +)?(processed|given up)\b", output, re.M):
+            yield begin, status, fate
+
+
+def results_are_true(diary):
+    for refund in diary.refunds():
+        for begin, status, fate in fates_of(refund):
+            events = [event for event in diary.orders[refund.order] if event.status == status != SKIPPED]
+            breaches = [list(judge_fate(diary, event, fate, begin)) for event in events]
+            if breaches and all(breaches):  # a corrected event has the status of the first
+                yield from breaches[0]
+
+
 def judge_copy(diary, event, sent):
     (command,) = [c for c in diary.commands if c.has(sent)]
     if event.stored < command.begin:
@@ -227,8 +257,8 @@ def repair_ends_all(diary):
             yield Breach(f"the endpoint has {last}, and the monitor shows {shown.get(order)}", order, exception)
 
 
-RULES = [(1, nothing_is_lost), (2, decisions_hold), (2, later_events_pass), (2, late_refunds_are_named), (3, sequence_holds),
-         (3, nothing_is_repeated), (4, verdict_is_true), (5, repair_ends_all)]
+RULES = [(1, nothing_is_lost), (2, decisions_hold), (2, later_events_pass), (2, late_refunds_are_named), (2, results_are_true),
+         (3, sequence_holds), (3, nothing_is_repeated), (4, verdict_is_true), (5, repair_ends_all)]
 
 
 def judge(diary):

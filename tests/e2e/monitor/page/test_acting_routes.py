@@ -449,6 +449,11 @@ class Routes(unittest.TestCase):
                          [("order.closed", "D", None), ("order.closed", "E", None),
                           ("retry.given_up", "D", "cancelled"), ("retry.given_up", "D", "paid"), ("retry.order_given_up", "D", None)])
 
+        self.assertEqual([(e["status"], e["fate"], e["is_withheld_ending"]) for e in state()["replies"][0]["refund"]["events"]],
+                         [("paid", "given up", False), ("cancelled", "given up", True)])
+        for since, ensures, status in ("2020-01-01", True, 200), ("2020-01-01", False, 400), ("2h", True, 400), ("2999-01-01", True, 400):
+            self.assertEqual(self.post("preview", action="close", order="D", give_up=True, ensure=ensures, new_since=since)[0], status)
+
         Path("tracker.events.dismissed").write_text("damaged\n")
         wait_for(lambda: self.post("preview", action="note", order="A")[0] == 503)
         act(self.preview("pause", duration_ms=60000), "is paused")

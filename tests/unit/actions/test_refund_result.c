@@ -1,0 +1,236 @@
+/* What a refund says about each event, a second refund, and a refund after a scale-down. */
+
+#include "actions/refund_result.h"
+
+#include <string.h>
+
+#include "story/story_actions.h"
+
+#include "desk.h"
+
+#define GIVEN_UP ACTION_GIVEN_UP_ERROR ": the ledger is locked"
+
+/* The first tracker confirms. Returns the text, and then the warnings. */
+static const char *outcome(void)
+{
+    answers(0, "\"unbounded\":0", OBEYS_RULES);
+    reply_after(TRACKER_REPLY_SILENCE_MS);
+    refund_results_finish(&result.refunds, result.reply, STORE, clock_system());
+    strbuf_reset(&said);
+    refund_report_add_text(&result.refunds, tracked.now_ms, &said);
+    refund_report_add_warnings(&result.refunds, &said);
+    return said.data;
+}
+
+static void refund(const char *id)
+{
+    starts_with(0, "http", OBEYS_RULES);
+    assert_int_equal(ensure(id, NULL), 0);
+}
+
+static void refund_since(int64_t new_since_ms)
+{
+    forget_plan();
+    tracked_take();
+    plan = (struct plan){
+        .kind = ACTION_CLOSED, .gives_up = true, .ensures = true, .new_since_ms = new_since_ms};
+    assert_int_equal(plan_order(&plan, STORE, "A", tracked.now_ms, &preview, &e), 0);
+    assert_int_equal(confirm(), 0);
+}
+
+/* ---- the fates ---- */
+
+TEST(each_event_has_one_fate)
+{
+    struct tracked_event resent = EVENT("A", "created", .error = "vat" BOOKED_NO_LAST_ANSWER);
+    struct tracked_event unanswered, waiting;
+
+    EVENT("A", "created", .first = &resent);
+    EVENT("A", "checked", .error = "vat is required");
+    EVENT("A", "billed", .assumed = "the body has an error");
+    unanswered = FAILS("A", "paid", .may_be_booked = true);
+    waiting = WAITS("A", "packed");
+    WAITS("A", "shipped");
+    refund("A");
+    ends(unanswered, GIVEN_UP);
+    ends(waiting, GIVEN_UP);
+    assert_has(outcome(), "A is closed, and the tracker has confirmed it. 1 refusal is dismissed.\n"
+                          "  created  processed at ");
+    assert_has(said.data, "  checked  refused\n"
+                          "  billed   may be booked: its success is only assumed\n"
+                          "  paid     may be booked: its request had no response\n"
+                          "  packed   given up\n"
+                          "  shipped  give-up requested\n"
+                          "Events that waited in Kafka at ");
+    assert_int_equal(result.refunds.items[0].events.count, 6);
+    assert_lacks(said.data, "warning");
+}
+
+TEST(an_event_that_succeeds_while_the_command_waits_is_processed)
+{
+    struct tracked_event paid = FAILS("A", "paid", .may_be_booked = true);
+
+    refund("A");
+    ends(paid, NULL);
+    assert_has(outcome(), "paid  processed");
+}
+
+TEST(a_group_that_is_only_watched_still_tries_and_its_list_may_lag)
+{
+    EVENT("A", "created");
+    EVENT("A", "greeted", .journal = 1, .watched_group = "mail");
+    starts_with(1, "watch", ALL_PARTITIONS);
+    refund("A");
+    WAITS("A", "thanked", .journal = 1, .watched_group = "mail");
+    assert_has(outcome(), "created  billing  processed");
+    assert_has(said.data, "greeted  mail     unknown");
+    assert_has(said.data, "thanked  mail     still tried: the give-up does not reach its group");
+    assert_has(said.data, "may lag");
+    assert_lacks(said.data, "new refund");
+}
+
+TEST(an_unknown_id_names_the_similar_ones)
+{
+    EVENT("SO-303", "created");
+    refund("303");
+    assert_has(outcome(), "nothing of the similar SO-303\n");
+    assert_int_equal(plan_close("#SO-303", true), -1);
+    assert_has(e.text, "(similar: SO-303)");
+}
+
+/* ---- endings ---- */
+
+TEST(an_ending_that_is_given_up_or_dismissed_gets_a_warning_and_can_be_reopened)
+{
+    struct tracked_event delivered, refunded;
+    const struct story *order;
+
+    EVENT("A", "cancelled", .error = "vat is required");
+    delivered = FAILS("A", "delivered");
+    refunded = WAITS("A", "refunded");
+    refund("A");
+    ends(delivered, GIVEN_UP);
+    ends(refunded, GIVEN_UP);
+    assert_has(outcome(), "will not get \"cancelled\" of order A. Only if it needs that event:\n"
+                          "  monitor --reopen --refusal ");
+    assert_has(said.data, "will not get \"refunded\"");
+    assert_lacks(said.data, "\"delivered\"");
+
+    forget_plan();
+    plan.kind = ACTION_REOPENED;
+    order = tracked_story("A");
+    plan_refusals(&plan, STORE, (const struct refusal *const *)order->refusals.items, 3,
+                  tracked.now_ms, &preview);
+    assert_int_equal(preview.refusals, 2);
+    assert_int_equal(confirm(), 0);
+    order = tracked_story("A");
+    assert_int_equal(order->refusals.items[1]->state, REFUSAL_DISMISSED);
+    assert_int_equal(order->refusals.items[2]->state, REFUSAL_REFUSED);
+}
+
+TEST(an_ending_without_an_outcome_gets_a_warning_too)
+{
+    FAILS("A", "ORDER_CANCELLED");
+    refund("A");
+    assert_has(outcome(), "will not get \"ORDER_CANCELLED\"");
+}
+
+TEST(a_repeat_names_a_newer_event_unless_that_is_an_ending)
+{
+    EVENT("A", "created");
+    refund("A");
+    tracked.now_ms += MINUTES(1);
+    FAILS("A", "refunded");
+    refund("A");
+    assert_has(outcome(), "refunded  still tried");
+    assert_lacks(said.data, "warning");
+
+    WAITS("A", "shipped");
+    refund("A");
+    assert_has(outcome(), "warning: \"shipped\" of order A is newer");
+    assert_has(said.data, "only for a new refund");
+    assert_has(said.data, "--ensure --new-since '2026-");
+}
+
+/* ---- a second refund ---- */
+
+TEST(a_give_up_from_before_the_time_does_not_count_and_the_same_time_only_repeats)
+{
+    int64_t second_ms;
+
+    start_two_groups("B");
+    assert_int_equal(ensure("A", "mail"), 0);
+    second_ms = tracked.now_ms += MINUTES(60);
+    refund_since(second_ms);
+    assert_false(result.refunds.items[0].is_repeat);
+    assert_int_equal(result.refunds.items[0].groups.count, 2);
+
+    tracked.now_ms += MINUTES(1);
+    FAILS("A", "refunded");
+    refund_since(second_ms);
+    assert_true(result.refunds.items[0].is_repeat);
+    assert_int_equal(story_refund_ms(tracked_story("A")), second_ms);
+}
+
+TEST(the_time_of_a_new_refund_is_absolute_and_not_in_the_future)
+{
+    static const char *const wrong[] = {"2h", "today", "now", "", "2099-01-01T00:00:00Z"};
+    int64_t ms;
+
+    for (size_t i = 0; i < sizeof(wrong) / sizeof(*wrong); i++)
+        assert_int_equal(plan_read_new_since(wrong[i], tracked.now_ms, &ms, &e), -1);
+    assert_int_equal(plan_read_new_since("2026-01-01T00:00:00+01:00", tracked.now_ms, &ms, &e), 0);
+}
+
+/* ---- after a scale-down ---- */
+
+TEST(a_stopped_tracker_is_skipped_only_if_it_would_obey_and_the_others_report_all_partitions)
+{
+    static const struct {
+        const char *of_stopped, *of_running; /* their metrics */
+        const char *remedy;                  /* NULL: it is confirmed */
+    } cases[] = {
+        {OBEYS_RULES, OBEYS_RULES, NULL},
+        {OBEYS_RULES, "\"topic_partitions\":2," OBEYS_RULES, "have its partitions now"},
+        {OBEYS_RULES, "\"partitions\":[{\"partition\":0}],\"gives_up_orders\":true",
+         "have its partitions now"},
+        {ALL_PARTITIONS, OBEYS_RULES, "leave its journal out"},
+    };
+
+    EVENT("A", "created");
+    EVENT("B", "created", .journal = 2);
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        starts_with(2, "http", cases[i].of_stopped);
+        logs(2, "tracker.stopped", "");
+        refund("A");
+        answers(0, "\"unbounded\":0", cases[i].of_running);
+        assert_has(reply_after(TRACKER_REPLY_SILENCE_MS), journal_of(2));
+        assert_has(said.data, cases[i].remedy ? cases[i].remedy : "is confirmed");
+        assert_int_equal(tracker_reply_has_failed(result.reply), cases[i].remedy != NULL);
+    }
+}
+
+/* ---- the error of a given-up event ---- */
+
+TEST(the_history_has_the_real_error_and_filters_also_take_the_masked_one)
+{
+    static const struct {
+        enum selection_key key;
+        const char *value;
+    } filters[] = {
+        {SELECT_EXACT_CAUSE, "given up by hand: answered #: # is down"},
+        {SELECT_CAUSE, "answered 500: # is down"},
+        {SELECT_CAUSE, "Sunpay"},
+    };
+
+    EVENT("A", "paid", .error = "given up by hand: answered 500: {\"error\": \"Sunpay is down\"}",
+          .summary = "given up by hand: answered 500: # is down");
+    close_and_give_up("A");
+    assert_has(tracked_text("A", 0), "answered 500: Sunpay is down");
+    for (size_t i = 0; i < sizeof(filters) / sizeof(*filters); i++) {
+        struct selection s = {0};
+
+        s.values[filters[i].key] = SELECTION_OF(filters[i].value);
+        assert_true(refusal_is_selected(tracked_story("A")->refusals.items[0], &s));
+    }
+}
