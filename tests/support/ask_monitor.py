@@ -82,7 +82,9 @@ class Page:
         if status != 200:
             return False
         report = json.loads(text)
-        return report["refusals"]["is_complete"] and not any(note["note"] == "progress" for note in report["notes"])
+        notes = {note["note"] for note in report["notes"]}
+        has_hole = "unread_file" in notes  # such a history never becomes complete
+        return (report["refusals"]["is_complete"] or has_hole) and "progress" not in notes
 
     def wait_for_history(self) -> None:
         for _ in self.attempts("/json with the whole history"):
