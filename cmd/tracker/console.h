@@ -5,11 +5,13 @@
 
 #include "record/lines/journal_line_write.h"
 #include "tracker/consume/failure_news.h"
+#include "view.h"
 
 /* Shows the orders on the terminal: a block of lines for each order, or one line with counters per
  * second if there are many orders. Never waits for the terminal, but drops the rest. Begins zeroed,
- * but for `fd` and `is_terminal`. */
+ * but for the first three members. */
 struct console {
+    struct view *view;                      /* shows all but the processed orders; may be NULL */
     int fd;                                 /* -1: nowhere */
     bool is_terminal;                       /* and not a pipe or a file */
     int64_t second;                         /* the current one of the wall clock */
@@ -23,14 +25,17 @@ struct console {
 void console_settled(void *console, const struct record_line *r);
 
 /* Shows or counts an order that is tried again. Scripts may read a pipe or a file, so this function
- * and the next are only for a terminal. */
-void console_failed(struct console *c, const struct failed_attempt *f);
+ * and the next are only for a terminal that has no view. */
+void console_failed(struct console *c, const struct seen_attempt *f);
 
 /* Shows the entries of a command's log that say why its orders get no answer. */
 void console_command_event(struct console *c, const struct log_entry *entry);
 
 /* Writes the line with counters if a second is over. To be called in each turn. */
 void console_tick(struct console *c, int64_t wall_ms);
+
+/* Writes a line on standard error, after the name of the program. */
+void console_warn(struct console *c, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
 /* Writes one line. */
 void console_say(struct console *c, const char *fmt, ...) __attribute__((format(printf, 2, 3)));

@@ -13,6 +13,7 @@
 
 /* The log and the journal of the tracker. Events of the journal are logged. */
 struct files {
+    struct view *view; /* the caller may set it; it gets the log's entries, and its turns */
     struct config *cfg;
     struct log_file *log_file;
     struct log log;           /* writes to `log_file` */

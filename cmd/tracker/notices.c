@@ -1,7 +1,6 @@
 #include "notices.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <unistd.h>
 
 #include "record/log/log_event.h"
@@ -28,7 +27,8 @@ void id_notice_give(struct id_notice *n, const struct log *log)
              LOG_TEXT("remedy", "tracker --detect proposes order.format and the paths that fit"));
 }
 
-void notice_refused(const struct config *cfg, const int64_t outcomes[RECORD_OUTCOME_COUNT])
+void notice_refused(struct console *console, const struct config *cfg,
+                    const int64_t outcomes[RECORD_OUTCOME_COUNT])
 {
     int64_t letters = outcomes[RECORD_DEAD_LETTERED];
     int64_t dropped = outcomes[RECORD_DROPPED];
@@ -37,21 +37,22 @@ void notice_refused(const struct config *cfg, const int64_t outcomes[RECORD_OUTC
     if (config_logs_to_stderr(cfg) || cfg->processor.kind == PROCESSOR_WATCH)
         return;
     if (letters > 0)
-        fprintf(stderr, "tracker: %" PRId64 " %s in %s; monitor refused says why\n", letters,
-                ONE_OR_MANY(letters, "order became a dead letter", "orders became dead letters"),
-                cfg->dlq.topic);
+        console_warn(
+            console, "%" PRId64 " %s in %s; monitor refused says why", letters,
+            ONE_OR_MANY(letters, "order became a dead letter", "orders became dead letters"),
+            cfg->dlq.topic);
     if (dropped > 0)
-        fprintf(stderr, "tracker: %" PRId64 " %s dropped; monitor refused says why\n", dropped,
-                ONE_OR_MANY(dropped, "order was", "orders were"));
+        console_warn(console, "%" PRId64 " %s dropped; monitor refused says why", dropped,
+                     ONE_OR_MANY(dropped, "order was", "orders were"));
 }
 
-void notice_deferred(const struct config *cfg, int64_t records)
+void notice_deferred(struct console *console, const struct config *cfg, int64_t records)
 {
     const char *word = isatty(STDERR_FILENO) ? "retrying" : "deferred"; /* scripts may read it */
 
     if (records == 0 || config_logs_to_stderr(cfg))
         return;
-    fprintf(stderr, "tracker: %" PRId64 " %s still %s; the next run tries %s again\n", records,
-            ONE_OR_MANY(records, "record is", "records are"), word,
-            ONE_OR_MANY(records, "it", "them"));
+    console_warn(console, "%" PRId64 " %s still %s; the next run tries %s again", records,
+                 ONE_OR_MANY(records, "record is", "records are"), word,
+                 ONE_OR_MANY(records, "it", "them"));
 }

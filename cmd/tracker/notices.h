@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "config/config.h"
+#include "console.h"
 #include "record/lines/journal_line_write.h"
 
 /* What the tracker says on standard error about a run that would otherwise look like a success. */
@@ -24,7 +25,8 @@ void id_notice_give(struct id_notice *n, const struct log *log);
 
 /* For the end of --drain, whose exit status is 0 all the same: says how many orders were not
  * processed, if any. */
-void notice_refused(const struct config *cfg, const int64_t outcomes[RECORD_OUTCOME_COUNT]);
+void notice_refused(struct console *console, const struct config *cfg,
+                    const int64_t outcomes[RECORD_OUTCOME_COUNT]);
 
 /* Says on standard error that the run has left records without an outcome, if it has. */
-void notice_deferred(const struct config *cfg, int64_t records);
+void notice_deferred(struct console *console, const struct config *cfg, int64_t records);

@@ -9,9 +9,11 @@
 #include "tracker/processor/command/command.h"
 #include "tracker/processor/http/http.h"
 #include "tracker/processor/simulate.h"
+#include "view.h"
 
 /* The processor that processor.kind selects. Zero it before processors_open. */
 struct processors {
+    struct view *view; /* the caller may set it, to show the crashes of a command */
     struct simulate simulate;
     struct command *command;
     struct http *http;

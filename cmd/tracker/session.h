@@ -11,6 +11,7 @@ struct session {
     struct config *cfg;
     const struct options *options;
     int wake_fd;
+    struct view view; /* in use if the console points to it */
     struct console console;
     struct files files;
     struct format format;

@@ -111,9 +111,9 @@ static bool report_caught_up(struct tracing *t)
 
         has_orders |= topic->role == TOPIC_ORDERS && !topic->problem;
         if (topic->is_held && !config_logs_to_stderr(t->cfg))
-            fprintf(stderr,
-                    "tracker: topic %s: an open transaction holds back its newest records\n",
-                    topic->name);
+            console_warn(&t->session.console,
+                         "topic %s: an open transaction holds back its newest records",
+                         topic->name);
     }
     console_say(&t->session.console, "caught up: %" PRId64 " new record%s, %zu consumer group%s",
                 t->trace.records, PLURAL_S(t->trace.records), groups, PLURAL_S(groups));

@@ -22,6 +22,8 @@ struct log_file_options {
     /* Unless this is NULL, an entry with the field "remedy" also goes to standard error, for
      * whoever started the program: as a plain line that begins with this name. */
     const char *echo_name;
+    /* Unless it is zeroed, this gets every entry in place of the echo, whatever `level` is. */
+    struct log observer;
     /* Every line also goes to standard error (log_copy.h), in place of the echo. */
     bool copies_to_stderr;
 };

@@ -12,12 +12,17 @@
 #define FAILURE_NEWS_MAX       15 /* likewise, since the texts of one fault may all differ */
 #define FAILURE_NEWS_CAUSES    32
 
-/* An attempt after which its order is tried again. It borrows all that it points to. */
-struct failed_attempt {
+/* An attempt that has not refused its order. It borrows all that it points to. */
+struct seen_attempt {
     const struct message *message;
     const struct order_facts *order;
     const struct attempt_result *result;
-    bool is_first; /* failure of this record at this tracker */
+    bool is_first; /* this record had not failed at this tracker before */
+    enum seen_kind {
+        SEEN_FAILURE, /* the order is tried again */
+        SEEN_OUTAGE,  /* likewise, but the handler is unavailable, so the attempt does not count */
+        SEEN_SUCCESS,
+    } kind;
 };
 
 /* Begins zeroed. Times are monotonic. */

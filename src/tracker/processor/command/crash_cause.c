@@ -5,7 +5,8 @@
 #include "base/strbuf.h"
 #include "base/utf8.h"
 
-#define DETAILS_MS 1000 /* from a line with an error to the last of its details */
+#define DETAILS_MS  1000 /* from a line with an error to the last of its details */
+#define STACK_LINES 3    /* after the cause, even if lines before it have to go */
 
 /* The first letter is left out where it may be a capital or not. */
 static bool names_error(const char *text)
@@ -30,16 +31,46 @@ static bool is_detail(const char *line)
     return false;
 }
 
+static void push(struct crash_lines *lines, const char *text)
+{
+    if (lines->count == CRASH_LINES)
+        memmove(lines->items, lines->items + 1, --lines->count * sizeof(*lines->items));
+    utf8_copy(lines->items[lines->count++], CRASH_LINE_SIZE, text);
+}
+
 void crash_cause_note(struct crash_cause *c, const char *line, size_t len, bool is_output,
                       int64_t now_ms)
 {
     LOCAL_STRBUF text = {0};
+    bool is_error;
 
     printable_add_marked(&text, line, len, sizeof(c->text) - 1);
-    if (names_error(strbuf_text(&text)))
-        c->error_ms = now_ms;
-    else if (is_output || now_ms - c->error_ms < DETAILS_MS)
+    is_error = names_error(strbuf_text(&text));
+    if (text.len == 0 || (is_output && !is_error))
         return;
-    if (text.len > 0 && !is_detail(line))
+    if (is_error)
+        c->error_ms = now_ms;
+    push(&c->last, text.data);
+    if (!is_detail(line) && (is_error || now_ms - c->error_ms >= DETAILS_MS)) {
         utf8_copy(c->text, sizeof(c->text), text.data);
+        c->around = c->last;
+        c->after = 0;
+    } else if (c->after < STACK_LINES || c->around.count < CRASH_LINES) {
+        push(&c->around, text.data);
+        c->after++;
+    }
+}
+
+void crash_cause_add_lines(const struct crash_cause *c, struct strbuf *out)
+{
+    const struct crash_lines *lines = *c->text ? &c->around : &c->last;
+
+    for (size_t i = 0; i < lines->count; i++)
+        strbuf_addf(out, "%s\n", lines->items[i]);
+}
+
+void crash_cause_forget(struct crash_cause *c)
+{
+    *c->text = '\0';
+    c->last.count = 0;
 }

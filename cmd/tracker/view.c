@@ -1,0 +1,271 @@
+#include "view.h"
+
+#include <limits.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "base/time_units.h"
+#include "base/utf8.h"
+#include "record/letters/fault.h"
+#include "record/log/log_event.h"
+#include "text/format.h"
+#include "text/paragraph.h"
+#include "text/plural.h"
+
+#define USUAL_WIDTH  80
+#define FORGOTTEN_MS (10 * MINUTE_MS) /* a failure that was away for so long is news again */
+
+/* ---- writing ---- */
+
+/* A terminal that is stopped, or a pipe that nobody reads, must not stop the flow. After POLLOUT,
+ * write() takes up to PIPE_BUF bytes without blocking. */
+void view_write(int fd, const struct strbuf *text)
+{
+    struct pollfd p = {.fd = fd, .events = POLLOUT};
+    size_t done = 0;
+
+    while (fd >= 0 && done < text->len && poll(&p, 1, 0) > 0 && p.revents & POLLOUT) {
+        size_t left = text->len - done;
+        ssize_t n = write(fd, text->data + done, left < PIPE_BUF ? left : PIPE_BUF);
+
+        if (n <= 0)
+            return;
+        done += (size_t)n;
+    }
+}
+
+static int width_of(const struct view *v)
+{
+    struct winsize size;
+
+    return ioctl(v->fd, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : USUAL_WIDTH;
+}
+
+static void add_headline(const struct view *v, enum log_level level, const char *text,
+                         struct strbuf *out)
+{
+    static const char *const colors[] = {[LOG_WARN] = "\033[1;33m", [LOG_ERROR] = "\033[1;31m"};
+    int64_t wall_ms = clock_wall_ms(v->clock);
+    size_t column = strlen("21:07:13  ");
+
+    strbuf_addf(out, "%s  ", format_time(wall_ms, clock_utc_offset(wall_ms)).text);
+    if (level >= LOG_WARN) {
+        strbuf_addf(out, "%s%-5s%s  ", v->has_colors ? colors[level] : "", log_level_names[level],
+                    v->has_colors ? "\033[0m" : "");
+        column += strlen("ERROR  ");
+    }
+    paragraph_add(out, text, (int)column, width_of(v));
+}
+
+static void add_indented(const struct view *v, const char *text, struct strbuf *out)
+{
+    strbuf_adds(out, PARAGRAPH_INDENT);
+    paragraph_add(out, text, (int)strlen(PARAGRAPH_INDENT), width_of(v));
+}
+
+/* These are not wrapped, since a ^ may point into the line above. */
+static void add_quoted(const char *lines, struct strbuf *out)
+{
+    for (size_t len; lines && *lines; lines += len + (lines[len] == '\n')) {
+        len = strcspn(lines, "\n");
+        printable_add_line(out, PARAGRAPH_INDENT "| %.*s", (int)len, lines);
+    }
+}
+
+void view_say(const struct view *v, enum log_level level, const char *text)
+{
+    LOCAL_STRBUF out = {0};
+
+    add_headline(v, level, text, &out);
+    view_write(v->fd, &out);
+}
+
+void view_say_plain(const struct view *v, const char *text)
+{
+    LOCAL_STRBUF out = {0};
+
+    paragraph_add(&out, text, 0, width_of(v));
+    view_write(v->fd, &out);
+}
+
+void view_say_more(const struct view *v, const char *text)
+{
+    LOCAL_STRBUF out = {0};
+
+    add_indented(v, text, &out);
+    view_write(v->fd, &out);
+}
+
+/* ---- news ---- */
+
+/* Returns the trouble with this hash, or else the place that was not used for the longest time. */
+static struct view_trouble *find_trouble(struct view_ledger *l, uint64_t hash)
+{
+    struct view_trouble *oldest = l->troubles;
+
+    for (struct view_trouble *t = l->troubles; t < l->troubles + VIEW_TROUBLES; t++) {
+        if (t->one && t->hash == hash)
+            return t;
+        if (t->seen_ms < oldest->seen_ms)
+            oldest = t;
+    }
+    return oldest;
+}
+
+/* The count of a trouble that loses its place goes to the new one. */
+static void begin_trouble(struct view_trouble *t, const struct view_report *r, int64_t now_ms)
+{
+    *t = (struct view_trouble){.level = r->level,
+                               .one = r->one,
+                               .many = r->many,
+                               .end = r->end,
+                               .hash = fault_of_error(r->cause),
+                               .has_others = t->count > 0,
+                               .count = t->count,
+                               .since_ms = now_ms};
+}
+
+static void keep_cause(struct view_trouble *t, const char *cause)
+{
+    LOCAL_STRBUF cut = {0};
+
+    printable_add_marked(&cut, cause, strlen(cause), sizeof(t->cause) - sizeof(CUT_MARK));
+    utf8_copy(t->cause, sizeof(t->cause), strbuf_text(&cut));
+}
+
+bool view_report(struct view *v, const struct view_report *r)
+{
+    struct view_ledger *l = &v->ledgers[r->subject];
+    uint64_t hash = fault_of_error(r->cause);
+    int64_t now_ms = clock_mono_ms(v->clock);
+    LOCAL_STRBUF out = {0};
+    struct view_trouble *t;
+    bool is_new, is_shown;
+
+    pthread_mutex_lock(&v->lock);
+    t = find_trouble(l, hash);
+    is_new = !t->one || t->hash != hash || now_ms - t->seen_ms >= FORGOTTEN_MS;
+    if (is_new)
+        begin_trouble(t, r, now_ms);
+    is_shown = (is_new || r->is_of_new_order) && failure_news_add(&l->news, r->cause, true, now_ms);
+    keep_cause(t, r->cause);
+    t->seen_ms = now_ms;
+    t->count += !is_shown;
+    if (!l->reminder_ms)
+        l->reminder_ms = now_ms + VIEW_REMINDER_MS;
+    pthread_mutex_unlock(&v->lock);
+
+    if (!is_shown)
+        return false;
+    add_headline(v, r->level, r->headline, &out);
+    add_quoted(r->lines, &out);
+    if (is_new && r->remedy)
+        add_indented(v, r->remedy, &out);
+    view_write(v->fd, &out);
+    return true;
+}
+
+/* ---- reminders and ends ---- */
+
+static void remind(const struct view *v, struct view_trouble *t, int64_t now_ms)
+{
+    LOCAL_STRBUF text = {0};
+
+    if (t->end)
+        strbuf_addf(&text, "for %s now", format_wait(now_ms - t->since_ms).text);
+    else
+        strbuf_addf(&text, "%s more %s%s", format_count(t->count).text,
+                    ONE_OR_MANY(t->count, t->one, t->many), t->has_others ? ", such as" : "");
+    strbuf_addf(&text, ": %s", t->cause);
+    view_say(v, t->level, text.data);
+    t->count = 0;
+    t->has_others = false;
+}
+
+/* An outage may change its cause, and only the latest one still holds. */
+static bool is_replaced(const struct view_ledger *l, const struct view_trouble *t)
+{
+    for (const struct view_trouble *u = l->troubles; u < l->troubles + VIEW_TROUBLES; u++)
+        if (u->end == t->end && u->seen_ms > t->seen_ms)
+            return true;
+    return false;
+}
+
+static void remind_all(struct view *v, bool is_last)
+{
+    int64_t now_ms = clock_mono_ms(v->clock);
+
+    pthread_mutex_lock(&v->lock);
+    for (struct view_ledger *l = v->ledgers; l < v->ledgers + VIEW_SUBJECTS; l++) {
+        if (!l->reminder_ms || (now_ms < l->reminder_ms && !is_last))
+            continue;
+        l->reminder_ms = 0;
+        for (struct view_trouble *t = l->troubles; t < l->troubles + VIEW_TROUBLES; t++) {
+            if (t->end ? is_last || is_replaced(l, t) : t->count == 0)
+                continue;
+            remind(v, t, now_ms);
+            l->reminder_ms = now_ms + VIEW_REMINDER_MS;
+        }
+    }
+    pthread_mutex_unlock(&v->lock);
+}
+
+bool view_has_trouble(struct view *v, enum view_subject subject, const struct log_event *end)
+{
+    const struct view_trouble *all = v->ledgers[subject].troubles;
+    bool has_any = false;
+
+    pthread_mutex_lock(&v->lock);
+    for (size_t i = 0; i < VIEW_TROUBLES; i++)
+        has_any |= all[i].one && all[i].end == end;
+    pthread_mutex_unlock(&v->lock);
+    return has_any;
+}
+
+void view_end(struct view *v, enum view_subject subject, const struct log_event *end)
+{
+    struct view_ledger *l = &v->ledgers[subject];
+
+    pthread_mutex_lock(&v->lock);
+    for (size_t i = 0; i < VIEW_TROUBLES; i++)
+        if (l->troubles[i].end == end)
+            l->troubles[i] = (struct view_trouble){0};
+    l->news = (struct failure_news){0};
+    pthread_mutex_unlock(&v->lock);
+}
+
+/* ---- the turn ---- */
+
+static void announce_stop(struct view *v)
+{
+    LOCAL_STRBUF text = {0};
+
+    strbuf_addf(&text, "stopping: waiting up to %s for ", format_wait(v->stop_ms).text);
+    if (view_has_trouble(v, VIEW_OTHERS, &log_events[EVENT_KAFKA_AVAILABLE]))
+        strbuf_adds(&text, "Kafka");
+    else if (v->waiting > 0 && v->handler != PROCESSOR_WATCH)
+        strbuf_addf(&text, "the handler, with %s unfinished order%s", format_count(v->waiting).text,
+                    PLURAL_S(v->waiting));
+    else
+        strbuf_adds(&text, "the last records");
+    view_say_plain(v, ""); /* the terminal has echoed ^C */
+    view_say(v, LOG_INFO, text.data);
+    view_say_more(v, "A second Ctrl+C stops sooner. The next start repeats what is unfinished.");
+}
+
+void view_tick(struct view *v, bool is_stopping)
+{
+    if (is_stopping && !v->is_stopping)
+        announce_stop(v);
+    v->is_stopping = is_stopping;
+    v->awaits_suspect = false;
+    view_show_recovery(v);
+    remind_all(v, false);
+}
+
+void view_flush(struct view *v)
+{
+    remind_all(v, true);
+}
