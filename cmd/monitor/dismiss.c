@@ -71,7 +71,9 @@ static int64_t match_assumptions(const struct options *o, const struct inbox *bo
 static int change_refusals(const struct monitor *m, const struct inbox *box, struct action what,
                            bool has_others, struct plan_result *result, struct err *e)
 {
-    LOCAL_PLAN plan = {.kind = what.kind, .takes_long_note = true};
+    LOCAL_PLAN plan = {.kind = what.kind,
+                       .takes_long_note = true,
+                       .names_refusals = options_has(m->options, "refusal")};
     LOCAL_PLAN_PREVIEW preview = {0};
     LOCAL_STRBUF hint = {0};
 

@@ -20,5 +20,7 @@ void begun_orders_release(struct begun_orders *b);
 void begun_orders_take_log_line(struct begun_orders *b, const struct log_line *line);
 void begun_orders_take_journal_line(struct begun_orders *b, const struct journal_line *line);
 
+bool begun_orders_has(const struct begun_orders *b, const char *id);
+
 /* Appends a line for each such order, which is safe to print. */
 void begun_orders_warn(const struct begun_orders *b, struct strbuf *out);

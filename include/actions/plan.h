@@ -28,6 +28,7 @@ struct plan {
     int64_t rate;                       /* of a send; the confirmation gives it */
     struct hash_table excepted; /* the keys of the refusals that the operator has left out */
     bool takes_long_note;       /* as --dismiss and --reopen promise */
+    bool names_refusals;        /* one by one, so it may reopen an ending of a closed order */
     bool gives_up;              /* a closing also gives up the order's unfinished events */
     bool ensures;         /* and it takes an unknown or closed order, and needs each confirmation */
     int64_t new_since_ms; /* with `ensures`: an earlier give-up does not count; or 0 */

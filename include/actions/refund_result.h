@@ -18,6 +18,7 @@ struct refund_result {
     struct trace_names groups; /* that have got the rule */
 
     /* Set by refund_results_finish. */
+    bool has_begun; /* a request, whose event may be in no journal yet */
     struct search found;
     struct fated_events events;
     struct strbuf warnings; /* whole lines that are safe to print; a command is indented */

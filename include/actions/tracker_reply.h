@@ -28,6 +28,9 @@ bool tracker_reply_has_failed(const struct tracker_reply *r);
  * the rules. A stopped tracker need not, if the others have taken over its partitions. */
 bool tracker_reply_is_confirmed(const struct tracker_reply *r);
 
+/* True if a request for this order may have begun before its tracker has read the rule. */
+bool tracker_reply_has_begun(const struct tracker_reply *r, const char *id);
+
 /* What the result of a refund needs to know of such a reply. */
 struct reply_standing {
     bool is_confirmed;

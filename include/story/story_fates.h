@@ -25,7 +25,7 @@ struct fated_event {
     const char *reason;        /* for people; NULL if the fate needs none */
     const struct fact *proof;  /* the line that shows the fate */
     const struct fact *latest; /* line about the event */
-    bool is_newer;             /* it is retrying, and the rule of its group spares it */
+    bool is_newer;             /* than the rule of its group, which spares it */
     bool is_withheld_ending;   /* see struct refusal; it need not be refused yet */
 };
 

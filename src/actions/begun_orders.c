@@ -73,6 +73,16 @@ void begun_orders_take_journal_line(struct begun_orders *b, const struct journal
         order->lateness = LATENESS_REPORTED;
 }
 
+bool begun_orders_has(const struct begun_orders *b, const char *id)
+{
+    char key[ORDER_ID_SIZE];
+    const struct watched_order *order;
+
+    order_id_key(key, id);
+    order = hash_table_find(&b->by_key, key, strlen(key));
+    return order && order->lateness != LATENESS_NONE;
+}
+
 void begun_orders_warn(const struct begun_orders *b, struct strbuf *out)
 {
     ARRAY_EACH (order, &b->all) {

@@ -44,7 +44,10 @@ static void add_confirmation(const struct reply_standing *s, const struct refund
 static void add_headline(const struct refund_results *all, const struct refund_result *r,
                          const char *when, struct strbuf *out)
 {
-    if (r->is_repeat)
+    if (r->events.count == 0 && r->groups.count > 0)
+        strbuf_addf(out, "No journal has an order %s. Exactly this id %s given up%s, ", r->id,
+                    r->is_repeat ? "was already" : "is", r->is_repeat ? when : "");
+    else if (r->is_repeat)
         strbuf_addf(out, "%s was already given up%s, ", r->id, when);
     else
         strbuf_addf(out, "%s is closed, ", r->id);
@@ -66,6 +69,9 @@ static bool is_watched(const struct refund_results *all, const struct refund_res
 static void add_remark(const struct refund_results *all, const struct refund_result *r,
                        const char *when, struct strbuf *out)
 {
+    if (r->has_begun)
+        printable_add_line(out, "A request for %s may have begun, so its event may be booked.",
+                           r->id);
     if (all->standing.reaches_kafka && r->groups.count > 0)
         strbuf_addf(out,
                     "Events that waited in Kafka%s are not listed. The tracker gives them up, even "
@@ -163,6 +169,15 @@ static void put_event(struct json_writer *w, const struct fated_event *event)
     json_end_object(w);
 }
 
+static bool may_be_booked(const struct refund_result *r)
+{
+    ARRAY_EACH (event, &r->events) {
+        if (event->fate == REFUND_MAY_BE_BOOKED)
+            return true;
+    }
+    return r->has_begun;
+}
+
 void refund_report_put(struct json_writer *w, const char *key, const struct refund_results *all,
                        const struct refund_result *r)
 {
@@ -175,6 +190,7 @@ void refund_report_put(struct json_writer *w, const char *key, const struct refu
     json_time(w, "given_up_at", r->at_ms);
     json_bool(w, "is_repeat", r->is_repeat);
     json_bool(w, "is_confirmed", all->standing.is_confirmed && r->groups.count > 0);
+    json_bool(w, "may_be_booked", may_be_booked(r));
     json_bool(w, "may_lag", is_watched(all, r) || all->lacks_lines);
     json_begin_array(w, "groups");
     ARRAY_EACH (group, &r->groups)

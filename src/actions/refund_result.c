@@ -65,8 +65,8 @@ static void warn_of_newer(const struct refund_results *all, struct refund_result
             continue;
         has_any = true;
         name_event(r, event->latest, &name);
-        printable_add_line(&r->warnings,
-                           "warning: %s is newer than the give-up, and is still tried", name.data);
+        printable_add_line(&r->warnings, "warning: %s is newer than the give-up (%s)", name.data,
+                           refund_fate_name(event->fate));
     }
     if (has_any && all->reader == PREVIEW_FOR_PAGE) {
         strbuf_adds(&r->warnings, "only for a new refund, choose \"New give-up\"\n");
@@ -102,8 +102,10 @@ void refund_results_finish(struct refund_results *all, const struct tracker_repl
     if (reply)
         all->standing = tracker_reply_standing(reply);
     all->lacks_lines = plan_catch_up(store, clock, &ignored) < 0;
-    ARRAY_EACH (r, all)
+    ARRAY_EACH (r, all) {
+        r->has_begun = reply && tracker_reply_has_begun(reply, r->id);
         finish(all, r, store);
+    }
     all->lacks_lines |= plan_check_store(store, &ignored) < 0;
 }
 

@@ -131,6 +131,11 @@ size_t reply_count_obeying(const struct tracker_reply *r)
     return count;
 }
 
+bool tracker_reply_has_begun(const struct tracker_reply *r, const char *id)
+{
+    return begun_orders_has(&r->orders, id);
+}
+
 struct reply_standing tracker_reply_standing(const struct tracker_reply *r)
 {
     return (struct reply_standing){

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "order/event_marks.h"
 #include "record/letters/booked.h"
 
 const char *refund_fate_name(enum refund_fate fate)
@@ -83,7 +84,7 @@ static struct fated_event judge_retrying(const struct story *s, const struct fac
 
 static struct fated_event judge_refusal(const struct refusal *r)
 {
-    if (r && r->state == REFUSAL_SENT_AGAIN)
+    if (r && r->resent_ms && !refusal_is_processed(r)) /* the closing may have dismissed it */
         return because(REFUND_UNKNOWN, "it was sent again, and has no new outcome yet");
     return because(r && refusal_is_given_up(r) ? REFUND_GIVEN_UP : REFUND_REFUSED, NULL);
 }
@@ -108,21 +109,26 @@ static struct fated_event judge_line(const struct story *s, const struct fact *f
 
 /* ---- the lines of one event ---- */
 
-/* A copy comes from a redrive, or from a shop that has published its event twice. */
-static bool is_same_event(const struct fact *a, const struct fact *b)
-{
-    if (a->group && b->group && strcmp(a->group, b->group) != 0)
-        return false;
-    if (a->first == b->first)
-        return true;
-    return a->event && a->event == b->event && a->log->topic == b->log->topic;
-}
-
+/* A copy comes from a redrive, or from a shop that has published its event twice. But an order may
+ * also return to a status with the same value: see event_marks.h. */
 static struct fated_event *find_event(const struct fated_events *all, const struct fact *f)
 {
-    for (size_t i = all->count; i-- > 0 && all->count - i <= STORY_NEAR;)
-        if (is_same_event(all->items[i].latest, f))
+    const struct fact *last = NULL;
+
+    for (size_t i = all->count; i-- > 0 && all->count - i <= STORY_NEAR;) {
+        const struct fact *known = all->items[i].latest;
+
+        if (known->group && f->group && strcmp(known->group, f->group) != 0)
+            continue;
+        if (known->first == f->first)
             return &all->items[i];
+        if (!f->event || known->log->topic != f->log->topic)
+            continue;
+        if (known->event == f->event &&
+            (!last || event_hash_repeats(f->event, known->event, last->event, true)))
+            return &all->items[i];
+        last = last ? last : known;
+    }
     return NULL;
 }
 
@@ -155,9 +161,13 @@ static void join(struct fated_event *known, struct fated_event next)
 static void find_warnings(const struct story *s, struct fated_event *event)
 {
     const struct fact *f = event->latest;
+    int64_t refund_ms = refund_of(s, f).at_ms;
 
     if (fact_is(f, FACT_IS_DEFERRED))
-        event->is_newer = !is_requested(s, f) && refund_of(s, f).at_ms;
+        event->is_newer = refund_ms && !is_requested(s, f);
+    else
+        event->is_newer =
+            refund_ms && fact_first_ms(f) > refund_ms && event->fate != REFUND_GIVEN_UP;
     if (event->fate == REFUND_PROCESSED)
         return;
     if (is_requested(s, f))

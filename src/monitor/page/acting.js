@@ -165,13 +165,21 @@ function refundButton(order, label, newSince) {
 /**
  * A new give-up counts from the old one, so the browser's clock does not matter, and two operators make only one.
  * @param {string} order
+ * @param {string} givenUpAt
+ * @returns {Element}
+ */
+function newGiveUpButton(order, givenUpAt) {
+  return refundButton(order, 'New give-up, for another refund …', new Date(Date.parse(givenUpAt) + 1).toISOString());
+}
+
+/**
+ * @param {string} order
  * @param {string} [givenUpAt]
  * @returns {Element[]}
  */
 function refundButtons(order, givenUpAt) {
   if (!givenUpAt) return [refundButton(order, 'Close and give up …')];
-  return [refundButton(order, 'New give-up …', new Date(Date.parse(givenUpAt) + 1).toISOString()),
-    refundButton(order, 'Make sure that it is given up …')];
+  return [newGiveUpButton(order, givenUpAt), refundButton(order, 'Make sure of the last give-up …')];
 }
 
 /**
@@ -181,7 +189,7 @@ function refundButtons(order, givenUpAt) {
  */
 export function unknownOrderCard(shop, order) {
   const close = refundButton(order, `Close and give up ${order} …`);
-  return canRefund(shop) && h('div.card', { 'data-key': 'unknown order' }, h('p', null, 'A new order may still wait in Kafka.'),
+  return canRefund(shop) && h('div.card', { 'data-key': 'unknown order' }, h('p', null, 'A new order may still wait in Kafka. Its id must be exactly what you have typed.'),
     h('p.buttons.more', null, close, button(`Unclose ${order} …`, () => act({ action: 'unclose', order }))));
 }
 
@@ -255,7 +263,8 @@ function redriveBanner(redrive) {
  * @returns {Element}
  */
 function replyLine(line) {
-  return line.startsWith(' ') ? h('pre', null, line.trim()) : h('p', null, capital(line));
+  if (line.startsWith(' ')) return h('pre', null, line.trim());
+  return h('p', null, line.startsWith('warning: ') ? h('strong', null, capital(line)) : capital(line));
 }
 
 /**
@@ -271,6 +280,7 @@ function replyBanner({ token, state, summary, warnings, advice, refund }) {
   return h(`div.banner.reply.${kind}`, { 'data-key': token },
     h('div', null, ...(refund ? refundParts(refund) : [h('p', null, h('strong', null, `${capital(summary)}.`))]),
       ...lines(refund ? warnings : warnings + advice).map(replyLine),
+      refund?.is_repeat && !refund.events.length && newGiveUpButton(refund.id, refund.given_up_at),
       !refund && advice && h('p', null, link(address({ refused: true, open: true, cause_contains: 'given up by hand' }), 'Show the refusals'))),
     button('Hide', hide));
 }

@@ -32,5 +32,6 @@ export function refundParts({ headline, events, remark }) {
       { title: 'Group', cell: (e) => e.group },
       { title: 'What happened', kind: 'long', cell: fateCell },
     ], events, (e) => `${e.group} ${e.record}`),
+    events.some((e) => e.fate === 'processed') && h('p', null, 'What is processed stays booked until you reverse it in your own system.'),
     h('p', null, remark)];
 }

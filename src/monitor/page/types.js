@@ -361,6 +361,9 @@
 
 /**
  * @typedef {object} Refund
+ * @property {string} id
+ * @property {string} given_up_at
+ * @property {boolean} is_repeat
  * @property {string} headline
  * @property {{status: ?string, part: ?string, group: ?string, record: string, fate: string, reason: ?string, time: string}[]} events
  * @property {string} remark

@@ -17,5 +17,7 @@ teardown_file() {
 @test "the five rules of the guarantee hold on drawn days" {
   cd "${DAYS_FOLDER:-$BATS_TEST_TMPDIR}" || return
   # shellcheck disable=SC2086 # several arguments
-  /usr/bin/python3 -B "$BATS_TEST_DIRNAME/machines/days.py" ${DAYS:-15915 34864 36996}
+  /usr/bin/python3 -B "$BATS_TEST_DIRNAME/machines/days.py" ${DAYS:-15915 34864 36996} >counts || fail "$(<counts)"
+
+  grep -qE '[1-9][0-9]* +fates' counts # the judge reads them from a text, which may change
 }

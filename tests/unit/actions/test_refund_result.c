@@ -73,6 +73,7 @@ TEST(an_event_that_succeeds_while_the_command_waits_is_processed)
     refund("A");
     ends(paid, NULL);
     assert_has(outcome(), "paid  processed");
+    assert_true(result.refunds.items[0].has_begun);
 }
 
 TEST(a_group_that_is_only_watched_still_tries_and_its_list_may_lag)
@@ -96,6 +97,27 @@ TEST(an_unknown_id_names_the_similar_ones)
     assert_has(outcome(), "nothing of the similar SO-303\n");
     assert_int_equal(plan_close("#SO-303", true), -1);
     assert_has(e.text, "(similar: SO-303)");
+    refund("#SO-999");
+    assert_has(outcome(), "similar SO-999\n");
+    FAILS("SO-307", "paid");
+    refund("SO-370");
+    assert_has(outcome(), "similar SO-307\n");
+    refund("SO-330");
+    assert_lacks(outcome(), "similar");
+}
+
+TEST(a_given_up_event_that_is_on_its_way_again_is_unknown)
+{
+    struct action send = {ACTION_SENT, .by = "anna", .id = "A", .sent_to = "orders/0 @9"};
+    LOCAL_STRBUF line = {0};
+
+    EVENT("A", "paid", .error = GIVEN_UP);
+    send.record = tracked_story("A")->refusals.items[0]->place;
+    send.at_ms = tracked.now_ms += SECONDS(1);
+    action_write(&send, &line);
+    assert_int_equal(action_file_append(journal_of(0), FILE_OF_ACTIONS, &line, &e), 0);
+    refund("A");
+    assert_has(outcome(), "paid  unknown: it was sent again");
 }
 
 /* ---- endings ---- */
@@ -121,11 +143,24 @@ TEST(an_ending_that_is_given_up_or_dismissed_gets_a_warning_and_can_be_reopened)
     order = tracked_story("A");
     plan_refusals(&plan, STORE, (const struct refusal *const *)order->refusals.items, 3,
                   tracked.now_ms, &preview);
+    assert_int_equal(preview.refusals, 0);
+    plan.names_refusals = true;
+    plan_refusals(&plan, STORE, (const struct refusal *const *)order->refusals.items, 3,
+                  tracked.now_ms, &preview);
     assert_int_equal(preview.refusals, 2);
     assert_int_equal(confirm(), 0);
     order = tracked_story("A");
     assert_int_equal(order->refusals.items[1]->state, REFUSAL_DISMISSED);
     assert_int_equal(order->refusals.items[2]->state, REFUSAL_REFUSED);
+}
+
+TEST(an_ending_that_a_plain_closing_has_dismissed_before_gets_a_warning_too)
+{
+    EVENT("A", "refunded", .error = "vat is required");
+    assert_int_equal(plan_close("A", false), 0);
+    assert_int_equal(confirm(), 0);
+    refund("A");
+    assert_has(outcome(), "will not get \"refunded\"");
 }
 
 TEST(an_ending_without_an_outcome_gets_a_warning_too)
@@ -145,9 +180,11 @@ TEST(a_repeat_names_a_newer_event_unless_that_is_an_ending)
     assert_has(outcome(), "refunded  still tried");
     assert_lacks(said.data, "warning");
 
+    EVENT("A", "packed");
     WAITS("A", "shipped");
     refund("A");
     assert_has(outcome(), "warning: \"shipped\" of order A is newer");
+    assert_has(said.data, "\"packed\" of order A is newer than the give-up (processed)");
     assert_has(said.data, "only for a new refund");
     assert_has(said.data, "--ensure --new-since '2026-");
 }

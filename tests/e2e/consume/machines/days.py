@@ -42,6 +42,7 @@ def count(diary, breaches):
         "events that were dismissed or given up": sum(any(p.begin < e.stored for p in e.settled) for e in events),
         "refunds": len(diary.refunds()),
         "refunds of an order that no journal had": sum("warning: no journal has" in r.text for r in diary.refunds()),
+        "fates that refunds have printed": sum(len(list(judge.fates_of(r))) for r in diary.refunds()),
         "refunds that came too late": sum("came too late" in r.story for r in diary.refunds()),
         "events that a refund has kept from the second topic's handler": sum(e.is_refunded and e.is_in_second_topic and not e.is_stored for e in events),
         "events after a refund": sum(e.status == "refunded" for e in events),
