@@ -102,7 +102,7 @@ void view_flush(struct view *v);
 /* ---- view_handler.c ---- */
 
 void view_attempt(struct view *v, const struct seen_attempt *a);
-void view_refusal(struct view *v, const struct record_line *r);
+void view_refusal(struct view *v, const struct record_line *line);
 void view_command_end(void *view, const struct command_end *end);
 void view_ignored_line(struct view *v, const char *line);
 void view_show_recovery(struct view *v);

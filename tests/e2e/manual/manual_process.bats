@@ -168,6 +168,15 @@ drop_orders() {
   wait "$started_pid"
 }
 
+@test "on-call.md" {
+  refuse_orders
+  fail_at_sunpay
+  PATH=$PWD/bin:$PATH
+  replaces ' ID ' ' SO-302 '
+  prints 'until monitor *' '^SO-302 is closed.*paid +given up'
+  follow docs/on-call.md
+}
+
 @test "dead-letters.md" {
   refuse_orders
   prints './bin/monitor refused --by-cause' "^8 open at [^ ]*: unknown product LAMP-9

@@ -148,7 +148,8 @@ has_no_control() { # FILE
     shown bin/monitor sql "SELECT \`$evil\`"
     shown bin/producer --input "$evil"
     shown bin/producer --redrive --refusals "$evil"
-    shown bin/tracker -s $'tracker.events_file=/dev/null/a\xc2\x9bb'
+    shown bin/tracker -q -s $'tracker.events_file=/dev/null/a\xc2\x9bb'
+    NO_COLOR=1 shown bin/tracker -s $'tracker.events_file=/dev/null/a\xc2\x9bb'
   } >errors
   has_no_control errors
   [ "$(grep -cF '\u009b' errors)" -ge 7 ] || fail "$(cat errors)"
