@@ -102,7 +102,7 @@ try_java() {
     logged fetch.log scripts/local_kafka.sh fetch || no "$last" || return
   fi
   choose_port
-  rung=java why="Java is here"
+  rung=java why="it runs with Java"
 }
 
 try_embedded() {
@@ -167,15 +167,18 @@ choose_as_before() {
   rung=$(state rung) address=$(state address) why="it is the one that the programs here already use"
   case $kafka in
   auto | "$rung" | "$address") ;;
-  java) use_local || die "the programs already run on the Kafka at $address ($rung)" "./stop.sh first" ;;
-  *) die "the programs already run on the Kafka at $address ($rung)" "./stop.sh first" ;;
+  java) use_local || die "the programs already run on the Kafka at $address" "./stop.sh first" ;;
+  *) die "the programs already run on the Kafka at $address" "./stop.sh first" ;;
   esac
   # The topic is somebody's own, and this call may only be to see whether all runs.
   [ "$rung" != given ] || [ "$(state no_producer)" != "$as_asked" ] || no_producer=$as_asked
 }
 
 note_kafka() {
-  note "$rung, at $address: $why"
+  case $rung in
+  java | given) note "Kafka at $address: $why" ;;
+  *) note "$rung, at $address: $why" ;;
+  esac
 }
 
 # launch_kafka: starts the chosen Kafka, unless it runs already or is somebody else's.

@@ -143,7 +143,7 @@ advised_commands() {
   succeeded
   start # all that it needs is in config.yaml
   succeeded
-  says "given, at $given"
+  says "Kafka at $given"
   says_not "given at the last start"
   (cd "$checkout" && bin/tracker --print-config) | grep "consumer_group: the shop  # config.yaml"
   stop
@@ -257,7 +257,7 @@ each_processed_order_was_handled() {
   printf 'kafka:\n  consumer_group: shop\n' >"$checkout/config.yaml"
   start
   succeeded
-  says "given, at $given"
+  says "Kafka at $given"
   says "left out, as asked by --no-producer"
   stop
   printf 'kafka:\n  consumer_group: shop\n  broker: localhost:1\n' >"$checkout/config.yaml"

@@ -81,7 +81,7 @@ first_build() {
   first_build "exec $(command -v make) \"\$@\""
   start
   succeeded
-  says "java, at 127.0.0.1:$START_KAFKA_PORT: Java is here"
+  says "Kafka at 127.0.0.1:$START_KAFKA_PORT: it runs with Java"
   says_not "given at"
   flow_runs
   stop
