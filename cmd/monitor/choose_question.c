@@ -10,6 +10,7 @@
 #include "config/value.h"
 #include "journal/folder/journal_folder.h"
 #include "journal/tracker_paths.h"
+#include "meant_question.h"
 
 /* ---- journals ---- */
 
@@ -344,16 +345,19 @@ void words_warn_of_journals(const struct options *o, const struct config *cfg)
     const struct arg_word *id = find_id_of_retrying(o, cfg);
     const struct arg_word *w = id ? id : find_plain(o, cfg);
     const struct question *q = o->question;
-    LOCAL_STRBUF advice = {0};
+    LOCAL_STRBUF advice = {0}, meant = {0};
 
     if (!w || (q->traits & IS_PLUGIN))
         return;
+    meant_question_add(w->value, &meant);
     if (question_named(w->value))
         strbuf_addf(&advice, "see `monitor help %s`", w->value);
     else if (question_of_option(w->value))
         strbuf_addf(&advice, "see `monitor help %s` for the option --%s", w->value, w->value);
     else if (follows_text(o, w) && (q->json || q->act))
         strbuf_adds(&advice, "a value with spaces needs quotes");
+    else if (meant.len > 0 && q->json)
+        strbuf_adds(&advice, meant.data);
     else if (id)
         strbuf_adds(&advice, "for one order, write `monitor --retrying --order ID`");
     else if (q->json)
@@ -362,23 +366,6 @@ void words_warn_of_journals(const struct options *o, const struct config *cfg)
         return;
     fprintf(stderr, "monitor: %s is treated as a journal file; %s\n", value_quote(w->value).text,
             advice.data);
-}
-
-const struct question *words_near_question(const struct options *o)
-{
-    const struct question *retrying = question_of_option("retrying");
-    struct suggestion s = {.asked = o->searched_word};
-
-    if (!s.asked || question_of_option(s.asked)) /* see words_refuse_option */
-        return NULL;
-    EACH_QUESTION (q) {
-        if (q->name)
-            suggest_consider(&s, q->name, strlen(q->name));
-    }
-    suggest_consider(&s, retrying->option, strlen(retrying->option));
-    if (!suggest_is_near(&s))
-        return NULL;
-    return s.word == retrying->option ? retrying : question_named(s.word);
 }
 
 int words_refuse_option(const char *words, enum err_kind kind, struct err *e)

@@ -28,9 +28,6 @@ bool words_is_journal(const char *word, const struct config *cfg);
  * that may wait for its journal, as --check and the screen do, stays silent. */
 void words_warn_of_journals(const struct options *o, const struct config *cfg);
 
-/* If the word that is searched for is nearly the name of a question, returns that question. */
-const struct question *words_near_question(const struct options *o);
-
 /* Explains a failed command such as `monitor dismiss 1007`. Returns -1 with an error of `kind` if
  * the first word is an option without its dashes, and otherwise 0. `words` may be NULL. */
 int words_refuse_option(const char *words, enum err_kind kind, struct err *e);

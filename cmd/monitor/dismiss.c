@@ -12,6 +12,7 @@
 #include "journal/action_file.h"
 #include "actions/action_write.h"
 #include "actions/plan.h"
+#include "actions/similar_orders.h"
 #include "actions/still_retrying.h"
 #include "text/plural.h"
 
@@ -96,31 +97,37 @@ static int change_refusals(const struct monitor *m, const struct inbox *box, str
                        : hint.data);
 }
 
-/* `matches` has those of the assumptions already, and is released. */
-static void name_unmatched(const struct monitor *m, const struct inbox *box,
+/* `matches` has those of the assumptions already, and is released. Returns true if it has said that
+ * orders are retrying. */
+static bool name_unmatched(const struct monitor *m, const struct inbox *box,
                            struct selection_matches *matches)
 {
     const struct options *o = m->options;
     const struct still_retrying action = {.selection = &o->selection,
                                           .matches = matches,
                                           .has_found_any = box->open > 0,
+                                          .explained = matches,
                                           .invocation = &m->invocation,
                                           .prefix = "monitor: "};
     LOCAL_STRBUF text = {0};
+    bool are_retrying;
 
     ARRAY_EACH (r, &box->refusals) {
         if (plan_applies(kind_of(o), *r))
             refusal_match(*r, &o->selection, matches);
     }
+    if (!o->reopen)
+        still_retrying_write(m->store, &action, &text);
+    are_retrying = text.len > 0;
     selection_write_unmatched(matches, &o->selection, "monitor: ",
                               o->reopen ? "has no dismissed refusal that matches"
                                         : "has no open refusal that matches",
                               &text);
+    similar_orders_write(m->store, &o->selection, matches, "monitor: ", &text);
     cause_hint_of_inbox(&store_answers(m->store)->inbox, &o->selection, "monitor: ", &text);
-    if (!o->reopen)
-        still_retrying_write(m->store, &action, &text);
     fputs(strbuf_text(&text), stderr);
     hash_table_release(&matches->values);
+    return are_retrying;
 }
 
 /* ---- both ---- */
@@ -176,7 +183,8 @@ int dismiss_run(struct monitor *m, struct err *e)
         hash_table_release(&matches.values);
         return change_without_watcher(m, box, what, assumed, e);
     }
-    name_unmatched(m, box, &matches);
+    if (name_unmatched(m, box, &matches) && box->open + assumed == 0)
+        return 1;
     rc = change_refusals(m, box, what, assumed > 0, &result, e);
     already_sent_write(&result.late, "monitor: ", &warning);
     fputs(strbuf_text(&warning), stderr);

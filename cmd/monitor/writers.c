@@ -8,6 +8,7 @@
 #include "choose_question.h"
 #include "history/summary/cause_hint.h"
 #include "history/summary/overdue.h"
+#include "meant_question.h"
 #include "run.h"
 #include "monitor/health/health.h"
 #include "monitor/health/retried.h"
@@ -47,8 +48,7 @@ static int report_miss(const struct monitor *m, const struct search *found,
 static int search(struct monitor *m, const struct request *r, bool as_json, struct reply *out,
                   struct err *e)
 {
-    const struct question *meant = words_near_question(m->options);
-    LOCAL_STRBUF retried = {0};
+    LOCAL_STRBUF retried = {0}, meant = {0};
     struct search found;
     int rc = 0;
 
@@ -67,9 +67,9 @@ static int search(struct monitor *m, const struct request *r, bool as_json, stru
     if (rc == 0 && as_json)
         story_report_cut(&found, "monitor: ", &out->remarks);
     miss_report_matches(&found, clock_utc_offset, &out->remarks);
-    if (rc < 0 && meant)
-        strbuf_addf(&out->remarks, "monitor: did you mean the question `%s%s`?\n",
-                    meant->name ? "" : "--", meant->name ? meant->name : meant->option);
+    meant_question_add(m->options->searched_word, &meant);
+    if (rc < 0 && meant.len > 0)
+        strbuf_addf(&out->remarks, "monitor: %s\n", meant.data);
     search_release(&found);
     return rc;
 }

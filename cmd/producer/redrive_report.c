@@ -327,6 +327,16 @@ void redrive_report_end(const struct redrive *r, struct strbuf *out)
                          "what was sent last may be sent again\n");
 }
 
+void redrive_report_follow_up(const struct redrive *r, const struct options *o, struct strbuf *out)
+{
+    if (o->quiet || r->policy.is_dry || redrive_counts(r).acknowledged == 0)
+        return;
+    strbuf_adds(out, "To see whether they succeed this time:\n    ");
+    command_print(&o->invocation, "monitor", "refused", out);
+    preview_add_filters(&r->outlook.preview, out);
+    strbuf_addc(out, '\n');
+}
+
 void redrive_report_next(const struct redrive *r, const struct options *o, struct strbuf *out)
 {
     const struct refusal *next = r->earlier.next;

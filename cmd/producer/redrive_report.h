@@ -42,3 +42,6 @@ void redrive_report_end(const struct redrive *r, struct strbuf *out);
 
 /* After an edit: the command that corrects the next refusal of that order, if it has one. */
 void redrive_report_next(const struct redrive *r, const struct options *o, struct strbuf *out);
+
+/* For a person: the command that shows what has become of the records that were sent. */
+void redrive_report_follow_up(const struct redrive *r, const struct options *o, struct strbuf *out);

@@ -289,6 +289,8 @@ static int report(struct result *result, struct err *e)
         report_unmatched(result);
     strbuf_reset(&errors);
     redrive_report_next(r, result->job->options, &errors);
+    if (isatty(STDOUT_FILENO) && isatty(STDERR_FILENO))
+        redrive_report_follow_up(r, result->job->options, &errors);
     fputs(strbuf_text(&errors), stderr);
     return status;
 }

@@ -1,5 +1,6 @@
 #include "view.h"
 
+#include <ctype.h>
 #include <limits.h>
 #include <poll.h>
 #include <string.h>
@@ -63,6 +64,21 @@ static void add_indented(const struct view *v, const char *text, struct strbuf *
 {
     strbuf_adds(out, PARAGRAPH_INDENT);
     paragraph_add(out, text, (int)strlen(PARAGRAPH_INDENT), width_of(v));
+}
+
+/* The log has remedies as clauses. A capital or a full stop would spoil a command or a setting. */
+static void add_remedy(const struct view *v, const char *remedy, struct strbuf *out)
+{
+    size_t word = strspn(remedy, "abcdefghijklmnopqrstuvwxyz");
+    bool is_prose = word > 0 && remedy[word] == ' ' && !strchr(remedy, '-');
+    LOCAL_STRBUF text = {0};
+
+    strbuf_adds(&text, remedy);
+    if (is_prose) {
+        text.data[0] = (char)toupper((unsigned char)*remedy);
+        strbuf_addc(&text, '.');
+    }
+    add_indented(v, strbuf_text(&text), out);
 }
 
 /* These are not wrapped, since a ^ may point into the line above. */
@@ -162,7 +178,7 @@ bool view_report(struct view *v, const struct view_report *r)
     add_headline(v, r->level, r->headline, &out);
     add_quoted(r->lines, &out);
     if (is_new && r->remedy)
-        add_indented(v, r->remedy, &out);
+        add_remedy(v, r->remedy, &out);
     view_write(v->fd, &out);
     return true;
 }

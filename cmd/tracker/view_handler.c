@@ -7,16 +7,16 @@
 #include <string.h>
 
 #include "base/json_doc.h"
+#include "record/letters/shown_error.h"
 #include "text/format.h"
 #include "text/plural.h"
 #include "tracker/consume/answer.h"
 
 #define QUOTE_BYTES 200
 
-#define HOW_TO_ANSWER                                                                            \
-    "Print each answer as one line of JSON, with \"result\" and the \"id\" of the request (not " \
-    "of "                                                                                        \
-    "the order), and flush it."
+#define HOW_TO_ANSWER                                                                       \
+    "Print each answer as one line of JSON, with \"result\" and the \"id\" of the request " \
+    "(not of the order), and flush it."
 
 static const char *after(const char *text, const char *words)
 {
@@ -99,6 +99,17 @@ static void report_timeout(struct view *v, const struct command_end *end)
     v->awaits_suspect = report_failure(v, r) && !advice;
 }
 
+/* The shell has an exit status for each reason why it cannot run a program. */
+static const char *remedy_of_crash(const char *status)
+{
+    if (status && strcmp(status, "exit status 126") == 0)
+        return "Make its file executable. The tracker starts it again by itself.";
+    if (status && strcmp(status, "exit status 127") == 0)
+        return "Check the path in processor.command. A script with Windows line endings is not "
+               "found, either.";
+    return "Repair it. The tracker starts it again by itself.";
+}
+
 void view_command_end(void *view, const struct command_end *end)
 {
     struct view *v = view;
@@ -108,7 +119,7 @@ void view_command_end(void *view, const struct command_end *end)
                             .many = "crashes",
                             .cause = *end->cause ? end->cause : end->how,
                             .lines = end->lines,
-                            .remedy = "Repair it. The tracker starts it again by itself."};
+                            .remedy = remedy_of_crash(status)};
     LOCAL_STRBUF headline = {0};
 
     if (end->was_too_slow) {
@@ -136,16 +147,12 @@ void view_command_end(void *view, const struct command_end *end)
 /* These errors of command.c are stored, and were worded before the cause was known. */
 void view_add_error(const struct view *v, const char *error, struct strbuf *out)
 {
-    const char *result = after(error, "the command answered ");
     bool is_ignored = strstr(error, "output was ignored") || strstr(error, "answer_ignored") ||
-                      strstr(error, "what it writes is no answer");
+                      strstr(error, STORED_NO_ANSWER);
+    LOCAL_STRBUF shown = {0};
 
-    if (result)
-        strbuf_addf(out, "the handler answered %s, and gave no reason in \"error\"", result);
-    else if (is_ignored && v->ignored)
-        strbuf_adds(out, v->ignored);
-    else
-        explanation_add_once(out, error);
+    shown_error_add(&shown, error);
+    explanation_add_once(out, is_ignored && v->ignored ? v->ignored : strbuf_text(&shown));
 }
 
 static void add_order(const struct order_facts *o, const struct message *m, struct strbuf *out)

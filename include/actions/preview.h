@@ -56,7 +56,9 @@ struct preview {
     int64_t records;               /* to send: each once, however many services have refused it */
     int64_t counts[PREVIEW_FATES]; /* of refusals */
     ARRAY(struct preview_topic) topics;
-    bool knows_readers; /* see struct doubt_facts */
+    bool knows_readers;           /* see struct doubt_facts */
+    struct trace_names first_ids; /* of the orders of these records; "" for a record without one */
+    int64_t first_refused_ms;     /* the earliest of their refusals */
 
     enum preview_reader reader;
     const char *broker; /* borrowed; that would get the records */
@@ -88,6 +90,10 @@ void preview_write_sent_first(const struct preview *p, int64_t now_ms, struct st
  * is an error then, so the second function has it, each reason after `prefix`. */
 void preview_write_done(const struct preview *p, int64_t now_ms, struct strbuf *out);
 void preview_write_held_back(const struct preview *p, const char *prefix, struct strbuf *out);
+
+/* Appends the filters, each after a blank, with which `monitor refused` lists what was sent. They
+ * still fit an order that is refused again with another cause. */
+void preview_add_filters(const struct preview *p, struct strbuf *out);
 
 /* For a printed command: appends only the lines about its doubts, each after `indent`. */
 void preview_write_doubts(const struct refusal *const *refusals, size_t count,

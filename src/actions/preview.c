@@ -6,12 +6,15 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/rfc3339.h"
+#include "base/time_units.h"
 #include "base/utf8.h"
 #include "text/format.h"
 #include "text/money.h"
 #include "text/plural.h"
 
-#define NAMED_MAX 10
+#define NAMED_MAX        10
+#define FILTERED_IDS_MAX 3 /* more would make a long command */
 
 /* ---- counting ---- */
 
@@ -54,7 +57,10 @@ static void add_record(struct preview *p, const struct refusal *r)
     }
     if (!see(p, 'r', "", r->origin))
         return;
-    p->records++;
+    if (p->records++ == 0 || r->refused_ms < p->first_refused_ms)
+        p->first_refused_ms = r->refused_ms;
+    if (p->first_ids.count <= FILTERED_IDS_MAX)
+        trace_names_add_once(&p->first_ids, r->id ? r->id : "");
     t->records++;
     if (see(p, 'o', name, r->id))
         add_order(p, t, r);
@@ -130,12 +136,30 @@ void preview_release(struct preview *p)
     for (int i = 0; i < OBJECTIONS; i++)
         strbuf_release(&p->held_back[i].names);
     trace_names_release(&p->awaited);
+    trace_names_release(&p->first_ids);
     hash_table_release(&p->seen);
     arena_release(&p->arena);
     *p = (struct preview){0};
 }
 
 /* ---- in words ---- */
+
+/* A journal line and its dead letter may differ in their times, so the filter has a margin. */
+void preview_add_filters(const struct preview *p, struct strbuf *out)
+{
+    const struct trace_names *ids = &p->first_ids;
+    struct selection orders = {0};
+    char after[RFC3339_SIZE];
+
+    if (ids->count <= FILTERED_IDS_MAX && !trace_names_has(ids, "")) {
+        orders.values[SELECT_ORDER] =
+            (struct selection_values){(const char *const *)ids->items, ids->count};
+        selection_add_options(&orders, out);
+    } else if (p->first_refused_ms > 0) {
+        rfc3339_format(p->first_refused_ms - MINUTE_MS, after);
+        strbuf_addf(out, " --after %.16sZ", after);
+    }
+}
 
 static struct text_buffer counted(int64_t count, const char *noun)
 {

@@ -22,10 +22,13 @@ static struct selection_values unmatched_orders(const struct still_retrying *act
     return (struct selection_values){ids, count};
 }
 
-static void add_orders(const struct deferred_events *all, const struct still_retrying *action,
-                       struct strbuf *out)
+/* Appends "order A is" or "orders A, B and 3 more are". Returns their number. */
+static size_t add_orders(const struct deferred_events *all, struct strbuf *out)
 {
     struct hash_table seen = {0};
+    LOCAL_STRBUF names = {0};
+    bool has_id = false;
+    size_t count;
 
     ARRAY_EACH (d, &all->all) {
         const char *name = deferred_event_name(*d);
@@ -33,16 +36,28 @@ static void add_orders(const struct deferred_events *all, const struct still_ret
         if (!(*d)->is_selected || hash_table_find(&seen, name, strlen(name)))
             continue;
         hash_table_get(&seen, name, strlen(name), 1);
+        has_id |= (*d)->id != NULL;
         if (seen.count > ORDERS_NAMED)
             continue;
-        strbuf_addf(out, "%s%s ", action->prefix, (*d)->id ? "order" : "record");
-        printable_adds(out, name);
-        strbuf_adds(out, " is retrying: the tracker has not given it up\n");
+        strbuf_adds(&names, seen.count > 1 ? ", " : "");
+        printable_adds(&names, name);
     }
-    if (seen.count > ORDERS_NAMED)
-        strbuf_addf(out, "%s%zu more order%s retrying\n", action->prefix, seen.count - ORDERS_NAMED,
-                    ONE_OR_MANY(seen.count - ORDERS_NAMED, " is", "s are"));
+    count = seen.count;
     hash_table_release(&seen);
+    if (count > ORDERS_NAMED)
+        strbuf_addf(&names, " and %zu more", count - ORDERS_NAMED);
+    strbuf_addf(out, "%s%s %s %s", has_id ? "order" : "record", PLURAL_S(count),
+                strbuf_text(&names), ONE_OR_MANY(count, "is", "are"));
+    return count;
+}
+
+static void note_explained(const struct deferred_events *all, const struct selection *selection,
+                           struct selection_matches *explained)
+{
+    ARRAY_EACH (id, &selection->values[SELECT_ORDER]) {
+        if (explained && hash_table_find(&all->matches.values, *id, strlen(*id)))
+            hash_table_get(&explained->values, *id, strlen(*id), 1);
+    }
 }
 
 static void add_selected(struct store *store, const struct selection *selection,
@@ -50,6 +65,7 @@ static void add_selected(struct store *store, const struct selection *selection,
 {
     LOCAL_DEFERRED_EVENTS all = {0};
     struct err why = {0};
+    size_t count;
 
     if (store_select_deferred(store, selection, &all, &why) < 0) {
         strbuf_addf(out, "%scannot tell which orders are retrying: %s\n", action->prefix, why.text);
@@ -57,10 +73,12 @@ static void add_selected(struct store *store, const struct selection *selection,
     }
     if (all.failing.count + all.waiting.count == 0)
         return;
-    add_orders(&all, action, out);
-    strbuf_addf(out, "%ssee ", action->prefix);
+    strbuf_adds(out, action->prefix);
+    count = add_orders(&all, out);
+    strbuf_addf(out, " retrying, and not refused; --give-up ends that, and ");
     command_print(action->invocation, "monitor", "--retrying", out);
-    strbuf_adds(out, "; --give-up makes dead letters of failing events\n");
+    strbuf_addf(out, " lists %s\n", ONE_OR_MANY(count, "it", "them"));
+    note_explained(&all, selection, action->explained);
 }
 
 void still_retrying_write(struct store *store, const struct still_retrying *action,

@@ -1,5 +1,6 @@
 #include "text/paragraph.h"
 
+#include <limits.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -36,6 +37,15 @@ static const char *end_of_piece(const char *word)
     return end;
 }
 
+/* Returns the columns that are needed to go on in this row. An error follows a colon, and stays in
+ * one piece if a row has room for it. */
+static int columns_needed(const char *at, size_t len, bool follows_colon, int room)
+{
+    int rest = follows_colon ? text_width(at, strlen(at), false) : INT_MAX;
+
+    return rest <= room ? rest : text_width(at, len, false);
+}
+
 void paragraph_add(struct strbuf *out, const char *text, int column, int width)
 {
     const int indent = (int)strlen(PARAGRAPH_INDENT);
@@ -45,15 +55,16 @@ void paragraph_add(struct strbuf *out, const char *text, int column, int width)
     printable_adds(&safe, text);
     for (const char *at = strbuf_text(&safe); *(at += strspn(at, " ")); gap = 1) {
         size_t len = (size_t)(end_of_piece(at) - at);
-        int columns = text_width(at, len, false);
+        bool follows_colon = gap > 0 && out->data[out->len - 1] == ':';
 
-        if (gap > 0 && column + gap + columns > width) {
+        if (gap > 0 &&
+            column + gap + columns_needed(at, len, follows_colon, width - indent) > width) {
             strbuf_adds(out, "\n" PARAGRAPH_INDENT);
             column = indent;
             gap = 0;
         }
         strbuf_addf(out, "%*s%.*s", gap, "", (int)len, at);
-        column += gap + columns;
+        column += gap + text_width(at, len, false);
         at += len;
     }
     strbuf_addc(out, '\n');

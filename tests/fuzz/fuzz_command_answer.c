@@ -10,7 +10,7 @@
 
 #include "base/stable_hash.h"
 #include "base/utf8.h"
-#include "tracker/processor/command/crash_cause.h"
+#include "record/log/crash_cause.h"
 #include "tracker/processor/command/framing.h"
 
 #include "expect.h"

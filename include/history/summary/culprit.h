@@ -60,6 +60,10 @@ void culprit_unmask(const char *summary, const char *error, struct strbuf *out);
 /* The same for the example of a cause. If no value can be found, it appends the error itself. */
 void culprit_add_example(const char *summary, const char *error, struct strbuf *out);
 
+/* Appends ": " and that example, unless it would only repeat the title. */
+void culprit_add_other_example(const char *title, const char *summary, const char *error,
+                               struct strbuf *out);
+
 /* Appends `lead` and that example, safe to print, but only if it explains a # in the title. */
 void culprit_explain(const char *title, const char *lead, const char *summary, const char *error,
                      struct strbuf *out);

@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/strbuf.h"
 #include "monitor/counts/time_counts.h"
 #include "record/lines/journal_line.h"
 #include "record/log/log_line.h"
@@ -27,6 +28,15 @@ enum row_kind {
 #define ROW_TEXT_SIZE  256
 #define ROW_TOPIC_SIZE 96
 
+/* Lines that one worker of a command has written to standard error in one go, such as a traceback.
+ */
+struct passage {
+    struct strbuf text; /* each line with its newline */
+    int lines;
+    int worker;
+    int64_t last_ms;
+};
+
 struct row {
     int64_t at_ms;
     struct place place;
@@ -38,6 +48,7 @@ struct row {
     /* Only of a log line. */
     enum log_level level;
     bool is_metrics;
+    struct passage passage; /* instead of `text`, if it has lines */
 
     /* Only of a journal line. */
     enum row_kind kind;
@@ -52,8 +63,13 @@ struct row {
 };
 
 /* Returns the text of a row: for an order its status, value and customer, with tabs between them,
- * in `buffer`. Few rows are ever shown, so it is not made before. */
+ * and for a passage the line that names its error, in `buffer`. Few rows are ever shown, so it is
+ * not made before. */
 const char *row_text(const struct row *row, char buffer[ROW_TEXT_SIZE]);
+
+/* A row owns its passage, and so does its copy. */
+struct row row_copy(const struct row *row);
+void row_release(struct row *row);
 
 /* The last rows of a list, those of several trackers by time. */
 struct ring {
@@ -69,6 +85,11 @@ void ring_release(struct ring *r);
 /* Adds a row to the list of the log, or of the journal. */
 struct row *recent_lines_add(struct flow_summary *d, bool is_log, int64_t at_ms,
                              const struct place *place);
+
+/* Adds a line of the log, which is shown as `summary`. It may continue a passage. Metrics replace
+ * the earlier ones, which would push all else out of the list. */
+void recent_lines_add_log(struct flow_summary *d, const struct log_line *line, const char *summary,
+                          const struct place *place);
 
 /* The list of the log, or of the journal. */
 const struct ring *recent_lines_ring(const struct flow_summary *d, bool is_log);

@@ -108,7 +108,7 @@ struct health_finding {
     char service[256];
     const char *list; /* a constant, or NULL */
     int64_t until_ms, ends_ms, count;
-    int64_t sum_since_ms; /* see struct problem_words */
+    int64_t sum_since_ms, sum_count; /* see struct problem_words */
     bool waits, is_minimum;
     uint64_t fault; /* see fault.h; 0: it is no outage */
 };

@@ -19,9 +19,9 @@
  * the remedy has commands. */
 struct problem_words {
     struct strbuf what, cause, remedy;
-    /* If the words sum up several problems, when the first began; else 0. Programs still get the
-     * times and the count of the one that was judged. */
-    int64_t sum_since_ms;
+    /* If the words sum up several problems, when the first began, and their orders; else 0.
+     * Programs still get the times and the count of the one that was judged. */
+    int64_t sum_since_ms, sum_count;
     struct chat_wording chat;
     size_t chat_cause_len;      /* a chat gets only so much of the cause; 0: all of it */
     struct strbuf chat_redrive; /* a command without any text of an order */

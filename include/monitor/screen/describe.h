@@ -7,10 +7,12 @@
 
 /* The details that the screen shows about the chosen row of a list. Pure. */
 
-/* Returns the place of the chosen line, or NULL. In a table, appends the details of the chosen
- * cause, partition, tracker or service as lines "name: value", and returns NULL. The view's figures
- * must be up to date. The text is not safe to print: it has
- * names and errors as they came. */
+#define DESCRIBE_QUOTE "| " /* before a line that the handler has written */
+
+/* Returns the place of the chosen line, or NULL. For a passage, and in a table for the chosen
+ * cause, partition, tracker or service, it appends the details as lines "name: value", and returns
+ * NULL. The view's figures must be up to date. The text is not safe to print: it has names and
+ * errors as they came. */
 const struct place *describe_chosen(const struct view *v, struct strbuf *out);
 
 /* Appends a line of JSON in a form for people: one member per row as "name: value", nested members

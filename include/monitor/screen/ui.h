@@ -182,9 +182,6 @@ bool ui_chosen_order(const struct ui *ui, const struct flow_summary *d, char id[
 int ui_rows(const struct ui *ui, const struct flow_summary *d, bool is_log, const struct row **rows,
             int height, int *chosen);
 
-/* How many rows a list of lines has without a filter. */
-int ui_line_count(const struct ui *ui, const struct flow_summary *d, bool is_log);
-
-/* The place of the chosen line, or of the newest one shown if none is chosen; NULL if the list is
- * empty or a table. */
-const struct place *ui_chosen_place(const struct ui *ui, const struct flow_summary *d);
+/* The chosen line, or the newest one shown if none is chosen; NULL if the list is empty or a table.
+ */
+const struct row *ui_chosen_line(const struct ui *ui, const struct flow_summary *d);

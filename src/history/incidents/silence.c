@@ -359,8 +359,8 @@ void silence_explain(const struct traffic *t, struct incidents *out)
 
     if (slots < HISTORY_DAYS * DAY_SLOTS)
         snprintf(out->blind, sizeof(out->blind),
-                 "A silence cannot be seen yet: that needs %d days of history, and the journals "
-                 "have %d.",
+                 "To notice that orders have stopped coming, the monitor needs %d days of history. "
+                 "The journals have %d.",
                  HISTORY_DAYS, slots / DAY_SLOTS);
     else if (count * DAY_SLOTS < (int64_t)DAILY_ORDERS * (t->slots - from))
         snprintf(out->blind, sizeof(out->blind),

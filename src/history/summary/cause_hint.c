@@ -6,6 +6,7 @@
 #include "base/utf8.h"
 #include "history/summary/culprit.h"
 #include "history/summary/inbox.h"
+#include "record/letters/shown_error.h"
 
 /* True if the text has what was copied, in which a # stands for anything. */
 static bool has_copied(const char *text, const char *copied)
@@ -24,10 +25,11 @@ static bool has_copied(const char *text, const char *copied)
 
 static bool is_shown_as(const struct selectable *r, const char *copied)
 {
-    LOCAL_STRBUF example = {0};
+    LOCAL_STRBUF example = {0}, in_alarm = {0};
 
     culprit_unmask(r->summary, r->error, &example);
-    return has_copied(strbuf_text(&example), copied);
+    shown_error_add(&in_alarm, r->summary);
+    return has_copied(strbuf_text(&example), copied) || has_copied(strbuf_text(&in_alarm), copied);
 }
 
 static void add_key(struct meant_summaries *m, const char *key, struct arena *arena)

@@ -367,6 +367,16 @@ void culprit_add_example(const char *summary, const char *error, struct strbuf *
         strbuf_adds(out, strbuf_text(&filled));
 }
 
+void culprit_add_other_example(const char *title, const char *summary, const char *error,
+                               struct strbuf *out)
+{
+    LOCAL_STRBUF example = {0};
+
+    culprit_add_example(summary, error, &example);
+    if (strcmp(strbuf_text(&example), title) != 0)
+        strbuf_addf(out, ": %s", strbuf_text(&example));
+}
+
 void culprit_explain(const char *title, const char *lead, const char *summary, const char *error,
                      struct strbuf *out)
 {

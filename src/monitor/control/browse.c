@@ -195,7 +195,7 @@ static void search_from_tables(struct monitor *m)
 {
     struct ui *ui = &m->ui;
     bool has_rows =
-        ui->panel == PANEL_REFUSED ? ui->row_count > 0 : ui_chosen_place(ui, m->flow) != NULL;
+        ui->panel == PANEL_REFUSED ? ui->row_count > 0 : ui_chosen_line(ui, m->flow) != NULL;
     struct worklist *w;
 
     if (has_rows && ui->panel == PANEL_REFUSED)

@@ -3,7 +3,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/utf8.h"
+#include "monitor/health/quote.h"
 #include "text/plural.h"
 
 bool deferred_orders_are_known(const struct figures *tracker)
@@ -126,9 +126,9 @@ static bool may_have_other_errors(const struct deferred_metrics *m, const struct
 void deferred_orders_add_cause(const struct deferred_metrics *m, const struct figures *f,
                                struct strbuf *out)
 {
+    quote_add(out, m->error);
     if (*m->error && may_have_other_errors(m, f->inbox))
-        strbuf_adds(out, "errors such as ");
-    printable_adds(out, m->error);
+        strbuf_adds(out, " (and perhaps other errors)");
     if (m->until_ms == 0)
         return;
     if (*m->error)

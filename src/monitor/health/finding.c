@@ -209,6 +209,7 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
     keep(found.what, &w.what);
     keep(found.cause, &w.cause);
     found.sum_since_ms = w.sum_since_ms;
+    found.sum_count = w.sum_count;
     found.chat = w.chat;
     found.chat_cause_len = w.chat_cause_len;
     found.list = w.list;

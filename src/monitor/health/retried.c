@@ -5,6 +5,7 @@
 
 #include "base/utf8.h"
 #include "monitor/health/deferred_orders.h"
+#include "monitor/health/quote.h"
 #include "text/plural.h"
 
 /* The record may have got its journal line since the metrics were written. */
@@ -63,7 +64,7 @@ void retried_add_failure(const struct retried_order *o, struct strbuf *out)
     else
         strbuf_addf(out, "offset %" PRId64 " of partition %" PRId64, o->offset, o->partition);
     strbuf_addf(out, " has failed %" PRId64 " time%s: ", o->attempts, PLURAL_S(o->attempts));
-    printable_adds(out, o->error);
+    quote_add(out, o->error);
 }
 
 static bool is_searched(const struct search *found, const char *id)

@@ -32,24 +32,39 @@ export function holdupBadges({ refusal, retry, holdup, is_overdue: isOverdue }) 
 
 /**
  * @param {Refusal} refusal
+ * @param {boolean} withError
  * @returns {string}
  */
-function refusedAt({ refused, service, refused_by: by, summary }) {
-  return `Refused${by ?? service ? ` by ${by ?? service}` : ''} at ${time(refused)}: ${summary || 'no reason is known'}`;
+function refusedAt({ refused, service, refused_by: by, summary }, withError) {
+  const error = withError ? `: ${summary || 'no reason is known'}` : '';
+  return `Refused${by ?? service ? ` by ${by ?? service}` : ''} at ${time(refused)}${error}`;
+}
+
+/**
+ * The page has each error once: in a card while it lasts, and afterwards in the history.
+ * @param {Story} story
+ * @param {Refusal} refusal
+ * @returns {boolean}
+ */
+function hasCard(story, { summary, is_open: isOpen }) {
+  return isOpen && story.open_refusals.some((card) => card.summary === summary);
 }
 
 /**
  * The monitor words the headline of a traced order. This one has times of day, which only the browser can write.
  * @param {Shop} shop
  * @param {Story} story
+ * @param {boolean} [isAlone] no card follows it
  * @returns {string}
  */
-function headline(shop, story) {
+function headline(shop, story, isAlone = false) {
   if (story.headline) return story.headline;
   if (story.closed) return `Closed by ${story.closed.by ?? 'hand'} at ${time(story.closed.time)}.`;
   const stay = story.status && story.since && capital(`${statusLabel(shop, story.status)} since ${time(story.since)}`);
-  if (story.retry) return `${retryingSince(story.retry)}${stay ? ` ${stay}.` : ''}`;
-  if (story.refusal) return `${withStop(refusedAt(story.refusal))}${stay ? ` ${stay}.` : ''}`;
+  if (story.retry) return `${retryingSince(story.retry, isAlone)}${stay ? ` ${stay}.` : ''}`;
+  if (story.refusal) {
+    return `${withStop(refusedAt(story.refusal, isAlone || !hasCard(story, story.refusal)))}${stay ? ` ${stay}.` : ''}`;
+  }
   if (!stay) return 'It was deleted, or no event of it was accepted.';
   if (story.waits_ms === null) return `${stay}.`;
   const isUsual = story.is_history_short ? 'is more than' : 'is';
@@ -109,7 +124,7 @@ function eventItem(shop, story, event, before) {
       ' ', h('span.place', { title: 'topic/partition @offset' }, `${event.topic}/${event.partition} @${event.offset}`)),
     event.why && h('p.reason', null, soft('Reason: '), event.why),
     ...(event.changes ?? []).map(changeLine),
-    refusal && h('p', null, ...refusalBadges(refusal), ' ', refusedAt(refusal),
+    refusal && h('p', null, ...refusalBadges(refusal), ' ', refusedAt(refusal, !hasCard(story, refusal)),
       refusal.processed && soft(`; ${refusal.exact_state} at ${time(refusal.processed)}`)),
     event.retry && h('p', null, ...retryRemark(event.retry, story.events)),
     ...visits.map(visitLine),
@@ -179,7 +194,7 @@ function timeline(shop, story) {
     ...events.flatMap((event, i) => [...actionsAt(i), eventItem(shop, story, event, events[i - 1])]),
     ...actionsAt(-1),
     ...story.lacks.map((step) => lackingItem(shop, step))),
-  events.length && events.every((e) => e.message === undefined) && h('p.blind', null,
+  (events.length || story.open_refusals.length) && events.every((e) => e.message === undefined) && h('p.blind', null,
     'The messages are shown only if monitor.show_message is set, and the journal has them.'));
 }
 
@@ -233,7 +248,7 @@ function ticketText(shop, story) {
   const last = story.actions.at(-1);
   return [
     [`Order ${story.id}`, story.customer && `customer ${story.customer}`, money(story.total, story.currency)].filter(Boolean).join(', '),
-    headline(shop, story),
+    headline(shop, story, true),
     last && `${deed(last)}${last.by ? ` by ${last.by}` : ''} at ${time(last.time)}${last.note ? `: ${last.note}` : ''}`,
     `As of ${new Date(now()).toLocaleString([], { dateStyle: 'medium', timeStyle: 'long', hourCycle: 'h23' })}`,
     `${location.origin}${location.pathname}${address({ order: story.id })}`].filter(Boolean).join('\n');

@@ -15,7 +15,7 @@ import { saidOnce } from './words.js';
  * @returns {Child[]}
  */
 function values({ record, message, detail }, events) {
-  if (message === undefined) return [h('p.blind', null, 'The record and the detail are shown only if monitor.show_message is set.')];
+  if (message === undefined) return []; // the history says why
   const value = message ?? events.find((e) => record === `${e.topic}/${e.partition} @${e.offset}`)?.message;
   return [
     !value ? h('p.blind', null, 'The journal has no value of this record.') : fold('The record', h('pre', null, indented(value))),

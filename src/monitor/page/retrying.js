@@ -34,10 +34,19 @@ function nextAttempt({ next_attempt: at }) {
 
 /**
  * @param {Retry} retry
+ * @param {boolean} withError
  * @returns {string}
  */
-export function retryingSince({ since, summary, title }) {
-  return withStop(`Retrying${since ? ` since ${time(since)}` : ''}: ${title ?? summary}`);
+export function retryingSince({ since, summary, title }, withError) {
+  return withStop(`Retrying${since ? ` since ${time(since)}` : ''}${withError ? `: ${title ?? summary}` : ''}`);
+}
+
+/**
+ * @param {Retry} retry
+ * @returns {Child}
+ */
+function retryBadge(retry) {
+  return badge('warn', retry.may_be_booked ? 'retrying, may be booked' : 'retrying');
 }
 
 /**
@@ -47,7 +56,7 @@ export function retryingSince({ since, summary, title }) {
  */
 export function failureRemark(retry, label = '') {
   const next = nextAttempt(retry);
-  return [badge('warn', retry.may_be_booked ? 'retrying, may be booked' : 'retrying'), ' ',
+  return [retryBadge(retry), ' ',
     soft(label && `${label}: `, retry.title ?? retry.summary, next && ` (${next})`)];
 }
 
@@ -57,7 +66,7 @@ export function failureRemark(retry, label = '') {
  * @returns {Child[]}
  */
 export function retryRemark(retry, events) {
-  if (!retry.waits_for) return failureRemark(retry);
+  if (!retry.waits_for) return [retryBadge(retry)]; // its card has the error
   const earlier = events.find((e) => e.retry?.record === retry.waits_for);
   return [badge('warn', `waits for ${earlier?.label || 'an earlier event'}`)];
 }
@@ -75,8 +84,7 @@ export function retryCard({ retry, error, message, group }) {
     retry.may_be_booked && h('p', null, 'The order may be booked: a request had no final answer, so the handler may have stored it.'),
     h('p', null, ending(retry)),
     error && error !== retry.summary && fold('The whole error', h('pre', null, saidOnce(error))),
-    message === undefined ? h('p.blind', null, 'The record is shown only if monitor.show_message is set, and the journal has it.')
-      : fold('The record', h('pre', null, indented(message))),
+    message !== undefined && fold('The record', h('pre', null, indented(message))),
     retry.detail && fold('The detail', h('pre', null, saidOnce(retry.detail))));
 }
 
@@ -128,7 +136,7 @@ export function retryingCard(shop, rows = Infinity) {
     table([
       { title: 'Cause', kind: 'long', cell: (c) => [link(list(c), c.title ?? c.cause),
         c.example_text && h('div.soft', null, `Example: ${c.example_text}`),
-        c.schedule && h('div.soft', null, `Schedule: ${c.schedule}`),
+        c.tried && h('div.soft', null, `Tried ${c.tried}`),
         mayBeBooked(c), postponed(c), ...commonLines(c.common, list(c))] },
       { title: 'Orders', kind: 'number.named', cell: (c) => countLink(list(c), c.orders) },
       { title: 'Value', kind: 'number.named', cell: (c) => roughSum(c.value) },

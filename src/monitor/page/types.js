@@ -121,7 +121,7 @@
  * @typedef {{from: string, to: string, count: number, usual_ms: ?number, is_history_short?: boolean}} Step
  * @typedef {{cause: string, title?: string, key: string, orders: number, value: Amount[], until: ?string, example: string,
  *   common: Common[], postponed: number, next_attempt: ?string, list?: string, retry_now?: string, give_up?: string,
- *   may_be_booked: number, example_text?: string, schedule?: string}} RetryingCause
+ *   may_be_booked: number, example_text?: string, tried?: string}} RetryingCause
  * @typedef {{record: string, summary: string, since: ?string, until: ?string, next_attempt?: string, waits_for?: ?string,
  *   detail?: string, title?: string, status?: string, may_be_booked?: boolean}} Retry
  */

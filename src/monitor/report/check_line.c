@@ -17,7 +17,9 @@
 #include "text/format.h"
 #include "text/plural.h"
 
-#define TEXTS_MAX 240 /* bytes of findings and notes in the line of --check */
+#define TEXTS_MAX    240 /* bytes of findings and notes in the line of --check */
+#define RETRYING_MAX 100 /* of them, for the note on retrying orders after an alarm */
+#define NOTE_LABEL   ". Note: "
 
 struct line {
     struct strbuf text;
@@ -128,24 +130,36 @@ static void add_passed(struct line *l, const struct health *h, bool says_why)
     }
 }
 
-static bool add_note(struct line *l, const struct note *note)
+/* Writes the note on retrying orders as far as its error goes, or "". No alarm has that error. */
+static void shorten_retrying(const struct health *h, char text[RETRYING_MAX * 2])
+{
+    const struct note *note = notes_find(&h->notes, NOTE_RETRYING);
+
+    utf8_copy(text, RETRYING_MAX * 2, note ? note->short_text : "");
+    if (strlen(text) > RETRYING_MAX && !cut_text(text, RETRYING_MAX - 2))
+        memcpy(text + strlen(text), "..", 3);
+}
+
+static bool add_note(struct line *l, const struct note *note, const char *retrying)
 {
     char clause[sizeof(note->text)];
 
-    if (add_if_room(l, ". Note: ", note->text))
+    if (add_if_room(l, NOTE_LABEL, note->text))
         return true;
-    if (*note->short_text && add_if_room(l, ". Note: ", note->short_text))
+    if (*note->short_text && add_if_room(l, NOTE_LABEL, note->short_text))
+        return true;
+    if (note->kind == NOTE_RETRYING && add_if_room(l, NOTE_LABEL, retrying))
         return true;
     utf8_copy(clause, sizeof(clause), note->text);
     for (char *at = clause; *at; at++)
         if (strchr(":;", *at) && at[1] == ' ')
             *at = '\0';
-    return add_if_room(l, ". Note: ", clause);
+    return add_if_room(l, NOTE_LABEL, clause);
 }
 
 /* An alarm goes to a pager, so it has only the notes that may explain it. The note on
  * progress, which only /health has, is always included. */
-static void add_notes(struct line *l, const struct health *h)
+static void add_notes(struct line *l, const struct health *h, const char *retrying)
 {
     int left_out = 0;
 
@@ -154,7 +168,7 @@ static void add_notes(struct line *l, const struct health *h)
 
         if (h->level != LEVEL_OK && !note_rules[note->kind].is_doubt && note->kind != NOTE_PROGRESS)
             continue;
-        left_out += !add_note(l, note);
+        left_out += !add_note(l, note, retrying);
     }
     if (left_out > 0)
         strbuf_addf(&l->text, ". %d more note%s", left_out, PLURAL_S(left_out));
@@ -162,13 +176,20 @@ static void add_notes(struct line *l, const struct health *h)
 
 static void add_findings(struct line *l, const struct health *h, bool says_why_unjudged)
 {
+    char retrying[RETRYING_MAX * 2];
+    size_t reserved;
+
+    shorten_retrying(h, retrying);
+    reserved = *retrying ? strlen(NOTE_LABEL) + strlen(retrying) : 0;
     strbuf_reset(&l->text);
     strbuf_addf(&l->text, "%s ", level_names[h->level]);
+    l->max -= reserved;
     if (h->level == LEVEL_OK)
         add_passed(l, h, says_why_unjudged);
     else
         add_alarms(l, h);
-    add_notes(l, h);
+    l->max += reserved;
+    add_notes(l, h, retrying);
 }
 
 /* Where to read on, and who helps. */

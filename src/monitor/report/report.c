@@ -234,10 +234,13 @@ static void add_object(struct json_writer *w, const char *key, const struct figu
 
 static void add_parts(struct json_writer *w, const struct health_finding *found)
 {
+    int64_t total = found->sum_count ? found->sum_count : found->count;
+
     json_text(w, "what", found->what);
     json_known_time(w, "until", found->until_ms);
     json_known_time(w, "ends", found->ends_ms);
     json_known(w, "count", found->count ? found->count : -1);
+    json_known(w, "total_count", total ? total : -1);
     json_bool(w, "waits", found->waits);
     json_bool(w, "is_minimum", found->is_minimum);
     json_text(w, "service", *found->service ? found->service : NULL);

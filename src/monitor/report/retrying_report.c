@@ -57,17 +57,15 @@ struct text_buffer retrying_report_how_often(int64_t since_ms, int64_t failing, 
 
 /* ---- the inbox ---- */
 
-/* Appends nothing unless the schedule decides when the oldest order of the cause is tried. */
-static void add_schedule(const struct retrying *r, const struct retrying_cause *c,
-                         struct strbuf *out)
+/* Returns "" unless the schedule decides when the oldest order of the cause is tried. */
+static struct text_buffer how_often(const struct retrying *r, const struct retrying_cause *c)
 {
     const struct retrying_order *o = c->example;
 
     if (!retrying_has_error(c) || retrying_is_expired(o->until_ms, r->now_ms) ||
         c->sum.postponed > 0)
-        return;
-    strbuf_addf(out, "an attempt %s%s", c->sum.orders > 1 ? "for the oldest order " : "",
-                retrying_report_how_often(o->since_ms, r->sum.orders, r->now_ms).text);
+        return (struct text_buffer){""};
+    return retrying_report_how_often(o->since_ms, r->sum.orders, r->now_ms);
 }
 
 static void add_postponed(const struct retrying_sum *sum, int64_t now_ms,
@@ -123,16 +121,14 @@ void retrying_report_cause(const struct inbox *box, const struct retrying_cause 
         strbuf_addf(out, "    warning     %" PRId64 " " RETRYING_MAY_BE_BOOKED "\n",
                     c->sum.may_be_booked);
     add_times(&c->sum, offset_at, out);
-    strbuf_reset(&text);
-    add_schedule(r, c, &text);
-    refusal_report_row(out, "schedule", strbuf_text(&text));
+    refusal_report_row(out, "tried", how_often(r, c).text);
     add_postponed(&c->sum, r->now_ms, offset_at, out);
     retrying_find_common(r, c, &common);
     fields_report_common(&common, "    in common   ", out);
     strbuf_reset(&text);
-    strbuf_addf(&text, "%s%s%s: ", retrying_name(example), *example->status ? " " : "",
+    strbuf_addf(&text, "%s%s%s", retrying_name(example), *example->status ? " " : "",
                 example->status);
-    culprit_add_example(example->wording, example->answer, &text);
+    culprit_add_other_example(retrying_title(c), example->wording, example->answer, &text);
     refusal_report_row(out, "example", text.data);
     if (retrying_has_error(c))
         add_commands(box, c, out);
@@ -182,11 +178,23 @@ static void put_commands(struct json_writer *w, const struct inbox *box,
     }
 }
 
+static void put_schedule(struct json_writer *w, const struct retrying *r,
+                         const struct retrying_cause *c)
+{
+    struct text_buffer tried = how_often(r, c);
+    const char *whose = c->sum.orders > 1 ? "for the oldest order " : "";
+
+    if (!*tried.text)
+        return;
+    json_text(w, "schedule", format_text("an attempt %s%s", whose, tried.text).text);
+    json_text(w, "tried", tried.text);
+}
+
 static void put_cause(struct json_writer *w, const struct inbox *box,
                       const struct retrying_cause *c, bool is_compared)
 {
     struct common_values common = {.count = 0};
-    LOCAL_STRBUF example = {0}, schedule = {0};
+    LOCAL_STRBUF example = {0};
 
     json_begin_object(w, NULL);
     json_text(w, "cause", c->text);
@@ -198,9 +206,7 @@ static void put_cause(struct json_writer *w, const struct inbox *box,
     culprit_explain(retrying_title(c), "", c->example->wording, c->example->answer, &example);
     if (example.len > 0)
         json_text(w, "example_text", example.data);
-    add_schedule(&box->retrying, c, &schedule);
-    if (schedule.len > 0)
-        json_text(w, "schedule", schedule.data);
+    put_schedule(w, &box->retrying, c);
     if (retrying_has_error(c))
         put_commands(w, box, c);
     if (is_compared)

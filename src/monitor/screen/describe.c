@@ -139,6 +139,20 @@ static void describe_tracker(const struct figures *tracker, struct strbuf *out)
     free(copy);
 }
 
+/* A passage is described. Any other line is read from its place. */
+static const struct place *describe_line(const struct view *v, const struct row *row,
+                                         struct strbuf *out)
+{
+    if (!row || row->passage.lines == 0)
+        return row ? &row->place : NULL;
+    strbuf_addf(out, "standard error of worker: %d\n", row->passage.worker);
+    add_time(v, out, "written", row->at_ms);
+    strbuf_addc(out, '\n');
+    for (const char *line = row->passage.text.data; *line; line = strchr(line, '\n') + 1)
+        strbuf_addf(out, DESCRIBE_QUOTE "%.*s\n", (int)strcspn(line, "\n"), line);
+    return NULL;
+}
+
 const struct place *describe_chosen(const struct view *v, struct strbuf *out)
 {
     enum panel panel = v->ui->panel;
@@ -153,7 +167,7 @@ const struct place *describe_chosen(const struct view *v, struct strbuf *out)
         return NULL;
     }
     if (panel <= PANEL_LOGS || panel == PANEL_ORDERS)
-        return ui_chosen_place(v->ui, v->figures->flow);
+        return describe_line(v, ui_chosen_line(v->ui, v->figures->flow), out);
     t = ui_table(v->ui, v->figures, panel);
     row = ui_table_chosen(v->ui, &t);
     ui_table_release(&t);

@@ -42,17 +42,21 @@ static void add_rates(struct fields *t, const struct view *v, bool is_narrow)
 }
 
 /* Of the last minute; of the latest records if no order came in it. */
-static struct text_buffer success_rate(const struct figures *f)
+static struct text_buffer success_rate(const struct figures *f, bool with_period)
 {
     if (f->minute.received > 0)
-        return format_text("%s in 60 s", format_percent(f->minute.success).text);
+        return format_text("%s%s", format_percent(f->minute.success).text,
+                           with_period ? " in 60 s" : "");
     if (figures_lack_outcomes(f) || f->last_count == 0)
-        return format_percent(NAN);
+        return format_text("%s", with_period ? format_percent(NAN).text : "unknown");
+    if (!with_period)
+        return format_percent(f->success_last);
     return format_text("%s of last %s", format_percent(f->success_last).text,
                        format_count(f->last_count).text);
 }
 
-static void add_success(struct fields *t, const struct view *v)
+/* A narrow tile leaves the period out, to have room for the retrying orders. */
+static void add_success(struct fields *t, const struct view *v, bool is_narrow)
 {
     struct field *row = fields_add(t, 10, "success rate");
     int64_t retrying = retried_count(v->figures);
@@ -61,9 +65,9 @@ static void add_success(struct fields *t, const struct view *v)
     row->style = judged(v, HEALTH_SUCCESS);
     if (retrying > 0 && row->style == STYLE_TEXT)
         row->style = STYLE_WARN;
-    if (retrying > 0) /* first, since a narrow screen drops the later parts */
+    field_add(row, "%s", success_rate(v->tiles, !is_narrow || retrying == 0).text);
+    if (retrying > 0)
         field_add(row, "%s retrying", format_count(retrying).text);
-    field_add(row, "%s", success_rate(v->tiles).text);
     if (figures_only_takes(v->tiles))
         field_add(row, "as far as is known");
     if (retries > 0 && retrying == 0) /* "1 retrying, 45 retries" would read as one order */
@@ -79,7 +83,7 @@ void panel_flow_edge(struct screen *s, const struct view *v, struct rect r)
         return;
     strbuf_addf(&text, " %s events/s in 10 s", format_rate(v->figures->rate_10s).text);
     if (!v->figures->services)
-        strbuf_addf(&text, ", success rate %s", success_rate(v->figures).text);
+        strbuf_addf(&text, ", success rate %s", success_rate(v->figures, true).text);
     else if (v->figures->order_summary)
         strbuf_addf(&text, ", %s open order%s", format_count(v->figures->order_summary->open).text,
                     PLURAL_S(v->figures->order_summary->open));
@@ -277,7 +281,7 @@ static void take_flow(struct fields *t, const struct view *v, bool is_narrow)
         add_lag(t, v);
         add_services(t, v);
     } else {
-        add_success(t, v);
+        add_success(t, v, is_narrow);
         add_lag(t, v);
         add_refused(t, v);
         add_handler(t, v);

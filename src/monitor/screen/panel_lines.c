@@ -139,6 +139,7 @@ int panel_lines_put(struct screen *s, const struct view *v, struct rect r, bool 
     };
     struct table t = is_log ? TABLE_ON(log_columns) : TABLE_ON(event_columns);
     const struct row *rows[ROWS_MAX];
+    char text[ROW_TEXT_SIZE];
     int chosen;
     int count = ui_rows(v->ui, v->figures->flow, is_log, rows, MIN(r.height - has_titles, ROWS_MAX),
                         &chosen);
@@ -148,7 +149,7 @@ int panel_lines_put(struct screen *s, const struct view *v, struct rect r, bool 
     for (int i = 0; i < count && is_log; i++) {
         add_origin(&t, v, rows[i]);
         table_add(&t, level_styles[rows[i]->level], "%s", log_level_names[rows[i]->level]);
-        table_add(&t, level_styles[rows[i]->level], "%s", rows[i]->text);
+        table_add(&t, level_styles[rows[i]->level], "%s", row_text(rows[i], text));
     }
     if (count > 0)
         table_put(&t, s, r, has_titles, chosen);

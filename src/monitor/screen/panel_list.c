@@ -114,7 +114,7 @@ int panel_list_rows(const struct view *v, enum panel panel)
     int count;
 
     if (panel <= PANEL_LOGS) { /* a filter does not count, or each letter would move the rows */
-        count = ui_line_count(v->ui, v->figures->flow, panel == PANEL_LOGS);
+        count = (int)recent_lines_ring(v->figures->flow, panel == PANEL_LOGS)->count;
         return MAX(count + (panel == PANEL_EVENTS || count > LOG_UNTITLED), 1);
     }
     t = ui_table(v->ui, v->figures, panel);

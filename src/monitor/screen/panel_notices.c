@@ -179,21 +179,31 @@ static size_t fitting_len(struct screen *s, const char *text, size_t len, int ro
     return len;
 }
 
-/* Ends the text with a hint at all that is left out. It is cut after a clause or a word, unless
- * that would lose half of what has room. A window that has no room for the hint gets none. */
+/* Returns how much of the text to keep before the hint. It is cut after a clause or a word, unless
+ * that would lose half of what has room. A colon ends no clause, since the error follows it. */
+static size_t kept_len(struct screen *s, const char *text, size_t len, int rows, const char *hint)
+{
+    size_t max = fitting_len(s, text, len, rows, "", hint);
+    size_t clause = fitting_len(s, text, max, rows, ".;,", hint);
+    size_t word = fitting_len(s, text, max, rows, " ", hint);
+
+    if (max == len)
+        return len;
+    return clause > max / 2 ? clause : word > max / 2 ? word : max;
+}
+
+/* Ends the text with a hint at all that is left out. A window that has no room for the hint gets
+ * none. */
 static void cut_with_hint(struct screen *s, struct notice *n, int rows, int more)
 {
     const char *key = s->width < 50 ? "[a] for all" : "[a] shows all";
     struct text_buffer hint =
         more > 0 ? format_text(" … %d more: %s", more, key) : format_text(" … %s", key);
     size_t len = strnlen(n->text, sizeof(n->text) - strlen(hint.text) - 1);
-    size_t max = fitting_len(s, n->text, len, rows, "", hint.text);
-    size_t clause = fitting_len(s, n->text, max, rows, ".;:,", hint.text);
-    size_t word = fitting_len(s, n->text, max, rows, " ", hint.text);
 
-    if (max < MIN(len, KEPT_MIN))
+    if (fitting_len(s, n->text, len, rows, "", hint.text) < MIN(len, KEPT_MIN))
         return;
-    len = clause > max / 2 ? clause : word > max / 2 ? word : max;
+    len = kept_len(s, n->text, len, rows, hint.text);
     memcpy(n->text + len, hint.text, strlen(hint.text) + 1);
 }
 
@@ -205,6 +215,7 @@ static void shorten_alarm(struct screen *s, struct notice *n)
     size_t len = strnlen(text, MIN(n->alarm->screen_facts_len, sizeof(n->text) - 100));
     struct text_buffer first_key = format_text("%.3s shows more", hint);
     const char *last_clause = memrchr(text, ';', len); /* mostly advice, or other causes */
+    struct text_buffer end;
 
     if (rows_of(s, n->text) > ALARM_ROWS)
         snprintf(n->text, sizeof(n->text), "%.*s; %s", (int)len, text, hint);
@@ -213,13 +224,13 @@ static void shorten_alarm(struct screen *s, struct notice *n)
                  hint);
     if (hint[3] == ',') /* "[x], then [Enter] on a cause, lists them" */
         hint = first_key.text;
-    for (size_t kept = len; kept > 0 && rows_of(s, n->text) > ALARM_ROWS; kept--) {
-        bool is_in_character = (text[kept] & 0xc0) == 0x80;
-
-        if (!is_in_character)
-            snprintf(n->text, sizeof(n->text), "%.*s%s; %.80s", (int)kept, text,
-                     kept < len ? CUT_MARK : "", hint);
-    }
+    if (rows_of(s, n->text) > ALARM_ROWS)
+        snprintf(n->text, sizeof(n->text), "%.*s; %.80s", (int)len, text, hint);
+    if (rows_of(s, n->text) <= ALARM_ROWS)
+        return;
+    end = format_text(CUT_MARK "; %.80s", hint);
+    snprintf(n->text, sizeof(n->text), "%.*s%.90s",
+             (int)kept_len(s, text, len, ALARM_ROWS, end.text), text, end.text);
 }
 
 int panel_notices(struct screen *s, const struct view *v, int max, bool only_answer)

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "monitor/screen/describe.h"
+
 /* ---- the help, the verdict and the detail ---- */
 
 static struct line_look verdict_look(const char *line, size_t len)
@@ -34,6 +36,8 @@ static struct line_look detail_look(const char *line, size_t len)
     size_t name = strcspn(line, ":'\n");
     bool has_name = name < len && line[name] == ':' && (name + 1 == len || line[name + 1] == ' ');
 
+    if (strncmp(line, DESCRIBE_QUOTE, strlen(DESCRIBE_QUOTE)) == 0)
+        return (struct line_look){1, STYLE_DIM, STYLE_TEXT};
     return (struct line_look){has_name ? name + 1 : 0, STYLE_DIM, STYLE_TEXT};
 }
 

@@ -24,6 +24,8 @@ void ui_init(struct ui *ui)
 /* Chooses no row, and lets the list follow the newest line. */
 static void release(struct ui_list *list)
 {
+    for (int i = 0; i < list->held_count; i++)
+        row_release(&list->held[i]);
     free(list->held);
     *list = (struct ui_list){.cursor = -1};
 }
@@ -95,15 +97,14 @@ static bool wants_event(const struct ui *ui, const struct row *row)
 
 static bool wants_log(const struct ui *ui, const struct row *row)
 {
+    char text[ROW_TEXT_SIZE];
+
     if (ui->only_failures && row->level < LOG_WARN)
         return false;
-    return strcasestr(row->text, ui->filter) || strcasestr(log_level_names[row->level], ui->filter);
-}
-
-/* The metrics come every few seconds, and would push a retry out of the small log. */
-static bool hides_old_metrics(const struct ui *ui)
-{
-    return ui->panel != PANEL_LOGS;
+    if (strcasestr(log_level_names[row->level], ui->filter))
+        return true;
+    return strcasestr(strbuf_text(&row->passage.text), ui->filter) ||
+           strcasestr(row_text(row, text), ui->filter);
 }
 
 /* Fills `rows`, unless it is NULL, with up to `max` matching rows after the first `skip`. */
@@ -111,7 +112,6 @@ static int collect(const struct ui *ui, const struct flow_summary *d, bool is_lo
                    const struct row **rows, int max)
 {
     const struct ui_list *list = &ui->lists[is_log];
-    bool has_metrics = false;
     size_t at = 0;
     int count = 0;
 
@@ -124,11 +124,6 @@ static int collect(const struct ui *ui, const struct flow_summary *d, bool is_lo
             break;
         if (!(is_log ? wants_log : wants_event)(ui, row))
             continue;
-        if (is_log && row->is_metrics) {
-            if (has_metrics && hides_old_metrics(ui))
-                continue;
-            has_metrics = true;
-        }
         if (skip-- > 0)
             continue;
         if (rows)
@@ -180,7 +175,7 @@ static void hold(struct ui_list *list, const struct flow_summary *d, bool is_log
     list->total = recent_lines_ring(d, is_log)->total;
     list->held = mem_alloc_array(recent_lines_ring(d, is_log)->count + 1, sizeof(*row));
     while ((row = recent_lines_next(d, is_log, &at)) != NULL)
-        list->held[list->held_count++] = *row;
+        list->held[list->held_count++] = row_copy(row);
 }
 
 /* Moves the cursor. The first move stops the list, so that new lines do not move the chosen one. */
@@ -617,26 +612,12 @@ enum ui_action ui_press(struct ui *ui, const struct flow_summary *d, int key, in
 int ui_rows(const struct ui *ui, const struct flow_summary *d, bool is_log, const struct row **rows,
             int height, int *chosen)
 {
-    /* The cursor counts the rows of the whole log. */
-    int cursor = is_log && hides_old_metrics(ui) ? -1 : ui->lists[is_log].cursor;
+    int cursor = is_log && ui->panel != PANEL_LOGS ? -1 : ui->lists[is_log].cursor;
     int first = cursor >= height ? cursor - height + 1 : 0;
     int count = collect(ui, d, is_log, first, rows, height);
 
     *chosen = cursor < 0 || count == 0 ? -1 : MIN(cursor - first, count - 1);
     return count;
-}
-
-int ui_line_count(const struct ui *ui, const struct flow_summary *d, bool is_log)
-{
-    int count = (int)recent_lines_ring(d, is_log)->count;
-    int metrics = 0;
-    size_t at = 0;
-
-    if (!is_log || !hides_old_metrics(ui))
-        return count;
-    for (const struct row *row; (row = recent_lines_next(d, true, &at));)
-        metrics += row->is_metrics;
-    return count - MAX(metrics - 1, 0);
 }
 
 /* ---- the rows of the tables ---- */
@@ -899,11 +880,10 @@ bool ui_chosen_order(const struct ui *ui, const struct flow_summary *d, char id[
     return *id;
 }
 
-const struct place *ui_chosen_place(const struct ui *ui, const struct flow_summary *d)
+const struct row *ui_chosen_line(const struct ui *ui, const struct flow_summary *d)
 {
     const struct row *row;
     int chosen;
 
-    return !has_table(ui) && ui_rows(ui, d, ui->panel == PANEL_LOGS, &row, 1, &chosen) ? &row->place
-                                                                                       : NULL;
+    return !has_table(ui) && ui_rows(ui, d, ui->panel == PANEL_LOGS, &row, 1, &chosen) ? row : NULL;
 }

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "actions/refund_advice.h"
+#include "actions/similar_orders.h"
 #include "actions/targets.h"
 #include "base/clock.h"
 #include "base/disk.h"
@@ -386,8 +387,10 @@ void history_warn_of_lost_rules(const struct history *h, const struct invocation
 void history_write_retrying(struct history *h, const struct still_retrying *action,
                             struct strbuf *out)
 {
-    if (h->missing.kind == ERR_NONE)
-        still_retrying_write(h->store, action, out);
+    if (h->missing.kind != ERR_NONE)
+        return;
+    similar_orders_write(h->store, action->selection, action->matches, action->prefix, out);
+    still_retrying_write(h->store, action, out);
 }
 
 /* ---- other trackers ---- */

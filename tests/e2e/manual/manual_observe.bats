@@ -41,7 +41,7 @@ END
   prints '*FROM refusals*' 'day +cause +refusals.*address has no postcode +[1-9]'
   prints '*WHERE is_overdue*' 'customer +total +currency.*C-[0-9]+ +[0-9.]+ +EUR'
   prints '*--csv*' 'hour.?,.?events.*:00.?,[1-9]'
-  prints './bin/monitor incidents' 'A silence cannot be seen yet'
+  prints './bin/monitor incidents' 'needs 8 days of history'
 
   chat=$(random_free_port)
   start_in_background chat.out python3 "$ROOT/tests/support/chat_server.py" "$chat"

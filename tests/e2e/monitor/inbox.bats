@@ -55,7 +55,7 @@ later() { # MINUTES COMMAND...: the monitor's clock is so far ahead
   monitor --refused --by-cause --json >causes.json
   head -n 1 causes.json | jq -e '.service == env.KAFKA_CONSUMER_GROUP and .value == [{currency: "EUR", total: 80}]'
   run monitor --once
-  [[ $output == *"dlq        31 orders "*": the main one of 3 causes: "*"address of # has no postal code (# stands for a value that varies); "* ]]
+  [[ $output == *"dlq        31 orders "*"address of # has no postal code "*"+2 causes); "* ]]
 
   # They stay open, also when the journal is rotated. Only the setting makes that an alarm.
   mv "$journal" "$journal.1"

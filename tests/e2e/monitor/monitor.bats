@@ -72,7 +72,7 @@ screen_shows() { # TEXT
   journal 2000 3 >tracker.events
   metrics_line 0 >tracker.log
   run -2 "$monitor" --check
-  [[ $output == "CRIT dlq 200 orders have been refused since "*": "*" | rate="*";;;0 success=90.00%;95:;80:;0;100 lag=0;;;0 dlq=200;;;0 p99=12ms;1000;10000;0" ]]
+  [[ $output == "CRIT dlq 200 orders "*": "*" | rate="*";;;0 success=90.00%;95:;80:;0;100 lag=0;;;0 dlq=200;;;0 p99=12ms;1000;10000;0" ]]
   grep -v dead_lettered tracker.events >ok.events
   run -1 "$monitor" --check --events ok.events
   [[ $output == "WARN integrity "* ]]
@@ -348,7 +348,7 @@ END
   journal 400 3 | sed 's/kafka_partition":/&1/' >us/tracker.events
   metrics_line 7 >us/tracker.log
   run -2 --separate-stderr "$monitor" --check --events '*/tracker.events'
-  [[ $output == "CRIT dlq us: 40 orders have been refused since "* ]]
+  [[ $output == "CRIT dlq us: 40 orders "* ]]
   for way in "--events */tracker.events" "--events eu/tracker.events --events us/tracker.events" \
     "--events */tracker.events --log */tracker.log" \
     "--events eu/tracker.events --log eu/tracker.log --events us/tracker.events --log us/tracker.log"; do

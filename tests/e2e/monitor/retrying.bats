@@ -56,7 +56,7 @@ ids() {
   local start
   start=$(date -d '2026-11-22 10:00' +%s000)
   MONITOR_NOW=$((start + 4 * 60000)) monitor --retrying masked.events | grep ', tried about every 2 min, gives up at'
-  monitor refused --by-cause masked.events | grep 'schedule  *an attempt about every 5 min$'
+  monitor refused --by-cause masked.events | grep 'tried  *about every 5 min$'
   monitor report --json masked.events >report.json
   jq -e '.retrying_orders.causes[0] | .cause == "# is down" and .example_text == "Sunpay is down"' report.json
   python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/monitor.schema.json" <report.json
@@ -83,6 +83,11 @@ ids() {
   python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/monitor.schema.json" <report.json
 }
 
+@test "the example of a cause does not repeat its title" {
+  monitor refused --by-cause first.events | grep -x ' *example  *A paid'
+  monitor refused --by-cause masked.events | grep -x ' *example  *A paid: Sunpay is down'
+}
+
 @test "repeated deferred lines change no count" {
   local counts='[.received_total, .retrying_orders.orders, .retrying_orders.records, .orders.statuses]'
   [ "$(monitor report --json shop.events | jq -c "$counts")" = "$(monitor report --json first.events | jq -c "$counts")" ]
@@ -91,7 +96,9 @@ ids() {
 
 @test "a dismissal that finds nothing says that the order is retrying" {
   run -1 monitor --dismiss --order A shop.events
-  [[ $output == *"order A is retrying"*"monitor --events shop.events --retrying;"* ]]
+  [[ ${#lines[@]} -eq 1 && $output == *"order A is retrying"*"monitor --events shop.events --retrying "* ]]
+  run -1 monitor --dismiss --order A --order B --order Z shop.events
+  [[ ${#lines[@]} -eq 2 && $output == *"orders A, B are retrying"*"order Z has no open refusal"* ]]
   run -1 monitor --dismiss --cause X2 shop.events
   [[ $output == *"order B is retrying"* && $output != *"order A"* ]]
   run -1 monitor --dismiss --order Z shop.events

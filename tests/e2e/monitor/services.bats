@@ -137,7 +137,7 @@ STATES='[.events[].services[] | "\(.name) \(.state)"]'
   refuse 2 3 "parcel 3 is too heavy"
   wait_for answers '/order?id=3' "[.holdup, .service, .events[1].services[0].error]" '["refused","shipping","parcel 3 is too heavy"]'
   run -1 "$monitor" --check
-  [[ $output == "WARN dlq 2 orders have been refused since "*": the main one of 2 causes, at $group-"* ]]
+  [[ $output == "WARN dlq 2 orders "*"(at $group-"* ]]
 
   run -2 env MONITOR_NOW=$(($(date +%s%3N) + 20 * 60000)) "$monitor" --check -s monitor.stale_seconds=3600
   [[ $output == "CRIT services The service $group-mail has been stuck since "*", 2 orders wait for it: it has no members"* ]]

@@ -112,6 +112,29 @@ journals_of() { # ARGUMENT...
   [[ $output == "UNKNOWN monitor: missing.yaml"* ]]
 }
 
+@test "a word of other programs leads to the question, unless an order has that id" {
+  for pair in status:report Health:report dlq:refused 'dead letters:refused' retries:--retrying ls:orders; do
+    # shellcheck disable=SC2086 # two words
+    run -1 --separate-stderr monitor ${pair%:*}
+    [[ $stderr == *"question \`${pair#*:}\`"*'monitor help'* ]]
+  done
+  event 3 status muller >>tracker.events
+  run -0 monitor status
+  [[ $output != *"did you mean"* ]]
+}
+
+@test "an action with a shortened id names the similar ids, does nothing, and prints no command with them" {
+  event 3 8f3a0b12-77c1 muller "no stock" >>tracker.events
+  for action in --dismiss --reopen --give-up --retry-now '--close --note x' '--note x'; do
+    for typed in 8f3a…c1 8f3a; do
+      # shellcheck disable=SC2086 # several words
+      run -1 monitor $action --order "$typed"
+      [[ $output == *'similar: 8f3a0b12-77c1'* && $output != *'--order 8f3a0b12'* ]] || fail "$action: $output"
+    done
+  done
+  [[ ! -s tracker.events.actions && ! -s tracker.events.dismissed ]]
+}
+
 @test "an action without dashes, a value without quotes and a day for --since each say what to type" {
   run -1 monitor dismiss 1009
   [ "$output" = "monitor: an action needs its dashes: --dismiss; see monitor help dismiss" ]

@@ -15,7 +15,7 @@ drain_in_terminal() { # [OPTION]...
   echo '[{"offset": 0, "status": 500, "body": "kard is unknown"}]' >rules
   send A:paid B:paid
   drain_in_terminal | tee shown
-  [ "$(grep -A 2 'offset 0  failed' shown | tail -n +2)" = $'  error: answered 500: kard is unknown\n  order A  paid' ]
+  [ "$(grep -c 'order A (paid) .*answered 500: kard is unknown' shown)" -eq 1 ]
   grep "^$(date -d "$(jq -r 'select(.order_id == "B").timestamp' "$journal")" +%T.%3N) .* processed" shown
   send C:paid
   "$ROOT/bin/tracker" --drain | tee others
@@ -23,6 +23,24 @@ drain_in_terminal() { # [OPTION]...
   drain_in_terminal -q >>others
   run -1 grep 'answered 500' others
   "$ROOT/bin/monitor" --retrying | grep 'not tried while its tracker is stopped'
+}
+
+@test "on a terminal, a redrive ends with the command that shows what became of its orders" {
+  begin_deferring
+  echo '[{"status": 422, "body": "no postcode"}]' >rules
+  send {A..F}-1001:paid
+  "$ROOT/bin/tracker" --drain -q
+  run -0 "$ROOT/bin/producer" --redrive --order A-10
+  [[ $output == *'similar: A-1001'* ]]
+  run -0 "$ROOT/bin/producer" --redrive --order A-1001
+  [[ $output != *monitor* ]]
+  PATH=$ROOT/bin:$PATH
+  one=$(script -qc 'producer --redrive --order B-1001' /dev/null </dev/null | tr -d '\r' | tail -n 1)
+  others=$(script -qc 'producer --redrive --cause postcode' /dev/null </dev/null | tr -d '\r' | tail -n 1)
+  echo '[{"offset": 5, "status": 422, "body": "no stock"}]' >rules
+  tracker --drain -q
+  eval "$one" | grep '^1 order refused, 1 of them processed'
+  eval "$others" | grep '^F-1001 .*no stock.*STILL REFUSED'
 }
 
 @test "a terminal says why a command's only order has no answer" {

@@ -85,7 +85,7 @@ printed() { # NAME: prints the command with this name from standard input
   for fault in 1 2 3; do
     rm -f port
     refuse Alder:0 "Alder:$fault"
-    monitor --json | jq -r '.reasons[] | select(.rule == "dlq").text' | grep 'your handler says' >>alarms
+    monitor --json | jq -r '.reasons[] | select(.rule == "dlq").text' | grep ': ' >>alarms
   done
   run ! grep -e Alder -e DE00123456 alarms "$log"
   [ "$(count_where '.error // "" | contains("Alder")')" -eq 3 ]

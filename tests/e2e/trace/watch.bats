@@ -136,7 +136,7 @@ END
   [ "$(jq -r 'select(.outcome == "dead_lettered") | "\(.kafka_offset) \(.reason) \(.error) \(.dlq.offset)"' desk/tracker.events)" = "7 PROCESS no stock 0" ]
   # --redrive cannot send dead letters of others.
   run "$ROOT/bin/monitor" --once --events desk/tracker.events --log desk/tracker.log
-  [[ $output == *"your handler says: no stock; "*"monitor --events desk/tracker.events "*"refused lists them"* ]]
+  [[ $output == *": no stock; "*"monitor --events desk/tracker.events "*"refused lists them"* ]]
   kill -TERM "$consumer"
   wait_for is_gone "$consumer"
   echo x | kcat -b "$KAFKA_BROKER" -P -t "$DLQ_TOPIC" -H error='no stock' # of any record

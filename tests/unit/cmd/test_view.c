@@ -14,7 +14,7 @@
 #include "support/test.h"
 #include "text/format.h"
 #include "tracker/console.h"
-#include "tracker/processor/command/crash_cause.h"
+#include "record/log/crash_cause.h"
 
 #define TOO_SLOW "did not answer an order within 5000 ms, so the tracker killed it"
 

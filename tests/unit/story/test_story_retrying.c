@@ -327,7 +327,7 @@ TEST(a_time_that_has_passed_without_an_outcome_is_named)
 TEST(a_record_without_an_id_is_found_by_its_place)
 {
     DEFERRED(NULL, NULL, .error = DOWN);
-    assert_has(inbox_text(), "example     orders/0 @0: " DOWN);
+    assert_has(inbox_text(), "example     orders/0 @0\n");
     assert_has(tracked_text("orders/0 @0", 0), "retrying orders/0 @0: " DOWN);
 }
 

@@ -48,5 +48,8 @@ void rule_add_members(const struct figures *f, const char *before, struct strbuf
 /* Gives an error of the tracker as the cause of an outage. */
 void rule_blame(const char *error, struct problem_words *w);
 
+/* The same for an error that may have the words of the handler: see quote.h. */
+void rule_blame_handler(const char *error, struct problem_words *w);
+
 /* Appends a constant text that names a command of the monitor to the remedy. */
 void rule_add_hint(const struct figures *f, const char *text, struct problem_words *w);

@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "actions/command.h"
+#include "monitor/health/quote.h"
 #include "record/letters/fault.h"
 
 #define BURST_SIGMAS 3.0
@@ -136,6 +137,12 @@ void rule_add_members(const struct figures *f, const char *before, struct strbuf
 void rule_blame(const char *error, struct problem_words *w)
 {
     strbuf_adds(&w->cause, error);
+    w->fault = fault_of_error(error);
+}
+
+void rule_blame_handler(const char *error, struct problem_words *w)
+{
+    quote_add(&w->cause, error);
     w->fault = fault_of_error(error);
 }
 

@@ -66,7 +66,6 @@ def given_up_error(g):
         desk.insist("monitor refused --by-cause --cause Larkspur", 0, "8 refusals are open", f"500: nobody at {ADDRESS};", "may be booked")
         assert "7 would be sent" in desk.run("producer", "--redrive", "--dry-run", "--summary", SUMMARY).stdout
         texts[desk.folder] = public_texts(desk)
-        assert "your handler says" not in texts[desk.folder]
         desk.expect("monitor --dismiss --order A-1", 0)
     g.watcher.expect("producer --redrive --cause Larkspur --order A-2", 0, "sent 1")
     for machine in g.machines:

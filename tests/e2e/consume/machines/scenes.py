@@ -39,7 +39,6 @@ def on_call(g):
     assert "may be booked" in closing.stdout
     g.watcher.run("monitor", "--give-up", "--order", "A-2")
     wait_for(lambda: g.watcher.refused() == {"A-1", "A-2"}, "the dead letters")
-    assert "your handler says" not in g.watcher.run("monitor", "--json").stdout
     g.watcher.insist("monitor --pause 30m", 0, "2 trackers are paused")
     g.watcher.insist("monitor report", 0, "paused by")
     g.endpoint.failing.clear()

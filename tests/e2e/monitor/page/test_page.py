@@ -860,7 +860,7 @@ class State(PageTest):
         self.tab.wait("#state .line", "2 orders", "no stock")
         self.event(3, "SO-3", "paid", "no zone 7")
         self.event(2, "SO-4", "paid", "no zone 8")
-        self.tab.wait("#state .line", "4 orders", "the main one of 3 causes", "no zone #")
+        self.tab.wait("#state .line", "4 orders", "(+2 causes)", "no zone #")
         self.tab.wait(".causes", "Example: no zone 8")
         self.tab.click("#state .line a", "Show them")
         self.tab.wait(".title", "4 refusals")

@@ -581,7 +581,7 @@ TEST(a_silence_that_is_no_longer_reported_does_not_begin_again)
 TEST(the_report_says_when_it_cannot_see_a_silence)
 {
     RUN(AT(5, 12));
-    assert_has(report(), "that needs 8 days of history, and the journals have 5.");
+    assert_has(report(), "needs 8 days of history. The journals have 5.");
     RUN(AT(10, 12), .a_day = 10);
     assert_has(report(), "with fewer than about 20 new orders a day");
 }

@@ -110,7 +110,8 @@ TEST(the_numbers_in_an_alarm_add_up_to_the_open_refusals)
     f.inbox = &tracked_take()->inbox;
     f.now_ms = tracked.now_ms;
     found = alarm_of_newest_cause(&f);
-    assert_string_equal(found.what, "3 orders (4 events) have been refused");
+    assert_string_equal(found.what, "3 orders (4 events) refused");
+    assert_int_equal(found.sum_count, 3);
     assert_has(found.cause, "# has no postcode (# stands for a value that varies)");
     assert_lacks(found.cause, "more refusal");
     assert_int_equal(found.count, 2); /* programs get that of the newest cause */
@@ -127,7 +128,7 @@ TEST(an_alarm_calls_an_error_an_example_if_retrying_orders_have_others)
     assert_string_equal(one.data, "no stock");
     EVENT("B", "paid", .error = "no postcode", .until_ms = tracked.now_ms + HOURS(6));
     deferred_orders_add_cause(&m, &(struct figures){.inbox = &tracked_take()->inbox}, &two);
-    assert_string_equal(two.data, "errors such as no stock");
+    assert_string_equal(two.data, "no stock (and perhaps other errors)");
 }
 
 TEST(an_alarm_does_not_take_our_own_remark_for_words_of_the_handler)

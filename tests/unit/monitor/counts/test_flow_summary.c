@@ -866,8 +866,8 @@ TEST(refused_orders_are_counted_not_their_events_until_all_were_processed)
     f = take(d);
     assert_string_equal(
         f.health.findings[HEALTH_DLQ].text,
-        "1 order (6 events) has been refused since 17:03: the main one of 2 causes: "
-        "address 17 is incomplete; monitor refused --by-cause lists them");
+        "1 order (6 events) refused since 17:03: "
+        "address 17 is incomplete (+1 cause); monitor refused --by-cause lists them");
     feed(d, message(0, 6, NOW - 1000));
     f = take(d);
     assert_int_equal(f.health.findings[HEALTH_DLQ].level, LEVEL_OK);
@@ -1027,7 +1027,7 @@ TEST(a_refusal_by_the_handler_says_so)
     feed_refusal(*state, NOW - 5000, "unknown product P-1007 (Pen)");
     assert_string_equal(
         take(*state).health.findings[HEALTH_DLQ].text,
-        "1 order has been refused since 17:04: your handler says: unknown product "
+        "1 order has been refused since 17:04: unknown product "
         "P-1007 (Pen); once that is corrected, producer --redrive --exact-cause "
         "'unknown product # (Pen)' --skip-outdated --with-earlier --ask sends them again");
 }
@@ -1050,7 +1050,7 @@ TEST(a_command_runs_its_old_code_until_the_tracker_is_restarted)
     feed_refusal(*state, NOW - 5000, "no stock");
     assert_string_equal(
         take(*state).health.findings[HEALTH_DLQ].text,
-        "1 order has been refused since 17:04: your handler says: no stock; once that is corrected "
+        "1 order has been refused since 17:04: no stock; once that is corrected "
         "(restart the tracker with the fix), producer --redrive --exact-cause 'no stock' "
         "--skip-outdated --with-earlier --ask sends them again");
 }
@@ -1098,7 +1098,7 @@ TEST(dead_letters_whose_topic_was_deleted_cannot_be_sent_again)
              "lost",
              "{}");
     assert_string_equal(take(*state).health.findings[HEALTH_DLQ].text,
-                        "1 order was refused at 17:02: your handler says: no stock; monitor "
+                        "1 order was refused at 17:02: no stock; monitor "
                         "refused lists them");
 }
 

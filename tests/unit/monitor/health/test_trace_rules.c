@@ -257,8 +257,8 @@ TEST(a_dead_letter_after_the_commit_is_a_warning_that_names_the_total_and_the_la
                     .error = i < 3 ? "no postcode" : "SO-17 is too heavy");
         shop.now_ms += MINUTES(1);
     }
-    assert_has(shop_check(), "WARN dlq 1 order (5 events) has been refused since 10:01: the "
-                             "main one of 2 causes, at shipping: no postcode; ");
+    assert_has(shop_check(), "WARN dlq 1 order (5 events) refused since 10:01: "
+                             "no postcode (at shipping, +1 cause); ");
     assert_has(shop_services(false), "no postcode (3)");
     shop.now_ms += MINUTES(11); /* the larger cause is old now */
     assert_has(shop_check(), "2 records have been refused by shipping since 10:07: SO-17 is too "
@@ -274,7 +274,7 @@ TEST(one_more_refusal_of_an_old_heap_does_not_hide_the_present_cause)
         DEAD_LETTER("dlt", r, .topic = NAMED, .error = i < 5 ? "no postcode" : "too heavy");
         shop.now_ms += MINUTES(i == 3 ? 20 : 2);
     }
-    assert_has(shop_check(), "the main one of 2 causes, at shipping: too heavy");
+    assert_has(shop_check(), ": too heavy (at shipping, +1 cause)");
 }
 
 TEST(a_service_that_refuses_most_of_its_records_is_critical)

@@ -390,6 +390,24 @@ TEST(a_long_finding_is_cut_after_a_clause_or_else_after_a_word)
     }
 }
 
+TEST(the_error_of_retrying_orders_matters_more_than_the_remedy_of_an_alarm)
+{
+    struct figures f = {.settings = &usual_settings, .inbox = &empty_inbox};
+    struct health_finding *found = &f.health.findings[HEALTH_DLQ];
+    struct note *note = f.health.notes.items;
+    LOCAL_STRBUF out = {0};
+
+    f.health = (struct health){.level = LEVEL_WARN, .reason = HEALTH_DLQ, .notes.count = 1};
+    found->level = LEVEL_WARN;
+    snprintf(found->text, sizeof(found->text), "no stock; %0180d", 0);
+    found->remedy_at = strlen("no stock");
+    note->kind = NOTE_RETRYING;
+    snprintf(note->text, sizeof(note->text), "1 order is being retried: Sunpay is down %0200d", 0);
+    memcpy(note->short_text, note->text, sizeof(note->text));
+    report_short_check(&f, &out);
+    assert_non_null(strstr(out.data, "no stock. Note: 1 order is being retried: Sunpay is down"));
+}
+
 TEST(the_guide_to_alarms_has_an_entry_for_each_rule_and_each_note)
 {
     LOCAL_STRBUF guide = {0};

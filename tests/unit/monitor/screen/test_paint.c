@@ -1371,6 +1371,67 @@ static void add_dialog(struct stage *s, enum action_kind kind, const char *text,
     dialog_close(&s->ui.dialog);
 }
 
+static void feed_stderr(struct stage *s, int64_t at_ms, const char *const *lines)
+{
+    for (; *lines; lines++)
+        feed_log_error(s->flow, at_ms, "WARN", log_events[EVENT_PROCESSOR_STDERR].message, *lines,
+                       "{\"worker\":0}");
+}
+
+TEST(the_log_of_a_handler_that_crashes)
+{
+    static const char *const python[] = {
+        "Traceback (most recent call last):",
+        "  File \\\"/home/shop/projects/order-handlers/.venv/lib/python3.11/site-packages/shop/"
+        "handler.py\\\", line 4, in <module>",
+        "    name = order['customer']",
+        "           ~~~~~^^^^^^^^^^^^",
+        "KeyError: 'customer'",
+        NULL};
+    static const char *const node[] = {"/shop/handler.js:2",
+                                       "TypeError: Cannot read properties of undefined",
+                                       "    at a (/shop/handler.js:2:18)",
+                                       "",
+                                       "Node.js v20.20.2",
+                                       NULL};
+    LOCAL_STRBUF got = {0}, detail = {0};
+    struct stage s;
+
+    stage_init(&s);
+    feed_traffic(&s, 0, 0);
+    feed_stderr(&s, NOW - 9000, node);
+    feed_stderr(&s, NOW - 900, python);
+    ui_press(&s.ui, s.flow, 'l', 8);
+    add_screen(&s, "The log", &got);
+    assert_null(describe_chosen(&(struct view){.figures = &s.figures, .ui = &s.ui}, &detail));
+    ui_show_detail(&s.ui, detail.data);
+    add_screen(&s, "The newest row", &got);
+    compare_text(&got, "crashes");
+    stage_release(&s);
+}
+
+TEST(a_long_alarm_is_cut_after_a_clause_and_keeps_its_error)
+{
+    static const char *const cases[][2] = {
+        {"the stock is locked by the nightly import of the warehouse, which began at two; "
+         "it usually ends an hour later unless somebody has started it twice",
+         "began at two…; [a]"},
+        {"answered 500: the stock is locked by the nightly import of the warehouse which began at "
+         "two and usually ends incomprehensibly late unless somebody has started it twice",
+         "began at two and…; [a]"},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct stage s;
+
+        stage_init(&s);
+        feed_traffic(&s, 0, 0);
+        feed_log(s.flow, NOW - 500, "ERROR", cases[i][0], "{}");
+        assert_says(&s, 80, 24, cases[i][1]);
+        stage_release(&s);
+    }
+}
+
 TEST(acting_on_a_retrying_order)
 {
     LOCAL_STRBUF got = {0};
@@ -1382,7 +1443,7 @@ TEST(acting_on_a_retrying_order)
         &s.stored, "{\"timestamp\":\"2026-11-22T17:04:30.000Z\",\"event_type\":\"journal.skip\","
                    "\"kafka_topic\":\"t\",\"kafka_partition\":0,\"from\":0,\"to\":1,"
                    "\"cause\":\"deferred\",\"error\":\"locked\",\"order_id\":\"A\"}\n");
-    assert_says(&s, 80, 24, "success rate 1 retrying");
+    assert_says(&s, 80, 24, "success rate 100.00 %, 1 retrying");
     ui_press(&s.ui, s.flow, 'x', 8);
     assert_says(&s, 80, 24, "X Give up (needs --act)");
     s.ui.can_act = true;

@@ -6,6 +6,7 @@
 #include "monitor/screen/paint.h"
 #include "monitor/screen/panel.h"
 #include "monitor/screen/ui.h"
+#include "support/feed_log.h"
 #include "support/stored_journal.h"
 #include "support/test.h"
 
@@ -128,37 +129,67 @@ TEST(an_empty_list_stays_empty_while_it_is_frozen)
     assert_int_equal(newest_shown(), 20);
 }
 
-static void feed_log(const char *event)
+static void feed_stderr(int64_t after_ms, int worker, const char *line)
 {
-    LOCAL_STRBUF text = {0};
-    struct log_line line;
-
-    strbuf_addf(&text,
-                "{\"timestamp\":\"2026-11-22T17:04:31.402Z\",\"level\":\"INFO\","
-                "\"event\":\"%s\",\"message\":\"%s\"}",
-                event, event);
-    assert_int_equal(log_line_parse(&line, text.data, text.len), 0);
-    flow_summary_log_line(flow, &line, &(struct place){0});
-    log_line_release(&line);
+    feed_log_error(flow, NOW + after_ms, "WARN", log_events[EVENT_PROCESSOR_STDERR].message, line,
+                   format_text("{\"worker\":%d}", worker).text);
 }
 
-TEST(the_small_log_has_only_the_newest_metrics_and_the_large_one_has_all)
+static void feed_event(enum log_event_id event)
+{
+    feed_log(flow, NOW, "INFO", log_events[event].message, "{}");
+}
+
+/* `expected` has the rows of the log, the newest first, each followed by a bar. */
+static void assert_log(const char *expected)
 {
     const struct row *rows[PAGE];
-    int chosen;
+    int count = ui_rows(&ui, flow, true, rows, PAGE, &(int){0});
+    LOCAL_STRBUF all = {0};
 
-    feed_log("tracker.metrics");
-    feed_log("record.retry");
-    feed_log("tracker.metrics");
-    feed_log("tracker.metrics");
-    assert_int_equal(ui_rows(&ui, flow, true, rows, PAGE, &chosen), 2);
-    assert_non_null(strstr(rows[1]->text, "record.retry"));
-    assert_int_equal(ui_line_count(&ui, flow, true), 2);
+    for (int i = 0; i < count; i++)
+        strbuf_addf(&all, "%s|", row_text(rows[i], (char[ROW_TEXT_SIZE]){0}));
+    assert_string_equal(strbuf_text(&all), expected);
+}
+
+TEST(a_night_of_metrics_takes_one_row_of_the_log)
+{
+    feed_event(EVENT_TRACKER_METRICS);
+    feed_event(EVENT_KAFKA_AVAILABLE);
+    for (int i = 0; i < 1000; i++)
+        feed_event(EVENT_TRACKER_METRICS);
     press("l");
-    assert_int_equal(ui_rows(&ui, flow, true, rows, PAGE, &chosen), 4);
-    assert_int_equal(ui_line_count(&ui, flow, true), 4);
-    press("jjjje");
-    assert_int_equal(ui_rows(&ui, flow, true, rows, 2, &chosen), 2);
+    assert_log("periodic metrics|Kafka is available again|");
+}
+
+TEST(the_lines_of_a_worker_are_one_row_until_a_pause_or_another_entry)
+{
+    feed_stderr(0, 0, "Traceback (most recent call last):");
+    feed_stderr(0, 1, "warming up");
+    feed_event(EVENT_TRACKER_METRICS);
+    feed_stderr(10, 0, "KeyError: 'customer'");
+    feed_stderr(20, 0, "bye");
+    feed_stderr(9000, 1, "    only a detail");
+    assert_log("stderr:     only a detail|periodic metrics|stderr: warming up|"
+               "stderr, 3 lines: KeyError: 'customer'|");
+    feed_event(EVENT_KAFKA_AVAILABLE);
+    feed_stderr(9000, 1, "");
+    press("l/stderr\n");
+    assert_log("stderr: |stderr:     only a detail|stderr: warming up|"
+               "stderr, 3 lines: KeyError: 'customer'|");
+    press("/most recent\n");
+    assert_log("stderr, 3 lines: KeyError: 'customer'|");
+}
+
+TEST(a_held_log_keeps_a_passage_that_the_list_has_lost)
+{
+    feed_stderr(0, 0, "first");
+    press("lj");
+    for (int i = 0; i < 10000; i++)
+        feed_stderr(0, 0, format_text("%0200d", i).text);
+    assert_log("stderr: first|");
+    press("G");
+    assert_in_range(ui_chosen_line(&ui, flow)->passage.text.len, 1, 17000);
 }
 
 TEST(the_cursor_pins_the_rows_it_moves_over)
@@ -222,10 +253,10 @@ TEST(n_goes_to_the_next_match_within_the_detail_too)
     assert_int_equal(chosen_offset(), 50);
     ui_show_detail(&ui, "a: 1\n");
     assert_int_equal(ui_press(&ui, flow, 'n', PAGE), UI_DETAIL);
-    place = ui_chosen_place(&ui, flow);
+    place = &ui_chosen_line(&ui, flow)->place;
     assert_int_equal(place->offset, 4000);
     assert_int_equal(ui_press(&ui, flow, 'N', PAGE), UI_DETAIL);
-    assert_int_equal(ui_chosen_place(&ui, flow)->offset, 5000);
+    assert_int_equal(ui_chosen_line(&ui, flow)->place.offset, 5000);
 }
 
 TEST(h_shows_the_story_of_an_order_from_the_lists_and_the_detail)
@@ -751,16 +782,16 @@ TEST(the_chosen_line_is_the_one_under_the_cursor)
     const struct place *place;
 
     (void)state;
-    assert_null(ui_chosen_place(&ui, flow));
+    assert_null(ui_chosen_line(&ui, flow));
     feed(1, 30);
-    place = ui_chosen_place(&ui, flow);
+    place = &ui_chosen_line(&ui, flow)->place;
     assert_int_equal(place->offset, 3000); /* the newest line if none is chosen */
     press("jjjjjjjjj");
-    place = ui_chosen_place(&ui, flow);
+    place = &ui_chosen_line(&ui, flow)->place;
     assert_false(place->is_log);
     assert_int_equal(place->offset, chosen_offset() * 100);
     press("p");
-    assert_null(ui_chosen_place(&ui, flow));
+    assert_null(ui_chosen_line(&ui, flow));
 }
 
 static int count_causes(void)

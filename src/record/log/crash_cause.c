@@ -1,4 +1,4 @@
-#include "tracker/processor/command/crash_cause.h"
+#include "record/log/crash_cause.h"
 
 #include <string.h>
 

@@ -1,0 +1,58 @@
+#include "record/letters/shown_error.h"
+
+#include <stdbool.h>
+#include <string.h>
+
+#define SHOWN_ANSWER_RULE "an answer is JSON, with \"result\" and the \"id\" of the request"
+
+/* Returns what follows the words if the text begins with them, and otherwise NULL. */
+static const char *after(const char *text, const char *words)
+{
+    return strncmp(text, words, strlen(words)) == 0 ? text + strlen(words) : NULL;
+}
+
+/* An alarm has appended a remedy after "; ". */
+static bool add_crash(struct strbuf *out, const char *error)
+{
+    const char *end = after(error, "command ended ");
+    const char *said = end ? strstr(end, ": ") : NULL;
+    const char *remedy = strstr(error, "; ");
+
+    if (!remedy)
+        remedy = error + strlen(error);
+    if (!said || remedy < said)
+        return false;
+    if (after(end, "with "))
+        end = after(end, "with ");
+    strbuf_addf(out, "%.*s (%.*s)%s", (int)(remedy - said - 2), said + 2, (int)(said - end), end,
+                remedy);
+    return true;
+}
+
+/* The answer may be cut off, so only its beginning can show that it is no JSON. */
+static bool add_no_json(struct strbuf *out, const char *error)
+{
+    const char *at = strstr(error, STORED_NO_ANSWER "{");
+    const char *answer = at ? at + strlen(STORED_NO_ANSWER) : NULL;
+
+    if (!answer || strchr("\"}", answer[1 + strspn(answer + 1, " ")]))
+        return false;
+    strbuf_addf(out, "the handler's answer is not JSON: %s", answer);
+    return true;
+}
+
+void shown_error_add(struct strbuf *out, const char *error)
+{
+    const char *result = after(error, STORED_NO_REASON);
+    const char *rule = strstr(error, STORED_ANSWER_RULE);
+
+    if (add_crash(out, error) || add_no_json(out, error))
+        return;
+    if (result && !strchr(result, ' '))
+        strbuf_addf(out, "the handler answered %s, and gave no reason in \"error\"", result);
+    else if (rule)
+        strbuf_addf(out, "%.*s" SHOWN_ANSWER_RULE "%s", (int)(rule - error), error,
+                    rule + strlen(STORED_ANSWER_RULE));
+    else
+        strbuf_adds(out, error);
+}
