@@ -3,20 +3,73 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
+#include "base/array.h"
+#include "base/clock.h"
+#include "base/stable_hash.h"
 #include "base/standard.h"
 #include "base/stop.h"
+#include "base/time_units.h"
+#include "text/format.h"
 
-#define INHERITED_MAX 256
+#define INHERITED_MAX  256
+#define COUNT_VARIABLE "ORDER_TRACKER_RESTARTS" /* in a row; only the tracker itself sets it */
+#define CALM_MS        (2 * HOUR_MS)            /* so long a run ends such a row */
 
 static bool is_inherited[INHERITED_MAX]; /* by descriptor */
+static int64_t began_ms;
+static int earlier_restarts;
 
-void restart_note_descriptors(void)
+void restart_note_start(void)
 {
+    const char *count = getenv(COUNT_VARIABLE);
+
+    began_ms = clock_now_ms();
+    earlier_restarts = count ? (int)MIN(strtoul(count, NULL, 10), 100) : 0;
+    unsetenv(COUNT_VARIABLE);
     for (int fd = STDERR_FILENO + 1; fd < INHERITED_MAX; fd++)
         is_inherited[fd] = fcntl(fd, F_GETFD) == 0;
+}
+
+/* A file that cannot be read counts as empty, and so as changed. */
+uint64_t restart_hash_settings(const struct config *cfg)
+{
+    const char *const paths[] = {cfg->file ? cfg->file : CONFIG_DEFAULT_FILE, cfg->properties_file};
+    LOCAL_STRBUF text = {0};
+
+    for (size_t i = 0; i < 2 && paths[i] && !cfg->is_read_once; i++)
+        strbuf_add_file(&text, paths[i], CONFIG_FILE_LARGEST, "settings", NULL);
+    return stable_hash(0, strbuf_text(&text), text.len);
+}
+
+int64_t restart_wait_ms(int restarts)
+{
+    return restarts == 0 ? 0 : MIN(MINUTE_MS << MIN(restarts - 1, 6), HOUR_MS);
+}
+
+bool restart_has_waited(void)
+{
+    return clock_now_ms() - began_ms >= restart_wait_ms(earlier_restarts);
+}
+
+/* Other threads may read the environment, so this does not call setenv. */
+static void replace_process(const char *path, char **argv)
+{
+    int count = clock_now_ms() - began_ms < CALM_MS ? earlier_restarts + 1 : 1;
+    struct text_buffer counted = format_text(COUNT_VARIABLE "=%d", count);
+    ARRAY(char *) variables = {0};
+
+    for (char **variable = environ; *variable; variable++)
+        *array_add(&variables) = *variable;
+    *array_add(&variables) = counted.text;
+    *array_add(&variables) = NULL;
+    execve(path, argv, variables.items);
+    execve("/proc/self/exe", argv, variables.items); /* the file was replaced by an upgrade */
+    free(variables.items);
 }
 
 int restart_run(const struct config *cfg, char **argv, struct err *e)
@@ -38,7 +91,6 @@ int restart_run(const struct config *cfg, char **argv, struct err *e)
         if (is_inherited[fd])
             fcntl(fd, F_SETFD, 0);
     path[len > 0 ? len : 0] = '\0';
-    execv(path, argv);
-    execv("/proc/self/exe", argv); /* the file was replaced by an upgrade */
+    replace_process(path, argv);
     return err_set(e, ERR_RUNTIME, "cannot start again: %s", strerror(errno));
 }

@@ -3,6 +3,7 @@
 #include "console.h"
 #include "files.h"
 #include "options.h"
+#include "rescue.h"
 #include "tracker/format.h"
 
 /* What a consuming tracker and a trace have in common: their files, their start and their stop. */
@@ -17,6 +18,10 @@ struct session {
     struct format format;
     bool has_waited; /* for Kafka */
     bool must_restart;
+    bool is_rescued; /* that restart is for a stuck client */
+    struct rescue rescue;
+    bool has_asked_for_restart; /* in the log */
+    uint64_t settings_hash;
 };
 
 /* Opens the console and the log. Returns 0, or -1 with `e`; then there is nothing to end. */
@@ -36,6 +41,16 @@ void session_turn(struct session *s);
  * (kafka/client/kafka_topic_id.h). The caller must then stop, and session_end starts the program
  * again. */
 bool session_take_restart(struct session *s);
+
+/* What the flow knows about a restart now. */
+struct restart_risk {
+    const char *repeated; /* an order that it would send a second time, or NULL */
+    bool must_wait;       /* a request in flight may become such an order */
+};
+
+/* Likewise if a restart would bring Kafka back: see rescue.h. If the tracker may not restart, this
+ * logs why. `cluster_id` is "" until Kafka has answered. */
+bool session_take_rescue(struct session *s, const char *cluster_id, struct restart_risk risk);
 
 /* Closes the log, and replaces the process if a restart is due. `rc` is the result of the run: 0,
  * or -1 with `e`. Returns 0, -1 with `e`, or the exit status if the error is already printed. */

@@ -31,13 +31,18 @@ struct tracing {
 
 /* ---- Starting ---- */
 
-/* Returns false if a signal came before Kafka answered. */
+static bool takes_rescue(struct tracing *t)
+{
+    return session_take_rescue(&t->session, t->cluster_id, (struct restart_risk){0});
+}
+
+/* Returns false if a signal or a restart came before Kafka answered. */
 static bool wait_for_kafka(struct tracing *t)
 {
     struct err why;
 
     while (kafka_observer_reach(t->observer, REACH_TURN_MS, &why) < 0) {
-        if (stop_count() > 0)
+        if (stop_count() > 0 || takes_rescue(t))
             return false;
         session_say_waiting(&t->session);
         files_check(&t->session.files);
@@ -155,7 +160,7 @@ static int follow(struct tracing *t, struct err *e)
         }
         if (t->session.options->drain && check_progress(t, e) < 0)
             return -1;
-        if (session_take_restart(&t->session))
+        if (session_take_restart(&t->session) || takes_rescue(t))
             return 0;
         if (sleep_ms > 0)
             stop_wait(t->session.wake_fd, -1, sleep_ms);

@@ -17,6 +17,7 @@ static const struct outage {
     enum log_event_id begin, end;
 } outages[] = {
     {EVENT_KAFKA_UNAVAILABLE, EVENT_KAFKA_AVAILABLE},
+    {EVENT_KAFKA_RESTART_NEEDED, EVENT_KAFKA_AVAILABLE},
     {EVENT_REGISTRY_UNAVAILABLE, EVENT_REGISTRY_AVAILABLE},
     {EVENT_RELAY_UNAVAILABLE, EVENT_RELAY_AVAILABLE},
     {EVENT_JOURNAL_BLOCKED, EVENT_JOURNAL_UNBLOCKED},
@@ -108,7 +109,8 @@ void view_log(void *view, const struct log_entry *entry)
     if (is(entry, EVENT_PROCESSOR_ANSWER_IGNORED)) {
         view_ignored_line(v, entry->error);
     } else if (is(entry, EVENT_TRACKER_PAUSED) || is(entry, EVENT_TRACKER_RESUMED) ||
-               is(entry, EVENT_TRACKER_RESTARTING) || is(entry, EVENT_BROKER_AVAILABLE)) {
+               is(entry, EVENT_TRACKER_RESTARTING) || is(entry, EVENT_TRACKER_RECONNECTING) ||
+               is(entry, EVENT_BROKER_AVAILABLE)) {
         view_say(v, entry->level, entry->event->message);
     } else if (view_has_trouble(v, VIEW_OTHERS, entry->event)) {
         view_end(v, VIEW_OTHERS, entry->event);

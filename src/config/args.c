@@ -22,8 +22,7 @@
 #include "config/usage.h"
 #include "config/value.h"
 
-#define DEFAULT_FILE "config.yaml"
-#define HELP_ALL     "all"
+#define HELP_ALL "all"
 
 enum {
     COMMON = 8, /* number of common options */
@@ -389,9 +388,9 @@ static const char *config_file(const struct command_line *cl)
     if (variable && *variable)
         return variable;
     /* If the file exists but cannot be read, loading it reports the error. */
-    if (lstat(DEFAULT_FILE, &st) < 0 && errno == ENOENT)
+    if (lstat(CONFIG_DEFAULT_FILE, &st) < 0 && errno == ENOENT)
         return NULL;
-    return DEFAULT_FILE;
+    return CONFIG_DEFAULT_FILE;
 }
 
 static bool is_regular(const char *path)
@@ -407,7 +406,8 @@ static int load_named_file(const struct command_line *cl, struct config *cfg, st
 
     cfg->file = file;
     cfg->named_file = cl->config_file;
-    cfg->is_file_of_variable = file && !cl->config_file && strcmp(file, DEFAULT_FILE) != 0;
+    cfg->properties_file = cl->properties_file;
+    cfg->is_file_of_variable = file && !cl->config_file && strcmp(file, CONFIG_DEFAULT_FILE) != 0;
     cfg->is_read_once =
         (file && !is_regular(file)) || (cl->properties_file && !is_regular(cl->properties_file));
     return file ? load_file(cfg, file, e) : 0;
@@ -513,15 +513,16 @@ static void warn_of_variables(const char *program)
 /* Without its settings, a tracker only simulates, which looks like success. Notepad adds .txt. */
 static void warn_of_unread_files(const char *program, const struct config *cfg)
 {
-    static const char *const names[] = {"config.yml", DEFAULT_FILE ".txt"};
+    static const char *const names[] = {"config.yml", CONFIG_DEFAULT_FILE ".txt"};
     struct stat st;
 
     if (cfg->named_file || cfg->is_file_of_variable)
         return;
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
-        if (stat(names[i], &st) == 0 && !disk_is_file_at(DEFAULT_FILE, &st))
-            fprintf(stderr, "%s: %s is not read; %s " DEFAULT_FILE ", or add -c %s\n", program,
-                    names[i], cfg->file ? "move its settings into" : "rename it to", names[i]);
+        if (stat(names[i], &st) == 0 && !disk_is_file_at(CONFIG_DEFAULT_FILE, &st))
+            fprintf(stderr, "%s: %s is not read; %s " CONFIG_DEFAULT_FILE ", or add -c %s\n",
+                    program, names[i], cfg->file ? "move its settings into" : "rename it to",
+                    names[i]);
 }
 
 static void warn_of_long_lists(const char *program, const struct trace_settings *trace)

@@ -201,4 +201,15 @@ TEST(only_advertised_brokers_count_and_only_if_one_is_reached)
         known_brokers_read_stats(&f.cfg, f.reader.rk, cases[i][0], strlen(cases[i][0]));
         assert_true(new_clients_get(cases[i][1]));
     }
+
+    /* With TLS, librdkafka would refuse the certificate of an IPv6 address. */
+    rd_kafka_conf_t *conf = rd_kafka_conf_new();
+    rd_kafka_t *with_tls;
+
+    assert_int_equal(kafka_conf_set(conf, "security.protocol", "ssl", ERR_USAGE, NULL), 0);
+    with_tls = rd_kafka_new(RD_KAFKA_CONSUMER, conf, NULL, 0);
+    known_brokers_read_stats(&f.cfg, with_tls, BROKER("ssl://::1:9093/1", 1, "UP"),
+                             strlen(BROKER("ssl://::1:9093/1", 1, "UP")));
+    rd_kafka_destroy(with_tls);
+    assert_true(new_clients_get(f.cfg.kafka.broker));
 }

@@ -24,6 +24,9 @@ rd_kafka_t *kafka_guest_new_isolated(const struct config *cfg, const char *group
 /* The same, but it fetches only 8 MB ahead. Wake it when it runs dry: see kafka_wake_brokers. */
 rd_kafka_t *kafka_guest_new_small(const struct config *cfg, const char *group, struct err *e);
 
+/* The same, but it begins with kafka.broker, and not with the brokers of known_brokers.h. */
+rd_kafka_t *kafka_guest_new_unguided(const struct config *cfg, const char *group, struct err *e);
+
 /* Whether this user lacks a permission for the topic, the group or the cluster. */
 bool kafka_is_denied(rd_kafka_resp_err_t err);
 

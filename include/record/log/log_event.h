@@ -43,6 +43,11 @@
      * Metadata: `librdkafka`. */ \
     ROW(EVENT_TRACKER_RESTARTING, "tracker.restarting", LOG_WARN, \
         "the topic was recreated, restarting the tracker because librdkafka cannot continue") \
+    /* The tracker [restarts itself](operations.md#when-certificates-or-addresses-change), as after
+     * a renewed client certificate or new addresses of all brokers.
+     * Metadata: `librdkafka`. */ \
+    ROW(EVENT_TRACKER_RECONNECTING, "tracker.reconnecting", LOG_WARN, \
+        "only a new client reaches Kafka, restarting the tracker") \
     /* The tracker waited 5 seconds for Kafka before it exited. Another tracker may pass the last
      * orders to your handler again. */ \
     ROW(EVENT_TRACKER_GROUP_NOT_LEFT, "tracker.group_not_left", LOG_WARN, \
@@ -69,7 +74,12 @@
      * Metadata: If the cause is known, [`reason`](alarms.md#kafka-cannot-be-reached) and `remedy`.
      * Otherwise, `broker`. */ \
     ROW(EVENT_KAFKA_UNAVAILABLE, "kafka.unavailable", LOG_WARN, "Kafka is unavailable, retrying") \
-    /* This ends `kafka.unavailable`. */ \
+    /* `error` says why the tracker does not
+     * [restart itself](operations.md#when-certificates-or-addresses-change).
+     * Remedy: Check that, and restart the tracker. */ \
+    ROW(EVENT_KAFKA_RESTART_NEEDED, "kafka.restart_needed", LOG_WARN, \
+        "only a new client reaches Kafka") \
+    /* This ends `kafka.unavailable` and `kafka.restart_needed`. */ \
     ROW(EVENT_KAFKA_AVAILABLE, "kafka.available", LOG_INFO, "Kafka is available again") \
     /* The program tries again every 10 seconds.
      * Remedy: Repair `kafka.oauth_token_file` or `kafka.oauth_token_command` before the old token

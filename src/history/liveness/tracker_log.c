@@ -171,7 +171,8 @@ static void take_kafka(struct tracker_log *log, const struct log_line *line)
 {
     bool is_late = log->is_assigned && log_line_is_count(line); /* see take_processor */
     bool is_denied = line->event == EVENT_KAFKA_READ_DENIED && !is_late;
-    bool is_out = is_denied || line->event == EVENT_KAFKA_UNAVAILABLE;
+    bool is_out = is_denied || line->event == EVENT_KAFKA_UNAVAILABLE ||
+                  line->event == EVENT_KAFKA_RESTART_NEEDED;
 
     carry_kafka_over(log, line);
     take_outage(log, &log->kafka, "Kafka was unavailable", line,

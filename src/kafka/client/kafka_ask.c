@@ -54,8 +54,8 @@ rd_kafka_t *kafka_helper_new_producer(rd_kafka_conf_t *conf, struct err *e)
 }
 
 /* Both texts may be NULL. */
-static rd_kafka_t *guest_new(const struct config *cfg, const char *group, const char *isolation,
-                             const char *kbytes_ahead, struct err *e)
+static rd_kafka_conf_t *guest_conf(const struct config *cfg, const char *group,
+                                   const char *isolation, const char *kbytes_ahead, struct err *e)
 {
     const struct kafka_property role[] = {
         {.name = "group.id", .value = group, .is_own = true},
@@ -82,7 +82,13 @@ static rd_kafka_t *guest_new(const struct config *cfg, const char *group, const 
         {.name = "heartbeat.interval.ms", .value = "300", .is_own = true},
         {0},
     };
-    rd_kafka_t *rk = kafka_helper_new(kafka_conf_new(cfg, role, e), e);
+
+    return kafka_conf_new(cfg, role, e);
+}
+
+static rd_kafka_t *guest_new(rd_kafka_conf_t *conf, struct err *e)
+{
+    rd_kafka_t *rk = kafka_helper_new(conf, e);
 
     if (rk)
         rd_kafka_poll_set_consumer(rk);
@@ -91,18 +97,32 @@ static rd_kafka_t *guest_new(const struct config *cfg, const char *group, const 
 
 rd_kafka_t *kafka_guest_new(const struct config *cfg, const char *group, struct err *e)
 {
-    return guest_new(cfg, group, NULL, NULL, e);
+    return guest_new(guest_conf(cfg, group, NULL, NULL, e), e);
 }
 
 rd_kafka_t *kafka_guest_new_isolated(const struct config *cfg, const char *group,
                                      const char *isolation, struct err *e)
 {
-    return guest_new(cfg, group, isolation, NULL, e);
+    return guest_new(guest_conf(cfg, group, isolation, NULL, e), e);
 }
 
 rd_kafka_t *kafka_guest_new_small(const struct config *cfg, const char *group, struct err *e)
 {
-    return guest_new(cfg, group, NULL, "8192", e);
+    return guest_new(guest_conf(cfg, group, NULL, "8192", e), e);
+}
+
+rd_kafka_t *kafka_guest_new_unguided(const struct config *cfg, const char *group, struct err *e)
+{
+    rd_kafka_conf_t *conf = guest_conf(cfg, group, NULL, NULL, e);
+    LOCAL_STRBUF lookup = {0};
+
+    if (!conf)
+        return NULL;
+    rd_kafka_conf_set(conf, "bootstrap.servers", cfg->kafka.broker, NULL, 0);
+    rd_kafka_conf_set(conf, "enable.sparse.connections", "false", NULL, 0);
+    if (config_named_property(cfg, "client.dns.lookup", &lookup, NULL) == 0 && lookup.len > 0)
+        rd_kafka_conf_set(conf, "client.dns.lookup", lookup.data, NULL, 0);
+    return guest_new(conf, e);
 }
 
 /* ---- topics and offsets ---- */

@@ -439,6 +439,20 @@ refuses_certificate() {
   no_dead_letters
 }
 
+@test "a renewed client certificate is presented at once, despite open connections and TLS tickets" {
+  need_certificates
+  make_topics 1
+  start_endpoint 0 "$CERTIFICATES/server.crt" "$CERTIFICATES/server.key" "$CERTIFICATES/ca.pem"
+  use_endpoint "https://127.0.0.1:$where/orders"
+  cp "$CERTIFICATES/client.pem" present.pem
+  start_tracker -s "processor.ca_file=$CERTIFICATES/ca.pem" -s processor.cert_file=present.pem
+  produce -n 1
+  wait_for grep -q '"outcome"' "$journal"
+  cp "$CERTIFICATES/imposter.pem" present.pem
+  produce -n 1
+  wait_for refuses_certificate 'unknown ca'
+}
+
 @test "a client key with a pass phrase is named at the start and after a renewal, and nobody is asked for it" {
   need_certificates
   make_topics 1

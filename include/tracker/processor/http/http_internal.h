@@ -29,16 +29,18 @@
 struct http_endpoint {
     const struct processor_options *o;
     struct http_trust trust;
-    CURLU *urls[2];       /* the second with the other meaning of a % in its login; or NULL */
-    char *url_texts[2];   /* the same, for processor.path */
-    bool is_literal;      /* the second was accepted last; see base/url.h */
-    char *socket;         /* path of a Unix domain socket, or NULL */
-    bool sends_once;      /* no_answer: reject */
-    bool without_http2;   /* HTTP/2 failed and HTTP/1.1 worked */
-    int64_t answered_ms;  /* when a call was answered last; monotonic, 0: never */
-    int64_t timed_out_ms; /* when one timed out last, and no other was answered meanwhile */
-    int connecting;       /* calls without a connection yet */
-    size_t free;          /* connections over which a call was answered, and no other began since */
+    CURLU *urls[2];          /* the second with the other meaning of a % in its login; or NULL */
+    char *url_texts[2];      /* the same, for processor.path */
+    bool is_literal;         /* the second was accepted last; see base/url.h */
+    char *socket;            /* path of a Unix domain socket, or NULL */
+    bool sends_once;         /* no_answer: reject */
+    bool without_http2;      /* HTTP/2 failed and HTTP/1.1 worked */
+    int64_t answered_ms;     /* when a call was answered last; monotonic, 0: never */
+    int64_t timed_out_ms;    /* when one timed out last, and no other was answered meanwhile */
+    struct stat certificate; /* processor.cert_file, as it was seen last */
+    int64_t renewed_ms;      /* when that file was found to differ; 0: never */
+    int connecting;          /* calls without a connection yet */
+    size_t free; /* connections over which a call was answered, and no other began since */
     int64_t retired_ms[HTTP_RETIRED_PER_S]; /* a ring: when the last connections were retired */
     size_t retired;                         /* all of them so far */
     int unreplaced; /* of the last ones, those for which no retry has opened a new connection */
@@ -69,7 +71,8 @@ struct http_call {
     /* Used by the libcurl thread only. */
     struct http_endpoint *endpoint;
     CURL *easy;
-    CURLSH *tickets; /* of TLS, if each request has a new connection */
+    CURLSH *tickets;    /* of TLS, with a client certificate or a connection for each request */
+    int64_t renewed_ms; /* of the endpoint, when these tickets began */
     struct curl_slist lines[HTTP_REQUEST_MAX_LINES + 1]; /* `headers` as libcurl's list */
     size_t received;                                     /* bytes of the answer's body */
     bool is_cut;                                         /* the body was longer than allowed */

@@ -17,6 +17,9 @@
  * A failed handshake has sent no request. Only the last source refuses a certificate for good. */
 enum trust_source { TRUST_FOLDER, TRUST_FILE, TRUST_BOTH };
 
+/* True if the file is another one than `seen`, or was written since. Updates `seen`. */
+bool http_file_has_changed(const char *path, struct stat *seen);
+
 /* All times are monotonic. */
 struct http_trust {
     const char *file;   /* processor.ca_file or the system's; NULL: there is nothing to choose */

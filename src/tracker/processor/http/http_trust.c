@@ -11,17 +11,21 @@ static bool is_https(const char *url)
     return strncasecmp(url, "https:", 6) == 0;
 }
 
+bool http_file_has_changed(const char *path, struct stat *seen)
+{
+    const struct stat before = *seen;
+
+    if (stat(path, seen) < 0) /* libcurl will report that */
+        *seen = (struct stat){0};
+    return seen->st_ino != before.st_ino || seen->st_size != before.st_size ||
+           seen->st_ctim.tv_sec != before.st_ctim.tv_sec ||
+           seen->st_ctim.tv_nsec != before.st_ctim.tv_nsec;
+}
+
 static void watch_file(struct http_trust *t, int64_t now_ms)
 {
-    struct stat now;
-
-    if (stat(t->file, &now) < 0) /* libcurl will report that */
-        now = (struct stat){0};
-    if (now.st_ino != t->seen.st_ino || now.st_size != t->seen.st_size ||
-        now.st_ctim.tv_sec != t->seen.st_ctim.tv_sec ||
-        now.st_ctim.tv_nsec != t->seen.st_ctim.tv_nsec)
+    if (http_file_has_changed(t->file, &t->seen))
         t->changed_ms = now_ms;
-    t->seen = now;
 }
 
 /* libcurl cannot be told to forget the file, but it accepts a limit for the age of its copy. */

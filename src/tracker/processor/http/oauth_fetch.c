@@ -74,6 +74,7 @@ static void open_easy(struct oauth_fetch *f, const struct processor_settings *s)
     curl_easy_setopt(f->easy, CURLOPT_COPYPOSTFIELDS, form.data);
     curl_easy_setopt(f->easy, CURLOPT_FRESH_CONNECT, 1L);
     curl_easy_setopt(f->easy, CURLOPT_FORBID_REUSE, 1L);
+    curl_easy_setopt(f->easy, CURLOPT_SSL_SESSIONID_CACHE, 0L); /* it may have an old certificate */
     curl_easy_setopt(f->easy, CURLOPT_ERRORBUFFER, f->error);
     curl_easy_setopt(f->easy, CURLOPT_WRITEFUNCTION, on_body);
     curl_easy_setopt(f->easy, CURLOPT_WRITEDATA, &f->body);

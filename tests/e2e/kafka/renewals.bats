@@ -1,0 +1,109 @@
+#!/usr/bin/env bats
+# Client certificates are renewed, on a real Kafka. A test cannot wait for an expiry at any speed of the machine. So each
+# certificate has a CA of its own, and the broker restarts with only the newest CA.
+
+# shellcheck disable=SC2154 # flow.bash sets these variables
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+load ../../support/kafka
+load ../../support/secure_kafka
+load ../../support/flow
+load ../../support/deferring
+
+setup() {
+  use_own_flow
+  rm -rf "$KAFKA_DIR" "$CERTIFICATES"
+  start_secure_kafka
+  export KAFKA_BROKER=127.0.0.1:$PORT_PLAIN PROCESSOR_STATUSES='no_answer: reject'
+  begin_deferring
+  cp "$CERTIFICATES"/{ca.pem,client.crt,client.key} .
+  printf '%s\n' security.protocol=ssl "ssl.ca.location=$PWD/ca.pem" "ssl.certificate.location=$PWD/client.crt" \
+    "ssl.key.location=$PWD/client.key" >tls.properties
+  with_tls=(-F "$PWD/tls.properties" -s "kafka.broker=127.0.0.1:$PORT_MUTUAL")
+}
+
+teardown() {
+  end_background
+  stop_kafka
+}
+
+# renew SECONDS: the key is written so long after the certificate.
+renew() {
+  local new
+  new=$(mktemp -d -p .)
+  (cd "$new" && make_ca ca && make_certificate client ca DNS:client 20490101000000Z) >openssl.log 2>&1
+  cp "$new/client.crt" .
+  sleep "$1"
+  cp "$new/client.key" .
+  cp "$new/ca.pem" "$CERTIFICATES"
+}
+
+restart_broker() {
+  stop_kafka
+  launch_secure_kafka rotating-secret
+}
+
+start_other() { # NAME OPTION...
+  start_in_background "$1.out" "$ROOT/bin/tracker" -q "${with_tls[@]}" -s "tracker.events_file=$1.events" \
+    -s "tracker.log_file=$1.log" "${@:2}"
+}
+
+knows_orders() { # JOURNAL COUNT
+  [ "$(jq -r '.order_id // empty' "$1" | sort -u | wc -l)" -ge "$2" ]
+}
+
+all_know_orders() { # COUNT
+  knows_orders "$journal" "$1" && knows_orders watcher.events "$1" && knows_orders trace.events "$1"
+}
+
+count_restarts() {
+  grep -hc tracker.reconnecting "$log" watcher.log trace.log | xargs
+}
+
+alarm_has() { # TEXT
+  "$ROOT/bin/monitor" --json | jq -e --arg text "$1" '.health == "CRIT" and any(.reasons[]; .text | contains($text))' >/dev/null
+}
+
+@test "a busy tracker, its watcher and a trace pass a plain outage and two renewals, and send each order once" {
+  export TRACKER_ACTIONS_TOPIC=$KAFKA_TOPIC-actions PROCESSOR_MAX_RATE=10/s
+  echo "trace: {topics: {$KAFKA_TOPIC: {id_path: id}}}" >trace.yaml
+  start_tracker "${with_tls[@]}"
+  start_other watcher -s processor.kind=watch
+  TRACKER_ACTIONS_TOPIC='' PROCESSOR_KIND='' start_other trace -c trace.yaml
+  send 1:paid
+  wait_for all_know_orders 1
+  restart_broker
+  send {2..300}:paid
+  wait_for all_know_orders 2
+  [ "$(count_restarts)" = '0 0 0' ]
+
+  renew 0
+  restart_broker
+  send {301..700}:paid
+  wait_for all_know_orders 301
+  renew 10
+  restart_broker
+  send 701:paid
+  wait_for all_know_orders 701
+  [ "$(count_restarts)" = '2 2 2' ]
+  [ "$(requested | sort -n)" = "$(printf '%s\n' {1..701}:paid)" ]
+}
+
+# bats test_tags=costly
+@test "the alarm asks for a restart that would repeat an order or apply an edited file" {
+  echo '[{"offset": 1, "sleep": 600}]' >rules
+  start_tracker "${with_tls[@]}" -s processor.timeout_ms=5000
+  send A:paid
+  wait_for has_outcomes A:paid
+  renew 0
+  send B:paid
+  wait_for bash -c "[ \$(wc -l <requests) -eq 2 ]"
+  "$ROOT/scripts/local_kafka.sh" kill "$KAFKA_DIR"
+  launch_secure_kafka rotating-secret
+  wait_for alarm_has 'order B'
+  echo client.id=edited >>tls.properties
+  wait_for alarm_has 'settings file'
+  run -1 grep tracker.reconnecting "$log"
+  [ "$(requested | xargs)" = 'A:paid B:paid' ]
+}
