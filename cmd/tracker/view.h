@@ -70,10 +70,11 @@ struct view {
     bool is_stopping;
 
     /* Of view_handler.c. */
-    bool is_handler_down; /* as opposed to single orders that fail */
-    bool has_recovered;   /* which no line has said yet */
-    bool awaits_suspect;  /* the last news was a crash */
-    const char *ignored;  /* static; why a line of the command was no answer, or NULL */
+    bool is_handler_down;    /* as opposed to single orders that fail */
+    bool has_recovered;      /* which no line has said yet */
+    bool awaits_suspect;     /* the last news was a crash */
+    const char *ignored;     /* static; why a line of the command was no answer, or NULL */
+    bool has_ignored_answer; /* such a line began with a brace, since the last timeout */
     struct failure_news recoveries;
 };
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/json_doc.h"
+#include "record/actions/action.h"
 #include "record/letters/shown_error.h"
 #include "text/format.h"
 #include "text/plural.h"
@@ -72,6 +73,7 @@ void view_ignored_line(struct view *v, const char *line)
     }
     if (!v->ignored || *line == '{')
         v->ignored = r.cause;
+    v->has_ignored_answer |= *line == '{';
     strbuf_addf(&quote, "%.*s", QUOTE_BYTES, line);
     r.headline = r.cause;
     r.lines = quote.data;
@@ -92,11 +94,16 @@ static void report_timeout(struct view *v, const struct command_end *end)
         r.remedy = HOW_TO_ANSWER;
     } else if (advice) {
         r.cause = r.remedy = advice + 2;
+    } else if (v->has_ignored_answer && v->ignored) {
+        r.cause = v->ignored;
+        r.remedy = "If an ignored line was its answer, repair that. If it is only slow, raise "
+                   "processor.timeout_ms.";
     } else {
         r.cause = "the handler does not answer in time";
         r.remedy = "If it is only slow, raise processor.timeout_ms.";
     }
     v->awaits_suspect = report_failure(v, r) && !advice;
+    v->has_ignored_answer = false;
 }
 
 /* The shell has an exit status for each reason why it cannot run a program. */
@@ -256,16 +263,19 @@ void view_refusal(struct view *v, const struct record_line *line)
 {
     const struct explanation *x = &line->explanation;
     const char *error = line->error ? line->error : record_reason_name(line->reason);
+    bool is_given_up = action_is_given_up_error(error, strlen(error)); /* it begins with that */
+    bool is_dropped = line->outcome == RECORD_DROPPED;
     struct view_report r = {VIEW_REFUSALS, LOG_WARN, .one = "refusal", .many = "refusals"};
     LOCAL_STRBUF headline = {0}, cause = {0};
 
     add_order(line->order, &line->message, &headline);
-    strbuf_adds(&headline, line->outcome == RECORD_DROPPED ? " dropped: " : " refused: ");
+    strbuf_adds(&headline, is_given_up ? " " : is_dropped ? " dropped: " : " refused: ");
     add_explained(v, error, x, &headline);
     view_add_error(v, x->summary ? x->summary : error, &cause);
     r.headline = headline.data;
     r.cause = strbuf_text(&cause);
-    r.remedy = "To list such orders and send them again: monitor refused --by-cause";
+    if (!is_given_up && !is_dropped)
+        r.remedy = "To list such orders and send them again: monitor refused --by-cause";
     r.is_of_new_order = true;
     view_report(v, &r);
 }

@@ -35,6 +35,7 @@ bool tracker_reply_has_begun(const struct tracker_reply *r, const char *id);
 struct reply_standing {
     bool is_confirmed;
     bool is_for_next_start; /* no tracker runs */
+    bool has_rule;          /* a tracker that reads the action gives up the events in Kafka */
     bool reaches_kafka;     /* the events that wait there will be given up, too */
     bool has_others;        /* see struct reply_terms */
     bool has_watcher;

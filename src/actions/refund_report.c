@@ -77,6 +77,9 @@ static void add_remark(const struct refund_results *all, const struct refund_res
                     "Events that waited in Kafka%s are not listed. The tracker gives them up, even "
                     "a refund.\n",
                     when);
+    else if (all->standing.has_rule && r->groups.count > 0)
+        strbuf_adds(out, "Events that wait in Kafka are not listed. A tracker that has read the "
+                         "give-up gives them up, even a refund. Others may still process them.\n");
     else
         strbuf_adds(out, "Events that wait in Kafka are not listed, and may still be processed.\n");
     if (r->is_repeat)

@@ -141,6 +141,7 @@ struct reply_standing tracker_reply_standing(const struct tracker_reply *r)
     return (struct reply_standing){
         .is_confirmed = r->is_for_whole_order && tracker_reply_is_confirmed(r),
         .is_for_next_start = !reply_any_tracker_runs(r) && !reply_has_relay_failed(r),
+        .has_rule = reply_has_rule(r),
         .reaches_kafka = reply_has_rule(r) && !tracker_reply_has_failed(r),
         .has_others = r->terms.has_others,
         .has_watcher = targets_have_role(&r->targets, ROLE_WATCHER),

@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "actions/command.h"
 #include "base/utf8.h"
@@ -19,6 +20,7 @@
 
 #define TEXTS_MAX    240 /* bytes of findings and notes in the line of --check */
 #define RETRYING_MAX 100 /* of them, for the note on retrying orders after an alarm */
+#define RETRYING_MIN 40
 #define NOTE_LABEL   ". Note: "
 
 struct line {
@@ -130,13 +132,25 @@ static void add_passed(struct line *l, const struct health *h, bool says_why)
     }
 }
 
-/* Writes the note on retrying orders as far as its error goes, or "". No alarm has that error. */
+/* Returns the room that is left for notes if the verdict's reason has all but its remedy. */
+static size_t room_after_facts(const struct health *h)
+{
+    const struct health_finding *found = &h->findings[h->reason];
+    size_t used = strlen("UNKNOWN processor " NOTE_LABEL);
+
+    used += found->remedy_at ? found->remedy_at : strlen(found->text);
+    return used < TEXTS_MAX ? TEXTS_MAX - used : 0;
+}
+
+/* Writes the note on retrying orders as far as its error goes, or "". No alarm has that error, so
+ * it matters more than a remedy. */
 static void shorten_retrying(const struct health *h, char text[RETRYING_MAX * 2])
 {
     const struct note *note = notes_find(&h->notes, NOTE_RETRYING);
+    size_t room = MIN(room_after_facts(h), RETRYING_MAX);
 
-    utf8_copy(text, RETRYING_MAX * 2, note ? note->short_text : "");
-    if (strlen(text) > RETRYING_MAX && !cut_text(text, RETRYING_MAX - 2))
+    utf8_copy(text, RETRYING_MAX * 2, note && room >= RETRYING_MIN ? note->short_text : "");
+    if (strlen(text) > room && !cut_text(text, room - 2))
         memcpy(text + strlen(text), "..", 3);
 }
 
@@ -148,7 +162,7 @@ static bool add_note(struct line *l, const struct note *note, const char *retryi
         return true;
     if (*note->short_text && add_if_room(l, NOTE_LABEL, note->short_text))
         return true;
-    if (note->kind == NOTE_RETRYING && add_if_room(l, NOTE_LABEL, retrying))
+    if (note->kind == NOTE_RETRYING && *retrying && add_if_room(l, NOTE_LABEL, retrying))
         return true;
     utf8_copy(clause, sizeof(clause), note->text);
     for (char *at = clause; *at; at++)

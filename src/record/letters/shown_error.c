@@ -11,21 +11,16 @@ static const char *after(const char *text, const char *words)
     return strncmp(text, words, strlen(words)) == 0 ? text + strlen(words) : NULL;
 }
 
-/* An alarm has appended a remedy after "; ". */
 static bool add_crash(struct strbuf *out, const char *error)
 {
     const char *end = after(error, "command ended ");
-    const char *said = end ? strstr(end, ": ") : NULL;
-    const char *remedy = strstr(error, "; ");
+    const char *said = end ? strpbrk(end, ":;") : NULL;
 
-    if (!remedy)
-        remedy = error + strlen(error);
-    if (!said || remedy < said)
+    if (!said || !after(said, ": "))
         return false;
     if (after(end, "with "))
         end = after(end, "with ");
-    strbuf_addf(out, "%.*s (%.*s)%s", (int)(remedy - said - 2), said + 2, (int)(said - end), end,
-                remedy);
+    strbuf_addf(out, "%s (%.*s)", said + 2, (int)(said - end), end);
     return true;
 }
 

@@ -173,7 +173,7 @@ drop_orders() {
   fail_at_sunpay
   PATH=$PWD/bin:$PATH
   replaces ' ID ' ' SO-302 '
-  prints 'until monitor *' '^SO-302 is closed.*paid +given up'
+  prints '*until monitor *' '^SO-302 is closed.*paid +given up'
   follow docs/on-call.md
 }
 

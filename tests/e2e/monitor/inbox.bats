@@ -56,6 +56,7 @@ later() { # MINUTES COMMAND...: the monitor's clock is so far ahead
   head -n 1 causes.json | jq -e '.service == env.KAFKA_CONSUMER_GROUP and .value == [{currency: "EUR", total: 80}]'
   run monitor --once
   [[ $output == *"dlq        31 orders "*"address of # has no postal code "*"+2 causes); "* ]]
+  monitor --json | jq -e '.reasons[] | select(.rule == "dlq") | .total_count == 31 and .count < 31'
 
   # They stay open, also when the journal is rotated. Only the setting makes that an alarm.
   mv "$journal" "$journal.1"

@@ -215,3 +215,20 @@ TEST(a_handler_that_fails_now_and_then_does_not_flood_the_terminal)
     pass(60);
     expect_golden("flapping");
 }
+
+TEST(a_give_up_gets_no_advice_and_one_wrong_answer_is_not_called_slow)
+{
+    const struct order_facts order = {.id = "A-1", .status = "paid"};
+    const struct command_end killed = {"did not answer an order within 5000 ms", "",
+                                       .was_too_slow = true};
+
+    view_refusal(&view, &(struct record_line){.order = &order,
+                                              .outcome = RECORD_DEAD_LETTERED,
+                                              .error = "given up by hand: answered 500"});
+    view_refusal(&view, &(struct record_line){
+                            .order = &order, .outcome = RECORD_DROPPED, .error = "no stock"});
+    view_ignored_line(&view, "{'id': 'a', 'result': 'ok'}");
+    view_command_end(&view, &killed);
+    view_command_end(&view, &killed);
+    expect_golden("advice");
+}

@@ -406,6 +406,12 @@ TEST(the_error_of_retrying_orders_matters_more_than_the_remedy_of_an_alarm)
     memcpy(note->short_text, note->text, sizeof(note->text));
     report_short_check(&f, &out);
     assert_non_null(strstr(out.data, "no stock. Note: 1 order is being retried: Sunpay is down"));
+
+    snprintf(found->text, sizeof(found->text), "%0200d is its error; remedy", 0);
+    found->remedy_at = strlen(found->text) - strlen("; remedy");
+    strbuf_reset(&out);
+    report_short_check(&f, &out);
+    assert_non_null(strstr(out.data, "0 is its error"));
 }
 
 TEST(the_guide_to_alarms_has_an_entry_for_each_rule_and_each_note)
