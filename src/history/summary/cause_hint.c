@@ -27,6 +27,7 @@ static bool is_shown_as(const struct selectable *r, const char *copied)
 {
     LOCAL_STRBUF example = {0}, in_alarm = {0};
 
+    strbuf_addf(&example, "%s: ", record_reason_name(r->reason)); /* as in an order's history */
     culprit_unmask(r->summary, r->error, &example);
     shown_error_add(&in_alarm, r->summary);
     return has_copied(strbuf_text(&example), copied) || has_copied(strbuf_text(&in_alarm), copied);

@@ -106,6 +106,19 @@ TEST(an_unknown_id_names_the_similar_ones)
     assert_lacks(outcome(), "similar");
 }
 
+TEST(a_ticket_with_words_around_the_number_names_the_order)
+{
+    static const char *const tickets[] = {"refund 303", "so 303 pls", "S0-303", "2 items of 303"};
+
+    EVENT("SO-303", "created");
+    for (size_t i = 0; i < sizeof(tickets) / sizeof(*tickets); i++) {
+        refund(tickets[i]);
+        assert_has(outcome(), "nothing of the similar SO-303\n");
+    }
+    refund("refund 30");
+    assert_lacks(outcome(), "similar");
+}
+
 TEST(a_given_up_event_that_is_on_its_way_again_is_unknown)
 {
     struct action send = {ACTION_SENT, .by = "anna", .id = "A", .sent_to = "orders/0 @9"};

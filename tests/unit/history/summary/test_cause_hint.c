@@ -7,6 +7,7 @@
 static bool has_hint(const char *cause, const char *id)
 {
     const struct selectable refusal = {.id = "A",
+                                       .reason = RECORD_PROCESS,
                                        .error = ERROR,
                                        .wording = ERROR,
                                        .summary = "city: zone 7 has no #",
@@ -31,6 +32,7 @@ TEST(each_form_in_which_lists_show_a_cause_leads_to_its_summary)
     assert_true(has_hint("city: zone 7 has no #", "A"));
     assert_true(has_hint("city: zone # has no Bern", "A"));
     assert_true(has_hint("city: zone 7 has no Bern", "A"));
+    assert_true(has_hint("PROCESS: city: zone 7 has no Bern", "A"));
     assert_true(has_hint("city: zone", "A"));
 }
 
