@@ -89,6 +89,7 @@ static void report_timeout(struct view *v, const struct command_end *end)
     strbuf_addf(&headline, "the handler %.*s", (int)strcspn(end->how, ";"), end->how);
     add_waiting(v, &headline);
     r.headline = headline.data;
+    r.lines = end->lines;
     if (end->prints_no_answers && v->ignored) {
         r.cause = v->ignored;
         r.remedy = HOW_TO_ANSWER;
@@ -207,7 +208,9 @@ static void report_attempt(struct view *v, const struct seen_attempt *a)
     } else {
         v->retrying += a->is_first;
         r.is_of_new_order = a->is_first;
-        r.remedy = "The tracker tries it again by itself.";
+        r.remedy = v->handler == PROCESSOR_COMMAND
+                       ? "It is tried again. If you change the handler, restart the tracker."
+                       : "The tracker tries it again by itself.";
         add_order(a->order, a->message, &headline);
         strbuf_adds(&headline, " failed: ");
     }

@@ -232,3 +232,11 @@ TEST(a_give_up_gets_no_advice_and_one_wrong_answer_is_not_called_slow)
     view_command_end(&view, &killed);
     expect_golden("advice");
 }
+
+TEST(a_handler_that_hangs_shows_what_it_has_written_last)
+{
+    view_command_end(&view, &(struct command_end){TOO_SLOW, "jqq: not found",
+                                                  .lines = "./handler.sh: 3: jqq: not found\n",
+                                                  .was_too_slow = true});
+    expect_golden("hanging");
+}
