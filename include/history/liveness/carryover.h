@@ -9,7 +9,7 @@
 /* The trouble that a log has reported, and that goes on although the reports lack it now. The top
  * of carryover.c has the rules. Times are wall clock. Pure. */
 
-#define CARRYOVER_STOP_MAX_MS 300000 /* the run after a longer stop inherits nothing */
+#define CARRYOVER_STOP_MAX_MS 300000 /* the run after a longer stop inherits only an outage */
 
 struct tracker_log;
 
@@ -21,14 +21,15 @@ struct carryover {
     int64_t outage_ms, delay_ms, group_ms; /* when each of these was last reported */
     struct deferred_metrics deferred;      /* of the last complete metrics */
     struct own_errors own_errors;
-    int64_t grown_ms;  /* when the number of deferred orders last rose */
-    bool is_overruled; /* evidence has ended an outage that the tracker still reports */
-    int64_t worked_ms; /* when the handler last worked; 0: not known */
-    int64_t report_ms; /* of the last line with a report */
-    int64_t start_ms;  /* of this run */
-    bool is_starting;  /* this run has written no complete metrics yet */
-    bool has_evidence; /* this run has reported some */
-    bool had_failing;  /* orders were failing by the last such metrics */
+    int64_t grown_ms;      /* when the number of deferred orders last rose */
+    bool is_outage_asleep; /* it is not known whether its orders are still there */
+    bool is_overruled;     /* evidence has ended an outage that the tracker still reports */
+    int64_t worked_ms;     /* when the handler last worked; 0: not known */
+    int64_t report_ms;     /* of the last line with a report */
+    int64_t start_ms;      /* of this run */
+    bool is_starting;      /* this run has written no complete metrics yet */
+    bool has_evidence;     /* this run has reported some */
+    bool had_failing;      /* orders were failing by the last such metrics */
 };
 
 /* Call it for each line, after `log` has taken that line. */

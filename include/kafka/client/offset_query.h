@@ -19,6 +19,7 @@ struct offset_answer {
     const rd_kafka_topic_partition_list_t *committed; /* the same, with the texts of the commits */
     size_t count;                                     /* 0 when nothing is known */
     size_t unknown_count; /* how many of them have no leader; their `low` and `high` are -1 */
+    int topic_partitions; /* how many the topic has; 0: not known */
     const char *others;   /* of a query for all partitions: the other members of the group, such as
                            * "order-tracker on 10.0.0.5"; NULL: not known */
 };

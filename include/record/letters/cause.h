@@ -3,6 +3,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/strbuf.h"
+
 /* The cause of a refusal: a text that is the same for failures which differ only in ids and
  * numbers. Alarms, screen, page and redrive group refusals by it. All functions here are pure. */
 
@@ -48,3 +50,11 @@ const char *cause_message(const char *error, size_t *len);
 
 /* As cause_make, for a summary. The name of a field stays, even in "address2: is required". */
 void cause_of_summary(char out[CAUSE_SIZE], const char *summary);
+
+/* Returns the length of an error's first line. An endpoint's summary has its lines joined, so this
+ * also knows how the second line of a PostgreSQL error begins, which quotes the row. */
+size_t cause_first_line_len(const char *error);
+
+/* Appends `len` bytes of an error, with # for each word that has an @. A position such as "@17"
+ * stays. */
+void cause_add_without_addresses(struct strbuf *out, const char *error, size_t len);

@@ -15,7 +15,8 @@ struct recent_error {
 
 #define RECENT_ANSWERS_TURNED_AWAY 5
 
-/* The first few new orders that have not got past a gateway or a login, as with 502 or 401. */
+/* The first few new orders that have not got past a gateway or a login, as with 502 or 401, or on
+ * which a command has crashed. */
 struct turned_away {
     int count;
     uint32_t orders[RECENT_ANSWERS_TURNED_AWAY]; /* their hashes */

@@ -8,7 +8,8 @@
  *
  * A new run does see any other trouble again. So that is remembered only for the time this takes.
  *
- * After a long stop, others may have finished the orders, and nothing is inherited. */
+ * After a long stop, others may have finished the orders. So only an outage is inherited, and it
+ * sleeps until the new run has reported its orders. */
 
 #include "history/liveness/carryover.h"
 
@@ -200,7 +201,7 @@ static void follow_group(struct carryover *c, const struct tracker_log *log, int
         c->group = (struct watch_report){0};
     }
     if (now->deserted_ms && c->report_ms - now->deserted_ms > CARRYOVER_STOP_MAX_MS)
-        c->outage = (struct hold){0};
+        c->is_outage_asleep = true;
 }
 
 /* ---- lines ---- */
@@ -239,6 +240,7 @@ static void take_report(struct carryover *c, const struct tracker_log *log,
         return;
     c->has_evidence = has_evidence;
     c->report_ms = line->timestamp_ms;
+    c->is_outage_asleep &= e.unfinished < 0;
     c->worked_ms = MAX(c->worked_ms, log->relay.worked_ms);
     if (!c->outage.reason || !is_watcher_catching_up(c, log, e.worked_ms))
         c->worked_ms = MAX(c->worked_ms, e.worked_ms);
@@ -264,7 +266,11 @@ static void take_start(struct carryover *c, const struct tracker_log *log, int64
 
     extend_outage(c, now_ms);
     if (now_ms - stopped_ms > CARRYOVER_STOP_MAX_MS)
-        *c = (struct carryover){.had_failing = c->had_failing};
+        *c = (struct carryover){.outage = c->outage,
+                                .outage_ms = c->outage_ms,
+                                .own_errors = c->own_errors,
+                                .is_outage_asleep = true,
+                                .had_failing = c->had_failing};
     if (log->group_changed_ms == now_ms)
         *c = (struct carryover){0};
     c->start_ms = now_ms;
@@ -297,7 +303,7 @@ bool carryover_is_starting(const struct carryover *c, int64_t now_ms)
 
 bool carryover_has_outage(const struct carryover *c, int64_t succeeded_ms)
 {
-    return c->outage.reason && succeeded_ms <= c->outage_ms;
+    return c->outage.reason && !c->is_outage_asleep && succeeded_ms <= c->outage_ms;
 }
 
 bool carryover_apply(const struct carryover *c, int64_t succeeded_ms, struct hold *hold)

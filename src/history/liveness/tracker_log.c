@@ -17,6 +17,8 @@
 #include "base/json_doc.h"
 #include "base/utf8.h"
 #include "order/outcome.h"
+#include "record/letters/cause.h"
+#include "record/letters/shown_error.h"
 
 static void add_reading(struct tracker_log *log, int64_t at_ms)
 {
@@ -120,18 +122,19 @@ static void take_pause(struct tracker_log *log, const struct log_line *line)
     remember(log, "The tracker was paused", before.since_ms, line->timestamp_ms);
 }
 
-/* Several Kafka clients report the same outage, and only some know why: the last reason counts. */
+/* Several Kafka clients report the same outage, and only some know why: the last reason counts.
+ * The remedy follows the error as an alarm quotes it. */
 static void take_why(struct period *o, const struct log_line *line)
 {
-    size_t size = sizeof(o->why);
-    size_t len = 0;
+    LOCAL_STRBUF first = {0}, why = {0};
 
-    if (*line->error)
-        len = utf8_copy(o->why, size, line->error);
-    if (len > 0 && len + 3 < size && *line->remedy) {
-        memcpy(o->why + len, "; ", 3);
-        utf8_copy(o->why + len + 2, size - len - 2, line->remedy);
-    }
+    if (!*line->error)
+        return;
+    strbuf_add(&first, line->error, cause_first_line_len(line->error));
+    shown_error_add(&why, strbuf_text(&first));
+    if (*line->remedy)
+        strbuf_addf(&why, "; %s", line->remedy);
+    utf8_copy(o->why, sizeof(o->why), strbuf_text(&why));
 }
 
 /* `what` is for the time after it. An outage also ends with the tracker. */

@@ -281,6 +281,7 @@ static void ask_offsets(void *self)
         q->answer.others = query_members(q);
     if (!q->found)
         return;
+    q->answer.topic_partitions = q->partition_count;
     q->answer.count = (size_t)q->list->cnt;
     q->answer.unknown_count = (size_t)(q->list->cnt - (err ? 0 : q->led->cnt));
     if (q->answer.unknown_count && !err)

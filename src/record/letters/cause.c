@@ -239,3 +239,34 @@ bool cause_contains(const char *wording, const char *error, const char *text)
             return true;
     return false;
 }
+
+/* ---- for readers without a key ---- */
+
+size_t cause_first_line_len(const char *error)
+{
+    static const char *const ends[] = {"\n", "\r", "\\n", " DETAIL: ", " Detail: "};
+    const char *text = error + strspn(error, " \t\r\n");
+    size_t len = strlen(error);
+
+    for (size_t i = 0; i < COUNT(ends); i++) {
+        const char *end = strstr(text, ends[i]);
+
+        if (end)
+            len = MIN(len, (size_t)(end - error));
+    }
+    return len;
+}
+
+void cause_add_without_addresses(struct strbuf *out, const char *error, size_t len)
+{
+    for (size_t at = 0, word; at < len; at += word) {
+        bool is_position;
+
+        word = word_len(error + at, len - at);
+        is_position = error[at] == '@' && strspn(error + at + 1, "0123456789") + 1 >= word;
+        if (memchr(error + at, '@', word) && !is_position)
+            strbuf_addc(out, '#');
+        else
+            strbuf_add(out, error + at, word);
+    }
+}

@@ -52,9 +52,10 @@ void recent_answers_note_failure(struct recent_answers *a, const struct attempt_
         a->promised_ms = r->is_over_quota ? now_ms + RECENT_ANSWERS_QUOTA_MS : a->quota_to_ms;
 }
 
-/* A command that crashes gives no answer, and an order may well be the cause of that. */
 static bool is_turned_away(const struct recent_answers *a, const struct attempt_result *r)
 {
+    if (r->has_met_crash)
+        return true;
     if (r->kind == ATTEMPT_UNAVAILABLE)
         return r->hint != HINT_NO_ANSWER;
     return a->is_absent && !a->is_quota;

@@ -349,6 +349,18 @@ END
   [ "$(tail -n 1 "$log" | jq -c '[.event, .metadata.drained]')" = '["tracker.stopped",false]' ]
 }
 
+has_partitions() { # COUNT: of the topic, by the latest metrics
+  [ "$(logged tracker.metrics | tail -n 1 | jq .metadata.topic_partitions)" = "$1" ]
+}
+
+@test "a tracker that starts before its topic learns how many partitions it has" {
+  export KAFKA_TOPIC=$KAFKA_TOPIC-later
+  start_tracker -s kafka.create_topics=false -s tracker.metrics_interval_seconds=1
+  wait_for has_logged tracker.metrics
+  make_topics 4
+  wait_for has_partitions 4
+}
+
 @test "a second signal stops at once and loses nothing" {
   produce -n 2000
   start_tracker -s simulate.latency_ms=100 -s processor.ordering=partition -s tracker.drain_timeout_ms=600000

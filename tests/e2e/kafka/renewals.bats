@@ -62,7 +62,7 @@ count_restarts() {
 }
 
 alarm_has() { # TEXT
-  "$ROOT/bin/monitor" --json | jq -e --arg text "$1" '.health == "CRIT" and any(.reasons[]; .text | contains($text))' >/dev/null
+  "$ROOT/bin/monitor" --json | jq -e --arg text "$1" '.health == "crit" and any(.reasons[]; .text | contains($text))' >/dev/null
 }
 
 @test "a busy tracker, its watcher and a trace pass a plain outage and two renewals, and send each order once" {
@@ -70,7 +70,7 @@ alarm_has() { # TEXT
   echo "trace: {topics: {$KAFKA_TOPIC: {id_path: id}}}" >trace.yaml
   start_tracker "${with_tls[@]}"
   start_other watcher -s processor.kind=watch
-  TRACKER_ACTIONS_TOPIC='' PROCESSOR_KIND='' start_other trace -c trace.yaml
+  TRACKER_ACTIONS_TOPIC='' PROCESSOR_KIND='' PROCESSOR_URL='' PROCESSOR_STATUSES='' start_other trace -c trace.yaml
   send 1:paid
   wait_for all_know_orders 1
   restart_broker

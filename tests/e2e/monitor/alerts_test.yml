@@ -202,18 +202,18 @@ tests:
           - labels: '{alertname="OrderTrackerProcessorUnavailable", severity="page"}'
             value: 1
 
-  - name: orders fail above 5 % of 20 records, or when the rule success is CRIT
+  - name: orders fail above 5 % with ten refusals, or when the rule success is CRIT
     interval: 15s
     input_series:
       # Its records become too few while the refusals go on.
       - series: order_tracker_recent_refused_ratio{job="order-tracker", instance="a", tracker="eu"}
         values: 0.06x23 0x9
       - series: order_tracker_recent_records{job="order-tracker", instance="a", tracker="eu"}
-        values: 20x11 19x20
+        values: 170x11 19x20
       - series: order_tracker_recent_refused_ratio{job="order-tracker", instance="a", tracker="few"}
         values: 1x32
       - series: order_tracker_recent_records{job="order-tracker", instance="a", tracker="few"}
-        values: 19x32
+        values: 9x32
       - series: order_tracker_recent_refused_ratio{job="order-tracker", instance="a", tracker="low"}
         values: 0.05x32
       - series: order_tracker_recent_records{job="order-tracker", instance="a", tracker="low"}
@@ -237,6 +237,27 @@ tests:
       - expr: count without (job, alertstate) (ALERTS{alertstate="firing"})
         eval_time: 6m
         exp_samples: []
+
+  - name: a few refusals page only if they last for half an hour
+    interval: 1m
+    input_series:
+      - series: order_tracker_recent_refused_ratio{job="order-tracker", instance="a", tracker="lasting"}
+        values: 0.07x40
+      - series: order_tracker_recent_records{job="order-tracker", instance="a", tracker="lasting"}
+        values: 30x40
+      - series: order_tracker_recent_refused_ratio{job="order-tracker", instance="a", tracker="postcode"}
+        values: 0x27 0.07x5 0x8
+      - series: order_tracker_recent_records{job="order-tracker", instance="a", tracker="postcode"}
+        values: 30x40
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"})
+        eval_time: 29m
+        exp_samples: []
+      - expr: count by (alertname, tracker) (ALERTS{alertstate="firing"})
+        eval_time: 33m
+        exp_samples:
+          - labels: '{alertname="OrderTrackerOrdersFail", tracker="lasting"}'
+            value: 1
 
   - name: each stop of the orders pages once
     interval: 15s

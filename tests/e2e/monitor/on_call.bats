@@ -119,6 +119,22 @@ alarm_in() {
   [[ $(alarm_in 5016) != *'refunded of order A'* ]]
 }
 
+@test "an ending that a refund has given up leads the alarm about another order's refusal" {
+  begin_deferring
+  answer 1 422 2 422
+  send A:paid A:refunded B:paid
+  drain
+  monitor --close --give-up --order A --note refunded
+  [[ $(alarm_in 0) == 'Closing an order has given up refunded of order A. '* ]]
+}
+
+@test "a refund that no tracker has confirmed yet does not promise that waiting events are processed" {
+  defer_payments
+  stop_tracker
+  run -1 monitor --close --give-up --ensure --order A --note refunded
+  says 'A tracker that has read the give-up gives them up, even a refund.'
+}
+
 @test "the command that a repeat prints for a new refund gives up the newer event, and repeats itself after that" {
   local again
   begin_deferring

@@ -51,5 +51,8 @@ void rule_blame(const char *error, struct problem_words *w);
 /* The same for an error that may have the words of the handler: see quote.h. */
 void rule_blame_handler(const char *error, struct problem_words *w);
 
+/* The same for the last error of the log. A chat does not get the fields of that line. */
+void rule_blame_logged(const struct tracker_log *log, struct problem_words *w);
+
 /* Appends a constant text that names a command of the monitor to the remedy. */
 void rule_add_hint(const struct figures *f, const char *text, struct problem_words *w);

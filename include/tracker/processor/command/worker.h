@@ -42,15 +42,17 @@ struct worker {
     struct worker_lines answers;
     struct worker_lines errors;
     int64_t started_ms;
-    bool was_killed;      /* by worker_kill */
-    bool has_answered;    /* this process; set by the caller */
-    bool has_finished;    /* the last process ended with status 0 after an answer */
-    const char *closed;   /* "input" or "output" if the process closed that first; else NULL */
-    int64_t checked_ms;   /* when worker_has_ended last checked */
-    int64_t ending_ms;    /* WORKER_ENDING: when it gets SIGKILL; 0 until the first check */
-    int64_t restart_ms;   /* WORKER_DOWN: when to start it again */
-    struct backoff delay; /* before a restart */
-    char ended[256];      /* how the last process ended; "" if none did */
+    bool was_killed;         /* by worker_kill */
+    bool has_answered;       /* this process; set by the caller */
+    bool has_finished;       /* the last process ended with status 0 after an answer */
+    const char *closed;      /* "input" or "output" if the process closed that first; else NULL */
+    int64_t checked_ms;      /* when worker_has_ended last checked */
+    int64_t ending_ms;       /* WORKER_ENDING: when it gets SIGKILL; 0 until the first check */
+    int64_t restart_ms;      /* WORKER_DOWN: when to start it again */
+    struct backoff delay;    /* before a restart */
+    char ended[256];         /* how the last process ended; "" if none did */
+    int failed_starts;       /* in a row: the process failed early, before it had read anything */
+    int64_t failed_after_ms; /* how long the last of them had run */
 };
 
 /* The settings are borrowed. Longer lines than max_answer_bytes are dropped. */
@@ -59,6 +61,9 @@ void worker_release(struct worker *w);
 
 /* Starts the process. Returns 0, or -1 with `e`; `restart_ms` is then the time to try again. */
 int worker_start(struct worker *w, int64_t now_ms, struct err *e);
+
+/* True after several failed starts, until a process answers or stays running. */
+bool worker_cannot_start(const struct worker *w, int64_t now_ms);
 
 /* True if the process runs and `out` has room for another request. */
 bool worker_has_room(const struct worker *w);

@@ -58,13 +58,12 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case ONE_ERROR:
         strbuf_adds(&w->what, "The tracker reports an error");
-        strbuf_adds(&w->cause, f->flow->log.error);
-        w->chat_cause_len = f->flow->log.error_words_len;
+        rule_blame_logged(&f->flow->log, w);
+        w->fault = 0; /* one error is no outage */
         break;
     case ERRORS_IN_A_ROW:
         strbuf_adds(&w->what, "The tracker reports errors");
-        rule_blame(f->flow->log.error, w);
-        w->chat_cause_len = f->flow->log.error_words_len;
+        rule_blame_logged(&f->flow->log, w);
         break;
     case FATAL:
         strbuf_adds(&w->what, "FATAL in the log");

@@ -344,12 +344,10 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_adds(&w->cause, log->others);
     if (kind == MEMBER_HAS_VANISHED)
         printable_adds(&w->cause, log->relay.vanished);
-    if (kind == STUCK_WITH_ERROR) {
-        rule_blame(log->error, w);
-        w->chat_cause_len = log->error_words_len;
-    }
-    if (kind == STOPPED)
-        rule_blame(log->failure, w);
+    if (kind == STUCK_WITH_ERROR)
+        rule_blame_logged(log, w);
+    if (kind == STOPPED) /* a halt at an order quotes its error */
+        (strstr(log->failure, "stopped at ") ? rule_blame_handler : rule_blame)(log->failure, w);
 
     if (kind == REPLACED_BY_ANOTHER)
         w->screen_remedy = "if it should not run, end it";

@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <math.h>
+#include <string.h>
 
 #include "actions/command.h"
 #include "monitor/health/quote.h"
@@ -143,7 +144,18 @@ void rule_blame(const char *error, struct problem_words *w)
 void rule_blame_handler(const char *error, struct problem_words *w)
 {
     quote_add(&w->cause, error);
-    w->fault = fault_of_error(error);
+    w->fault = quote_fault(error);
+}
+
+void rule_blame_logged(const struct tracker_log *log, struct problem_words *w)
+{
+    size_t len = strnlen(log->error, log->error_words_len);
+    LOCAL_STRBUF words = {0};
+
+    strbuf_add(&words, log->error, len);
+    (log->is_error_of_handler ? rule_blame_handler : rule_blame)(strbuf_text(&words), w);
+    w->chat_cause_len = w->cause.len;
+    strbuf_adds(&w->cause, log->error + len);
 }
 
 void rule_add_hint(const struct figures *f, const char *text, struct problem_words *w)

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -16,6 +17,7 @@
 #define OUT_BYTES  ((size_t)1 << 18) /* no further request is accepted above this */
 #define READ_BYTES ((size_t)1 << 16)
 #define LIFE_MS    10000 /* a process that ran this long resets the delay */
+#define START_MS   60000 /* a process that fails later than this has started */
 #define ENDING_MS  1000  /* from a closed input or output to SIGKILL */
 #define CHECK_MS   50    /* between two checks for the end of a process */
 
@@ -86,6 +88,24 @@ static void restart_later(struct worker *w, int64_t now_ms)
     w->restart_ms = now_ms + (w->was_killed || w->has_finished ? 0 : backoff_next(&w->delay));
 }
 
+static void count_start(struct worker *w, bool has_failed, int64_t now_ms)
+{
+    w->failed_after_ms = now_ms - w->started_ms;
+    if (has_failed && !w->has_begun && w->failed_after_ms < START_MS)
+        w->failed_starts = MIN(w->failed_starts + 1, 2);
+    else
+        w->failed_starts = 0;
+}
+
+bool worker_cannot_start(const struct worker *w, int64_t now_ms)
+{
+    bool has_lasted = now_ms - w->started_ms >= MAX(LIFE_MS, 2 * w->failed_after_ms);
+
+    if (w->failed_starts < 2)
+        return false;
+    return w->state != WORKER_RUNNING || !(has_lasted || w->has_answered);
+}
+
 static int open_pipes(int in[2], int out[2], int error[2], struct err *e)
 {
     if (open_pipe(in, 1, e) < 0 || open_pipe(out, 0, e) < 0)
@@ -101,7 +121,7 @@ int worker_start(struct worker *w, int64_t now_ms, struct err *e)
     pid_t pid = -1;
 
     close_all(w);
-    w->was_killed = w->has_finished = false;
+    w->was_killed = w->has_finished = w->has_answered = w->has_begun = false;
     w->started_ms = w->checked_ms = now_ms;
     if (shell_command_check(e) == 0 && open_pipes(in, out, error, e) == 0) {
         pid = shell_command_start(w->command, in[0], out[1], error[1]);
@@ -117,13 +137,13 @@ int worker_start(struct worker *w, int64_t now_ms, struct err *e)
     if (pid < 0) {
         close_all(w);
         snprintf(w->ended, sizeof(w->ended), "cannot be started: %.200s", e->text);
+        count_start(w, true, now_ms);
         restart_later(w, now_ms);
         return -1;
     }
     w->pid = pid;
     w->state = WORKER_RUNNING;
     w->closed = NULL;
-    w->has_answered = w->has_begun = false;
     w->written = 0;
     strbuf_reset(&w->out);
     watch(w, w->answers.fd, EPOLLIN);
@@ -285,6 +305,7 @@ bool worker_has_ended(struct worker *w, int64_t now_ms)
     if (w->in_fd >= 0)
         worker_has_begun(w); /* only the open pipe can say that */
     close_fd(&w->in_fd);
+    count_start(w, !w->was_killed && (info.si_code != CLD_EXITED || info.si_status != 0), now_ms);
     restart_later(w, now_ms);
     return true;
 }

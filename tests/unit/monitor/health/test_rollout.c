@@ -740,7 +740,7 @@ TEST(a_tracker_whose_partitions_have_moved_has_no_outage_but_its_group_has)
     assert_says(watcher, LEVEL_CRIT, "500");
 }
 
-TEST(after_a_long_stop_nothing_is_inherited_and_nothing_is_called_ok)
+TEST(after_a_long_stop_an_outage_goes_on_once_its_orders_are_reported)
 {
     suffer_and_restart_at_night();
     stop(pods, PODS);
@@ -751,7 +751,7 @@ TEST(after_a_long_stop_nothing_is_inherited_and_nothing_is_called_ok)
     live(30);
     for (int i = 0; i < PODS; i++) {
         assert_int_equal(pods[i].best, LEVEL_UNKNOWN);
-        assert_int_equal(pods[i].worst, LEVEL_WARN);
+        assert_int_equal(pods[i].figures.health.level, LEVEL_CRIT);
     }
 }
 
