@@ -7,6 +7,17 @@ kafka:
   topic: orders
   consumer_group: order-tracker-group
 
+# For your own orders and endpoint, as in the settings for production in /usr/share/doc/order-monitor/operations.md.
+# order:
+#   format: json
+#   id_path: id
+#   status_path: status
+#   total_path: total
+# processor:
+#   kind: http
+#   url: https://shop.example.com/orders
+#   assume_success: never # a 409 that is mistaken for a success would lose the order
+
 # With a handler of your own (processor.kind), this tries an order that fails again for six hours, while others go on.
 # retry:
 #   keep_trying: 6h

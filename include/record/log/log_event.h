@@ -257,7 +257,6 @@
     /* Usually somebody has read the topic with the same `kafka.consumer_group`, or has reset its
      * offsets. Your handler does not get the skipped orders.
      * Remedy: If this was not intended, run the command in `remedy`, which moves the offset back.
-     * Ignore the event if a tracker of version 0.1.0 in the same group has processed the records.
      * Metadata: `partition`, `from`, `to`. A tracker that processes orders also has `remedy`. */ \
     ROW(EVENT_OFFSETS_SKIPPED, "offsets.skipped", LOG_WARN, \
         "another program moved the group's offset forward, records were skipped") \

@@ -284,8 +284,8 @@ static void write_logged(struct writer *w)
         add_outage(w, t, t->processor_down_ms);
     begin(w, "hold", "gauge",
           "Why the tracker makes orders wait: 1 for the current reason, such as `quota`, and 0 for "
-          "the other reasons. For a tracker up to version 0.11.0, the monitor guesses the reason. "
-          "The metric is left out while the tracker does not run. Labels: tracker, reason.");
+          "the other reasons. The metric is left out while the tracker does not run. Labels: "
+          "tracker, reason.");
     while ((t = next_tracker(w)))
         add_holds(w, t);
     begin(w, "handler_seconds", "gauge",

@@ -24,11 +24,10 @@ teardown() {
 }
 
 # Only the addresses, the user and the folder of the secrets change. The first of the two brokers is down.
-save_settings() { # PORT_OF_CHAT
+save_settings() {
   echo admin-secret >kafka-password
   echo token-of-the-shop >shop-token
   echo key-of-the-web-ui-1234 >page-key
-  echo "http://127.0.0.1:$1/hook" >chat-url
   example yaml docs/operations.md 'Settings for production' |
     sed -e "s|kafka-1.example.com:9093|127.0.0.1:$(random_free_port)|" -e "s|kafka-2.example.com:9093|127.0.0.1:$PORT_TLS_LOGIN|" \
       -e "s|shop.example.com|127.0.0.1:$where|" -e 's|username: tracker|username: admin|' \
@@ -52,13 +51,14 @@ has_outcomes() { # JOURNAL OUTCOMES
   chat=$(random_free_port)
   mkdir chat watcher
   start_in_background chat.out env -C chat python3 "$ROOT/tests/support/chat_server.py" "$chat"
-  save_settings "$chat"
+  save_settings
 
   printf '{"id": "%s", "status": "%s", "total": 5}\n' A paid A shipped B paid C paid | produce --input -
   "$ROOT/bin/tracker" --preflight
   answer_with '[{"token": "token-of-the-shop", "status": 401}, {"offset": 0, "status": 500}, {"offset": 3, "status": 422}]'
   start_tracker
-  MONITOR_NOTIFY_AFTER_SECONDS=0 start_in_background monitor.out "$ROOT/bin/monitor" --listen "$(random_free_port)"
+  MONITOR_NOTIFY_URL=http://127.0.0.1:$chat/hook MONITOR_NOTIFY_AFTER_SECONDS=0 \
+    start_in_background monitor.out "$ROOT/bin/monitor" --listen "$(random_free_port)"
   wait_for has_outcomes tracker.events '2:processed 3:dead_lettered'
   wait_for grep -qs refused chat/messages
   answer_with '[]'

@@ -315,6 +315,7 @@ for c in tracker, exporter:
                                     "capabilities": {"drop": ["ALL"]}}
     assert {m["name"] for m in c["volumeMounts"]} <= volumes
 assert all(m.get("readOnly") for m in exporter["volumeMounts"] if m["name"] not in ("index", "temporary"))
+assert kinds["Service"]["spec"]["publishNotReadyAddresses"]
 assert kinds["Service"]["spec"]["ports"][0]["targetPort"] == exporter["ports"][0]["name"]
 open("settings.yaml", "w").write(kinds["ConfigMap"]["data"]["order-tracker.yaml"])
 END
