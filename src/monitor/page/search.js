@@ -16,6 +16,7 @@ import { refusalBadges } from './refused.js';
 import { duration, money, plural, statusLabel, time } from './words.js';
 
 const ROWS_MAX = 200; // Guests may be one customer with thousands of orders.
+const NUMBERS_MAX = 3;
 const OTHER_FIELDS = 2; // They tell two callers with the same name apart.
 
 /** @typedef {Customer['events'][number]} CustomersOrder */
@@ -163,6 +164,18 @@ function newOrderLink(shop, id) {
 }
 
 /**
+ * A text with blanks is mostly a ticket, such as "refund 303 please", and no id.
+ * @param {Shop} shop
+ * @param {string} text that has found nothing
+ * @returns {Child[]}
+ */
+function nextSteps(shop, text) {
+  const numbers = (text.match(/\d+/g) ?? []).filter((number) => number !== text).slice(0, NUMBERS_MAX);
+  const searches = numbers.map((number) => h('p.more', null, link(address({ order: number }), `Search for ${number} alone`)));
+  return [...searches, text.includes(' ') ? newOrderLink(shop, text) : unknownOrderCard(shop, text)];
+}
+
+/**
  * The monitor finds exact ids only. If it suggests a single other one, the page shows that order, and says so.
  * @param {Shop} shop
  * @param {string} id
@@ -180,7 +193,7 @@ export async function searchView(shop, id, followsSimilar = true) {
     if (retries.length) return [h('h1', null, `Order ${answer.id}`), ...retries];
     const hasSimilar = answer.similar.length > 0;
     if (answer.matches.length) return [...(hasSimilar ? similarParts(shop, answer) : []), ...matchParts(shop, answer, hasSimilar), newOrder];
-    if (!hasSimilar) return [...similarParts(shop, answer), unknownOrderCard(shop, answer.id)];
+    if (!hasSimilar) return [...similarParts(shop, answer), ...nextSteps(shop, answer.id)];
     if (answer.similar.length > 1 || !followsSimilar) return [...similarParts(shop, answer), newOrder];
     return [notice(`No order ${answer.id} is known. This is the only similar id.`),
       ...await searchView(shop, answer.similar[0].id, false), newOrder];
