@@ -14,7 +14,7 @@
  * time. All times are monotonic. */
 
 #define RESCUE_TRY_MS    5000  /* between two fresh clients */
-#define RESCUE_MARGIN_MS 15000 /* to reconnect, beyond the client's longest backoff */
+#define RESCUE_MARGIN_MS 24000 /* to reconnect, beyond the client's longest backoff */
 
 /* Begins zeroed. */
 struct rescue {

@@ -597,7 +597,7 @@ bool kafka_consumer_close(struct kafka_consumer *c)
         return false;
     while (c->partition_count)
         kafka_consumer_remove(c, c->partitions[c->partition_count - 1].partition);
-    if (!kafka_close(c->client.rk))
+    if (!kafka_client_close(&c->client))
         return false;
     free(c->partitions);
     return true;

@@ -142,7 +142,7 @@ bool kafka_observer_close(struct kafka_observer *o)
     cluster_reader_release(&o->reader);
     if (o->questions.rk)
         asking = kafka_destroy(o->questions.rk, -1);
-    has_ended = kafka_close(o->reader.client.rk);
+    has_ended = kafka_client_close(&o->reader.client);
     if (o->questions.rk)
         has_ended &= async_call_end(asking, KAFKA_CLOSE_MS);
     if (has_ended)

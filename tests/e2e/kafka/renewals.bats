@@ -104,6 +104,11 @@ alarm_has() { # TEXT
   wait_for alarm_has 'order B'
   echo client.id=edited >>tls.properties
   wait_for alarm_has 'settings file'
-  run -1 grep tracker.reconnecting "$log"
+  kill -STOP "$tracker" # a stall is no recovery
+  sleep 4
+  kill -CONT "$tracker"
+  stop_kafka
+  wait_for bash -c "grep -q 'a new client fails, too' '$log'"
+  run -1 grep -e tracker.reconnecting -e kafka.available "$log"
   [ "$(requested | xargs)" = 'A:paid B:paid' ]
 }

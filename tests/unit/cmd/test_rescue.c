@@ -12,13 +12,13 @@ TEST(a_restart_helps_only_if_fresh_clients_reach_kafka_for_longer_than_a_reconne
         int64_t backoff_ms;
         bool helps;
     } cases[] = {
-        {"a renewed certificate", ".rrrrrr", 10000, true},
-        {"its key comes later", ".ffrrrrrr", 10000, true},
-        {"a plain outage", ".ffffffffffff", 10000, false},
-        {"its end", ".ffffffffrrrrr.", 10000, false},
-        {"brokers that come and go", ".rrrfrrrfrrr", 10000, false},
-        {"a rolling restart", ".rrr.rrr.rrr", 10000, false},
-        {"a fresh client that hangs", ".rtttttttt", 10000, false},
+        {"a renewed certificate", ".rrrrrr", 1000, true},
+        {"its key comes later", ".ffrrrrrr", 1000, true},
+        {"a plain outage", ".ffffffffffff", 1000, false},
+        {"its end", ".ffffffffrrrrr.", 1000, false},
+        {"brokers that come and go", ".rrrfrrrfrrr", 1000, false},
+        {"a rolling restart", ".rrr.rrr.rrr", 1000, false},
+        {"a fresh client that hangs", ".rtttttttt", 1000, false},
         {"a long backoff", ".ffrrrrrrrrrrrr.", 60000, false},
     };
 
