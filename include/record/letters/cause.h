@@ -55,6 +55,10 @@ void cause_of_summary(char out[CAUSE_SIZE], const char *summary);
  * also knows how the second line of a PostgreSQL error begins, which quotes the row. */
 size_t cause_first_line_len(const char *error);
 
+/* Puts that line into `out`, and returns it. The log joins the lines of an error, so an event that
+ * alarms quote must have only this one. NULL gives NULL. */
+const char *cause_first_line(struct strbuf *out, const char *error);
+
 /* Appends `len` bytes of an error, with # for each word that has an @. A position such as "@17"
  * stays. */
 void cause_add_without_addresses(struct strbuf *out, const char *error, size_t len);

@@ -82,6 +82,9 @@ bool hold_stops_all(enum hold_reason reason);
 /* True for those of them that are the fault of the handler. */
 bool hold_is_outage(enum hold_reason reason);
 
+/* True if the command cannot start, and no order has waited for it yet. */
+bool hold_is_only_bad_start(const struct hold *hold);
+
 /* True if new orders wait for something other than their turn at a handler that works. */
 bool hold_keeps_new_orders(const struct hold *h);
 

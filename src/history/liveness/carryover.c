@@ -137,6 +137,7 @@ static void follow_outage(struct carryover *c, const struct tracker_log *log,
         return;
     c->outage = c->outage.reason ? continued(&c->outage, *now) : *now;
     c->outage_ms = c->report_ms;
+    c->is_outage_asleep = false;
 }
 
 static bool is_limit(const struct hold *h)

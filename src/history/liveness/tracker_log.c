@@ -130,8 +130,7 @@ static void take_why(struct period *o, const struct log_line *line)
 
     if (!*line->error)
         return;
-    strbuf_add(&first, line->error, cause_first_line_len(line->error));
-    shown_error_add(&why, strbuf_text(&first));
+    shown_error_add(&why, cause_first_line(&first, line->error));
     if (*line->remedy)
         strbuf_addf(&why, "; %s", line->remedy);
     utf8_copy(o->why, sizeof(o->why), strbuf_text(&why));

@@ -406,6 +406,8 @@ void figures_take_log(struct figures *f, const struct flow_summary *d)
     if (f->liveness.run != TRACKER_GONE)
         f->gone_age_ms = -1;
     f->processor_down_ms = figures_age_or_unknown(f->now_ms, f->liveness.down_ms);
+    if (hold_is_only_bad_start(&f->liveness.hold))
+        f->processor_down_ms = -1;
     f->state = state_of(f, d);
     if (f->state >= FLOW_GONE && f->lag.messages == 0) /* others may have come since */
         f->lag.messages = -1;

@@ -257,6 +257,15 @@ size_t cause_first_line_len(const char *error)
     return len;
 }
 
+const char *cause_first_line(struct strbuf *out, const char *error)
+{
+    if (!error)
+        return NULL;
+    strbuf_reset(out);
+    strbuf_add(out, error, cause_first_line_len(error));
+    return strbuf_text(out);
+}
+
 void cause_add_without_addresses(struct strbuf *out, const char *error, size_t len)
 {
     for (size_t at = 0, word; at < len; at += word) {

@@ -25,6 +25,11 @@ bool hold_stops_all(enum hold_reason reason)
     return reason >= HOLD_PAUSED && reason <= HOLD_FAILING;
 }
 
+bool hold_is_only_bad_start(const struct hold *hold)
+{
+    return hold->reason == HOLD_UNREACHABLE && !hold->is_down;
+}
+
 bool hold_is_outage(enum hold_reason reason)
 {
     return reason == HOLD_UNREACHABLE || reason == HOLD_FAILING;

@@ -18,7 +18,8 @@ if os.path.exists("broken"):
 for line in sys.stdin:
     request = json.loads(line)
     assert request["order"]["status"] != "bad"
-    print(json.dumps({"id": request["id"], "result": "ok"}), flush=True)
+    result = "retry" if request["order"]["status"] == "unsent" else "ok"
+    print(json.dumps({"id": request["id"], "result": result, "error": "no delivery\n12 Main Street"}), flush=True)
 END
   export ORDER_FORMAT=json ORDER_ID_PATH=id ORDER_STATUS_PATH=status RETRY_KEEP_TRYING=6h
   export PROCESSOR_KIND=command PROCESSOR_COMMAND='/usr/bin/python3 -S handler.py' TRACKER_METRICS_INTERVAL_SECONDS=1
@@ -49,10 +50,14 @@ has_ended() { # COUNT
   start_handler
   wait_for processor_is warn
   "$ROOT/bin/monitor" --json | jq -e '.reasons[] | select(.rule == "processor").cause | test("^ImportError: no module for # ")'
+  "$ROOT/bin/monitor" --metrics | grep -E '^order_tracker_processor_unavailable_seconds.* 0$'
   rm broken
   wait_for processor_is ok
   send A:paid
   wait_for has_outcomes A:paid
+  send X:bad
+  wait_for has_deferred X:bad
+  run -1 grep '"down":true' "$log" # the failed starts are forgotten
   echo 1 >broken
   send B:bad
   wait_for processor_is crit
@@ -64,4 +69,13 @@ has_ended() { # COUNT
   wait_for has_ended 6
   wait_for processor_is ok
   run -1 grep '"reason":"unreachable"' "$log"
+}
+
+@test "the alarm of an outage quotes only the first line of the error" {
+  start_handler
+  send {1..30}:unsent
+  wait_for grep -q circuit_breaker.opened "$log"
+  wait_for processor_is crit
+  run "$ROOT/bin/monitor" --check
+  [[ $output == *'no delivery; repair the handler'* && $output != *Street* ]]
 }

@@ -7,6 +7,7 @@
 #include "record/log/hold_report.h"
 #include "record/log/log_event.h"
 #include "tracker/consume/breaker/parking.h"
+#include "record/letters/cause.h"
 
 #define LOOK_MS   1000  /* no line about records that wait if it is over sooner */
 #define CHANGE_MS 10000 /* between two lines about an outage whose errors keep changing */
@@ -56,11 +57,11 @@ static void log_parked(const struct view *v, const struct lane *lane, const stru
     const struct breaker_order *o = &slot->breaker;
     bool may_be_deployment = breaker_may_be_deployment(&v->env->breaker, o, lane_up_ms(v->env)) &&
                              v->env->now_ms - o->first_failure_ms < HOLD_GRACE_MS;
-    LOCAL_STRBUF remedy = {0};
+    LOCAL_STRBUF remedy = {0}, line = {0};
 
     v->logged->said_ms = v->env->now_ms;
     add_remedy(v, slot, &remedy);
-    log_with(v->env->log, EVENT_CIRCUIT_BREAKER_OPENED, error,
+    log_with(v->env->log, EVENT_CIRCUIT_BREAKER_OPENED, cause_first_line(&line, error),
              LOG_INT("partition", lane->partition), LOG_INT("offset", slot->message.offset),
              LOG_TEXT("reason", record_reason_name(slot->line.reason)),
              LOG_INT("pause_ms", v->env->policy->breaker.pause_ms),

@@ -103,7 +103,7 @@ bool worker_cannot_start(const struct worker *w, int64_t now_ms)
 
     if (w->failed_starts < 2)
         return false;
-    return w->state != WORKER_RUNNING || !(has_lasted || w->has_answered);
+    return w->state == WORKER_DOWN || !(has_lasted || w->has_answered);
 }
 
 static int open_pipes(int in[2], int out[2], int error[2], struct err *e)

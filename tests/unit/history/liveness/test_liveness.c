@@ -103,3 +103,27 @@ TEST(a_hold_does_not_explain_a_much_longer_wait_of_another_record)
     logged.metrics.processor.head_ms = 130000;
     assert_false(liveness_judge(&s).is_wait_explained);
 }
+
+static void take(const char *second, const char *event, const char *metadata)
+{
+    LOCAL_STRBUF text = {0};
+    struct log_line line;
+
+    strbuf_addf(&text,
+                "{\"timestamp\":\"2027-01-03T06:00:%sZ\",\"level\":\"INFO\",\"event\":\"%s\","
+                "\"message\":\"m\",\"metadata\":{%s}}",
+                second, event, metadata);
+    assert_int_equal(log_line_parse(&line, text.data, text.len), 0);
+    tracker_log_take(&logged, &line, "m");
+    log_line_release(&line);
+}
+
+TEST(an_outage_of_this_run_goes_on_although_its_orders_were_never_counted)
+{
+    logged = (struct tracker_log){0};
+    take("00", "tracker.started", "");
+    take("10", "tracker.hold",
+         "\"hold\":{\"reason\":\"failing\",\"since\":\"2027-01-03T06:00:05Z\",\"records\":60,"
+         "\"down\":true},\"evidence\":{\"unfinished\":null}");
+    assert_true(carryover_has_outage(&logged.carryover, 0));
+}
