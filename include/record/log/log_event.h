@@ -76,7 +76,8 @@
     ROW(EVENT_KAFKA_UNAVAILABLE, "kafka.unavailable", LOG_WARN, "Kafka is unavailable, retrying") \
     /* `error` says why the tracker does not
      * [restart itself](operations.md#when-certificates-or-addresses-change).
-     * Remedy: Check that, and restart the tracker. */ \
+     * Remedy: Check that, and restart the tracker.
+     * Metadata: `remedy`. */ \
     ROW(EVENT_KAFKA_RESTART_NEEDED, "kafka.restart_needed", LOG_WARN, \
         "only a new client reaches Kafka") \
     /* This ends `kafka.unavailable` and `kafka.restart_needed`. */ \

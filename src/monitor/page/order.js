@@ -47,7 +47,7 @@ function refusedAt({ refused, service, refused_by: by, summary }, withError) {
  * @returns {boolean}
  */
 function hasCard(story, { summary, is_open: isOpen }) {
-  return isOpen && story.open_refusals.some((card) => card.summary === summary);
+  return isOpen && story.open_refusals.some((open) => open.summary === summary);
 }
 
 /**

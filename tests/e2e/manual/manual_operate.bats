@@ -46,7 +46,7 @@ use_whole_checkout() {
   not_run '*librdkafka*' 'needs another librdkafka: versions.bats runs the programs with two'
   not_run '@(tar *|*trace.yaml*)' 'needs the archive: archive.bats types these commands'
   replaces '$HOME' "$BATS_TEST_TMPDIR"
-  follow docs/operations.md 'The archive' 'Install' 'systemd' 'Containers'
+  follow docs/operations.md 'Install' 'systemd' 'Containers' 'The archive' 'A newer librdkafka'
   "$BATS_TEST_TMPDIR/.local/bin/tracker" --version
 }
 

@@ -151,7 +151,8 @@ class Questions(PageTest):
         self.assertTrue(self.tab.value("document.title").startswith("SO-3"))
         self.assertEqual(self.tab.text(".timeline details, .facts dt"), "Customer Value", "no payload by default")
         self.search("SO-2")
-        self.tab.wait(".headline", "no VAT number. Created since", "Who helps: Ada, 4711")
+        self.tab.wait(".headline", "Refused at", "Created since", "Who helps: Ada, 4711")
+        self.assertEqual(self.tab.text("#view").count("no VAT number"), 1)
         self.assertNotIn("usually follows", self.tab.text(".timeline"))
         self.tab.click(".refusals a")
         self.tab.wait(".title", "1 refusal")
@@ -541,7 +542,7 @@ class Incidents(PageTest):
         self.small_shop()
         self.listen(MONITOR_NOW=str(int(self.now * 1000)))  # A new quarter of an hour would be a change.
         self.open()
-        self.tab.wait(".incidents", "No incident in the last 24 hours", "silence")
+        self.tab.wait(".incidents", "No incident in the last 24 hours", "days of history")
         self.tab.value("{ const real = performance.now.bind(performance); let ms = 0; performance.now = () => real() + (ms += 2e5); }")
         turns = self.requests("overview")
         self.tab.value(f"""new Promise((done) => setInterval(() => performance.getEntriesByName(new URL('overview', location).href)
@@ -672,7 +673,8 @@ class Refusals(PageTest):
             self.tab.wait(".refusal")
             self.check_view("refusal")
             card = self.tab.wait(".refusal", "postcode: <img src=x>", "answered 422: Birch", "--edit", "--dismiss")
-            self.assertEqual(["Cedar" in card, "monitor.show_message" in card], [shows_values, not shows_values])
+            self.assertEqual("Cedar" in card, shows_values)
+            self.assertEqual(self.tab.text("#view").count("monitor.show_message"), 0 if shows_values else 1)
             self.stop()
 
     def test_a_cause_and_its_list_name_the_value_that_three_customers_share(self):
@@ -783,7 +785,8 @@ class Search(PageTest):
         Path("tracker.events").write_text(Path("tracker.events").read_text() * 2)  # as if all had been reprocessed
         self.listen()
         self.open("order=SO-2")
-        self.tab.wait(".timeline", "refused Refused at", "no VAT number")
+        self.tab.wait(".timeline", "refused Refused at")
+        self.tab.wait(".refusal", "no VAT number")
         self.send_again("SO-2")
         self.tab.wait(".timeline", "no VAT number; processed at")
         self.assertEqual(self.tab.text(".timeline strong"), "Created Paid")
