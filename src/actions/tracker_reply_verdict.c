@@ -31,6 +31,16 @@ int64_t reply_count_missed(const struct tracker_reply *r)
     return MAX((int64_t)r->events.count - MAX(r->hits, reply_count_known(r)), 0);
 }
 
+/* A stopped one matters only if nothing else can send the action to its group. */
+static bool speaks_for_group(const struct targets *all, const struct target *target)
+{
+    ARRAY_EACH (other, all) {
+        if (other->runs && strcmp(other->group, target->group) == 0)
+            return target->runs;
+    }
+    return true;
+}
+
 void reply_add_relay_failures(const struct tracker_reply *r, struct strbuf *out)
 {
     enum action_kind kind = r->is_for_whole_order ? ACTION_ORDER_GIVEN_UP : r->kind;
@@ -39,7 +49,7 @@ void reply_add_relay_failures(const struct tracker_reply *r, struct strbuf *out)
     if (have_outcomes && !reply_has_rule(r) && targets_have_role(&r->targets, ROLE_WATCHER))
         return;
     for (size_t i = 0; i < r->targets.count; i++)
-        if (r->targets.items[i].runs == targets_run(&r->targets))
+        if (speaks_for_group(&r->targets, &r->targets.items[i]))
             relay_reply_add_failure(&r->listeners[i].relay, &r->targets.items[i], kind, out);
 }
 

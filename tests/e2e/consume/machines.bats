@@ -50,6 +50,10 @@ scene() { # NAME [ARGUMENT]
   scene without_setting
 }
 
+@test "a pause of two groups fails if the watcher of one is stopped" {
+  scene second_watcher_stopped
+}
+
 @test "the watcher reports a failing handler, a pause, and a group that has died in the pause" {
   scene verdicts
 }

@@ -86,7 +86,7 @@ def refund_in_pause(g, desk, restart):
     restart()
     desk.insist("monitor --resume", 0)
     g.await_booked(("A-1", "paid"), ("A-4", "paid"), ("A-4", "cancelled"))
-    desk.insist("monitor report", 0, "has processed paid of order A-3", "also given up, because", "and 2 more")
+    desk.insist("monitor report", 0, "has given up cancelled of order A-4, and 2 more", "has processed paid of order A-3")
     desk.expect("monitor order A-3", 0, "came too late for paid")
     desk.expect("monitor --unclose --order A-3", 0)
     desk.expect("monitor report", 0, "Closing an order has given up", "and 2 more", "--reopen --refusal", "--skip-outdated --ask --refusal")
@@ -372,6 +372,17 @@ def killed(g):
     g.watcher.insist("monitor check", 0)
     g.add(**ALONE).start()
     g.watcher.insist("monitor --retry-now", 1, "no tracker is known to have retried", "1 of 3 members")
+
+
+def second_watcher_stopped(g):
+    g.start(1)
+    with Group() as other:
+        other.start(1)
+        pause = (f"monitor --events tracker.events --events {other.watcher.folder.resolve()}/tracker.events "
+                 f"--pause 30m --service {g.name} --service {other.name}")
+        g.watcher.insist(pause, 0, "2 trackers are paused")
+        other.watcher.stop()
+        g.watcher.insist(pause, 1, "the watcher is stopped, and sends the action at its next start")
 
 
 def cut_off(g):
