@@ -296,7 +296,7 @@ screen_shows() { # TEXT
     <(jq -S 'def names: if .properties then .properties | to_entries[] | .key as $k | .value | names | [$k] + .
         elif .items then .items | names | ["*"] + . else [] end;
       (.properties, .properties.trackers.items.properties).hold = ."$defs".hold | names | join(".")' "$ROOT/docs/monitor.schema.json" |
-      grep -vE '(causes|retrying_orders).*value|retrying_orders.*(common|title|example_text|schedule)' | sort -u) # these depend on what the orders have
+      grep -vE '(causes|retrying_orders).*value|retrying_orders.*(common|title|example_text|schedule|tried)' | sort -u) # these depend on what the orders have
 }
 
 @test "--since reads what rotation has moved out of the journal, compressed files too" {

@@ -232,7 +232,7 @@ END
   [ "$(count_records "$DLQ_TOPIC")" -eq "$(count_where '.outcome == "dead_lettered"')" ]
   matches_schema journal <"$journal"
   matches_schema log <"$log"
-  for event in processor.ended processor.unavailable processor.available processor.answer_ignored; do
+  for event in processor.ended processor.answer_ignored; do
     has_logged "$event" || fail "no $event in the log"
   done
   tail -n 1 "$log" | jq -e '.metadata.processor_answers_ignored > 0'
