@@ -18,10 +18,11 @@
 #include "text/format.h"
 #include "text/plural.h"
 
-#define TEXTS_MAX    240 /* bytes of findings and notes in the line of --check */
-#define RETRYING_MAX 100 /* of them, for the note on retrying orders after an alarm */
-#define RETRYING_MIN 40
-#define NOTE_LABEL   ". Note: "
+#define TEXTS_MAX     240 /* bytes of findings and notes in the line of --check */
+#define RETRYING_MAX  100 /* of them, for the note on retrying orders after an alarm */
+#define RETRYING_SIZE ((size_t)RETRYING_MAX * 2)
+#define RETRYING_MIN  40
+#define NOTE_LABEL    ". Note: "
 
 struct line {
     struct strbuf text;
@@ -144,12 +145,12 @@ static size_t room_after_facts(const struct health *h)
 
 /* Writes the note on retrying orders as far as its error goes, or "". No alarm has that error, so
  * it matters more than a remedy. */
-static void shorten_retrying(const struct health *h, char text[RETRYING_MAX * 2])
+static void shorten_retrying(const struct health *h, char text[RETRYING_SIZE])
 {
     const struct note *note = notes_find(&h->notes, NOTE_RETRYING);
     size_t room = MIN(room_after_facts(h), RETRYING_MAX);
 
-    utf8_copy(text, RETRYING_MAX * 2, note && room >= RETRYING_MIN ? note->short_text : "");
+    utf8_copy(text, RETRYING_SIZE, note && room >= RETRYING_MIN ? note->short_text : "");
     if (strlen(text) > room && !cut_text(text, room - 2))
         memcpy(text + strlen(text), "..", 3);
 }
@@ -190,7 +191,7 @@ static void add_notes(struct line *l, const struct health *h, const char *retryi
 
 static void add_findings(struct line *l, const struct health *h, bool says_why_unjudged)
 {
-    char retrying[RETRYING_MAX * 2];
+    char retrying[RETRYING_SIZE];
     size_t reserved;
 
     shorten_retrying(h, retrying);
