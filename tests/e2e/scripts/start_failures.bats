@@ -133,7 +133,7 @@ first_build() {
 @test "when the user's command cannot run, the start fails with the tracker's reason" {
   PROCESSOR_KIND=command PROCESSOR_COMMAND=no-such-handler start --kafka embedded
   failed_with 1
-  says "failed: your handler does not start"
+  says "no order was processed: your handler does not start"
   says "127"
   nothing_is_left
 }

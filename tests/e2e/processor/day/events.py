@@ -216,7 +216,7 @@ def lose_exchange_rate(shop: Shop) -> None:
 def paste_redrives(first_status: str):
     """The operator runs each command once."""
     def paste_redrives_once(shop: Shop) -> None:
-        entries = re.findall(r"^ +example +\S+ (\w+): .*\n +send again +(.*)", shop.inbox(), re.MULTILINE)
+        entries = re.findall(r"^ +example +\S+ (\w+).*\n +send again +(.*)", shop.inbox(), re.MULTILINE)
         assert sorted(status for status, _ in entries) == ["paid", "shipped"], f"the inbox has {entries}"
         for _, command in sorted(entries, key=lambda entry: entry[0] != first_status):
             shop.must(command)
