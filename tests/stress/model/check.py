@@ -217,6 +217,7 @@ class Trial:
         self.read_in_steps()
         expect_same("after the last step", answers(self.monitor), self.new_answers())
         comparison = Comparison(self.monitor)
+        comparison.may_have_hole = True
         with self.monitor.page() as page:
             page.wait_for_history()
             comparison.check_agreement(page)

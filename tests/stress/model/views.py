@@ -40,6 +40,8 @@ def name_of(refusal: Refusal) -> str:
 class Comparison:
     """`faults` has a line for each disagreement."""
 
+    may_have_hole = False  # a line between two files may have been dropped
+
     def __init__(self, monitor: Monitor) -> None:
         self.monitor = monitor
         self.faults = []
@@ -60,7 +62,9 @@ class Comparison:
 
     def ask(self, *options: str) -> str:
         done = self.monitor.run(*options)
-        self.same(f"{' '.join(options)}: the exit status ({done.stderr.strip()})", done.returncode, 0)
+        has_hole = self.may_have_hole and "are missing; restore their file" in done.stderr
+        status = 1 if has_hole and options[0] == "--sql" else 0
+        self.same(f"{' '.join(options)}: the exit status ({done.stderr.strip()})", done.returncode, status)
         return done.stdout
 
     def view(self, name: str) -> list[dict]:
