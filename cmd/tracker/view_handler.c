@@ -209,7 +209,7 @@ static void report_attempt(struct view *v, const struct seen_attempt *a)
         v->retrying += a->is_first;
         r.is_of_new_order = a->is_first;
         r.remedy = v->handler == PROCESSOR_COMMAND
-                       ? "It is tried again. If you change the handler, restart the tracker."
+                       ? "The order is tried again. If you change the handler, restart the tracker."
                        : "The tracker tries it again by itself.";
         add_order(a->order, a->message, &headline);
         strbuf_adds(&headline, " failed: ");
@@ -266,13 +266,16 @@ void view_refusal(struct view *v, const struct record_line *line)
 {
     const struct explanation *x = &line->explanation;
     const char *error = line->error ? line->error : record_reason_name(line->reason);
-    bool is_given_up = action_is_given_up_error(error, strlen(error)); /* it begins with that */
+    bool is_given_up = action_is_given_up_error(error, strlen(error));
     bool is_dropped = line->outcome == RECORD_DROPPED;
     struct view_report r = {VIEW_REFUSALS, LOG_WARN, .one = "refusal", .many = "refusals"};
     LOCAL_STRBUF headline = {0}, cause = {0};
 
     add_order(line->order, &line->message, &headline);
-    strbuf_adds(&headline, is_given_up ? " " : is_dropped ? " dropped: " : " refused: ");
+    if (is_given_up) /* the error itself begins with "given up" */
+        strbuf_addc(&headline, ' ');
+    else
+        strbuf_adds(&headline, is_dropped ? " dropped: " : " refused: ");
     add_explained(v, error, x, &headline);
     view_add_error(v, x->summary ? x->summary : error, &cause);
     r.headline = headline.data;

@@ -31,7 +31,7 @@ int64_t reply_count_missed(const struct tracker_reply *r)
     return MAX((int64_t)r->events.count - MAX(r->hits, reply_count_known(r)), 0);
 }
 
-/* A stopped one matters only if nothing else can send the action to its group. */
+/* A stopped tracker or watcher matters only if nothing else can send the action to its group. */
 static bool speaks_for_group(const struct targets *all, const struct target *target)
 {
     ARRAY_EACH (other, all) {

@@ -144,7 +144,7 @@ static size_t room_after_facts(const struct health *h)
 }
 
 /* Writes the note on retrying orders as far as its error goes, or "". No alarm has that error, so
- * it matters more than a remedy. */
+ * the note matters more than a remedy. */
 static void shorten_retrying(const struct health *h, char text[RETRYING_SIZE])
 {
     const struct note *note = notes_find(&h->notes, NOTE_RETRYING);
