@@ -84,6 +84,11 @@ static bool has_only_part(const struct fact *f, const char *key)
     return f->kind != FACT_COPY && f->part && *key == ' ';
 }
 
+static bool is_unread_refusal(const struct fact *f)
+{
+    return fact_is(f, FACT_IS_REFUSAL) && fact_is(f, FACT_IS_UNREAD);
+}
+
 /* A place without a topic may be in any topic, so such a copy needs both clues. */
 static void note_copy(struct store *s, const struct fact *copy, const char *key)
 {
@@ -107,7 +112,7 @@ static bool note_guest(struct store *s, const struct fact *f, const char *key)
         add_guest(s, clue_of_place(f), f, key);
     } else if (has_only_part(f, key)) {
         add_guest(s, clue_of_part(f->part), f, key);
-    } else if (fact_is(f, FACT_IS_REFUSAL) && fact_is(f, FACT_IS_UNREAD)) {
+    } else if (is_unread_refusal(f)) {
         add_guest(s, clue_of_outcome(f), f, key);
         leave_clue(s, clue_of_numbers(f->value, -1), false, f);
     } else {
@@ -116,9 +121,9 @@ static bool note_guest(struct store *s, const struct fact *f, const char *key)
     return true;
 }
 
-enum match_role store_join_note(struct store *s, const struct fact *f, const char *key)
+/* Calls the guests that may belong to this line. Returns true if it has left a clue for them. */
+static bool note_host(struct store *s, const struct fact *f, const char *key)
 {
-    bool is_guest = note_guest(s, f, key);
     bool hosts_part = f->kind != FACT_COPY && f->part && !has_only_part(f, key);
     bool hosts_failure = f->kind == FACT_OUTCOME && (f->first_ms || fact_is(f, FACT_IS_REPLAY));
     bool hosts_lost = fact_is(f, FACT_IS_DEFERRED);
@@ -131,9 +136,17 @@ enum match_role store_join_note(struct store *s, const struct fact *f, const cha
         add_host(s, clue_of_outcome(f), f);
     if (f->kind == FACT_RECORD)
         call_copies(s, f);
+    return hosts_part || hosts_failure || hosts_lost;
+}
+
+enum match_role store_join_note(struct store *s, const struct fact *f, const char *key)
+{
+    bool is_guest = note_guest(s, f, key);
+    bool is_host = note_host(s, f, key);
+
     if (is_guest)
         return MATCH_GUEST;
-    return hosts_part || hosts_failure || hosts_lost ? MATCH_HOST : MATCH_NONE;
+    return is_host ? MATCH_HOST : MATCH_NONE;
 }
 
 static void index_values(struct store *s, int64_t first_line, int64_t last_line)
@@ -201,6 +214,15 @@ static bool is_deferred_before(const struct fact *f, const struct fact *lost)
     return f->line_ms <= lost->line_ms + FACT_SKEW_MS;
 }
 
+/* A refusal must not be its own host, nor that of its twin. It would stay in an order after the
+ * line that named the order has gone. */
+static bool is_later(const struct fact *f, const struct fact *guest)
+{
+    if (is_unread_refusal(f))
+        return f->line_ms > guest->line_ms;
+    return f->line_ms >= guest->line_ms;
+}
+
 static void offer_fact(struct choice *c, int64_t order, const struct fact *f)
 {
     const struct fact *guest = c->guest;
@@ -212,7 +234,7 @@ static void offer_fact(struct choice *c, int64_t order, const struct fact *f)
     else if (guest->part && f->part && strcmp(guest->part, f->part) == 0)
         offer(c, order, 1 + (f->log->topic == guest->log->topic),
               -llabs(f->record_ms - guest->record_ms));
-    else if (f->line_ms >= guest->line_ms)
+    else if (is_later(f, guest))
         offer(c, order, fact_is_same_record(guest, f), f->line_ms);
 }
 
@@ -350,10 +372,7 @@ static void match(struct store *s, int64_t line)
         return;
     db_run(&s->db, "UPDATE packs SET order_n = ? WHERE line = ?", DB_INT(order), DB_INT(line));
     db_run(&s->db, "INSERT OR IGNORE INTO stale VALUES (?), (?)", DB_INT(before), DB_INT(order));
-    if (guest->kind == FACT_RECORD)
-        call_copies(s, guest);
-    if (fact_is(guest, FACT_IS_DEFERRED))
-        call_guests(s, clue_of_place(guest));
+    note_host(s, guest, key); /* its own guests follow it */
 }
 
 /* Records come before copies, since a copy goes where its original has gone. */

@@ -417,6 +417,49 @@ TEST(a_part_whose_id_is_that_of_a_deleted_order_does_not_keep_the_order)
     expect_orders(2 * ORDERS);
 }
 
+#define REFUSED   "\"deserialized\":false,\"outcome\":\"dead_lettered\""
+#define PROCESSED "\"deserialized\":true,\"outcome\":\"processed\""
+
+/* The record at offset 0 of partition 1 is sent again and again, once in a minute. */
+static void add_redriven(const char *path, int offset, const char *members)
+{
+    LOCAL_STRBUF line = {0};
+    char time[RFC3339_SIZE];
+
+    rfc3339_format(SHOP_START_MS + HOURS(1) + MINUTES(offset), time);
+    strbuf_addf(&line,
+                "{\"timestamp\":\"%s\",\"event_type\":\"message.received\","
+                "\"kafka_topic\":\"orders\",\"kafka_partition\":1,\"kafka_offset\":%d,"
+                "\"first_timestamp_ms\":%lld,\"first_partition\":1,\"first_offset\":0,%s}\n",
+                time, offset, (long long)SHOP_START_MS, members);
+    append(path, line.data);
+}
+
+TEST(an_unreadable_refusal_follows_its_redrive_into_the_order_of_a_part)
+{
+    LOCAL_STRBUF lines = {0};
+
+    add_redriven(journal, 1, REFUSED);
+    add_redriven(journal, 2, PROCESSED ",\"order_part\":\"SO-0-007\"");
+    expect_orders(3 * ORDERS);
+    assert_has(lines_of(store, "SO-0-007", &lines), "dead_lettered");
+}
+
+TEST(unreadable_refusals_leave_an_order_with_the_line_that_named_it)
+{
+    LOCAL_STRBUF lines = {0};
+
+    add_redriven("j/tracker.events.1", 1, REFUSED);
+    add_redriven("j/tracker.events.1", 1, REFUSED);
+    add_redriven(journal, 2, PROCESSED ",\"order_id\":\"SO-0-007\"");
+    take(store);
+    assert_has(lines_of(store, "SO-0-007", &lines), "dead_lettered");
+    shell("sed -i '$d' j/tracker.events");
+    expect_orders(3 * ORDERS);
+    strbuf_reset(&lines);
+    assert_null(strstr(lines_of(store, "SO-0-007", &lines), "dead_lettered"));
+}
+
 TEST(a_file_that_cannot_be_opened_is_named_and_keeps_no_other_file_out)
 {
     shell("cd j && for n in 3 4 5 6 7 8; do ln -s unmounted/file tracker.events.$n; done");
