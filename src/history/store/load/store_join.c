@@ -8,7 +8,7 @@
  *   a record that Kafka has deleted         its deferred line
  *
  * Lines come in any order. So each guest leaves a clue, a hash by which a later host finds it, and
- * is matched again then. */
+ * is matched again then. A guest may be a host, too. If it moves, its own guests follow. */
 
 #include "history/store/load/store_loader.h"
 
@@ -331,7 +331,8 @@ static int64_t find_named_order(struct store *s, const char *id)
         DB_TEXT(id));
 }
 
-static int64_t find_order(struct store *s, const struct fact *guest, const char *key)
+/* Returns 0 if the guest has no host. */
+static int64_t find_order_of_host(struct store *s, const struct fact *guest, const char *key)
 {
     struct choice c = {guest,
                        .own = db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(key))};
@@ -349,7 +350,14 @@ static int64_t find_order(struct store *s, const struct fact *guest, const char 
         offer_hosts(s, &c, clue_of_outcome(guest));
         offer_hosts(s, &c, clue_of_numbers(guest->value, -1));
     }
-    return c.order ? c.order : store_facts_order(s, key);
+    return c.order;
+}
+
+/* The earlier refusals of a record have the same host as this one. If each called all the others,
+ * a record that was sent again a thousand times would cost half a million matches. */
+static bool shares_host_with_guests(const struct fact *f)
+{
+    return is_unread_refusal(f) && !f->part && !fact_is(f, FACT_IS_LOST);
 }
 
 static void match(struct store *s, int64_t line)
@@ -360,6 +368,7 @@ static void match(struct store *s, int64_t line)
     const struct fact *guest;
     const char *key;
     int64_t before;
+    int64_t of_host;
     int64_t order;
 
     if (!db_next(&rows))
@@ -367,12 +376,17 @@ static void match(struct store *s, int64_t line)
     before = db_int(&rows);
     key = db_keep(&rows, &s->loader->story.arena);
     guest = store_facts_fact(s, &rows, &s->loader->story.arena);
-    order = guest && key ? find_order(s, guest, key) : before;
+    if (!guest || !key)
+        return;
+    of_host = find_order_of_host(s, guest, key);
+    order = of_host ? of_host : store_facts_order(s, key);
     if (order == before)
         return;
     db_run(&s->db, "UPDATE packs SET order_n = ? WHERE line = ?", DB_INT(order), DB_INT(line));
     db_run(&s->db, "INSERT OR IGNORE INTO stale VALUES (?), (?)", DB_INT(before), DB_INT(order));
-    note_host(s, guest, key); /* its own guests follow it */
+    store_join_note_order(s, key); /* only this line may have kept that id alive */
+    if (!of_host || !shares_host_with_guests(guest))
+        note_host(s, guest, key);
 }
 
 /* Records come before copies, since a copy goes where its original has gone. */

@@ -445,6 +445,28 @@ TEST(an_unreadable_refusal_follows_its_redrive_into_the_order_of_a_part)
     assert_has(lines_of(store, "SO-0-007", &lines), "dead_lettered");
 }
 
+TEST(a_part_leaves_the_order_that_only_the_key_of_a_refusal_has_named)
+{
+    add_redriven(journal, 1, REFUSED ",\"kafka_key\":\"PARCEL-1\"");
+    append(journal, LINE_START "\"kafka_partition\":2,\"kafka_offset\":0,\"deserialized\":true,"
+                               "\"order_part\":\"PARCEL-1\",\"order_status\":\"packed\"}\n");
+    expect_orders(3 * ORDERS + 1);
+    add_redriven(journal, 2, PROCESSED ",\"order_id\":\"SO-0-007\"");
+    expect_orders(3 * ORDERS);
+}
+
+TEST(many_refusals_of_one_record_do_not_call_each_other_again_and_again)
+{
+    const int refusals = 100;
+
+    for (int offset = 1; offset <= refusals; offset++)
+        add_redriven(journal, offset, REFUSED);
+    take(store);
+    add_redriven(journal, refusals + 1, PROCESSED ",\"order_id\":\"SO-0-007\"");
+    assert_in_range(update(store), refusals, 2 * refusals);
+    expect_orders(3 * ORDERS);
+}
+
 TEST(unreadable_refusals_leave_an_order_with_the_line_that_named_it)
 {
     LOCAL_STRBUF lines = {0};
