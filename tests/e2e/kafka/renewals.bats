@@ -112,3 +112,19 @@ alarm_has() { # TEXT
   run -1 grep -e tracker.reconnecting -e kafka.available "$log"
   [ "$(requested | xargs)" = 'A:paid B:paid' ]
 }
+
+# bats test_tags=costly
+@test "before a restart, an order that may be sent only once gets no last attempt" {
+  echo session.timeout.ms=120000 >>tls.properties # so that the tracker still has its partition at the restart
+  answer 1 503
+  RETRY_KEEP_TRYING='' RETRY_INITIAL_DELAY_MS=3600000 RETRY_MAX_DELAY_MS=3600000 start_tracker "${with_tls[@]}"
+  send A:paid B:paid
+  wait_for has_outcomes A:paid
+  wait_for bash -c "[ \$(wc -l <requests) -eq 2 ]"
+  renew 0
+  echo '[{"offset": 1, "close": true}]' >rules
+  restart_broker
+  wait_for has_outcomes A:paid B:paid
+  grep -q tracker.reconnecting "$log"
+  [ "$(requested | sort | xargs)" = 'A:paid B:paid B:paid' ]
+}
