@@ -95,6 +95,8 @@ static int by_first_writing(const void *left, const void *right)
         order = compare_lines(a, b);
     if (!order)
         order = compare_statuses(a, b);
+    if (!order)
+        order = COMPARE(a->journal, b->journal);
     return order ? order : COMPARE(a->line, b->line);
 }
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "support/test.h"
-#include "support/traced_shop.h"
+#include "support/tracked_shop.h"
 
 EACH_TEST(shop_begin, shop_end)
 
@@ -115,4 +115,29 @@ TEST(topics_that_follow_each_other_in_a_circle_still_give_a_status)
     RECORD("sales", "1", "created", .ago_ms = SECONDS(20));
     RECORD("payments", "1", "paid", .ago_ms = SECONDS(21));
     assert_has(shop_headline("1"), "Last seen: ");
+}
+
+/* ---- two trackers ---- */
+
+EACH_TEST(tracked_begin, tracked_end)
+
+/* Both write a line about one record in the same millisecond. */
+static double total_after_reading(int first_journal, int second_journal)
+{
+    static const char *const totals[TRACKED_JOURNALS] = {"10", NULL, "20"};
+    struct tracked_event e;
+
+    tracked_with(NULL);
+    e = EVENT("A", "paid", .total = totals[first_journal], .journal = first_journal);
+    tracked_take();
+    e.total = totals[second_journal];
+    e.journal = second_journal;
+    tracked_write(&e);
+    return tracked_story("A")->total;
+}
+
+TEST(the_total_does_not_depend_on_which_journal_was_read_first)
+{
+    assert_int_equal((int)total_after_reading(0, 2), 10);
+    assert_int_equal((int)total_after_reading(2, 0), 10);
 }
