@@ -96,10 +96,10 @@ alarm_has() { # TEXT
   start_tracker "${with_tls[@]}" -s processor.timeout_ms=5000
   send A:paid
   wait_for has_outcomes A:paid
-  renew 0
   send B:paid
   wait_for bash -c "[ \$(wc -l <requests) -eq 2 ]"
   "$ROOT/scripts/local_kafka.sh" kill "$KAFKA_DIR"
+  renew 0 # only now, because the old broker would refuse the client that a rebalance creates
   launch_secure_kafka rotating-secret
   wait_for alarm_has 'order B'
   echo client.id=edited >>tls.properties

@@ -108,7 +108,7 @@ reported() { # NAME: prints a figure of the report on all journal files together
   wait_for_exit "${producers[1]}" "$WAIT_SECONDS"
 
   change start_orders --invalid-rate 0.05
-  soon "5 % of them broken" '\[X CRIT\]' 'X [0-9]+ orders (have been )?refused since '
+  soon "5 % of them broken" '\[X CRIT\]' 'X [0-9 ]+ orders (\([0-9 ]+ events\) )?(have been )?refused since '
 
   wait_for has_flowed 6
   change kill -KILL "$tracker"
