@@ -40,7 +40,7 @@
      * `drained` and `remaining`. */ \
     ROW(EVENT_TRACKER_STOPPED, "tracker.stopped", LOG_INFO, "tracker stopped") \
     /* This happens with librdkafka 2.5 to 2.9. The orders in progress get 3 seconds to finish.
-     * The new process reads the settings again, so it applies an edited file.
+     * The new process reads the settings again, and so applies an edited file.
      * Metadata: `librdkafka`. */ \
     ROW(EVENT_TRACKER_RESTARTING, "tracker.restarting", LOG_WARN, \
         "the topic was recreated, restarting the tracker because librdkafka cannot continue") \

@@ -8,7 +8,8 @@
  *   a record that Kafka has deleted         its deferred line
  *
  * Lines come in any order. So each guest leaves a clue, a hash by which a later host finds it, and
- * is matched again then. A guest may be a host, too. If it moves, its own guests follow. */
+ * is matched again then. A guest may be a host, too. If such a host moves to another order, its
+ * guests follow. */
 
 #include "history/store/load/store_loader.h"
 
@@ -121,7 +122,8 @@ static bool note_guest(struct store *s, const struct fact *f, const char *key)
     return true;
 }
 
-/* Calls the guests that may belong to this line. Returns true if it has left a clue for them. */
+/* Calls the guests that may belong to this line. Returns true if the line has left a clue for later
+ * guests. */
 static bool note_host(struct store *s, const struct fact *f, const char *key)
 {
     bool hosts_part = f->kind != FACT_COPY && f->part && !has_only_part(f, key);
@@ -214,8 +216,8 @@ static bool is_deferred_before(const struct fact *f, const struct fact *lost)
     return f->line_ms <= lost->line_ms + FACT_SKEW_MS;
 }
 
-/* A refusal must not be its own host, nor that of its twin. It would stay in an order after the
- * line that named the order has gone. */
+/* A refusal must not be its own host, nor the host of a duplicate line. Otherwise the refusal would
+ * stay in an order after the line that named the order has gone. */
 static bool is_later(const struct fact *f, const struct fact *guest)
 {
     if (is_unread_refusal(f))
@@ -353,8 +355,9 @@ static int64_t find_order_of_host(struct store *s, const struct fact *guest, con
     return c.order;
 }
 
-/* The earlier refusals of a record have the same host as this one. If each called all the others,
- * a record that was sent again a thousand times would cost half a million matches. */
+/* The guests of such a refusal are the earlier refusals of its record, and all follow the same
+ * later line. If each refusal called the others, a record that was sent again a thousand times
+ * would cost half a million matches. */
 static bool shares_host_with_guests(const struct fact *f)
 {
     return is_unread_refusal(f) && !f->part && !fact_is(f, FACT_IS_LOST);
@@ -384,7 +387,8 @@ static void match(struct store *s, int64_t line)
         return;
     db_run(&s->db, "UPDATE packs SET order_n = ? WHERE line = ?", DB_INT(order), DB_INT(line));
     db_run(&s->db, "INSERT OR IGNORE INTO stale VALUES (?), (?)", DB_INT(before), DB_INT(order));
-    store_join_note_order(s, key); /* only this line may have kept that id alive */
+    /* A part may have joined the order `key` only because this line named that id. */
+    store_join_note_order(s, key);
     if (!of_host || !shares_host_with_guests(guest))
         note_host(s, guest, key);
 }
