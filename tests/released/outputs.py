@@ -134,6 +134,22 @@ SCENES: dict[str, tuple[list[str], list[str]]] = {
     "73da625f/refunds_watcher": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D", "E")),
     "73da625f/refunds_member": ([], REPORTS + about_orders("A")),
     "73da625f/repeats": ([], REPORTS + VIEWS + about_orders("A", "B", "D", "E")),
+    "6b0c6788/stopped": ([], REPORTS + about_orders("o-3")),
+    "6b0c6788/crashed": ([], REPORTS),
+    "6b0c6788/inbox": ([], REPORTS + VIEWS + about_orders("A-1", "A-2", "A-4", "A-9")),
+    "6b0c6788/trace": (["-c", "trace.yaml"], REPORTS + VIEWS + about_orders("SO-1", "SO-2", "SO-4", "SO-7", "SO-10")),
+    "6b0c6788/deferred": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D")),
+    "6b0c6788/on_call": ([], REPORTS + VIEWS + about_orders("A", "B", "C")),
+    **{f"6b0c6788/hold_{reason}": ([], ["--json", "--metrics", "--check"]) for reason in HOLDS},
+    "6b0c6788/watcher": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D", "E")),
+    "6b0c6788/member": ([], REPORTS + about_orders("A")),
+    "6b0c6788/rotated": ([], REPORTS + about_orders("A", "B", "C")),
+    "6b0c6788/deleted": ([], REPORTS + about_orders("A", "B", "C")),
+    "6b0c6788/refunds": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D", "E")),
+    "6b0c6788/refunds_watcher": ([], REPORTS + VIEWS + about_orders("A", "B", "C", "D", "E")),
+    "6b0c6788/refunds_member": ([], REPORTS + about_orders("A")),
+    "6b0c6788/repeats": ([], REPORTS + VIEWS + about_orders("A", "B", "D", "E")),
+    "6b0c6788/amended": ([], REPORTS + VIEWS + about_orders("A", "B")),
 }
 
 

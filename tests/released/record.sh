@@ -17,6 +17,7 @@
 #   refunds   --close --give-up: rules with bounds and their dead letters, an --unclose, and a rule without bounds
 #   refunds_watcher, refunds_member   the same, typed at a watcher
 #   repeats   refunds that --ensure has repeated, given-up errors, and what a redrive by cause has left of these
+#   amended   a second refund by --new-since, and a given-up ending that --reopen has returned to the inbox
 #   rotated   tracker.keep_mb: the files from before that setting, and those that it has rotated
 #   deleted   the same, after it has deleted a journal file with an open refusal
 #
@@ -414,8 +415,8 @@ record_refunds_at_watcher() (
   keep_group refunds_member
 )
 
-ensure() { # ORDER
-  "$bin/monitor" --close --give-up --ensure --order "$1" --note refunded
+ensure() { # ORDER [OPTION]...
+  "$bin/monitor" --close --give-up --ensure --order "$1" --note refunded "${@:2}"
 }
 
 #   A      A:paid is given up by a refund. A:shipped comes before that refund is repeated, and stays retrying.
@@ -448,6 +449,32 @@ record_repeats() (
   dump "$DLQ_TOPIC" >dead_letters.jsonl
   print_commits >commits
   print_commits "$KAFKA_CONSUMER_GROUP-redrive" "$DLQ_TOPIC" >>commits
+  keep commits dead_letters.jsonl tracker.*
+)
+
+#   A   A:paid and A:refunded are given up by a refund, and A:refunded is reopened.
+#   B   B:paid is given up by a refund, and the closed order is refunded again. The tracker stops before it reaches
+#       B:shipped, which is within the bounds of only the second refund, and B:refunded, which is not.
+record_amended() (
+  begin_with_endpoint amended
+  jq -n '[{offset: (0, 2), status: 500}]' >rules
+  send A:paid A:refunded B:paid
+  "$bin/tracker" -q &
+  await has_lines tracker.events 3
+  await ensure A
+  await ensure B
+  await has_outcomes 3
+  "$bin/monitor" --reopen --refusal "$KAFKA_TOPIC/0 @1"
+  "$bin/monitor" --pause 10m
+  send B:shipped
+  sleep 1 # the time has whole seconds, and must be after the first refund
+  await ensure B --new-since "$(date -u +%FT%TZ)"
+  send B:refunded
+  stop_children
+  "$bin/monitor" --resume
+  dump "$KAFKA_TOPIC" >topic.jsonl
+  dump "$DLQ_TOPIC" >dead_letters.jsonl
+  print_commits >commits
   keep commits dead_letters.jsonl tracker.*
 )
 
@@ -550,6 +577,7 @@ record_watcher
 record_refunds
 record_refunds_at_watcher
 record_repeats
+record_amended
 record_limited rotated 3
 record_limited deleted 30
 # The id of the boot would name the machine that has recorded the files.

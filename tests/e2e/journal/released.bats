@@ -10,7 +10,7 @@ load ../../support/flow_on_kafka
 load ../../support/deferring
 
 RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c a5b1a20a 3277edf4 ce4bf109
-  08a98817 0547eedc 73da625f)
+  08a98817 0547eedc 73da625f 6b0c6788)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
@@ -427,6 +427,10 @@ continues_group() {
   continues_group 73da625f E:paid
 }
 
+@test "so does a group of 0.15.0" {
+  continues_group 6b0c6788 E:paid
+}
+
 # has_kept_refunds: the rules have given up C:paid and E:paid, and only the unclosed order B has an open refusal.
 has_kept_refunds() {
   [ "$(requested | sort | xargs)" = 'C:refunded D:paid' ] || fail "it has posted: $(requested | xargs)"
@@ -460,6 +464,10 @@ continues_refunds_at_watcher() { # RELEASE
   continues_refunds 73da625f
 }
 
+@test "a tracker gives up the waiting events of the orders that 0.15.0 has refunded, and no others" {
+  continues_refunds 6b0c6788
+}
+
 @test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.13.0, and no others" {
   continues_refunds_at_watcher 0547eedc
 }
@@ -468,14 +476,38 @@ continues_refunds_at_watcher() { # RELEASE
   continues_refunds_at_watcher 73da625f
 }
 
-@test "a refund that 0.14.0 has repeated spares the newer event, and what its redrives have left is sent once" {
-  restore_deferred 73da625f repeats
+@test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.15.0, and no others" {
+  continues_refunds_at_watcher 6b0c6788
+}
+
+continues_repeats() { # RELEASE
+  restore_deferred "$1" repeats
   restore_commits
   fill_topic "$DLQ_TOPIC" <dead_letters.jsonl
   "$ROOT/bin/producer" --redrive --quiet
   "$ROOT/bin/producer" --redrive --quiet
   drain
   [ "$(requested | sort | xargs)" = 'A:shipped B:paid C:paid D:paid' ] || fail "it has posted: $(requested | xargs)"
+}
+
+@test "a refund that 0.14.0 has repeated spares the newer event, and what its redrives have left is sent once" {
+  continues_repeats 73da625f
+}
+
+@test "a refund that 0.15.0 has repeated spares the newer event, and what its redrives have sent is not sent again" {
+  continues_repeats 6b0c6788
+}
+
+@test "a second refund of 0.15.0 gives up the waiting event, and an ending that it has reopened is sent" {
+  restore_deferred 6b0c6788 amended
+  restore_commits
+  fill_topic "$DLQ_TOPIC" <dead_letters.jsonl
+  answers_sql 'SELECT id FROM orders WHERE is_open' A
+  drain
+  "$ROOT/bin/producer" --redrive --quiet
+  drain
+  [ "$(requested | sort | xargs)" = 'A:refunded B:refunded' ] || fail "it has posted: $(requested | xargs)"
+  lines_are '.outcome == "dead_lettered"' A:{paid,refunded} B:{paid,shipped}
 }
 
 @test "a refund that 0.13.0 has damaged blocks nothing, and the printed command repairs it" {
