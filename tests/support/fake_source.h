@@ -95,6 +95,7 @@ struct fake_source {
     size_t releases;      /* calls of release_partitions */
     bool is_deleted;      /* the topic, as SOURCE_REVOKED says */
     bool hides_watermarks;
+    bool starts_at_end;  /* like auto.offset.reset=latest */
     bool delays_commits; /* until fake_source_flush, or until the partition is released */
     int32_t generation;  /* of the group */
     size_t commit_room;  /* for the text of a commit; 0: COMMIT_TEXT_ROOM */
@@ -102,6 +103,7 @@ struct fake_source {
     bool knows_retention;         /* otherwise Kafka is still asked for it */
     const struct header *headers; /* for each record without headers of its own */
     size_t header_count;
+    const struct census *census; /* for one SOURCE_CENSUS */
     /* Called for each store, before `committed` changes. May be NULL. */
     void (*stored)(void *ctx, int32_t partition, int64_t next, const struct deferred_set *deferred);
     void *stored_ctx;

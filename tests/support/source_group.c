@@ -30,6 +30,8 @@ static void begin(struct member *m, const struct assigned_partition *a)
 static void take_event(struct member *m, const struct source_event *ev)
 {
     switch (ev->kind) {
+    case SOURCE_CENSUS:
+        break;
     case SOURCE_ASSIGNED:
     case SOURCE_STOPPED:
     case SOURCE_ANSWERED:

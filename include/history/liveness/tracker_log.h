@@ -14,6 +14,7 @@
 #include "record/log/pause_report.h"
 #include "record/log/relay_report.h"
 #include "record/log/retry_report.h"
+#include "record/log/served_report.h"
 #include "record/log/watch_report.h"
 
 /* What the log of one tracker says about it: whether it runs, its latest metrics, and which of
@@ -91,7 +92,9 @@ struct tracker_log {
     char others[120];      /* members of the group, such as "order-tracker on 10.0.0.5"; "": none */
     bool has_watch_report; /* the tracker watches, and has reported on the group in this run: */
     struct watch_report watch;
-    struct relay_report relay; /* of this run */
+    struct relay_report relay;   /* of this run */
+    struct served_report served; /* likewise */
+    int64_t unserved_ms; /* the begin of a critical cause whose end no run has seen yet; or 0 */
 };
 
 /* Takes the next line of the log. `summary` is what log_line_summary makes of it. */

@@ -11,6 +11,12 @@
 #include "record/commits/commit_room.h"
 #include "record/commits/commit_text.h"
 
+struct kafka_error_note {
+    int64_t at_ms; /* 0: there is none */
+    rd_kafka_resp_err_t code;
+    char text[240];
+};
+
 /* A consumer that reads each partition of its topic from a separate queue. Its owner, the struct
  * that begins with it, decides which partitions these are: kafka_member gets them from the group,
  * kafka_dead_letters reads all. */
@@ -36,15 +42,18 @@ struct kafka_consumer {
     bool must_wake;      /* the fetch threads, as there is room in the queues */
     int64_t woken_ms;
     int64_t room_checked_ms;
-    bool room_is_full;   /* by the last check */
-    size_t room_next;    /* the partition to be resumed next */
-    size_t room_largest; /* bytes of the largest queue seen */
-    struct err failure;  /* of a partition; the next kafka_consumer_serve returns it */
-    bool is_denied;      /* a permission to read the topic or the group was missing */
-    bool is_fatal;       /* librdkafka has given this client up; a new one may work */
-    bool is_fenced;      /* because another member has joined with its group.instance.id */
-    bool can_switch;     /* the client may be replaced by one with another assignor */
-    bool must_switch;    /* the group does not accept this one */
+    bool room_is_full;    /* by the last check */
+    size_t room_next;     /* the partition to be resumed next */
+    size_t room_largest;  /* bytes of the largest queue seen */
+    struct err failure;   /* of a partition; the next kafka_consumer_serve returns it */
+    bool is_denied;       /* a permission to read the topic or the group was missing */
+    bool is_fatal;        /* librdkafka has given this client up; a new one may work */
+    bool is_fenced;       /* because another member has joined with its group.instance.id */
+    bool can_switch;      /* the client may be replaced by one with another assignor */
+    bool must_switch;     /* the group does not accept this one */
+    bool is_fetch_denied; /* see kafka_consumer_check_denial */
+    struct kafka_error_note last_error;
+    struct kafka_error_note join_error; /* the last one with which a broker has turned it away */
 };
 
 /* When the log of a partition has to be checked, see tracker/consume/position/same_log.h. */
@@ -127,6 +136,9 @@ void kafka_consumer_set_same_log(struct kafka_partition *p, bool is_same);
 bool kafka_consumer_waits_for_kafka(const struct kafka_consumer *c,
                                     const struct kafka_partition *p);
 
+/* Returns true while the brokers deny fetching, as for a user who may only describe the topic. */
+bool kafka_consumer_check_denial(struct kafka_consumer *c);
+
 /* The partition was not fetched for a while, so a change would not have caused an error. */
 void kafka_consumer_suspect(struct kafka_consumer *c, struct kafka_partition *p);
 
@@ -163,10 +175,6 @@ bool kafka_consumer_close(struct kafka_consumer *c);
 /* The queue of `p` was read, and returned `m`, or NULL when it was empty. */
 void kafka_prefetch_note(struct kafka_consumer *c, struct kafka_partition *p,
                          const rd_kafka_message_t *m);
-
-/* True if a partition has records and nobody reads them. librdkafka stops fetching it when its
- * queue is full, and then no longer learns its high watermark. */
-bool kafka_prefetch_has_backlog(const struct kafka_consumer *c);
 
 /* Pauses and resumes partitions. Checks the queues at most every 10 ms. */
 void kafka_prefetch_serve(struct kafka_consumer *c);

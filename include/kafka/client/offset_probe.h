@@ -31,5 +31,8 @@ struct probe_answer offset_probe_ask(struct offset_probe *p, int32_t partition, 
  * the partition is dropped. */
 bool offset_probe_pauses(struct offset_probe *p, int32_t partition);
 
+/* True while questions get no answer because this user may not read the topic. */
+bool offset_probe_is_denied(const struct offset_probe *p);
+
 /* Accepts NULL. */
 void offset_probe_free(struct offset_probe *p);

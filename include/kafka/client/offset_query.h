@@ -20,8 +20,10 @@ struct offset_answer {
     size_t count;                                     /* 0 when nothing is known */
     size_t unknown_count; /* how many of them have no leader; their `low` and `high` are -1 */
     int topic_partitions; /* how many the topic has; 0: not known */
-    const char *others;   /* of a query for all partitions: the other members of the group, such as
-                           * "order-tracker on 10.0.0.5"; NULL: not known */
+    /* Of a query for all partitions. Each is NULL if it is not known. */
+    const struct rd_kafka_group_info *group;
+    const char *member_id; /* of this client */
+    const char *others;    /* the other members, such as "order-tracker on 10.0.0.5" */
 };
 
 /* `rk`, `probe` and `group` are borrowed; with NULL for `probe` nothing is checked, and with NULL

@@ -61,7 +61,9 @@ struct kafka_member {
     int64_t failing_since_ms;                  /* since when offset queries fail, 0: they do not */
     const struct assigned_partition *answered; /* the rest of the last answer, to be reported */
     size_t answered_count;
-    bool is_counting; /* the last offset query is for kafka_member_count_unassigned */
+    struct offset_query *census_query; /* for group_census.h; it goes on during a rebalance */
+    bool is_in_census;
+    char client_id[256];
     /* Members of the group, as logged since our partitions changed. */
     char others[KAFKA_MEMBERS_SIZE];
     struct kafka_commits commits;
@@ -83,9 +85,13 @@ struct kafka_member *kafka_member_open(const struct kafka_source_options *o,
 int kafka_member_next_event(struct kafka_member *m, struct source_event *ev, struct err *e);
 void kafka_member_release_partitions(struct kafka_member *m);
 
-/* Counts the partitions of the topic, and those that no member of the group has. Returns false
- * while that is not known: call it again, in turns without an event. */
-bool kafka_member_count_unassigned(struct kafka_member *m, int *partitions, int *unassigned);
+/* Returns the answer about one partition, with the text and the position of its commit. */
+struct assigned_partition *kafka_member_read_commit(const struct kafka_member *m,
+                                                    const struct offset_answer *answer, size_t i);
+
+/* Takes the answer of a census during which the member's partitions have not changed. Returns how
+ * many partitions no member of the group has. */
+int kafka_member_take_census(struct kafka_member *m, const struct offset_answer *answer);
 
 /* Leaves the group as kafka_source_leave does, and frees. Accepts NULL. */
 int kafka_member_close(struct kafka_member *m, int timeout_ms);

@@ -25,6 +25,7 @@ struct problem {
     bool is_halt;     /* it keeps orders from being handled */
     bool waits;       /* they wait since then */
     bool is_minimum;  /* there may be more of them */
+    bool is_of_group; /* each tracker of the consumer group counts the same ones */
     int64_t records;  /* another number, if the words of the kind name one */
 
     /* As in struct health_finding. */

@@ -209,6 +209,13 @@
      * owner). */ \
     ROW(EVENT_PARTITION_UNASSIGNED, "partition.unassigned", LOG_WARN, \
         "some partitions are not assigned to any consumer, rejoining the group") \
+    /* Orders wait in a partition that [no tracker serves](alarms.md#unserved-partitions), or Kafka
+     * does not let the tracker find that out. `error` has the cause. The line comes again when the
+     * cause changes.
+     * Metadata: `remedy`. The metrics have the details, as `unserved`. */ \
+    ROW(EVENT_PARTITION_UNSERVED, "partition.unserved", LOG_WARN, "orders may be stuck") \
+    /* This ends `partition.unserved`. Orders that another program has skipped stay skipped. */ \
+    ROW(EVENT_PARTITION_SERVED, "partition.served", LOG_INFO, "all partitions are served again") \
     /* Remedy: If this keeps happening, restart the tracker and report the `error`. */ \
     ROW(EVENT_PARTITION_ASSIGN_FAILED, "partition.assign_failed", LOG_ERROR, \
         "librdkafka failed to assign partitions") \

@@ -429,6 +429,27 @@ static void take_relay(struct tracker_log *log, const struct log_line *line)
         relay_report_read(&log->relay, line->metadata);
 }
 
+/* A restarted tracker needs minutes to find an unserved partition again. */
+static void take_served(struct tracker_log *log, const struct log_line *line)
+{
+    struct served_report *r = &log->served;
+    bool is_kafka_back = line->event == EVENT_KAFKA_AVAILABLE;
+
+    if (line->event == EVENT_TRACKER_STARTED || line->event == EVENT_PARTITION_SERVED)
+        r->unserved.cause = UNSERVED_NONE;
+    if (is_kafka_back && r->unserved.cause == UNSERVED_NO_ANSWER)
+        r->unserved.cause = UNSERVED_NONE;
+    if (line->event == EVENT_PARTITION_SERVED)
+        log->unserved_ms = 0;
+    if (line->event != EVENT_TRACKER_METRICS)
+        return;
+    served_report_read(r, line->metadata);
+    if (unserved_is_critical(&r->unserved))
+        log->unserved_ms = r->unserved.since_ms;
+    else if (r->is_served || !r->is_known)
+        log->unserved_ms = 0;
+}
+
 static void take_line(struct tracker_log *log, const struct log_line *line, const char *summary)
 {
     /* Refusals are judged by the journal, which has all of them. Here, such a line would end a run
@@ -450,6 +471,7 @@ static void take_line(struct tracker_log *log, const struct log_line *line, cons
     take_commit_rooms(log, line);
     take_watch_report(log, line);
     take_relay(log, line);
+    take_served(log, line);
     if (line->event == EVENT_TRACKER_STARTED || line->event == EVENT_TRACKER_METRICS)
         log->gives_up_orders = cJSON_IsTrue(json_doc_get(line->metadata, "gives_up_orders"));
     carryover_take(&log->carryover, log, line);

@@ -14,10 +14,11 @@
 #include "kafka/client/kafka_internal.h"
 #include "kafka/client/kafka_login.h"
 #include "kafka/client/known_brokers.h"
+#include "port/census.h"
 #include "record/log/log_event.h"
 
 static const struct kafka_property common[] = {
-    {.name = "client.id", .value = "order-tracker"},
+    {.name = "client.id", .value = DEFAULT_CLIENT_ID},
     {.name = "reconnect.backoff.ms", .value = "100"},
     /* How long it may take to notice that a broker is back. The default is 10 s. */
     {.name = "reconnect.backoff.max.ms", .value = "1000"},

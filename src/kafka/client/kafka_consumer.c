@@ -5,10 +5,12 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "base/utf8.h"
 #include "kafka/client/kafka_ask.h"
 #include "kafka/client/kafka_internal.h"
 #include "kafka/client/kafka_login.h"
 #include "record/log/log_event.h"
+#include "text/format.h"
 
 /* The way of a record: librdkafka fetches each partition into a queue of its own, as
  * kafka_consumer_assign asks for, and kafka_consumer_fetch takes the next record for the flow. */
@@ -235,18 +237,39 @@ static void note_leaders(struct kafka_client *client, const char *json, size_t l
     kafka_stats_each_led(json, json + len, note_led, c);
 }
 
-bool kafka_consumer_waits_for_kafka(const struct kafka_consumer *c, const struct kafka_partition *p)
+/* An answer with an error leaves the high watermark unknown. */
+static bool is_fetch_answered(const struct kafka_consumer *c, const struct kafka_partition *p)
 {
     int64_t low, high = -1;
 
+    rd_kafka_get_watermark_offsets(c->client.rk, c->topic, p->partition, &low, &high);
+    return high >= 0;
+}
+
+bool kafka_consumer_waits_for_kafka(const struct kafka_consumer *c, const struct kafka_partition *p)
+{
     if (p->next < 0 || p->refused >= 0) /* for its start */
         return true;
     if (p->times.began_ms > 0) /* for the check of its log, unless the flow has no room to go on */
         return clock_now_ms() - c->check_asked_ms < CHECK_MAX_MS;
     if (p->is_paused || !p->queue || rd_kafka_queue_length(p->queue) > 0)
         return false;
-    rd_kafka_get_watermark_offsets(c->client.rk, c->topic, p->partition, &low, &high);
-    return !p->is_led || high < 0; /* for its leader, or for the first answer to a fetch */
+    return !p->is_led || !is_fetch_answered(c, p);
+}
+
+/* librdkafka reports the denial once, and never its end. That report may also wait behind a check
+ * of the log, which is then denied, too. */
+bool kafka_consumer_check_denial(struct kafka_consumer *c)
+{
+    bool are_all_answered = true;
+
+    if (c->partition_count == 0)
+        return false;
+    for (size_t i = 0; c->is_fetch_denied && i < c->partition_count; i++)
+        are_all_answered &= is_fetch_answered(c, &c->partitions[i]);
+    if (are_all_answered)
+        c->is_fetch_denied = false;
+    return c->is_fetch_denied || offset_probe_is_denied(c->probe);
 }
 
 /* ---- what librdkafka fetches ---- */
@@ -372,6 +395,31 @@ static void wake_fetchers(struct kafka_consumer *c)
     kafka_client_log_error(&c->client, EVENT_KAFKA_FETCH_NOT_WOKEN, error);
 }
 
+static void note_error(struct kafka_consumer *c, rd_kafka_resp_err_t code, const char *text)
+{
+    c->last_error = (struct kafka_error_note){.at_ms = clock_now_ms(), .code = code};
+    utf8_copy(c->last_error.text, sizeof(c->last_error.text), text);
+}
+
+/* For an error that is about no partition. The codes of the brokers are the positive ones. */
+static void note_group_error(struct kafka_consumer *c, rd_kafka_resp_err_t code, const char *text)
+{
+    bool is_about_topic = code == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ||
+                          code == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
+
+    note_error(c, code, text);
+    if (code > 0 && !is_about_topic && c->partition_count == 0)
+        c->join_error = c->last_error;
+}
+
+static void on_throttle(rd_kafka_t *rk, const char *broker, int32_t id, int delay_ms, void *client)
+{
+    (void)rk, (void)broker, (void)id;
+    if (delay_ms > 0)
+        note_error(client, RD_KAFKA_RESP_ERR_NO_ERROR,
+                   format_text("a quota has throttled this client for %d ms", delay_ms).text);
+}
+
 /* If `err` is a missing permission, logs `event` with the remedy and returns true. */
 static bool log_denied(const struct kafka_consumer *c, rd_kafka_resp_err_t err,
                        enum log_event_id event)
@@ -393,6 +441,8 @@ static bool log_denied(const struct kafka_consumer *c, rd_kafka_resp_err_t err,
 static void handle_partition_error(struct kafka_consumer *c, struct kafka_partition *p,
                                    const rd_kafka_message_t *m)
 {
+    note_error(c, m->err, rd_kafka_message_errstr(m));
+    c->is_fetch_denied |= m->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
     if (m->err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && c->can_reset) {
         p->refused = m->offset < 0 ? p->next : m->offset;
         /* Only if it is exactly `next`, the partition may no longer reach as far as it was read:
@@ -436,6 +486,7 @@ static int handle_event(struct kafka_consumer *c, const rd_kafka_message_t *m, s
         char why[512];
         rd_kafka_resp_err_t cause = rd_kafka_fatal_error(c->client.rk, why, sizeof(why));
 
+        note_group_error(c, cause, why);
         c->is_fatal = true;
         c->is_fenced = cause == RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID;
         return err_set(e, ERR_RUNTIME, "Kafka consumer is dead: %s: %s", rd_kafka_err2name(cause),
@@ -447,6 +498,7 @@ static int handle_event(struct kafka_consumer *c, const rd_kafka_message_t *m, s
         handle_stray(c, m);
         return 0;
     }
+    note_group_error(c, m->err, text);
     if (m->err == RD_KAFKA_RESP_ERR_INCONSISTENT_GROUP_PROTOCOL && c->can_switch) {
         c->must_switch = true;
         return 0;
@@ -584,10 +636,11 @@ int kafka_consumer_open(struct kafka_consumer *c, rd_kafka_conf_t *conf, struct 
 {
     c->client.changes = c->probe ? &c->changes : NULL;
     c->client.on_check = note_leaders;
+    if (conf)
+        rd_kafka_conf_set_throttle_cb(conf, on_throttle);
     if (kafka_client_open(&c->client, RD_KAFKA_CONSUMER, conf, e) < 0)
         return -1;
-    c->query = offset_query_new(c->client.rk, c->probe, c->topic,
-                                c->client.cfg->kafka.consumer_group, c->client.wake_fd);
+    c->query = offset_query_new(c->client.rk, c->probe, c->topic, NULL, c->client.wake_fd);
     return 0;
 }
 

@@ -140,18 +140,6 @@ void kafka_prefetch_serve(struct kafka_consumer *c)
         resume_some(c, &room);
 }
 
-bool kafka_prefetch_has_backlog(const struct kafka_consumer *c)
-{
-    for (size_t i = 0; i < c->partition_count; i++) {
-        const struct kafka_partition *p = &c->partitions[i];
-
-        if (p->is_assigned && !is_read(c, p) &&
-            (p->is_paused || rd_kafka_queue_length(p->queue) > 0))
-            return true;
-    }
-    return false;
-}
-
 void kafka_prefetch_resume(struct kafka_consumer *c, struct kafka_partition *p)
 {
     if (p->is_paused)

@@ -30,6 +30,7 @@ struct offset_probe {
     int64_t connect_ms; /* not before */
     int64_t paused_ms;  /* until then, see offset_probe_pauses */
     int64_t woken_ms;
+    int64_t denied_ms; /* of the last answer, if that was a denial; else 0 */
     struct question *questions;
     size_t count;
 };
@@ -175,6 +176,7 @@ static void take_answer(struct offset_probe *p, const struct question *q, struct
 
     if (!m)
         return;
+    p->denied_ms = kafka_is_denied(m->err) ? clock_now_ms() : 0;
     a->result = result_of(m);
     a->found.offset = m->offset;
     if (a->result == PROBE_RECORD) {
@@ -214,6 +216,12 @@ struct probe_answer offset_probe_ask(struct offset_probe *p, int32_t partition, 
     else
         wake_brokers(p);
     return a;
+}
+
+/* A question without an answer gets a new client, and so a new denial. */
+bool offset_probe_is_denied(const struct offset_probe *p)
+{
+    return p->denied_ms && clock_now_ms() - p->denied_ms < INT64_C(4) * ANSWER_MS;
 }
 
 /* ---- life ---- */

@@ -43,7 +43,9 @@ struct offset_query {
     bool has_checks;
     bool has_all_newer; /* what is newer was found out */
     struct offset_answer answer;
-    char others[KAFKA_MEMBERS_SIZE]; /* of `answer` */
+    char others[KAFKA_MEMBERS_SIZE];          /* of `answer` */
+    const struct rd_kafka_group_list *groups; /* likewise */
+    char *member_id;                          /* likewise */
 };
 
 /* ---- the query: in the async call ---- */
@@ -256,18 +258,17 @@ static rd_kafka_resp_err_t query_all(struct offset_query *q)
     return err;
 }
 
-/* Names the other members of the group. Returns NULL if they are not known: then this one is not
- * listed either, for instance because the coordinator does not answer. */
-static const char *query_members(struct offset_query *q)
+/* The other members count as unknown if this one is not listed either, for instance because the
+ * coordinator does not answer. */
+static void query_members(struct offset_query *q)
 {
-    const struct rd_kafka_group_list *list = kafka_ask_group(q->rk, q->group, LEADER_MS);
-    char *us = rd_kafka_memberid(q->rk);
-    bool is_known = us && list && kafka_name_members(list, us, q->others);
-
-    if (list)
-        rd_kafka_group_list_destroy(list);
-    rd_kafka_mem_free(q->rk, us);
-    return is_known ? q->others : NULL;
+    q->groups = kafka_ask_group(q->rk, q->group, LEADER_MS);
+    if (!q->groups || q->groups->group_cnt == 0)
+        return;
+    q->answer.group = q->groups->groups;
+    q->answer.member_id = q->member_id = rd_kafka_memberid(q->rk);
+    if (q->member_id && kafka_name_members(q->groups, q->member_id, q->others))
+        q->answer.others = q->others;
 }
 
 static void ask_offsets(void *self)
@@ -278,7 +279,7 @@ static void ask_offsets(void *self)
 
     q->answer = (struct offset_answer){.err = err, .partitions = q->found, .committed = q->list};
     if (is_whole && q->group && !err)
-        q->answer.others = query_members(q);
+        query_members(q);
     if (!q->found)
         return;
     q->answer.topic_partitions = q->partition_count;
@@ -328,6 +329,11 @@ static void free_lists(struct offset_query *q)
     free(q->checks);
     q->found = NULL;
     q->checks = NULL;
+    if (q->groups)
+        rd_kafka_group_list_destroy(q->groups);
+    rd_kafka_mem_free(NULL, q->member_id);
+    q->groups = NULL;
+    q->member_id = NULL;
 }
 
 static void note_checks(struct offset_query *q)

@@ -8,17 +8,19 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/time_units.h"
 #include "kafka/client/kafka_ask.h"
+#include "kafka/client/kafka_topic_id.h"
 #include "kafka/client/offset_probe.h"
+#include "kafka/member/group_census.h"
 #include "kafka/member/kafka_member.h"
 #include "record/log/log_event.h"
 
 #define LASTING_MS 30000 /* a client that lived so long resets the pause */
-#define BACKLOG_MS 1000  /* between two checks for a backlog */
 #define ROOMS_MS   1000  /* between two counts of the commits that are short of room */
 #define CLOSE_MS   2000
 #define FETCH_MIN  ((size_t)2 << 10) /* fetched ahead, for one partition */
-#define GROUP_MS   INT64_C(30000)    /* until it is checked whether all partitions are assigned */
+#define SETTLED_MS 20000 /* after an assignment, until every member has committed its start */
 
 #define QUEUE_KBYTES_MAX  ((size_t)2097151)  /* librdkafka's limit */
 #define QUEUE_RECORDS_MAX ((size_t)10000000) /* librdkafka's limit */
@@ -39,9 +41,10 @@ struct kafka_source {
     const char *logged;     /* the last member's consumer.client.logged */
     size_t partition_bytes; /* limit for records fetched ahead, for each partition */
     struct async_call *retention_call;
-    int64_t retention_ms;        /* used by the call until it returns */
-    struct backoff group_pause;  /* between two checks of the group, see check_group */
-    int64_t group_check_ms;      /* not before */
+    int64_t retention_ms; /* used by the call until it returns */
+    struct group_census census;
+    struct backoff rejoin_pause; /* see check_group */
+    int64_t rejoin_ms;           /* not before */
     struct kafka_member *member; /* NULL between two members */
     struct kafka_acks acks;      /* of all members */
     struct commit_rooms rooms;   /* as last logged */
@@ -209,35 +212,48 @@ static int reduce_fetch(struct kafka_source *s, struct source_event *ev, size_t 
 /* The group's leader assigns the partitions that a broker tells it at this moment, and a broker
  * that is cut off from its controller does not know new ones. librdkafka may have heard of them
  * before: then it sees no change later (2.0.2 and 2.8: rd_kafka_cgrp_metadata_update_check). When a
- * member leaves, the leader assigns again. The member with partition 0 does that, if there is one.
- * Each that simulates checks, too, whether code has joined its group. The answer also has the ends
- * of the partitions, which a member with a backlog needs for its lag. */
-static int check_group(struct kafka_source *s, struct source_event *ev)
+ * member leaves, the leader assigns again. The member with partition 0 does that, if there is one. */
+static void check_group(struct kafka_source *s, const struct offset_answer *answer)
 {
     const struct kafka_consumer *c = &s->member->consumer;
     bool is_responsible = c->partition_count == 0 || c->partitions[0].partition == 0;
+    int unassigned = kafka_member_take_census(s->member, answer);
     int64_t now = clock_now_ms();
-    int partitions;
-    int unassigned;
 
-    if (now < s->group_check_ms || now < c->assigned_ms + GROUP_MS)
-        return 0;
-    if (!is_responsible && s->options.cfg->processor.kind != PROCESSOR_SIMULATE &&
-        !s->member->is_counting && !kafka_prefetch_has_backlog(c)) {
-        s->group_check_ms = now + BACKLOG_MS;
-        return 0;
-    }
-    if (!kafka_member_count_unassigned(s->member, &partitions, &unassigned))
-        return 0;
+    if (now < s->rejoin_ms || s->census.began_ms < c->assigned_ms + SETTLED_MS)
+        return;
     if (unassigned == 0)
-        s->group_pause.ms = 0;
-    s->group_check_ms = now + backoff_next(&s->group_pause);
+        s->rejoin_pause.ms = 0;
     if (unassigned == 0 || !is_responsible)
-        return 0;
+        return;
+    s->rejoin_ms = now + backoff_next(&s->rejoin_pause);
     s->member->must_leave = true;
-    log_with(s->options.log, EVENT_PARTITION_UNASSIGNED, NULL, LOG_INT("partitions", partitions),
-             LOG_INT("assigned", partitions - unassigned));
-    return replace(s, ev);
+    log_with(s->options.log, EVENT_PARTITION_UNASSIGNED, NULL,
+             LOG_INT("partitions", (int64_t)answer->count),
+             LOG_INT("assigned", (int64_t)answer->count - unassigned));
+}
+
+/* True if the member's partitions have been the same since the census began, and all are read. */
+static bool is_steady(const struct kafka_source *s)
+{
+    const struct kafka_member *m = s->member;
+    LOCAL_LIST *waiting = kafka_consumer_waiting(&m->consumer);
+
+    if (!m->was_assigned || m->rebalance.step != REBALANCE_NONE || waiting)
+        return false;
+    return m->consumer.assigned_ms <= s->census.began_ms;
+}
+
+static int next_census(struct kafka_source *s, struct source_event *ev)
+{
+    const struct offset_answer *answer = group_census_turn(&s->census, s->member, s->opened_ms);
+
+    if (!answer)
+        return 0;
+    if (is_steady(s))
+        check_group(s, answer);
+    *ev = (struct source_event){.kind = SOURCE_CENSUS, .census = &s->census.census};
+    return 1;
 }
 
 /* The monitor cannot tell from the warnings when a commit has room again, or its partition has
@@ -280,6 +296,9 @@ static int next_of_member(struct kafka_source *s, struct source_event *ev, struc
     const struct kafka_consumer *c = &s->member->consumer;
     int rc = kafka_member_next_event(s->member, ev, e);
 
+    group_census_take_errors(&s->census, &s->member->consumer);
+    if (rc > 0 && ev->kind == SOURCE_ASSIGNED)
+        group_census_note_assignment(&s->census, c);
     if (rc < 0 && c->is_fatal) {
         rc = replace_client(s, ev, e->text);
         *e = (struct err){0};
@@ -289,8 +308,10 @@ static int next_of_member(struct kafka_source *s, struct source_event *ev, struc
         rc = switch_assignor(s, ev);
     } else if (rc == 0 && s->partition_bytes > partition_share(s, c->partition_count)) {
         rc = reduce_fetch(s, ev, c->partition_count);
-    } else if (rc == 0 && s->member->was_assigned && s->member->rebalance.step == REBALANCE_NONE) {
-        rc = check_group(s, ev);
+    } else if (rc == 0 && s->member->must_leave) {
+        rc = replace(s, ev);
+    } else if (rc == 0 && !kafka_topic_id_has_changed()) {
+        rc = next_census(s, ev);
     }
     return rc;
 }
@@ -441,6 +462,13 @@ static bool waits_for_kafka(void *self, int32_t partition)
     return p && kafka_consumer_waits_for_kafka(&s->member->consumer, p);
 }
 
+static struct source_trouble trouble(void *self)
+{
+    struct kafka_source *s = self;
+
+    return group_census_trouble(&s->census, s->member, s->options.cfg);
+}
+
 static void ask_retention(void *self)
 {
     struct kafka_source *s = self;
@@ -488,6 +516,7 @@ struct source kafka_source_port(struct kafka_source *s)
         .release_partitions = release_partitions,
         .high_watermark = high_watermark,
         .waits_for_kafka = waits_for_kafka,
+        .trouble = trouble,
         .retention_ms = retention_ms,
         .probe = probe,
     };
@@ -541,7 +570,7 @@ struct kafka_source *kafka_source_open(const struct kafka_source_options *o, str
     if (kafka_has_new_protocol(o->cfg))
         s->options.instance_id = NULL;
     s->partition_bytes = partition_share(s, o->partitions);
-    s->group_pause = (struct backoff){.first_ms = GROUP_MS, .max_ms = 120 * GROUP_MS};
+    s->rejoin_pause = (struct backoff){.first_ms = CENSUS_INTERVAL_MS, .max_ms = HOUR_MS};
     if (open_member(s, e) == 0)
         return s;
     kafka_source_free(s);
@@ -567,6 +596,7 @@ void kafka_source_free(struct kafka_source *s)
     if (s->retention_call && !async_call_end(s->retention_call, 0))
         return; /* it still uses the source */
     offset_probe_free(s->probe);
+    group_census_release(&s->census);
     free(s->acks.list);
     free(s);
 }

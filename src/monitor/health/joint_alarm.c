@@ -1,5 +1,7 @@
 #include "monitor/health/joint_alarm.h"
 
+#include <sys/param.h>
+
 #include "record/letters/fault.h"
 #include "monitor/health/finding.h"
 
@@ -67,7 +69,7 @@ static bool is_same_trouble(const struct figures *a, const struct figures *b, in
 
 static void add_problem(struct problem *sum, const struct problem *p)
 {
-    sum->count += p->count;
+    sum->count = p->is_of_group ? MAX(sum->count, p->count) : sum->count + p->count;
     sum->records += p->records;
     sum->waits |= p->waits;
     sum->is_minimum |= p->is_minimum;

@@ -21,6 +21,7 @@ enum kind {
     WAITS_FOR_PAUSE,
     WATCHED_GROUP_HAS_LAG,
     STANDS_BY,
+    STANDS_BY_ALONE,
     TRACE_HAS_READ,
     TRACE_HAS_NO_RECORD,
     /* Nothing can be said. */
@@ -36,6 +37,7 @@ enum kind {
     FLOW_BROKE_OFF,
     QUIET_WITHOUT_LAG,
     REPLACED_BY_ANOTHER,
+    WITHOUT_PARTITION,
     WATCHED_GROUP_STUCK,
     STUCK_WITH_ERROR,
     STUCK,
@@ -93,14 +95,18 @@ static struct problem judge_idle(const struct figures *f)
 }
 
 /* It may be there for the case that another one fails, or somebody has started one too many. Its
- * orders remain those of the time at which it lost its partitions. */
+ * orders remain those of the time at which it lost its partitions. The rule `progress` says whether
+ * these are served. */
 static struct problem judge_standby(const struct figures *f)
 {
+    const struct served_report *served = &f->flow->log.served;
+    bool is_alone = served->is_known && !served->has_colleague;
     int64_t age_ms = f->now_ms - f->flow->log.revoked_ms;
 
     if (age_ms < PROBLEM_RECENT_MS)
-        return problem_halt(f, REPLACED_BY_ANOTHER, LEVEL_WARN, age_ms);
-    return problem_halt(f, STANDS_BY, LEVEL_OK, age_ms);
+        return problem_halt(f, is_alone ? WITHOUT_PARTITION : REPLACED_BY_ANOTHER, LEVEL_WARN,
+                            age_ms);
+    return problem_halt(f, is_alone ? STANDS_BY_ALONE : STANDS_BY, LEVEL_OK, age_ms);
 }
 
 static struct problem judge_quiet(const struct figures *f)
@@ -229,6 +235,7 @@ static const struct {
     [WAITS_FOR_HOLD] = {"no new journal line is expected while the orders wait", ""},
     [WAITS_FOR_PAUSE] = {"orders wait because of a pause", ""},
     [STANDS_BY] = {"stands by: another tracker of the group gets all orders", ""},
+    [STANDS_BY_ALONE] = {"no partition is assigned to this tracker", ""},
     [TRACE_HAS_NO_RECORD] = {"no record yet", ""},
     [NOTHING_READ] = {"nothing read yet", ""},
     [NO_EVENT_NO_LAG] = {"no event yet, lag unknown", ""},
@@ -241,6 +248,7 @@ static const struct {
     [REPLACED_BY_ANOTHER] = {"Another tracker of the group has taken over all orders",
                              "if it should not run, end it: pwdx $(pgrep -x tracker) on its "
                              "machine shows each tracker's folder"},
+    [WITHOUT_PARTITION] = {"The tracker has had no partition", WORDS_SEE_LOG},
     [WATCHED_GROUP_STUCK] = {"The group has committed nothing", ""},
     [STUCK_WITH_ERROR] = {UNHANDLED, ""},
     [STUCK] = {UNHANDLED, ""},
@@ -269,6 +277,7 @@ static const struct chat_wording chat_words[] = {
     [WATCHER_STARTS] = {.end = "The watcher has started"},
     [REPLACED_BY_ANOTHER] = {.remedy = "if it should not run, end it",
                              .end = "The alarm about another tracker's takeover has ended"},
+    [WITHOUT_PARTITION] = {.end = "The alarm about the tracker without a partition has ended"},
     [WATCHED_GROUP_STUCK] = {.end = "The group commits again"},
     [STUCK] = {.remedy = WORDS_SEE_LOG},
     [TRACE_STUCK] = {.remedy = WORDS_SEE_LOG, .end = "The trace reads records again"},
@@ -338,10 +347,12 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         rule_add_members(f, "; ", &w->what);
     if ((size_t)kind < sizeof(chat_words) / sizeof(*chat_words))
         w->chat = chat_words[kind];
-    w->is_plain = kind == STANDS_BY;
+    w->is_plain = kind == STANDS_BY || kind == STANDS_BY_ALONE;
 
     if (kind == REPLACED_BY_ANOTHER)
         strbuf_adds(&w->cause, log->others);
+    if (kind == WITHOUT_PARTITION)
+        rule_add_members(f, "", &w->cause);
     if (kind == MEMBER_HAS_VANISHED)
         printable_adds(&w->cause, log->relay.vanished);
     if (kind == STUCK_WITH_ERROR)

@@ -1,0 +1,72 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/json_writer.h"
+#include "base/strbuf.h"
+
+/* Whether all partitions of the topic are served, and if not, why. tracker/consume/serving.h
+ * decides that. These are the members `served`, `has_colleague` and `unserved` of tracker.metrics,
+ * and their words for the terminal and the alarm. Pure. */
+
+struct cJSON;
+
+/* The most important one last. */
+enum unserved_cause {
+    UNSERVED_NONE,
+    UNSERVED_BY_COLLEAGUE,
+    UNSERVED_BY_UNKNOWN,
+    UNSERVED_NO_ANSWER,
+    UNSERVED_TOPIC_UNKNOWN, /* this tracker has never seen it */
+    UNSERVED_BY_STRANGER,
+    UNSERVED_BY_NOBODY,
+    UNSERVED_BY_US,
+    UNSERVED_SKIPPED, /* by a stranger's commit */
+    UNSERVED_TOPIC_GONE,
+    UNSERVED_JOIN_DENIED,
+    UNSERVED_READ_DENIED,
+};
+#define UNSERVED_CAUSES (UNSERVED_READ_DENIED + 1)
+
+#define UNSERVED_LISTED      64
+#define UNSERVED_MEMBER_SIZE 120
+
+struct unserved_partition {
+    int32_t partition;
+    int64_t offset; /* the first one that no tracker is known to have taken; -1: unknown */
+};
+
+/* The partitions with the most important cause. A denial is about no single partition. */
+struct unserved {
+    enum unserved_cause cause;
+    int64_t since_ms; /* wall clock */
+    int64_t records;  /* that wait, or with UNSERVED_SKIPPED, that were skipped */
+    int64_t partition_count;
+    struct unserved_partition partitions[UNSERVED_LISTED];
+    int listed;
+    char member[UNSERVED_MEMBER_SIZE]; /* who holds the first one: "kcat on 10.0.0.5", or "" */
+    char error[240];                   /* Kafka's last one, or "" */
+};
+
+/* Zeroed, it is that of a watcher, a trace, or a tracker up to 0.15.0. */
+struct served_report {
+    bool is_known;
+    bool is_served;     /* false without a cause: some partition has given no proof yet */
+    bool has_colleague; /* the group's members or its commits show another tracker */
+    struct unserved unserved;
+};
+
+void served_report_write(const struct served_report *r, struct json_writer *w);
+void served_report_read(struct served_report *r, const struct cJSON *metadata);
+
+/* True if orders have certainly stopped, and no other tracker answers for them. */
+bool unserved_is_critical(const struct unserved *u);
+
+/* The words, as in "WHAT since 14:05, 12 records wait: CAUSE; REMEDY". The cause may be empty. */
+void unserved_add_what(const struct unserved *u, struct strbuf *out);
+void unserved_add_cause(const struct unserved *u, struct strbuf *out);
+const char *unserved_remedy(const struct unserved *u);
+
+/* Returns how many records are known to wait. Skipped ones do not. */
+int64_t unserved_waiting(const struct unserved *u);

@@ -1,0 +1,985 @@
+/* Stops that show no error, and their healthy twins. The trackers have real flows, this file plays
+ * their Kafka, and the rules judge the files of each tracker. */
+
+#include <string.h>
+
+#include "monitor/health/health.h"
+#include "monitor/health/urgency.h"
+#include "support/feed_log.h"
+#include "support/flow_world.h"
+#include "support/usual_settings.h"
+#include "text/format.h"
+
+#define PARTITIONS 2
+#define PODS       2
+
+/* Who is in the group. The first two are the pods. */
+enum { A, B, KCAT, NOBODY };
+
+static struct pod {
+    struct world *world;
+    struct flow_summary *alone; /* its own monitor */
+    struct flow_summary *part;  /* of the monitor that reads both */
+    size_t followed[2];
+    struct figures figures;
+    struct source_trouble trouble;
+    bool is_frozen;
+    int unserved_lines, served_lines;
+} pods[PODS];
+
+static struct shop {
+    int second;
+    int pod_count;
+    int every_seconds; /* each partition gets an order so often; 0: never */
+    int holders[PARTITIONS];
+    struct census_member members[NOBODY];
+    bool has_kcat, kcat_commits;
+    bool is_silent;      /* a census gets no answer */
+    bool hides_members;  /* as the embedded broker does */
+    bool is_rebalancing; /* the members are named, but not their partitions */
+    bool has_markers;    /* each order is followed by an offset without a record */
+    bool is_served;      /* the table's row is, so a new alarm fails the test at once */
+    bool may_warn;
+    const char *row;
+    struct flow_summary *whole;
+    struct figures figures;
+} shop;
+
+static int64_t now_ms(void)
+{
+    return pods[A].world->clock.wall;
+}
+
+static struct fake_partition *partition_at(int pod, int partition)
+{
+    return &pods[pod].world->source.partitions[partition];
+}
+
+/* ---- Kafka ---- */
+
+static struct source_trouble find_trouble(void *source)
+{
+    return pods[source == &pods[A].world->source ? A : B].trouble;
+}
+
+/* As in librdkafka, a tracker that gets no answer keeps the last end that it has fetched. */
+static int64_t find_high_watermark(void *source, int32_t partition)
+{
+    const struct fake_partition *p = &((struct fake_source *)source)->partitions[partition];
+
+    return p->is_slow ? p->position : p->end + p->in_transaction;
+}
+
+static bool waits_for_leader(void *source, int32_t partition)
+{
+    return partition >= 0 && ((struct fake_source *)source)->partitions[partition].is_unknown;
+}
+
+/* Each world has a copy of the topic. */
+static void share_commit(int partition)
+{
+    int holder = shop.holders[partition];
+    const struct fake_partition *from;
+    struct fake_partition *to;
+
+    for (int pod = 0; holder == KCAT && shop.kcat_commits && pod < PODS; pod++)
+        fake_source_reset(&pods[pod].world->source, partition, partition_at(pod, partition)->end);
+    if (holder >= PODS || partition_at(holder, partition)->author != COMMIT_BY_US)
+        return;
+    from = partition_at(holder, partition);
+    to = partition_at(holder == A ? B : A, partition);
+    to->committed = from->committed;
+    to->commit = from->commit;
+    to->author = COMMIT_BY_TRACKER;
+}
+
+static void take_census(int pod)
+{
+    static struct census_partition partitions[PARTITIONS];
+    static struct census_member members[NOBODY];
+    static struct census census;
+    const struct census_member *named[NOBODY + 1] = {0};
+
+    census = (struct census){.partitions = partitions,
+                             .count = shop.is_silent ? 0 : PARTITIONS,
+                             .members = members,
+                             .client_id = shop.members[pod].client_id,
+                             .knows_holders = !shop.hides_members && !shop.is_rebalancing};
+    for (int who = 0; who < NOBODY && !shop.hides_members; who++) {
+        if (who == KCAT ? !shop.has_kcat : !pods[who].world->is_begun)
+            continue;
+        named[who] = &members[census.member_count];
+        members[census.member_count++] = shop.members[who];
+    }
+    census.us = named[pod];
+    for (int i = 0; i < PARTITIONS; i++) {
+        const struct fake_partition *p = partition_at(pod, i);
+
+        partitions[i] = (struct census_partition){
+            .low = p->low,
+            .end = p->is_unknown ? -1 : p->end,
+            .position = p->committed > 0 ? p->committed : -1,
+            .author = p->author,
+            .text_hash = p->commit.deferred_len,
+            .holder = census.knows_holders ? named[shop.holders[i]] : NULL};
+    }
+    pods[pod].world->source.census = &census;
+}
+
+static void place(int partition)
+{
+    struct text_buffer order = format_text("{\"id\":\"%d-%d\"}", partition, shop.second);
+    size_t len = strlen(order.text);
+
+    for (int pod = 0; pod < PODS; pod++) {
+        struct fake_source *s = &pods[pod].world->source;
+
+        if (s->partitions[partition].in_transaction > 0) {
+            s->partitions[partition].in_transaction++;
+            continue;
+        }
+        fake_source_add_bytes(s, partition, order.text, len, order.text, len);
+        fake_source_skip(s, partition, shop.has_markers);
+    }
+}
+
+/* ---- the day ---- */
+
+static void follow_log(void *pod, const struct log_entry *entry)
+{
+    struct pod *p = pod;
+
+    p->unserved_lines += entry->event == &log_events[EVENT_PARTITION_UNSERVED];
+    p->served_lines += entry->event == &log_events[EVENT_PARTITION_SERVED];
+    feed_log_entry(p->alone, p->world->clock.wall, entry);
+    feed_log_entry(p->part, p->world->clock.wall, entry);
+}
+
+static void check_no_new_alarm(const struct pod *p)
+{
+    const struct unserved *u = &p->world->c.serving.report.unserved;
+
+    if (u->cause && !(shop.may_warn && u->cause == UNSERVED_BY_COLLEAGUE))
+        fail_msg("%s, %d pods: cause %d after %d s", shop.row, shop.pod_count, u->cause,
+                 shop.second);
+}
+
+static void step(int pod)
+{
+    struct pod *p = &pods[pod];
+
+    if (p->world->is_begun && !p->is_frozen) {
+        if (shop.second % 30 == 29)
+            take_census(pod);
+        world_settle(p->world);
+    }
+    feed_journal(p->alone, &p->world->journal, &p->followed[0], p->world->clock.wall);
+    feed_journal(p->part, &p->world->journal, &p->followed[1], p->world->clock.wall);
+    fake_clock_advance(&p->world->clock, 1000);
+    if (shop.is_served)
+        check_no_new_alarm(p);
+}
+
+static void live(int seconds)
+{
+    for (; seconds > 0; seconds--, shop.second++) {
+        for (int i = 0; i < PARTITIONS; i++)
+            if (shop.every_seconds > 0 && shop.second % shop.every_seconds == 0)
+                place(i);
+        for (int pod = 0; pod < PODS; pod++)
+            step(pod);
+        for (int i = 0; i < PARTITIONS; i++)
+            share_commit(i);
+    }
+}
+
+static void give(int partition, int holder)
+{
+    int before = shop.holders[partition];
+
+    if (before == holder)
+        return;
+    if (before < PODS) {
+        fake_source_revoke(&pods[before].world->source, partition, partition, false);
+        live(3);
+    }
+    shop.holders[partition] = holder;
+    shop.has_kcat |= holder == KCAT;
+    if (holder < PODS)
+        fake_source_assign(&pods[holder].world->source, partition, partition);
+}
+
+static void give_all(int holder)
+{
+    for (int i = 0; i < PARTITIONS; i++)
+        give(i, holder);
+}
+
+static void give_as_usual(void)
+{
+    give(0, A);
+    give(1, shop.pod_count == 1 ? A : B);
+}
+
+static void start(int pod)
+{
+    struct world *w = pods[pod].world;
+
+    log_plain(&w->log_port, EVENT_JOURNAL_OPENED, NULL);
+    log_with(&w->log_port, EVENT_TRACKER_STARTED, NULL, LOG_JSON("reports_holds", "true"),
+             LOG_TEXT("processor", "http"), LOG_TEXT("group", "group"),
+             LOG_TEXT_IF_ANY("keep_trying", w->policy.lane.keep_trying_ms ? "6h" : NULL));
+    world_begin(w);
+    fake_source_assign(&w->source, 0, -1);
+}
+
+/* The other pod gets its partitions, if it runs. */
+static void stop(int pod)
+{
+    int other = pod == A ? B : A;
+
+    for (int i = 0; i < PARTITIONS; i++)
+        if (shop.holders[i] == pod)
+            give(i, pods[other].world->is_begun ? other : NOBODY);
+    world_end(pods[pod].world);
+    fake_source_leave(&pods[pod].world->source);
+    log_plain(&pods[pod].world->log_port, EVENT_TRACKER_STOPPED, NULL);
+}
+
+static struct flow_summary *new_summary(const char *name)
+{
+    struct flow_summary *d = flow_summary_new(1, 1);
+
+    d->name = name;
+    d->events_reader.writer = WRITER_THERE;
+    return d;
+}
+
+static void make_pod(struct pod *p, const char *name)
+{
+    static const char *const paths[ORDER_PATH_COUNT] = {[ORDER_PATH_ID] = "id"};
+    struct world *w;
+
+    *p = (struct pod){.alone = new_summary(name), .part = new_summary(name), .trouble.error = ""};
+    flow_summary_join(shop.whole, p->part);
+    world_set_up((void **)&p->world);
+    w = p->world;
+    w->log_port = (struct log){.write = follow_log, .self = p};
+    w->source.stored = NULL;
+    w->source_port.trouble = find_trouble;
+    w->source_port.high_watermark = find_high_watermark;
+    w->source_port.waits_for_kafka = waits_for_leader;
+    w->policy.broker = "kafka";
+    w->policy.topic_partitions = PARTITIONS;
+    w->policy.max_buffered_bytes = 64 << 20;
+    w->policy.lane.format = order_format_make(ORDER_JSON, paths);
+    w->policy.lane.ordering = LANE_ORDER_KEY;
+    w->policy.lane.window = 256;
+    w->policy.lane.processor = "http";
+    world_keep_trying(w, 0);
+}
+
+static void make_shop(int pod_count)
+{
+    shop = (struct shop){.pod_count = pod_count,
+                         .every_seconds = 10,
+                         .holders = {NOBODY, NOBODY},
+                         .members = {{"tracker-0123456789abcdef-2-1f-x", "pod-a", "10.0.0.1"},
+                                     {"tracker-fedcba9876543210-2-1f-y", "pod-b", "10.0.0.2"},
+                                     {"rdkafka-z", "rdkafka", "10.0.0.9"}},
+                         .whole = flow_summary_new(1, 1)};
+    make_pod(&pods[A], "a");
+    make_pod(&pods[B], "b");
+}
+
+static void start_all(void)
+{
+    for (int pod = 0; pod < shop.pod_count; pod++)
+        start(pod);
+}
+
+/* The trouble then begins just after a census, which is the worst moment. */
+static void open_shop(void)
+{
+    start_all();
+    give_as_usual();
+    live(91);
+}
+
+static void close_shop(void)
+{
+    figures_release(&shop.figures);
+    flow_summary_free(shop.whole);
+    for (struct pod *p = pods; p < pods + PODS; p++) {
+        world_end(p->world);
+        world_tear_down((void **)&p->world);
+        figures_release(&p->figures);
+        flow_summary_free(p->alone);
+        flow_summary_free(p->part);
+    }
+}
+
+/* The fake records have no real times, so their latency is not judged. */
+static const struct health_finding *judge(struct figures *f, const struct flow_summary *d)
+{
+    static struct figures_settings settings;
+
+    settings = usual_settings;
+    settings.latency_warn_ms = settings.latency_crit_ms = DAY_MS;
+    figures_take(f, d, &settings, now_ms());
+    health_take(f);
+    return &f->health.findings[f->health.reason];
+}
+
+static bool pages(const struct figures *f)
+{
+    for (int rule = 0; rule < HEALTH_RULES; rule++)
+        if (urgency_is_urgent(f, f, rule))
+            return true;
+    return false;
+}
+
+static void expect(int pod, enum level level, const char *words)
+{
+    struct figures *f = &pods[pod].figures;
+    const char *text = judge(f, pods[pod].alone)->text;
+
+    if (f->health.level != level || !strstr(text, words) || pages(f) != (level == LEVEL_CRIT))
+        fail_msg("%s, %d pods, after %d s: %s %s", shop.row ? shop.row : "scene", shop.pod_count,
+                 shop.second, level_names[f->health.level], text);
+}
+
+/* ---- stops ---- */
+
+static void kcat_reads(void)
+{
+    give(0, KCAT);
+}
+
+static void kcat_commits(void)
+{
+    shop.kcat_commits = true;
+    give(0, KCAT);
+}
+
+static void kcat_takes_all(void)
+{
+    give_all(KCAT);
+}
+
+static void kcat_commits_at_dusk(void)
+{
+    kcat_commits();
+    live(15);
+    shop.every_seconds = 0;
+}
+
+static void kcat_was_first(void)
+{
+    shop.kcat_commits = true;
+    give_all(KCAT);
+    live(10);
+    start_all();
+}
+
+static void hidden_kcat_reads(void)
+{
+    shop.hides_members = true;
+    kcat_reads();
+}
+
+static void hidden_kcat_commits(void)
+{
+    shop.hides_members = true;
+    kcat_commits();
+}
+
+static void laptop_takes_one(void)
+{
+    shop.members[KCAT].client_id = DEFAULT_CLIENT_ID;
+    give(0, KCAT);
+}
+
+static void laptop_takes_all(void)
+{
+    laptop_takes_one();
+    give_all(KCAT);
+}
+
+static void nobody_holds_one(void)
+{
+    give(0, NOBODY);
+}
+
+static void rebalance_hangs(void)
+{
+    give_all(NOBODY);
+    shop.is_rebalancing = true;
+}
+
+static void tell(enum source_denial denial, const char *error)
+{
+    pods[A].trouble = pods[B].trouble = (struct source_trouble){denial, error};
+}
+
+static void group_is_full(void)
+{
+    give_all(NOBODY);
+    tell(DENIAL_OF_GROUP, "group has reached maximum size");
+}
+
+static void group_has_other_assignor(void)
+{
+    shop.has_kcat = true;
+    start_all();
+    tell(DENIAL_OF_GROUP, "Inconsistent group protocol");
+}
+
+static void group_is_denied(void)
+{
+    give_all(NOBODY);
+    shop.is_silent = true;
+    log_plain(&pods[A].world->log_port, EVENT_KAFKA_READ_DENIED, "no READ permission on group");
+}
+
+static void topic_is_deleted(void)
+{
+    give_all(NOBODY);
+    shop.is_silent = true;
+    tell(DENIAL_OF_TOPIC, "no topic orders");
+}
+
+static void topic_is_mistyped(void)
+{
+    pods[A].world->policy.topic_partitions = 0;
+    pods[A].world->policy.is_first_contact = true;
+    start_all();
+    topic_is_deleted();
+}
+
+static void topic_went_before_restart(void)
+{
+    pods[A].world->policy.topic_partitions = 0;
+    start_all();
+    topic_is_deleted();
+}
+
+static void mistyped_topic_is_created(void)
+{
+    shop.every_seconds = 0;
+    open_shop();
+}
+
+static void topic_is_denied(void)
+{
+    topic_is_deleted();
+    tell(DENIAL_OF_READING, "no READ permission");
+}
+
+static void topic_is_denied_at_start(void)
+{
+    topic_is_mistyped();
+    topic_is_denied();
+}
+
+static void fetches_fail(void)
+{
+    partition_at(A, 0)->is_slow = true;
+    tell(DENIAL_NONE, "Unsupported compression codec");
+}
+
+static void read_is_denied(void)
+{
+    fetches_fail();
+    tell(DENIAL_OF_READING, "no READ permission");
+}
+
+static void quota_throttles(void)
+{
+    partition_at(A, 0)->is_slow = partition_at(A, 1)->is_slow = true;
+    shop.is_silent = true;
+    tell(DENIAL_NONE, "throttled");
+}
+
+static void record_is_oversized(void)
+{
+    fetches_fail();
+    tell(DENIAL_NONE, "Message size too large");
+}
+
+static void registry_is_down(void)
+{
+    log_plain(&pods[A].world->log_port, EVENT_REGISTRY_UNAVAILABLE, "the registry is down");
+}
+
+static void dead_letters_are_denied(void)
+{
+    pods[A].world->processor.otherwise.kind = ATTEMPT_REJECT;
+    pods[A].world->sink.otherwise.report_later = true;
+}
+
+static void process_is_frozen(void)
+{
+    pods[A].is_frozen = true;
+}
+
+/* ---- what keeps its level and its words ---- */
+
+static void all_are_paused(void)
+{
+    for (int pod = 0; pod < PODS; pod++)
+        world_pause(pods[pod].world, 2 * HOUR_MS);
+}
+
+static void transaction_hangs(void)
+{
+    partition_at(A, 0)->in_transaction = partition_at(B, 0)->in_transaction = 1;
+}
+
+static void leader_is_lost(void)
+{
+    for (int pod = 0; pod < PODS; pod++)
+        partition_at(pod, 0)->is_unknown = partition_at(pod, 0)->is_slow = true;
+}
+
+static void handler_is_down(void)
+{
+    for (int pod = 0; pod < PODS; pod++)
+        pods[pod].world->processor.otherwise =
+            (struct fake_answer){ATTEMPT_UNAVAILABLE, .text = "connection refused"};
+}
+
+static void disk_is_full(void)
+{
+    pods[A].world->journal.state = JOURNAL_BLOCKED;
+}
+
+/* ---- healthy twins ---- */
+
+static void stands_by(void)
+{
+    if (shop.pod_count == 1)
+        start(B);
+    give_all(B);
+}
+
+static void night_falls(void)
+{
+    shop.every_seconds = 0;
+}
+
+static void restart_in_turn(void)
+{
+    for (int pod = 0; pod < shop.pod_count; pod++) {
+        stop(pod);
+        live(5);
+        pods[pod].world->source_port.trouble = find_trouble;
+        start(pod);
+        give_as_usual();
+        live(40);
+    }
+}
+
+/* A flow without this function writes the log of 0.15.0. */
+static void use_old_trackers(void)
+{
+    pods[A].world->source_port.trouble = pods[B].world->source_port.trouble = NULL;
+}
+
+static void upgrade_in_turn(void)
+{
+    use_old_trackers();
+    open_shop();
+    restart_in_turn();
+}
+
+static void scale_down(void)
+{
+    stands_by();
+    live(40);
+    stop(B);
+}
+
+static struct fake_answer answer_slowly(void *ctx, const struct attempt *a)
+{
+    bool is_slow = a->message->offset == 10;
+
+    (void)ctx;
+    return (struct fake_answer){.later = is_slow, .after_ms = 5 * MINUTE_MS};
+}
+
+static void one_order_is_slow(void)
+{
+    pods[A].world->processor.decide = answer_slowly;
+}
+
+static void rate_is_low(void)
+{
+    pods[A].world->policy.lane.gap_us = pods[B].world->policy.lane.gap_us = 20000000;
+    open_shop();
+}
+
+static struct fake_answer fail_one(void *ctx, const struct attempt *a)
+{
+    (void)ctx;
+    return (struct fake_answer){.kind = a->message->offset == 5 ? ATTEMPT_RETRY : ATTEMPT_OK};
+}
+
+static void orders_retry_all_night(void)
+{
+    for (int pod = 0; pod < PODS; pod++) {
+        world_keep_trying(pods[pod].world, 6 * HOUR_MS);
+        pods[pod].world->processor.decide = fail_one;
+    }
+    open_shop();
+    night_falls();
+}
+
+static void marker_is_last(void)
+{
+    shop.has_markers = true;
+    live(20);
+    night_falls();
+}
+
+static void aborted_records_are_last(void)
+{
+    night_falls();
+    for (int i = 0; i < PODS * PARTITIONS; i++) {
+        partition_at(i / PARTITIONS, i % PARTITIONS)->end += 7;
+        partition_at(i / PARTITIONS, i % PARTITIONS)->has_reported_end = false;
+    }
+}
+
+static void topic_is_compacted(void)
+{
+    live(60);
+    night_falls();
+    for (int i = 0; i < PODS * PARTITIONS; i++)
+        for (int offset = 1; offset < 6; offset += 2)
+            fake_source_compact(&pods[i / PARTITIONS].world->source, i % PARTITIONS, offset);
+    open_shop();
+}
+
+static void group_begins_at_latest(void)
+{
+    live(60);
+    night_falls();
+    pods[A].world->source.starts_at_end = pods[B].world->source.starts_at_end = true;
+    open_shop();
+    assert_int_equal(pods[A].world->lines, 0);
+}
+
+static void offsets_are_reset(void)
+{
+    for (int pod = shop.pod_count; pod-- > 0; live(2))
+        stop(pod);
+    live(40);
+    for (int i = 0; i < PODS * PARTITIONS; i++)
+        fake_source_reset(&pods[i / PARTITIONS].world->source, i % PARTITIONS, 12);
+    open_shop();
+}
+
+static void broker_is_embedded(void)
+{
+    shop.hides_members = true;
+    stands_by();
+}
+
+static void commits_are_rare(void)
+{
+    pods[A].world->source.delays_commits = true;
+    live(20);
+    night_falls();
+}
+
+static void kcat_gets_nothing(void)
+{
+    shop.has_kcat = true;
+}
+
+/* ---- the table ---- */
+
+enum {
+    AT_START = 1, /* the scene opens the shop itself */
+    SERVED = 2,   /* no tracker ever reports an unserved partition, */
+    MAY_WARN = 4, /* except one of its neighbour */
+};
+
+#define OK         LEVEL_OK
+#define WARN       LEVEL_WARN
+#define CRIT       LEVEL_CRIT
+#define SCENE(run) #run, run
+
+/* The verdict of tracker A. The words are those of its alarm. */
+static const struct scene {
+    const char *name;
+    void (*begin)(void);
+    enum level after_3_minutes, after_an_hour;
+    const char *words;
+    int flags;
+} rows[] = {
+    {SCENE(kcat_reads), CRIT, CRIT, "records wait: rdkafka on 10.0.0.9 holds partition 0", 0},
+    {SCENE(kcat_commits), CRIT, CRIT, "were skipped, because rdkafka on 10.0.0.9", 0},
+    {SCENE(kcat_takes_all), CRIT, CRIT, "No tracker has served partition", 0},
+    {SCENE(kcat_commits_at_dusk), CRIT, CRIT, "1 record was skipped", 0},
+    {SCENE(kcat_was_first), CRIT, CRIT, "the orders of partitions 0 and 1", AT_START},
+    {SCENE(hidden_kcat_reads), WARN, WARN, "unknown who holds partition 0", 0},
+    {SCENE(hidden_kcat_commits), CRIT, CRIT, "because a member of the group", 0},
+    {SCENE(laptop_takes_one), WARN, WARN, "order-tracker on 10.0.0.9 holds partition 0", 0},
+    {SCENE(laptop_takes_all), WARN, WARN, "No tracker has committed partitions 0 and 1", 0},
+    {SCENE(nobody_holds_one), CRIT, CRIT, "no member of the group holds partition 0", 0},
+    {SCENE(rebalance_hangs), WARN, WARN, "unknown who holds", 0},
+    {SCENE(group_is_full), CRIT, CRIT, "records wait: group has reached maximum size", 0},
+    {SCENE(group_has_other_assignor), CRIT, CRIT, "Inconsistent group protocol", AT_START},
+    {SCENE(group_is_denied), CRIT, CRIT, "Kafka does not allow the tracker to read", 0},
+    {SCENE(topic_is_deleted), CRIT, CRIT, "topic has been missing", 0},
+    {SCENE(topic_went_before_restart), CRIT, CRIT, "topic has been missing", AT_START},
+    {SCENE(topic_is_mistyped), WARN, WARN, "correct kafka.topic", AT_START},
+    {SCENE(topic_is_denied), CRIT, CRIT, "no READ permission", 0},
+    {SCENE(topic_is_denied_at_start), CRIT, CRIT, "no READ permission", AT_START},
+    {SCENE(read_is_denied), CRIT, CRIT, "records wait: no READ permission", 0},
+    {SCENE(quota_throttles), WARN, WARN, "throttled", 0},
+    {SCENE(fetches_fail), CRIT, CRIT, "records wait: Unsupported compression codec", 0},
+    {SCENE(record_is_oversized), CRIT, CRIT, "Message size too large", 0},
+    {SCENE(registry_is_down), CRIT, CRIT, "the registry is down", 0},
+    {SCENE(dead_letters_are_denied), CRIT, CRIT, "", SERVED | MAY_WARN},
+    {SCENE(process_is_frozen), CRIT, CRIT, "no sign of the tracker", SERVED | MAY_WARN},
+    {SCENE(mistyped_topic_is_created), OK, OK, "", AT_START}, /* guarantee.md admits it */
+
+    {SCENE(all_are_paused), WARN, WARN, "paused", SERVED},
+    {SCENE(transaction_hangs), OK, WARN, "open transaction", SERVED},
+    {SCENE(leader_is_lost), WARN, WARN, "unable to read partition 0", 0},
+    {SCENE(handler_is_down), CRIT, CRIT, "connection refused", SERVED},
+    {SCENE(disk_is_full), CRIT, CRIT, "make room", SERVED | MAY_WARN},
+
+    {SCENE(stands_by), WARN, OK, "Another tracker of the group has taken over", SERVED},
+    {SCENE(night_falls), OK, OK, "", SERVED},
+    {SCENE(restart_in_turn), OK, OK, "", SERVED},
+    {SCENE(upgrade_in_turn), OK, OK, "", SERVED | AT_START},
+    {SCENE(scale_down), OK, OK, "", SERVED},
+    {SCENE(one_order_is_slow), CRIT, OK, "No order has been handled", SERVED | MAY_WARN},
+    {SCENE(rate_is_low), WARN, WARN, "max_rate", SERVED | AT_START},
+    {SCENE(orders_retry_all_night), OK, OK, "", SERVED | AT_START},
+    {SCENE(marker_is_last), OK, OK, "", SERVED},
+    {SCENE(aborted_records_are_last), OK, OK, "", SERVED},
+    {SCENE(topic_is_compacted), OK, OK, "", SERVED | AT_START},
+    {SCENE(group_begins_at_latest), OK, OK, "", SERVED | AT_START},
+    {SCENE(offsets_are_reset), WARN, OK, "lost or left out", SERVED},
+    {SCENE(broker_is_embedded), WARN, OK, "Another tracker of the group has taken over", SERVED},
+    {SCENE(commits_are_rare), OK, OK, "", SERVED | MAY_WARN},
+    {SCENE(kcat_gets_nothing), OK, OK, "", SERVED},
+};
+
+static void play(const struct scene *row, int pod_count, bool is_old)
+{
+    int began;
+
+    make_shop(pod_count);
+    if (is_old)
+        use_old_trackers();
+    shop.row = row->name;
+    shop.is_served = row->flags & SERVED;
+    shop.may_warn = row->flags & MAY_WARN;
+    if (!(row->flags & AT_START))
+        open_shop();
+    began = shop.second;
+    row->begin();
+    live(began + 180 - shop.second);
+    expect(A, row->after_3_minutes, row->after_3_minutes == OK ? "" : row->words);
+    live(began + 3600 - shop.second);
+    expect(A, row->after_an_hour, row->after_an_hour == OK ? "" : row->words);
+    close_shop();
+}
+
+TEST(each_scene_has_its_level_with_one_tracker_and_with_two)
+{
+    for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+        play(&rows[i], 1, false);
+        play(&rows[i], 2, false);
+    }
+}
+
+TEST(a_scene_whose_partitions_are_served_has_the_same_alarm_without_the_census)
+{
+    for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+        if (rows[i].flags & SERVED)
+            play(&rows[i], 2, true);
+}
+
+/* ---- single rules ---- */
+
+static void open_with(int pod_count)
+{
+    make_shop(pod_count);
+    open_shop();
+}
+
+TEST(a_member_is_a_tracker_by_its_client_id_its_static_id_or_the_last_commit)
+{
+    static const struct {
+        struct census_member member;
+        int partition; /* A has committed 0, and B has committed 1 */
+        enum level level;
+    } cases[] = {
+        {{"x-1", "order-tracker", "h"}, 0, WARN},
+        {{"x-1", "pod-a", "h"}, 0, WARN},
+        {{"tracker-00112233445566ff-2-1f-z", "pod-c", "h"}, 0, WARN},
+        {{"x-1", "pod-c", "h"}, 1, WARN},
+        {{"x-1", "pod-c", "h"}, 0, CRIT},
+        {{"tracker-1b4e28ba-2fa1-11d2-883f-0016d3cca427", "tracker", "h"}, 0, CRIT},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        open_with(2);
+        shop.members[KCAT] = cases[i].member;
+        give(cases[i].partition, KCAT);
+        live(180);
+        expect(A, cases[i].level, "holds partition");
+        close_shop();
+    }
+}
+
+TEST(a_monitor_of_both_trackers_shows_only_the_pause_of_the_holder)
+{
+    open_with(2);
+    world_pause(pods[B].world, HOUR_MS);
+    live(180);
+    expect(A, WARN, "pod-b on 10.0.0.2 holds partition 1");
+    assert_non_null(strstr(judge(&shop.figures, shop.whole)->text, "paused"));
+    assert_int_equal(shop.figures.health.findings[HEALTH_PROGRESS].level, OK);
+    close_shop();
+}
+
+TEST(a_monitor_of_both_trackers_counts_the_waiting_records_once)
+{
+    open_with(2);
+    group_is_full();
+    live(180);
+    assert_int_equal(judge(&shop.figures, shop.whole)->level, CRIT);
+    assert_int_equal(judge(&shop.figures, shop.whole)->count,
+                     judge(&pods[A].figures, pods[A].alone)->count);
+    close_shop();
+}
+
+TEST(a_partition_that_leaves_a_paused_colleague_pages_only_after_two_more_minutes)
+{
+    static const int next_holders[] = {NOBODY, A};
+
+    for (size_t i = 0; i < sizeof(next_holders) / sizeof(*next_holders); i++) {
+        open_with(2);
+        world_pause(pods[B].world, HOUR_MS);
+        live(300);
+        partition_at(A, 1)->is_slow = true;
+        give(1, next_holders[i]);
+        live(100);
+        assert_int_not_equal(judge(&pods[A].figures, pods[A].alone)->level, CRIT);
+        live(80);
+        expect(A, CRIT, "partition 1");
+        close_shop();
+    }
+}
+
+TEST(new_metadata_at_the_same_position_is_a_proof)
+{
+    open_with(2);
+    pods[B].is_frozen = true;
+    for (int minute = 0; minute < 10; minute++) {
+        partition_at(B, 1)->commit.deferred_len++;
+        live(60);
+    }
+    assert_int_equal(pods[A].unserved_lines, 0);
+    close_shop();
+}
+
+TEST(the_time_of_an_outage_of_kafka_does_not_count_as_a_wait)
+{
+    open_with(1);
+    partition_at(A, 0)->is_slow = true;
+    live(40);
+    shop.is_silent = true;
+    live(600);
+    shop.is_silent = false;
+    live(30);
+    assert_int_equal(pods[A].unserved_lines, 0);
+    close_shop();
+}
+
+TEST(a_lag_of_0_becomes_unknown_without_answers)
+{
+    open_with(1);
+    quota_throttles();
+    live(100);
+    assert_int_equal(pods[A].alone->log.metrics.lag, 0);
+    live(40);
+    assert_int_equal(pods[A].alone->log.metrics.lag, -1);
+    close_shop();
+}
+
+TEST(no_takeover_is_claimed_without_a_colleague)
+{
+    open_with(1);
+    night_falls();
+    kcat_takes_all();
+    live(180);
+    expect(A, WARN, "The tracker has had no partition");
+    close_shop();
+}
+
+TEST(the_log_of_an_old_tracker_keeps_its_verdict)
+{
+    make_shop(1);
+    use_old_trackers();
+    open_shop();
+    kcat_takes_all();
+    live(180);
+    expect(A, WARN, "Another tracker of the group has taken over");
+    live(900);
+    expect(A, OK, "");
+    close_shop();
+}
+
+TEST(a_restart_does_not_end_the_alarm)
+{
+    for (int commits = 0; commits < 2; commits++) {
+        open_with(1);
+        shop.kcat_commits = commits;
+        kcat_reads();
+        live(180);
+        stop(A);
+        start(A);
+        give(1, A);
+        for (int second = 0; second < 180; second++) {
+            live(1);
+            assert_true(judge(&pods[A].figures, pods[A].alone)->level >= WARN);
+        }
+        expect(A, CRIT, "partition 0");
+        close_shop();
+    }
+}
+
+TEST(the_alarm_has_one_line_and_ends_when_the_stranger_leaves)
+{
+    open_with(1);
+    kcat_reads();
+    live(600);
+    give(0, A);
+    live(5);
+    expect(A, OK, "");
+    assert_int_equal(pods[A].unserved_lines, 1);
+    assert_int_equal(pods[A].served_lines, 1);
+    close_shop();
+}
+
+TEST(the_metrics_have_the_first_skipped_offset)
+{
+    int64_t first;
+
+    open_with(1);
+    live(15); /* the last census has an older commit */
+    kcat_commits();
+    first = partition_at(A, 0)->committed;
+    live(180);
+    assert_int_equal(pods[A].alone->log.served.unserved.partitions[0].offset, first);
+    close_shop();
+}
