@@ -35,6 +35,7 @@ struct census {
     size_t member_count;
     const struct census_member *us; /* NULL: this tracker is not among them */
     const char *client_id;          /* of this tracker */
+    bool is_member;                 /* this tracker is in the group, even if no member is named */
     bool knows_holders;             /* false also during a rebalance */
 };
 
@@ -49,4 +50,5 @@ enum source_denial {
 struct source_trouble {
     enum source_denial denial;
     const char *error; /* that of the denial, or else Kafka's last recent one, or "" */
+    bool is_down;      /* no broker can be reached, so nothing is denied, and no census is taken */
 };

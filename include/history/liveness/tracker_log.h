@@ -56,6 +56,7 @@ struct tracker_log {
     struct period retries;    /* failed attempts */
     int64_t other_failure_ms; /* of the last failure that was not the handler's answer; 0: none */
     struct period skips;      /* records that were not processed, or are again, by the log */
+    int64_t moved_ms;         /* of the last offsets.skipped; 0: none */
     int64_t expired_to[LOG_METRICS_PARTITIONS]; /* by partition, modulo their number */
     int64_t dlq_lost_ms;    /* when the dead letter topic was found to be a new one; 0: never */
     int64_t expiring_ms;    /* when retention last came close to orders that wait; 0: never */
@@ -92,9 +93,9 @@ struct tracker_log {
     char others[120];      /* members of the group, such as "order-tracker on 10.0.0.5"; "": none */
     bool has_watch_report; /* the tracker watches, and has reported on the group in this run: */
     struct watch_report watch;
-    struct relay_report relay;   /* of this run */
-    struct served_report served; /* likewise */
-    int64_t unserved_ms; /* the begin of a critical cause whose end no run has seen yet; or 0 */
+    struct relay_report relay;     /* of this run */
+    struct served_report served;   /* likewise */
+    struct unserved last_unserved; /* of any run, until all partitions are seen to be served */
 };
 
 /* Takes the next line of the log. `summary` is what log_line_summary makes of it. */

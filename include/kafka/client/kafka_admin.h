@@ -13,6 +13,7 @@
 struct kafka_topic_state {
     const char *name;   /* borrowed from the settings */
     int partitions;     /* 0: the topic does not exist */
+    bool is_hidden;     /* it cannot be created because it exists, but this user may not see it */
     bool was_created;   /* by this call */
     struct err refusal; /* why it could not be created, or ERR_NONE */
 };

@@ -211,7 +211,7 @@
         "some partitions are not assigned to any consumer, rejoining the group") \
     /* Orders wait in a partition that [no tracker serves](alarms.md#unserved-partitions), or Kafka
      * does not let the tracker find that out. `error` has the cause. The line comes again when the
-     * cause changes.
+     * cause changes, and every minute while it has a number of records.
      * Metadata: `remedy`. The metrics have the details, as `unserved`. */ \
     ROW(EVENT_PARTITION_UNSERVED, "partition.unserved", LOG_WARN, "orders may be stuck") \
     /* This ends `partition.unserved`. Orders that another program has skipped stay skipped. */ \

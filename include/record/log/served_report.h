@@ -63,7 +63,7 @@ void served_report_read(struct served_report *r, const struct cJSON *metadata);
 /* True if orders have certainly stopped, and no other tracker answers for them. */
 bool unserved_is_critical(const struct unserved *u);
 
-/* The words, as in "WHAT since 14:05, 12 records wait: CAUSE; REMEDY". The cause may be empty. */
+/* The words, as in "WHAT since 14:05, 12 records wait: CAUSE; REMEDY". */
 void unserved_add_what(const struct unserved *u, struct strbuf *out);
 void unserved_add_cause(const struct unserved *u, struct strbuf *out);
 const char *unserved_remedy(const struct unserved *u);

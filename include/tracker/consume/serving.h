@@ -16,6 +16,7 @@ struct consume;
 struct served_partition {
     /* By the censuses. */
     int64_t answered_ms; /* the last one with this partition, or else when it became known */
+    int64_t silent_ms;   /* for how much of the time since then Kafka could have answered */
     bool was_seen;       /* while this tracker was in the group, with this commit: */
     int64_t committed;
     uint64_t text_hash;
@@ -24,10 +25,12 @@ struct served_partition {
     enum unserved_cause holder; /* one of UNSERVED_BY_* */
     char member[UNSERVED_MEMBER_SIZE];
     int64_t colleague_ms; /* when another tracker held it last; 0: never */
+    int64_t stranger_ms;  /* likewise */
 
-    bool has_proof;      /* since the start, or since it was assigned to this tracker */
+    bool has_proof;      /* since the start, its assignment to this tracker, or its last cause */
     int64_t since_ms;    /* when orders were first seen to wait after the last proof; 0: none do */
-    int64_t waited_ms;   /* how much of that time the censuses have covered */
+    int64_t waited_ms;   /* the time since then, without the outages of Kafka */
+    bool had_new_start;  /* an assignment has given it its time again, and no proof has followed */
     bool is_skipped;     /* a stranger has committed some of these orders */
     uint32_t lane_epoch; /* of its lane at the last look */
     int64_t lane_position; /* likewise */
@@ -39,8 +42,10 @@ struct serving {
     bool has_colleague;
     int64_t denied_ms; /* since when Kafka has denied something; 0: it does not */
     int64_t due_ms;    /* of the next look at the lanes */
+    int64_t looked_ms; /* of the last one */
     struct served_report report;
     enum unserved_cause logged;
+    int64_t logged_ms;
 };
 
 /* SOURCE_CENSUS. */

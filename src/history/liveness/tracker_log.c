@@ -277,6 +277,21 @@ static int64_t count_skipped(struct tracker_log *log, const struct log_line *lin
     return line->to < 0 ? 0 : line->to - from;
 }
 
+/* The command of one partition must not pass for the remedy of all. */
+static void take_skip(struct tracker_log *log, const struct log_line *line)
+{
+    const char *remedy = line->remedy;
+
+    period_add(&log->skips, line->timestamp_ms, count_skipped(log, line));
+    if (line->event == EVENT_OFFSETS_SKIPPED && *remedy) {
+        if (log->moved_ms >= log->skips.first_ms)
+            remedy = "the log has a command for each partition, see alarms.md#skipped-orders";
+        log->moved_ms = line->timestamp_ms;
+    }
+    snprintf(log->skips.why, sizeof(log->skips.why), "%s%s%s", log_events[line->event].message,
+             *remedy ? "; " : "", remedy);
+}
+
 /* What matters for longer than it lasts. */
 static void take_memory(struct tracker_log *log, const struct log_line *line)
 {
@@ -305,11 +320,8 @@ static void take_memory(struct tracker_log *log, const struct log_line *line)
     if (line->event == EVENT_TRACKER_STARTED && log->down_ms)
         remember(log, "The tracker did not run", log->down_ms, line->timestamp_ms);
     log->down_ms = line->event == EVENT_TRACKER_STARTED ? 0 : log->down_ms;
-    if (is_skip && !log_line_is_count(line)) {
-        period_add(&log->skips, line->timestamp_ms, count_skipped(log, line));
-        snprintf(log->skips.why, sizeof(log->skips.why), "%s%s%s", log_events[line->event].message,
-                 *line->remedy ? "; " : "", line->remedy);
-    }
+    if (is_skip && !log_line_is_count(line))
+        take_skip(log, line);
 }
 
 /* The tracker says this once, when the handler first starts. It holds until the orders are read
@@ -433,21 +445,16 @@ static void take_relay(struct tracker_log *log, const struct log_line *line)
 static void take_served(struct tracker_log *log, const struct log_line *line)
 {
     struct served_report *r = &log->served;
-    bool is_kafka_back = line->event == EVENT_KAFKA_AVAILABLE;
 
     if (line->event == EVENT_TRACKER_STARTED || line->event == EVENT_PARTITION_SERVED)
         r->unserved.cause = UNSERVED_NONE;
-    if (is_kafka_back && r->unserved.cause == UNSERVED_NO_ANSWER)
-        r->unserved.cause = UNSERVED_NONE;
     if (line->event == EVENT_PARTITION_SERVED)
-        log->unserved_ms = 0;
+        log->last_unserved.cause = UNSERVED_NONE;
     if (line->event != EVENT_TRACKER_METRICS)
         return;
     served_report_read(r, line->metadata);
-    if (unserved_is_critical(&r->unserved))
-        log->unserved_ms = r->unserved.since_ms;
-    else if (r->is_served || !r->is_known)
-        log->unserved_ms = 0;
+    if (r->unserved.cause || r->is_served || !r->is_known)
+        log->last_unserved = r->unserved;
 }
 
 static void take_line(struct tracker_log *log, const struct log_line *line, const char *summary)

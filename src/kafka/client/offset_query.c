@@ -251,6 +251,8 @@ static rd_kafka_resp_err_t query_all(struct offset_query *q)
     err = query_ends(q, q->led, deadline);
     if (err)
         ask_each_leader(q);
+    if (q->led->cnt > 0 && q->group) /* a census chooses no start */
+        return RD_KAFKA_RESP_ERR_NO_ERROR;
     if (q->led->cnt > 0) /* with new time: a silent leader has used up the first */
         err = query_added(q, clock_now_ms() + ASK_MS);
     if (!err && q->has_checks)
@@ -262,11 +264,11 @@ static rd_kafka_resp_err_t query_all(struct offset_query *q)
  * coordinator does not answer. */
 static void query_members(struct offset_query *q)
 {
+    q->answer.member_id = q->member_id = rd_kafka_memberid(q->rk);
     q->groups = kafka_ask_group(q->rk, q->group, LEADER_MS);
     if (!q->groups || q->groups->group_cnt == 0)
         return;
     q->answer.group = q->groups->groups;
-    q->answer.member_id = q->member_id = rd_kafka_memberid(q->rk);
     if (q->member_id && kafka_name_members(q->groups, q->member_id, q->others))
         q->answer.others = q->others;
 }

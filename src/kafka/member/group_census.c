@@ -91,6 +91,7 @@ static void take_answer(struct group_census *g, const struct kafka_member *m,
         return;
     g->census.partitions = partitions = read_partitions(g, m, answer);
     g->census.count = answer->count;
+    g->census.is_member = answer->member_id && *answer->member_id;
     if (answer->group)
         read_members(g, answer, m->consumer.topic, partitions);
 }
@@ -166,7 +167,7 @@ struct source_trouble group_census_trouble(struct group_census *g, struct kafka_
     enum source_denial denial = denial_of(g->denial);
 
     if (m && m->consumer.client.is_down)
-        return (struct source_trouble){DENIAL_NONE, ""};
+        return (struct source_trouble){.error = "", .is_down = true};
     if (m && kafka_consumer_check_denial(&m->consumer))
         denial = DENIAL_OF_READING;
     strbuf_reset(&g->words);
@@ -182,10 +183,10 @@ struct source_trouble group_census_trouble(struct group_census *g, struct kafka_
         break;
     case DENIAL_NONE:
         if (is_newer_than(&g->join, REFUSED_MS))
-            return (struct source_trouble){DENIAL_OF_GROUP, g->join.text};
-        return (struct source_trouble){DENIAL_NONE, last_error(g)};
+            return (struct source_trouble){.denial = DENIAL_OF_GROUP, .error = g->join.text};
+        return (struct source_trouble){.error = last_error(g)};
     }
-    return (struct source_trouble){denial, g->words.data};
+    return (struct source_trouble){.denial = denial, .error = g->words.data};
 }
 
 void group_census_release(struct group_census *g)

@@ -45,14 +45,14 @@ static bool is_left_to_holders(const struct figures *f, const struct unserved *u
 struct problem unserved_alarm_judge(const struct figures *f, int first_kind)
 {
     const struct tracker_log *log = &f->flow->log;
-    const struct unserved *u = &log->served.unserved;
-    int kind = first_kind + (int)u->cause;
+    const struct unserved *u = &log->last_unserved;
+    int kind = first_kind + (int)log->served.unserved.cause;
     struct problem p;
 
-    if (f->state >= FLOW_STOPPED || is_left_to_holders(f, u))
+    if (!u->cause || f->state >= FLOW_STOPPED || is_left_to_holders(f, u))
         return problem_none(kind);
-    if (u->cause == UNSERVED_NONE)
-        return problem_alarm(kind, log->unserved_ms ? LEVEL_WARN : LEVEL_OK, log->unserved_ms);
+    if (!log->served.unserved.cause)
+        return problem_alarm(kind, LEVEL_WARN, u->since_ms);
     p = problem_alarm(kind, unserved_is_critical(u) ? LEVEL_CRIT : LEVEL_WARN, u->since_ms);
     p.is_halt = true;
     p.count = u->records;
@@ -64,16 +64,16 @@ struct problem unserved_alarm_judge(const struct figures *f, int first_kind)
 
 void unserved_alarm_word(const struct figures *f, struct problem_words *w)
 {
-    const struct unserved *u = &f->flow->log.served.unserved;
+    const struct unserved *u = &f->flow->log.last_unserved;
 
     w->chat.subject = "a partition is not served";
     w->chat.end = "The alarm about unserved partitions has ended";
-    if (u->cause == UNSERVED_NONE) {
+    if (f->flow->log.served.unserved.cause) {
+        unserved_add_what(u, &w->what);
+    } else {
         strbuf_adds(&w->what, "Not every partition is known to have been served");
-        strbuf_adds(&w->cause, "the tracker is checking again");
-        return;
+        strbuf_adds(&w->cause, "at the last finding, ");
     }
-    unserved_add_what(u, &w->what);
     unserved_add_cause(u, &w->cause);
     strbuf_adds(&w->remedy, unserved_remedy(u));
 }

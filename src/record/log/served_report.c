@@ -35,7 +35,7 @@ static const struct {
     [UNSERVED_TOPIC_GONE] = {"topic_gone", "The tracker's topic has been missing",
                              "create the topic again, and the tracker continues by itself"},
     [UNSERVED_JOIN_DENIED] = {"join_denied", "Kafka has not let the tracker join its group",
-                              "check who else uses kafka.consumer_group"},
+                              "check the group's members and permissions"},
     [UNSERVED_READ_DENIED] = {"read_denied", "Kafka has not let the tracker read its topic",
                               "allow it with kafka-acls"},
 };
@@ -154,7 +154,7 @@ void unserved_add_cause(const struct unserved *u, struct strbuf *out)
 
     printable_adds(&member, *u->member ? u->member : "a member of the group");
     if (u->cause == UNSERVED_SKIPPED)
-        strbuf_addf(out, "about %s record%s skipped, because %s has committed %s",
+        strbuf_addf(out, "up to %s record%s skipped, because %s has committed %s",
                     format_count(u->records).text, ONE_OR_MANY(u->records, " was", "s were"),
                     member.data, ONE_OR_MANY(u->records, "it", "them"));
     else if (u->cause == UNSERVED_BY_STRANGER)
@@ -167,7 +167,7 @@ void unserved_add_cause(const struct unserved *u, struct strbuf *out)
     else if (u->cause == UNSERVED_BY_NOBODY)
         strbuf_addf(out, "no member of the group holds partition %" PRId32, first);
     else
-        printable_adds(out, u->error);
+        printable_adds(out, *u->error ? u->error : "Kafka has reported no error");
 }
 
 const char *unserved_remedy(const struct unserved *u)

@@ -7,7 +7,7 @@
  * A partition in which orders have waited for two minutes without a proof is unserved, and its
  * holder says how bad that is. A stranger's commit is no proof, and its orders still count as
  * waiting. An outage of Kafka would leave every partition without a proof, so only the time counts
- * in which Kafka has answered. The lack of answers is a cause of its own. */
+ * in which Kafka can be reached. The lack of answers is a cause of its own. */
 
 #include "tracker/consume/serving.h"
 
@@ -25,7 +25,7 @@
 #define UNSERVED_MS (2 * MINUTE_MS)
 #define DENIED_MS   MINUTE_MS
 #define SKIPPED_MS  CENSUS_INTERVAL_MS /* a stranger that has left by then needs no page */
-#define COVERED_MS  (CENSUS_INTERVAL_MS + 10000) /* by one census, at most */
+#define REPEAT_MS   MINUTE_MS          /* between two log lines with the same cause */
 #define LOOK_MS     1000
 
 static struct served_partition *partition_of(struct consume *c, size_t number)
@@ -41,7 +41,7 @@ static struct served_partition *partition_of(struct consume *c, size_t number)
 static void forget_wait(struct served_partition *p)
 {
     p->since_ms = p->waited_ms = 0;
-    p->is_skipped = false;
+    p->is_skipped = p->had_new_start = false;
 }
 
 static void prove(struct served_partition *p)
@@ -108,7 +108,13 @@ static bool shows_colleague(const struct consume *c, const struct census *census
 static void take_holder(const struct consume *c, struct served_partition *p,
                         enum unserved_cause holder, const struct census_member *member)
 {
+    /* One rebalance, or one question without an answer, must not end a page. */
+    if (holder == UNSERVED_BY_UNKNOWN && p->holder == UNSERVED_BY_STRANGER &&
+        c->env.now_ms - p->stranger_ms < UNSERVED_MS)
+        return;
     p->holder = holder;
+    if (holder == UNSERVED_BY_STRANGER)
+        p->stranger_ms = c->env.now_ms;
     if (holder == UNSERVED_BY_COLLEAGUE)
         p->colleague_ms = c->env.now_ms;
     *p->member = '\0';
@@ -144,7 +150,7 @@ static void take_wait(struct served_partition *p, const struct census_partition 
     } else if (p->since_ms == 0) {
         p->since_ms = now_ms;
     } else {
-        p->waited_ms += MIN(now_ms - p->answered_ms, COVERED_MS);
+        p->waited_ms += p->silent_ms;
     }
 }
 
@@ -175,7 +181,8 @@ static void take_partition(struct consume *c, const struct census *census, size_
     if (shares_our_hold(c, p))
         forget_wait(p);
     p->answered_ms = c->env.now_ms;
-    p->was_seen = c->has_begun && c->serving.denied_ms == 0;
+    p->silent_ms = 0;
+    p->was_seen = census->is_member;
     p->committed = seen->position;
     p->text_hash = seen->text_hash;
     p->end = seen->end;
@@ -195,7 +202,9 @@ static void look_at_lane(struct consume *c, const struct lane *lane)
     struct served_partition *p = partition_of(c, (size_t)lane->partition);
 
     if (p->lane_epoch != lane->epoch) {
-        forget_wait(p);
+        if (!p->had_new_start) /* or a group that keeps rebalancing would hide every stop */
+            forget_wait(p);
+        p->had_new_start = true;
         p->has_proof = false;
         p->lane_epoch = lane->epoch;
         p->lane_position = lane->position;
@@ -204,18 +213,13 @@ static void look_at_lane(struct consume *c, const struct lane *lane)
         return;
     if (lane->position != p->lane_position || is_held_by_flow(c, lane))
         prove(p);
-    p->has_proof |= lane->is_caught_up;
+    p->has_proof |= p->had_new_start && lane->is_caught_up;
     p->lane_position = lane->position;
     p->position = lane_next_new(lane);
     p->was_seen = true;
 }
 
 /* ---- the report ---- */
-
-static bool lacks_answer(const struct served_partition *p, int64_t now_ms)
-{
-    return now_ms - p->answered_ms >= UNSERVED_MS;
-}
 
 static enum unserved_cause cause_of_partition(const struct served_partition *p, int64_t now_ms)
 {
@@ -226,7 +230,7 @@ static enum unserved_cause cause_of_partition(const struct served_partition *p, 
         return UNSERVED_SKIPPED;
     if (p->waited_ms >= UNSERVED_MS) /* a new holder is not to blame for a colleague's pause */
         return has_left_colleague ? UNSERVED_BY_UNKNOWN : p->holder;
-    return lacks_answer(p, now_ms) ? UNSERVED_NO_ANSWER : UNSERVED_NONE;
+    return p->silent_ms >= UNSERVED_MS ? UNSERVED_NO_ANSWER : UNSERVED_NONE;
 }
 
 static enum unserved_cause cause_of_denial(const struct serving *s, enum source_denial denial)
@@ -278,7 +282,7 @@ static void add_denial(const struct consume *c, enum source_denial denial, struc
     *u = (struct unserved){.cause = cause_of_denial(s, denial),
                            .since_ms = lane_wall_ms(&c->env, s->denied_ms)};
     ARRAY_EACH (p, &s->partitions) {
-        if (c->env.now_ms - p->answered_ms <= COVERED_MS)
+        if (c->env.now_ms - p->answered_ms < DENIED_MS)
             u->records += count_waiting(p);
     }
 }
@@ -291,7 +295,11 @@ static void make_report(struct consume *c, struct source_trouble trouble)
 
     s->report = (struct served_report){.is_known = true};
     for (size_t i = 0; i < s->partitions.count; i++) {
-        has_all_proofs &= s->partitions.items[i].has_proof;
+        struct served_partition *p = &s->partitions.items[i];
+
+        if (cause_of_partition(p, c->env.now_ms))
+            p->has_proof = false;
+        has_all_proofs &= p->has_proof;
         add_partition(c, i, u);
     }
     if (s->denied_ms && c->env.now_ms - s->denied_ms >= DENIED_MS)
@@ -307,26 +315,25 @@ static void log_unserved(const struct consume *c)
     const struct unserved *u = &c->serving.report.unserved;
     int64_t waiting = unserved_waiting(u);
     LOCAL_STRBUF text = {0};
-    LOCAL_STRBUF cause = {0};
 
     unserved_add_what(u, &text);
     if (waiting > 0)
         strbuf_addf(&text, ", %s record%s", format_count(waiting).text,
                     ONE_OR_MANY(waiting, " waits", "s wait"));
-    unserved_add_cause(u, &cause);
-    if (cause.len > 0)
-        strbuf_addf(&text, ": %s", cause.data);
+    strbuf_adds(&text, ": ");
+    unserved_add_cause(u, &text);
     log_with(c->ports.log, EVENT_PARTITION_UNSERVED, text.data,
              LOG_TEXT("remedy", unserved_remedy(u)));
 }
 
-/* During an outage of Kafka, which has lines of its own, the source gives no error. */
+/* The terminal reminds of the last line, so its numbers are renewed. */
 static void log_change(struct consume *c)
 {
     struct serving *s = &c->serving;
     const struct unserved *u = &s->report.unserved;
+    bool is_outdated = u->records > 0 && c->env.now_ms - s->logged_ms >= REPEAT_MS;
 
-    if (u->cause == s->logged || (u->cause == UNSERVED_NO_ANSWER && !*u->error))
+    if (u->cause == s->logged && !is_outdated)
         return;
     if (u->cause)
         log_unserved(c);
@@ -335,16 +342,31 @@ static void log_change(struct consume *c)
     else
         return;
     s->logged = u->cause;
+    s->logged_ms = c->env.now_ms;
 }
 
 /* ---- use ---- */
+
+/* A process that was frozen has not asked Kafka, either. */
+static void count_silence(struct consume *c, bool could_answer)
+{
+    struct serving *s = &c->serving;
+    int64_t passed_ms = c->env.now_ms - s->looked_ms;
+
+    s->looked_ms = c->env.now_ms;
+    if (!could_answer || passed_ms > CENSUS_INTERVAL_MS)
+        return;
+    ARRAY_EACH (p, &s->partitions)
+        p->silent_ms += passed_ms;
+}
 
 void serving_take_census(struct consume *c, const struct census *census)
 {
     struct serving *s = &c->serving;
 
-    if (census->count == 0)
+    if (census->count == 0 || c->policy.lane.watches)
         return;
+    count_silence(c, true);
     s->has_seen_topic = true;
     s->partitions.count = MIN(s->partitions.count, census->count); /* if it was recreated */
     for (size_t i = 0; i < census->count; i++)
@@ -361,7 +383,7 @@ void serving_observe(struct consume *c)
     if (c->env.now_ms < s->due_ms || c->policy.lane.watches || !c->ports.source->trouble)
         return;
     s->due_ms = c->env.now_ms + LOOK_MS;
-    s->has_seen_topic |= c->policy.topic_partitions > 0 || !c->policy.is_first_contact;
+    s->has_seen_topic |= c->policy.topic_partitions > 0 || c->policy.has_read_topic;
     if (s->partitions.count == 0)
         partition_of(c, (size_t)MAX(c->policy.topic_partitions - 1, 0));
     for (size_t i = 0; i < c->lane_count; i++)
@@ -371,6 +393,7 @@ void serving_observe(struct consume *c)
         s->denied_ms = 0;
     else if (s->denied_ms == 0)
         s->denied_ms = c->env.now_ms;
+    count_silence(c, !trouble.is_down && !trouble.denial);
     make_report(c, trouble);
     log_change(c);
 }
@@ -381,5 +404,5 @@ bool serving_lacks_end(const struct consume *c, int32_t partition)
 
     if (!s->report.is_known || (size_t)partition >= s->partitions.count)
         return false;
-    return lacks_answer(&s->partitions.items[partition], c->env.now_ms);
+    return c->env.now_ms - s->partitions.items[partition].answered_ms >= UNSERVED_MS;
 }

@@ -104,6 +104,7 @@ static void take_census(int pod)
                              .count = shop.is_silent ? 0 : PARTITIONS,
                              .members = members,
                              .client_id = shop.members[pod].client_id,
+                             .is_member = pods[pod].trouble.denial != DENIAL_OF_GROUP,
                              .knows_holders = !shop.hides_members && !shop.is_rebalancing};
     for (int who = 0; who < NOBODY && !shop.hides_members; who++) {
         if (who == KCAT ? !shop.has_kcat : !pods[who].world->is_begun)
@@ -230,7 +231,6 @@ static void start(int pod)
              LOG_TEXT("processor", "http"), LOG_TEXT("group", "group"),
              LOG_TEXT_IF_ANY("keep_trying", w->policy.lane.keep_trying_ms ? "6h" : NULL));
     world_begin(w);
-    fake_source_assign(&w->source, 0, -1);
 }
 
 /* The other pod gets its partitions, if it runs. */
@@ -419,7 +419,7 @@ static void rebalance_hangs(void)
 
 static void tell(enum source_denial denial, const char *error)
 {
-    pods[A].trouble = pods[B].trouble = (struct source_trouble){denial, error};
+    pods[A].trouble = pods[B].trouble = (struct source_trouble){.denial = denial, .error = error};
 }
 
 static void group_is_full(void)
@@ -452,13 +452,13 @@ static void topic_is_deleted(void)
 static void topic_is_mistyped(void)
 {
     pods[A].world->policy.topic_partitions = 0;
-    pods[A].world->policy.is_first_contact = true;
     start_all();
     topic_is_deleted();
 }
 
 static void topic_went_before_restart(void)
 {
+    pods[A].world->policy.has_read_topic = true;
     pods[A].world->policy.topic_partitions = 0;
     start_all();
     topic_is_deleted();
@@ -897,9 +897,9 @@ TEST(the_time_of_an_outage_of_kafka_does_not_count_as_a_wait)
     open_with(1);
     partition_at(A, 0)->is_slow = true;
     live(40);
-    shop.is_silent = true;
+    shop.is_silent = pods[A].trouble.is_down = true;
     live(600);
-    shop.is_silent = false;
+    shop.is_silent = pods[A].trouble.is_down = false;
     live(30);
     assert_int_equal(pods[A].unserved_lines, 0);
     close_shop();
@@ -958,7 +958,7 @@ TEST(a_restart_does_not_end_the_alarm)
     }
 }
 
-TEST(the_alarm_has_one_line_and_ends_when_the_stranger_leaves)
+TEST(the_alarm_has_one_line_a_minute_and_ends_when_the_stranger_leaves)
 {
     open_with(1);
     kcat_reads();
@@ -966,7 +966,7 @@ TEST(the_alarm_has_one_line_and_ends_when_the_stranger_leaves)
     give(0, A);
     live(5);
     expect(A, OK, "");
-    assert_int_equal(pods[A].unserved_lines, 1);
+    assert_int_equal(pods[A].unserved_lines, 8);
     assert_int_equal(pods[A].served_lines, 1);
     close_shop();
 }
@@ -982,4 +982,95 @@ TEST(the_metrics_have_the_first_skipped_offset)
     live(180);
     assert_int_equal(pods[A].alone->log.served.unserved.partitions[0].offset, first);
     close_shop();
+}
+
+static void expect_all_the_time(enum level level, int seconds)
+{
+    for (; seconds > 0; seconds--) {
+        live(1);
+        assert_true(judge(&pods[A].figures, pods[A].alone)->level >= level);
+    }
+}
+
+TEST(a_frozen_process_does_not_blame_kafka)
+{
+    open_with(1);
+    pods[A].is_frozen = true;
+    live(300);
+    pods[A].is_frozen = false;
+    live(60);
+    assert_int_equal(pods[A].unserved_lines, 0);
+    close_shop();
+}
+
+TEST(one_rebalance_does_not_end_the_page_for_a_stranger)
+{
+    open_with(1);
+    kcat_reads();
+    live(180);
+    shop.is_rebalancing = true;
+    expect_all_the_time(CRIT, 60);
+    close_shop();
+}
+
+TEST(an_answer_that_shows_waiting_orders_is_no_all_clear)
+{
+    open_with(1);
+    quota_throttles();
+    live(180);
+    shop.is_silent = false;
+    expect_all_the_time(WARN, 180);
+    close_shop();
+}
+
+TEST(a_restart_does_not_end_the_warning_about_another_tracker)
+{
+    open_with(1);
+    laptop_takes_one();
+    live(180);
+    stop(A);
+    start(A);
+    give(1, A);
+    live(60);
+    expect(A, WARN, "at the last finding, order-tracker on 10.0.0.9 holds");
+    close_shop();
+}
+
+TEST(a_group_that_keeps_rebalancing_hides_no_stop)
+{
+    open_with(1);
+    fetches_fail();
+    for (int i = 0; i < 3; i++) {
+        give(0, NOBODY);
+        give(0, A);
+        live(87);
+    }
+    expect(A, CRIT, "no record from partition 0");
+    close_shop();
+}
+
+TEST(an_unknown_end_of_one_partition_does_not_hide_the_lag_of_another)
+{
+    open_with(1);
+    night_falls();
+    pods[A].world->processor.otherwise = (struct fake_answer){.later = true, .after_ms = -1};
+    place(0);
+    shop.is_silent = true;
+    live(180);
+    expect(A, CRIT, "No order has been handled");
+    close_shop();
+}
+
+TEST(the_command_for_one_skipped_partition_is_not_offered_for_two)
+{
+    for (int count = 1; count <= PARTITIONS; count++) {
+        open_with(1);
+        kcat_commits();
+        give(count - 1, KCAT);
+        live(60);
+        give_all(A);
+        live(40);
+        expect(A, WARN, count == 1 ? "--topic orders:0" : "a command for each partition");
+        close_shop();
+    }
 }
