@@ -4,8 +4,8 @@
 #include "kafka/member/kafka_member.h"
 #include "port/census.h"
 
-/* Makes the censuses of port/census.h, and finds out what Kafka denies. It outlasts the members of a
- * source, since a member that Kafka denies something may be replaced again and again. */
+/* Makes the censuses of port/census.h, and finds out what Kafka denies. It outlasts the members of
+ * a source, since a member that Kafka denies something may be replaced again and again. */
 
 /* Begins zeroed. */
 struct group_census {

@@ -212,7 +212,8 @@ static int reduce_fetch(struct kafka_source *s, struct source_event *ev, size_t 
 /* The group's leader assigns the partitions that a broker tells it at this moment, and a broker
  * that is cut off from its controller does not know new ones. librdkafka may have heard of them
  * before: then it sees no change later (2.0.2 and 2.8: rd_kafka_cgrp_metadata_update_check). When a
- * member leaves, the leader assigns again. The member with partition 0 does that, if there is one. */
+ * member leaves, the leader assigns again. The member with partition 0 does that, if there is
+ * one. */
 static void check_group(struct kafka_source *s, const struct offset_answer *answer)
 {
     const struct kafka_consumer *c = &s->member->consumer;

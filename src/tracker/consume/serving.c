@@ -38,6 +38,11 @@ static struct served_partition *partition_of(struct consume *c, size_t number)
     return &s->partitions.items[number];
 }
 
+static bool has_started(const struct lane *lane)
+{
+    return lane->position >= 0;
+}
+
 static void forget_wait(struct served_partition *p)
 {
     p->since_ms = p->waited_ms = 0;
@@ -175,7 +180,7 @@ static void take_partition(struct consume *c, const struct census *census, size_
         return;
     if (!lane)
         take_commit(p, seen);
-    else if (lane->position < 0) /* otherwise the lane knows better than its last commit */
+    else if (!has_started(lane)) /* otherwise the lane knows better than its last commit */
         p->position = MAX(seen->position, seen->low);
     take_wait(p, seen, c->env.now_ms);
     if (shares_our_hold(c, p))
@@ -209,7 +214,7 @@ static void look_at_lane(struct consume *c, const struct lane *lane)
         p->lane_epoch = lane->epoch;
         p->lane_position = lane->position;
     }
-    if (lane->position < 0)
+    if (!has_started(lane))
         return;
     if (lane->position != p->lane_position || is_held_by_flow(c, lane))
         prove(p);
