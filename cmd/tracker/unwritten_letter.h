@@ -4,10 +4,11 @@
 #include "tracker/consume/consume.h"
 
 /* With `no_answer: reject`, no order may be sent twice. But a restart repeats an order whose dead
- * letter Kafka has not acknowledged. This remembers one such order, even after an outage has cost
- * the tracker its partitions. Begins zeroed. */
+ * letter Kafka has not acknowledged, and those that have finished behind it. This remembers one
+ * such order and their number, even after an outage has cost the tracker its partitions. Begins
+ * zeroed. */
 struct unwritten_letter {
-    char name[ORDER_ID_SIZE + 16]; /* "order A-1"; "": there is none */
+    char name[ORDER_ID_SIZE + 48]; /* "8 orders, among them order A-1"; "": there is none */
     int32_t partition;
     int64_t offset;
 };

@@ -68,6 +68,11 @@ struct log_metrics {
     int64_t stalled_ms; /* the longest wait of a partition for Kafka */
     int64_t stalled_partition;
     int64_t dlq_pending;
+    struct {
+        bool is_there;
+        int64_t partition, offset; /* of the refused record */
+        char order[64];            /* "" if it is unknown */
+    } delayed_letter;
     struct processor_metrics processor;
     double max_rate;       /* attempts per second; 0: processor.max_rate is not set */
     bool is_max_rate_used; /* most of it, since the previous metrics line */

@@ -103,6 +103,14 @@ static void read_max_rate(struct log_metrics *m, const cJSON *object)
     m->is_max_rate_used = m->max_rate > 0 && log_member_is_true(object, "used");
 }
 
+static void read_delayed_letter(struct log_metrics *m, const cJSON *object)
+{
+    m->delayed_letter.is_there = cJSON_IsObject(object);
+    m->delayed_letter.partition = log_member_count(object, "partition");
+    m->delayed_letter.offset = rounded_or_unknown(object, "offset");
+    log_member_copy(object, "order", m->delayed_letter.order, sizeof(m->delayed_letter.order));
+}
+
 bool log_line_changes_group(const struct log_line *line, const char *last_group)
 {
     if (line->event == EVENT_JOURNAL_OPENED)
@@ -150,6 +158,7 @@ void log_line_metrics(const struct log_line *line, struct log_metrics *m)
     m->processor.p99 = rounded_or_unknown(times, "p99");
     m->processor.is_unavailable = log_member_is_true(line->metadata, "processor_unavailable");
     read_max_rate(m, json_doc_get(line->metadata, "max_rate"));
+    read_delayed_letter(m, json_doc_get(line->metadata, "delayed_dead_letter"));
     open_transaction_read(&m->open_transaction, line->metadata);
     m->has_no_partition = cJSON_IsArray(partitions) && !partitions->child;
     m->assigned = cJSON_GetArraySize(partitions);

@@ -14,6 +14,15 @@ static bool is_full_with_backlog(const struct lane *lane, const struct lane_env 
     return env->source->high_watermark(env->source->self, lane->partition) > lane->position;
 }
 
+/* Its new orders are no backlog of the handler. */
+static bool waits_only_for_letter(const struct lane *lane, const struct slot *first,
+                                  const struct lane_env *env)
+{
+    bool is_with_handler = first && needs_handler(first) && first->line.attempts > 0;
+
+    return !is_with_handler && lane_waits_for_letter(lane, env);
+}
+
 struct gate_queue gate_survey(struct lane *const *lanes, size_t count, const struct lane_env *env)
 {
     struct gate_queue q = {0};
@@ -22,6 +31,8 @@ struct gate_queue gate_survey(struct lane *const *lanes, size_t count, const str
         const struct slots *s = &lanes[i]->slots;
         const struct slot *first = s->count > 0 ? slots_at(s, 0) : NULL;
 
+        if (waits_only_for_letter(lanes[i], first, env))
+            continue;
         q.untried += s->counts[SLOT_READY] - s->ready_repeats;
         q.repeats += s->ready_repeats;
         q.sleeping += s->counts[SLOT_WAITING] + s->counts[SLOT_PARKED];

@@ -56,3 +56,6 @@ void rule_blame_logged(const struct tracker_log *log, struct problem_words *w);
 
 /* Appends a constant text that names a command of the monitor to the remedy. */
 void rule_add_hint(const struct figures *f, const char *text, struct problem_words *w);
+
+/* Makes a dead letter that waits for Kafka the cause. Returns false if there is none. */
+bool rule_blame_letter(const struct figures *f, struct problem_words *w);

@@ -355,6 +355,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         rule_add_members(f, "", &w->cause);
     if (kind == MEMBER_HAS_VANISHED)
         printable_adds(&w->cause, log->relay.vanished);
+    if (kind == STUCK)
+        rule_blame_letter(f, w);
     if (kind == STUCK_WITH_ERROR)
         rule_blame_logged(log, w);
     if (kind == STOPPED) /* a halt at an order quotes its error */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "actions/command.h"
+#include "base/utf8.h"
 #include "monitor/health/quote.h"
 #include "record/letters/fault.h"
 
@@ -133,6 +134,19 @@ void rule_add_members(const struct figures *f, const char *before, struct strbuf
         strbuf_addf(out, "also in the group, without orders: %s", log->others);
     else
         strbuf_addf(out, "also in the group: %s", log->others);
+}
+
+bool rule_blame_letter(const struct figures *f, struct problem_words *w)
+{
+    const struct log_metrics *m = f->log_metrics;
+
+    if (!m || !m->delayed_letter.is_there)
+        return false;
+    strbuf_adds(&w->cause, "Kafka has not acknowledged the dead letter of ");
+    printable_adds(&w->cause, *m->delayed_letter.order ? m->delayed_letter.order : "the record");
+    strbuf_addf(&w->cause, " at offset %" PRId64 " of partition %" PRId64, m->delayed_letter.offset,
+                m->delayed_letter.partition);
+    return true;
 }
 
 void rule_blame(const char *error, struct problem_words *w)

@@ -743,7 +743,8 @@ static const struct scene {
     {SCENE(fetches_fail), CRIT, CRIT, "records wait: Unsupported compression codec", 0},
     {SCENE(record_is_oversized), CRIT, CRIT, "Message size too large", 0},
     {SCENE(registry_is_down), CRIT, CRIT, "the registry is down", 0},
-    {SCENE(dead_letters_are_denied), CRIT, CRIT, "", SERVED | MAY_WARN},
+    {SCENE(dead_letters_are_denied), CRIT, CRIT, "the dead letter of 0-100 at offset 10",
+     SERVED | MAY_WARN},
     {SCENE(process_is_frozen), CRIT, CRIT, "no sign of the tracker", SERVED | MAY_WARN},
     {SCENE(mistyped_topic_is_created), OK, OK, "", AT_START}, /* guarantee.md admits it */
 
