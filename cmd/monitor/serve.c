@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/outlet.h"
 #include "base/stop.h"
 #include "base/time_units.h"
 #include "monitor/web/acting.h"
@@ -107,7 +108,7 @@ static void print_address(const struct endpoint *at, const char *key)
     snprintf(host, sizeof(host), strchr(at->host, ':') ? "[%s]" : "%s", at->host);
     if (strcmp(host, "0.0.0.0") == 0 || strcmp(host, "[::]") == 0) /* all addresses: our name */
         gethostname(host, sizeof(host) - 1);
-    fprintf(stderr, "monitor: the page is at http://%s:%s/?key=%s\n", host, at->port, key);
+    outlet_say("monitor: the page is at http://%s:%s/?key=%s\n", host, at->port, key);
 }
 
 /* A monitor on a terminal that has no key makes one for this run and prints the address. */
@@ -156,7 +157,7 @@ static void report_problems(const struct store *store, struct strbuf *reported)
     holes_report(&store_status(store)->holes, NULL, &lines);
     if (strcmp(strbuf_text(&lines), strbuf_text(reported)) == 0)
         return;
-    fputs(strbuf_text(&lines), stderr);
+    outlet_say("%s", strbuf_text(&lines));
     strbuf_reset(reported);
     strbuf_adds(reported, strbuf_text(&lines));
 }
@@ -171,7 +172,7 @@ static void renew_keys(struct site *site, int64_t now_ms, int64_t *due_ms)
         return;
     *due_ms = now_ms + KEYS_EVERY_MS;
     login_renew(&site->login, acting_login(site->acting), &news);
-    fputs(strbuf_text(&news), stderr);
+    outlet_say("%s", strbuf_text(&news));
 }
 
 int serve_run(struct monitor *m, struct err *e)
@@ -203,8 +204,8 @@ int serve_run(struct monitor *m, struct err *e)
     if (rc == 0)
         rc = monitor_begin_notify(m, e);
     if (rc == 0)
-        fprintf(stderr, "monitor: serving %s/metrics and /health on %s port %s%s\n",
-                site.login.key ? "/, " : "", at->host, at->port, site.login.key ? "" : NO_PAGE);
+        outlet_say("monitor: serving %s/metrics and /health on %s port %s%s\n",
+                   site.login.key ? "/, " : "", at->host, at->port, site.login.key ? "" : NO_PAGE);
     while (rc == 0 && stop_count() == 0) {
         int wait_ms = monitor_poll(m);
 

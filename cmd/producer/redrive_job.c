@@ -7,11 +7,12 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "base/outlet.h"
 #include "base/rng.h"
 #include "base/stop.h"
-#include "base/terminal.h"
 #include "config/secret.h"
 #include "kafka/onlooker/kafka_dead_letters.h"
+#include "progress.h"
 
 #define PROGRESS_MS 200
 #define TURN_MS     200 /* the longest pause while another redrive runs */
@@ -199,7 +200,7 @@ static void warn_if_unrecorded(struct redrive_job *job)
 
     if (job->has_warned || why->kind == ERR_NONE || redrive_counts(r).sent == 0)
         return;
-    fprintf(stderr, "producer: the sends are not recorded: %s\n", why->text);
+    outlet_say("producer: the sends are not recorded: %s\n", why->text);
     job->has_warned = true;
 }
 
@@ -213,16 +214,17 @@ static void warn_of_doubts(const struct redrive_job *job)
         return;
     doubts_write(&r->doubts, &r->facts, "", &text);
     strbuf_adds(&text, strbuf_text(&r->earlier.remarks));
-    fputs(strbuf_text(&text), stderr);
+    outlet_say_first("%s", strbuf_text(&text));
 }
 
 static void show_progress(const struct redrive *r)
 {
     const struct redrive_counts c = redrive_counts(r);
+    LOCAL_STRBUF row = {0};
 
-    fprintf(terminal_raw_error(),
-            "\rsent %" PRId64 "  acknowledged %" PRId64 "  failed %" PRId64 "\033[K", c.sent,
-            c.acknowledged, c.failed);
+    strbuf_addf(&row, "sent %" PRId64 "  acknowledged %" PRId64 "  failed %" PRId64, c.sent,
+                c.acknowledged, c.failed);
+    progress_show(row.data);
 }
 
 /* Returns for how long it waits for a report; -1: until one comes. */
@@ -310,8 +312,7 @@ int redrive_job_run(struct redrive_job *job, struct redrive_policy policy, struc
         return -1;
     rc = turn_until_done(job, shows_progress, e);
     redrive_end(&job->redrive);
-    if (shows_progress)
-        fputs("\r\033[K", terminal_raw_error());
+    progress_end(shows_progress, !job->options->quiet);
     return rc;
 }
 

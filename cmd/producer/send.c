@@ -6,9 +6,9 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/outlet.h"
 #include "base/rng.h"
 #include "base/stop.h"
-#include "base/terminal.h"
 #include "base/wake.h"
 #include "kafka/client/kafka_admin.h"
 #include "kafka/client/kafka_sink.h"
@@ -16,6 +16,7 @@
 #include "producer/produce/order_file.h"
 #include "producer/produce/order_gen.h"
 #include "producer/produce/produce.h"
+#include "progress.h"
 #include "record/log/log_event.h"
 #include "text/plural.h"
 
@@ -53,17 +54,17 @@ static int64_t in_flight(const struct produce *p)
 }
 
 /* The last number is that of acknowledged orders per second, with one decimal place below 10. */
-static void print_counts(const struct run *run, int64_t now_ms, FILE *out)
+static void add_counts(const struct run *run, int64_t now_ms, struct strbuf *out)
 {
     const struct produce_counts *c = &run->produce.counts;
     double seconds = (double)(now_ms - run->began_ms) / 1000;
     double rate = seconds > 0 ? (double)c->acknowledged / seconds : 0;
 
-    fprintf(out, "sent %" PRId64 ", acknowledged %" PRId64 ", failed %" PRId64, c->sent,
-            c->acknowledged, c->failed);
+    strbuf_addf(out, "sent %" PRId64 ", acknowledged %" PRId64 ", failed %" PRId64, c->sent,
+                c->acknowledged, c->failed);
     if (in_flight(&run->produce) > 0)
-        fprintf(out, ", no answer %" PRId64, in_flight(&run->produce));
-    fprintf(out, ", %.*f/s", rate > 0 && rate < 10, rate);
+        strbuf_addf(out, ", no answer %" PRId64, in_flight(&run->produce));
+    strbuf_addf(out, ", %.*f/s", rate > 0 && rate < 10, rate);
 }
 
 /* The pause between orders suits the demonstration. For a file it surprises people. */
@@ -87,26 +88,30 @@ static void announce(const struct run *run)
     bool is_long = ms >= 120000;
 
     if (sends_file_slowly(run) && ms >= SLOW_MS)
-        fprintf(stderr,
-                "producer: %" PRId64 " orders take about %" PRId64 " %s, with a pause of %" PRId64
-                " ms after each; --interval-ms 0 sends them at full speed\n",
-                planned(run), is_long ? ms / 60000 : ms / 1000, is_long ? "minutes" : "seconds",
-                interval_ms);
+        outlet_say_first("producer: %" PRId64 " orders take about %" PRId64
+                         " %s, with a pause of %" PRId64
+                         " ms after each; --interval-ms 0 sends them at full speed\n",
+                         planned(run), is_long ? ms / 60000 : ms / 1000,
+                         is_long ? "minutes" : "seconds", interval_ms);
 }
 
 static void show_progress(struct run *run, int64_t now_ms)
 {
+    LOCAL_STRBUF row = {0};
+
     if (run->shows_progress ? now_ms - run->shown_ms < PROGRESS_MS
                             : !sends_file_slowly(run) || now_ms - run->shown_ms < LINE_MS)
         return;
     run->shown_ms = now_ms;
-    fputs(run->shows_progress ? "\r" : "producer: ", terminal_raw_error());
     if (planned(run) > 0)
-        fprintf(stderr, "of %" PRId64 ": ", planned(run));
-    print_counts(run, now_ms, stderr);
+        strbuf_addf(&row, "of %" PRId64 ": ", planned(run));
+    add_counts(run, now_ms, &row);
     if (run->options->input && !config_is_set(run->cfg, "producer.interval_ms"))
-        fputs("; --interval-ms 0 sends without a pause", stderr);
-    fputs(run->shows_progress ? "\033[K" : "\n", terminal_raw_error());
+        strbuf_adds(&row, "; --interval-ms 0 sends without a pause");
+    if (run->shows_progress)
+        progress_show(row.data);
+    else
+        outlet_say("producer: %s\n", row.data);
 }
 
 /* Waits up to `wait_ms` for Kafka. When it answers, creates missing topics. */
@@ -178,13 +183,12 @@ static int report(const struct run *run)
     int64_t open = in_flight(&run->produce);
     int64_t lost = c->failed + open;
     const char *why = c->last_failure[0] ? c->last_failure : run->missing.text;
+    LOCAL_STRBUF counts = {0};
 
-    if (run->shows_progress)
-        fputs("\r\033[K", terminal_raw_error());
-    if (!run->options->quiet) {
-        print_counts(run, clock_now_ms(), stdout);
-        puts("");
-    }
+    add_counts(run, clock_now_ms(), &counts);
+    progress_end(run->shows_progress, !run->options->quiet);
+    if (!run->options->quiet)
+        puts(counts.data);
     if (lost > 0)
         fprintf(stderr, "producer: %" PRId64 " order%s not acknowledged%s%s\n", lost,
                 ONE_OR_MANY(lost, " was", "s were"), *why ? ": " : "", why);

@@ -8,7 +8,7 @@
 #include "view.h"
 
 /* Shows the orders on the terminal: a block of lines for each order, or one line with counters per
- * second if there are many orders. Never waits for the terminal, but drops the rest. Begins zeroed,
+ * second if there are many orders. Never waits for a reader (base/outlet.h). Begins zeroed,
  * but for the first three members. */
 struct console {
     struct view *view;                      /* shows all but the processed orders; may be NULL */

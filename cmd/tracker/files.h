@@ -20,6 +20,7 @@ struct files {
     struct keeper log_keeper; /* the journal has its own */
     int64_t log_check_ms;     /* monotonic, when the keeper is asked next */
     struct journal *journal;
+    int64_t readers_until_ms; /* monotonic, when the end waits no longer for the output */
 };
 
 /* Opens the log and repairs its end, unless the path belongs to the journal.
@@ -39,6 +40,7 @@ void files_check(struct files *f);
 bool files_is_stop_logged(const struct files *f, const struct err *failure);
 
 /* Logs that the tracker has stopped, and why if `failure` is an error. `metrics` is a JSON object,
- * or empty. `remaining` counts the records without a line, and is -1 if that is not known. */
+ * or empty. `remaining` counts the records without a line, and is -1 if that is not known. Output that
+ * a reader has not taken after a short wait is dropped first. */
 void files_log_stop(struct files *f, const struct strbuf *metrics, bool was_drained,
                     int64_t remaining, const struct err *failure);

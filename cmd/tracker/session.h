@@ -52,6 +52,6 @@ struct restart_risk {
  * logs why. `cluster_id` is "" until Kafka has answered. */
 bool session_take_rescue(struct session *s, const char *cluster_id, struct restart_risk risk);
 
-/* Closes the log, and replaces the process if a restart is due. `rc` is the result of the run: 0,
- * or -1 with `e`. Returns 0, -1 with `e`, or the exit status if the error is already printed. */
+/* Follows files_log_stop. Closes the log, and replaces the process if a restart is due. `rc` is the result of the run: 0,
+ * or -1 with `e`. Prints the error, and returns the exit status. */
 int session_end(struct session *s, int rc, struct err *e);

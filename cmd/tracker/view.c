@@ -1,12 +1,10 @@
 #include "view.h"
 
 #include <ctype.h>
-#include <limits.h>
-#include <poll.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <unistd.h>
 
+#include "base/outlet.h"
 #include "base/time_units.h"
 #include "base/utf8.h"
 #include "record/letters/fault.h"
@@ -19,23 +17,6 @@
 #define FORGOTTEN_MS (10 * MINUTE_MS) /* a failure that was away for so long is news again */
 
 /* ---- writing ---- */
-
-/* A terminal that is stopped, or a pipe that nobody reads, must not stop the flow. After POLLOUT,
- * write() takes up to PIPE_BUF bytes without blocking. */
-void view_write(int fd, const struct strbuf *text)
-{
-    struct pollfd p = {.fd = fd, .events = POLLOUT};
-    size_t done = 0;
-
-    while (fd >= 0 && done < text->len && poll(&p, 1, 0) > 0 && p.revents & POLLOUT) {
-        size_t left = text->len - done;
-        ssize_t n = write(fd, text->data + done, left < PIPE_BUF ? left : PIPE_BUF);
-
-        if (n <= 0)
-            return;
-        done += (size_t)n;
-    }
-}
 
 static int width_of(const struct view *v)
 {
@@ -95,7 +76,7 @@ void view_say(const struct view *v, enum log_level level, const char *text)
     LOCAL_STRBUF out = {0};
 
     add_headline(v, level, text, &out);
-    view_write(v->fd, &out);
+    outlet_write(v->fd, out.data, out.len);
 }
 
 void view_say_plain(const struct view *v, const char *text)
@@ -103,7 +84,7 @@ void view_say_plain(const struct view *v, const char *text)
     LOCAL_STRBUF out = {0};
 
     paragraph_add(&out, text, 0, width_of(v));
-    view_write(v->fd, &out);
+    outlet_write(v->fd, out.data, out.len);
 }
 
 void view_say_more(const struct view *v, const char *text)
@@ -111,7 +92,7 @@ void view_say_more(const struct view *v, const char *text)
     LOCAL_STRBUF out = {0};
 
     add_indented(v, text, &out);
-    view_write(v->fd, &out);
+    outlet_write(v->fd, out.data, out.len);
 }
 
 /* ---- news ---- */
@@ -179,7 +160,7 @@ bool view_report(struct view *v, const struct view_report *r)
     add_quoted(r->lines, &out);
     if (is_new && r->remedy)
         add_remedy(v, r->remedy, &out);
-    view_write(v->fd, &out);
+    outlet_write(v->fd, out.data, out.len);
     return true;
 }
 

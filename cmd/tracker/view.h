@@ -80,9 +80,6 @@ struct view {
 
 /* ---- view.c ---- */
 
-/* Writes as much as the descriptor takes at once, and drops the rest. */
-void view_write(int fd, const struct strbuf *text);
-
 /* Each shows a sentence: with the time, without it, or below the last news. */
 void view_say(const struct view *v, enum log_level level, const char *text);
 void view_say_plain(const struct view *v, const char *text);

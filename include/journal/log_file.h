@@ -24,8 +24,11 @@ struct log_file_options {
     const char *echo_name;
     /* Unless it is zeroed, this gets every entry in place of the echo, whatever `level` is. */
     struct log observer;
-    /* Every line also goes to standard error (log_copy.h), in place of the echo. */
+    /* Every line also goes to standard error, in place of the echo. */
     bool copies_to_stderr;
+    /* No line waits for a reader, so the caller must flush at its end (base/outlet.h). Otherwise a
+     * line may wait for a second, in order to precede what stdio prints next. */
+    bool never_waits;
 };
 
 /* Returns NULL with `e` when the file cannot be opened. The texts of `options` are borrowed. */

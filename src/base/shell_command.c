@@ -18,7 +18,8 @@
 
 #define SHELL       "/bin/sh"
 #define DEADLINE_MS 20000
-#define POLL_MS     10 /* between two checks for its end, once its output is closed */
+#define POLL_MS     10  /* between two checks for its end, once its output is closed */
+#define READER_MS   200 /* a terminal is not ready while another thread writes to it */
 #define MAX_BYTES   65536
 
 /* ---- starting ---- */
@@ -118,6 +119,14 @@ static void read_output(int fd, int64_t deadline, struct strbuf *out)
         strbuf_add(out, block, (size_t)n);
 }
 
+/* A command that prints a warning would wait for a reader who has stalled, and so would we. */
+static bool is_stderr_stalled(void)
+{
+    struct pollfd p = {.fd = STDERR_FILENO, .events = POLLOUT};
+
+    return poll(&p, 1, READER_MS) == 0;
+}
+
 int shell_command_output(const char *command, struct strbuf *out, struct err *e)
 {
     int64_t deadline = clock_now_ms() + DEADLINE_MS;
@@ -128,9 +137,10 @@ int shell_command_output(const char *command, struct strbuf *out, struct err *e)
 
     if (shell_command_check(e) < 0)
         return -1;
-    nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
     if (nothing >= 0 && pipe2(fds, O_CLOEXEC) == 0)
-        pid = shell_command_start(command, nothing, fds[1], STDERR_FILENO);
+        pid = shell_command_start(command, nothing, fds[1],
+                                  is_stderr_stalled() ? nothing : STDERR_FILENO);
     if (pid < 0)
         err_set(e, ERR_RUNTIME, SHELL ": %s", strerror(errno));
     close(nothing);

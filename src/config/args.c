@@ -11,6 +11,7 @@
 #include "base/array.h"
 #include "base/disk.h"
 #include "base/mem.h"
+#include "base/outlet.h"
 #include "base/standard.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
@@ -505,8 +506,8 @@ static void warn_of_variables(const char *program)
 
         strbuf_add(&name, *entry, strcspn(*entry, "="));
         if (key_misspelt_variable(name.data, &meant))
-            fprintf(stderr, "%s: environment variable %s: ignored (did you mean %s?)\n", program,
-                    name.data, meant.name);
+            outlet_say_first("%s: environment variable %s: ignored (did you mean %s?)\n", program,
+                             name.data, meant.name);
     }
 }
 
@@ -520,19 +521,19 @@ static void warn_of_unread_files(const char *program, const struct config *cfg)
         return;
     for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
         if (stat(names[i], &st) == 0 && !disk_is_file_at(CONFIG_DEFAULT_FILE, &st))
-            fprintf(stderr, "%s: %s is not read; %s " CONFIG_DEFAULT_FILE ", or add -c %s\n",
-                    program, names[i], cfg->file ? "move its settings into" : "rename it to",
-                    names[i]);
+            outlet_say_first("%s: %s is not read; %s " CONFIG_DEFAULT_FILE ", or add -c %s\n",
+                             program, names[i],
+                             cfg->file ? "move its settings into" : "rename it to", names[i]);
 }
 
 static void warn_of_long_lists(const char *program, const struct trace_settings *trace)
 {
     for (const struct trace_topic *t = trace->topics; t < trace->topics + trace->topic_count; t++)
         if (trace_section_cuts_final(t))
-            fprintf(stderr,
-                    "%s: topic %s: the list of statuses in `final` is too long, and the monitor "
-                    "ignores all but its first %d bytes\n",
-                    program, t->name, TRACE_LIST_SIZE - 1);
+            outlet_say_first(
+                "%s: topic %s: the list of statuses in `final` is too long, and the monitor "
+                "ignores all but its first %d bytes\n",
+                program, t->name, TRACE_LIST_SIZE - 1);
 }
 
 /* Loads the settings, or fills `answer` with the text to print. Returns 0, or -1 with `e`. */

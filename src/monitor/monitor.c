@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/outlet.h"
 #include "base/stop.h"
 #include "base/terminal.h"
 #include "base/time_units.h"
@@ -32,10 +33,10 @@ bool monitor_update_store(struct monitor *m, int64_t slice_ms)
     }
     has_more = store_update(m->store, slice_ms);
     if (*status->warning && !m->has_warned && !m->has_screen && !m->needs_kept_store)
-        fprintf(stderr,
-                "monitor: the store cannot be written, so a temporary one is used: %s; set "
-                "monitor.index_folder to another folder, or to \"-\"\n",
-                status->warning);
+        outlet_say_first(
+            "monitor: the store cannot be written, so a temporary one is used: %s; set "
+            "monitor.index_folder to another folder, or to \"-\"\n",
+            status->warning);
     m->has_warned = *status->warning;
     return has_more;
 }

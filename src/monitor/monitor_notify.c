@@ -3,8 +3,7 @@
 
 #include "monitor/monitor.h"
 
-#include <stdio.h>
-
+#include "base/outlet.h"
 #include "base/standard.h"
 #include "base/stop.h"
 
@@ -37,9 +36,9 @@ void monitor_notify(struct monitor *m)
         return;
     error = delivery_error(m->delivery);
     if (*error)
-        fprintf(stderr, "monitor: monitor.notify_url: %s; trying again\n", error);
+        outlet_say("monitor: monitor.notify_url: %s; trying again\n", error);
     else
-        fprintf(stderr, "monitor: monitor.notify_url: the message is delivered\n");
+        outlet_say("monitor: monitor.notify_url: the message is delivered\n");
 }
 
 /* The message has the real verdict, because a script behind the webhook may act on it. */

@@ -728,7 +728,8 @@
     /* No line is lost. */ \
     ROW(EVENT_LOG_RENAMED, "log.renamed", LOG_WARN, \
         "the log file was renamed without a SIGHUP, a new file was opened") \
-    /* Usually the disk was full.
+    /* Usually the disk was full. If the log goes to standard error or a pipe, its reader was
+     * [too slow](operations.md#when-nobody-reads-the-output).
      * Remedy: [Make room on the disk](alarms.md#disk).
      * Metadata: `lost` (the number of lines). */ \
     ROW(EVENT_LOG_LINES_LOST, "log.lines_lost", LOG_WARN, \
@@ -738,6 +739,12 @@
      * Metadata: `lines`. */ \
     ROW(EVENT_LOG_COPY_INCOMPLETE, "log.copy_incomplete", LOG_WARN, \
         "log lines were left out of the copy on standard error") \
+    /* The reader of standard output or standard error was
+     * [too slow](operations.md#when-nobody-reads-the-output) or has gone. This does not affect the
+     * journal or the log.
+     * Metadata: `lines`. */ \
+    ROW(EVENT_LOG_OUTPUT_INCOMPLETE, "log.output_incomplete", LOG_WARN, \
+        "lines were left out of the tracker's output") \
     /* A crash or a power failure has left NUL bytes or a part of a line. Every whole line was kept.
      * Metadata: `bytes` (the size of the damage). */ \
     ROW(EVENT_LOG_TORN_END, "log.torn_end", LOG_WARN, "the damaged end of the log was repaired") \

@@ -1,3 +1,4 @@
+#include <fcntl.h>
 #include <pty.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -60,4 +61,25 @@ TEST(a_command_has_no_terminal_even_if_the_program_has_one)
     assert_int_equal(waitpid(pid, &status, 0), pid);
     close(terminal);
     assert_int_equal(status, 0);
+}
+
+TEST(a_command_that_warns_does_not_wait_for_a_full_standard_error)
+{
+    LOCAL_STRBUF out = {0};
+    int saved = dup(STDERR_FILENO);
+    int fds[2];
+    int rc;
+
+    assert_int_equal(pipe2(fds, O_NONBLOCK), 0);
+    while (write(fds[1], "x", 1) == 1)
+        ;
+    fcntl(fds[1], F_SETFL, 0);
+    dup2(fds[1], STDERR_FILENO);
+    rc = shell_command_output("echo deprecated >&2 && printf token", &out, NULL);
+    dup2(saved, STDERR_FILENO);
+    close(saved);
+    close(fds[0]);
+    close(fds[1]);
+    assert_int_equal(rc, 0);
+    assert_string_equal(out.data, "token");
 }

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/outlet.h"
 #include "support/test.h"
 #include "tracker/console.h"
 
@@ -44,8 +45,10 @@ static int tear_down(void **state)
 /* Returns the output since the last call. */
 static const char *shown(struct fixture *f)
 {
-    ssize_t n = read(f->ends[0], f->text, sizeof(f->text) - 1);
+    ssize_t n;
 
+    outlet_await(f->ends[1]);
+    n = read(f->ends[0], f->text, sizeof(f->text) - 1);
     f->text[n > 0 ? n : 0] = '\0';
     return f->text;
 }

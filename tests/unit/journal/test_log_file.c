@@ -14,9 +14,9 @@
 #include "base/disk.h"
 #include "base/file_watch.h"
 #include "base/mem.h"
+#include "base/outlet.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
-#include "journal/log_copy.h"
 #include "journal/log_file.h"
 #include "record/log/log_event.h"
 #include "support/fake_clock.h"
@@ -800,7 +800,7 @@ TEST(a_reader_who_catches_up_learns_that_the_copy_is_incomplete)
     int fds[2];
     int saved;
 
-    strbuf_addf(&large, "\"%*s\"", (int)LOG_COPY_WAITING_BYTES, "");
+    strbuf_addf(&large, "\"%*s\"", (int)OUTLET_QUEUE_BYTES, "");
     assert_int_equal(pipe2(fds, O_NONBLOCK), 0);
     saved = begin_copy(f, fds[1]);
     alarm(100); /* ends a test that waits */
@@ -819,5 +819,5 @@ TEST(a_reader_who_catches_up_learns_that_the_copy_is_incomplete)
     close(fds[0]);
     read_lines(f, f->path);
     assert_int_equal(f->line_count, 6);
-    assert_in_range(field(f, 5, "lines"), 3, 4);
+    assert_int_equal(field(f, 5, "lines"), 4);
 }

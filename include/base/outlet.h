@@ -1,0 +1,58 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* Writes without waiting for a reader, who may be slow or stall.
+ *
+ * Each terminal, pipe or socket has one queue and one thread, however many descriptors lead to it.
+ * So standard output and standard error keep their sequence if they are one destination, and do not
+ * hold each other up if they are two. A text that finds no room, or cannot be written, is dropped
+ * whole, and its lines are counted. A file is written at once. Any thread may call these functions.
+ */
+
+#define OUTLET_QUEUE_BYTES ((size_t)2 << 20)
+#define OUTLET_END_MS      2000 /* how long the end of a program waits for the readers */
+
+/* True for a terminal, a pipe and a socket. */
+bool outlet_has_reader(int fd);
+
+/* Starts the thread now, and not with the first text, which may be about a lack of threads or
+ * descriptors. Returns 0, or -1 with errno. */
+int outlet_open(int fd);
+
+/* Ends the thread once it has written all, so that the reader sees the end. Call it before close().
+ * A later text starts the thread again. */
+void outlet_close(int fd);
+
+/* ---- writing ---- */
+
+/* Writes the bytes as they are. An `fd` of -1 means nowhere. */
+void outlet_write(int fd, const char *text, size_t len);
+
+/* Both write to standard error, with the escapes of terminal.h. outlet_say_first gives a reader who
+ * has kept up so far one second, so that the text precedes what stdio prints next. */
+void outlet_say(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+void outlet_say_first(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+
+/* Like outlet_write, with the wait of outlet_say_first. */
+void outlet_write_first(int fd, const char *text, size_t len);
+
+/* ---- what has become of the texts ---- */
+
+/* True if no text waits for this destination. */
+bool outlet_is_idle(int fd);
+
+/* Returns the number of lines that this destination has lost since the last count. Unless
+ * `is_last`, that is 0 until the reader has caught up, so that a stall gets one count. */
+int64_t outlet_take_dropped(int fd, bool is_last);
+
+/* Waits until all destinations are idle, at most until the monotonic time `until_ms`. */
+void outlet_flush(int64_t until_ms);
+
+/* Waits without a limit until this one is idle: for a result that must wait for it anyway. */
+void outlet_await(int fd);
+
+/* Drops all texts that are not being written yet, so that the next ones come first. */
+void outlet_drop_waiting(void);

@@ -1,0 +1,335 @@
+/* Only a thread can write without any risk of waiting. O_NONBLOCK would also apply to the other
+ * processes that share the descriptor, and a write after POLLOUT can still block on a terminal.
+ *
+ * A text stays the first of its queue while the thread writes it. An outlet is never freed, since
+ * its thread may still wait for the reader when the process ends. */
+
+#include "base/outlet.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/disk.h"
+#include "base/mem.h"
+#include "base/queue.h"
+#include "base/terminal.h"
+
+#define FIRST_MS 1000
+
+struct text {
+    struct queue_link link;
+    size_t len;
+    char bytes[];
+};
+
+struct outlet {
+    struct outlet *next;
+    struct stat destination;
+    int fd; /* the thread's own copy; -1: there is no thread */
+    pthread_cond_t changed;
+    struct queue texts;
+    size_t bytes;    /* of these texts */
+    int64_t dropped; /* lines */
+    bool has_failed; /* the last write */
+    bool is_closing;
+};
+
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards all, and is free in a write */
+static struct outlet *outlets;
+static int64_t all_dropped; /* the sum, which saves each turn of a loop the search */
+
+/* ---- the queue ---- */
+
+static struct outlet *outlet_of(int fd)
+{
+    struct stat st = {0};
+    unsigned terminal = 0;
+    struct outlet *o;
+
+    if (isatty(fd) && ioctl(fd, TIOCGDEV, &terminal) == 0) /* /dev/tty is another name for it */
+        st.st_dev = terminal;
+    else
+        fstat(fd, &st);
+    for (o = outlets; o; o = o->next)
+        if (disk_is_same_file(&o->destination, &st))
+            return o;
+    o = mem_alloc(sizeof(*o));
+    *o = (struct outlet){.next = outlets, .destination = st, .fd = -1};
+    clock_init_cond(&o->changed);
+    outlets = o;
+    return o;
+}
+
+static void count_dropped(struct outlet *o, const char *text, size_t len)
+{
+    int64_t lines = 0;
+
+    for (size_t i = 0; i < len; i++)
+        lines += text[i] == '\n';
+    o->dropped += lines;
+    all_dropped += lines;
+}
+
+static void add_text(struct outlet *o, const char *text, size_t len)
+{
+    struct text *t = mem_alloc(sizeof(*t) + len);
+
+    t->len = len;
+    memcpy(t->bytes, text, len);
+    queue_add(&o->texts, t);
+    o->bytes += len;
+    pthread_cond_broadcast(&o->changed);
+}
+
+static void remove_text(struct outlet *o, struct text *t)
+{
+    queue_remove(&o->texts, t);
+    o->bytes -= t->len;
+    free(t);
+    pthread_cond_broadcast(&o->changed);
+}
+
+/* ---- the thread ---- */
+
+/* Waits as long as the reader needs, even if another process has set O_NONBLOCK. Each text gets a
+ * write() of its own, so that the output of another process comes between two lines. */
+static void deliver(struct outlet *o, int fd, const char *text, size_t len)
+{
+    struct pollfd p = {.fd = fd, .events = POLLOUT};
+    size_t done;
+
+    pthread_mutex_unlock(&lock);
+    done = disk_write(fd, text, len);
+    while (done < len && errno == EAGAIN) {
+        poll(&p, 1, -1);
+        done += disk_write(fd, text + done, len - done);
+    }
+    pthread_mutex_lock(&lock);
+    o->has_failed = done < len;
+    count_dropped(o, text + done, len - done);
+}
+
+static void *run(void *outlet)
+{
+    struct outlet *o = outlet;
+    int fd;
+
+    pthread_mutex_lock(&lock);
+    fd = o->fd;
+    while (o->texts.first || !o->is_closing) {
+        struct text *t = o->texts.first;
+
+        if (t) {
+            deliver(o, fd, t->bytes, t->len);
+            remove_text(o, t);
+        } else {
+            pthread_cond_wait(&o->changed, &lock);
+        }
+    }
+    o->fd = -1;
+    pthread_mutex_unlock(&lock);
+    close(fd);
+    return NULL;
+}
+
+static int keep_running(struct outlet *o, int fd)
+{
+    sigset_t all, before;
+    pthread_t thread;
+    int error;
+
+    o->is_closing = false;
+    if (o->fd >= 0)
+        return 0;
+    o->fd = fcntl(fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+    if (o->fd < 0)
+        return -1;
+    sigfillset(&all); /* signals are for the program's own threads, which may defer them */
+    pthread_sigmask(SIG_SETMASK, &all, &before);
+    error = pthread_create(&thread, NULL, run, o);
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    if (error == 0) {
+        pthread_detach(thread);
+        return 0;
+    }
+    close(o->fd);
+    o->fd = -1;
+    errno = error;
+    return -1;
+}
+
+bool outlet_has_reader(int fd)
+{
+    struct stat st;
+
+    if (fstat(fd, &st) < 0 || S_ISREG(st.st_mode))
+        return false;
+    return S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode) || isatty(fd);
+}
+
+int outlet_open(int fd)
+{
+    int rc;
+
+    if (!outlet_has_reader(fd))
+        return 0;
+    pthread_mutex_lock(&lock);
+    rc = keep_running(outlet_of(fd), fd);
+    pthread_mutex_unlock(&lock);
+    return rc;
+}
+
+void outlet_close(int fd)
+{
+    struct outlet *o;
+
+    if (!outlet_has_reader(fd))
+        return;
+    pthread_mutex_lock(&lock);
+    o = outlet_of(fd);
+    o->is_closing = true;
+    pthread_cond_broadcast(&o->changed);
+    pthread_mutex_unlock(&lock);
+}
+
+/* ---- writing ---- */
+
+void outlet_write(int fd, const char *text, size_t len)
+{
+    struct outlet *o;
+
+    if (fd < 0 || len == 0)
+        return;
+    pthread_mutex_lock(&lock);
+    o = outlet_of(fd);
+    if (!outlet_has_reader(fd))
+        deliver(o, fd, text, len);
+    else if (o->bytes < OUTLET_QUEUE_BYTES && keep_running(o, fd) == 0)
+        add_text(o, text, len);
+    else
+        count_dropped(o, text, len);
+    pthread_mutex_unlock(&lock);
+}
+
+void outlet_write_first(int fd, const char *text, size_t len)
+{
+    bool has_kept_up = outlet_is_idle(fd);
+
+    outlet_write(fd, text, len);
+    if (has_kept_up)
+        outlet_flush(clock_now_ms() + FIRST_MS);
+}
+
+__attribute__((format(printf, 2, 0))) static void format(struct strbuf *out, const char *fmt,
+                                                         va_list ap)
+{
+    char *text;
+
+    if (vasprintf(&text, fmt, ap) < 0)
+        mem_die();
+    if (*text && isatty(STDERR_FILENO))
+        terminal_escape(out, text, strlen(text));
+    else
+        strbuf_adds(out, text);
+    free(text);
+}
+
+void outlet_say(const char *fmt, ...)
+{
+    LOCAL_STRBUF text = {0};
+    va_list ap;
+
+    va_start(ap, fmt);
+    format(&text, fmt, ap);
+    va_end(ap);
+    outlet_write(STDERR_FILENO, text.data, text.len);
+}
+
+void outlet_say_first(const char *fmt, ...)
+{
+    LOCAL_STRBUF text = {0};
+    va_list ap;
+
+    va_start(ap, fmt);
+    format(&text, fmt, ap);
+    va_end(ap);
+    outlet_write_first(STDERR_FILENO, text.data, text.len);
+}
+
+/* ---- what has become of the texts ---- */
+
+bool outlet_is_idle(int fd)
+{
+    bool is_idle;
+
+    pthread_mutex_lock(&lock);
+    is_idle = queue_is_empty(&outlet_of(fd)->texts);
+    pthread_mutex_unlock(&lock);
+    return is_idle;
+}
+
+static bool has_caught_up(const struct outlet *o)
+{
+    return queue_is_empty(&o->texts) && !o->has_failed;
+}
+
+int64_t outlet_take_dropped(int fd, bool is_last)
+{
+    int64_t lines = 0;
+    struct outlet *o;
+
+    pthread_mutex_lock(&lock);
+    o = all_dropped > 0 ? outlet_of(fd) : NULL;
+    if (o && (is_last || has_caught_up(o))) {
+        lines = o->dropped;
+        o->dropped = 0;
+        all_dropped -= lines;
+    }
+    pthread_mutex_unlock(&lock);
+    return lines;
+}
+
+void outlet_flush(int64_t until_ms)
+{
+    pthread_mutex_lock(&lock);
+    for (struct outlet *o = outlets; o; o = o->next)
+        while (o->texts.first && clock_wait(clock_system(), &o->changed, &lock, until_ms))
+            ;
+    pthread_mutex_unlock(&lock);
+}
+
+void outlet_await(int fd)
+{
+    struct outlet *o;
+
+    pthread_mutex_lock(&lock);
+    o = outlet_of(fd);
+    while (o->texts.first)
+        pthread_cond_wait(&o->changed, &lock);
+    pthread_mutex_unlock(&lock);
+}
+
+void outlet_drop_waiting(void)
+{
+    pthread_mutex_lock(&lock);
+    for (struct outlet *o = outlets; o; o = o->next) {
+        while (o->texts.last != o->texts.first) {
+            struct text *t = o->texts.last;
+
+            count_dropped(o, t->bytes, t->len);
+            remove_text(o, t);
+        }
+    }
+    pthread_mutex_unlock(&lock);
+}
