@@ -158,6 +158,8 @@ struct processor_settings {
     enum assume_success assume_success;
     int64_t connect_timeout_ms;
     int64_t far_connect_ms;   /* the same through a proxy and to the token server; not a setting */
+    int64_t max_connections;  /* that the limit of open files allows, or 0; not a setting */
+    int64_t max_connecting;   /* likewise, those of them that are being opened */
     int64_t timeout_ms;       /* time limit of an attempt, including the time to connect */
     int64_t max_answer_bytes; /* longer lines are ignored, longer bodies cut */
     int64_t max_in_flight;

@@ -492,6 +492,12 @@
     /* Metadata: `program` (the path of jq or gojq). */ \
     ROW(EVENT_PROCESSOR_FILTER, "processor.filter", LOG_INFO, \
         "a jq filter makes the body of each request") \
+    /* Each request needs a connection, and the tracker keeps room for its files and for Kafka.
+     * Remedy: Raise the hard limit of open files, or lower the setting.
+     * Metadata: `from` (the setting), `to` (the value in use), `open_files` (the limit),
+     * `remedy`. */ \
+    ROW(EVENT_PROCESSOR_LIMIT_LOWERED, "processor.limit_lowered", LOG_WARN, \
+        "the limit of open files lowers processor.max_in_flight") \
     /* The tracker cannot connect to the endpoint, or cannot run the command. These failures do not
      * count toward `retry.max_attempts`.
      * Remedy: Repair the handler, or correct the settings in the section `processor`.

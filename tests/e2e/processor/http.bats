@@ -673,3 +673,25 @@ processes_all() {
   grep -qx HTTP/2.0 access
   [ "$(count_where '.attempts == 1')" -eq 1000 ]
 }
+
+# drains_with_limit OPTION: for ulimit, which allows fewer open files than the slow endpoint would get connections.
+drains_with_limit() {
+  make_topics 4
+  answer_with '[{"sleep": 0.3}]'
+  start_endpoint 0
+  use_endpoint
+  produce -n 1500
+  (ulimit "$1" 200 && drain -s processor.max_in_flight=500)
+  [ "$(count_where '.outcome == "processed" and .attempts == 1')" -eq 1500 ]
+  run -1 grep -F -e journal.blocked -e processor.unavailable "$log"
+}
+
+@test "the tracker raises its soft limit of open files for an endpoint" {
+  drains_with_limit -Sn
+  run ! has_logged processor.limit_lowered
+}
+
+@test "under a low hard limit, the connections leave room for the journal, with a warning" {
+  drains_with_limit -n
+  logged processor.limit_lowered | jq -se '.[0].metadata | .from == 500 and .to < 150 and .open_files == 200'
+}
