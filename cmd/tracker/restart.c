@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "base/array.h"
@@ -17,12 +18,25 @@
 #include "text/format.h"
 
 #define INHERITED_MAX  256
-#define COUNT_VARIABLE "ORDER_TRACKER_RESTARTS" /* in a row; only the tracker itself sets it */
-#define CALM_MS        (2 * HOUR_MS)            /* so long a run ends such a row */
+#define COUNT_VARIABLE "ORDER_TRACKER_RESTARTS"     /* in a row; only the tracker itself sets it */
+#define NAME_VARIABLE  "ORDER_TRACKER_PROCESS_NAME" /* likewise */
+#define CALM_MS        (2 * HOUR_MS)                /* so long a run ends such a row */
 
 static bool is_inherited[INHERITED_MAX]; /* by descriptor */
 static int64_t began_ms;
 static int earlier_restarts;
+static char name[16]; /* of the process, by which stop.sh and pkill find it */
+
+/* The system names a new process after its path, which may be /proc/self/exe. */
+static void keep_name(void)
+{
+    const char *former = getenv(NAME_VARIABLE);
+
+    if (former)
+        prctl(PR_SET_NAME, former);
+    unsetenv(NAME_VARIABLE);
+    prctl(PR_GET_NAME, name);
+}
 
 void restart_note_start(void)
 {
@@ -31,6 +45,7 @@ void restart_note_start(void)
     began_ms = clock_now_ms();
     earlier_restarts = count ? (int)MIN(strtoul(count, NULL, 10), 100) : 0;
     unsetenv(COUNT_VARIABLE);
+    keep_name();
     for (int fd = STDERR_FILENO + 1; fd < INHERITED_MAX; fd++)
         is_inherited[fd] = fcntl(fd, F_GETFD) == 0;
 }
@@ -61,11 +76,13 @@ static void replace_process(const char *path, char **argv)
 {
     int count = clock_now_ms() - began_ms < CALM_MS ? earlier_restarts + 1 : 1;
     struct text_buffer counted = format_text(COUNT_VARIABLE "=%d", count);
+    struct text_buffer named = format_text(NAME_VARIABLE "=%s", name);
     ARRAY(char *) variables = {0};
 
     for (char **variable = environ; *variable; variable++)
         *array_add(&variables) = *variable;
     *array_add(&variables) = counted.text;
+    *array_add(&variables) = named.text;
     *array_add(&variables) = NULL;
     execve(path, argv, variables.items);
     execve("/proc/self/exe", argv, variables.items); /* the file was replaced by an upgrade */

@@ -20,7 +20,7 @@ int64_t restart_wait_ms(int restarts);
 /* True if this process has run for that long. */
 bool restart_has_waited(void);
 
-/* Replaces this process by a new one of the same program, with the same id, arguments and
+/* Replaces this process by a new one of the same program, with the same id, name, arguments and
  * environment. Returns 0 if a stop was requested before, or -1 with `e` when it fails. A signal
  * that comes meanwhile reaches the new process. */
 int restart_run(const struct config *cfg, char **argv, struct err *e);

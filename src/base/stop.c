@@ -19,6 +19,7 @@ static enum {
     HANGUP_TERMINAL, /* stops the program if its terminal is gone, otherwise kept */
     HANGUP_STOPS,
 } hangup_use;
+static bool was_hangup_ignored; /* at the start */
 static int flags = SA_RESTART;
 static atomic_int wake = -1;
 
@@ -85,7 +86,8 @@ static void mask_stops(int how)
 void stop_begin(void)
 {
     atomic_store(&wake, wake_open());
-    hangup_use = isatty(STDIN_FILENO) && !is_ignored(SIGHUP) ? HANGUP_TERMINAL : HANGUP_KEPT;
+    was_hangup_ignored = is_ignored(SIGHUP);
+    hangup_use = isatty(STDIN_FILENO) && !was_hangup_ignored ? HANGUP_TERMINAL : HANGUP_KEPT;
     if (hangup_use == HANGUP_KEPT)
         handle(SIGHUP, on_signal);
     handle(SIGPIPE, SIG_IGN);
@@ -114,6 +116,8 @@ void stop_install(void)
 void stop_defer(void)
 {
     mask_stops(SIG_BLOCK);
+    if (was_hangup_ignored) /* exec would turn our handler into the default */
+        handle(SIGHUP, SIG_IGN);
 }
 
 int stop_count(void)

@@ -71,6 +71,15 @@ TEST(where_it_was_ignored_a_hangup_is_kept_at_a_terminal_too)
     assert_int_equal(stop_count(), 0);
 }
 
+TEST(a_program_that_replaces_this_one_finds_the_hangup_ignored_again)
+{
+    signal(SIGHUP, SIG_IGN);
+    stop_begin();
+    stop_defer();
+    assert_true(signal(SIGHUP, SIG_DFL) == SIG_IGN);
+    stop_install();
+}
+
 TEST(a_hangup_stops_once_its_terminal_is_gone)
 {
     int terminal = use_terminal_as_stdin();
