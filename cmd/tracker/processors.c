@@ -26,6 +26,7 @@
 #include "base/clock.h"
 #include "base/list.h"
 #include "base/mem.h"
+#include "config/key.h"
 #include "config/reference.h"
 #include "config/value.h"
 #include "policy.h"
@@ -33,14 +34,50 @@
 
 #define FAR_CONNECT_MS 4000
 
-static int resolve(const char *key, char **value, struct err *e)
+/* The settings of an endpoint that may have references, and their texts before those are read. */
+static struct referring {
+    const char *key;
+    char *written;
+} referring[] = {
+    {.key = "processor.url"},
+    {.key = "processor.proxy"},
+    {.key = "processor.oauth_token_url"},
+    {.key = "processor.oauth_client_id"},
+    {.key = "processor.oauth_scope"},
+    {.key = "processor.oauth_params"},
+    {.key = "processor.token_file"},
+    {.key = "processor.ca_file"},
+    {.key = "processor.cert_file"},
+    {.key = "processor.key_file"},
+    {.key = "processor.headers"},
+};
+
+#define REFERRING_COUNT (sizeof(referring) / sizeof(*referring))
+
+static char **place_of(struct config *cfg, const char *key)
+{
+    return (void *)((char *)cfg + key_find(key)->offset);
+}
+
+static int resolve(struct config *cfg, const char *key, struct err *e)
 {
     bool is_url = list_has("processor.url, processor.proxy, processor.oauth_token_url", key);
+    char **value = place_of(cfg, key);
     LOCAL_STRBUF text = {0};
 
+    if (value == &cfg->processor.headers)
+        return config_resolve_headers(cfg, e);
     if (reference_expand(*value, is_url, &text, e) < 0)
         return err_wrap(e, "%s", key);
     mem_replace(value, strbuf_text(&text));
+    return 0;
+}
+
+static int resolve_all(struct config *cfg, struct err *e)
+{
+    for (size_t i = 0; i < REFERRING_COUNT; i++)
+        if (resolve(cfg, referring[i].key, e) < 0)
+            return -1;
     return 0;
 }
 
@@ -85,18 +122,9 @@ static int64_t far_connect_ms(const struct config *cfg)
 static int complete_http(struct config *cfg, struct err *e)
 {
     cfg->processor.far_connect_ms = far_connect_ms(cfg);
-    if (resolve("processor.url", &cfg->processor.url, e) < 0 ||
-        resolve("processor.proxy", &cfg->processor.proxy, e) < 0 ||
-        resolve("processor.oauth_token_url", &cfg->processor.oauth_token_url, e) < 0 ||
-        resolve("processor.oauth_client_id", &cfg->processor.oauth_client_id, e) < 0 ||
-        resolve("processor.oauth_scope", &cfg->processor.oauth_scope, e) < 0 ||
-        resolve("processor.oauth_params", &cfg->processor.oauth_params, e) < 0 ||
-        resolve("processor.token_file", &cfg->processor.token_file, e) < 0 ||
-        resolve("processor.ca_file", &cfg->processor.ca_file, e) < 0 ||
-        resolve("processor.cert_file", &cfg->processor.cert_file, e) < 0 ||
-        resolve("processor.key_file", &cfg->processor.key_file, e) < 0)
-        return -1;
-    return config_resolve_headers(cfg, e);
+    for (size_t i = 0; i < REFERRING_COUNT; i++)
+        mem_replace(&referring[i].written, *place_of(cfg, referring[i].key));
+    return resolve_all(cfg, e);
 }
 
 int processors_complete_settings(struct config *cfg, struct err *e)
@@ -132,6 +160,25 @@ int processors_check(const struct config *cfg, struct err *e)
             e, ERR_USAGE,
             "processor.body: a filter needs JSON, so it cannot be used with order.format: bytes");
     return http_check(&options, e);
+}
+
+int processors_check_again(const struct config *cfg, struct err *e)
+{
+    static char no_filter[] = "";
+    struct config next = *cfg;
+    int rc;
+
+    if (cfg->processor.kind != PROCESSOR_HTTP)
+        return 0;
+    next.processor.body = no_filter; /* it is the same, and its check would wait for jq */
+    for (size_t i = 0; i < REFERRING_COUNT; i++)
+        *place_of(&next, referring[i].key) = mem_strdup(referring[i].written);
+    rc = resolve_all(&next, e);
+    if (rc == 0)
+        rc = processors_check(&next, e);
+    for (size_t i = 0; i < REFERRING_COUNT; i++)
+        free(*place_of(&next, referring[i].key));
+    return rc;
 }
 
 /* A stop or a handover must have the time to finish the queue of a worker. */

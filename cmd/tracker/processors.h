@@ -30,6 +30,9 @@ int processors_complete_settings(struct config *cfg, struct err *e);
  * or -1 with `e`. */
 int processors_check(const struct config *cfg, struct err *e);
 
+/* Repeats both steps on a copy, with the files as they are now. Returns 0, or -1 with `e`. */
+int processors_check_again(const struct config *cfg, struct err *e);
+
 /* Opens the processor after processors_check and fills `port`, which is valid until
  * processors_close. `cfg` and `log` must outlive it. When there are results, `wake_fd` or
  * command_wake_fd becomes readable. Returns 0, or -1 with `e`. */

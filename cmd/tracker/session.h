@@ -20,7 +20,7 @@ struct session {
     bool must_restart;
     bool is_rescued; /* that restart is for a stuck client */
     struct rescue rescue;
-    bool has_asked_for_restart; /* in the log */
+    bool has_reported_obstacle; /* to that restart, in the log */
     uint64_t settings_hash;
 };
 
@@ -49,8 +49,12 @@ struct restart_risk {
 };
 
 /* Likewise if a restart would bring Kafka back: see rescue.h. If the tracker may not restart, this
- * logs why. `cluster_id` is "" until Kafka has answered. */
+ * logs why. `cluster_id` is the cluster on which the tracker last worked, or "" until Kafka has answered. A stuck client may already have seen another one. */
 bool session_take_rescue(struct session *s, const char *cluster_id, struct restart_risk risk);
+
+/* Returns -1 with `e` if a restart is due, but would lack a secret; otherwise 0. Call it before
+ * files_log_stop, so that the alarm has the reason. */
+int session_confirm_restart(const struct session *s, struct err *e);
 
 /* Follows files_log_stop. Closes the log, and replaces the process if a restart is due. `rc` is the result of the run: 0,
  * or -1 with `e`. Prints the error, and returns the exit status. */

@@ -26,6 +26,7 @@ struct tracing {
     struct journal_port journal;
     struct trace trace;
     char cluster_id[CHECKPOINT_CLUSTER_SIZE]; /* as the journal has it */
+    char worked_on[CHECKPOINT_CLUSTER_SIZE];  /* the cluster that a restart may enter */
     bool is_tracing;                          /* `trace` was initialized */
 };
 
@@ -33,7 +34,7 @@ struct tracing {
 
 static bool takes_rescue(struct tracing *t)
 {
-    return session_take_rescue(&t->session, t->cluster_id, (struct restart_risk){0});
+    return session_take_rescue(&t->session, t->worked_on, (struct restart_risk){0});
 }
 
 /* Returns false if a signal or a restart came before Kafka answered. */
@@ -68,11 +69,21 @@ static void note_cluster(struct tracing *t)
     journal_set_cluster(t->session.files.journal, id);
 }
 
+/* A stuck client learns the id of another cluster, too, but it reads no record there. */
+static void note_work(struct tracing *t)
+{
+    const char *id = kafka_observer_cluster_id(t->observer);
+
+    if (*id)
+        snprintf(t->worked_on, sizeof(t->worked_on), "%s", id);
+}
+
 static void start_trace(struct tracing *t)
 {
     const struct config *cfg = t->cfg;
 
     note_cluster(t);
+    note_work(t);
     t->cluster = kafka_observer_port(t->observer);
     t->journal = journal_port(t->session.files.journal);
     trace_init(&t->trace,
@@ -144,11 +155,14 @@ static int follow(struct tracing *t, struct err *e)
     bool is_reported = false;
 
     while (stop_count() == 0) {
+        int64_t records = t->trace.records;
         int sleep_ms = trace_turn(&t->trace, e);
 
         if (sleep_ms < 0)
             return -1;
         session_turn(&t->session);
+        if (t->trace.records > records && !kafka_client_is_any_stuck())
+            note_work(t);
         if (sleep_ms > 0)
             note_cluster(t);
         if (t->trace.is_caught_up && !is_reported) {
@@ -218,6 +232,7 @@ int tracing_run(struct config *cfg, const struct options *o, struct err *e)
     /* Static: a round of the survey that still waits for Kafka outlives this function. */
     static struct tracing t;
     LOCAL_STRBUF metrics = {0};
+    int64_t remaining;
     int rc;
 
     t = (struct tracing){.cfg = cfg, .log = &t.session.files.log};
@@ -226,6 +241,9 @@ int tracing_run(struct config *cfg, const struct options *o, struct err *e)
     rc = run_parts(&t, e);
     if (rc == 0)
         *e = (struct err){0}; /* a wait that was stopped has its reason there */
-    report_stop(&t, &metrics, close_parts(&t, &metrics), e);
+    remaining = close_parts(&t, &metrics);
+    if (rc == 0)
+        rc = session_confirm_restart(&t.session, e);
+    report_stop(&t, &metrics, remaining, e);
     return session_end(&t.session, rc, e);
 }

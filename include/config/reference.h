@@ -32,5 +32,8 @@ bool reference_is_misspelt(const char *text);
  * ERR_USAGE. */
 int reference_read_file(const char *path, struct strbuf *out, struct err *e);
 
+/* True if this process has read a value from a pipe, which need not give it a second time. */
+bool reference_has_read_pipe(void);
+
 /* Returns true if the whole text is one reference. Such a text is no secret itself. */
 bool reference_is_whole(const char *text);

@@ -3,17 +3,28 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/mem.h"
 #include "base/utf8.h"
 
 #define FILE_MAX_BYTES 1000000
 
+static _Atomic bool has_read_pipe;
+
+bool reference_has_read_pipe(void)
+{
+    return has_read_pipe;
+}
+
 int reference_read_file(const char *path, struct strbuf *out, struct err *e)
 {
     LOCAL_STRBUF text = {0};
     int rc = strbuf_add_file(&text, path, FILE_MAX_BYTES, "a value", e);
+    struct stat st;
 
+    if (stat(path, &st) == 0 && S_ISFIFO(st.st_mode))
+        has_read_pipe = true;
     utf8_from_marked(&text, false);
     if (rc == 0 && strlen(strbuf_text(&text)) < text.len)
         rc = err_set(e, ERR_USAGE, "has a NUL character in it");

@@ -117,6 +117,40 @@ recreated_at_once() {
   grep "start the tracker again" tracker.out
 }
 
+recreate_unseen() {
+  kill -STOP "$tracker"
+  echo '{}' | "$ROOT/build/kafka-topic" recreate "$KAFKA_TOPIC" 0
+  kill -CONT "$tracker"
+}
+
+@test "it keeps its name after a rebuild, and restarts while nobody reads its output" {
+  have_librdkafka 2.8.0 || skip "no package with librdkafka 2.8.0"
+  make_topics 1
+  produce -n 50
+  cp "$ROOT/bin/tracker" shop-tracker-15
+  with_librdkafka 2.8.0 start_in_background tracker.out /usr/bin/python3 "$ROOT/tests/support/stalled.py" pipe same \
+    ./shop-tracker-15 -s app.log_level=debug
+  tracker=$started_pid
+  wait_for is_committed 50
+  rm shop-tracker-15
+  recreate_unseen
+  wait_for has_logged tracker.started 2
+  [ "$(<"/proc/$tracker/comm")" = shop-tracker-15 ]
+}
+
+@test "it ends with an alarm where a secret cannot be read again" {
+  have_librdkafka 2.8.0 || skip "no package with librdkafka 2.8.0"
+  make_topics 1
+  produce -n 50
+  echo rack >deleted-secret
+  with_librdkafka 2.8.0 start_tracker -s app.log_level=debug -X "client.rack=\${file:deleted-secret}"
+  wait_for is_committed 50
+  rm deleted-secret
+  recreate_unseen
+  ends_with 1 "$tracker"
+  alarms deleted-secret
+}
+
 # recreate_with PARTITIONS RECORDS LINES: recreates the topic, writes the records, and waits until the journal has
 # LINES lines.
 recreate_with() {

@@ -128,3 +128,23 @@ alarm_has() { # TEXT
   grep -q tracker.reconnecting "$log"
   [ "$(requested | sort | xargs)" = 'A:paid B:paid B:paid' ]
 }
+
+# bats test_tags=costly
+@test "a restart waits until each secret can be read, and the alarm names the missing one" {
+  echo 1234 >api-key
+  start_tracker "${with_tls[@]}" -s "processor.headers=X-Key: \${file:api-key}"
+  send A:paid
+  wait_for has_outcomes A:paid
+  stop_kafka
+  renew 0
+  mkdir away
+  mv api-key client.key away
+  launch_secure_kafka rotating-secret
+  send B:paid
+  wait_for alarm_has ssl.key.location
+  mv away/client.key .
+  wait_for alarm_has api-key
+  run ! has_logged tracker.reconnecting
+  mv away/api-key .
+  wait_for has_outcomes A:paid B:paid
+}
