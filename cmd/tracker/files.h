@@ -40,7 +40,7 @@ void files_check(struct files *f);
 bool files_is_stop_logged(const struct files *f, const struct err *failure);
 
 /* Logs that the tracker has stopped, and why if `failure` is an error. `metrics` is a JSON object,
- * or empty. `remaining` counts the records without a line, and is -1 if that is not known. Output that
- * a reader has not taken after a short wait is dropped first. */
+ * or empty. `remaining` counts the records without a line, and is -1 if that is not known. Output
+ * that a reader has not taken after a short wait is dropped first. */
 void files_log_stop(struct files *f, const struct strbuf *metrics, bool was_drained,
                     int64_t remaining, const struct err *failure);

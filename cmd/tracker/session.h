@@ -49,13 +49,14 @@ struct restart_risk {
 };
 
 /* Likewise if a restart would bring Kafka back: see rescue.h. If the tracker may not restart, this
- * logs why. `cluster_id` is the cluster on which the tracker last worked, or "" until Kafka has answered. A stuck client may already have seen another one. */
+ * logs why. `cluster_id` is the cluster on which the tracker last worked, or "" until Kafka has
+ * answered. A stuck client may already have seen another one. */
 bool session_take_rescue(struct session *s, const char *cluster_id, struct restart_risk risk);
 
 /* Returns -1 with `e` if a restart is due, but would lack a secret; otherwise 0. Call it before
  * files_log_stop, so that the alarm has the reason. */
 int session_confirm_restart(const struct session *s, struct err *e);
 
-/* Follows files_log_stop. Closes the log, and replaces the process if a restart is due. `rc` is the result of the run: 0,
- * or -1 with `e`. Prints the error, and returns the exit status. */
+/* Follows files_log_stop. Closes the log, and replaces the process if a restart is due. `rc` is the
+ * result of the run: 0, or -1 with `e`. Prints the error, and returns the exit status. */
 int session_end(struct session *s, int rc, struct err *e);

@@ -10,9 +10,9 @@
 int shell_command_check(struct err *e);
 
 /* Runs `command` with /bin/sh -c and fills `out`, an empty string, with its standard output. Its
- * standard input is empty, its standard error is that of this program unless that is full. Returns 0, or -1 with `e`
- * when it exits with another status than 0, writes more than 64 KiB, or runs longer than 20 s; in
- * the last two cases it is killed, with the processes that it started. */
+ * standard input is empty, its standard error is that of this program unless that is full. Returns
+ * 0, or -1 with `e` when it exits with another status than 0, writes more than 64 KiB, or runs
+ * longer than 20 s; in the last two cases it is killed, with the processes that it started. */
 int shell_command_output(const char *command, struct strbuf *out, struct err *e);
 
 /* Starts a command with these descriptors as its standard files, in a process group of its own. It

@@ -15,7 +15,8 @@ void stop_begin(void);
 /* Catches the signals that stop the program: from then on they only count in stop_count. */
 void stop_install(void);
 
-/* Signals wait for the next stop_install, also that of a program that replaces this one. If SIGHUP was ignored at the start, that program finds it ignored, too. */
+/* Signals wait for the next stop_install, also that of a program that replaces this one. If SIGHUP
+ * was ignored at the start, that program finds it ignored, too. */
 void stop_defer(void);
 
 /* For a program that only displays, in place of the two above. SIGHUP stops it too, unless it was
