@@ -382,9 +382,10 @@ TEST(the_other_members_of_the_group_are_named_unless_they_are_not_known)
             assert_string_equal(answer->others, cases[i].others);
         else
             assert_null(answer->others);
-        assert_int_equal(brokers.open, 0);
+        assert_int_equal(brokers.open, answer->group != NULL); /* only this answer's list */
     }
     assert_true(offset_query_free(q));
+    assert_int_equal(brokers.open, 0);
 }
 
 /* ---- a new password ---- */

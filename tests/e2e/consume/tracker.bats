@@ -279,8 +279,8 @@ END
 '"partitions","topic","topic_partitions","latency_ms","fsync_ms_max","lanes_waiting",'\
 '"lanes_blocked","dlq_pending","processor_in_flight","processor_ms","processor_unavailable",'\
 '"processor_answers_ignored","handler_ms","processor_waiting","processor_workers","processor_workers_busy",'\
-'"head_of_line_ms","head_of_line_partition","head_of_line_offset","head_of_line_order","last_success",'\
-'"evidence","gives_up_orders","messages_per_second","success_rate_percent","lag"]' ]
+'"head_of_line_ms","head_of_line_partition","head_of_line_offset","head_of_line_order","served","has_colleague",'\
+'"last_success","evidence","gives_up_orders","messages_per_second","success_rate_percent","lag"]' ]
   [ "$(jq -c '.metadata.latency_ms | keys_unsorted' metrics)" = '["p50","p95","p99"]' ]
   jq -c '.metadata.partitions | sort_by(.partition) | .[] | [.partition, .offset, .high_watermark, .lag]' metrics >partitions
   topic_offsets "$KAFKA_TOPIC" | awk '$2 >= end[$1] { end[$1] = $2 + 1 } END { for (p in end) printf "[%d,%d,%d,0]\n", p, end[p], end[p] }' |
