@@ -48,7 +48,6 @@ void feed_log_entry(struct flow_summary *d, int64_t at_ms, const struct log_entr
 {
     LOCAL_STRBUF metadata = {0};
     struct json_writer json = json_writer_on(&metadata);
-    bool is_one_object = entry->field_count == 1 && !entry->fields[0].name;
 
     if (entry->event->level == LOG_DEBUG)
         return;
@@ -60,11 +59,12 @@ void feed_log_entry(struct flow_summary *d, int64_t at_ms, const struct log_entr
             json_int(&json, f->name, f->integer);
         if (f->name && f->kind == LOG_FIELD_JSON)
             json_raw(&json, f->name, f->text, strlen(f->text));
+        if (!f->name && strlen(f->text) > 2) /* the members of an object */
+            json_raw(&json, NULL, f->text + 1, strlen(f->text) - 2);
     }
     json_end_object(&json);
     feed_log_error(d, at_ms, log_level_names[entry->event->level], entry->event->message,
-                   entry->error ? entry->error : "",
-                   is_one_object ? entry->fields[0].text : metadata.data);
+                   entry->error ? entry->error : "", metadata.data);
 }
 
 void feed_journal(struct flow_summary *d, const struct fake_journal *j, size_t *followed,

@@ -1,14 +1,20 @@
 /* Stops that show no error, and their healthy twins. The trackers have real flows, this file plays
  * their Kafka, and the rules judge the files of each tracker. */
 
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "monitor/health/health.h"
 #include "monitor/health/urgency.h"
+#include "support/fake_action_topic.h"
+#include "support/fake_watch.h"
 #include "support/feed_log.h"
 #include "support/flow_world.h"
 #include "support/usual_settings.h"
 #include "text/format.h"
+#include "tracker/relay/relay.h"
 
 #define PARTITIONS 2
 #define PODS       2
@@ -25,7 +31,15 @@ static struct pod {
     struct source_trouble trouble;
     bool is_frozen;
     int unserved_lines, served_lines;
-} pods[PODS];
+} pods[PODS], watcher;
+
+/* Tracker A uses it while it waits for tracker.actions_topic. */
+static struct sharing {
+    char folder[32], journal[64]; /* "" in the other scenes */
+    struct fake_action_topic topic;
+    struct fake_action_client client;
+    struct relay relay;
+} sharing;
 
 static struct shop {
     int second;
@@ -41,6 +55,8 @@ static struct shop {
     bool is_served;      /* the table's row is, so a new alarm fails the test at once */
     bool may_warn;
     const char *row;
+    struct fake_watch *watch; /* NULL without a watcher */
+    const char *watch_error;
     struct flow_summary *whole;
     struct figures figures;
 } shop;
@@ -132,6 +148,8 @@ static void place(int partition)
     struct text_buffer order = format_text("{\"id\":\"%d-%d\"}", partition, shop.second);
     size_t len = strlen(order.text);
 
+    if (shop.watch && !*shop.watch_error)
+        fake_source_add(&watcher.world->source, partition, order.text);
     for (int pod = 0; pod < PODS; pod++) {
         struct fake_source *s = &pods[pod].world->source;
 
@@ -181,6 +199,25 @@ static void step(int pod)
         check_no_new_alarm(p);
 }
 
+/* world_settle would expect the dead letters and commits of a member. */
+static void step_watcher(void)
+{
+    struct world *w = watcher.world;
+
+    fake_watch_look(shop.watch, true, shop.watch_error);
+    while (consume_turn(&w->c, &(struct err){0}) == 0 && w->c.phase != CONSUME_DONE)
+        ;
+    feed_journal(watcher.alone, &w->journal, &watcher.followed[0], w->clock.wall);
+    fake_clock_advance(&w->clock, 1000);
+}
+
+static void step_relay(void)
+{
+    relay_begin_round(&sharing.relay, NULL);
+    courier_run_round(&sharing.relay.courier);
+    relay_end_round(&sharing.relay);
+}
+
 static void live(int seconds)
 {
     for (; seconds > 0; seconds--, shop.second++) {
@@ -191,6 +228,10 @@ static void live(int seconds)
             step(pod);
         for (int i = 0; i < PARTITIONS; i++)
             share_commit(i);
+        if (shop.watch)
+            step_watcher();
+        if (*sharing.folder)
+            step_relay();
     }
 }
 
@@ -276,7 +317,8 @@ static void make_pod(struct pod *p, const char *name)
     w->policy.lane.ordering = LANE_ORDER_KEY;
     w->policy.lane.window = 256;
     w->policy.lane.processor = "http";
-    world_keep_trying(w, 0);
+    if (p != &watcher)
+        world_keep_trying(w, 0);
 }
 
 static void make_shop(int pod_count)
@@ -288,8 +330,26 @@ static void make_shop(int pod_count)
                                      {"tracker-fedcba9876543210-2-1f-y", "pod-b", "10.0.0.2"},
                                      {"rdkafka-z", "rdkafka", "10.0.0.9"}},
                          .whole = flow_summary_new(1, 1)};
+    sharing = (struct sharing){0};
     make_pod(&pods[A], "a");
     make_pod(&pods[B], "b");
+}
+
+static void start_watcher(void)
+{
+    const struct fake_source *sources[] = {&pods[A].world->source, &pods[A].world->source};
+    struct world *w;
+
+    make_pod(&watcher, "watcher");
+    w = watcher.world;
+    w->policy.lane.ordering = LANE_ORDER_NONE;
+    shop.watch = fake_watch_new(w, sources, PARTITIONS);
+    shop.watch_error = "";
+    log_with(&w->log_port, EVENT_TRACKER_STARTED, NULL, LOG_JSON("reports_holds", "false"),
+             LOG_TEXT("processor", "watch"));
+    world_begin(w);
+    fake_watch_begin(shop.watch);
+    fake_source_assign(&w->source, 0, PARTITIONS - 1);
 }
 
 static void start_all(void)
@@ -306,16 +366,36 @@ static void open_shop(void)
     live(91);
 }
 
+static void release_pod(struct pod *p)
+{
+    world_tear_down((void **)&p->world);
+    figures_release(&p->figures);
+    flow_summary_free(p->alone);
+    flow_summary_free(p->part);
+}
+
+static void end_sharing(void)
+{
+    LOCAL_STRBUF state = {0};
+
+    relay_release(&sharing.relay);
+    fake_action_topic_release(&sharing.topic);
+    strbuf_addf(&state, "%s.relay", sharing.journal);
+    remove(state.data);
+    assert_int_equal(rmdir(sharing.folder), 0);
+}
+
 static void close_shop(void)
 {
     figures_release(&shop.figures);
     flow_summary_free(shop.whole);
-    for (struct pod *p = pods; p < pods + PODS; p++) {
-        world_end(p->world);
-        world_tear_down((void **)&p->world);
-        figures_release(&p->figures);
-        flow_summary_free(p->alone);
-        flow_summary_free(p->part);
+    if (*sharing.folder)
+        end_sharing();
+    for (int pod = 0; pod < PODS; pod++)
+        release_pod(&pods[pod]);
+    if (shop.watch) {
+        release_pod(&watcher);
+        fake_watch_free(shop.watch);
     }
 }
 
@@ -339,14 +419,19 @@ static bool pages(const struct figures *f)
     return false;
 }
 
-static void expect(int pod, enum level level, const char *words)
+static void expect_at(struct pod *p, enum level level, const char *words, bool must_page)
 {
-    struct figures *f = &pods[pod].figures;
-    const char *text = judge(f, pods[pod].alone)->text;
+    struct figures *f = &p->figures;
+    const char *text = judge(f, p->alone)->text;
 
-    if (f->health.level != level || !strstr(text, words) || pages(f) != (level == LEVEL_CRIT))
+    if (f->health.level != level || !strstr(text, words) || pages(f) != must_page)
         fail_msg("%s, %d pods, after %d s: %s %s", shop.row ? shop.row : "scene", shop.pod_count,
                  shop.second, level_names[f->health.level], text);
+}
+
+static void expect(int pod, enum level level, const char *words)
+{
+    expect_at(&pods[pod], level, words, level == LEVEL_CRIT);
 }
 
 /* ---- stops ---- */
@@ -516,6 +601,28 @@ static void dead_letters_are_denied(void)
 {
     pods[A].world->processor.otherwise.kind = ATTEMPT_REJECT;
     pods[A].world->sink.otherwise.report_later = true;
+}
+
+/* The flow does not begin until the relay has read the topic. */
+static void actions_are_denied_at_start(void)
+{
+    const struct relay_state state = {.role = ROLE_MEMBER, .topic = "orders", .group = "group"};
+    struct world *w = pods[A].world;
+
+    sharing = (struct sharing){.folder = "/tmp/served-XXXXXX",
+                               .topic.clock = &w->clock_port,
+                               .client = {.topic = &sharing.topic, .cannot_read = true}};
+    assert_non_null(mkdtemp(sharing.folder));
+    snprintf(sharing.journal, sizeof(sharing.journal), "%s/a", sharing.folder);
+    log_plain(&w->log_port, EVENT_JOURNAL_OPENED, NULL);
+    relay_init(&sharing.relay, sharing.journal, &state, fake_action_topic_port(&sharing.client),
+               &w->clock_port, &w->log_port);
+}
+
+static void watcher_is_denied_too(void)
+{
+    topic_is_denied();
+    shop.watch_error = "Topic authorization failed";
 }
 
 static void process_is_frozen(void)
@@ -704,6 +811,8 @@ enum {
     AT_START = 1, /* the scene opens the shop itself */
     SERVED = 2,   /* no tracker ever reports an unserved partition, */
     MAY_WARN = 4, /* except one of its neighbour */
+    WATCHED = 8,  /* the verdict is that of a watcher */
+    NO_PAGE = 16, /* its CRIT is only a ticket */
 };
 
 #define OK         LEVEL_OK
@@ -745,8 +854,14 @@ static const struct scene {
     {SCENE(registry_is_down), CRIT, CRIT, "the registry is down", 0},
     {SCENE(dead_letters_are_denied), CRIT, CRIT, "the dead letter of 0-100 at offset 10",
      SERVED | MAY_WARN},
+    {SCENE(actions_are_denied_at_start), CRIT, CRIT, "waited to read tracker.actions_topic",
+     AT_START},
     {SCENE(process_is_frozen), CRIT, CRIT, "no sign of the tracker", SERVED | MAY_WARN},
     {SCENE(mistyped_topic_is_created), OK, OK, "", AT_START}, /* guarantee.md admits it */
+
+    {SCENE(kcat_reads), WARN, WARN, "does not get past offset 10 of partition 0", WATCHED},
+    {SCENE(kcat_takes_all), WARN, CRIT, "does not get past offset 10 of partition 0", WATCHED},
+    {SCENE(watcher_is_denied_too), CRIT, CRIT, "Topic authorization failed", WATCHED | NO_PAGE},
 
     {SCENE(all_are_paused), WARN, WARN, "paused", SERVED},
     {SCENE(transaction_hangs), OK, WARN, "open transaction", SERVED},
@@ -770,7 +885,16 @@ static const struct scene {
     {SCENE(broker_is_embedded), WARN, OK, "Another tracker of the group has taken over", SERVED},
     {SCENE(commits_are_rare), OK, OK, "", SERVED | MAY_WARN},
     {SCENE(kcat_gets_nothing), OK, OK, "", SERVED},
+    {SCENE(kcat_gets_nothing), OK, OK, "", SERVED | WATCHED},
 };
+
+static void expect_of_row(const struct scene *row, enum level level)
+{
+    struct pod *p = row->flags & WATCHED ? &watcher : &pods[A];
+    bool must_page = level == CRIT && !(row->flags & NO_PAGE);
+
+    expect_at(p, level, level == OK ? "" : row->words, must_page);
+}
 
 static void play(const struct scene *row, int pod_count, bool is_old)
 {
@@ -782,14 +906,16 @@ static void play(const struct scene *row, int pod_count, bool is_old)
     shop.row = row->name;
     shop.is_served = row->flags & SERVED;
     shop.may_warn = row->flags & MAY_WARN;
+    if (row->flags & WATCHED)
+        start_watcher();
     if (!(row->flags & AT_START))
         open_shop();
     began = shop.second;
     row->begin();
     live(began + 180 - shop.second);
-    expect(A, row->after_3_minutes, row->after_3_minutes == OK ? "" : row->words);
+    expect_of_row(row, row->after_3_minutes);
     live(began + 3600 - shop.second);
-    expect(A, row->after_an_hour, row->after_an_hour == OK ? "" : row->words);
+    expect_of_row(row, row->after_an_hour);
     close_shop();
 }
 
