@@ -32,7 +32,7 @@ DELETE_GROUPS, ALTER_SCRAM_CREDENTIALS = 42, 51
 DELETE_ACLS, CREATE_PARTITIONS, ELECT_LEADERS, INCREMENTAL_ALTER_CONFIGS, ALTER_REASSIGNMENTS = 31, 37, 43, 44, 45
 TOPIC, LITERAL = 2, 3
 SET, UNSET = 0, 1
-ANY, ALL, WRITE = 1, 2, 4  # operations
+ANY, ALL, READ, WRITE = 1, 2, 3, 4  # operations
 DENY, ALLOW = 2, 3
 KINDS = {"topic": 2, "group": 3}
 OPERATIONS = {"read": 3, "write": 4, "create": 5, "describe": 8, "describe_configs": 10}
@@ -327,9 +327,9 @@ def acl(topic, operation, permission, who=ANYBODY, where=ANYWHERE):
     return place + text(who) + text(where) + struct.pack(">bb", operation, permission)
 
 
-def deny(address, topic):
+def deny(address, topic, operation=WRITE):
     # Without any rule a topic is open to everybody.
-    for rule in (acl(topic, ALL, ALLOW), acl(topic, WRITE, DENY)):
+    for rule in (acl(topic, ALL, ALLOW), acl(topic, operation, DENY)):
         check(ask(address, CREATE_ACLS, 1, array([rule])), "deny")
 
 

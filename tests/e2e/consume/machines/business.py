@@ -55,6 +55,7 @@ class Shop:
         self.lock = threading.RLock()
         self.open = []  # orders that get further events
         self.flawed_share = 0
+        self.denied_topic = None  # all clients are one user, so the shop loses a permission with the trackers
         self.offsets = {(topic, p): 0 for topic in topics for p in range(PARTITIONS)} | {(f"{topic}-dlq", 0): 0 for topic in topics}
         self.reader = confluent_kafka.Consumer({"bootstrap.servers": group.settings["kafka"]["broker"], "group.id": "judge",
                                                 "enable.auto.commit": False, "enable.partition.eof": True, "fetch.wait.max.ms": 50,
@@ -132,10 +133,21 @@ class Shop:
             event.copies.append(at)
         event.places.append(f"{record.topic()}/{record.partition()} @{record.offset()}")
 
+    def may_read(self, topic):
+        """Asks the leader of each partition, because the brokers learn of a permission one by one."""
+        answers = {}
+        self.reader.assign([confluent_kafka.TopicPartition(topic, p, confluent_kafka.OFFSET_END) for p in range(PARTITIONS)])
+        while len(answers) < PARTITIONS:
+            record = self.reader.poll(180)
+            assert record is not None, f"waited in vain for an answer about {topic}"
+            answers[record.partition()] = record.error() and record.error().code()
+        self.reader.unassign()
+        return confluent_kafka.KafkaError.TOPIC_AUTHORIZATION_FAILED not in answers.values()
+
     def look_into_kafka(self):
         """Reads the orders and the dead letters up to their ends."""
-        unread = set(self.offsets)
-        self.reader.assign([confluent_kafka.TopicPartition(*partition, offset) for partition, offset in self.offsets.items()])
+        unread = {(topic, number) for topic, number in self.offsets if topic != self.denied_topic}
+        self.reader.assign([confluent_kafka.TopicPartition(*partition, self.offsets[partition]) for partition in unread])
         while unread:
             record = self.reader.poll(180)
             assert record is not None, f"waited in vain for the ends of {unread}"

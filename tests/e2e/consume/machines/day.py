@@ -18,13 +18,15 @@ import judge
 import troubles
 from business import Backend, Shop
 from desk_page import DeskPage
-from diary import SKIPPED, TIMEOUT_SECONDS, Diary, Period, clock, moment_of
-from group import PARTITIONS, Group, Machine, cluster, comes_true, wait_for
+from diary import NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, Diary, Period, Post, clock, moment_of
+from group import BROKER, PARTITIONS, Group, Machine, cluster, comes_true, wait_for
 from person import ACTIONS, Person
 
 CHANCES = {"group": 0.5, "keep_trying": 0.75, "max_rate": 0.3, "keep_mb": 0.35, "filter": 0.25, "no_answer": 0.45, "trace": 0.25,
            "busy": 0.4, "flawed": 0.6, "three_brokers": 0.12, "two_topics": 0.35, "command": 0.25, "late_refund": 0.5}
 EPISODES = {False: 2, True: 3}  # by whether the run is long
+STOP_CHANCE = 0.5  # of one more episode, in which partitions are unserved for minutes; only a long day has the time
+AUTHORIZER = {"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found": "true"}
 HANDOVER_SECONDS = 15  # a session, and the time for the orders in progress
 ALARM_SECONDS = {False: 10, True: 35}  # after which the person acts without an alarm
 EVENING_SECONDS = 240
@@ -46,6 +48,9 @@ def draw(seed, is_long):
         if "no_answer" in setup and one is not troubles.payments_hang and lots.random() < 0.3:
             one, other = troubles.payments_hang, one
         episodes.append(([one, lots.choice([other, *of_machines])], lots.sample(ACTIONS, 5)))
+    if is_long and lots.random() < STOP_CHANCE:
+        pair = [lots.choice(list(troubles.STOPS)), lots.choice([lots.choice(troubles.ON_CALL), *troubles.OF_MACHINES])]
+        episodes.insert(lots.randrange(len(episodes)), (pair, lots.sample(ACTIONS, 5)))
     return setup, episodes
 
 
@@ -62,6 +67,7 @@ class Day(contextlib.ExitStack):
         self.of_payments = []  # the machines of the second topic; the person reads the journal of the first one
         self.journals, self.services = [], []  # the options that two topics need
         self.has_kafka = True
+        self.admin_address = BROKER
         self.at_desk = threading.Lock()
         self.is_over = threading.Event()
 
@@ -74,7 +80,8 @@ class Day(contextlib.ExitStack):
             return Group(self.backend)
         patient = {"broker.session.timeout.ms": 30000, "initial.broker.registration.timeout.ms": 180000,
                    "replica.lag.time.max.ms": 30000, "min.insync.replicas": min(size, 2)}
-        self.cluster = self.enter_context(cluster.Cluster(os.path.abspath("kafka"), size, patient))
+        self.cluster = self.enter_context(cluster.Cluster(os.path.abspath("kafka"), size, patient | AUTHORIZER))
+        self.admin_address = f"127.0.0.1:{self.cluster.nodes[1].port}"  # kafka_down closes only the proxy
         return Group(self.backend, self.cluster.address, [[(p + i) % size + 1 for i in range(size)] for p in range(PARTITIONS)])
 
     def choose_settings(self, settings):
@@ -85,6 +92,8 @@ class Day(contextlib.ExitStack):
         settings["order"]["skip_statuses"] = SKIPPED
         settings["tracker"]["drain_timeout_ms"] = 3000
         settings["monitor"] = {"latency_warn_ms": 20000, "latency_crit_ms": 60000}  # for a busy machine
+        if any(pair[0] in troubles.STOPS for pair, _ in self.episodes):  # its orders are late by minutes
+            settings["monitor"] = {"latency_warn_ms": 1800000, "latency_crit_ms": 3600000}
         if "keep_trying" not in self.setup:
             del settings["retry"]
         if "max_rate" in self.setup:
@@ -132,6 +141,7 @@ class Day(contextlib.ExitStack):
             self.desk = self.group.watcher
             self.trackers = [self.group.add(PATH=os.defpath) for _ in range(2)]
             self.machines = [*self.trackers, self.desk]
+        self.diary.posts = {machine.folder.name: Post() for machine in self.machines}
         if "two_topics" in self.setup:
             self.add_second_topic()
         self.shop = Shop(self.group, self.topics, self.diary, random.Random(f"shop {self.seed}"))
@@ -160,6 +170,8 @@ class Day(contextlib.ExitStack):
         if machine.process or machine in self.absent:
             return
         print(clock(time.time()), "start", machine.folder.name)
+        if post := self.diary.posts.get(machine.folder.name):
+            post.starts.append(time.time())
         machine.start(words=self.broker_option())
         if self.has_kafka:
             machine.await_start()
@@ -168,8 +180,12 @@ class Day(contextlib.ExitStack):
         self.note_handover(machine)
 
     def note_handover(self, machine):
+        if "group" in self.setup and "PROCESSOR_KIND" not in machine.variables:
+            self.note_rebalance()
+
+    def note_rebalance(self):
         """A member that comes or goes makes the others release their partitions, which they do as at a stop."""
-        if "group" in self.setup and "keep_trying" not in self.setup and "PROCESSOR_KIND" not in machine.variables:
+        if "keep_trying" not in self.setup:
             period = Period("handover")
             period.end = period.begin + HANDOVER_SECONDS
             self.diary.breaks.append(period)
@@ -202,13 +218,22 @@ class Day(contextlib.ExitStack):
 
     # ---- what goes on all day
 
+    def take_verdict(self, machine):
+        with self.at_desk:
+            begin = time.time()
+            line = self.ask("check") if machine is self.desk else machine.run("monitor", "check", is_shown=False)
+        level = {0: "OK", 1: "WARN", 2: "CRIT", 3: "UNKNOWN"}[line.returncode]
+        verdict = Period(level, begin, time.time(), line.stdout.split(" | ")[0].strip())
+        self.diary.posts[machine.folder.name].verdicts.append(verdict)
+        return verdict
+
     def watch_verdict(self):
+        """A watcher does not look for unserved partitions, so a stop also needs the verdicts of the trackers."""
         while not self.is_over.wait(1.5):
-            with self.at_desk:
-                begin = time.time()
-                line = self.ask("check")
-            level = {0: "OK", 1: "WARN", 2: "CRIT", 3: "UNKNOWN"}[line.returncode]
-            self.diary.verdicts.append(Period(level, begin, time.time(), line.stdout.split(" | ")[0].strip()))
+            self.diary.verdicts.append(self.take_verdict(self.desk))
+            if not self.diary.is_alone and any(stop.has(time.time()) for stop in self.diary.stops):
+                for tracker in self.trackers:
+                    self.take_verdict(tracker)
 
     def watch_page(self):
         while not self.is_over.wait(1.5):
@@ -248,6 +273,14 @@ class Day(contextlib.ExitStack):
         period = self.diary.healthy[-1]
         wait_for(lambda: sum(map(period.covers, self.diary.verdicts)) >= 2, f"verdicts in {period.what}")
 
+    def await_notice(self, stop):
+        """The person on call acts when an alarm names the cause, but not before the fourth rule has verdicts to judge."""
+        self.shop.sell(2 * PARTITIONS)
+        posts = self.diary.posts.values()
+        assert comes_true(lambda: all(len(judge.unserved_verdicts(self.diary, stop, post)) >= 3 for post in posts),
+                          2 * NOTICE_SECONDS), f"no order waits because of {stop.what}"
+        comes_true(lambda: judge.is_named(self.diary, stop), ALARM_SECONDS[self.is_long])
+
     def begin(self, trouble):
         """Returns a function that ends it."""
         if trouble not in troubles.HARMLESS:
@@ -262,6 +295,10 @@ class Day(contextlib.ExitStack):
             period.text = troubles.OUTAGES[trouble]
             self.diary.outages.append(period)
             comes_true(lambda: judge.alarm_of(self.diary, period), ALARM_SECONDS[self.is_long])
+        if trouble in troubles.STOPS:
+            period.text = troubles.STOPS[trouble]
+            self.diary.stops.append(period)
+            self.await_notice(period)
 
         def end():
             period.close()

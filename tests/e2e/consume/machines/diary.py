@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 SKIPPED = "viewed"  # the status that order.skip_statuses leaves out
 TIMEOUT_SECONDS = 5  # of a request
+NOTICE_SECONDS = 180  # which a running tracker may need to notice unserved orders
 
 
 def many():
@@ -90,12 +91,23 @@ class Event:
 
 
 @dataclasses.dataclass
+class Post:
+    """A machine of the first topic's group, with a monitor that reads its files."""
+
+    verdicts: list = many()
+    starts: list = many()
+    lost_volumes: list = many()
+
+
+@dataclasses.dataclass
 class Diary:
     is_alone: bool = True  # one tracker for each topic, and no topic of actions
     is_idempotent: bool = True  # otherwise the trackers have `no_answer: reject`
     orders: dict = dataclasses.field(default_factory=dict)  # the events of each order, in their sequence
     troubles: list = many()
     outages: list = many()  # `text` is a pattern for the alarm
+    stops: list = many()  # periods in which partitions are not served; `text` is a pattern for the cause and its remedy
+    posts: dict = dataclasses.field(default_factory=dict)  # by the machine's name
     healthy: list = many()
     pauses: list = many()  # those that the command has confirmed
     refunded: list = many()  # orders, even if the command has confirmed nothing

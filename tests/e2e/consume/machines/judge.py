@@ -7,7 +7,7 @@ import math
 import re
 from typing import NamedTuple
 
-from diary import SKIPPED, TIMEOUT_SECONDS, clock
+from diary import NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, clock
 
 FORGOTTEN = "The journal has forgotten the order"
 LOST_ACTIONS = "The volume is lost"
@@ -236,6 +236,38 @@ def verdict_is_true(diary):
             yield Breach(f"a healthy shop was {verdict.text}")
 
 
+def unserved_verdicts(diary, stop, post):
+    """Returns those under which an order had been untouched for three minutes. An order's first event waits for no other."""
+    new = [events[0] for events in list(diary.orders.values()) if events and stop.has(events[0].written)]
+    waits = [(e.written + NOTICE_SECONDS, min((at for at, _ in e.requests + e.letters), default=math.inf)) for e in new]
+    return [v for v in list(post.verdicts) if stop.covers(v) and any(due < v.begin and v.end < taken for due, taken in waits)]
+
+
+def alarms_at(post, stop):
+    return [verdict for verdict in list(post.verdicts) if stop.covers(verdict) and re.search(stop.text, verdict.text, re.I)]
+
+
+def is_named(diary, stop):
+    return any(alarms_at(post, stop) for post in diary.posts.values())
+
+
+def may_not_know(post, stop, verdict):
+    """A restarted tracker has its three minutes again, unless it had already raised the CRIT."""
+    has_paged = any(alarm.what == "CRIT" and alarm.end < verdict.begin for alarm in alarms_at(post, stop))
+    return not has_paged and any_between(post.starts, verdict.begin - NOTICE_SECONDS, verdict.end)
+
+
+def no_stop_is_silent(diary):
+    for stop in diary.stops:
+        for name, post in diary.posts.items():
+            calm = next((v for v in unserved_verdicts(diary, stop, post) if is_calm(v) and not may_not_know(post, stop, v)), None)
+            if calm:
+                exception = first((any_between(post.lost_volumes, calm.begin - NOTICE_SECONDS, calm.end), LOST_ACTIONS))
+                yield Breach(f"orders waited unserved under {calm.what} at {name} at {clock(calm.begin)}", exception=exception)
+        if not is_named(diary, stop):  # on a bad day, some other alarm often keeps the verdict from being OK
+            yield Breach(f"no alarm has named the cause and the remedy of {stop.what}")
+
+
 def is_reminder(alarm):
     return bool(re.match(f"WARN .*({REMINDERS})", alarm))
 
@@ -258,7 +290,7 @@ def repair_ends_all(diary):
 
 
 RULES = [(1, nothing_is_lost), (2, decisions_hold), (2, later_events_pass), (2, late_refunds_are_named), (2, results_are_true),
-         (3, sequence_holds), (3, nothing_is_repeated), (4, verdict_is_true), (5, repair_ends_all)]
+         (3, sequence_holds), (3, nothing_is_repeated), (4, verdict_is_true), (4, no_stop_is_silent), (5, repair_ends_all)]
 
 
 def judge(diary):

@@ -17,12 +17,6 @@ ENSURE = "monitor --close --give-up --ensure --order A-1 --note refunded"
 ALL = {f"A-{n}" for n in range(PARTITIONS)}
 
 
-def deny(topic, operation):
-    for rule in ((kafka_admin.ALL, kafka_admin.ALLOW), (kafka_admin.OPERATIONS[operation], kafka_admin.DENY)):
-        rules = kafka_admin.array([kafka_admin.acl(topic, *rule)])
-        kafka_admin.check(kafka_admin.ask(BROKER, kafka_admin.CREATE_ACLS, 1, rules), "deny")
-
-
 def on_call(g):
     one, _ = g.start(2)
     g.fail_payments(504)
@@ -180,7 +174,7 @@ def without_setting(g):
 def permissions(g):
     one = g.add()
     one.expect("producer --init", 0, f"{g.actions}: created")
-    deny(g.actions, "read")
+    kafka_admin.deny(BROKER, g.actions, kafka_admin.READ)
     one.insist("tracker --preflight", 1, f"{g.actions}: no READ permission")
     g.send([0], "created")
     one.expect("tracker --drain", 1, "tracker.actions_topic", "no READ permission")
@@ -190,7 +184,7 @@ def permissions(g):
     g.await_booked()
     g.watcher.start().await_start()
 
-    deny(g.actions, "read")
+    kafka_admin.deny(BROKER, g.actions, kafka_admin.READ)
     one.insist("monitor check", 1, "cannot be shared", "no READ permission")
     g.watcher.insist("monitor --pause 30m", 1, "has not answered")
     g.send([1], "created")
@@ -198,7 +192,7 @@ def permissions(g):
     kafka_admin.allow(BROKER, g.actions)
     wait_for(one.is_paused, "the pause")
 
-    deny(g.actions, "write")
+    kafka_admin.deny(BROKER, g.actions, kafka_admin.WRITE)
     one.insist("monitor --pause 30m", 1, "no WRITE permission")
     g.watcher.insist("monitor --resume", 1, "no WRITE permission")
     assert one.is_paused()
@@ -268,7 +262,7 @@ def watcher_down(g):
     report = json.loads(one.run("monitor", "--json").stdout)
     assert report["refusals"]["at_watcher"] and report["refusals"]["open"] == 0
 
-    deny(g.actions, "read")
+    kafka_admin.deny(BROKER, g.actions, kafka_admin.READ)
     one.insist("monitor report", 0, "no READ permission")
     g.watcher.start().await_start().expect("producer --redrive", 1, "has not read tracker.actions_topic")
     kafka_admin.allow(BROKER, g.actions)

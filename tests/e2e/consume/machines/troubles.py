@@ -4,7 +4,8 @@ import signal
 import time
 
 from business import HANGS
-from group import comes_true
+from group import comes_true, kafka_admin, wait_for
+from stranger import CLIENT_ID, ONLY_READS, Stranger
 
 NAMED_BROKER = 2
 HANDLER_ALARM = r"processor (\S+: )?(Orders cannot be processed|The handler has processed no order)"
@@ -119,6 +120,7 @@ def lost_volume(day):
     machine = day.lots.choice([each for each in day.machines if each not in day.of_payments])
     day.stop(machine, signal.SIGKILL)
     with day.at_desk:
+        day.diary.posts[machine.folder.name].lost_volumes.append(time.time())
         if machine is day.desk:
             day.diary.lost_desks.append(time.time())
             day.page.stop(signal.SIGKILL)
@@ -151,13 +153,37 @@ def named_broker_down(day):
         day.start(tracker)
 
 
+def stranger_joins(day):
+    """It commits nothing. The orders that a stranger commits are outside of the guarantee, and served.py recovers those."""
+    day.note_rebalance()
+    stranger = Stranger(day.group, ONLY_READS)
+    yield
+    stranger.stop()
+    day.note_rebalance()
+
+
+def read_revoked(day):
+    topic = day.topics[0]
+    day.shop.look_into_kafka()
+    day.shop.denied_topic = topic
+    kafka_admin.deny(day.admin_address, topic, kafka_admin.READ)
+    wait_for(lambda: not day.shop.may_read(topic), "the denial")
+    yield
+    kafka_admin.allow(day.admin_address, topic)
+    if day.has_kafka:
+        wait_for(lambda: day.shop.may_read(topic), "the permission")
+    day.shop.denied_topic = None
+
+
 ON_CALL = [provider_down, deployment, port_closed, database_down, wrong_rejections, expired_secret, endpoint_hangs,
            payments_hang, quota, poison_pill, backlog, maintenance, kafka_down, trackers_gone]
 OF_MACHINES = [rollout, kill, lost_volume]
-ALL = [*ON_CALL, *OF_MACHINES, broker_restart, named_broker_down]
+# These leave partitions unserved. Their alarms must name the cause, and the repair that ends the trouble.
+STOPS = {stranger_joins: rf"{CLIENT_ID} on 127\.0\.0\.1 .*stop it", read_revoked: "READ permission on topic shop-.*kafka-acls"}
+ALL = [*ON_CALL, *OF_MACHINES, *STOPS, broker_restart, named_broker_down]
 
 # The alarms of those in which no order gets through.
 OUTAGES = {deployment: HANDLER_ALARM, port_closed: HANDLER_ALARM, database_down: HANDLER_ALARM, expired_secret: HANDLER_ALARM,
            endpoint_hangs: HANDLER_ALARM, kafka_down: "Kafka is unavailable|cannot see", trackers_gone: "tracker was stopped|no members"}
 HARMLESS = {maintenance, backlog, broker_restart}
-OF_KAFKA = {kafka_down, broker_restart, named_broker_down}
+OF_KAFKA = {kafka_down, broker_restart, named_broker_down, read_revoked}  # a commit needs READ, too
