@@ -15,9 +15,11 @@ UNDER_WAY = "The event was already on its way"
 UNSENT = "The event was not in Kafka yet"
 UNCONFIRMED = "The tracker has missed a success"
 OVERTAKEN = "The order moves on during the redrive"
+UNCHECKED = "The redrive may not read the topic"
+WATCHED = "The monitor reads only a watcher's files"
 REMINDER = "A warning lasts for 15 minutes"
 UNCOMMITTED = "A tracker stops before it can commit"
-EXCEPTIONS = [FORGOTTEN, LOST_ACTIONS, UNDER_WAY, UNSENT, UNCONFIRMED, UNCOMMITTED, OVERTAKEN, REMINDER]
+EXCEPTIONS = [FORGOTTEN, LOST_ACTIONS, UNDER_WAY, UNSENT, UNCONFIRMED, UNCOMMITTED, OVERTAKEN, UNCHECKED, WATCHED, REMINDER]
 
 REMINDERS = "Closing an order has given up|[Aa] give-up has come too late"
 REMINDER_SECONDS = 15 * 60
@@ -180,7 +182,8 @@ def judge_copy(diary, event, sent):
     arrival = min((request.at for request in event.requests if request.at > sent), default=sent)
     for later in diary.later(event):
         if later.stored < arrival:
-            exception = first((later.written > command.begin, OVERTAKEN), (is_unconfirmed(diary, later, arrival), UNCONFIRMED))
+            exception = first((later.written > command.begin, OVERTAKEN), (is_unconfirmed(diary, later, arrival), UNCONFIRMED),
+                              ("no READ permission" in command.text and later.stored > command.begin, UNCHECKED))
             yield Breach(f"{event} was sent again after {later.status}", event.order, exception)
 
 
@@ -260,9 +263,10 @@ def may_not_know(post, stop, verdict):
 def no_stop_is_silent(diary):
     for stop in diary.stops:
         for name, post in diary.posts.items():
-            calm = next((v for v in unserved_verdicts(diary, stop, post) if is_calm(v) and not may_not_know(post, stop, v)), None)
-            if calm:
-                exception = first((any_between(post.lost_volumes, calm.begin - NOTICE_SECONDS, calm.end), LOST_ACTIONS))
+            for calm in (v for v in unserved_verdicts(diary, stop, post) if is_calm(v) and not may_not_know(post, stop, v)):
+                is_resuming = any("--resume" in c.what and c.begin < calm.end < c.end + 60 for c in diary.commands)
+                exception = first((any_between(post.lost_volumes, calm.begin - NOTICE_SECONDS, calm.end), LOST_ACTIONS),
+                                  (name == "watcher" and is_resuming, WATCHED))
                 yield Breach(f"orders waited unserved under {calm.what} at {name} at {clock(calm.begin)}", exception=exception)
         if not is_named(diary, stop):  # on a bad day, some other alarm often keeps the verdict from being OK
             yield Breach(f"no alarm has named the cause and the remedy of {stop.what}")

@@ -1201,3 +1201,29 @@ TEST(the_command_for_one_skipped_partition_is_not_offered_for_two)
         close_shop();
     }
 }
+
+TEST(a_short_pause_does_not_end_the_warning_about_a_neighbour)
+{
+    open_with(2);
+    give(1, KCAT);
+    live(180);
+    world_pause(pods[A].world, 40000);
+    live(50);
+    expect(A, WARN, "holds partition 1");
+    assert_int_equal(pods[A].served_lines, 0);
+    close_shop();
+}
+
+TEST(a_restart_during_a_pause_does_not_end_the_alarm)
+{
+    open_with(1);
+    kcat_reads();
+    live(180);
+    stop(A);
+    world_pause(pods[A].world, 10000);
+    start(A);
+    give(1, A);
+    live(20);
+    assert_true(judge(&pods[A].figures, pods[A].alone)->level >= WARN);
+    close_shop();
+}
