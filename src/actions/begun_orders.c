@@ -56,7 +56,7 @@ static bool may_have_booked(const struct journal_line *line)
         return false;
     if (line->error.kind == JSON_STRING)
         strbuf_add(&error, line->error.text, line->error.len);
-    return !line->is_failed || booked_is_in(error.data);
+    return !line->is_failed || line->may_be_booked || booked_is_in(error.data);
 }
 
 /* The handler may have answered just before the tracker read the action. */

@@ -24,6 +24,7 @@ static void fill_result(const struct attempt *a, const struct fake_answer *answe
                                  .retry_after_ms = answer->retry_after_ms,
                                  .is_over_quota = answer->is_over_quota,
                                  .is_alone = answer->is_alone,
+                                 .was_interrupted = answer->was_interrupted,
                                  .is_unsent = answer->is_unsent,
                                  .status = answer->status,
                                  .hint = answer->hint};

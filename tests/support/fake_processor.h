@@ -17,6 +17,7 @@ struct fake_answer {
     int64_t retry_after_ms;
     bool is_over_quota;
     bool is_alone;
+    bool was_interrupted;
     bool is_unsent;
     int status;
     enum result_hint hint;

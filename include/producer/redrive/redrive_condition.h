@@ -28,6 +28,7 @@ struct redrive_traits {
     int64_t replays;                   /* how often the dead letter was redriven before */
     bool is_other_group;               /* it is not of the group whose dead letters are redriven */
     bool is_foreign;                   /* our tracker has not written it */
+    bool may_be_booked;                /* as its header says */
     const char *group;                 /* as its headers say */
     const char *summary_key, *summary; /* as in struct selectable */
     const char *wording, *error;       /* see cause_contains */

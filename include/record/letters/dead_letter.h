@@ -26,6 +26,7 @@ struct dead_letter_facts {
     const char *summary;  /* see explanation.h; may be NULL */
     const char *order_id; /* may be NULL */
     int64_t closed_ms;    /* of the closing that has given the record up; or 0 */
+    bool may_be_booked;
     enum record_reason reason;
     int attempts;
     int64_t first_failure_ms; /* wall clock */
@@ -49,6 +50,10 @@ enum dead_letter_writer dead_letter_writer_of(const struct message *m);
 /* Returns one of them, or NULL. Versions up to 0.13.0 pass them on like a header of the original,
  * and such a one does not count. */
 const struct header *dead_letter_find_own(const struct message *m, const char *name);
+
+/* True if it says in a header that the handler may have stored the record. Up to version 0.15.0,
+ * only the error said that: see booked.h. */
+bool dead_letter_may_be_booked(const struct message *m);
 
 /* True if dead_letter_build writes headers of this name. */
 bool dead_letter_writes(const char *name);

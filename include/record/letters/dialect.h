@@ -28,6 +28,7 @@ struct copy_facts {
     const char *error;     /* see record/letters/cause.h */
     const char *raw_error; /* the same, but not decoded */
     const char *summary;   /* of one of our trackers: see explanation.h */
+    bool may_be_booked;    /* likewise */
     const char *stack;     /* its stack trace as it is, of any length, and borrowed from the copy */
     size_t stack_len;
     const char *exception; /* the class of the exception's cause */

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/arena.h"
@@ -17,6 +18,7 @@ struct explanation {
     const char *summary; /* one line: "postcode: Field required" */
     const char *masked;  /* also without the order's words that have a digit, for any reader */
     const char *detail;  /* an answer or a stack trace; it may quote the order */
+    bool may_be_booked;  /* whether or not the error has a remark of booked.h */
 };
 
 struct explanation explanation_copy(const struct explanation *x, struct arena *arena);

@@ -68,7 +68,7 @@ struct journal_line {
     bool is_late;     /* an earlier line has the record's place, so this one is out of order */
     int64_t since_ms, until_ms; /* with is_deferred: the time in which the record is tried */
     int64_t next_attempt_ms;    /* likewise: see struct record_line */
-    bool may_be_booked;         /* likewise */
+    bool may_be_booked;         /* likewise, or of a refusal */
 
     /* The lines of a trace, which have no outcome and never count as failed: see trace_line.h. */
     enum trace_kind trace;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "order/outcome.h"
@@ -11,4 +12,5 @@ struct watched_refusal {
     int64_t dlq_offset;
     char error[360];
     char summary[360]; /* "" if it has none */
+    bool may_be_booked;
 };

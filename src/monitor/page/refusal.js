@@ -44,6 +44,7 @@ export function refusalCard(refusal, events) {
   return h('section.card.commands.refusal', { 'data-key': `refusal ${record} ${by}` },
     h('div.head', null, h('h2', null, `Open refusal${by ? ` by ${by}` : ''}`), h('p', null, record)),
     h('p', null, h('strong', null, summary)),
+    refusal.may_be_booked && h('p', null, 'The order may be booked, so look it up before you send it again.'),
     error !== summary && fold('The whole error', h('pre', null, saidOnce(error))),
     ...values(refusal, events),
     commands(refusal));

@@ -93,8 +93,9 @@ function commands({ redrive, redrive_warning: warning, earlier, dismiss }) {
 export function refusalBadges(refusal) {
   if (!refusal) return [];
   const state = refusal.is_refused_again ? 'refused again' : refusal.exact_state;
+  const isInDoubt = refusal.is_open && refusal.may_be_booked;
   return [badge(KINDS[refusal.exact_state], state), refusal.is_outdated && ' ',
-    refusal.is_outdated && badge('plain', 'outdated')];
+    refusal.is_outdated && badge('plain', 'outdated'), isInDoubt && ' ', isInDoubt && badge('warn', 'may be booked')];
 }
 
 /**

@@ -192,13 +192,15 @@
 
 /**
  * @typedef {{record: string, refused_by: ?string, summary: string, error: string, detail?: ?string, message?: ?string,
- *   redrive: ?string, edit: ?string, dismiss: string, earlier?: string, edit_overtakes?: boolean}} OpenRefusal
+ *   redrive: ?string, edit: ?string, dismiss: string, earlier?: string, edit_overtakes?: boolean,
+ *   may_be_booked?: boolean}} OpenRefusal
  */
 
 /**
  * @typedef {object} Refusal
  * @property {string} summary
  * @property {string} summary_key
+ * @property {boolean} [may_be_booked]
  * @property {'refused'|'sent again'|'processed'|'corrected'|'dismissed'} exact_state
  * @property {boolean} is_open
  * @property {boolean} is_outdated

@@ -44,6 +44,8 @@ void list_report_put_refusal(struct json_writer *w, const char *key, const struc
     json_text(w, "error", refusal_error(r));
     json_text(w, "summary", refusal_summary(r));
     json_text(w, "summary_key", refusal_summary_key(r));
+    if (refusal_may_be_booked(r))
+        json_bool(w, "may_be_booked", true);
     json_time(w, "refused", r->refused_ms);
     json_known_time(w, "processed", refusal_is_processed(r) ? r->processed_ms : 0);
     if (r->dismissal) {

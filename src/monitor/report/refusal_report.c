@@ -232,6 +232,8 @@ static void put_refusal(struct json_writer *w, const struct evidence *e, const s
     json_begin_object(w, NULL);
     json_text(w, "record", r->place);
     json_text(w, "refused_by", r->refused_by);
+    if (refusal_may_be_booked(r))
+        json_bool(w, "may_be_booked", true);
     json_text(w, "summary", refusal_summary(r));
     json_text(w, "error", whole_error(r));
     if (shows_messages) {

@@ -363,6 +363,7 @@ static void read_traits(const struct redrive_letter_policy *policy, const struct
         cause_of_summary(summary_key, facts->summary);
     *t = (struct redrive_traits){.is_other_group = group && !header_is(group, policy->group),
                                  .is_foreign = dead_letter_writer_of(m) != WRITER_TRACKER,
+                                 .may_be_booked = facts->may_be_booked,
                                  .group = facts->group,
                                  .wording = wording,
                                  .error = facts->error,
@@ -550,7 +551,7 @@ struct refusal redrive_letter_refusal(const struct redrive_letter_policy *policy
                                    .summary_key = t->summary_key};
     if (refusal.is_older)
         read_step(policy, r, arena, &refusal);
-    refusal.had_no_answer |= booked_is_in(t->error) || booked_is_in(t->summary);
+    refusal.had_no_answer |= t->may_be_booked || booked_is_in(t->error) || booked_is_in(t->summary);
     refusal.wording = t->summary; /* it is only shown */
     refusal.reason = t->reason;
     refusal.journal = r->history.journal;

@@ -18,6 +18,7 @@ static const char VALUE_OMITTED[] = "dlq.value-omitted";
 static const char HEADERS_OMITTED[] = "dlq.headers-omitted";
 static const char KEY_OMITTED[] = "dlq.key-omitted";
 static const char REPLAY_COUNT[] = "dlq.replay-count";
+static const char MAY_BE_BOOKED[] = "dlq.may-be-booked";
 static const char YES[] = "true";
 
 static const char *const own_names[] = {
@@ -41,6 +42,7 @@ static const char *const own_names[] = {
     /* Not in every dead letter. Those of an earlier one would be wrong in this one. */
     DEAD_LETTER_ORDER_ID,
     DEAD_LETTER_CLOSED,
+    MAY_BE_BOOKED,
     VALUE_OMITTED,
     "dlq.value-size",
     HEADERS_OMITTED,
@@ -92,6 +94,8 @@ static void add_facts(struct header_list *list, const struct message *m,
     add_text(list, "dlq.reason", record_reason_name(f->reason));
     if (f->summary)
         add_text(list, EXPLANATION_HEADER, f->summary);
+    if (f->may_be_booked)
+        add_text(list, MAY_BE_BOOKED, YES);
     add_int(list, "dlq.attempts", f->attempts);
     add_int(list, "dlq.first-failure-ms", f->first_failure_ms);
     add_int(list, "dlq.last-failure-ms", f->last_failure_ms);
@@ -172,6 +176,11 @@ const struct header *dead_letter_find_own(const struct message *m, const char *n
     if (!ours || !found || found < ours)
         return NULL;
     return found->value_len > 0 ? found : NULL;
+}
+
+bool dead_letter_may_be_booked(const struct message *m)
+{
+    return header_is(dead_letter_find_own(m, MAY_BE_BOOKED), YES);
 }
 
 bool dead_letter_writes(const char *name)

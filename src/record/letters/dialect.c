@@ -10,6 +10,7 @@
 #include "base/utf8.h"
 #include "order/detect/order_detect.h"
 #include "record/letters/dead_letter.h"
+#include "record/letters/dead_letter.h"
 #include "record/letters/hand_made.h"
 #include "record/message.h"
 
@@ -229,11 +230,13 @@ static void read_knative_error(const struct message *event, struct arena *arena,
 }
 
 /* A record that has failed in another program since may still have our header. */
-static void read_summary(const struct message *copy, const struct header *error,
-                         struct arena *arena, struct copy_facts *facts)
+static void read_explanation(const struct message *copy, const struct header *error,
+                             struct arena *arena, struct copy_facts *facts)
 {
-    if (error && strcmp(error->name, "__dlq.errors.message") == 0)
-        facts->summary = read_text(find_named(copy, EXPLANATION_HEADER, false), NULL, arena);
+    if (!error || strcmp(error->name, "__dlq.errors.message") != 0)
+        return;
+    facts->may_be_booked = dead_letter_may_be_booked(copy);
+    facts->summary = read_text(find_named(copy, EXPLANATION_HEADER, false), NULL, arena);
 }
 
 static bool names_stack(const char *name)
@@ -283,7 +286,8 @@ struct explanation dialect_explain(const struct copy_facts *facts, struct arena 
     if (facts->stack)
         explanation_add_detail(&detail, facts->stack, facts->stack_len);
     return (struct explanation){.summary = facts->summary,
-                                .detail = arena_strdup(arena, detail.data)};
+                                .detail = arena_strdup(arena, detail.data),
+                                .may_be_booked = facts->may_be_booked};
 }
 
 void dialect_read(const struct message *copy, struct arena *arena, struct copy_facts *facts)
@@ -311,7 +315,7 @@ void dialect_read(const struct message *copy, struct arena *arena, struct copy_f
     *facts =
         (struct copy_facts){.wrapped = w.value, .wrapped_len = w.value_len, .wrapped_key = w.key};
     read_fields(found, d ? d : &hand_made, arena, facts);
-    read_summary(copy, found[COPY_ERROR], arena, facts);
+    read_explanation(copy, found[COPY_ERROR], arena, facts);
     read_stack(copy, d, &w, found[COPY_ERROR], facts);
     if (d)
         return;

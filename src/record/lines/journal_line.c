@@ -182,7 +182,6 @@ static void read_deferred(struct journal_line *line,
     line->since_ms = MAX(time_or(&found[JOURNAL_KEY_SINCE], line->timestamp_ms), 0);
     line->until_ms = time_or(&found[JOURNAL_KEY_UNTIL], -1);
     line->next_attempt_ms = time_or(&found[JOURNAL_KEY_NEXT_ATTEMPT], 0);
-    line->may_be_booked = found[JOURNAL_KEY_MAY_BE_BOOKED].kind == JSON_TRUE;
 }
 
 #define SHORT_KEY 8 /* as base64; it could be taken for the id of another order */
@@ -222,6 +221,7 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     line->error_summary = found[JOURNAL_KEY_SUMMARY];
     line->error_masked = found[JOURNAL_KEY_MASKED];
     line->error_detail = found[JOURNAL_KEY_DETAIL];
+    line->may_be_booked = found[JOURNAL_KEY_MAY_BE_BOOKED].kind == JSON_TRUE;
     line->reason = found[JOURNAL_KEY_REASON];
     line->dead_letter = found[JOURNAL_KEY_DLQ];
     line->key = found[JOURNAL_KEY_KEY];

@@ -187,6 +187,8 @@ static void write_explanation(struct json_writer *w, const struct record_line *r
 {
     const struct explanation *x = &r->explanation;
 
+    if (x->may_be_booked)
+        json_bool(w, KEY(MAY_BE_BOOKED), true);
     if (x->summary)
         json_text(w, KEY(SUMMARY), x->summary);
     if (x->masked)
@@ -261,7 +263,8 @@ void journal_line_write_deferred(const struct record_line *r, int64_t since_ms, 
     struct record_line open = *r;
 
     open.processor = open.dlq_topic = NULL;
-    open.skipped = 0; /* the range has them */
+    open.skipped = 0;                       /* the range has them */
+    open.explanation.may_be_booked = false; /* a deferred line has that member earlier */
     json_begin_object(&w, NULL);
     write_place(&w, r, journal_kind_name(JOURNAL_SKIP));
     json_int(&w, KEY(FROM), r->message.offset - r->skipped);
@@ -276,7 +279,7 @@ void journal_line_write_deferred(const struct record_line *r, int64_t since_ms, 
         json_bool(&w, KEY(MAY_BE_BOOKED), true);
     write_received(&w, r);
     write_result(&w, &open);
-    journal_line_write_payload(&w, r);
+    journal_line_write_payload(&w, &open);
     write_end(&w, r);
     json_end_object(&w);
     strbuf_addc(out, '\n');

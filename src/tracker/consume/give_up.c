@@ -72,6 +72,7 @@ void give_up_send(struct lane *lane, struct slot *slot, struct lane_env *env)
     slot->letter.group = env->policy->group;
     slot->letter.error = slot->line.error ? slot->line.error : slot->error;
     slot->letter.summary = slot->line.explanation.summary;
+    slot->letter.may_be_booked = slot->line.explanation.may_be_booked;
     slot->letter.order_id = slot->order.id;
     slot->letter.closed_ms = cut_short_closed_ms(slot, env);
     slot->letter.reason = slot->line.reason;
@@ -141,7 +142,8 @@ static void add_warning(struct slot *slot)
 {
     struct explanation *x = &slot->line.explanation;
 
-    if (!slot->may_be_booked)
+    x->may_be_booked = slot->may_be_booked != NULL;
+    if (!slot->may_be_booked || !*slot->may_be_booked)
         return;
     booked_copy_error(slot->error, sizeof(slot->error),
                       join(slot, slot->error, slot->may_be_booked));

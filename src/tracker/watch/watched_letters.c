@@ -125,7 +125,8 @@ static struct watched_refusal refusal_of(const struct message *letter,
     struct watched_refusal r = {
         .reason = reason ? record_reason_find(reason->value, reason->value_len) : RECORD_PROCESS,
         .dlq_partition = letter->partition,
-        .dlq_offset = letter->offset};
+        .dlq_offset = letter->offset,
+        .may_be_booked = facts->may_be_booked};
     const char *error = facts->error ? facts->error : facts->exception;
 
     booked_copy_error(r.error, sizeof(r.error), error ? cause_skip_details(error) : "");

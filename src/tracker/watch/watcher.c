@@ -430,6 +430,7 @@ static void fill_refusal(struct watcher *w, const struct watched_refusal *refusa
     utf8_copy(r->text, sizeof(r->text), refusal->error);
     w->answered = *refusal;
     r->explanation.summary = *refusal->summary ? w->answered.summary : NULL;
+    r->explanation.may_be_booked = refusal->may_be_booked;
 }
 
 static void fill_loss(const char *why, struct attempt_result *r)

@@ -71,7 +71,7 @@ names_in() {
 @test "the keys of a journal line come in the order of the table" {
   local table
   table=$(names_in 'Members of a line' | jq -Rn '[inputs]')
-  [ "$(jq length <<<"$table")" -eq 45 ]
+  [ "$(jq length <<<"$table")" -eq 46 ]
   cat ./*.events | jq -e -s --argjson table "$table" 'all(.[]; keys_unsorted as $k | $k == ($table | map(select(IN($k[])))))' >/dev/null
 }
 
@@ -135,7 +135,7 @@ names_in() {
 @test "a dead letter has the headers of the table, in its order" {
   local names
   names=$(names_in 'Dead letters')
-  names=$(grep -vx dlq.summary <<<"$names") # only an endpoint's answer has one
+  names=$(grep -vx -e dlq.summary -e dlq.may-be-booked <<<"$names") # a simulation has neither
   names=$(grep -vxE 'dlq\.repair(-of)?' <<<"$names") # these are for a record that a person has edited
   names=$(grep -vxE 'dlq\.(order-id|closed-ms)' <<<"$names") # an invalid record may have no order
   [ "$(wc -l <<<"$names")" -eq 16 ]

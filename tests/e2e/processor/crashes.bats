@@ -79,3 +79,7 @@ has_ended() { # COUNT
   run "$ROOT/bin/monitor" --check
   [[ $output == *'no delivery; repair the handler'* && $output != *Street* ]]
 }
+
+@test "each request that a crashed command has read may be booked, wherever its refusal is read" {
+  /usr/bin/python3 -B "$BATS_TEST_DIRNAME/interrupted.py"
+}

@@ -17,8 +17,9 @@ struct pending {
     uint64_t first_place; /* likewise, of the first three parts of its id */
     int32_t partition;
     int64_t offset;
-    int64_t error_ms; /* when a line had its id and an error or no JSON; 0: none had */
-    bool is_deferred; /* see `is_late` in struct attempt */
+    uint64_t first_byte; /* where it begins in the input of the process */
+    int64_t error_ms;    /* when a line had its id and an error or no JSON; 0: none had */
+    bool is_deferred;    /* see `is_late` in struct attempt */
     bool has_timed_out;
 };
 
@@ -44,7 +45,7 @@ static inline struct pending *pending_oldest(const struct pending_queue *q)
 }
 
 /* Notes the request that was sent for this attempt. */
-void pending_add(struct pending_queue *q, const struct attempt *a);
+void pending_add(struct pending_queue *q, const struct attempt *a, uint64_t first_byte);
 
 /* Returns the request that an answer with this exchange_id_hash belongs to, or NULL. */
 struct pending *pending_find(const struct pending_queue *q, uint64_t id);

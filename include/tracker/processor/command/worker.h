@@ -36,9 +36,10 @@ struct worker {
     enum worker_state state;
     pid_t pid; /* unless WORKER_DOWN */
     int in_fd;
-    struct strbuf out; /* requests that are not written to the pipe yet */
-    size_t written;    /* bytes that this process was given */
-    bool has_begun;    /* it has read some of them */
+    struct strbuf out;    /* requests that are not written to the pipe yet */
+    uint64_t written;     /* bytes that this process was given */
+    bool has_begun;       /* it has read some of them */
+    uint64_t read_at_end; /* WORKER_DOWN: how many of them it may have read */
     struct worker_lines answers;
     struct worker_lines errors;
     int64_t started_ms;

@@ -35,7 +35,7 @@ static void make_room(struct pending_queue *q)
     q->items = mem_realloc_array(q->items, q->cap, sizeof(*q->items));
 }
 
-void pending_add(struct pending_queue *q, const struct attempt *a)
+void pending_add(struct pending_queue *q, const struct attempt *a, uint64_t first_byte)
 {
     const struct record_id *id = a->id;
     const uint64_t first_place = exchange_id_hash(id->text, id->place_len);
@@ -57,6 +57,7 @@ void pending_add(struct pending_queue *q, const struct attempt *a)
                                           .first_place = first_place,
                                           .partition = a->message->partition,
                                           .offset = a->message->offset,
+                                          .first_byte = first_byte,
                                           .is_deferred = a->is_late};
 }
 

@@ -282,6 +282,26 @@ static void describe_end(struct worker *w, const siginfo_t *info, int64_t now_ms
                  strsignal(info->si_status));
 }
 
+/* Empties the pipe of the requests, and returns how many bytes it has taken out; without /proc,
+ * none. Counting them would not do: a child that has left the process group could still read
+ * them. */
+static size_t take_back_unread(const struct worker *w)
+{
+    LOCAL_STRBUF unread = {0};
+    char path[32];
+    ssize_t len;
+    int fd;
+
+    snprintf(path, sizeof(path), "/proc/self/fd/%d", w->in_fd);
+    fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (fd < 0)
+        return 0;
+    strbuf_reserve(&unread, PIPE_BYTES);
+    len = read(fd, unread.data, PIPE_BYTES);
+    close(fd);
+    return len > 0 ? (size_t)len : 0;
+}
+
 bool worker_has_ended(struct worker *w, int64_t now_ms)
 {
     siginfo_t info = {0};
@@ -302,8 +322,11 @@ bool worker_has_ended(struct worker *w, int64_t now_ms)
     w->has_finished = w->has_answered && info.si_code == CLD_EXITED && info.si_status == 0;
     if (now_ms - w->started_ms >= LIFE_MS || w->has_answered)
         w->delay.ms = 0;
-    if (w->in_fd >= 0)
-        worker_has_begun(w); /* only the open pipe can say that */
+    w->read_at_end = w->written;
+    if (w->in_fd >= 0) { /* only the open pipe can say what was read */
+        worker_has_begun(w);
+        w->read_at_end -= take_back_unread(w);
+    }
     close_fd(&w->in_fd);
     count_start(w, !w->was_killed && (info.si_code != CLD_EXITED || info.si_status != 0), now_ms);
     restart_later(w, now_ms);

@@ -760,6 +760,65 @@ TEST(the_time_limit_begins_when_a_new_process_reads)
     assert_answer(f, 0, ATTEMPT_RETRY);
 }
 
+/* Returns a letter for each result: I if it was interrupted, and otherwise a dot. */
+static const char *interruptions(struct fixture *f, size_t count)
+{
+    static char letters[8];
+    struct attempt_result r;
+
+    for (size_t i = 0; i < count; i++) {
+        wait_result(f, &r);
+        letters[i] = r.was_interrupted ? 'I' : '.';
+    }
+    letters[count] = '\0';
+    return letters;
+}
+
+/* The shell reads byte by byte. These commands go on once the pipe has all requests. */
+#define AWAIT_SIGNAL "trap 'go=1' USR1; echo $$ >&2; until [ $go ]; do sleep 0.01; done; "
+
+static void ask_four_at_once(struct fixture *f, const char *command)
+{
+    fake_log_release(&f->log);
+    f->log = (struct fake_log){0};
+    open_command(f, command);
+    wait_log(f, EVENT_PROCESSOR_STDERR);
+    for (int offset = 0; offset < 4; offset++)
+        ask(f, offset);
+    kill((pid_t)strtol(fake_log_last(&f->log, EVENT_PROCESSOR_STDERR)->error, NULL, 10), SIGUSR1);
+}
+
+TEST(a_crash_interrupts_the_requests_that_the_process_has_read)
+{
+    static const char *const cases[][2] = {
+        {AWAIT_SIGNAL "exit 1", "...."},
+        {AWAIT_SIGNAL "read -r a; read -r b; kill -9 $$", "II.."},
+        {AWAIT_SIGNAL "read -r a; read -r b; exit 0", "II.."},
+        {AWAIT_SIGNAL EACH OK "read -r b; read -r c; exit 1; " DONE, ".II."},
+        {AWAIT_SIGNAL EACH OK "read -r b; read -r c; exit 0; " DONE, "...."},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        ask_four_at_once(f, cases[i][0]);
+        assert_string_equal(interruptions(f, 4), cases[i][1]);
+        command_close(f->command, now());
+        f->command = NULL;
+    }
+}
+
+TEST(a_kill_interrupts_the_requests_that_the_process_has_read)
+{
+    struct fixture *f = *state;
+
+    ask_four_at_once(f, AWAIT_SIGNAL "read -r a; read -r b; read -r c; echo read; sleep 1000");
+    wait_log(f, EVENT_PROCESSOR_ANSWER_IGNORED);
+    ahead_ms += 17 * PATIENCE_MS;
+    assert_string_equal(interruptions(f, 4), "III.");
+    command_close(f->command, now());
+    f->command = NULL;
+}
+
 TEST(a_process_that_never_reads_is_killed_in_the_end)
 {
     struct fixture *f = *state;
