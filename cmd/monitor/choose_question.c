@@ -133,7 +133,9 @@ static bool follows_text(const struct options *o, const struct arg_word *w)
 {
     const char *option = w > o->words.items ? w[-1].option : NULL;
 
-    return option && list_has("cause, exact-cause, summary, note, customer, field", option);
+    return option &&
+           list_has("cause, exact-cause, summary, cause-key, summary-key, note, customer, field",
+                    option);
 }
 
 static int refuse_word(const struct options *o, const struct arg_word *w, const struct question *q,

@@ -33,6 +33,8 @@ static int check_options(const struct config *cfg, const struct options *o, stru
 {
     if (check_lengths(&o->selection, SELECT_CAUSE, REDRIVE_CAUSE_MAX_BYTES, e) < 0 ||
         check_lengths(&o->selection, SELECT_SUMMARY, CAUSE_WORDING_SIZE - 1, e) < 0 ||
+        check_lengths(&o->selection, SELECT_CAUSE_KEY, CAUSE_SIZE - 1, e) < 0 ||
+        check_lengths(&o->selection, SELECT_SUMMARY_KEY, CAUSE_SIZE - 1, e) < 0 ||
         check_lengths(&o->selection, SELECT_EXACT_CAUSE, CAUSE_SIZE - 1, e) < 0)
         return -1;
     ARRAY_EACH (name, &o->selection.values[SELECT_SERVICE]) {

@@ -85,10 +85,12 @@ void tracked_write(const struct tracked_event *e)
                                .first_timestamp_ms = e->first ? e->first->record_ms : 0,
                                .first_partition = e->first ? e->first->partition : 0,
                                .first_offset = e->first ? e->first->offset : 0,
-                               .outcome = e->error ? RECORD_DEAD_LETTERED : RECORD_PROCESSED,
+                               .outcome = e->is_dropped ? RECORD_DROPPED
+                                          : e->error    ? RECORD_DEAD_LETTERED
+                                                        : RECORD_PROCESSED,
                                .reason = e->error ? RECORD_PROCESS : RECORD_REASON_NONE,
                                .latency_ms = tracked.now_ms - e->own_ms,
-                               .dlq_topic = e->error ? "orders-dlq" : NULL,
+                               .dlq_topic = e->error && !e->is_dropped ? "orders-dlq" : NULL,
                                .dlq_offset = e->offset,
                                .is_late = e->is_late,
                                .watched_group = e->watched_group,

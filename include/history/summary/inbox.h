@@ -122,6 +122,9 @@ const struct inbox *inbox_select(const struct inbox *all, const struct selection
                                  struct inbox *part);
 #define LOCAL_INBOX_PART __attribute__((cleanup(inbox_reset))) struct inbox
 
+/* Returns the filter that selects the entry of a refusal by refusal_entry. */
+enum selection_key inbox_entry_filter(const struct inbox *s, const struct refusal *r);
+
 /* Returns an assumption as a selection sees it. The result borrows `place`. */
 struct selectable inbox_selectable(const struct assumption *a, char place[DISMISSAL_PLACE_SIZE]);
 

@@ -27,6 +27,9 @@ enum selection_key {
     SELECT_EXACT_CAUSE,
     SELECT_SUMMARY,
     SELECT_SHAPE,
+    SELECT_CAUSE_KEY,
+    SELECT_SUMMARY_KEY,
+    SELECT_SHAPE_KEY,
     SELECT_ORDER,
     SELECT_REASON,
     SELECT_FIELD,
@@ -126,6 +129,10 @@ extern const struct filter filter_table[SELECT_KEYS];
 enum selection_key filter_of_option(const char *option);
 enum selection_key filter_of_argument(const char *argument);
 
+/* Returns the filter that selects the refusals with this key, and no others. That is `usual`, which
+ * is SELECT_EXACT_CAUSE or SELECT_SUMMARY, unless it could also take the key for another text. */
+enum selection_key filter_for_key(enum selection_key usual, const char *key);
+
 /* Reads a time in RFC 3339, or a local one such as "2026-12-26 14:00". */
 bool filter_read_absolute_time(const char *text, int64_t *ms);
 
@@ -163,6 +170,10 @@ static inline bool selection_uses(const struct selection *s, enum selection_key 
 {
     return s->values[key].count > 0;
 }
+
+/* Narrows the selection to what has one of these keys, each of which it must select at least in
+ * part. `usual` is as in filter_for_key. The keys are borrowed. */
+void selection_narrow(struct selection *s, enum selection_key usual, struct selection_values keys);
 
 /* Returns the name of an option that narrows the selection, without dashes; NULL if none does. */
 const char *selection_first_option(const struct selection *s);

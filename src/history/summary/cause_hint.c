@@ -77,8 +77,9 @@ void cause_hint_write(const struct cause_hint *h, const struct selection *s, con
         printable_adds(out, s->values[SELECT_CAUSE].items[i]);
         strbuf_adds(out, "\"; for the entry with that text, use");
         for (int k = 0; k < CAUSE_HINT_SUMMARIES && m->keys[k]; k++) {
-            const struct selection meant = {.values[SELECT_SUMMARY] = {&m->keys[k], 1}};
+            struct selection meant = {0};
 
+            selection_narrow(&meant, SELECT_SUMMARY, (struct selection_values){&m->keys[k], 1});
             strbuf_adds(out, k > 0 ? " or" : "");
             selection_add_options(&meant, out);
         }

@@ -133,9 +133,16 @@ static const char *share(const struct inbox_cause *c,
 
 static void name_by_error(struct inbox_cause *c, struct inbox *s)
 {
-    c->filter = SELECT_EXACT_CAUSE;
     c->cause = c->refusals[0]->cause;
+    c->filter = filter_for_key(SELECT_EXACT_CAUSE, c->cause);
     c->text = share(c, error_wording, &s->arena);
+}
+
+enum selection_key inbox_entry_filter(const struct inbox *s, const struct refusal *r)
+{
+    if (r->shape)
+        return s->has_summaries ? SELECT_SHAPE_KEY : SELECT_SHAPE;
+    return filter_for_key(s->has_summaries ? SELECT_SUMMARY : SELECT_EXACT_CAUSE, refusal_entry(r));
 }
 
 static void name_for_people(struct inbox_cause *c, struct inbox *s)
@@ -143,10 +150,8 @@ static void name_for_people(struct inbox_cause *c, struct inbox *s)
     bool is_masked = false;
 
     c->is_shape = c->refusals[0]->shape != NULL;
-    c->filter = s->has_summaries ? SELECT_SUMMARY : SELECT_EXACT_CAUSE;
-    if (c->is_shape)
-        c->filter = SELECT_SHAPE;
     c->cause = refusal_entry(c->refusals[0]);
+    c->filter = inbox_entry_filter(s, c->refusals[0]);
     c->text = c->is_shape ? c->cause : share(c, refusal_summary_wording, &s->arena);
     for (size_t i = 0; i < c->open; i++)
         is_masked |= c->refusals[i]->masked != NULL;
@@ -212,7 +217,8 @@ static void *get_at_service(struct hash_table *t, const struct refusal *r, const
 
 /* Sets the shapes, and returns true if any refusal has one. Closed refusals count, too, so that an
  * entry does not fall apart while somebody works through it. A summary has no value of the order,
- * so it needs no shape. */
+ * so it founds no such entry. But it joins one with its shape, so that no two entries share a
+ * key. */
 static bool find_similar(struct inbox *s)
 {
     struct family {
@@ -238,9 +244,11 @@ static bool find_similar(struct inbox *s)
     for (size_t i = 0; has_any && i < s->refusals.count; i++) {
         struct refusal *r = s->refusals.items[i];
 
-        if (r->summary)
-            continue;
-        of_cause = get_at_service(&by_cause, r, r->cause, sizeof(struct family *));
+        of_cause = get_at_service(&by_cause, r, refusal_summary_key(r), sizeof(struct family *));
+        if (!*of_cause) {
+            cause_shape(shape, refusal_summary_key(r));
+            *of_cause = get_at_service(&by_shape, r, shape, sizeof(struct family));
+        }
         r->shape = (*of_cause)->shape;
     }
     hash_table_release(&by_cause);

@@ -5,7 +5,7 @@
 //   ?orders&status=paid&sort=-total     a list; /list takes the same arguments
 //   ?orders&incident=ID                 messages in chats link to it; `orders` may be left out
 //   ?orders&retrying                    the retrying orders, below their causes
-//   ?refused&summary=…&service=…        or like=… for similar causes
+//   ?refused&summary=…&service=…        or another filter that the monitor names for a cause
 //   ?services
 //   ?routes
 //   ?order=ID                           an order, a customer, or the value of a field
@@ -41,11 +41,11 @@ export function changed(changes) {
 }
 
 /**
- * @param {{key: string, is_shape?: boolean, service: ?string}} cause
+ * @param {{key: string, filter: string, service: ?string}} cause
  * @param {Changes} [which]
  * @param {URLSearchParams} [list] the list that is narrowed further
  * @returns {string} the address of the refusals with this cause, by default of the open ones
  */
-export function causeAddress({ key, is_shape: isShape, service }, which = { open: true }, list = new URLSearchParams()) {
-  return address({ refused: true, page: null, ...which, [isShape ? 'like' : 'summary']: key || true, service: service ?? true }, list);
+export function causeAddress({ key, filter, service }, which = { open: true }, list = new URLSearchParams()) {
+  return address({ refused: true, page: null, ...which, [filter]: key || true, service: service ?? true }, list);
 }

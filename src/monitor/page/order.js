@@ -230,13 +230,24 @@ function facts({ number, customer, total, currency, fields }) {
 
 /**
  * @param {Shop} shop
+ * @param {string} key of a summary
+ * @param {?string} service
+ * @returns {string} the address that the overview has for this cause, which lists only the most frequent ones
+ */
+function sameCause(shop, key, service) {
+  const listed = shop.overview.causes.find((c) => c.key === key && !c.is_shape);
+  return causeAddress({ key, filter: listed?.filter ?? 'summary_key', service });
+}
+
+/**
+ * @param {Shop} shop
  * @param {Story} story
  * @returns {Child} what has become of each refusal, and the way to the commands for an open one
  */
 function refusalsCard(shop, { refusals }) {
   return refusals.length && card('refusals', 'Refusals', null, ...refusals.map((r) => h('p', null,
     h('strong', null, capital(statusLabel(shop, r.status))), r.part && ` ${r.part}`, ' ', ...refusalState(r), ' ',
-    r.is_open && link(causeAddress({ key: r.summary_key, service: r.service }), 'All with this cause, and what to do'))));
+    r.is_open && link(sameCause(shop, r.summary_key, r.service), 'All with this cause, and what to do'))));
 }
 
 /**

@@ -13,6 +13,7 @@ import { badge, card, chip, command, countLink, empty, fold, link, orderCell, or
 import { retryingLine } from './retrying.js';
 import { money, now, number, plural, roughly, roughSum, soFar, statusLabel, time } from './words.js';
 
+const CAUSE_FILTERS = ['like', 'like_key', 'summary', 'summary_key', 'cause', 'cause_key'];
 const ON_OVERVIEW = 5;
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
@@ -123,7 +124,7 @@ export async function refusedView(shop) {
   if (shop.report.refusals.at_watcher) return [h('div.title', null, h('h1', null, 'Refused'), h('p', null, whyNone(shop, '')))];
   const query = asked();
   const service = query.get('service');
-  const key = query.get('like') ?? query.get('summary') ?? query.get('cause');
+  const key = CAUSE_FILTERS.flatMap((name) => query.getAll(name))[0] ?? null;
   const cause = shop.overview.causes.find((c) => c.key === key && (c.service ?? '') === service);
   const isNarrowed = key !== null || query.has('service');
   const [list, causes] = await Promise.all([askList(location.search), isNarrowed ? null : askCauses(location.search)]);
@@ -158,9 +159,10 @@ export async function refusedView(shop) {
         ...fieldColumns(shop, list),
       ],
       chips: [
-        chip('All', !isNarrowed && !query.has('open'), changed({ open: null, cause: null, summary: null, like: null, service: null })),
+        chip('All', !isNarrowed && !query.has('open'),
+          changed(Object.fromEntries(['open', 'service', ...CAUSE_FILTERS].map((name) => [name, null])))),
         chip('Open', query.has('open'), changed({ open: !query.has('open') }))],
-      shownFilters: ['cause', 'summary', 'like', 'service'],
+      shownFilters: [...CAUSE_FILTERS, 'service'],
       dateTitle: 'Refused',
       none: location.search === address({ refused: true }) ? whyNone(shop, 'No order has been refused.') : 'No refusals match.',
       keyOf: (r) => `${r.refusal?.record} ${r.refusal?.service}`,

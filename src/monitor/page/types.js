@@ -133,6 +133,7 @@
  * @property {string} [example_text] one real error, if the title or the cause has a #
  * @property {boolean} varies a # in the title, or else in the cause, replaces a value
  * @property {string} key
+ * @property {string} filter the argument of a list that selects by the key
  * @property {boolean} is_shape the key stands for several similar causes
  * @property {?string} service
  * @property {number} open

@@ -197,6 +197,12 @@ static void put_cause(struct json_writer *w, const struct cause_tally *t)
     json_int(w, "today", t->today);
 }
 
+static enum selection_key filter_of_link(const struct inbox *inbox, const struct refusal *r)
+{
+    return r->shape ? inbox_entry_filter(inbox, r)
+                    : filter_for_key(SELECT_SUMMARY, refusal_entry(r));
+}
+
 static void put_causes(struct json_writer *w, const struct inbox *inbox, int64_t midnight_ms)
 {
     struct cause_tally *all =
@@ -215,6 +221,7 @@ static void put_causes(struct json_writer *w, const struct inbox *inbox, int64_t
     for (size_t i = 0; i < count && i < CAUSES_MAX; i++) {
         json_begin_object(w, NULL);
         put_cause(w, &all[i]);
+        json_string(w, "filter", filter_table[filter_of_link(inbox, all[i].latest)].argument);
         if (i < COMPARED_MAX && all[i].open)
             refused_list_put_common(w, inbox, all[i].open);
         json_end_object(w);

@@ -85,6 +85,10 @@ static void leave_unselected(const struct settling *s)
         leave_other_cause(s, SELECT_EXACT_CAUSE, REDRIVE_IF_OTHER_CAUSE);
     } else if (!selection_key_has(selection, SELECT_SUMMARY, listed)) {
         leave_other_cause(s, SELECT_SUMMARY, REDRIVE_IF_OTHER_SUMMARY);
+    } else if (!selection_key_has(selection, SELECT_CAUSE_KEY, listed)) {
+        leave_other_cause(s, SELECT_CAUSE_KEY, REDRIVE_IF_OTHER_CAUSE);
+    } else if (!selection_key_has(selection, SELECT_SUMMARY_KEY, listed)) {
+        leave_other_cause(s, SELECT_SUMMARY_KEY, REDRIVE_IF_OTHER_SUMMARY);
     } else if (!selection_key_has(selection, SELECT_ORDER, listed)) {
         s->tally->nameless +=
             !listed->other_id && !s->letter.history.refusal && s->letter.fate == REDRIVE_SEND;

@@ -18,6 +18,10 @@ load ../../support/model
   check --first-seed 1 --seeds 3 --orders 100 filters since
 }
 
+@test "each command, link and button of a cause selects exactly its refusals" {
+  check --seeds 2 --orders 300 causes
+}
+
 @test "all views have the oracle's answers on many histories" {
   check --first-seed 4 --seeds 8 --orders 150 views
 }

@@ -130,3 +130,17 @@ printed() { # NAME: prints the command with this name from standard input
   refuse Alder:0 Alder:{1,2,1,2,1,2}
   monitor incidents | tr -s ' \n' ' ' | grep -F 'postcode: Field required (and other errors)'
 }
+
+@test "a redrive by a key sends only that cause, and leaves the others for a later one" {
+  local masked='given up by hand: # is down' provider offset=0
+  make_topics 1
+  for provider in Sunpay Pay24 Sunpay Pay24 Sunpay; do
+    offset=$((offset + 1))
+    echo '{}' | kcat -b "$KAFKA_BROKER" -P -t "$DLQ_TOPIC" -H "__dlq.errors.topic=$KAFKA_TOPIC" -H __dlq.errors.partition=0 \
+      -H "__dlq.errors.offset=$offset" -H "__dlq.errors.message=given up by hand: $provider is down" \
+      -H "dlq.id=$offset" -H dlq.reason=PROCESS -H "dlq.summary=$masked"
+  done
+  "$ROOT/bin/producer" --redrive --exact-cause "$masked" --dry-run | grep '5 would be sent'
+  "$ROOT/bin/producer" --redrive --cause-key "$masked" | grep '^sent 2'
+  "$ROOT/bin/producer" --redrive --summary-key "$masked" | grep '^sent 3'
+}

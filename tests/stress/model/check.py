@@ -8,6 +8,7 @@
     since       so have views and filters with --since, if a trace has read old records just now
     steps       reading while the files grow, rotate and vanish gives the same answers as reading them at once
     mess        so it does for lines that are too strange for the oracle, and the views then agree with each other
+    causes      each command, link and button of a cause selects its refusals, although other causes look like it
     settings    a store that was built with other settings gives the same answers as a new one
     damage      a store that is deleted, damaged or turned off gives the same answers
     kills       so does the store of monitors that were killed while they wrote it
@@ -35,6 +36,7 @@ ROOT = Path(__file__).resolve().parents[3]
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(ROOT / "tests" / "support"))
 from ask_monitor import Monitor, Page, finish  # noqa: E402
+from causes import Causes, add_similar_errors  # noqa: E402
 from files import Files  # noqa: E402
 from filters import OPERATOR_KEY, SETTINGS, Filters, add_names, begin_trace_at  # noqa: E402
 from history import CONFIRMED, NOW_MS, PICKUPS, TOPICS, History  # noqa: E402
@@ -90,6 +92,8 @@ class Trial:
             add_names(history)
         if name == "since":
             begin_trace_at(history, SINCE_MS)
+        if name == "causes":
+            add_similar_errors(history)
         if options.only:
             history.keep_only(options.only)
         self.rng = random.Random(seed)
@@ -145,6 +149,11 @@ class Trial:
     def some_ids(self, oracle: Oracle, count: int) -> list[str]:
         return self.rng.sample(sorted(oracle.orders), min(count, len(oracle.orders)))
 
+    def allow_actions(self) -> None:
+        """A page acts only for the journals of one group, which several need not be."""
+        if len(self.files.journals) == 1:
+            self.monitor.environment["MONITOR_OPERATOR_KEY"] = OPERATOR_KEY
+
     # ---- the properties
 
     def views(self) -> None:
@@ -176,11 +185,9 @@ class Trial:
                                                if any(r.states == states for r in after.orders[id].refusals)])
 
     def filters(self) -> None:
-        """A page acts only for the journals of one group, which several need not be."""
         self.files.write_all()
         self.monitor.command += SETTINGS
-        if len(self.files.journals) == 1:
-            self.monitor.environment["MONITOR_OPERATOR_KEY"] = OPERATOR_KEY
+        self.allow_actions()
         with self.monitor.page() as page:
             page.wait_for_history()
             filters = Filters(self.monitor, Oracle(self.folder), page, self.rng)
@@ -223,6 +230,15 @@ class Trial:
             comparison.check_agreement(page)
         expect_none("compared with the views of --sql", comparison.faults)
         self.delete_in_steps()
+
+    def causes(self) -> None:
+        self.files.write_all()
+        self.allow_actions()
+        with self.monitor.page() as page:
+            page.wait_for_history()
+            causes = Causes(self.monitor, Oracle(self.folder), page)
+            causes.check_all()
+        expect_none("with similar errors", causes.faults)
 
     def settings(self) -> None:
         self.files.write_all()
@@ -323,7 +339,7 @@ HARMS = {"was deleted": lambda path, _: shutil.rmtree(path.parent),
          "is cut off": lambda path, rng: path.write_bytes(path.read_bytes()[:rng.randrange(path.stat().st_size // 2)]),
          "has lost some pages": overwrite_pages,
          "is of another version": change_version}
-PROPERTIES = ["views", "filters", "since", "steps", "mess", "settings", "damage", "kills", "together", "full_disk"]
+PROPERTIES = ["views", "filters", "since", "steps", "mess", "causes", "settings", "damage", "kills", "together", "full_disk"]
 
 
 def main() -> int:

@@ -47,6 +47,7 @@ class Refusal:
     dead_letter: str | None
     states: set[str]  # if it was closed in several ways, each of them is right
     is_outdated: bool
+    summary: str | None
 
     def __post_init__(self) -> None:
         self.is_open = self.states <= {"refused", "sent again"}
@@ -182,7 +183,7 @@ class Oracle:
             letter = place(**line["dlq"]) if "dlq" in line else None
             states = self.closed_states(record, line["timestamp"], letter, successes)
             refusals.append(Refusal(record, record.group, line["timestamp"], line["error"], letter, states or {"refused"},
-                                    self.is_outdated(record, records, successes)))
+                                    self.is_outdated(record, records, successes), line.get("error_summary")))
         return refusals
 
     # ---- a trace
@@ -238,7 +239,7 @@ class Oracle:
             states = self.closed_states(record, refused, place_of(copy), successes) or {
                 "sent again" if self.state_by_copy(copy, record, records) == "resent" else "refused"}
             refusals.append(Refusal(record, owners[0] if len(owners) == 1 else None, refused, copy["copy"]["error"],
-                                    place_of(copy), states, self.is_outdated(record, records, successes)))
+                                    place_of(copy), states, self.is_outdated(record, records, successes), copy.get("error_summary")))
         return refusals
 
     def services(self) -> dict[str, dict]:

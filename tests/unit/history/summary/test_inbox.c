@@ -82,6 +82,26 @@ TEST(each_cause_has_its_own_count_and_value_and_the_newest_comes_first)
         "5 refusals are open, with 2 causes\n");
 }
 
+TEST(the_dismissal_of_a_dropped_record_names_its_service_if_another_has_refused_it_too)
+{
+    struct tracked_event e = EVENT("A", "paid", .error = "no stock", .is_dropped = true);
+
+    assert_has(tracked_text("A", 0), "--dismiss --refusal 'orders/0 @0'\n");
+    e.journal = 1;
+    tracked_write(&e);
+    assert_has(tracked_text("A", 0), "--dismiss --service mail --refusal 'orders/0 @0'\n");
+}
+
+TEST(the_command_of_retrying_orders_does_not_take_its_key_for_the_error_of_others)
+{
+    const int64_t until_ms = tracked.now_ms + HOURS(6);
+
+    EVENT("A", "paid", .error = "invalid", .summary = "line2: is empty", .until_ms = until_ms);
+    EVENT("B", "paid", .error = "line2: is empty", .until_ms = until_ms);
+    assert_has(causes(), "--give-up --summary-key 'line2: is empty'");
+    assert_has(causes(), "--give-up --summary '#: is empty'");
+}
+
 TEST(a_number_sign_in_the_error_itself_needs_no_legend)
 {
     EVENT("A", "paid", .error = "item #7 is unknown");
