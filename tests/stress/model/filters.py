@@ -52,6 +52,13 @@ def number_of(id: str) -> str:
     return "N" + id.split("-")[1]
 
 
+def without_order(line: dict) -> dict:
+    """Keeps the offset, because the monitor rightly reports a hole between two files."""
+    kept = {name: line[name] for name in line if not name.startswith(("order_", "first_"))
+            and name not in ("reason", "error", "dlq", "assumed", "raw_message", "event_hash")}
+    return kept | {"event_type": "message.received", "outcome": "processed", "kafka_key": None}
+
+
 def begin_trace_at(history: History, since_ms: int) -> None:
     """The trace is started late, and reads all the old records. The trackers' orders are wholly before or after that,
     since the oracle cannot follow half an order."""
@@ -63,7 +70,8 @@ def begin_trace_at(history: History, since_ms: int) -> None:
                      for is_old in (True, False))
     for journal, lines in history.lines.items():
         late = [line if "outcome" in line else {**line, "timestamp": max(line["timestamp"], stamp(since_ms))} for line in lines]
-        history.lines[journal] = sorted((line for line in late if "outcome" not in line or order_of(line) not in before & after),
+        history.lines[journal] = sorted((without_order(line) if "outcome" in line and order_of(line) in before & after else line
+                                         for line in late),
                                         key=lambda line: line["timestamp"])
 
 

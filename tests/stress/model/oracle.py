@@ -163,6 +163,8 @@ class Oracle:
         return states | ({"dismissed"} if decisions[-1:] == ["refusal.dismissed"] else set())
 
     def is_outdated(self, failed: Record, records: list[Record], successes: list[Record]) -> bool:
+        if not failed.id:
+            return False  # records without an id are no order
         later = [record for record in records if record.first.time > failed.first.time
                  and not (record.topic == failed.topic and record.part and failed.part and record.part != failed.part)]
         is_finished = status_of(sorted(records, key=lambda record: record.first.time))[0] in FINAL
