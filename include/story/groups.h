@@ -89,6 +89,7 @@ struct group_jump {
 /* A group's commit has advanced in one log. */
 struct group_move {
     int log;
+    int64_t commit;          /* the old one */
     int64_t from, to;        /* the offsets that the group has taken, without `to` */
     int64_t since_ms, at_ms; /* when the old commit and the new one were first seen */
     bool begins_line;        /* the first move that its journal line shows */

@@ -134,6 +134,7 @@ static void note_commit(struct group *g, struct partition_log *log,
         add_jump(g, (struct group_jump){log->number, before.offset, p->commit.offset, 1});
     if (has_advanced)
         *array_add(&g->moves) = (struct group_move){.log = log->number,
+                                                    .commit = before.offset,
                                                     .from = from,
                                                     .to = from + (now->commit - before.offset),
                                                     .since_ms = before.since_ms,
@@ -303,8 +304,7 @@ static void join_move(struct group *g, struct group_move move)
     const struct group_commit *before =
         (size_t)move.log < g->positions.count ? &g->positions.items[move.log].commit : NULL;
 
-    if (before && before->offset >= 0 && move.since_ms == before->seen_ms &&
-        llabs(move.from - before->offset) <= 1) {
+    if (before && move.commit == before->offset && move.since_ms == before->seen_ms) {
         move.to += group_commit_waits_from(before) - move.from;
         move.from = group_commit_waits_from(before);
         move.since_ms = before->since_ms;

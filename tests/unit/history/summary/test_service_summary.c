@@ -253,6 +253,38 @@ TEST(the_usual_wait_is_the_same_if_the_journal_is_read_in_steps)
     assert_int_equal(usual_wait_ms("mail"), SECONDS(35));
 }
 
+static void add_commit(struct groups *groups, struct topics *topics, int64_t at_ms, int64_t commit)
+{
+    const struct trace_position at = {.commit = commit, .end = 20};
+    const struct trace_group_topic topic = {
+        .name = "orders", .partitions = &at, .partition_count = 1};
+
+    groups_add(groups, topics,
+               &(struct trace_group){
+                   .timestamp_ms = at_ms, .name = "mail", .topics = &topic, .topic_count = 1});
+}
+
+TEST(a_commit_in_the_millisecond_of_a_rotation_is_not_taken_for_the_one_before)
+{
+    struct groups all = {0}, of_file = {0};
+    struct topics topics = {0};
+    const struct group_move *moves;
+
+    add_commit(&all, &topics, 100, 8);
+    add_commit(&all, &topics, 200, 8); /* the heading of the next file */
+    add_commit(&of_file, &topics, 200, 8);
+    add_commit(&of_file, &topics, 200, 9);
+    add_commit(&of_file, &topics, 300, 10);
+    groups_join(&all, &topics, of_file.all.items[0]);
+    moves = all.all.items[0]->moves.items;
+    assert_int_equal(moves[0].since_ms, 100);
+    assert_int_equal(moves[1].since_ms, 200);
+    assert_int_equal(moves[1].from, 9);
+    groups_release(&all);
+    groups_release(&of_file);
+    topics_release(&topics);
+}
+
 TEST(a_record_that_a_commit_does_not_reach_says_nothing_about_the_usual_wait)
 {
     GROUP("mail", 1, "orders", 0);
