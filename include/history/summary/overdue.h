@@ -14,7 +14,7 @@ struct order_wait {
     const struct status *step; /* NULL: no status yet */
     int64_t since_ms;
     int64_t kind;    /* see kind_key */
-    int64_t reached; /* the status_bit of each step that it has had */
+    int64_t reached; /* the status_bit of each step that it has had, or has failed at */
 };
 
 enum standing {

@@ -17,6 +17,12 @@ struct order_wait order_wait_of(const struct story *s)
         order.kind = kind_key(kind, strlen(kind));
     ARRAY_EACH (step, &s->steps)
         order.reached |= status_bit(status_number(*step));
+    /* An event that fails moves no order on, but it shows that the history has that step. */
+    ARRAY_EACH (f, &s->facts) {
+        if ((*f)->kind == FACT_OUTCOME && ((*f)->flags & (FACT_IS_REFUSAL | FACT_IS_DEFERRED)) &&
+            fact_step(*f))
+            order.reached |= status_bit(status_number(fact_step(*f)));
+    }
     return order;
 }
 

@@ -295,6 +295,13 @@ TEST(the_rest_of_an_order_that_began_before_the_history_is_counted_apart)
     assert_has(tracked_text("rest", 0), "Its beginning is no longer known");
 }
 
+TEST(a_refused_first_event_is_a_known_beginning)
+{
+    sell_on_invoice(1000);
+    EVENT("rest", "created", AGO(DAYS(27)), .error = "no stock");
+    assert_string_equal(overdue(), "lost rest never created");
+}
+
 TEST(a_parcel_stays_overdue_without_its_first_line_and_a_limit_beyond_the_history_is_named)
 {
     TRACKED_WITH(.waits.overdue_after = "shipped 10d, created 40d");
