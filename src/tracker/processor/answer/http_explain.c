@@ -131,12 +131,18 @@ static const char *shorten(const struct explaining *x, const struct strbuf *text
 
 static const char *summarize(const struct explaining *x, enum echo_mask mask, const char *complaint)
 {
-    LOCAL_STRBUF text = {0};
+    LOCAL_STRBUF text = {0}, safe = {0};
+    size_t len;
 
     strbuf_adds(&text, complaint);
     hide(x, mask, &text);
+    len = text.len;
     drop_indexes(&text);
-    return shorten(x, &text);
+    if (text.len == len)
+        return shorten(x, &text);
+    /* What stood around an index may now spell a secret. */
+    http_secrets_mask(&safe, strbuf_text(&text), text.len, x->secrets);
+    return shorten(x, &safe);
 }
 
 static void explain_complaint(const struct explaining *x, const char *complaint, const char *head,

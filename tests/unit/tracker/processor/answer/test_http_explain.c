@@ -55,6 +55,12 @@ static const char *or_none(const char *text)
     return text ? text : "none";
 }
 
+TEST(a_summary_does_not_join_a_secret_by_leaving_out_an_index)
+{
+    assert_null(
+        strstr(explain("{'error':'s3cr3t[0]/k3y is wrong'}").explanation.summary, "s3cr3t/k3y"));
+}
+
 TEST(the_summary_names_the_field_and_the_complaint)
 {
     static const char *const cases[][2] = {
