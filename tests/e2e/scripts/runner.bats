@@ -73,3 +73,16 @@ runs() {
   [[ $output == *'    skipped part: a'*'1 passed, 0 failed' ]]
   runs 1 b tests/release/run.sh part prat
 }
+
+@test "the report of a failed fuzzer begins with its target, its message and its input" {
+  mkdir -p build/fuzz
+  cp "$ROOT/tests/fuzz/run.sh" tests/fuzz
+  cp "$ROOT/tests/release/fuzz.bats" tests/release
+  echo 'fuzz: ; tests/fuzz/run.sh good 1; tests/fuzz/run.sh bad 1' >>Makefile
+  printf '%s\n' '#!/bin/sh' 'seq 100' >build/fuzz/good
+  printf '%s\n' '#!/bin/sh' 'seq 100; echo "bad.c:7: expected no secret"; echo "==1== ERROR: libFuzzer: deadly signal"' \
+    'echo "Test unit written to found/bad-crash"; seq 100; exit 77' >build/fuzz/bad
+  chmod +x build/fuzz/*
+  runs 1 '' T=fuzz tests/run.sh release
+  [[ $output == *'target bad failed with status 77: bad.c:7: expected no secret'*'input: found/bad-crash'* ]] || fail "$output"
+}
