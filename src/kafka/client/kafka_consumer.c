@@ -646,6 +646,7 @@ int kafka_consumer_open(struct kafka_consumer *c, rd_kafka_conf_t *conf, struct 
 
 bool kafka_consumer_close(struct kafka_consumer *c)
 {
+    kafka_client_retire(&c->client);
     if (!offset_query_free(c->query))
         return false;
     while (c->partition_count)

@@ -612,10 +612,13 @@ void kafka_sink_start(struct kafka_sink *s)
 
 void kafka_sink_close(struct kafka_sink *s)
 {
+    if (!s)
+        return;
+    kafka_client_retire(&s->client);
     /* If the producer takes longer to end, nothing is freed: it still reads the records' bytes. */
-    if (s && is_ready(s))
+    if (is_ready(s))
         s->destroy_call = kafka_destroy(s->client.rk, -1);
-    if (!s || (s->client.rk && !async_call_end(s->destroy_call, KAFKA_CLOSE_MS)))
+    if (s->client.rk && !async_call_end(s->destroy_call, KAFKA_CLOSE_MS))
         return;
     queue_take_all(&s->reported, &s->refused);
     queue_take_all(&s->reported, &s->in_flight);

@@ -515,6 +515,7 @@ int kafka_dead_letters_close(struct kafka_dead_letters *r, int timeout_ms, struc
 
     if (!r)
         return 0;
+    kafka_client_retire(&r->consumer.client);
     p = &r->progress;
     deadline = clock_now_ms() + (p->is_given_up ? 0 : timeout_ms);
     if (p->wanted)
