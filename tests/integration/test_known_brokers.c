@@ -125,7 +125,7 @@ TEST(the_questions_of_a_trace_follow_the_reader)
     move_reader();
     cluster_read_ranges(&q, &range, 1, MOCK_PATIENCE_MS);
     assert_int_equal(range.high, 1);
-    assert_false(known_brokers_is_astray(&f.cfg, q.rk));
+    assert_false(known_brokers_is_astray(&f.cfg, q.client.rk));
     cluster_questions_close(&q);
 }
 

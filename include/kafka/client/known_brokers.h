@@ -36,6 +36,6 @@ int known_brokers_configure(const struct config *cfg, rd_kafka_conf_t *conf, str
 /* True if a new client would get more than one address. */
 bool known_brokers_are_several(const struct config *cfg);
 
-/* True if `rk` is not with the reading client, and a new client would be. The owner of a lasting
- * client asks this from time to time, and then replaces it. `rk` may be NULL. */
+/* True if `rk` is not with the reading client, and a new client would be. A lasting client is then
+ * replaced: see side_client.h. `rk` may be NULL. */
 bool known_brokers_is_astray(const struct config *cfg, rd_kafka_t *rk);

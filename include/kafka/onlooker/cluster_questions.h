@@ -1,6 +1,7 @@
 #pragma once
 
 #include "kafka/client/kafka_internal.h"
+#include "kafka/client/side_client.h"
 #include "port/cluster.h"
 #include "settings/trace_settings.h"
 
@@ -8,23 +9,23 @@
  * cluster_questions. Its client logs nothing, so any thread may ask. */
 struct cluster_questions {
     const struct config *cfg;
-    rd_kafka_t *rk;
+    struct side_client client;
     const struct rd_kafka_metadata *metadata; /* the last list of topics, for their leaders */
     bool lists_commits; /* Kafka has answered a question for all commits of a group with one */
     struct trace_names hidden_groups; /* those that librdkafka's list leaves out */
     int64_t hidden_due_ms;            /* when they are asked for again */
 };
 
-/* Returns 0, or -1 with ERR_USAGE. */
+/* `q` must not move. Returns 0, or -1 with ERR_USAGE. */
 int cluster_questions_open(struct cluster_questions *q, const struct config *cfg, struct err *e);
 
-/* Replaces `rk` by a new client, which drops all that the old one waits for or remembers. */
+/* Replaces client.rk by a new client, which drops all that the old one waits for or remembers. */
 void cluster_questions_renew(struct cluster_questions *q);
 
-/* Frees everything but `rk`, which the caller destroys. */
+/* Frees everything but client.rk, which the caller destroys. */
 void cluster_questions_release(struct cluster_questions *q);
 
-/* Frees `rk`, too. Accepts a zeroed struct. */
+/* Frees client.rk, too. Accepts a zeroed struct. */
 void cluster_questions_close(struct cluster_questions *q);
 
 /* For an owner that asks only about groups, before each question. Returns false if a new client

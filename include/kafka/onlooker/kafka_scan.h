@@ -21,5 +21,5 @@ struct kafka_scan {
  * when the call begins. Blocks while records come, but not for `timeout_ms` without one. */
 rd_kafka_resp_err_t kafka_scan(struct kafka_scan *s, int timeout_ms);
 
-/* Frees all, also `rk`. */
+/* Frees all but `rk`. */
 void kafka_scan_release(struct kafka_scan *s);

@@ -6,8 +6,8 @@
 #include "kafka/client/kafka_ask.h"
 #include "kafka/client/kafka_internal.h"
 #include "kafka/client/kafka_login.h"
-#include "kafka/client/known_brokers.h"
 #include "kafka/client/kafka_topic_id.h"
+#include "kafka/client/side_client.h"
 #include "record/log/log_event.h"
 
 #define ANSWER_MS 5000
@@ -25,9 +25,9 @@ struct offset_probe {
     const struct config *cfg;
     const struct log *log;
     int wake_fd;
-    rd_kafka_t *rk; /* NULL: not connected */
+    struct side_client client;
     rd_kafka_topic_t *topic;
-    int64_t connect_ms; /* not before */
+    int64_t connect_ms; /* not before, after a client could not be opened */
     int64_t paused_ms;  /* until then, see offset_probe_pauses */
     int64_t woken_ms;
     int64_t denied_ms; /* of the last answer, if that was a denial; else 0 */
@@ -48,7 +48,7 @@ static void on_throttle(rd_kafka_t *rk, const char *broker, int32_t id, int dela
 /* One record is needed of each partition. The broker sends at least the whole batch that has it;
  * more would only use up the quota of this user. Without read_uncommitted, megabytes of aborted
  * transactions may come before the record. */
-static void open_client(struct offset_probe *p)
+static rd_kafka_t *open_client(void *self, struct err *e)
 {
     static const struct kafka_property role[] = {
         {.name = "queued.min.messages", .value = "1"},
@@ -63,19 +63,14 @@ static void open_client(struct offset_probe *p)
         {.name = "auto.offset.reset", .value = "error", .is_own = true},
         {0},
     };
-    struct err e = {0};
-    rd_kafka_conf_t *conf = kafka_conf_new(p->cfg, role, &e);
+    struct offset_probe *p = self;
+    rd_kafka_conf_t *conf = kafka_conf_new(p->cfg, role, e);
 
     if (conf) {
         rd_kafka_conf_set_opaque(conf, p);
         rd_kafka_conf_set_throttle_cb(conf, on_throttle);
     }
-    p->connect_ms = clock_now_ms() + ANSWER_MS;
-    p->rk = kafka_helper_new(conf, &e);
-    if (p->rk)
-        p->topic = rd_kafka_topic_new(p->rk, p->cfg->kafka.topic, NULL);
-    else
-        log_plain(p->log, EVENT_OFFSETS_CHECK_FAILED, e.text);
+    return kafka_helper_new(conf, e);
 }
 
 static void stop(struct offset_probe *p, struct question *q)
@@ -87,31 +82,43 @@ static void stop(struct offset_probe *p, struct question *q)
     q->queue = NULL;
 }
 
-/* Before 2.1.0 librdkafka never finishes this if a topic was recreated (#4187): then the client's
- * memory and threads stay until the process ends. */
-static void disconnect(struct offset_probe *p, int timeout_ms)
+static void release_client(void *self)
 {
-    if (!p->rk || kafka_topic_id_has_changed())
-        return;
+    struct offset_probe *p = self;
+
     for (size_t i = 0; i < p->count; i++)
         stop(p, &p->questions[i]);
     rd_kafka_topic_destroy(p->topic);
-    async_call_end(kafka_destroy(p->rk, -1), timeout_ms);
-    p->rk = NULL;
+}
+
+/* Returns false if there is no client to ask. */
+static bool maintain_client(struct offset_probe *p)
+{
+    struct err e = {0};
+    int rc;
+
+    if (p->client.rk && kafka_topic_id_has_changed())
+        return true;
+    if (clock_now_ms() < p->connect_ms)
+        return false;
+    rc = side_client_maintain(&p->client, clock_now_ms(), &e);
+    if (rc > 0)
+        p->topic = rd_kafka_topic_new(p->client.rk, p->cfg->kafka.topic, NULL);
+    if (rc < 0) {
+        p->connect_ms = clock_now_ms() + ANSWER_MS;
+        log_plain(p->log, EVENT_OFFSETS_CHECK_FAILED, e.text);
+    }
+    return rc >= 0;
 }
 
 /* ---- questions ---- */
 
 static void start(struct offset_probe *p, struct question *q)
 {
-    if (known_brokers_is_astray(p->cfg, p->rk))
-        disconnect(p, 0);
-    if (!p->rk && clock_now_ms() >= p->connect_ms)
-        open_client(p);
-    if (!p->rk)
+    if (!maintain_client(p))
         return;
-    kafka_renew_login(p->rk, p->cfg);
-    q->queue = rd_kafka_queue_new(p->rk);
+    kafka_renew_login(p->client.rk, p->cfg);
+    q->queue = rd_kafka_queue_new(p->client.rk);
     kafka_wake_on(q->queue, p->wake_fd);
     rd_kafka_consume_start_queue(p->topic, q->partition, q->offset, q->queue);
 }
@@ -123,7 +130,7 @@ static void wake_brokers(struct offset_probe *p)
     if (clock_now_ms() - p->woken_ms < WAKE_MS)
         return;
     p->woken_ms = clock_now_ms();
-    rd_kafka_error_destroy(kafka_wake_brokers(p->rk));
+    rd_kafka_error_destroy(kafka_wake_brokers(p->client.rk));
 }
 
 /* Returns the question about a partition, perhaps a new one. */
@@ -145,8 +152,8 @@ static void drop_question(struct offset_probe *p, struct question *q)
 
 bool offset_probe_pauses(struct offset_probe *p, int32_t partition)
 {
-    if (p->rk)
-        rd_kafka_poll(p->rk, 0);
+    if (p->client.rk)
+        rd_kafka_poll(p->client.rk, 0);
     if (clock_now_ms() >= p->paused_ms)
         return false;
     drop_question(p, find_question(p, partition));
@@ -178,13 +185,15 @@ static void take_answer(struct offset_probe *p, const struct question *q, struct
         return;
     p->denied_ms = kafka_is_denied(m->err) ? clock_now_ms() : 0;
     a->result = result_of(m);
+    if (a->result != PROBE_OPEN || p->denied_ms)
+        side_client_note(&p->client, true);
     a->found.offset = m->offset;
     if (a->result == PROBE_RECORD) {
         const struct message record = kafka_message(p->cfg->kafka.topic, m);
 
         a->found = message_mark(&record);
     }
-    rd_kafka_get_watermark_offsets(p->rk, p->cfg->kafka.topic, q->partition, &low, &a->high);
+    rd_kafka_get_watermark_offsets(p->client.rk, p->cfg->kafka.topic, q->partition, &low, &a->high);
     rd_kafka_message_destroy(m);
 }
 
@@ -203,10 +212,10 @@ struct probe_answer offset_probe_ask(struct offset_probe *p, int32_t partition, 
     take_answer(p, q, &a);
     if (a.result == PROBE_OPEN && clock_now_ms() - q->asked_ms >= ANSWER_MS) {
         /* Since 2.1 librdkafka knows the leader epochs of a deleted topic, and reads nothing of the
-         * one created again, whose are lower: a new client does. Each client gets the whole
-         * time: questions that time out in turn would end every one before it has connected. */
-        if (clock_now_ms() >= p->connect_ms)
-            disconnect(p, 0);
+         * one created again, whose are lower: a new client does. */
+        side_client_note(&p->client, false);
+        if (p->client.rk)
+            maintain_client(p);
         a.result = PROBE_NO_ANSWER;
     }
     if (a.result != PROBE_OPEN)
@@ -231,6 +240,12 @@ struct offset_probe *offset_probe_new(const struct config *cfg, int wake_fd, con
     struct offset_probe *p = mem_alloc(sizeof(*p));
 
     *p = (struct offset_probe){.cfg = cfg, .log = log, .wake_fd = wake_fd};
+    p->client = (struct side_client){.cfg = cfg,
+                                     .open = open_client,
+                                     .release = release_client,
+                                     .owner = p,
+                                     .is_impatient = true,
+                                     .never_waits = true};
     return p;
 }
 
@@ -238,7 +253,8 @@ void offset_probe_free(struct offset_probe *p)
 {
     if (!p)
         return;
-    disconnect(p, KAFKA_CLOSE_MS);
+    if (!kafka_topic_id_has_changed())
+        side_client_close(&p->client);
     free(p->questions);
     free(p);
 }

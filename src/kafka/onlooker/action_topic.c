@@ -1,8 +1,8 @@
 /* There are two clients. The producer also asks the questions, since the consumer's connection is
  * busy with waiting for records. A watcher has a third one, which asks for the group's members.
  *
- * A client that has failed is replaced. librdkafka reports a missing permission only once, and does
- * not always find its way into a recreated topic. */
+ * A failed read or write ends its client at once. librdkafka reports a missing permission only once,
+ * and does not always find its way into a recreated topic. */
 
 #include "kafka/onlooker/action_topic.h"
 
@@ -12,8 +12,7 @@
 
 #include "base/mem.h"
 #include "kafka/client/kafka_login.h"
-#include "kafka/client/known_brokers.h"
-#include "kafka/client/kafka_topic_id.h"
+#include "kafka/client/side_client.h"
 #include "kafka/onlooker/action_topic_setup.h"
 #include "kafka/onlooker/group_members.h"
 
@@ -28,12 +27,12 @@ struct kafka_action_topic {
     bool was_there; /* a topic that somebody has deleted is not created behind their back */
     bool is_fit;    /* its settings were checked, since it was last missing */
 
-    rd_kafka_t *producer;
+    struct side_client producer;
     size_t unreported; /* records */
     rd_kafka_resp_err_t write_error;
     int64_t written_to;
 
-    rd_kafka_t *consumer;
+    struct side_client consumer;
     rd_kafka_message_t *message; /* that the caller has borrowed */
     int64_t position;            /* of the consumer */
     int64_t end;                 /* of the topic, as last asked */
@@ -55,24 +54,13 @@ static int fail(const struct kafka_action_topic *t, const char *operation, rd_ka
 
 /* ---- the clients ---- */
 
-static void drop_client(rd_kafka_t **rk)
+static void drop_message(void *self)
 {
-    if (!kafka_topic_id_has_changed()) /* else it cannot free its memory safely */
-        kafka_close(*rk);
-    *rk = NULL;
-}
+    struct kafka_action_topic *t = self;
 
-static void drop_message(struct kafka_action_topic *t)
-{
     if (t->message)
         rd_kafka_message_destroy(t->message);
     t->message = NULL;
-}
-
-static void drop_consumer(struct kafka_action_topic *t)
-{
-    drop_message(t);
-    drop_client(&t->consumer);
 }
 
 static void on_report(rd_kafka_t *rk, const rd_kafka_message_t *m, void *opaque)
@@ -87,7 +75,7 @@ static void on_report(rd_kafka_t *rk, const rd_kafka_message_t *m, void *opaque)
 }
 
 /* Receivers recognize a repeated line, so the sequence is all that the producer has to keep. */
-static int need_producer(struct kafka_action_topic *t, struct err *e)
+static rd_kafka_t *open_producer(void *self, struct err *e)
 {
     static const struct kafka_property role[] = {
         {.name = "acks", .value = "all", .is_own = true},
@@ -102,30 +90,38 @@ static int need_producer(struct kafka_action_topic *t, struct err *e)
         {.name = "statistics.interval.ms", .value = "0", .is_own = true},
         {0},
     };
-    rd_kafka_conf_t *conf;
+    const struct kafka_action_topic *t = self;
+    rd_kafka_conf_t *conf = kafka_conf_new(t->cfg, role, e);
 
-    if (known_brokers_is_astray(t->cfg, t->producer))
-        drop_client(&t->producer);
-    if (t->producer)
-        return 0;
-    conf = kafka_conf_new(t->cfg, role, e);
     if (conf)
         rd_kafka_conf_set_dr_msg_cb(conf, on_report);
-    t->producer = kafka_helper_new_producer(conf, e);
-    return t->producer ? 0 : -1;
+    return kafka_helper_new_producer(conf, e);
 }
 
-static int open_consumer(struct kafka_action_topic *t, int64_t offset, struct err *e)
+static int need_producer(struct kafka_action_topic *t, struct err *e)
 {
-    LOCAL_LIST *start = kafka_all_partitions(t->name, 1);
-    rd_kafka_resp_err_t err;
+    return side_client_maintain(&t->producer, clock_now_ms(), e);
+}
 
-    t->consumer = kafka_guest_new_small(t->cfg, t->group, e);
-    if (!t->consumer)
-        return -1;
+static rd_kafka_t *open_consumer(void *self, struct err *e)
+{
+    const struct kafka_action_topic *t = self;
+
+    return kafka_guest_new_small(t->cfg, t->group, e);
+}
+
+static int need_consumer(struct kafka_action_topic *t, int64_t offset, struct err *e)
+{
+    LOCAL_LIST *start = NULL;
+    rd_kafka_resp_err_t err;
+    int is_new = side_client_maintain(&t->consumer, clock_now_ms(), e);
+
+    if (is_new <= 0)
+        return is_new;
+    start = kafka_all_partitions(t->name, 1);
     start->elems[0].offset = t->position = offset;
     t->owed_ms = clock_now_ms();
-    err = rd_kafka_assign(t->consumer, start);
+    err = rd_kafka_assign(t->consumer.rk, start);
     return err ? fail(t, "READ", err, e) : 0;
 }
 
@@ -135,7 +131,7 @@ static int open_consumer(struct kafka_action_topic *t, int64_t offset, struct er
 static int create(const struct kafka_action_topic *t, struct err *e)
 {
     char why[512];
-    rd_kafka_resp_err_t err = action_topic_create(t->producer, t->cfg, false, why, sizeof(why));
+    rd_kafka_resp_err_t err = action_topic_create(t->producer.rk, t->cfg, false, why, sizeof(why));
 
     if (!err || err == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS)
         return !err;
@@ -148,7 +144,7 @@ static int create(const struct kafka_action_topic *t, struct err *e)
 static int find_topic(struct kafka_action_topic *t, struct err *e)
 {
     int partitions;
-    rd_kafka_resp_err_t err = kafka_ask_topic(t->producer, t->name, ASK_MS, &partitions, NULL);
+    rd_kafka_resp_err_t err = kafka_ask_topic(t->producer.rk, t->name, ASK_MS, &partitions, NULL);
     bool is_missing = err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
 
     if (is_missing)
@@ -158,7 +154,7 @@ static int find_topic(struct kafka_action_topic *t, struct err *e)
     if (err)
         return fail(t, "READ or WRITE", err, e);
     t->was_there = true;
-    if (!t->is_fit && kafka_read_cleanup(t->producer, t->name).compacts)
+    if (!t->is_fit && kafka_read_cleanup(t->producer.rk, t->name).compacts)
         return err_set(e, ERR_USAGE, "topic %s " ACTION_TOPIC_COMPACTED, t->name);
     t->is_fit = true;
     return 0;
@@ -168,7 +164,7 @@ static int find_offset(const struct kafka_action_topic *t, int64_t ms, int64_t *
                        struct err *e)
 {
     LOCAL_LIST *list = kafka_all_partitions(t->name, 1);
-    rd_kafka_resp_err_t err = kafka_find_offsets(t->producer, list, ms, ASK_MS);
+    rd_kafka_resp_err_t err = kafka_find_offsets(t->producer.rk, list, ms, ASK_MS);
 
     *offset = list->elems[0].offset;
     return err ? fail(t, "READ", err, e) : 0;
@@ -179,8 +175,8 @@ static int ask_offsets(struct kafka_action_topic *t, int64_t wall_ms,
 {
     if (need_producer(t, e) < 0)
         return -1;
-    kafka_renew_login(t->producer, t->cfg);
-    rd_kafka_poll(t->producer, 0);
+    kafka_renew_login(t->producer.rk, t->cfg);
+    rd_kafka_poll(t->producer.rk, 0);
     if (find_topic(t, e) < 0 || find_offset(t, RD_KAFKA_OFFSET_BEGINNING, &out->first, e) < 0)
         return -1;
     if (find_offset(t, MIN(wall_ms, INT64_MAX - 1) + 1, &out->first_newer, e) < 0)
@@ -192,13 +188,15 @@ static int find_offsets(void *self, int64_t wall_ms, struct action_topic_offsets
                         struct err *e)
 {
     struct kafka_action_topic *t = self;
+    int rc = ask_offsets(t, wall_ms, out, e);
 
-    if (ask_offsets(t, wall_ms, out, e) < 0) {
-        drop_consumer(t);
+    side_client_note(&t->producer, rc == 0);
+    if (rc < 0) {
+        side_client_close(&t->consumer);
         return -1;
     }
-    if (t->consumer)
-        kafka_renew_login(t->consumer, t->cfg);
+    if (t->consumer.rk)
+        kafka_renew_login(t->consumer.rk, t->cfg);
     t->end = out->end;
     return 0;
 }
@@ -215,7 +213,7 @@ static enum action_topic_read note_silence(struct kafka_action_topic *t, struct 
         fail(t, "READ", RD_KAFKA_RESP_ERR__TIMED_OUT, e);
         return ACTION_TOPIC_ERROR;
     }
-    rd_kafka_error_destroy(kafka_wake_brokers(t->consumer));
+    rd_kafka_error_destroy(kafka_wake_brokers(t->consumer.rk));
     return ACTION_TOPIC_NOTHING;
 }
 
@@ -223,7 +221,7 @@ static enum action_topic_read note_silence(struct kafka_action_topic *t, struct 
 static enum action_topic_read poll_record(struct kafka_action_topic *t, int wait_ms,
                                           struct message *out, struct err *e)
 {
-    rd_kafka_message_t *m = t->message = rd_kafka_consumer_poll(t->consumer, wait_ms);
+    rd_kafka_message_t *m = t->message = rd_kafka_consumer_poll(t->consumer.rk, wait_ms);
 
     if (m && m->err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) {
         fail(t, "READ", m->err, e);
@@ -248,12 +246,12 @@ static enum action_topic_read read_record(void *self, int64_t offset, int wait_m
     enum action_topic_read got = ACTION_TOPIC_ERROR;
 
     drop_message(t);
-    if (offset != t->position || known_brokers_is_astray(t->cfg, t->consumer))
-        drop_consumer(t);
-    if (t->consumer || open_consumer(t, offset, e) == 0)
+    if (offset != t->position)
+        side_client_close(&t->consumer);
+    if (need_consumer(t, offset, e) == 0)
         got = poll_record(t, wait_ms, m, e);
     if (got == ACTION_TOPIC_ERROR)
-        drop_consumer(t);
+        side_client_close(&t->consumer);
     return got;
 }
 
@@ -265,7 +263,7 @@ static void produce_lines(struct kafka_action_topic *t, const char *key, const s
         size_t len = strcspn(line, "\n");
 
         t->write_error = rd_kafka_producev(
-            t->producer, RD_KAFKA_V_TOPIC(t->name), RD_KAFKA_V_PARTITION(0),
+            t->producer.rk, RD_KAFKA_V_TOPIC(t->name), RD_KAFKA_V_PARTITION(0),
             RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY), RD_KAFKA_V_KEY(key, strlen(key)),
             RD_KAFKA_V_VALUE(line, len), RD_KAFKA_V_OPAQUE(t), RD_KAFKA_V_END);
         t->unreported++;
@@ -285,12 +283,12 @@ static int64_t write_records(void *self, const char *key, const struct strbuf *l
     t->written_to = 0;
     produce_lines(t, key, lines);
     while (t->unreported > 0 && !t->write_error) {
-        if (rd_kafka_poll(t->producer, POLL_MS) == 0 && clock_now_ms() >= deadline)
+        if (rd_kafka_poll(t->producer.rk, POLL_MS) == 0 && clock_now_ms() >= deadline)
             t->write_error = RD_KAFKA_RESP_ERR__TIMED_OUT;
     }
     if (!t->write_error)
         return t->written_to;
-    drop_client(&t->producer);
+    side_client_close(&t->producer);
     return fail(t, "WRITE", t->write_error, e);
 }
 
@@ -310,6 +308,9 @@ struct kafka_action_topic *action_topic_new(const struct config *cfg)
     t->cfg = cfg;
     t->name = cfg->tracker.actions_topic;
     t->group = cfg->watched ? cfg->watched : cfg->kafka.consumer_group;
+    t->producer = (struct side_client){.cfg = cfg, .open = open_producer, .owner = t};
+    t->consumer = (struct side_client){
+        .cfg = cfg, .open = open_consumer, .release = drop_message, .owner = t};
     return t;
 }
 
@@ -320,8 +321,8 @@ struct action_topic action_topic_port(struct kafka_action_topic *t)
 
 void action_topic_free(struct kafka_action_topic *t)
 {
-    drop_consumer(t);
-    drop_client(&t->producer);
+    side_client_close(&t->consumer);
+    side_client_close(&t->producer);
     group_members_release(&t->members);
     free(t);
 }

@@ -84,7 +84,7 @@ static void find_hidden_groups(struct cluster_questions *q, const struct cluster
                                size_t count, int timeout_ms)
 {
     const struct rd_kafka_group_list *all = NULL;
-    rd_kafka_resp_err_t err = rd_kafka_list_groups(q->rk, NULL, &all, timeout_ms);
+    rd_kafka_resp_err_t err = rd_kafka_list_groups(q->client.rk, NULL, &all, timeout_ms);
 
     q->hidden_due_ms = clock_now_ms() + HIDDEN_MS;
     if (err && err != RD_KAFKA_RESP_ERR__PARTIAL)
@@ -127,8 +127,9 @@ int cluster_list_groups(void *self, struct arena *arena, struct cluster_group **
                         size_t *count, int timeout_ms, struct err *e)
 {
     struct cluster_questions *q = self;
-    rd_kafka_AdminOptions_t *options = new_options(q->rk, timeout_ms, NULL);
-    int rc = kafka_list_groups(q->rk, options, timeout_ms + GRACE_MS, arena, groups, count, e);
+    rd_kafka_AdminOptions_t *options = new_options(q->client.rk, timeout_ms, NULL);
+    int rc =
+        kafka_list_groups(q->client.rk, options, timeout_ms + GRACE_MS, arena, groups, count, e);
 
     rd_kafka_AdminOptions_destroy(options);
     if (rc != 0)
@@ -147,22 +148,22 @@ static bool ask_each_once(struct cluster_questions *q, const struct question *qu
                           struct arena *arena, struct cluster_group *groups, size_t count,
                           int timeout_ms)
 {
-    rd_kafka_queue_t *answers = rd_kafka_queue_new(q->rk);
+    rd_kafka_queue_t *answers = rd_kafka_queue_new(q->client.rk);
     size_t sent = 0, taken = 0, answered = 0;
 
     for (; taken < count; taken++) {
         rd_kafka_event_t *answer;
 
         for (; sent < count && sent - taken < AT_ONCE_MAX; sent++) {
-            rd_kafka_AdminOptions_t *options = new_options(q->rk, NEVER_MS, &groups[sent]);
+            rd_kafka_AdminOptions_t *options = new_options(q->client.rk, NEVER_MS, &groups[sent]);
 
-            question->send(q->rk, groups[sent].name, question, options, answers);
+            question->send(q->client.rk, groups[sent].name, question, options, answers);
             rd_kafka_AdminOptions_destroy(options);
         }
         answer = rd_kafka_queue_poll(answers, timeout_ms);
         if (!answer)
             break;
-        answered += question->take(q->rk, answer, arena, rd_kafka_event_opaque(answer)) !=
+        answered += question->take(q->client.rk, answer, arena, rd_kafka_event_opaque(answer)) !=
                     CLUSTER_NO_ANSWER;
         rd_kafka_event_destroy(answer);
     }
@@ -395,13 +396,13 @@ enum cluster_answer cluster_describe_group(
     struct cluster_questions *q, const char *name, int timeout_ms,
     void (*take)(void *ctx, const rd_kafka_ConsumerGroupDescription_t *description), void *ctx)
 {
-    rd_kafka_AdminOptions_t *options = new_options(q->rk, NEVER_MS, NULL);
-    rd_kafka_queue_t *answers = rd_kafka_queue_new(q->rk);
+    rd_kafka_AdminOptions_t *options = new_options(q->client.rk, NEVER_MS, NULL);
+    rd_kafka_queue_t *answers = rd_kafka_queue_new(q->client.rk);
     const rd_kafka_ConsumerGroupDescription_t *description = NULL;
     enum cluster_answer result = CLUSTER_NO_ANSWER;
     rd_kafka_event_t *answer;
 
-    rd_kafka_DescribeConsumerGroups(q->rk, &name, 1, options, answers);
+    rd_kafka_DescribeConsumerGroups(q->client.rk, &name, 1, options, answers);
     answer = rd_kafka_queue_poll(answers, timeout_ms);
     if (answer)
         result = read_description(answer, &description);

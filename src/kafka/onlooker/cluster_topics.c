@@ -5,7 +5,6 @@
 #include "base/mem.h"
 #include "kafka/client/kafka_ask.h"
 #include "kafka/client/kafka_login.h"
-#include "kafka/client/known_brokers.h"
 #include "kafka/onlooker/cluster_questions.h"
 
 /* The client that asks, and its questions about topics and their offsets. */
@@ -28,20 +27,27 @@ static const struct kafka_property role[] = {
 /* A client without a group crashes when a broker answers a question for commits with "not the
  * coordinator": librdkafka passes that on to the client's own group. So it gets a group, which is
  * closed at once. Kafka then needs no permission for it, and has nothing to store. */
-static rd_kafka_t *new_client(const struct config *cfg, struct err *e)
+static rd_kafka_t *new_client(void *self, struct err *e)
 {
-    rd_kafka_t *rk = kafka_helper_new(kafka_conf_new(cfg, role, e), e);
+    const struct cluster_questions *q = self;
+    rd_kafka_t *rk = kafka_helper_new(kafka_conf_new(q->cfg, role, e), e);
 
     if (rk)
         rd_kafka_consumer_close(rk);
     return rk;
 }
 
+static void release_client(void *self)
+{
+    cluster_questions_forget_metadata(self);
+}
+
 int cluster_questions_open(struct cluster_questions *q, const struct config *cfg, struct err *e)
 {
     *q = (struct cluster_questions){.cfg = cfg};
-    q->rk = new_client(cfg, e);
-    return q->rk ? 0 : -1;
+    q->client =
+        (struct side_client){.cfg = cfg, .open = new_client, .release = release_client, .owner = q};
+    return side_client_replace(&q->client, clock_now_ms(), e);
 }
 
 void cluster_questions_forget_metadata(struct cluster_questions *q)
@@ -53,13 +59,8 @@ void cluster_questions_forget_metadata(struct cluster_questions *q)
 
 void cluster_questions_renew(struct cluster_questions *q)
 {
-    rd_kafka_t *rk = new_client(q->cfg, NULL);
-
-    if (!rk) /* a certificate may be missing for a moment; the next failure tries again */
-        return;
-    cluster_questions_forget_metadata(q);
-    kafka_close(q->rk);
-    q->rk = rk;
+    /* A certificate may be missing for a moment. The next failure tries again. */
+    side_client_replace(&q->client, clock_now_ms(), NULL);
 }
 
 void cluster_questions_release(struct cluster_questions *q)
@@ -71,24 +72,28 @@ void cluster_questions_release(struct cluster_questions *q)
 void cluster_questions_close(struct cluster_questions *q)
 {
     cluster_questions_release(q);
-    kafka_close(q->rk);
-    q->rk = NULL;
+    side_client_close(&q->client);
 }
 
 static void maintain_client(struct cluster_questions *q)
 {
-    if (known_brokers_is_astray(q->cfg, q->rk))
-        cluster_questions_renew(q);
-    rd_kafka_poll(q->rk, 0); /* drops the errors, which the reading client logs */
-    kafka_renew_login(q->rk, q->cfg);
+    side_client_maintain(&q->client, clock_now_ms(), NULL);
+    rd_kafka_poll(q->client.rk, 0); /* drops the errors, which the reading client logs */
+    kafka_renew_login(q->client.rk, q->cfg);
 }
 
 static rd_kafka_resp_err_t ask_metadata(struct cluster_questions *q, bool wants_topics,
                                         int timeout_ms)
 {
+    rd_kafka_resp_err_t err;
+
     cluster_questions_forget_metadata(q);
     maintain_client(q);
-    return rd_kafka_metadata(q->rk, wants_topics, NULL, &q->metadata, timeout_ms);
+    err = rd_kafka_metadata(q->client.rk, wants_topics, NULL, &q->metadata, timeout_ms);
+    if (err ||
+        !wants_topics) /* any broker lists the topics, but their leaders have to answer, too */
+        side_client_note(&q->client, !err);
+    return err;
 }
 
 bool cluster_questions_reach(struct cluster_questions *q, int timeout_ms)
@@ -139,7 +144,7 @@ void cluster_find_topic(void *self, struct cluster_topic *topic, int timeout_ms)
     const struct cluster_questions *q = self;
     int count = 0;
 
-    topic->answer = answer_of(kafka_ask_topic(q->rk, topic->name, timeout_ms, &count, NULL));
+    topic->answer = answer_of(kafka_ask_topic(q->client.rk, topic->name, timeout_ms, &count, NULL));
     topic->partition_count = count;
 }
 
@@ -249,6 +254,7 @@ void cluster_read_ranges(void *self, struct cluster_range *ranges, size_t count,
 {
     struct cluster_questions *q = self;
     const struct rd_kafka_metadata_topic *known = NULL;
+    bool has_all_answers = true;
     int32_t *leaders;
 
     for (size_t i = 0; i < count; i++) {
@@ -263,9 +269,12 @@ void cluster_read_ranges(void *self, struct cluster_range *ranges, size_t count,
         leaders[i] = find_leader(q->metadata, &ranges[i], &known);
     for (size_t i = 0; i < count; i++)
         if (leaders[i] != NO_LEADER)
-            ask_leader(q->rk, ranges + i, leaders + i, count - i, timeout_ms);
+            ask_leader(q->client.rk, ranges + i, leaders + i, count - i, timeout_ms);
     free(leaders);
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; i < count; i++) {
+        has_all_answers &= ranges[i].answer != CLUSTER_NO_ANSWER;
         if (ranges[i].answer != CLUSTER_OK)
             cluster_questions_forget_metadata(q); /* it may be out of date */
+    }
+    side_client_note(&q->client, has_all_answers);
 }

@@ -69,11 +69,11 @@ int group_members_list(struct group_members_asker *a, const struct config *cfg, 
     struct listing listing = {.members = out};
     enum cluster_answer answer;
 
-    if (!a->questions.rk && cluster_questions_open(&a->questions, cfg, e) < 0)
+    if (!a->questions.client.rk && cluster_questions_open(&a->questions, cfg, e) < 0)
         return -1;
     if (!cluster_questions_reach(&a->questions, ASK_MS))
         return err_set(e, ERR_RUNTIME, "Kafka has not answered");
-    if (is_embedded(a->questions.rk))
+    if (is_embedded(a->questions.client.rk))
         return err_set(e, ERR_RUNTIME, "the embedded broker does not describe groups");
     answer = cluster_describe_group(&a->questions, group, timeout_ms, take_description, &listing);
     if (answer == CLUSTER_NO_ANSWER) {

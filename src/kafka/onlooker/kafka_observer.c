@@ -79,7 +79,7 @@ static void connect_early(struct cluster_questions *q)
 {
     const struct rd_kafka_metadata *brokers;
 
-    if (!rd_kafka_metadata(q->rk, 0, NULL, &brokers, TRY_MS))
+    if (!rd_kafka_metadata(q->client.rk, 0, NULL, &brokers, TRY_MS))
         rd_kafka_metadata_destroy(brokers);
 }
 
@@ -140,10 +140,10 @@ bool kafka_observer_close(struct kafka_observer *o)
         return true;
     cluster_questions_release(&o->questions);
     cluster_reader_release(&o->reader);
-    if (o->questions.rk)
-        asking = kafka_destroy(o->questions.rk, -1);
+    if (o->questions.client.rk)
+        asking = kafka_destroy(o->questions.client.rk, -1);
     has_ended = kafka_client_close(&o->reader.client);
-    if (o->questions.rk)
+    if (o->questions.client.rk)
         has_ended &= async_call_end(asking, KAFKA_CLOSE_MS);
     if (has_ended)
         free(o);

@@ -106,5 +106,4 @@ void kafka_scan_release(struct kafka_scan *s)
 {
     kafka_drop_list(&s->position);
     arena_release(&s->arena);
-    kafka_close(s->rk);
 }

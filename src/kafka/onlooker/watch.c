@@ -19,8 +19,8 @@
 #include "kafka/client/kafka_ask.h"
 #include "kafka/client/kafka_internal.h"
 #include "kafka/client/kafka_login.h"
-#include "kafka/client/known_brokers.h"
 #include "kafka/client/offset_query.h"
+#include "kafka/client/side_client.h"
 #include "kafka/onlooker/cluster_questions.h"
 #include "kafka/onlooker/commit_position.h"
 #include "kafka/onlooker/kafka_scan.h"
@@ -47,9 +47,10 @@ struct watch {
     int64_t wall_ms;          /* of this turn */
 
     /* The rest belongs to the round. */
-    rd_kafka_t *asker;               /* it has the name of the watched group, and never joins it */
+    struct side_client asker;        /* it has the name of the watched group, and never joins it */
     struct cluster_questions lister; /* of the groups */
     struct sighting seen;
+    bool lacks_ends; /* a leader of the orders has not answered */
     bool has_new_commit;
     bool is_lagging;
     int64_t members_ms; /* monotonic, when the group was asked for its members */
@@ -57,6 +58,7 @@ struct watch {
     bool is_group_denied;
     bool is_reading_denied;
 
+    struct side_client reader; /* for the scan */
     struct kafka_scan scan;
     bool must_begin;
     bool has_read;                            /* the first scan has ended, */
@@ -96,7 +98,7 @@ static rd_kafka_topic_partition_list_t *find_offsets(const struct watch *w,
 {
     rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_copy(partitions);
 
-    if (kafka_find_offsets(w->asker, list, ms, timeout_ms))
+    if (kafka_find_offsets(w->asker.rk, list, ms, timeout_ms))
         kafka_drop_list(&list);
     return list;
 }
@@ -105,9 +107,9 @@ static rd_kafka_topic_partition_list_t *find_offsets(const struct watch *w,
 
 static int read_commits(struct watch *w, rd_kafka_topic_partition_list_t *commits)
 {
-    rd_kafka_resp_err_t err = kafka_read_commits(w->asker, commits, ASK_MS);
+    rd_kafka_resp_err_t err = kafka_read_commits(w->asker.rk, commits, ASK_MS);
 
-    for (rd_kafka_message_t *m; (m = rd_kafka_consumer_poll(w->asker, 0));) {
+    for (rd_kafka_message_t *m; (m = rd_kafka_consumer_poll(w->asker.rk, 0));) {
         w->is_group_denied |= m->err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED;
         rd_kafka_message_destroy(m);
     }
@@ -133,7 +135,7 @@ static void take_position(const struct watch *w, const rd_kafka_topic_partition_
 {
     struct commit_text text;
 
-    if (!commit_position_read(w->asker, commit, &text))
+    if (!commit_position_read(w->asker.rk, commit, &text))
         return;
     p->commit = text.next;
     deferred_set_read(&p->deferred, text.deferred, text.deferred_len);
@@ -154,7 +156,7 @@ static int ask_commits(struct watch *w)
     LOCAL_LIST *commits = NULL;
     LOCAL_LIST *ends = NULL;
     int count;
-    rd_kafka_resp_err_t err = kafka_ask_topic(w->asker, topic, ASK_MS, &count, &led);
+    rd_kafka_resp_err_t err = kafka_ask_topic(w->asker.rk, topic, ASK_MS, &count, &led);
 
     if (err)
         return fail(w, "%s (topic %s)", rd_kafka_err2str(err), topic);
@@ -163,6 +165,7 @@ static int ask_commits(struct watch *w)
     if (read_commits(w, commits) < 0)
         return -1;
     ends = find_offsets(w, led, RD_KAFKA_OFFSET_END, ASK_MS);
+    w->lacks_ends = !ends;
     if (count != w->seen.partition_count) {
         release_partitions(&w->seen);
         w->seen.partitions = mem_alloc_array((size_t)count, sizeof(*w->seen.partitions));
@@ -196,7 +199,7 @@ static enum sighted_members ask_new_group(struct watch *w)
     struct arena arena = {0};
     size_t count = 0;
 
-    if (kafka_list_groups(w->lister.rk, NULL, ASK_MS, &arena, &groups, &count, NULL) != 0)
+    if (kafka_list_groups(w->lister.client.rk, NULL, ASK_MS, &arena, &groups, &count, NULL) != 0)
         cluster_questions_renew(&w->lister);
     for (size_t i = 0; i < count; i++)
         if (strcmp(groups[i].name, w->cfg->watched) == 0)
@@ -215,7 +218,7 @@ static const struct rd_kafka_group_list *list_group(struct watch *w)
 
     if (!cluster_questions_reach(&w->lister, ASK_MS))
         return NULL;
-    list = kafka_ask_group(w->lister.rk, w->cfg->watched, timeout_ms);
+    list = kafka_ask_group(w->lister.client.rk, w->cfg->watched, timeout_ms);
     if (!list)
         cluster_questions_renew(&w->lister);
     else if (list->group_cnt == 0) /* its coordinator may be a broker that has just returned */
@@ -304,12 +307,12 @@ static rd_kafka_resp_err_t read_letters(struct watch *w, rd_kafka_topic_partitio
 {
     int64_t read_before = w->letters_read;
     int count;
-    rd_kafka_resp_err_t err = kafka_ask_topic(w->asker, w->scan.topic, ASK_MS, &count, NULL);
+    rd_kafka_resp_err_t err = kafka_ask_topic(w->asker.rk, w->scan.topic, ASK_MS, &count, NULL);
 
     if (err)
         return err;
     *ends = kafka_all_partitions(w->scan.topic, count);
-    err = kafka_find_offsets(w->asker, *ends, RD_KAFKA_OFFSET_END, ASK_MS);
+    err = kafka_find_offsets(w->asker.rk, *ends, RD_KAFKA_OFFSET_END, ASK_MS);
     if (!err && !reaches(*ends, w->read_to)) { /* the topic was created again */
         kafka_drop_list(&w->read_to);
         kafka_drop_list(&w->awaited);
@@ -321,6 +324,7 @@ static rd_kafka_resp_err_t read_letters(struct watch *w, rd_kafka_topic_partitio
     err = kafka_scan(&w->scan, w->is_reading_denied ? DENIED_MS : ASK_MS);
     w->is_reading_denied =
         kafka_is_denied(err) || (w->is_reading_denied && err && w->letters_read == read_before);
+    side_client_note(&w->reader, !err || w->is_reading_denied);
     return w->is_reading_denied ? RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED : err;
 }
 
@@ -368,19 +372,29 @@ static int ask_letters(struct watch *w)
 
 /* ---- a round ---- */
 
-/* Returns true if `*rk` is a new client. If none can be opened, the next round tries again. */
-static bool replace_if_astray(const struct watch *w, rd_kafka_t **rk, const char *isolation)
+static rd_kafka_t *open_asker(void *self, struct err *e)
 {
-    rd_kafka_t *next;
+    const struct watch *w = self;
 
-    if (!known_brokers_is_astray(w->cfg, *rk))
-        return false;
-    next = kafka_guest_new_isolated(w->cfg, w->cfg->watched, isolation, NULL);
-    if (!next)
-        return false;
-    kafka_close(*rk);
-    *rk = next;
-    return true;
+    return kafka_guest_new_isolated(w->cfg, w->cfg->watched, "read_uncommitted", e);
+}
+
+static rd_kafka_t *open_reader(void *self, struct err *e)
+{
+    const struct watch *w = self;
+
+    return kafka_guest_new_isolated(w->cfg, w->cfg->watched, "read_committed", e);
+}
+
+static int maintain_clients(struct watch *w, struct err *e)
+{
+    int is_new = side_client_maintain(&w->reader, clock_now_ms(), e);
+
+    if (is_new < 0)
+        return -1;
+    w->must_begin |= is_new;
+    w->scan.rk = w->reader.rk;
+    return side_client_maintain(&w->asker, clock_now_ms(), e);
 }
 
 static void run_round(void *self)
@@ -388,10 +402,8 @@ static void run_round(void *self)
     struct watch *w = self;
 
     *w->seen.error = '\0';
-    replace_if_astray(w, &w->asker, "read_uncommitted");
-    if (replace_if_astray(w, &w->scan.rk, "read_committed"))
-        w->must_begin = true;
-    kafka_renew_login(w->asker, w->cfg);
+    maintain_clients(w, NULL); /* if none can be opened, the next round tries again */
+    kafka_renew_login(w->asker.rk, w->cfg);
     kafka_renew_login(w->scan.rk, w->cfg);
     if (ask_commits(w) == 0) {
         if (are_members_due(w))
@@ -404,6 +416,7 @@ static void run_round(void *self)
         if (w->cfg->dlq.enabled)
             ask_letters(w);
     }
+    side_client_note(&w->asker, !*w->seen.error && !w->lacks_ends);
     w->seen.at_ms = clock_wall_ms(clock_system());
 }
 
@@ -504,10 +517,9 @@ struct watch *watch_open(const struct config *cfg, int wake_fd, const struct log
                         .seen.letters = LETTERS_DISABLED,
                         .scan = {.topic = cfg->dlq.topic, .take = take_letter, .ctx = w},
                         .checked_since_ms = INT64_MAX};
-    w->asker = kafka_guest_new_isolated(cfg, cfg->watched, "read_uncommitted", e);
-    if (w->asker)
-        w->scan.rk = kafka_guest_new_isolated(cfg, cfg->watched, "read_committed", e);
-    if (!w->scan.rk || cluster_questions_open(&w->lister, cfg, e) < 0) {
+    w->asker = (struct side_client){.cfg = cfg, .open = open_asker, .owner = w};
+    w->reader = (struct side_client){.cfg = cfg, .open = open_reader, .owner = w};
+    if (maintain_clients(w, e) < 0 || cluster_questions_open(&w->lister, cfg, e) < 0) {
         watch_close(w);
         return NULL;
     }
@@ -520,9 +532,10 @@ void watch_close(struct watch *w)
 {
     if (!w || (w->round && !async_call_end(w->round, CLOSE_MS)))
         return;
-    kafka_close(w->asker);
+    side_client_close(&w->asker);
     cluster_questions_close(&w->lister);
     kafka_scan_release(&w->scan);
+    side_client_close(&w->reader);
     kafka_drop_list(&w->read_to);
     kafka_drop_list(&w->awaited);
     kafka_drop_list(&w->cut);
