@@ -294,6 +294,7 @@ int redrive_job_run(struct redrive_job *job, struct redrive_policy policy, struc
     job->began_ms = clock_wall_ms(ports.clock);
     secret_mask(&job->broker, job->cfg->kafka.broker, false);
     policy.broker = strbuf_text(&job->broker);
+    policy.progress_group = job->group.data;
     if (policy.letter.journal.update || policy.is_dry) {
         job->asker =
             kafka_cluster_facts_open(job->cfg, job->group.data, (int)job->options->timeout_ms);

@@ -14,12 +14,13 @@
 
 struct action_topic_offsets {
     int64_t first, end;
-    int64_t first_newer; /* of the first record after the given time; -1: there is none */
+    int64_t first_newer; /* of the first record after the given time; -1: none is known */
 };
 
 enum action_topic_read {
     ACTION_TOPIC_RECORD,
-    ACTION_TOPIC_END, /* it has just come to the end, which is the message's offset */
+    ACTION_TOPIC_END,     /* it has just come to the end, which is the message's offset */
+    ACTION_TOPIC_DAMAGED, /* the records before the message's offset are in a damaged batch */
     ACTION_TOPIC_NOTHING,
     ACTION_TOPIC_ERROR,
 };

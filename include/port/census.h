@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "record/commits/commit_text.h"
+#include "record/damaged_range.h"
 
 /* A census: what Kafka says about all partitions of the topic and all members of the group, and not
  * only about ours. It is a part of the port `source`, for tracker/consume/serving.h. */
@@ -51,4 +52,7 @@ struct source_trouble {
     enum source_denial denial;
     const char *error; /* that of the denial, or else Kafka's last recent one, or "" */
     bool is_down;      /* no broker can be reached, so nothing is denied, and no census is taken */
+    /* Each of these partitions was fetched up to its range. It goes on when that can be read. */
+    const struct damaged_range *damaged;
+    size_t damaged_count;
 };

@@ -95,6 +95,9 @@ enum cluster_read {
     CLUSTER_READ_MISSING,      /* the topic or partition is gone; the partition is stopped */
     CLUSTER_READ_DENIED,       /* this user may not READ the topic; the partition is stopped */
     CLUSTER_READ_FAILED,       /* `e` has the reason; the partition is stopped */
+    /* The next records, up to m->offset, are in a damaged batch, which `e` names. The
+     * partition is stopped, and can be started there. */
+    CLUSTER_READ_DAMAGED,
 };
 
 struct cluster {

@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "order/outcome.h"
 #include "port/source.h"
+#include "record/damaged_range.h"
 #include "record/message.h"
 
 /* The dead letter topic, as a redrive reads it. A port, which kafka/onlooker/kafka_dead_letters.c
@@ -38,6 +39,10 @@ struct dead_letters {
     enum fetch_result (*fetch)(void *self, int32_t partition, struct message *m);
     void (*release)(void *self, struct message *m);
     void (*read_headers)(void *self, struct message *m, struct arena *arena);
+    /* Returns the damaged range up to which the partition was fetched, or NULL. */
+    const struct damaged_range *(*find_damage)(void *self, int32_t partition);
+    /* Reads on after that range, whose end must be known. */
+    void (*pass_damage)(void *self, int32_t partition);
     /* Commits an offset with its description in the background. */
     void (*store)(void *self, int32_t partition, int64_t offset, const char *description);
     /* Tells whether records can be sent to a topic. Returns 1 if so, -1 with `e` if not, or 0 while

@@ -43,8 +43,8 @@ static int read_places(const struct original_place *places, size_t count, int ti
     struct kafka_originals reader = {&kafka.cfg, "redrive", timeout_ms};
     const struct originals port = kafka_originals_port(&reader);
 
-    return port.read(port.self, &(struct originals_request){"orders", places, count, take, NULL},
-                     NULL);
+    return port.read(port.self,
+                     &(struct originals_request){"orders", places, count, take, NULL, NULL}, NULL);
 }
 
 TEST(each_wanted_record_comes_once_for_each_wish_and_the_others_are_gone)

@@ -779,13 +779,13 @@ TEST(a_property_for_consumers_only_is_no_news)
     const struct fake_log_entry *entry;
 
     kafka_sink_close(f->sink);
-    config_set_property(&f->kafka.cfg, "session.timeout.ms", "20000", "test");
+    config_set_property(&f->kafka.cfg, "check.crcs", "false", "test");
     open_sink(f);
     send_tagged(f, &o, 1);
     assert_int_equal(wait_for_report(f).status, SINK_OK);
     entry = fake_log_last(&f->log, EVENT_KAFKA_LIBRARY);
     assert_non_null(entry);
-    assert_non_null(strstr(entry->fields, "session.timeout.ms"));
+    assert_non_null(strstr(entry->fields, "check.crcs"));
     assert_int_equal(entry->level, LOG_DEBUG);
 }
 

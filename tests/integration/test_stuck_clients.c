@@ -5,8 +5,8 @@
 #include "support/mock_kafka.h"
 #include "support/test.h"
 
-/* The broker is down, so a close cannot destroy most of these clients. They go on using the fixture,
- * which is therefore never released. */
+/* The broker is down, so a close cannot destroy most of these clients. They go on using the
+ * fixture, which is therefore never released. */
 
 static struct mock_kafka kafka;
 static struct fake_log lines;

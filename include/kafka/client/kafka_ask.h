@@ -48,6 +48,15 @@ rd_kafka_resp_err_t kafka_ask_topic(rd_kafka_t *rk, const char *name, int timeou
 rd_kafka_resp_err_t kafka_find_offsets(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,
                                        int64_t ms, int timeout_ms);
 
+/* True for the errors with which a broker ends a search by time in a batch that it cannot parse. */
+bool kafka_is_unsearchable(rd_kafka_resp_err_t err);
+
+/* As kafka_find_offsets, for a caller to which too early an offset does no harm. After such an
+ * error, it gives the first offsets. */
+rd_kafka_resp_err_t kafka_find_offsets_or_first(rd_kafka_t *rk,
+                                                rd_kafka_topic_partition_list_t *list, int64_t ms,
+                                                int timeout_ms);
+
 /* Fills `list` with the offsets and texts that the client's group has committed, offset -1 where
  * there is none. Waits up to `timeout_ms`. Returns 0, or the first error. */
 rd_kafka_resp_err_t kafka_read_commits(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,

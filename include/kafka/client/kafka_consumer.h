@@ -5,6 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "kafka/client/damage_search.h"
 #include "kafka/client/kafka_client.h"
 #include "kafka/client/offset_query.h"
 #include "port/source.h"
@@ -36,6 +37,7 @@ struct kafka_consumer {
     atomic_uint changes;    /* how often Kafka may have replaced a log, see on_request */
     int64_t check_asked_ms; /* the last call of kafka_consumer_must_check_log, 0: none */
     struct offset_query *query;
+    struct offset_probe *damage_probe;  /* NULL until a batch is damaged */
     struct kafka_partition *partitions; /* sorted by number */
     size_t partition_count;
     int64_t assigned_ms; /* the last time */
@@ -65,6 +67,16 @@ struct check_times {
     int64_t due_ms;       /* when the next one may begin */
 };
 
+/* Why a partition waits, see kafka_damage.c. */
+struct partition_damage {
+    bool is_met;
+    bool is_confirmed; /* a search has ended, and could not read the range either */
+    struct damaged_range range;
+    struct damage_search search;
+    int64_t due_ms; /* of the next search; 0: one is in progress */
+    struct backoff pause;
+};
+
 struct kafka_partition {
     int32_t partition;
     rd_kafka_queue_t *queue; /* NULL until it is assigned */
@@ -79,6 +91,7 @@ struct kafka_partition {
     int64_t refused;         /* where reading stopped: the broker could not read this offset, or the
                               * topic was missing; -1: it did not stop */
     struct check_times times;
+    struct partition_damage damage;
     struct record_mark check;       /* to be checked before it begins; offset -1: none */
     uint64_t run;                   /* for the texts of its commits, see struct commit_text */
     int64_t short_id_end;           /* likewise */
@@ -166,6 +179,9 @@ enum fetch_result kafka_consumer_fetch(void *self, int32_t partition, struct mes
 void kafka_consumer_release(void *self, struct message *m);
 void kafka_consumer_read_headers(void *self, struct message *m, struct arena *arena);
 
+/* The first step of each close: see kafka_client_retire. */
+void kafka_consumer_retire(struct kafka_consumer *c);
+
 /* Destroys the client and frees all but `c` itself. Returns false when an offset query is open or
  * librdkafka needs more than a second, see async_call.h. */
 bool kafka_consumer_close(struct kafka_consumer *c);
@@ -181,3 +197,22 @@ void kafka_prefetch_serve(struct kafka_consumer *c);
 
 /* Call it before a partition is assigned again or unassigned: librdkafka would keep it paused. */
 void kafka_prefetch_resume(struct kafka_consumer *c, struct kafka_partition *p);
+
+/* Stops fetching a partition, and drops its queue. */
+void kafka_prefetch_pause(struct kafka_consumer *c, struct kafka_partition *p);
+
+/* ---- damaged batches: kafka_damage.c ---- */
+
+/* The queue of `p` has returned `m`, for which kafka_is_damage is true. */
+void kafka_damage_meet(struct kafka_consumer *c, struct kafka_partition *p,
+                       const rd_kafka_message_t *m);
+
+/* For a partition that begins again, or is removed. */
+void kafka_damage_forget(const struct kafka_consumer *c, struct kafka_partition *p);
+
+/* Searches for the ends, and lets the partitions go on whose damage is gone. */
+void kafka_damage_serve(struct kafka_consumer *c);
+
+/* These are as `find_damage` and `pass_damage` in port/dead_letters.h. `self` is the consumer. */
+const struct damaged_range *kafka_damage_find(void *self, int32_t partition);
+void kafka_damage_pass(void *self, int32_t partition);

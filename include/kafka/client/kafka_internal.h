@@ -91,6 +91,14 @@ struct message kafka_message(const char *topic, rd_kafka_message_t *m);
 /* Gives such a record its `headers`, with the array in the arena. */
 void kafka_read_headers(struct message *m, struct arena *arena);
 
+/* True if `m` reports a damaged batch, which begins at m->offset. See damage_search.h. */
+bool kafka_is_damage(const rd_kafka_message_t *m);
+
+/* After a damaged batch, librdkafka may fetch a made-up offset, and the broker's refusal outlives a
+ * stop of the partition. True if `m`, the first answer after a start at `start`, is such a refusal.
+ * It may have ended the fetching, so start the partition once more. */
+bool kafka_is_stale_refusal(const rd_kafka_message_t *m, int64_t start);
+
 #define KAFKA_CLOSE_MS 1000
 
 /* Destroys a client in an async call, without closing a consumer first. This can take long; before

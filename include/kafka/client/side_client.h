@@ -4,10 +4,10 @@
 
 /* A lasting client beside the one that reads the orders, such as the producer of actions.
  *
- * It can fail for good where a new client would work: it reads its certificate only once, and may
- * be left with old brokers (known_brokers.h). The program does not restart for such a client. So its
- * owner calls side_client_maintain before it uses `rk`, and side_client_note afterwards. One thread
- * at a time may do that. */
+ *  * It can fail for good where a new client would work: it reads its certificate only once, and
+ * may be left with old brokers (known_brokers.h). The program does not restart for such a client.
+ * So its owner calls side_client_maintain before it uses `rk`, and side_client_note afterwards. One
+ * thread at a time may do that. */
 
 /* The owner sets the first part, and zeroes the rest. */
 struct side_client {
@@ -24,9 +24,10 @@ struct side_client {
     int64_t opened_ms;
 };
 
-/* Opens a client if there is none, or if `rk` is astray or keeps failing. A failing client stays for
- * at least five seconds, and each further one for twice as long, up to 40 seconds. `now_ms` is
- * monotonic. Returns 1 if `rk` is new, 0 if it stays, or -1 with `e` if it is still NULL or astray. */
+/* Opens a client if there is none, or if `rk` is astray or keeps failing. A failing client stays
+ * for at least five seconds, and each further one for twice as long, up to 40 seconds. `now_ms` is
+ * monotonic. Returns 1 if `rk` is new, 0 if it stays, or -1 with `e` if it is still NULL or
+ * astray. */
 int side_client_maintain(struct side_client *c, int64_t now_ms, struct err *e);
 
 void side_client_note(struct side_client *c, bool has_worked);

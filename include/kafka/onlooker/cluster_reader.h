@@ -15,6 +15,7 @@ struct cluster_reader {
     rd_kafka_queue_t *queue;
     struct reader_topic **topics; /* all that were ever started */
     size_t topic_count;
+    bool may_search;          /* for the end of a damaged batch, in any partition */
     rd_kafka_message_t *held; /* the record that the caller has borrowed */
     struct arena headers;     /* of that record */
     atomic_uint changes;      /* see kafka_count_changes */

@@ -58,6 +58,7 @@ void kafka_preflight_note_similar(const struct config *cfg, struct preflight_rep
 /* Reads up to `max` of the newest records of the topic, over all its partitions, and passes each to
  * `take`. Joins no group, commits nothing and creates no topic. Waits until it has them, but not
  * longer than kafka.connect_timeout_ms. Returns 0, or -1 with `e` if the topic does not exist or
- * Kafka does not answer in time. A topic without records is no error. */
+ * Kafka does not answer in time. A topic without records is no error. Returns 1 if it has left out
+ * damaged batches, of which `e` names the first. */
 int kafka_sample_read(const struct config *cfg, size_t max,
                       void (*take)(void *ctx, struct message *m), void *ctx, struct err *e);

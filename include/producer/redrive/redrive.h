@@ -21,6 +21,7 @@
 struct redrive_policy {
     struct redrive_letter_policy letter; /* each source has its own topic, source and service */
     const char *broker;                  /* kafka.broker, for people */
+    const char *progress_group;          /* likewise */
     bool takes_all_groups;               /* also send dead letters of other consumer groups */
     struct selection selection;
     uint64_t identity;             /* selects all dead letters of one record, too; 0: none */
@@ -60,7 +61,8 @@ struct redrive_ports {
 struct redrive_source {
     struct redrive_letter_policy policy;
     struct redrive_tally tally;
-    struct err error; /* why it could not be used to the end */
+    struct err error;  /* why it could not be used to the end */
+    struct err damage; /* becomes `error` at the end, so that the other dead letters are sent */
     enum dead_letters_access access;
 
     struct dead_letters letters;

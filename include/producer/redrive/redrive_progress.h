@@ -79,6 +79,9 @@ enum redrive_truth redrive_progress_is_open(const struct redrive_progress *p, in
                                             const struct redrive_traits *traits,
                                             struct strbuf *why);
 
+/* False if no dead letter in [begin, end) is open, whatever its traits are. */
+bool redrive_progress_may_be_open(const struct redrive_progress *p, int64_t begin, int64_t end);
+
 /* The first offset that may be open. This is the offset to commit. */
 int64_t redrive_progress_first(const struct redrive_progress *p);
 

@@ -258,6 +258,12 @@
      * Metadata: `partition`, `from`, `to`. A trace also has `topic`. */ \
     ROW(EVENT_OFFSETS_EXPIRED, "offsets.expired", LOG_WARN, \
         "retention deleted records before they were read, continuing after them") \
+    /* A watcher, a trace or a redrive has left out a [damaged batch](alarms.md#damaged-batches). A
+     * tracker does so only for retrying records, after you have moved its group past them.
+     * Remedy: Check the disk of the partition's leader.
+     * Metadata: `topic`, `partition`, `from`, `to`. */ \
+    ROW(EVENT_OFFSETS_DAMAGED, "offsets.damaged", LOG_WARN, \
+        "records are damaged in Kafka, continuing after them") \
     /* The oldest unfinished order has reached 80% of the retention time of the topic.
      * Remedy: Raise `retention.ms` of the topic now. Then repair the handler, or add trackers.
      * Metadata: `partition`, `offset`, `age_ms`, `retention_ms`, `remedy`. */ \
@@ -440,8 +446,10 @@
      * Metadata: `relay`, `remedy`. */ \
     ROW(EVENT_RELAY_RECREATED, "relay.recreated", LOG_WARN, "the topic of actions was recreated") \
     /* According to their keys, these records of `tracker.actions_topic` are meant for this consumer
-     * group, but they are damaged or too large.
-     * Remedy: Find out which other program writes to the topic.
+     * group, but they are damaged or too large. Or they are in a [damaged
+     * batch](alarms.md#damaged-batches), which `error` then names.
+     * Remedy: Find out which other program writes to the topic. After a damaged batch, repeat your
+     * recent pauses and refunds.
      * Metadata: `records` (their number), `offset` (of the last one). */ \
     ROW(EVENT_RELAY_SKIPPED, "relay.skipped", LOG_WARN, \
         "skipped some records in the topic of actions") \

@@ -22,6 +22,7 @@ enum unserved_cause {
     UNSERVED_BY_STRANGER,
     UNSERVED_BY_NOBODY,
     UNSERVED_BY_US,
+    UNSERVED_DAMAGED, /* this tracker waits at a damaged batch */
     UNSERVED_SKIPPED, /* by a stranger's commit */
     UNSERVED_TOPIC_GONE,
     UNSERVED_JOIN_DENIED,
@@ -35,6 +36,7 @@ enum unserved_cause {
 struct unserved_partition {
     int32_t partition;
     int64_t offset; /* the first one that no tracker is known to have taken; -1: unknown */
+    int64_t to;     /* with UNSERVED_DAMAGED, the offsets [offset, to) are damaged; 0: unknown */
 };
 
 /* The partitions with the most important cause. A denial is about no single partition. */
@@ -47,6 +49,7 @@ struct unserved {
     int listed;
     char member[UNSERVED_MEMBER_SIZE]; /* who holds the first one: "kcat on 10.0.0.5", or "" */
     char error[240];                   /* Kafka's last one, or "" */
+    char command[800];                 /* moves the group past the first damaged batch, or "" */
 };
 
 /* Zeroed, it is that of a watcher, a trace, or a tracker up to 0.15.0. */
@@ -66,7 +69,7 @@ bool unserved_is_critical(const struct unserved *u);
 /* The words, as in "WHAT since 14:05, 12 records wait: CAUSE; REMEDY". */
 void unserved_add_what(const struct unserved *u, struct strbuf *out);
 void unserved_add_cause(const struct unserved *u, struct strbuf *out);
-const char *unserved_remedy(const struct unserved *u);
+void unserved_add_remedy(const struct unserved *u, struct strbuf *out);
 
 /* Returns how many records are known to wait. Skipped ones do not. */
 int64_t unserved_waiting(const struct unserved *u);

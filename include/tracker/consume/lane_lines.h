@@ -14,7 +14,11 @@ void lane_lines_write_outcome(struct lane *lane, struct slot *slot, struct lane_
 void lane_lines_write_deferred(struct lane *lane, struct slot *slot, struct lane_env *env);
 
 /* Writes the outcome of a deferred record that neither Kafka nor the lane has any more. */
-void lane_lines_write_lost(struct lane *lane, struct lane_env *env, int64_t offset);
+void lane_lines_write_lost(struct lane *lane, struct lane_env *env, int64_t offset,
+                           const char *why);
+
+/* Writes the gap for a damaged batch that ends before `to`. The window is empty. */
+void lane_lines_write_damage(struct lane *lane, struct lane_env *env, int64_t to);
 
 /* Gives the last record with a line back to the source, and keeps its hash. */
 void lane_lines_release_last(struct lane *lane, const struct lane_env *env);

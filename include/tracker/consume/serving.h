@@ -45,6 +45,7 @@ struct serving {
     int64_t looked_ms; /* of the last one */
     struct served_report report;
     enum unserved_cause logged;
+    uint64_t logged_command; /* its hash */
     int64_t logged_ms;
 };
 

@@ -35,6 +35,7 @@ struct found_topic {
     struct cluster_range *ranges; /* one for each partition */
     size_t partition_count;
     const char *problem;      /* why it was not read, or not all of it; else NULL */
+    bool has_damage;          /* a batch was left out, and the person has been told */
     const char *message_type; /* borrowed from the descriptor file, or NULL */
     struct sample sample;
     size_t with_action; /* records of the first glance that our trackers have sent to each other */

@@ -3,6 +3,7 @@
 #include "base/clock.h"
 #include "journal/relay_file.h"
 #include "port/action_topic.h"
+#include "record/damaged_range.h"
 #include "tracker/relay/arrivals.h"
 
 /* Carries records between the files of actions and their topic, one round at a time. A round waits
@@ -22,8 +23,9 @@ struct courier_news {
     bool has_action;    /* one for the trackers was in the topic, and is in the file now */
     bool has_outage;    /* a tracker of the group reports one */
     bool was_recreated;
-    int64_t foreign, damaged; /* records */
-    int64_t damaged_offset;   /* of the last one */
+    int64_t foreign, damaged;   /* records */
+    int64_t damaged_offset;     /* of the last one */
+    struct damaged_range batch; /* the last damaged one; `to` is 0 if there was none */
 
     /* Only for a watcher. */
     ARRAY(struct deferred_error) errors;

@@ -20,6 +20,8 @@
  *   COMPARING --the first record is older than ours: only compaction--> RUNNING
  *   COMPARING --it is newer--> RUNNING from the start, in a new epoch
  *   RUNNING --CLUSTER_READ_DOUBT--> CHECKING
+ *   RUNNING --a damaged batch--> RUNNING after it, with a gap
+ *   CHECKING, COMPARING --a damaged batch--> RUNNING
  *   any --an error, or reading_pause--> WAITING, for offsets that were asked for after that */
 
 enum reading_state { READING_WAITING, READING_CHECKING, READING_COMPARING, READING_RUNNING };

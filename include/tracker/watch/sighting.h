@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #include "record/commits/deferred_set.h"
+#include "record/damaged_range.h"
 
 /* What one round of questions to Kafka has shown of a watched group and of its dead letter topic.
  * kafka/onlooker/watch.c fills it, and the rules in this room know Kafka only through it. */
@@ -48,4 +49,6 @@ struct sighting {
     char member_names[SIGHTING_NAMES_SIZE];
     enum sighted_letters letters;
     int64_t letters_deleted_ms; /* Kafka has deleted dead letters from before then; 0: none */
+    const struct damaged_range *damaged; /* of the dead letter topic; the list only grows */
+    size_t damaged_count;
 };

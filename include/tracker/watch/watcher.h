@@ -33,6 +33,7 @@ struct watcher_partition {
     int64_t answered_to;        /* the offset after that record; 0: there is none */
     int64_t lost_from, lost_to; /* records that Kafka deleted before the group took them */
     int64_t logged_to;          /* the end of those in the log */
+    int64_t doubtful_to;        /* a damaged dead letter may be about a record before this offset */
     bool has_news;              /* a round or an error since watcher_take_finished */
 };
 
@@ -58,6 +59,7 @@ struct watcher {
     bool is_unavailable; /* says so for the next record that waits */
     struct member_errors errors;
     struct watch_report report;
+    size_t damaged_count; /* as in the last sighting */
     int64_t late_logged;
     bool is_without_place_logged;
     char members_logged[SIGHTING_NAMES_SIZE];

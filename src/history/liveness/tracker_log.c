@@ -297,8 +297,9 @@ static void take_memory(struct tracker_log *log, const struct log_line *line)
 {
     bool is_skip =
         line->event == EVENT_OFFSETS_EXPIRED || line->event == EVENT_OFFSETS_SKIPPED ||
-        line->event == EVENT_TOPIC_RECORDS_LOST || line->event == EVENT_PARTITION_ABANDONED ||
-        line->event == EVENT_JOURNAL_SET_BACK || line->event == EVENT_DEAD_LETTER_TOPIC_RECREATED;
+        line->event == EVENT_OFFSETS_DAMAGED || line->event == EVENT_TOPIC_RECORDS_LOST ||
+        line->event == EVENT_PARTITION_ABANDONED || line->event == EVENT_JOURNAL_SET_BACK ||
+        line->event == EVENT_DEAD_LETTER_TOPIC_RECREATED;
     bool is_revoked = line->event == EVENT_PARTITION_REVOKED ||
                       line->event == EVENT_PARTITION_LOST || line->event == EVENT_TRACKER_STARTED;
 

@@ -189,6 +189,23 @@ rd_kafka_resp_err_t kafka_find_offsets(rd_kafka_t *rk, rd_kafka_topic_partition_
     return err;
 }
 
+bool kafka_is_unsearchable(rd_kafka_resp_err_t err)
+{
+    return err == RD_KAFKA_RESP_ERR_UNKNOWN || err == RD_KAFKA_RESP_ERR_INVALID_MSG ||
+           err == RD_KAFKA_RESP_ERR_INVALID_RECORD;
+}
+
+rd_kafka_resp_err_t kafka_find_offsets_or_first(rd_kafka_t *rk,
+                                                rd_kafka_topic_partition_list_t *list, int64_t ms,
+                                                int timeout_ms)
+{
+    rd_kafka_resp_err_t err = kafka_find_offsets(rk, list, ms, timeout_ms);
+
+    if (ms < 0 || !kafka_is_unsearchable(err))
+        return err;
+    return kafka_find_offsets(rk, list, RD_KAFKA_OFFSET_BEGINNING, timeout_ms);
+}
+
 rd_kafka_resp_err_t kafka_read_commits(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,
                                        int timeout_ms)
 {

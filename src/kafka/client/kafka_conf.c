@@ -28,6 +28,7 @@ static const struct kafka_property common[] = {
     {.name = "socket.keepalive.enable", .value = "true"},
     {.name = "topic.metadata.refresh.interval.ms", .value = "10000"},
     {.name = "statistics.interval.ms", .value = "2000"},
+    {.name = "check.crcs", .value = "true"}, /* see damage_search.h */
     {.name = "log.queue", .value = "true", .is_fixed = true},
     /* Some failures show only as a closed connection: a client without TLS on a TLS port. */
     {.name = "log.connection.close", .value = "true"},

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/mem.h"
 #include "base/utf8.h"
@@ -41,6 +42,22 @@ struct message kafka_message(const char *topic, rd_kafka_message_t *m)
     };
 }
 
+/* The checksum does not cover the byte with the batch's format. Only librdkafka's text tells an
+ * unknown format from a compression that this build lacks. */
+bool kafka_is_damage(const rd_kafka_message_t *m)
+{
+    if (!m->err || !m->rkt || m->partition < 0 || m->offset < 0)
+        return false;
+    if (m->err == RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED)
+        return strstr(rd_kafka_message_errstr(m), "MagicByte") != NULL;
+    return m->err == RD_KAFKA_RESP_ERR__BAD_MSG;
+}
+
+bool kafka_is_stale_refusal(const rd_kafka_message_t *m, int64_t start)
+{
+    return m->err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && m->offset >= 0 && m->offset != start;
+}
+
 /* ---- partitions ---- */
 
 int kafka_compare_partition(const void *partition, const void *p)
@@ -77,6 +94,11 @@ void kafka_consumer_add(struct kafka_consumer *c, int32_t partition)
     c->client.error_code = RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
+static bool is_stopped(const struct kafka_partition *p)
+{
+    return p->refused >= 0 || p->damage.is_met;
+}
+
 static void release_queue(struct kafka_partition *p)
 {
     if (p->queue)
@@ -91,6 +113,7 @@ void kafka_consumer_remove(struct kafka_consumer *c, int32_t partition)
     if (!p)
         return;
     kafka_consumer_release(c, &p->waiting);
+    kafka_damage_forget(c, p);
     release_queue(p);
     deferred_set_release(&p->stored_deferred);
     for (c->partition_count--; p < c->partitions + c->partition_count; p++)
@@ -128,6 +151,7 @@ void kafka_consumer_begin(struct kafka_consumer *c, int32_t partition, int64_t n
     p->is_missing = false;
     p->times.began_ms = 0;
     kafka_consumer_release(c, &p->waiting);
+    kafka_damage_forget(c, p);
     p->next = next;
     p->asked_high = 0; /* it may be that of another log */
     p->must_assign = true;
@@ -185,7 +209,7 @@ bool kafka_consumer_must_check_log(struct kafka_consumer *c, int32_t partition)
 {
     struct kafka_partition *p = kafka_consumer_find(c, partition);
 
-    if (!c->probe || !p || !p->queue || p->refused >= 0)
+    if (!c->probe || !p || !p->queue || is_stopped(p))
         return false;
     note_pause(c, clock_now_ms());
     if (!p->times.began_ms && is_check_due(c, p) && rd_kafka_queue_length(p->queue) > 0) {
@@ -250,6 +274,8 @@ bool kafka_consumer_waits_for_kafka(const struct kafka_consumer *c, const struct
 {
     if (p->next < 0 || p->refused >= 0) /* for its start */
         return true;
+    if (p->damage.is_met) /* for the end of the batch */
+        return p->damage.range.to < 0;
     if (p->times.began_ms > 0) /* for the check of its log, unless the flow has no room to go on */
         return clock_now_ms() - c->check_asked_ms < CHECK_MAX_MS;
     if (p->is_paused || !p->queue || rd_kafka_queue_length(p->queue) > 0)
@@ -266,7 +292,8 @@ bool kafka_consumer_check_denial(struct kafka_consumer *c)
     if (c->partition_count == 0)
         return false;
     for (size_t i = 0; c->is_fetch_denied && i < c->partition_count; i++)
-        are_all_answered &= is_fetch_answered(c, &c->partitions[i]);
+        are_all_answered &=
+            c->partitions[i].damage.is_met || is_fetch_answered(c, &c->partitions[i]);
     if (are_all_answered)
         c->is_fetch_denied = false;
     return c->is_fetch_denied || offset_probe_is_denied(c->probe);
@@ -302,7 +329,7 @@ static void take_queue(struct kafka_consumer *c, struct kafka_partition *p)
 
 static bool must_assign(const struct kafka_partition *p)
 {
-    return p->refused < 0 && p->must_assign;
+    return !is_stopped(p) && p->must_assign;
 }
 
 bool kafka_consumer_must_assign(const struct kafka_consumer *c)
@@ -337,7 +364,7 @@ void kafka_consumer_assign(struct kafka_consumer *c, bool is_cooperative)
     for (size_t i = 0; i < c->partition_count; i++) {
         struct kafka_partition *p = &c->partitions[i];
 
-        if (p->next < 0 || p->refused >= 0 || (is_cooperative && !p->must_assign))
+        if (p->next < 0 || is_stopped(p) || (is_cooperative && !p->must_assign))
             continue;
         kafka_prefetch_resume(c, p);
         take_queue(c, p);
@@ -467,7 +494,9 @@ static void handle_stray(struct kafka_consumer *c, const rd_kafka_message_t *m)
 
     if (!p || !p->is_assigned)
         return; /* from an earlier assignment */
-    if (m->err && m->err != RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+    if (p->damage.is_met)
+        return;
+    if (m->err && m->err != RD_KAFKA_RESP_ERR__PARTITION_EOF && !kafka_is_damage(m)) {
         handle_partition_error(c, p, m);
         return;
     }
@@ -545,6 +574,7 @@ int kafka_consumer_serve(struct kafka_consumer *c, struct err *e)
     }
     if (c->client.topic_was_missing)
         stop_reading(c);
+    kafka_damage_serve(c);
     kafka_prefetch_serve(c);
     wake_fetchers(c);
     return rc;
@@ -566,7 +596,7 @@ enum fetch_result kafka_consumer_fetch(void *self, int32_t partition, struct mes
 {
     struct kafka_consumer *c = self;
     struct kafka_partition *p = kafka_consumer_find(c, partition);
-    bool is_readable = p && p->is_assigned && !p->must_assign && p->refused < 0 &&
+    bool is_readable = p && p->is_assigned && !p->must_assign && !is_stopped(p) &&
                        !(c->probe && c->client.topic_was_missing);
     rd_kafka_message_t *rkm;
     bool is_end;
@@ -593,6 +623,8 @@ enum fetch_result kafka_consumer_fetch(void *self, int32_t partition, struct mes
     is_end = rkm->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
     if (is_end)
         p->next = m->offset;
+    else if (kafka_is_damage(rkm))
+        kafka_damage_meet(c, p, rkm);
     else
         handle_partition_error(c, p, rkm);
     kafka_consumer_release(c, m);
@@ -644,9 +676,16 @@ int kafka_consumer_open(struct kafka_consumer *c, rd_kafka_conf_t *conf, struct 
     return 0;
 }
 
-bool kafka_consumer_close(struct kafka_consumer *c)
+void kafka_consumer_retire(struct kafka_consumer *c)
 {
     kafka_client_retire(&c->client);
+    offset_probe_free(c->damage_probe);
+    c->damage_probe = NULL;
+}
+
+bool kafka_consumer_close(struct kafka_consumer *c)
+{
+    kafka_consumer_retire(c);
     if (!offset_query_free(c->query))
         return false;
     while (c->partition_count)

@@ -40,7 +40,7 @@ static bool is_refilled(const struct kafka_consumer *c, const struct kafka_parti
 
 static bool is_read(const struct kafka_consumer *c, const struct kafka_partition *p)
 {
-    return c->room_checked_ms - p->read_ms < UNREAD_MS;
+    return !p->damage.is_met && c->room_checked_ms - p->read_ms < UNREAD_MS;
 }
 
 static struct room measure(struct kafka_consumer *c)
@@ -144,4 +144,10 @@ void kafka_prefetch_resume(struct kafka_consumer *c, struct kafka_partition *p)
 {
     if (p->is_paused)
         set_paused(c, p, false);
+}
+
+void kafka_prefetch_pause(struct kafka_consumer *c, struct kafka_partition *p)
+{
+    if (!p->is_paused)
+        set_paused(c, p, true);
 }

@@ -23,7 +23,8 @@ struct question {
 
 struct offset_probe {
     const struct config *cfg;
-    const struct log *log;
+    const struct log *log; /* NULL: it is for a search */
+    const char *topic_name;
     int wake_fd;
     struct side_client client;
     rd_kafka_topic_t *topic;
@@ -47,7 +48,10 @@ static void on_throttle(rd_kafka_t *rk, const char *broker, int32_t id, int dela
 
 /* One record is needed of each partition. The broker sends at least the whole batch that has it;
  * more would only use up the quota of this user. Without read_uncommitted, megabytes of aborted
- * transactions may come before the record. */
+ * transactions may come before the record.
+ *
+ * check.crcs stays on. Without it, a damaged record would look like that of another log, or would
+ * get no answer at all. */
 static rd_kafka_t *open_client(void *self, struct err *e)
 {
     static const struct kafka_property role[] = {
@@ -70,6 +74,8 @@ static rd_kafka_t *open_client(void *self, struct err *e)
         rd_kafka_conf_set_opaque(conf, p);
         rd_kafka_conf_set_throttle_cb(conf, on_throttle);
     }
+    if (conf && !p->log) /* librdkafka pauses so long after each damaged answer */
+        rd_kafka_conf_set(conf, "fetch.error.backoff.ms", "50", NULL, 0);
     return kafka_helper_new(conf, e);
 }
 
@@ -103,10 +109,11 @@ static bool maintain_client(struct offset_probe *p)
         return false;
     rc = side_client_maintain(&p->client, clock_now_ms(), &e);
     if (rc > 0)
-        p->topic = rd_kafka_topic_new(p->client.rk, p->cfg->kafka.topic, NULL);
+        p->topic = rd_kafka_topic_new(p->client.rk, p->topic_name, NULL);
     if (rc < 0) {
         p->connect_ms = clock_now_ms() + ANSWER_MS;
-        log_plain(p->log, EVENT_OFFSETS_CHECK_FAILED, e.text);
+        if (p->log)
+            log_plain(p->log, EVENT_OFFSETS_CHECK_FAILED, e.text);
     }
     return rc >= 0;
 }
@@ -150,19 +157,27 @@ static void drop_question(struct offset_probe *p, struct question *q)
     *q = p->questions[--p->count];
 }
 
+void offset_probe_cancel(struct offset_probe *p, int32_t partition)
+{
+    if (p)
+        drop_question(p, find_question(p, partition));
+}
+
 bool offset_probe_pauses(struct offset_probe *p, int32_t partition)
 {
     if (p->client.rk)
         rd_kafka_poll(p->client.rk, 0);
     if (clock_now_ms() >= p->paused_ms)
         return false;
-    drop_question(p, find_question(p, partition));
+    offset_probe_cancel(p, partition);
     return true;
 }
 
 /* After an error that says nothing about the partition, librdkafka tries again. */
 static enum probe_result result_of(const rd_kafka_message_t *m)
 {
+    if (kafka_is_damage(m))
+        return PROBE_DAMAGED;
     switch ((int)m->err) {
     case RD_KAFKA_RESP_ERR_NO_ERROR:
         return PROBE_RECORD;
@@ -176,24 +191,29 @@ static enum probe_result result_of(const rd_kafka_message_t *m)
     }
 }
 
-static void take_answer(struct offset_probe *p, const struct question *q, struct probe_answer *a)
+static void take_answer(struct offset_probe *p, struct question *q, struct probe_answer *a)
 {
     rd_kafka_message_t *m = q->queue ? rd_kafka_consume_queue(q->queue, 0) : NULL;
     int64_t low;
 
     if (!m)
         return;
+    if (kafka_is_stale_refusal(m, q->offset)) {
+        rd_kafka_message_destroy(m);
+        stop(p, q);
+        return;
+    }
     p->denied_ms = kafka_is_denied(m->err) ? clock_now_ms() : 0;
     a->result = result_of(m);
     if (a->result != PROBE_OPEN || p->denied_ms)
         side_client_note(&p->client, true);
     a->found.offset = m->offset;
     if (a->result == PROBE_RECORD) {
-        const struct message record = kafka_message(p->cfg->kafka.topic, m);
+        const struct message record = kafka_message(p->topic_name, m);
 
         a->found = message_mark(&record);
     }
-    rd_kafka_get_watermark_offsets(p->client.rk, p->cfg->kafka.topic, q->partition, &low, &a->high);
+    rd_kafka_get_watermark_offsets(p->client.rk, p->topic_name, q->partition, &low, &a->high);
     rd_kafka_message_destroy(m);
 }
 
@@ -239,13 +259,23 @@ struct offset_probe *offset_probe_new(const struct config *cfg, int wake_fd, con
 {
     struct offset_probe *p = mem_alloc(sizeof(*p));
 
-    *p = (struct offset_probe){.cfg = cfg, .log = log, .wake_fd = wake_fd};
+    *p = (struct offset_probe){
+        .cfg = cfg, .log = log, .topic_name = cfg->kafka.topic, .wake_fd = wake_fd};
     p->client = (struct side_client){.cfg = cfg,
                                      .open = open_client,
                                      .release = release_client,
                                      .owner = p,
                                      .is_impatient = true,
                                      .never_waits = true};
+    return p;
+}
+
+struct offset_probe *offset_probe_new_for_search(const struct config *cfg, const char *topic,
+                                                 int wake_fd)
+{
+    struct offset_probe *p = offset_probe_new(cfg, wake_fd, NULL);
+
+    p->topic_name = topic;
     return p;
 }
 

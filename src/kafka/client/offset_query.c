@@ -182,11 +182,11 @@ static rd_kafka_resp_err_t query_added(struct offset_query *q, int64_t deadline)
         err = query_begin(q, deadline, &began_ms);
     if (err || began_ms == INT64_MAX)
         return err;
-    err = kafka_find_offsets(q->rk, q->led,
-                             clock_wall_ms(clock_system()) - began_ms < BEGIN_MS
-                                 ? began_ms - CLOCKS_MS
-                                 : RD_KAFKA_OFFSET_BEGINNING,
-                             kafka_left_ms(deadline));
+    err = kafka_find_offsets_or_first(q->rk, q->led,
+                                      clock_wall_ms(clock_system()) - began_ms < BEGIN_MS
+                                          ? began_ms - CLOCKS_MS
+                                          : RD_KAFKA_OFFSET_BEGINNING,
+                                      kafka_left_ms(deadline));
     for (int i = 0; i < q->led->cnt && !err; i++) {
         struct assigned_partition *a = find(q, &q->led->elems[i]);
 
@@ -208,12 +208,17 @@ static rd_kafka_topic_partition_list_t *query_since(struct offset_query *q, int 
                                                     int64_t deadline, bool *has_failed)
 {
     rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
+    rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR_NO_ERROR;
 
     for (int i = 0; i < q->list->cnt; i++)
         if (is_to_be_checked(&q->found[i]) && q->checks[i].newer_than >= CLOCKS_MS)
             rd_kafka_topic_partition_list_add(list, q->topic, q->found[i].partition)->offset =
                 q->checks[i].newer_than + more_ms;
-    if (list->cnt > 0 && rd_kafka_offsets_for_times(q->rk, list, kafka_left_ms(deadline))) {
+    if (list->cnt > 0)
+        err = rd_kafka_offsets_for_times(q->rk, list, kafka_left_ms(deadline));
+    if (kafka_is_unsearchable(err)) /* any record may be newer, so a new log is read whole */
+        err = kafka_find_offsets(q->rk, list, RD_KAFKA_OFFSET_BEGINNING, kafka_left_ms(deadline));
+    if (err) {
         list->cnt = 0;
         *has_failed = true;
     }

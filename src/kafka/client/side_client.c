@@ -9,8 +9,8 @@
 #define FIRST_WAIT_MS 5000
 #define DOUBLINGS_MAX 3
 
-/* Before 2.1.0, librdkafka never finishes this if a topic was recreated (#4187). Some later versions
- * cannot free their memory safely then. Such a client stays until the process ends. */
+/* Before 2.1.0, librdkafka never finishes this if a topic was recreated (#4187). Some later
+ * versions cannot free their memory safely then. Such a client stays until the process ends. */
 static void end_client(struct side_client *c, int timeout_ms)
 {
     if (c->rk && c->release)

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/time_units.h"
@@ -43,11 +44,12 @@ struct kafka_source {
     struct async_call *retention_call;
     int64_t retention_ms; /* used by the call until it returns */
     struct group_census census;
-    struct backoff rejoin_pause; /* see check_group */
-    int64_t rejoin_ms;           /* not before */
-    struct kafka_member *member; /* NULL between two members */
-    struct kafka_acks acks;      /* of all members */
-    struct commit_rooms rooms;   /* as last logged */
+    ARRAY(struct damaged_range) damaged; /* for `trouble` */
+    struct backoff rejoin_pause;         /* see check_group */
+    int64_t rejoin_ms;                   /* not before */
+    struct kafka_member *member;         /* NULL between two members */
+    struct kafka_acks acks;              /* of all members */
+    struct commit_rooms rooms;           /* as last logged */
     int64_t rooms_logged_ms;
     int64_t rooms_due_ms;    /* when they are counted again */
     bool is_fenced;          /* for kafka_source_take_fenced */
@@ -466,8 +468,24 @@ static bool waits_for_kafka(void *self, int32_t partition)
 static struct source_trouble trouble(void *self)
 {
     struct kafka_source *s = self;
+    struct source_trouble t = group_census_trouble(&s->census, s->member, s->options.cfg);
+    struct kafka_consumer *c = s->member ? &s->member->consumer : NULL;
 
-    return group_census_trouble(&s->census, s->member, s->options.cfg);
+    s->damaged.count = 0;
+    for (size_t i = 0; c && i < c->partition_count; i++) {
+        const struct damaged_range *d = kafka_damage_find(c, c->partitions[i].partition);
+
+        if (d)
+            *array_add(&s->damaged) = *d;
+    }
+    t.damaged = s->damaged.items;
+    t.damaged_count = s->damaged.count;
+    return t;
+}
+
+static void pass_damage(void *self, int32_t partition)
+{
+    kafka_damage_pass(&((struct kafka_source *)self)->member->consumer, partition);
 }
 
 static void ask_retention(void *self)
@@ -518,6 +536,7 @@ struct source kafka_source_port(struct kafka_source *s)
         .high_watermark = high_watermark,
         .waits_for_kafka = waits_for_kafka,
         .trouble = trouble,
+        .pass_damage = pass_damage,
         .retention_ms = retention_ms,
         .probe = probe,
     };
@@ -598,6 +617,7 @@ void kafka_source_free(struct kafka_source *s)
         return; /* it still uses the source */
     offset_probe_free(s->probe);
     group_census_release(&s->census);
+    free(s->damaged.items);
     free(s->acks.list);
     free(s);
 }

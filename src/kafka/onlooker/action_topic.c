@@ -1,8 +1,8 @@
 /* There are two clients. The producer also asks the questions, since the consumer's connection is
  * busy with waiting for records. A watcher has a third one, which asks for the group's members.
  *
- * A failed read or write ends its client at once. librdkafka reports a missing permission only once,
- * and does not always find its way into a recreated topic. */
+ *  * A failed read or write ends its client at once. librdkafka reports a missing permission only
+ * once, and does not always find its way into a recreated topic. */
 
 #include "kafka/onlooker/action_topic.h"
 
@@ -11,6 +11,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "kafka/client/damage_search.h"
 #include "kafka/client/kafka_login.h"
 #include "kafka/client/side_client.h"
 #include "kafka/onlooker/action_topic_setup.h"
@@ -166,6 +167,10 @@ static int find_offset(const struct kafka_action_topic *t, int64_t ms, int64_t *
     LOCAL_LIST *list = kafka_all_partitions(t->name, 1);
     rd_kafka_resp_err_t err = kafka_find_offsets(t->producer.rk, list, ms, ASK_MS);
 
+    if (ms >= 0 && kafka_is_unsearchable(err)) { /* reading has to get past that batch */
+        *offset = -1;
+        return 0;
+    }
     *offset = list->elems[0].offset;
     return err ? fail(t, "READ", err, e) : 0;
 }
@@ -217,6 +222,21 @@ static enum action_topic_read note_silence(struct kafka_action_topic *t, struct 
     return ACTION_TOPIC_NOTHING;
 }
 
+static enum action_topic_read pass_damage(struct kafka_action_topic *t, struct message *out,
+                                          struct err *e)
+{
+    struct damaged_range d = damage_search_range(t->message, t->position);
+
+    side_client_close(&t->consumer);
+    damage_search_run(&d, t->cfg, t->name);
+    if (d.to < 0) {
+        err_set(e, ERR_RUNTIME, "%s", damaged_range_words(&d, t->name).text);
+        return ACTION_TOPIC_ERROR;
+    }
+    out->offset = d.to;
+    return d.to > d.from ? ACTION_TOPIC_DAMAGED : ACTION_TOPIC_NOTHING;
+}
+
 /* Other errors pass by themselves, or else they end as a silence. */
 static enum action_topic_read poll_record(struct kafka_action_topic *t, int wait_ms,
                                           struct message *out, struct err *e)
@@ -227,6 +247,8 @@ static enum action_topic_read poll_record(struct kafka_action_topic *t, int wait
         fail(t, "READ", m->err, e);
         return ACTION_TOPIC_ERROR;
     }
+    if (m && kafka_is_damage(m))
+        return pass_damage(t, out, e);
     if (!m || (m->err && m->err != RD_KAFKA_RESP_ERR__PARTITION_EOF))
         return note_silence(t, e);
     t->owed_ms = 0;

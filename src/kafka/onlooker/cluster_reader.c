@@ -2,11 +2,14 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
+#include "kafka/client/damage_search.h"
 #include "kafka/client/kafka_login.h"
 
 #define SERVE_MS        50
+#define SEARCH_MS       10   /* between two turns of a search */
 #define PAUSE_MS        1000 /* without a call of read, after which fetching may have paused too */
 #define DOUBT_MIN_MS    1000 /* of reading between two doubts, so that a partition makes progress */
 #define WAKE_BYTES      ((size_t)1 << 20)
@@ -14,12 +17,16 @@
 
 struct reader_partition {
     bool is_started;
+    bool is_searched; /* instead of being read */
+    struct damage_search search;
+    int64_t start;
     int64_t first_ms; /* when the first record or the end came; 0: nothing came yet */
     unsigned changes; /* the reader's at that time */
 };
 
 struct reader_topic {
-    rd_kafka_topic_t *handle; /* its opaque is this struct */
+    rd_kafka_topic_t *handle;   /* its opaque is this struct */
+    struct offset_probe *probe; /* NULL until a batch is damaged */
     struct reader_partition *partitions;
     size_t partition_count;
 };
@@ -82,7 +89,10 @@ static void stop_partition(struct reader_topic *t, int32_t partition)
 
     if (!p)
         return;
-    rd_kafka_consume_stop(t->handle, partition);
+    if (p->is_searched)
+        offset_probe_cancel(t->probe, partition);
+    else
+        rd_kafka_consume_stop(t->handle, partition);
     *p = (struct reader_partition){0};
 }
 
@@ -105,9 +115,55 @@ void cluster_reader_start(struct cluster_reader *r, const char *topic, int32_t p
             t->partitions[t->partition_count++] = (struct reader_partition){0};
     }
     stop_partition(t, partition);
+    t->partitions[partition].start = offset;
     /* It fails only for a negative partition or offset. */
     t->partitions[partition].is_started =
         rd_kafka_consume_start_queue(t->handle, partition, offset, r->queue) == 0;
+}
+
+/* ---- Damaged batches ---- */
+
+static void begin_search(struct cluster_reader *r, struct reader_topic *t,
+                         struct reader_partition *p)
+{
+    const struct damaged_range at = damage_search_range(r->held, p->start);
+
+    rd_kafka_consume_stop(t->handle, at.partition);
+    if (!t->probe)
+        t->probe = offset_probe_new_for_search(r->client.cfg, rd_kafka_topic_name(t->handle), -1);
+    p->search = damage_search_begin(&at);
+    p->is_searched = r->may_search = true;
+}
+
+static enum cluster_read end_search(struct reader_topic *t, struct damaged_range d,
+                                    struct message *m, struct err *e)
+{
+    const char *topic = rd_kafka_topic_name(t->handle);
+    const struct damage_words words = damaged_range_words(&d, topic);
+
+    stop_partition(t, d.partition);
+    *m = (struct message){.topic = topic, .partition = d.partition, .offset = MAX(d.from, d.to)};
+    if (d.to == d.from)
+        return CLUSTER_READ_DOUBT;
+    err_set(e, ERR_RUNTIME, "%s", words.text);
+    return d.to < 0 ? CLUSTER_READ_FAILED : CLUSTER_READ_DAMAGED;
+}
+
+static enum cluster_read serve_searches(struct cluster_reader *r, struct message *m, struct err *e)
+{
+    r->may_search = false;
+    for (size_t i = 0; i < r->topic_count; i++) {
+        struct reader_topic *t = r->topics[i];
+
+        for (size_t k = 0; t->probe && k < t->partition_count; k++) {
+            struct reader_partition *p = &t->partitions[k];
+
+            r->may_search |= p->is_searched;
+            if (p->is_searched && damage_search_turn(&p->search, t->probe))
+                return end_search(t, p->search.range, m, e);
+        }
+    }
+    return CLUSTER_READ_NOTHING;
 }
 
 /* ---- Reading ---- */
@@ -177,11 +233,25 @@ enum cluster_read cluster_reader_read(struct cluster_reader *r, struct message *
 
     drop_held(r);
     serve_callbacks(r, clock_now_ms());
+    if (r->may_search) {
+        result = serve_searches(r, m, e);
+        if (result != CLUSTER_READ_NOTHING)
+            return result;
+        timeout_ms = MIN(timeout_ms, SEARCH_MS);
+    }
     r->held = rd_kafka_consume_queue(r->queue, timeout_ms);
     t = r->held && r->held->rkt ? rd_kafka_topic_opaque(r->held->rkt) : NULL;
     p = t ? started_partition(t, r->held->partition) : NULL;
-    if (!p)
+    if (!p || p->is_searched)
         return CLUSTER_READ_NOTHING;
+    if (kafka_is_damage(r->held)) {
+        begin_search(r, t, p);
+        return CLUSTER_READ_NOTHING;
+    }
+    if (p->first_ms == 0 && kafka_is_stale_refusal(r->held, p->start)) {
+        cluster_reader_start(r, rd_kafka_topic_name(t->handle), r->held->partition, p->start);
+        return CLUSTER_READ_NOTHING;
+    }
     if (p->first_ms == 0) {
         p->first_ms = r->served_ms;
         p->changes = atomic_load(&r->changes);
@@ -230,6 +300,7 @@ void cluster_reader_release(struct cluster_reader *r)
 
         for (size_t k = 0; k < t->partition_count; k++)
             stop_partition(t, (int32_t)k);
+        offset_probe_free(t->probe);
         rd_kafka_topic_destroy(t->handle);
         free(t->partitions);
         free(t);

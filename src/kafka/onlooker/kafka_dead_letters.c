@@ -448,6 +448,8 @@ struct dead_letters kafka_dead_letters_port(struct kafka_dead_letters *r)
         .fetch = kafka_consumer_fetch,
         .release = kafka_consumer_release,
         .read_headers = kafka_consumer_read_headers,
+        .find_damage = kafka_damage_find,
+        .pass_damage = kafka_damage_pass,
         .store = store,
         .find_topic = find_topic,
     };
@@ -515,7 +517,7 @@ int kafka_dead_letters_close(struct kafka_dead_letters *r, int timeout_ms, struc
 
     if (!r)
         return 0;
-    kafka_client_retire(&r->consumer.client);
+    kafka_consumer_retire(&r->consumer);
     p = &r->progress;
     deadline = clock_now_ms() + (p->is_given_up ? 0 : timeout_ms);
     if (p->wanted)

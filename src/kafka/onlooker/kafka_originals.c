@@ -10,6 +10,7 @@
 
 #include "base/mem.h"
 #include "base/stop.h"
+#include "kafka/client/damage_search.h"
 #include "kafka/client/kafka_ask.h"
 #include "kafka/client/kafka_login.h"
 
@@ -24,6 +25,7 @@ struct wanted {
 
 struct reading {
     const struct originals_request *request;
+    const struct config *cfg;
     rd_kafka_t *rk;
     int timeout_ms;
     struct wanted *partitions; /* by their numbers */
@@ -109,18 +111,31 @@ static rd_kafka_resp_err_t code_of(rd_kafka_error_t *error)
     return err;
 }
 
-/* Stops fetching a partition, and begins again at its next wanted offset, if it has one. */
-static rd_kafka_resp_err_t jump(const struct reading *r, const struct wanted *w)
+static rd_kafka_resp_err_t stop_partition(const struct reading *r, const struct wanted *w)
 {
     LOCAL_LIST *list = rd_kafka_topic_partition_list_new(1);
-    rd_kafka_topic_partition_t *only =
-        rd_kafka_topic_partition_list_add(list, r->request->topic, w->partition);
-    rd_kafka_resp_err_t err = code_of(rd_kafka_incremental_unassign(r->rk, list));
 
-    if (err || w->next == w->end)
-        return err;
-    only->offset = next_offset(r, w);
+    rd_kafka_topic_partition_list_add(list, r->request->topic, w->partition);
+    return code_of(rd_kafka_incremental_unassign(r->rk, list));
+}
+
+/* Begins at the partition's next wanted offset, if it has one. */
+static rd_kafka_resp_err_t start_partition(const struct reading *r, const struct wanted *w)
+{
+    LOCAL_LIST *list = rd_kafka_topic_partition_list_new(1);
+
+    if (w->next == w->end)
+        return RD_KAFKA_RESP_ERR_NO_ERROR;
+    rd_kafka_topic_partition_list_add(list, r->request->topic, w->partition)->offset =
+        next_offset(r, w);
     return code_of(rd_kafka_incremental_assign(r->rk, list));
+}
+
+static rd_kafka_resp_err_t jump(const struct reading *r, const struct wanted *w)
+{
+    rd_kafka_resp_err_t err = stop_partition(r, w);
+
+    return err ? err : start_partition(r, w);
 }
 
 /* ---- reading ---- */
@@ -133,6 +148,31 @@ static void take_record(struct reading *r, struct wanted *w, rd_kafka_message_t 
     kafka_read_headers(&record, &r->arena);
     for (; w->next < w->end && next_offset(r, w) == m->offset; w->next++, r->remaining--)
         r->request->take(r->request->ctx, w->next, &record);
+}
+
+/* The search begins at the next wanted record, which may lie after the batch. */
+static rd_kafka_resp_err_t pass_damage(struct reading *r, const rd_kafka_message_t *m)
+{
+    struct wanted *w = &r->partitions[m->partition];
+    struct damaged_range d;
+    rd_kafka_resp_err_t err;
+    size_t first;
+
+    if (w->next == w->end)
+        return RD_KAFKA_RESP_ERR_NO_ERROR;
+    err = stop_partition(r, w);
+    if (err)
+        return err;
+    d = damage_search_range(m, next_offset(r, w));
+    damage_search_run(&d, r->cfg, r->request->topic);
+    if (d.to < 0)
+        return RD_KAFKA_RESP_ERR__BAD_MSG;
+    skip_to(r, w, d.from);
+    first = w->next;
+    skip_to(r, w, d.to);
+    if (w->next > first)
+        r->request->note_damage(r->request->ctx, first, w->next, &d);
+    return start_partition(r, w);
 }
 
 /* Returns an error that lasts. Compaction may have removed a wanted record, also the last one. */
@@ -161,6 +201,7 @@ static rd_kafka_resp_err_t read_wanted(struct reading *r)
     int64_t deadline = clock_now_ms() + r->timeout_ms;
 
     while (!err && r->remaining > 0) {
+        size_t before = r->remaining;
         rd_kafka_message_t *m;
 
         if (stop_count() > 0 || clock_now_ms() >= deadline)
@@ -170,9 +211,9 @@ static rd_kafka_resp_err_t read_wanted(struct reading *r)
             code_of(kafka_wake_brokers(r->rk));
             continue;
         }
-        if (!m->err)
+        err = kafka_is_damage(m) ? pass_damage(r, m) : take_message(r, m);
+        if (!m->err || r->remaining < before)
             deadline = clock_now_ms() + r->timeout_ms;
-        err = take_message(r, m);
         rd_kafka_message_destroy(m);
     }
     return err;
@@ -182,6 +223,7 @@ static int read_originals(void *self, const struct originals_request *request, s
 {
     const struct kafka_originals *o = self;
     struct reading r = {.request = request,
+                        .cfg = o->cfg,
                         .rk = kafka_guest_new_small(o->cfg, o->group, e),
                         .timeout_ms = o->timeout_ms};
     rd_kafka_resp_err_t err;

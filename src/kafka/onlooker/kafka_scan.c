@@ -1,6 +1,9 @@
 #include "kafka/onlooker/kafka_scan.h"
 
+#include <stdlib.h>
+
 #include "base/stop.h"
+#include "kafka/client/damage_search.h"
 #include "kafka/client/kafka_ask.h"
 
 #define POLL_MS 100
@@ -27,7 +30,8 @@ static rd_kafka_resp_err_t begin(struct kafka_scan *s, int timeout_ms,
 
     s->position = rd_kafka_topic_partition_list_copy(ends);
     if (!s->newest)
-        err = kafka_find_offsets(s->rk, s->position, s->since_ms > 0 ? s->since_ms : 0, timeout_ms);
+        err = kafka_find_offsets_or_first(s->rk, s->position, s->since_ms > 0 ? s->since_ms : 0,
+                                          timeout_ms);
     for (int i = 0; i < ends->cnt; i++) {
         int64_t end = ends->elems[i].offset;
         int64_t share = s->newest / ends->cnt + (i < s->newest % ends->cnt);
@@ -42,6 +46,38 @@ static rd_kafka_resp_err_t begin(struct kafka_scan *s, int timeout_ms,
     if (err)
         kafka_drop_list(&s->position);
     return err;
+}
+
+static void note_damage(struct kafka_scan *s, const struct damaged_range *d)
+{
+    ARRAY_EACH (known, &s->damaged) {
+        if (known->partition == d->partition && known->from <= d->from && known->to == d->to)
+            return;
+    }
+    *array_add(&s->damaged) = *d;
+}
+
+/* If the end of the batch is not found, the next scan meets the batch again. */
+static rd_kafka_resp_err_t pass_damage(struct kafka_scan *s, const rd_kafka_message_t *m,
+                                       bool *has_passed)
+{
+    rd_kafka_topic_partition_t *at =
+        rd_kafka_topic_partition_list_find(s->position, s->topic, m->partition);
+    struct damaged_range d;
+    rd_kafka_resp_err_t err;
+
+    if (!at) /* of an earlier assignment */
+        return RD_KAFKA_RESP_ERR_NO_ERROR;
+    d = damage_search_range(m, at->offset);
+    rd_kafka_assign(s->rk, NULL);
+    damage_search_run(&d, s->cfg, s->topic);
+    if (d.to > d.from) {
+        at->offset = d.to;
+        *has_passed = true;
+        note_damage(s, &d);
+    }
+    err = rd_kafka_assign(s->rk, s->position);
+    return d.to < 0 ? RD_KAFKA_RESP_ERR__BAD_MSG : err;
 }
 
 /* Returns an error that lasts. The end of a partition comes as an error, too: there may be the
@@ -85,6 +121,7 @@ rd_kafka_resp_err_t kafka_scan(struct kafka_scan *s, int timeout_ms)
         err = begin(s, timeout_ms, ends);
     for (int i = 0; !err && i < ends->cnt;) {
         rd_kafka_message_t *m = NULL;
+        bool has_advanced;
 
         if (s->position->elems[i].offset >= ends->elems[i].offset)
             i++;
@@ -94,9 +131,10 @@ rd_kafka_resp_err_t kafka_scan(struct kafka_scan *s, int timeout_ms)
             m = rd_kafka_consumer_poll(s->rk, POLL_MS);
         if (!m)
             continue;
-        if (!m->err)
+        has_advanced = !m->err;
+        err = kafka_is_damage(m) ? pass_damage(s, m, &has_advanced) : take_message(s, m);
+        if (has_advanced)
             deadline = clock_now_ms() + timeout_ms;
-        err = take_message(s, m);
         rd_kafka_message_destroy(m);
     }
     return err;
@@ -106,4 +144,5 @@ void kafka_scan_release(struct kafka_scan *s)
 {
     kafka_drop_list(&s->position);
     arena_release(&s->arena);
+    free(s->damaged.items);
 }

@@ -98,7 +98,7 @@ static rd_kafka_topic_partition_list_t *find_offsets(const struct watch *w,
 {
     rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_copy(partitions);
 
-    if (kafka_find_offsets(w->asker.rk, list, ms, timeout_ms))
+    if (kafka_find_offsets_or_first(w->asker.rk, list, ms, timeout_ms))
         kafka_drop_list(&list);
     return list;
 }
@@ -417,6 +417,8 @@ static void run_round(void *self)
             ask_letters(w);
     }
     side_client_note(&w->asker, !*w->seen.error && !w->lacks_ends);
+    w->seen.damaged = w->scan.damaged.items;
+    w->seen.damaged_count = w->scan.damaged.count;
     w->seen.at_ms = clock_wall_ms(clock_system());
 }
 
@@ -508,15 +510,16 @@ struct watch *watch_open(const struct config *cfg, int wake_fd, const struct log
                                               .take_error = take_error};
     struct watch *w = mem_alloc(sizeof(*w));
 
-    *w = (struct watch){.cfg = cfg,
-                        .wake_fd = wake_fd,
-                        .rules = {.log = log,
-                                  .dlq_topic = cfg->dlq.topic,
-                                  .letters = {.topic = cfg->kafka.topic, .group = cfg->watched},
-                                  .must_begin = true},
-                        .seen.letters = LETTERS_DISABLED,
-                        .scan = {.topic = cfg->dlq.topic, .take = take_letter, .ctx = w},
-                        .checked_since_ms = INT64_MAX};
+    *w =
+        (struct watch){.cfg = cfg,
+                       .wake_fd = wake_fd,
+                       .rules = {.log = log,
+                                 .dlq_topic = cfg->dlq.topic,
+                                 .letters = {.topic = cfg->kafka.topic, .group = cfg->watched},
+                                 .must_begin = true},
+                       .seen.letters = LETTERS_DISABLED,
+                       .scan = {.cfg = cfg, .topic = cfg->dlq.topic, .take = take_letter, .ctx = w},
+                       .checked_since_ms = INT64_MAX};
     w->asker = (struct side_client){.cfg = cfg, .open = open_asker, .owner = w};
     w->reader = (struct side_client){.cfg = cfg, .open = open_reader, .owner = w};
     if (maintain_clients(w, e) < 0 || cluster_questions_open(&w->lister, cfg, e) < 0) {

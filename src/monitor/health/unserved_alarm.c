@@ -57,7 +57,7 @@ struct problem unserved_alarm_judge(const struct figures *f, int first_kind)
     p.is_halt = true;
     p.count = u->records;
     p.waits = unserved_waiting(u) > 0;
-    p.is_of_group = u->cause != UNSERVED_BY_US;
+    p.is_of_group = u->cause != UNSERVED_BY_US && u->cause != UNSERVED_DAMAGED;
     p.is_symptom = u->cause == UNSERVED_BY_COLLEAGUE && f->liveness.hold.reason != HOLD_NONE;
     return p;
 }
@@ -75,5 +75,9 @@ void unserved_alarm_word(const struct figures *f, struct problem_words *w)
         strbuf_adds(&w->cause, "at the last finding, ");
     }
     unserved_add_cause(u, &w->cause);
-    strbuf_adds(&w->remedy, unserved_remedy(u));
+    if (u->cause == UNSERVED_DAMAGED && !f->flow->log.served.unserved.cause)
+        strbuf_adds(&w->remedy,
+                    "wait for the tracker's next report"); /* the old command may rewind */
+    else
+        unserved_add_remedy(u, &w->remedy);
 }

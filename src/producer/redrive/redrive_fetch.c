@@ -26,7 +26,7 @@
 /* ---- the original in Kafka ---- */
 
 struct fetching {
-    struct redrive_plan *plan;
+    struct redrive *redrive;
     struct redrive_entry **entries; /* of the places in the request */
 };
 
@@ -52,7 +52,7 @@ static void take_original(void *ctx, size_t index, const struct message *m)
         return;
     if (!redrive_is_original(&entry->original, m))
         return;
-    use_original(f->plan, entry, m);
+    use_original(&f->redrive->plan, entry, m);
     entry->may_lack_headers = false;
     entry->guessed_headers = NULL;
 }
@@ -77,13 +77,29 @@ static void leave_unread(struct redrive_entry **entries, size_t count)
             entries[i]->fate = REDRIVE_UNREAD;
 }
 
+/* Another replica may have these originals, so only for --as-is are they gone. */
+static void note_damage(void *ctx, size_t first, size_t end, const struct damaged_range *d)
+{
+    const struct fetching *f = ctx;
+    struct redrive *r = f->redrive;
+    const char *topic = f->entries[first]->original.place.topic;
+
+    damaged_range_log_skip(d, topic, r->ports.log);
+    if (r->policy.letter.takes_any_value)
+        return;
+    leave_unread(f->entries + first, end - first);
+    err_set(&r->unread, ERR_RUNTIME,
+            "%s; " DAMAGE_REMEDY ", or else send the dead letters instead with --as-is",
+            damaged_range_words(d, topic).text);
+}
+
 static void fetch_of_topic(struct redrive *r, struct redrive_entry **entries, size_t count)
 {
     const struct originals *port = r->ports.originals;
     struct original_place *places = mem_alloc_array(count, sizeof(*places));
-    struct fetching fetching = {&r->plan, entries};
-    const struct originals_request request = {entries[0]->original.place.topic, places, count,
-                                              take_original, &fetching};
+    struct fetching fetching = {r, entries};
+    const struct originals_request request = {
+        entries[0]->original.place.topic, places, count, take_original, &fetching, note_damage};
 
     for (size_t i = 0; i < count; i++) {
         const struct record_place *place = &entries[i]->original.place;

@@ -205,6 +205,17 @@ void redrive_progress_pass(struct redrive_progress *p, const struct redrive_trai
     }
 }
 
+bool redrive_progress_may_be_open(const struct redrive_progress *p, int64_t begin, int64_t end)
+{
+    struct redrive_progress part = {.next = p->next};
+    int64_t first;
+
+    redrive_progress_add_part(&part, p, begin, end);
+    first = redrive_progress_first(&part);
+    redrive_progress_release(&part);
+    return first < end;
+}
+
 void redrive_progress_seal(struct redrive_progress *p, const struct redrive_sends *sends)
 {
     for (size_t i = 0; i < p->span_count; i++) {

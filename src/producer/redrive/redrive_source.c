@@ -7,6 +7,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "record/commits/reset_command.h"
 
 #define BURST 500 /* max. dead letters in a turn */
 
@@ -112,13 +113,66 @@ static bool take_held(struct redrive *r, struct redrive_source *s)
     return true;
 }
 
-static bool read_partition(struct redrive_source *s, struct redrive_partition *p)
+static void explain_damage(const struct redrive *r, struct redrive_source *s,
+                           const struct redrive_partition *p, const struct damaged_range *d)
+{
+    const char *topic = s->policy.dlq_topic;
+    LOCAL_STRBUF text = {0};
+
+    strbuf_addf(&text, "%s, so the later dead letters were not read; " DAMAGE_REMEDY,
+                damaged_range_words(d, topic).text);
+    if (d->to >= 0) {
+        strbuf_adds(&text,
+                    ". Or else send the dead letters before the batch, and the journal's copies of "
+                    "those in it with --from-journal, and then give up what is left of both");
+        if (p->before.next > d->to)
+            strbuf_adds(&text, ", which also opens the later ones that were already sent");
+        strbuf_adds(&text, ": ");
+        reset_command_add(&text, r->policy.broker, r->policy.progress_group, topic, d->partition,
+                          d->to);
+    }
+    err_set(&s->damage, ERR_RUNTIME, "%s", text.data);
+}
+
+/* For --from-journal, a damaged dead letter is gone. */
+static bool may_pass(const struct redrive *r, const struct redrive_partition *p,
+                     const struct damaged_range *d)
+{
+    if (d->to < 0)
+        return false;
+    return r->policy.from_journal || !redrive_progress_may_be_open(&p->before, d->from, d->to);
+}
+
+/* Returns false if the partition is at no damaged batch. Where this run ends, the progress stays as
+ * it was, so a run after a repair sends the rest. */
+static bool take_damage(const struct redrive *r, struct redrive_source *s,
+                        struct redrive_partition *p)
+{
+    const struct damaged_range *d = s->letters.find_damage(s->letters.self, p->partition);
+
+    if (!d)
+        return false;
+    if (d->from >= p->end) {
+        redrive_partition_advance(p, d->from);
+    } else if (may_pass(r, p, d)) {
+        damaged_range_log_skip(d, s->policy.dlq_topic, r->ports.log);
+        redrive_partition_advance(p, d->to);
+        s->letters.pass_damage(s->letters.self, p->partition);
+    } else {
+        explain_damage(r, s, p, d);
+        p->end = p->next;
+    }
+    return true;
+}
+
+static bool read_partition(const struct redrive *r, struct redrive_source *s,
+                           struct redrive_partition *p)
 {
     struct message m;
 
     switch (s->letters.fetch(s->letters.self, p->partition, &m)) {
     case FETCH_NOTHING:
-        return false;
+        return take_damage(r, s, p);
     case FETCH_END:
         /* After compaction this may be beyond our end. If a new leader lags it is before our end,
          * and the missing records still come. */
@@ -138,13 +192,13 @@ static bool read_partition(struct redrive_source *s, struct redrive_partition *p
 }
 
 /* Reads one record, from another partition each time. Returns false if no partition has one. */
-static bool read_one(struct redrive_source *s)
+static bool read_one(const struct redrive *r, struct redrive_source *s)
 {
     for (size_t i = 0; i < s->partitions.count; i++) {
         size_t at = (s->next_partition + i) % s->partitions.count;
         struct redrive_partition *p = &s->partitions.items[at];
 
-        if (!redrive_partition_is_read(p) && read_partition(s, p)) {
+        if (!redrive_partition_is_read(p) && read_partition(r, s, p)) {
             s->next_partition = at + 1;
             return true;
         }
@@ -184,7 +238,7 @@ bool redrive_source_read(struct redrive *r, struct redrive_source *s, int *sleep
     for (int i = 0; i < BURST; i++) {
         if (has_failed(s) || has_enough(r) || (s->partitions.count > 0 && is_read(s)))
             return true;
-        if (!s->held.handle && !read_one(s))
+        if (!s->held.handle && !read_one(r, s))
             return false;
         if (s->held.handle && !take_held(r, s))
             return false;
@@ -209,6 +263,8 @@ void redrive_source_close(struct redrive *r, struct redrive_source *s)
     s->is_open = false;
     if (has_failed(s) && s->tally.counts.sent > 0)
         err_wrap(&s->error, "what was sent last may be sent again");
+    if (!has_failed(s))
+        s->error = s->damage;
 }
 
 void redrive_source_free(struct redrive_source *s)

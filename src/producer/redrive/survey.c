@@ -162,18 +162,21 @@ static bool read_ranges(const struct survey *s, struct unread *u, int64_t deadli
         struct cluster_range *range;
         enum cluster_read got;
         struct message m;
+        struct err why;
 
         if (!waits_only_for_transactions(u))
             busy_ms = now_ms;
         if (now_ms >= MIN(deadline, busy_ms + OPEN_MS))
             break;
-        got = c->read(c->self, &m, READ_MS, &(struct err){0});
+        got = c->read(c->self, &m, READ_MS, &why);
         range = got == CLUSTER_READ_NOTHING ? NULL : range_of(u, &m);
         if (!range)
             continue;
         if (got == CLUSTER_READ_RECORD && !u->query->take(u->query->ctx, &m))
             return false;
         advance(c, u, range, got, m.offset);
+        if (got == CLUSTER_READ_DAMAGED)
+            u->gap = why;
     }
     return true;
 }

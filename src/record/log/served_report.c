@@ -5,6 +5,7 @@
 
 #include "base/json_doc.h"
 #include "base/utf8.h"
+#include "record/damaged_range.h"
 #include "record/log/log_member.h"
 #include "text/format.h"
 #include "text/plural.h"
@@ -30,6 +31,8 @@ static const struct {
     [UNSERVED_BY_NOBODY] = {"no_member", NOT_SERVED,
                             "restart the tracker, so that Kafka assigns all partitions again"},
     [UNSERVED_BY_US] = {"this_tracker", "The tracker has got no record from ", SEE_KAFKA},
+    [UNSERVED_DAMAGED] = {"damaged_batch", "The tracker has been unable to read on in ",
+                          DAMAGE_REMEDY},
     [UNSERVED_SKIPPED] = {"stranger_commits", "Another program has taken the orders of ",
                           "stop it, then see alarms.md#skipped-orders"},
     [UNSERVED_TOPIC_GONE] = {"topic_gone", "The tracker's topic has been missing",
@@ -64,11 +67,15 @@ static void write_unserved(const struct unserved *u, struct json_writer *w)
         json_begin_object(w, NULL);
         json_int(w, "partition", u->partitions[i].partition);
         json_known(w, "offset", u->partitions[i].offset);
+        if (u->partitions[i].to > 0)
+            json_int(w, "to", u->partitions[i].to);
         json_end_object(w);
     }
     json_end_array(w);
     if (*u->member)
         json_text(w, "member", u->member);
+    if (*u->command)
+        json_text(w, "command", u->command);
     if (*u->error)
         json_text(w, "error", u->error);
     json_end_object(w);
@@ -107,13 +114,15 @@ static void read_unserved(struct unserved *u, const cJSON *object)
     u->partition_count = log_member_count(object, "partition_count");
     log_member_copy(object, "member", u->member, sizeof(u->member));
     log_member_copy(object, "error", u->error, sizeof(u->error));
+    log_member_copy(object, "command", u->command, sizeof(u->command));
     cJSON_ArrayForEach(p, partitions)
     {
         if (u->listed == UNSERVED_LISTED)
             break;
         u->partitions[u->listed++] =
             (struct unserved_partition){.partition = (int32_t)log_member_count(p, "partition"),
-                                        .offset = json_doc_integer(json_doc_get(p, "offset"), -1)};
+                                        .offset = json_doc_integer(json_doc_get(p, "offset"), -1),
+                                        .to = log_member_count(p, "to")};
     }
 }
 
@@ -150,6 +159,7 @@ void unserved_add_what(const struct unserved *u, struct strbuf *out)
 void unserved_add_cause(const struct unserved *u, struct strbuf *out)
 {
     int32_t first = u->partitions[0].partition;
+    const struct damaged_range damage = {first, u->partitions[0].offset, u->partitions[0].to};
     LOCAL_STRBUF member = {0};
 
     printable_adds(&member, *u->member ? u->member : "a member of the group");
@@ -157,6 +167,8 @@ void unserved_add_cause(const struct unserved *u, struct strbuf *out)
         strbuf_addf(out, "up to %s record%s skipped, because %s has committed %s",
                     format_count(u->records).text, ONE_OR_MANY(u->records, " was", "s were"),
                     member.data, ONE_OR_MANY(u->records, "it", "them"));
+    else if (u->cause == UNSERVED_DAMAGED)
+        strbuf_adds(out, damaged_range_words(&damage, NULL).text);
     else if (u->cause == UNSERVED_BY_STRANGER)
         strbuf_addf(out, "%s holds partition %" PRId32 ", and does not look like a tracker",
                     member.data, first);
@@ -170,7 +182,13 @@ void unserved_add_cause(const struct unserved *u, struct strbuf *out)
         printable_adds(out, *u->error ? u->error : "Kafka has reported no error");
 }
 
-const char *unserved_remedy(const struct unserved *u)
+void unserved_add_remedy(const struct unserved *u, struct strbuf *out)
 {
-    return causes[u->cause].remedy;
+    strbuf_adds(out, causes[u->cause].remedy);
+    if (*u->command) {
+        strbuf_adds(out, ", or else lose the batch's orders: stop the group, then ");
+        printable_adds(out, u->command);
+    } else if (u->cause == UNSERVED_DAMAGED) {
+        strbuf_adds(out, ", or see alarms.md#damaged-batches");
+    }
 }

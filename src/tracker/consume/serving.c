@@ -7,7 +7,8 @@
  * A partition in which orders have waited for two minutes without a proof is unserved, and its
  * holder says how bad that is. A stranger's commit is no proof, and its orders still count as
  * waiting. An outage of Kafka would leave every partition without a proof, so only the time counts
- * in which Kafka can be reached. The lack of answers is a cause of its own. */
+ * in which Kafka can be reached. The lack of answers is a cause of its own. So is a damaged batch,
+ * which is certain at once. */
 
 #include "tracker/consume/serving.h"
 
@@ -15,6 +16,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/stable_hash.h"
 #include "base/time_units.h"
 #include "base/utf8.h"
 #include "record/log/log_event.h"
@@ -218,6 +220,10 @@ static void look_at_lane(struct consume *c, const struct lane *lane)
         return;
     if (lane->position != p->lane_position || is_held_by_flow(c, lane))
         prove(p);
+    if (lane->damage.since_ms) { /* this wait has its own cause, and must not outlast it */
+        forget_wait(p);
+        p->has_proof = false;
+    }
     p->has_proof |= p->had_new_start && lane->is_caught_up;
     p->lane_position = lane->position;
     p->position = lane_next_new(lane);
@@ -277,7 +283,8 @@ static void add_partition(const struct consume *c, size_t number, struct unserve
         u->records += count_waiting(p);
     u->partition_count++;
     if (u->listed < UNSERVED_LISTED)
-        u->partitions[u->listed++] = (struct unserved_partition){(int32_t)number, p->position};
+        u->partitions[u->listed++] =
+            (struct unserved_partition){.partition = (int32_t)number, .offset = p->position};
 }
 
 static void add_denial(const struct consume *c, enum source_denial denial, struct unserved *u)
@@ -307,6 +314,8 @@ static void make_report(struct consume *c, struct source_trouble trouble)
         has_all_proofs &= p->has_proof;
         add_partition(c, i, u);
     }
+    if (u->cause < UNSERVED_DAMAGED)
+        damage_report(c, u);
     if (s->denied_ms && c->env.now_ms - s->denied_ms >= DENIED_MS)
         add_denial(c, trouble.denial, u);
     if (u->cause)
@@ -320,6 +329,7 @@ static void log_unserved(const struct consume *c)
     const struct unserved *u = &c->serving.report.unserved;
     int64_t waiting = unserved_waiting(u);
     LOCAL_STRBUF text = {0};
+    LOCAL_STRBUF remedy = {0};
 
     unserved_add_what(u, &text);
     if (waiting > 0)
@@ -327,8 +337,8 @@ static void log_unserved(const struct consume *c)
                     ONE_OR_MANY(waiting, " waits", "s wait"));
     strbuf_adds(&text, ": ");
     unserved_add_cause(u, &text);
-    log_with(c->ports.log, EVENT_PARTITION_UNSERVED, text.data,
-             LOG_TEXT("remedy", unserved_remedy(u)));
+    unserved_add_remedy(u, &remedy);
+    log_with(c->ports.log, EVENT_PARTITION_UNSERVED, text.data, LOG_TEXT("remedy", remedy.data));
 }
 
 /* The terminal reminds of the last line, so its numbers are renewed. */
@@ -337,8 +347,9 @@ static void log_change(struct consume *c)
     struct serving *s = &c->serving;
     const struct unserved *u = &s->report.unserved;
     bool is_outdated = u->records > 0 && c->env.now_ms - s->logged_ms >= REPEAT_MS;
+    uint64_t command = *u->command ? stable_hash(0, u->command, strlen(u->command)) : 0;
 
-    if (u->cause == s->logged && !is_outdated)
+    if (u->cause == s->logged && command == s->logged_command && !is_outdated)
         return;
     if (u->cause)
         log_unserved(c);
@@ -347,6 +358,7 @@ static void log_change(struct consume *c)
     else
         return;
     s->logged = u->cause;
+    s->logged_command = command;
     s->logged_ms = c->env.now_ms;
 }
 

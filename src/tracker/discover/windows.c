@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "tracker/discover/stages.h"
 
 #define AT_ONCE        64 /* partitions: Kafka sends far more of each than a window has */
 #define SHARE_MIN      10 /* records of a partition */
@@ -109,10 +110,25 @@ static const char *problem_of(enum cluster_read result)
     case CLUSTER_READ_RECORD:
     case CLUSTER_READ_END:
     case CLUSTER_READ_DOUBT:
+    case CLUSTER_READ_DAMAGED:
     case CLUSTER_READ_OUT_OF_RANGE: /* Kafka has just deleted the oldest records */
         break;
     }
     return NULL;
+}
+
+static void note_damage(const struct discover_options *o, struct found_topic *t,
+                        const struct err *why)
+{
+    if (!t->has_damage)
+        discovery_say(o, "%s, which the sample leaves out", why->text);
+    t->has_damage = true;
+}
+
+/* A sample need not be exact. */
+static bool can_go_on(enum cluster_read result)
+{
+    return result == CLUSTER_READ_DOUBT || result == CLUSTER_READ_DAMAGED;
 }
 
 /* `typed` becomes a view of the descriptor file in which the topic's message is the default. */
@@ -138,6 +154,7 @@ int windows_read(struct windows *w, const struct discover_options *o, const char
 
     while ((next < w->count || b.count > 0) && !o->must_stop(o->ctx)) {
         struct message m = {0};
+        struct err why;
         enum cluster_read result;
         size_t index;
         int64_t now_ms;
@@ -147,9 +164,13 @@ int windows_read(struct windows *w, const struct discover_options *o, const char
 
             o->cluster->start(o->cluster->self, new->topic->name, new->partition, new->from);
         }
-        result = o->cluster->read(o->cluster->self, &m, POLL_MS, &(struct err){0});
+        result = o->cluster->read(o->cluster->self, &m, POLL_MS, &why);
         index = result == CLUSTER_READ_NOTHING ? b.count : find_open(&b, &m);
-        if (index < b.count && result == CLUSTER_READ_DOUBT) { /* a sample need not be exact */
+        if (index < b.count && result == CLUSTER_READ_DAMAGED) {
+            note_damage(o, b.open[index]->topic, &why);
+            heard_ms = clock_mono_ms(o->clock);
+        }
+        if (index < b.count && can_go_on(result)) {
             o->cluster->start(o->cluster->self, b.open[index]->topic->name, m.partition, m.offset);
             index = b.count;
         }

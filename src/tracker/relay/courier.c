@@ -216,6 +216,20 @@ static void take_record(struct courier *c, const struct message *m)
     relay_record_release(&r);
 }
 
+/* The times of its records are unknown, and is_recreated must not take them for newer ones. A
+ * watcher reads the topic again at each start, but reports a batch only once. */
+static void skip_batch(struct courier *c, struct read_position *to, int64_t end)
+{
+    int64_t from = MAX(to->next, c->state.read.next);
+
+    if (end <= from)
+        return;
+    to->newest_ms = MAX(to->newest_ms, clock_wall_ms(c->clock));
+    c->news.batch = (struct damaged_range){.from = from, .to = end};
+    c->news.damaged += end - from;
+    c->news.damaged_offset = end - 1;
+}
+
 /* Moves `to` past what it has read. Returns 1 if Kafka has answered, 0, or -1 with `e`. */
 static int read_records(struct courier *c, int wait_ms, struct read_position *to, struct err *e)
 {
@@ -235,8 +249,10 @@ static int read_records(struct courier *c, int wait_ms, struct read_position *to
             break;
         }
         bytes += m.value_len + RECORD_COST;
+        if (got == ACTION_TOPIC_DAMAGED)
+            skip_batch(c, to, m.offset);
         to->next = m.offset;
-        if (got == ACTION_TOPIC_END)
+        if (got != ACTION_TOPIC_RECORD)
             break;
         take_record(c, &m);
         to->next++;

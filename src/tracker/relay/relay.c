@@ -304,8 +304,9 @@ void relay_end_round(struct relay *r)
     r->report.foreign += news->foreign;
     r->report.damaged += news->damaged;
     if (news->damaged > 0)
-        log_with(r->log, EVENT_RELAY_SKIPPED, NULL, LOG_INT("records", news->damaged),
-                 LOG_INT("offset", news->damaged_offset));
+        log_with(r->log, EVENT_RELAY_SKIPPED,
+                 news->batch.to > 0 ? damaged_range_words(&news->batch, NULL).text : NULL,
+                 LOG_INT("records", news->damaged), LOG_INT("offset", news->damaged_offset));
     if (news->was_recreated)
         note_recreated(r);
     if (find_error(r)->kind != ERR_NONE)

@@ -3,11 +3,16 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "record/damaged_range.h"
 #include "record/lines/journal_line_write.h"
 #include "record/log/log_event.h"
 
 /* With timestamp and key, so much of a value is enough to tell a record from another topic's. */
 #define MARK_BYTES 64
+
+/* The hash in the mark of a damaged record. The mark's time is that of the gap. State files have
+ * it. */
+#define UNREAD_HASH 1
 
 static struct record_mark mark_of(const struct message *m)
 {
@@ -179,6 +184,14 @@ static void confirm(struct reading *r, const struct record_mark *found)
     r->last = *found;
 }
 
+/* A damaged record can be read after a repair. That of a new topic would be newer than the gap. */
+static bool is_last_record(const struct reading *r, const struct record_mark *found)
+{
+    if (r->last.hash == UNREAD_HASH)
+        return found->timestamp_ms <= r->last.timestamp_ms;
+    return record_mark_is_same(found, &r->last);
+}
+
 /* `m` is the first record from r->last.offset on, or, if `is_end`, the end of the partition. */
 static void take_checked(struct reading *r, const struct message *m, bool is_end,
                          struct trace_env *env)
@@ -189,7 +202,7 @@ static void take_checked(struct reading *r, const struct message *m, bool is_end
         refuse(r, env);
     else if (is_end || m->offset >= r->next)
         start(r, READING_COMPARING, r->low > 0 ? r->low : 0, env);
-    else if (record_mark_is_same(&found, &r->last))
+    else if (is_last_record(r, &found))
         confirm(r, &found);
     else
         begin_again(r, env);
@@ -204,6 +217,29 @@ static void take_compared(struct reading *r, const struct message *m, bool is_en
         begin_again(r, env);
     else
         start(r, READING_RUNNING, r->next, env);
+}
+
+/* A damaged batch cannot be compared, and is no sign of another log. */
+static void take_damage(struct reading *r, int64_t to, struct trace_env *env)
+{
+    const struct damaged_range gap = {r->partition, r->next, to};
+
+    if (r->state != READING_RUNNING) {
+        start(r, READING_RUNNING, r->next, env);
+        return;
+    }
+    journal_line_write_range(&(struct range_line){.kind = JOURNAL_GAP,
+                                                  .timestamp_ms = env->wall_ms,
+                                                  .topic = r->topic,
+                                                  .partition = r->partition,
+                                                  .from = gap.from,
+                                                  .to = to,
+                                                  .cause = DAMAGE_GAP_CAUSE},
+                             &env->lines);
+    damaged_range_log_skip(&gap, r->topic, env->log);
+    jump(r, to, env);
+    r->last = (struct record_mark){to - 1, env->wall_ms, UNREAD_HASH};
+    r->is_unmarked = true;
 }
 
 static void take_end(struct reading *r, int64_t end, int64_t now_ms)
@@ -228,6 +264,8 @@ bool reading_take(struct reading *r, enum cluster_read result, const struct mess
         check(r, env);
     else if (result == CLUSTER_READ_OUT_OF_RANGE)
         refuse(r, env);
+    else if (result == CLUSTER_READ_DAMAGED)
+        take_damage(r, m->offset, env);
     else if (result != CLUSTER_READ_RECORD && !is_end)
         reading_pause(r, env);
     else if (r->state == READING_CHECKING)

@@ -363,12 +363,29 @@ static void log_sighting(struct watcher *w, const struct sighting *s)
     w->is_without_place_logged = w->letters.without_place > 0;
 }
 
+/* A damaged dead letter may be about any record that was there when it was read. The ends of this
+ * round are older than that, so those of the next round count. */
+static void note_damage(struct watcher *w, const struct sighting *s)
+{
+    for (int i = 0; i < s->partition_count; i++) {
+        struct watcher_partition *p = &w->partitions[i];
+
+        if (s->damaged_count > w->damaged_count)
+            p->doubtful_to = INT64_MAX;
+        else if (p->doubtful_to == INT64_MAX && s->partitions[i].end >= 0)
+            p->doubtful_to = s->partitions[i].end;
+    }
+    for (; w->damaged_count < s->damaged_count; w->damaged_count++)
+        damaged_range_log_skip(&s->damaged[w->damaged_count], w->dlq_topic, w->log);
+}
+
 void watcher_note(struct watcher *w, const struct sighting *s)
 {
     bool is_first = w->group.partition_count == 0 && !w->failing_ms;
 
     if (!*s->error) {
         note_partitions(w, s);
+        note_damage(w, s);
         watched_group_note(&w->group, s);
         w->letters_state = s->letters;
         w->deleted_ms = s->letters_deleted_ms;
@@ -456,6 +473,7 @@ static void fill_answer(struct watcher *w, const struct message *m, bool is_lost
         w->has_doubt |= has_doubt;
         *r = (struct attempt_result){.kind = ATTEMPT_OK};
         r->is_taken = !is_by_tracker || has_doubt || w->letters_state >= LETTERS_DISABLED;
+        r->is_taken |= m->offset < w->partitions[m->partition].doubtful_to;
     }
 }
 

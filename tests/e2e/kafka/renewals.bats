@@ -25,6 +25,7 @@ setup() {
 
 teardown() {
   end_background
+  stop_second_kafka
   stop_kafka
 }
 
@@ -147,4 +148,49 @@ alarm_has() { # TEXT
   run ! has_logged tracker.reconnecting
   mv away/api-key .
   wait_for has_outcomes A:paid B:paid
+}
+
+# launch_side_broker CA: starts a second broker, which accepts only the certificates of that CA.
+launch_side_broker() {
+  local dir=$BATS_TEST_TMPDIR/second settings listeners
+  if [ ! -d "$dir" ]; then
+    mkdir -p "$dir/data"
+    side_port=$(random_free_port)
+    side_tls_port=$(next_free_port $((side_port + 1)))
+    sed 's/^node.id=.*/node.id=2/; /^directory.id=/d' "$KAFKA_DIR/data/meta.properties" >"$dir/data/meta.properties"
+  fi
+  listeners=PLAIN://127.0.0.1:$side_port,MUTUAL://127.0.0.1:$side_tls_port
+  mapfile -t settings < <(grep -E '^(controller.quorum|inter.broker|listener.security|listener.name.mutual)' "$KAFKA_DIR/server.properties")
+  "$ROOT/scripts/local_kafka.sh" start "$dir" "$side_port" "${settings[@]}" process.roles=broker node.id=2 "listeners=$listeners" \
+    "advertised.listeners=$listeners" "listener.name.mutual.ssl.truststore.location=$PWD/$1" 3>&-
+  "$ROOT/scripts/local_kafka.sh" wait "$dir" 180
+}
+
+at_watcher() { # OPTION...
+  TRACKER_EVENTS_FILE=watcher.events TRACKER_LOG_FILE=watcher.log PROCESSOR_KIND=watch "$ROOT/bin/monitor" "$@"
+}
+
+# bats test_tags=costly
+@test "after a renewal, actions and a watcher survive the restart of a broker that only they need" {
+  mkdir new
+  (cd new && make_ca next && make_certificate client next DNS:client 20490101000000Z) >openssl.log 2>&1
+  cat new/next.pem >>"$CERTIFICATES/ca.pem"
+  restart_broker
+  drain # so that the first broker is the coordinator
+  launch_side_broker ca.pem
+  export TRACKER_ACTIONS_TOPIC=$KAFKA_TOPIC-actions DLQ_TOPIC=$DLQ_TOPIC-far
+  wait_for kafka_admin_call create "$DLQ_TOPIC" '[[2]]'
+  kafka_admin_call create "$TRACKER_ACTIONS_TOPIC" '[[2]]'
+  start_tracker "${with_tls[@]}"
+  start_other watcher -s processor.kind=watch
+  send 1:paid
+  wait_for knows_orders watcher.events 1
+
+  cp new/client.{crt,key} .
+  stop_second_kafka
+  launch_side_broker new/next.pem
+  send 2:paid
+  wait_for knows_orders watcher.events 2
+  wait_for at_watcher --pause 5m
+  run -1 grep tracker.reconnecting "$log" watcher.log
 }

@@ -92,15 +92,6 @@ use_whole_checkout() {
   grep -q ^order_tracker_records_total "$BATS_TEST_TMPDIR/orders.prom"
 }
 
-# Kafka's own tool. The jars of the local Kafka lack it, so Maven fetches that of the same version.
-kafka-consumer-groups() {
-  local jars
-  jars=$("$ROOT/scripts/local_kafka.sh" jars)
-  timeout 900 mvn -q -B -f "$ROOT/scripts/kafka/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:copy \
-    -DoutputDirectory="$PWD/tools" -Dartifact="org.apache.kafka:kafka-tools:${jars##*-}" || return
-  java "${LIGHT_JAVA[@]}" -cp "$jars/*:tools/*" org.apache.kafka.tools.consumer.group.ConsumerGroupCommand "$@"
-}
-
 # process_more: the offsets 5 to 9 arrive while the tracker is stopped.
 process_more() {
   produce -n 3

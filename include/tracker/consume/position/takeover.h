@@ -23,6 +23,9 @@ int64_t takeover_begin(struct lane *lane, struct lane_env *env, const struct pla
 /* The source has no record before this offset any more. Deferred records there are lost. */
 void takeover_reach(struct lane *lane, struct lane_env *env, int64_t offset);
 
+/* The same for the records up to the end of a damaged range. */
+void takeover_pass_damage(struct lane *lane, struct lane_env *env, const struct damaged_range *d);
+
 /* True if the record at this offset, which the lane has reached, is finished already. */
 bool takeover_is_finished(const struct lane *lane, int64_t offset);
 

@@ -56,6 +56,9 @@ static enum finding judge(struct same_log *check, const struct record_mark *take
     /* Retention has deleted it. Or the log is shorter: then the next fetch fails. */
     if (result == PROBE_OUT_OF_RANGE)
         return FOUND_SAME;
+    /* It cannot be compared any more. To begin again would repeat every order. */
+    if (result == PROBE_DAMAGED && found->offset <= taken->offset)
+        return FOUND_SAME;
     if (result == PROBE_RECORD && found->offset == taken->offset)
         return record_mark_is_same(found, taken) ? FOUND_SAME : FOUND_OTHER;
     return is_compacted(check, taken, found) ? FOUND_SAME : FOUND_NONE;
@@ -73,6 +76,9 @@ static enum finding look_for(struct lane *lane, const struct lane_env *env,
     enum probe_result result;
 
     if (offset < 0)
+        return FOUND_SAME;
+    /* The group may have been moved past a batch at which librdkafka aborts. */
+    if (!is_known && lane->position == lane->damage.moved_to)
         return FOUND_SAME;
     check->lost = *taken;
     result = env->source->probe(env->source->self, lane->partition, offset, &found);

@@ -178,6 +178,12 @@ static void store(void *self, int32_t partition, int64_t offset, const char *des
     p->stores++;
 }
 
+static const struct damaged_range *find_no_damage(void *self, int32_t partition)
+{
+    (void)self, (void)partition;
+    return NULL;
+}
+
 static int find_topic(void *self, const char *name, struct err *e)
 {
     struct fixture *f = self;
@@ -230,6 +236,7 @@ static int set_up(void **state)
                                     .release = release,
                                     .read_headers = read_headers,
                                     .store = store,
+                                    .find_damage = find_no_damage,
                                     .find_topic = find_topic};
     f->topics = (struct dead_letter_topics){f, open_topic, close_topic};
     f->clock_port = fake_clock_port(&f->clock);
