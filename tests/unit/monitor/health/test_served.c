@@ -967,6 +967,35 @@ TEST(a_member_is_a_tracker_by_its_client_id_its_static_id_or_the_last_commit)
     }
 }
 
+static void begin_slow_replay(void)
+{
+    open_with(1);
+    live(300);
+    stop(A);
+    fake_source_reset(&pods[A].world->source, 1, 1);
+    rate_is_low();
+    expect_at(&pods[A], CRIT, "offsets were reset", false);
+}
+
+TEST(a_replay_does_not_hide_the_page_for_a_stranger)
+{
+    begin_slow_replay();
+    kcat_reads();
+    live(180);
+    expect(A, CRIT, "rdkafka on 10.0.0.9 holds partition 0");
+    close_shop();
+}
+
+TEST(a_replay_does_not_hide_the_page_for_unreadable_actions)
+{
+    begin_slow_replay();
+    stop(A);
+    actions_are_denied_at_start();
+    live(40);
+    expect(A, CRIT, "waited to read tracker.actions_topic");
+    close_shop();
+}
+
 TEST(a_monitor_of_both_trackers_shows_only_the_pause_of_the_holder)
 {
     open_with(2);
