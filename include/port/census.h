@@ -23,6 +23,7 @@ struct census_partition {
     int64_t low;
     int64_t end;      /* the readable one; -1: Kafka has not answered for this partition */
     int64_t position; /* of the group's commit (commit_text_position), -1 if there is none */
+    int64_t deferred; /* how many records below it the commit leaves open */
     enum commit_author author;
     uint64_t text_hash;                 /* of the commit's metadata */
     const struct census_member *holder; /* NULL: nobody, or not known */

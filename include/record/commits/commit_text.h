@@ -62,6 +62,8 @@ int commit_text_defer(struct commit_text *c, const struct deferred_set *deferred
 /* Returns the offset below which every record is finished or deferred. */
 int64_t commit_text_position(const struct commit_text *c);
 
+int64_t commit_text_count_deferred(const struct commit_text *c);
+
 void commit_text_write(const struct commit_text *c, struct strbuf *out);
 
 /* Fills `c` from the text of a commit. `here` has the committed offset, and the cluster and tracker

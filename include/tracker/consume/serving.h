@@ -21,6 +21,7 @@ struct served_partition {
     int64_t committed;
     uint64_t text_hash;
     int64_t position; /* no tracker has taken the records from here on; -1: not known */
+    int64_t deferred; /* how many records below it a tracker has deferred */
     int64_t end;
     enum unserved_cause holder; /* one of UNSERVED_BY_* */
     char member[UNSERVED_MEMBER_SIZE];

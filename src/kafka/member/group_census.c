@@ -30,6 +30,7 @@ static struct census_partition *read_partitions(struct group_census *g,
         all[i] = (struct census_partition){.low = a->low,
                                            .end = a->readable_end,
                                            .position = a->committed,
+                                           .deferred = commit_text_count_deferred(&a->commit),
                                            .author = a->author,
                                            .text_hash = stable_hash(0, text, commit->metadata_size),
                                            .lacks_schema = ours && ours->waiting.handle};

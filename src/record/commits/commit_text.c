@@ -35,6 +35,18 @@ int64_t commit_text_position(const struct commit_text *c)
     return c->deferred ? c->next : c->offset;
 }
 
+int64_t commit_text_count_deferred(const struct commit_text *c)
+{
+    struct deferred_set set = {0};
+    int64_t count;
+
+    if (c->deferred)
+        deferred_set_read(&set, c->deferred, c->deferred_len);
+    count = (int64_t)set.count;
+    deferred_set_release(&set);
+    return count;
+}
+
 /* ---- writing ---- */
 
 /* A text that was cut or altered could name fewer deferred offsets, and so finish the others. */

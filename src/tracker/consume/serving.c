@@ -138,11 +138,21 @@ static void take_commit(struct served_partition *p, const struct census_partitio
 
     if (p->was_seen && has_changed && is_of_tracker)
         prove(p);
-    if (!p->was_seen || is_of_tracker || seen->position < p->position)
+    if (!p->was_seen || is_of_tracker || seen->position < p->position) {
         p->position = seen->position;
+        p->deferred = seen->deferred;
+    }
     if (!p->is_skipped) /* retention must not end that alarm */
         p->position = MAX(p->position, seen->low);
     p->is_skipped = seen->position > p->position;
+}
+
+/* A tracker may retry for hours without a new commit, so its deferred records do not count. */
+static int64_t count_open(const struct served_partition *p, int64_t end)
+{
+    bool lacks_tracker = p->holder == UNSERVED_BY_STRANGER || p->holder == UNSERVED_BY_NOBODY;
+
+    return MAX(end - p->position, 0) + (lacks_tracker ? p->deferred : 0);
 }
 
 static void take_wait(struct served_partition *p, const struct census_partition *seen,
@@ -151,7 +161,7 @@ static void take_wait(struct served_partition *p, const struct census_partition 
     /* A tracker replaces such a commit at once, so a stranger may still be at work. */
     bool is_foreign = seen->position >= 0 && seen->author == COMMIT_BY_OTHERS;
 
-    if (seen->end <= p->position || seen->lacks_schema) {
+    if (count_open(p, seen->end) == 0 || seen->lacks_schema) {
         forget_wait(p);
         p->has_proof |= !is_foreign;
     } else if (p->since_ms == 0) {
@@ -227,6 +237,7 @@ static void look_at_lane(struct consume *c, const struct lane *lane)
     p->has_proof |= p->had_new_start && lane->is_caught_up;
     p->lane_position = lane->position;
     p->position = lane_next_new(lane);
+    p->deferred = (int64_t)lane->watermark.deferred.count;
     p->was_seen = true;
 }
 
@@ -261,7 +272,7 @@ static enum unserved_cause cause_of_denial(const struct serving *s, enum source_
 
 static int64_t count_waiting(const struct served_partition *p)
 {
-    return p->since_ms ? p->end - p->position : 0;
+    return p->since_ms ? count_open(p, p->end) : 0;
 }
 
 static void add_partition(const struct consume *c, size_t number, struct unserved *u)

@@ -136,6 +136,7 @@ static void take_census(int pod)
             .low = p->low,
             .end = p->is_unknown ? -1 : p->end,
             .position = p->committed > 0 ? p->committed : -1,
+            .deferred = commit_text_count_deferred(&p->commit),
             .author = p->author,
             .text_hash = p->commit.deferred_len,
             .holder = census.knows_holders ? named[shop.holders[i]] : NULL};
@@ -1034,6 +1035,50 @@ TEST(a_partition_that_leaves_a_paused_colleague_pages_only_after_two_more_minute
         expect(A, CRIT, "partition 1");
         close_shop();
     }
+}
+
+TEST(deferred_orders_wait_while_no_tracker_holds_their_partition)
+{
+    static const struct {
+        void (*begin)(void);
+        enum level level;
+        const char *words;
+    } cases[] = {
+        {kcat_reads, CRIT, "1 record waits: rdkafka on 10.0.0.9 holds partition 0"},
+        {kcat_commits, CRIT, "1 record waits: rdkafka on 10.0.0.9 holds partition 0"},
+        {nobody_holds_one, CRIT, "1 record waits: no member of the group holds partition 0"},
+        {laptop_takes_one, OK, ""},
+        {hidden_kcat_reads, OK, ""}, /* guarantee.md admits it */
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        make_shop(1);
+        orders_retry_all_night();
+        live(30);
+        cases[i].begin();
+        live(180);
+        expect(A, cases[i].level, cases[i].words);
+        live(3600);
+        expect(A, cases[i].level, cases[i].words);
+        close_shop();
+    }
+}
+
+TEST(a_new_tracker_learns_of_waiting_deferred_orders_from_the_commit)
+{
+    make_shop(1);
+    orders_retry_all_night();
+    live(30);
+    kcat_reads();
+    stop(A);
+    start(A);
+    give(1, A);
+    live(180);
+    expect(A, CRIT, "1 record waits");
+    give(0, A);
+    live(60);
+    expect(A, OK, "");
+    close_shop();
 }
 
 TEST(new_metadata_at_the_same_position_is_a_proof)
