@@ -1008,6 +1008,18 @@ TEST(a_monitor_of_both_trackers_shows_only_the_pause_of_the_holder)
     close_shop();
 }
 
+TEST(a_monitor_of_both_trackers_leaves_no_alarm_to_an_old_holder)
+{
+    make_shop(2);
+    pods[B].world->source_port.trouble = NULL;
+    open_shop();
+    partition_at(B, 1)->is_slow = true;
+    live(180);
+    assert_non_null(strstr(judge(&shop.figures, shop.whole)->text, "pod-b on 10.0.0.2 holds"));
+    assert_int_equal(shop.figures.health.level, WARN);
+    close_shop();
+}
+
 TEST(a_monitor_of_both_trackers_counts_the_waiting_records_once)
 {
     open_with(2);
