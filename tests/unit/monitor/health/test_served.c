@@ -52,6 +52,7 @@ static struct shop {
     bool hides_members;  /* as the embedded broker does */
     bool is_rebalancing; /* the members are named, but not their partitions */
     bool has_markers;    /* each order is followed by an offset without a record */
+    bool lacks_schema;   /* A keeps the next record of partition 0 back */
     bool is_served;      /* the table's row is, so a new alarm fails the test at once */
     bool may_warn;
     const char *row;
@@ -139,7 +140,8 @@ static void take_census(int pod)
             .deferred = commit_text_count_deferred(&p->commit),
             .author = p->author,
             .text_hash = p->commit.deferred_len,
-            .holder = census.knows_holders ? named[shop.holders[i]] : NULL};
+            .holder = census.knows_holders ? named[shop.holders[i]] : NULL,
+            .lacks_schema = shop.lacks_schema && pod == A && i == 0};
     }
     pods[pod].world->source.census = &census;
 }
@@ -414,20 +416,28 @@ static const struct health_finding *judge(struct figures *f, const struct flow_s
 
 static bool pages(const struct figures *f)
 {
-    for (int rule = 0; rule < HEALTH_RULES; rule++)
-        if (urgency_is_urgent(f, f, rule))
-            return true;
+    const struct figures *tracker;
+
+    for (int i = 0; (tracker = figures_tracker(f, i)); i++)
+        for (int rule = 0; rule < HEALTH_RULES; rule++)
+            if (urgency_is_urgent(f, tracker, rule))
+                return true;
     return false;
 }
 
-static void expect_at(struct pod *p, enum level level, const char *words, bool must_page)
+static void expect_of(struct figures *f, const struct flow_summary *d, enum level level,
+                      const char *words, bool must_page)
 {
-    struct figures *f = &p->figures;
-    const char *text = judge(f, p->alone)->text;
+    const char *text = judge(f, d)->text;
 
     if (f->health.level != level || !strstr(text, words) || pages(f) != must_page)
         fail_msg("%s, %d pods, after %d s: %s %s", shop.row ? shop.row : "scene", shop.pod_count,
                  shop.second, level_names[f->health.level], text);
+}
+
+static void expect_at(struct pod *p, enum level level, const char *words, bool must_page)
+{
+    expect_of(&p->figures, p->alone, level, words, must_page);
 }
 
 static void expect(int pod, enum level level, const char *words)
@@ -514,6 +524,12 @@ static void group_is_full(void)
     tell(DENIAL_OF_GROUP, "group has reached maximum size");
 }
 
+static void group_has_room_for_one(void)
+{
+    give_all(A);
+    pods[B].trouble = (struct source_trouble){.denial = DENIAL_OF_GROUP, .error = "maximum size"};
+}
+
 static void group_has_other_assignor(void)
 {
     shop.has_kcat = true;
@@ -580,6 +596,14 @@ static void read_is_denied(void)
     tell(DENIAL_OF_READING, "no READ permission");
 }
 
+static void read_is_denied_at_start(void)
+{
+    for (int i = 0; i < PODS * PARTITIONS; i++)
+        partition_at(i / PARTITIONS, i % PARTITIONS)->is_slow = true;
+    tell(DENIAL_OF_READING, "no READ permission");
+    open_shop();
+}
+
 static void quota_throttles(void)
 {
     partition_at(A, 0)->is_slow = partition_at(A, 1)->is_slow = true;
@@ -595,6 +619,7 @@ static void record_is_oversized(void)
 
 static void registry_is_down(void)
 {
+    shop.lacks_schema = partition_at(A, 0)->is_slow = true;
     log_plain(&pods[A].world->log_port, EVENT_REGISTRY_UNAVAILABLE, "the registry is down");
 }
 
@@ -814,6 +839,7 @@ enum {
     MAY_WARN = 4, /* except one of its neighbour */
     WATCHED = 8,  /* the verdict is that of a watcher */
     NO_PAGE = 16, /* its CRIT is only a ticket */
+    JOINT = 32,   /* the verdict is that of one monitor for two trackers */
 };
 
 #define OK         LEVEL_OK
@@ -821,7 +847,8 @@ enum {
 #define CRIT       LEVEL_CRIT
 #define SCENE(run) #run, run
 
-/* The verdict of tracker A. The words are those of its alarm. */
+/* The verdict of tracker A. The words are those of its alarm. A full standard error needs a real
+ * process, so that stop is in tests/e2e/consume/stalled_readers.bats. */
 static const struct scene {
     const char *name;
     void (*begin)(void);
@@ -849,16 +876,21 @@ static const struct scene {
     {SCENE(topic_is_denied), CRIT, CRIT, "no READ permission", 0},
     {SCENE(topic_is_denied_at_start), CRIT, CRIT, "no READ permission", AT_START},
     {SCENE(read_is_denied), CRIT, CRIT, "records wait: no READ permission", 0},
+    {SCENE(read_is_denied_at_start), CRIT, CRIT, "records wait: no READ permission", AT_START},
     {SCENE(quota_throttles), WARN, WARN, "throttled", 0},
     {SCENE(fetches_fail), CRIT, CRIT, "records wait: Unsupported compression codec", 0},
     {SCENE(record_is_oversized), CRIT, CRIT, "Message size too large", 0},
-    {SCENE(registry_is_down), CRIT, CRIT, "the registry is down", 0},
+    {SCENE(registry_is_down), CRIT, CRIT, "the registry is down", SERVED | MAY_WARN},
     {SCENE(dead_letters_are_denied), CRIT, CRIT, "the dead letter of 0-100 at offset 10",
      SERVED | MAY_WARN},
     {SCENE(actions_are_denied_at_start), CRIT, CRIT, "waited to read tracker.actions_topic",
      AT_START},
     {SCENE(process_is_frozen), CRIT, CRIT, "no sign of the tracker", SERVED | MAY_WARN},
     {SCENE(mistyped_topic_is_created), OK, OK, "", AT_START}, /* guarantee.md admits it */
+
+    {SCENE(topic_is_denied), CRIT, CRIT, "no READ permission", JOINT},
+    {SCENE(group_is_full), CRIT, CRIT, "group has reached maximum size", JOINT},
+    {SCENE(group_has_room_for_one), CRIT, CRIT, "maximum size", JOINT},
 
     {SCENE(kcat_reads), WARN, WARN, "does not get past offset 10 of partition 0", WATCHED},
     {SCENE(kcat_takes_all), WARN, CRIT, "does not get past offset 10 of partition 0", WATCHED},
@@ -893,8 +925,12 @@ static void expect_of_row(const struct scene *row, enum level level)
 {
     struct pod *p = row->flags & WATCHED ? &watcher : &pods[A];
     bool must_page = level == CRIT && !(row->flags & NO_PAGE);
+    const char *words = level == OK ? "" : row->words;
 
-    expect_at(p, level, level == OK ? "" : row->words, must_page);
+    if (row->flags & JOINT)
+        expect_of(&shop.figures, shop.whole, level, words, must_page);
+    else
+        expect_at(p, level, words, must_page);
 }
 
 static void play(const struct scene *row, int pod_count, bool is_old)
@@ -923,7 +959,8 @@ static void play(const struct scene *row, int pod_count, bool is_old)
 TEST(each_scene_has_its_level_with_one_tracker_and_with_two)
 {
     for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
-        play(&rows[i], 1, false);
+        if (!(rows[i].flags & JOINT))
+            play(&rows[i], 1, false);
         play(&rows[i], 2, false);
     }
 }
