@@ -313,7 +313,7 @@ static void take_memory(struct tracker_log *log, const struct log_line *line)
         log->expiring_ms = line->timestamp_ms;
     if (is_revoked)
         log->revoked_ms = line->timestamp_ms;
-    /* Then the tracker may no longer be the one that asks for the members. */
+    /* After a rebalance, the members are unknown until the tracker logs them again. */
     if ((is_revoked || line->event == EVENT_PARTITION_ASSIGNED ||
          line->event == EVENT_GROUP_MEMBERS) &&
         !log_line_is_count(line))
