@@ -281,11 +281,10 @@ static void query_members(struct offset_query *q)
 static void ask_offsets(void *self)
 {
     struct offset_query *q = self;
-    bool is_whole = !q->list;
     rd_kafka_resp_err_t err = query_all(q);
 
     q->answer = (struct offset_answer){.err = err, .partitions = q->found, .committed = q->list};
-    if (is_whole && q->group && !err)
+    if (q->group && !err)
         query_members(q);
     if (!q->found)
         return;
