@@ -10,6 +10,7 @@
 #include "kafka/client/offset_probe.h"
 #include "kafka/client/offset_query.h"
 #include "kafka/onlooker/watch.h"
+#include "record/commits/commit_text.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
 #include "support/test.h"
@@ -28,6 +29,8 @@ struct fixture {
     struct offset_query *query;
 };
 
+static int32_t unsearchable; /* by time: a partition, or -1 if the mock cluster answers */
+
 static void note_thread(void *self, const struct log_entry *entry)
 {
     struct fixture *f = self;
@@ -42,6 +45,7 @@ static int set_up(void **state)
     char *topic = mem_strdup(TOPIC);
     rd_kafka_conf_t *conf = rd_kafka_conf_new();
 
+    unsearchable = -1;
     mock_kafka_open(&f->kafka);
     mock_kafka_create(&f->kafka, TOPIC, PARTITIONS);
     rd_kafka_conf_set(conf, "bootstrap.servers", f->kafka.cfg.kafka.broker, NULL, 0);
@@ -299,6 +303,105 @@ TEST(an_answer_does_not_wait_for_a_thread_that_sleeps)
     struct fixture *f = *state;
 
     MOCK_WAIT(time_of_ten_answers_ms(f) <= 5000, );
+}
+
+/* ---- searches by time ---- */
+
+#define FOUND_BY_TIME 2
+
+/* Replaces librdkafka's function, which it calls: the mock cluster cannot search by time. As there,
+ * one partition fails the whole call, and the list does not say which. */
+rd_kafka_resp_err_t rd_kafka_offsets_for_times(rd_kafka_t *rk,
+                                               rd_kafka_topic_partition_list_t *list,
+                                               int timeout_ms)
+{
+    rd_kafka_resp_err_t (*real)(rd_kafka_t * rk, rd_kafka_topic_partition_list_t * list, int ms);
+
+    *(void **)&real = dlsym(RTLD_NEXT, "rd_kafka_offsets_for_times");
+    if (unsearchable < 0 || list->elems[0].offset < 0)
+        return real(rk, list, timeout_ms);
+    if (rd_kafka_topic_partition_list_find(list, TOPIC, unsearchable))
+        return RD_KAFKA_RESP_ERR_UNKNOWN;
+    for (int i = 0; i < list->cnt; i++)
+        list->elems[i].offset = FOUND_BY_TIME;
+    return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+static void write_to_all(struct fixture *f)
+{
+    for (int i = 0; i < 3 * PARTITIONS; i++)
+        mock_kafka_write(&f->kafka, TOPIC, i % PARTITIONS, NULL, "a", 1, NULL, 0);
+}
+
+/* The group has begun just now, with a commit for partition 0. */
+static void begin_group(struct fixture *f)
+{
+    const struct commit_text text = {
+        .offset = 3, .last.offset = -1, .run = run_new(clock_wall_ms(clock_system()), 1)};
+    rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
+    rd_kafka_topic_partition_t *p = rd_kafka_topic_partition_list_add(list, TOPIC, 0);
+    struct strbuf metadata = {0};
+
+    write_to_all(f);
+    commit_text_write(&text, &metadata);
+    p->offset = text.offset;
+    p->metadata = metadata.data; /* the list frees it */
+    p->metadata_size = metadata.len;
+    assert_int_equal(rd_kafka_commit(f->rk, list, 0), 0);
+    rd_kafka_topic_partition_list_destroy(list);
+}
+
+/* With auto.offset.reset=latest, its first offset would book what the user has chosen to skip. */
+TEST(in_a_new_group_a_partition_that_cannot_be_searched_waits_alone)
+{
+    struct fixture *f = *state;
+    struct offset_answer *answer;
+
+    begin_group(f);
+    unsearchable = 1;
+    answer = ask(f);
+    assert_int_equal(answer->partitions[2].added, FOUND_BY_TIME);
+    assert_int_equal(answer->partitions[1].high, -1);
+    assert_int_equal(answer->unknown_count, 1);
+    assert_int_equal(answer->err, RD_KAFKA_RESP_ERR_UNKNOWN);
+    unsearchable = PARTITIONS;
+    answer = ask(f);
+    assert_int_equal(answer->err, 0);
+    assert_int_equal(answer->partitions[1].added, FOUND_BY_TIME);
+}
+
+TEST(a_partition_with_a_commit_starts_although_it_cannot_be_searched)
+{
+    struct fixture *f = *state;
+    struct offset_answer *answer;
+
+    begin_group(f);
+    unsearchable = 0;
+    answer = ask(f);
+    assert_int_equal(answer->err, 0);
+    assert_int_equal(answer->partitions[0].high, 3);
+    assert_int_equal(answer->partitions[1].added, FOUND_BY_TIME);
+}
+
+TEST(all_records_count_as_newer_only_in_the_partition_that_cannot_be_searched)
+{
+    struct fixture *f = *state;
+    rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(PARTITIONS);
+    int64_t journaled_ms = clock_wall_ms(clock_system());
+    struct offset_answer *answer = NULL;
+
+    write_to_all(f);
+    for (int32_t p = 0; p < PARTITIONS; p++) {
+        rd_kafka_topic_partition_t *asked = rd_kafka_topic_partition_list_add(list, TOPIC, p);
+
+        asked->offset = 1;
+        asked->opaque = &journaled_ms;
+    }
+    unsearchable = 1;
+    MOCK_WAIT(answer && !answer->err, answer = offset_query_turn(f->query, list));
+    for (int32_t p = 0; p < PARTITIONS; p++)
+        assert_int_equal(answer->partitions[p].newer, p == 1 ? 0 : FOUND_BY_TIME);
+    rd_kafka_topic_partition_list_destroy(list);
 }
 
 /* ---- the members of the group ---- */

@@ -51,8 +51,16 @@ rd_kafka_resp_err_t kafka_find_offsets(rd_kafka_t *rk, rd_kafka_topic_partition_
 /* True for the errors with which a broker ends a search by time in a batch that it cannot parse. */
 bool kafka_is_unsearchable(rd_kafka_resp_err_t err);
 
-/* As kafka_find_offsets, for a caller to which too early an offset does no harm. After such an
- * error, it gives the first offsets. */
+/* As kafka_find_offsets, but each element of `list` has its own time as its offset. Such an error
+ * does not fail the call: it is set only in the elements that cannot be searched. */
+rd_kafka_resp_err_t kafka_search_times(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,
+                                       int timeout_ms);
+
+/* As kafka_search_times and kafka_find_offsets, for a caller to which too early an offset does no
+ * harm. A partition that cannot be searched gets its first offset. */
+rd_kafka_resp_err_t kafka_search_times_or_first(rd_kafka_t *rk,
+                                                rd_kafka_topic_partition_list_t *list,
+                                                int timeout_ms);
 rd_kafka_resp_err_t kafka_find_offsets_or_first(rd_kafka_t *rk,
                                                 rd_kafka_topic_partition_list_t *list, int64_t ms,
                                                 int timeout_ms);

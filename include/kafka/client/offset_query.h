@@ -18,7 +18,7 @@ struct offset_answer {
     struct assigned_partition *partitions;            /* sorted by number; `initial` is -1 */
     const rd_kafka_topic_partition_list_t *committed; /* the same, with the texts of the commits */
     size_t count;                                     /* 0 when nothing is known */
-    size_t unknown_count; /* how many of them have no leader; their `low` and `high` are -1 */
+    size_t unknown_count; /* how many have to wait, as for a leader; `low` and `high` are -1 */
     int topic_partitions; /* how many the topic has; 0: not known */
     /* Of a query for all partitions. Each is NULL if it is not known. */
     const struct rd_kafka_group_info *group;

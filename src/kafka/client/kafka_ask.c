@@ -175,18 +175,29 @@ rd_kafka_resp_err_t kafka_ask_topic(rd_kafka_t *rk, const char *name, int timeou
     return err;
 }
 
-rd_kafka_resp_err_t kafka_find_offsets(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,
-                                       int64_t ms, int timeout_ms)
+static void set_offsets(rd_kafka_topic_partition_list_t *list, int64_t offset)
+{
+    for (int i = 0; i < list->cnt; i++)
+        list->elems[i].offset = offset;
+}
+
+static rd_kafka_resp_err_t ask_times(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,
+                                     int timeout_ms)
 {
     rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR_NO_ERROR;
 
-    for (int i = 0; i < list->cnt; i++)
-        list->elems[i].offset = ms;
     if (list->cnt > 0)
         err = rd_kafka_offsets_for_times(rk, list, timeout_ms);
     for (int i = 0; i < list->cnt && !err; i++)
         err = list->elems[i].err;
     return err;
+}
+
+rd_kafka_resp_err_t kafka_find_offsets(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,
+                                       int64_t ms, int timeout_ms)
+{
+    set_offsets(list, ms);
+    return ask_times(rk, list, timeout_ms);
 }
 
 bool kafka_is_unsearchable(rd_kafka_resp_err_t err)
@@ -195,15 +206,66 @@ bool kafka_is_unsearchable(rd_kafka_resp_err_t err)
            err == RD_KAFKA_RESP_ERR_INVALID_RECORD;
 }
 
+/* One partition fails the question about all, and librdkafka does not say which one. So both halves
+ * are asked again, which takes few round trips even for a large topic. */
+static rd_kafka_resp_err_t search_some(rd_kafka_t *rk, rd_kafka_topic_partition_t *some, int count,
+                                       int64_t deadline)
+{
+    LOCAL_LIST *asked = rd_kafka_topic_partition_list_new(count);
+    int half = count / 2;
+    rd_kafka_resp_err_t err;
+
+    for (int i = 0; i < count; i++)
+        rd_kafka_topic_partition_list_add(asked, some[i].topic, some[i].partition)->offset =
+            some[i].offset;
+    err = ask_times(rk, asked, kafka_left_ms(deadline));
+    for (int i = 0; i < count && !err; i++) {
+        some[i].offset = asked->elems[i].offset;
+        some[i].err = RD_KAFKA_RESP_ERR_NO_ERROR;
+    }
+    if (!kafka_is_unsearchable(err))
+        return err;
+    if (count == 1) {
+        some->err = err;
+        return RD_KAFKA_RESP_ERR_NO_ERROR;
+    }
+    err = search_some(rk, some, half, deadline);
+    return err ? err : search_some(rk, some + half, count - half, deadline);
+}
+
+rd_kafka_resp_err_t kafka_search_times(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,
+                                       int timeout_ms)
+{
+    return search_some(rk, list->elems, list->cnt, clock_now_ms() + timeout_ms);
+}
+
+rd_kafka_resp_err_t kafka_search_times_or_first(rd_kafka_t *rk,
+                                                rd_kafka_topic_partition_list_t *list,
+                                                int timeout_ms)
+{
+    int64_t deadline = clock_now_ms() + timeout_ms;
+    rd_kafka_resp_err_t err = search_some(rk, list->elems, list->cnt, deadline);
+
+    for (int i = 0; i < list->cnt && !err; i++) {
+        rd_kafka_topic_partition_t *p = &list->elems[i];
+
+        if (!p->err)
+            continue;
+        p->offset = RD_KAFKA_OFFSET_BEGINNING;
+        err = search_some(rk, p, 1, deadline);
+        err = err ? err : p->err;
+    }
+    return err;
+}
+
 rd_kafka_resp_err_t kafka_find_offsets_or_first(rd_kafka_t *rk,
                                                 rd_kafka_topic_partition_list_t *list, int64_t ms,
                                                 int timeout_ms)
 {
-    rd_kafka_resp_err_t err = kafka_find_offsets(rk, list, ms, timeout_ms);
-
-    if (ms < 0 || !kafka_is_unsearchable(err))
-        return err;
-    return kafka_find_offsets(rk, list, RD_KAFKA_OFFSET_BEGINNING, timeout_ms);
+    if (ms < 0)
+        return kafka_find_offsets(rk, list, ms, timeout_ms);
+    set_offsets(list, ms);
+    return kafka_search_times_or_first(rk, list, timeout_ms);
 }
 
 rd_kafka_resp_err_t kafka_read_commits(rd_kafka_t *rk, rd_kafka_topic_partition_list_t *list,

@@ -40,6 +40,7 @@ struct offset_query {
     int partition_count;                   /* of the topic */
     struct assigned_partition *found;      /* one for each in `list` */
     struct offset_check *checks;           /* likewise */
+    rd_kafka_resp_err_t why_unknown;       /* of those that are not in `led` */
     bool has_checks;
     bool has_all_newer; /* what is newer was found out */
     struct offset_answer answer;
@@ -168,29 +169,45 @@ static rd_kafka_resp_err_t query_begin(struct offset_query *q, int64_t deadline,
     return err;
 }
 
+/* No start is right for it: its first offset would process the old orders that `latest` skips, and
+ * its end would skip new ones. So it waits like a partition without a leader. */
+static void leave_unknown(struct offset_query *q, const rd_kafka_topic_partition_t *p)
+{
+    struct assigned_partition *a = find(q, p);
+
+    a->low = a->high = a->readable_end = -1;
+    rd_kafka_topic_partition_list_del(q->led, p->topic, p->partition);
+    q->why_unknown = p->err;
+}
+
 /* While a group begins, some partitions have no commit yet. Later such a partition is a new one:
  * all its records count, however old their timestamps are. */
 static rd_kafka_resp_err_t query_added(struct offset_query *q, int64_t deadline)
 {
+    LOCAL_LIST *list = rd_kafka_topic_partition_list_new(1);
     int64_t began_ms = INT64_MAX;
     rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR_NO_ERROR;
-    bool has_all = true;
+    bool is_beginning;
 
-    for (int i = 0; i < q->list->cnt; i++)
-        has_all &= q->found[i].committed >= 0;
-    if (!has_all)
+    for (int i = 0; i < q->led->cnt; i++)
+        if (find(q, &q->led->elems[i])->committed < 0)
+            rd_kafka_topic_partition_list_add(list, q->topic, q->led->elems[i].partition);
+    if (list->cnt > 0)
         err = query_begin(q, deadline, &began_ms);
     if (err || began_ms == INT64_MAX)
         return err;
-    err = kafka_find_offsets_or_first(q->rk, q->led,
-                                      clock_wall_ms(clock_system()) - began_ms < BEGIN_MS
-                                          ? began_ms - CLOCKS_MS
-                                          : RD_KAFKA_OFFSET_BEGINNING,
-                                      kafka_left_ms(deadline));
-    for (int i = 0; i < q->led->cnt && !err; i++) {
-        struct assigned_partition *a = find(q, &q->led->elems[i]);
+    is_beginning = clock_wall_ms(clock_system()) - began_ms < BEGIN_MS;
+    for (int i = 0; i < list->cnt; i++)
+        list->elems[i].offset = is_beginning ? began_ms - CLOCKS_MS : RD_KAFKA_OFFSET_BEGINNING;
+    err = kafka_search_times(q->rk, list, kafka_left_ms(deadline));
+    for (int i = 0; i < list->cnt && !err; i++) {
+        const rd_kafka_topic_partition_t *p = &list->elems[i];
+        struct assigned_partition *a = find(q, p);
 
-        a->added = q->led->elems[i].offset >= 0 ? q->led->elems[i].offset : a->readable_end;
+        if (p->err)
+            leave_unknown(q, p);
+        else
+            a->added = p->offset >= 0 ? p->offset : a->readable_end;
     }
     return err;
 }
@@ -208,25 +225,19 @@ static rd_kafka_topic_partition_list_t *query_since(struct offset_query *q, int 
                                                     int64_t deadline, bool *has_failed)
 {
     rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
-    rd_kafka_resp_err_t err = RD_KAFKA_RESP_ERR_NO_ERROR;
+    rd_kafka_resp_err_t err;
 
     for (int i = 0; i < q->list->cnt; i++)
         if (is_to_be_checked(&q->found[i]) && q->checks[i].newer_than >= CLOCKS_MS)
             rd_kafka_topic_partition_list_add(list, q->topic, q->found[i].partition)->offset =
                 q->checks[i].newer_than + more_ms;
-    if (list->cnt > 0)
-        err = rd_kafka_offsets_for_times(q->rk, list, kafka_left_ms(deadline));
-    if (kafka_is_unsearchable(err)) /* any record may be newer, so a new log is read whole */
-        err = kafka_find_offsets(q->rk, list, RD_KAFKA_OFFSET_BEGINNING, kafka_left_ms(deadline));
-    if (err) {
-        list->cnt = 0;
+    /* Where a search is impossible, any record may be newer, so a new log is read whole. */
+    err = kafka_search_times_or_first(q->rk, list, kafka_left_ms(deadline));
+    if (err)
         *has_failed = true;
-    }
-    for (int i = list->cnt - 1; i >= 0; i--) {
-        *has_failed |= list->elems[i].err != 0;
-        if (list->elems[i].err || list->elems[i].offset < 0)
+    for (int i = list->cnt - 1; i >= 0; i--)
+        if (err || list->elems[i].offset < 0)
             rd_kafka_topic_partition_list_del_by_idx(list, i);
-    }
     return list;
 }
 
@@ -292,7 +303,7 @@ static void ask_offsets(void *self)
     q->answer.count = (size_t)q->list->cnt;
     q->answer.unknown_count = (size_t)(q->list->cnt - (err ? 0 : q->led->cnt));
     if (q->answer.unknown_count && !err)
-        q->answer.err = RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE;
+        q->answer.err = q->why_unknown;
 }
 
 /* ---- the query: for its owner ---- */
@@ -366,6 +377,7 @@ static void begin_query(struct offset_query *q, const rd_kafka_topic_partition_l
         rd_kafka_topic_partition_list_sort(q->list, NULL, NULL);
     }
     note_checks(q);
+    q->why_unknown = RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE;
     q->is_dropped = false;
     q->call = async_call_begin(ask_offsets, q, q->wake_fd);
 }
