@@ -7,6 +7,7 @@
 #include "record/log/log_member.h"
 
 #define TYPE_OF_ERROR    "record.deferred"
+#define TYPE_OF_DOUBT    "record.interrupted" /* to 0.15.0, an empty error is a damaged record */
 #define TYPE_OF_STATUS   "member.status"
 #define TYPE_OF_GREETING "watcher.started"
 
@@ -49,7 +50,7 @@ static void end(struct json_writer *w)
 
 void relay_record_write_error(const struct deferred_error *error, struct strbuf *out)
 {
-    struct json_writer w = begin(TYPE_OF_ERROR, out);
+    struct json_writer w = begin(*error->text ? TYPE_OF_ERROR : TYPE_OF_DOUBT, out);
 
     json_int(&w, "partition", error->record.partition);
     json_int(&w, "offset", error->record.offset);
@@ -107,7 +108,7 @@ static bool read_error(struct deferred_error *error, const struct cJSON *documen
     error->may_be_booked = cJSON_IsTrue(json_doc_get(document, "may_be_booked"));
     if (error->record.partition < 0 || error->record.offset < 0)
         return false;
-    return error->text && *error->text;
+    return error->text && (*error->text || error->may_be_booked);
 }
 
 static bool read_status(struct member_status *status, const struct cJSON *document)
@@ -141,7 +142,7 @@ static enum relay_kind read_document(struct relay_record *r)
 
     if (as_action != 0)
         return as_action > 0 ? RELAY_ACTION : RELAY_DAMAGED;
-    if (strcmp(type, TYPE_OF_ERROR) == 0)
+    if (strcmp(type, TYPE_OF_ERROR) == 0 || strcmp(type, TYPE_OF_DOUBT) == 0)
         return read_error(&r->error, r->document) ? RELAY_ERROR : RELAY_DAMAGED;
     if (strcmp(type, TYPE_OF_STATUS) == 0)
         return read_status(&r->status, r->document) ? RELAY_STATUS : RELAY_DAMAGED;

@@ -44,6 +44,11 @@ void member_errors_add(struct member_errors *all, const struct deferred_error *e
     const struct place place = place_of(error);
     struct member_error *m = member_errors_find(all, place.partition, place.offset);
 
+    /* An interrupted attempt has no error, and leaves the last one as it is. */
+    if (m && !*error->text && m->error.record.timestamp_ms == error->record.timestamp_ms) {
+        m->error.may_be_booked = m->is_new = true;
+        return;
+    }
     if (m)
         member_errors_remove(all, m);
     while (all->bytes >= MAX_BYTES)

@@ -595,3 +595,11 @@ TEST(an_error_reaches_the_watcher_as_text_and_again_after_its_restart)
     restart_all();
     assert_string_equal(errors.data, "7 a\n\"b\";7 a\n\"b\";");
 }
+
+TEST(a_doubt_without_an_error_reaches_the_watcher)
+{
+    relay_note_error(&one->relay, &(struct deferred_error){
+                                      .record.offset = 7, .text = "", .may_be_booked = true});
+    run(SETTLE_MS);
+    assert_string_equal(strbuf_text(&errors), "7 ;");
+}

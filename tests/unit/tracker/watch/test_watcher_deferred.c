@@ -463,6 +463,33 @@ TEST(each_error_of_a_tracker_gets_one_deferred_line_even_if_it_is_the_same_again
     assert_int_equal(lines("answered 503"), 15);
 }
 
+static void hear_doubt(void)
+{
+    const struct deferral *d = w->c.lane_of[0]->deferred.waitlist->all.first;
+
+    watcher_note_error(&g.rules, &(struct deferred_error){.record = {0, 1, d->timestamp_ms},
+                                                          .text = "",
+                                                          .may_be_booked = true});
+    run(SETTLE_MS);
+}
+
+TEST(a_doubt_without_an_error_gets_a_deferred_line)
+{
+    begin_with_one_deferred();
+    hear_doubt();
+    assert_int_equal(lines("\"may_be_booked\":true"), 1);
+    assert_int_equal(lines("\"reason\""), 0);
+}
+
+TEST(a_doubt_leaves_the_last_error_as_it_is)
+{
+    begin_with_one_deferred();
+    hear_error(1, 0, "answered 503");
+    hear_doubt();
+    assert_int_equal(lines("\"may_be_booked\":true"), 1);
+    assert_int_equal(lines("\"error\":\"answered 503\""), 2);
+}
+
 TEST(an_error_about_the_record_of_a_former_topic_gets_no_line)
 {
     begin_with_one_deferred();
