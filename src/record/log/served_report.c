@@ -186,7 +186,8 @@ void unserved_add_remedy(const struct unserved *u, struct strbuf *out)
 {
     strbuf_adds(out, causes[u->cause].remedy);
     if (*u->command) {
-        strbuf_adds(out, ", or else lose the batch's orders: stop the group, then ");
+        strbuf_adds(out, ", or else lose the batch's orders: stop the group, keep each tracker's "
+                         "files for its retrying orders, then ");
         printable_adds(out, u->command);
     } else if (u->cause == UNSERVED_DAMAGED) {
         strbuf_adds(out, ", or see alarms.md#damaged-batches");

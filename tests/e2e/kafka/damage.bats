@@ -188,6 +188,19 @@ AROUND_MANY='damaged:0-5 5 6 7 8 9 damaged:10-315 315 damaged:316-317 317 damage
   journal_is 1 2
 }
 
+# The tracker reads its last processed record again, so no reset leads past such a batch.
+@test "a tracker starts again once Kafka has deleted such a batch with its last processed record" {
+  KAFKA_TOPIC=events
+  make_topics 1
+  printf '{"id":"%053d"}\n' 0 | kcat -b "$KAFKA_BROKER" -P -t events
+  drain
+  batch 1 2
+  flip events 0
+  "$ROOT/build/kafka-topic" cut events 0 1
+  drain
+  journal_is 0 1 2
+}
+
 @test "check.crcs=false turns the check off" {
   make_topics 1
   batch 0 4
