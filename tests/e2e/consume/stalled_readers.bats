@@ -35,7 +35,7 @@ has_counted() { # NAME EVENT
 }
 
 works_while_stalled() { # KIND
-  local pid
+  local pid deadline
   make_topics 2
   echo "trace: {topics: {$KAFKA_TOPIC: {id_path: order_id}}}" >trace.yaml
   stall one "$1" same
@@ -51,8 +51,9 @@ works_while_stalled() { # KIND
   produce -n 975 --seed 1 -s producer.invalid_rate=0.02
   all_have_orders 1000
   kill -TERM "${pids[@]}"
+  deadline=$((SECONDS + 40)) # for all of them together, on a busy machine
   for pid in "${pids[@]}"; do
-    WAIT_SECONDS=20 ends_with 0 "$pid"
+    WAIT_SECONDS=$((deadline > SECONDS ? deadline - SECONDS : 1)) ends_with 0 "$pid"
   done
   has_counted one log.output_incomplete
   has_counted copy log.copy_incomplete
