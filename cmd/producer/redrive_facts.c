@@ -2,9 +2,9 @@
 
 #include "redrive_job.h"
 
-#include <stdio.h>
 #include <string.h>
 
+#include "base/outlet.h"
 #include "base/stop.h"
 #include "kafka/onlooker/kafka_observer.h"
 #include "producer/redrive/survey.h"
@@ -171,10 +171,10 @@ static void note_unread(void *ctx, const char *topic, int32_t partition)
 static void warn_of_unread(const struct redrive_job *job, const struct err *why)
 {
     if (reads_news(job->options) && stop_count() == 0)
-        fprintf(stderr,
-                "producer: warning: cannot tell whether newer records of these orders wait in "
-                "Kafka, so an event may be outdated: %s\n",
-                why->text);
+        outlet_say_first(
+            "producer: warning: cannot tell whether newer records of these orders wait in "
+            "Kafka, so an event may be outdated: %s\n",
+            why->text);
 }
 
 /* --ask asks about just these orders. But if the whole journal is stale, its question is about all

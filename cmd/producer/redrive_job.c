@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 #include <poll.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
@@ -24,7 +23,8 @@ static int await_turn(struct redrive_job *job, struct err *e)
 {
     for (bool has_said = job->options->quiet; !history_lock(job->history); has_said = true) {
         if (!has_said)
-            fputs("producer: waiting for the end of another redrive with this journal\n", stderr);
+            outlet_say_first(
+                "producer: waiting for the end of another redrive with this journal\n");
         poll(NULL, 0, (int)(rng_random_seed() % TURN_MS));
         if (stop_count() > 0)
             return err_set(e, ERR_RUNTIME, "stopped; nothing was sent");
@@ -58,7 +58,7 @@ static int check_other_trackers(const struct redrive_job *job, struct err *e)
     if (job->options->skip_outdated)
         history_warn_of_partitions(job->history, &warning);
     if (warning.len > 0 && !job->follows_search)
-        fprintf(stderr, "producer: %s", warning.data);
+        outlet_say_first("producer: %s", warning.data);
     return 0;
 }
 
@@ -67,7 +67,7 @@ static void warn_of_lost_rules(const struct redrive_job *job)
     LOCAL_STRBUF warnings = {0};
 
     history_warn_of_lost_rules(job->history, &job->options->invocation, &warnings);
-    fputs(strbuf_text(&warnings), stderr);
+    outlet_say_first("%s", strbuf_text(&warnings));
 }
 
 static int open_journal(struct redrive_job *job, struct redrive_policy *policy, struct err *e)

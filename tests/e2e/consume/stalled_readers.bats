@@ -97,6 +97,18 @@ works_while_stalled() { # KIND
   grep -q '^sent 20, acknowledged 20' stalled.out
 }
 
+@test "a redrive goes on after its wait for another one while its standard error is full" {
+  make_topics 1
+  produce -n 1
+  drain
+  # A lock on the journal's folder looks like another redrive.
+  start_in_background lock.out /usr/bin/python3 -c \
+    'import fcntl, os, time; fcntl.lockf(os.open(".", 0), fcntl.LOCK_SH); open("locked", "w"); time.sleep(5)'
+  wait_for test -e locked
+  start_stalled kept pipe "$ROOT/bin/producer" --redrive
+  ends_with 0 "$started_pid"
+}
+
 @test "the monitor serves while its standard error is full" {
   local port
   port=$(random_free_port)
