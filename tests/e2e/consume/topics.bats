@@ -102,19 +102,31 @@ recreated_at_once() {
   [ "$(grep -c '"tracker.restarting"' "$log")" -eq 1 ]
 }
 
-@test "it ends with a message where its settings cannot be read again" {
+# cannot_restart TEXT OPTION...: the text comes through the file `pipe`.
+cannot_restart() {
   have_librdkafka 2.8.0 || skip "no package with librdkafka 2.8.0"
   make_topics 1
   produce -n 50
-  mkfifo settings
-  echo 'app: {log_level: debug}' >settings &
-  with_librdkafka 2.8.0 start_tracker --config settings
+  mkfifo pipe
+  echo "$1" >pipe &
+  with_librdkafka 2.8.0 start_tracker "${@:2}"
   wait_for is_committed 50
-  kill -STOP "$tracker"
-  echo '{}' | "$ROOT/build/kafka-topic" recreate "$KAFKA_TOPIC" 0
-  kill -CONT "$tracker"
+  recreate_unseen
   ends_with 1 "$tracker"
   grep "start the tracker again" tracker.out
+}
+
+@test "it ends with a message where its settings cannot be read again" {
+  cannot_restart 'app: {log_level: debug}' --config pipe
+}
+
+@test "so it does where a secret came through a pipe" {
+  echo '[]' >rules
+  start_in_background endpoint.out /usr/bin/python3 "$ROOT/tests/support/http_endpoint.py" 0 rules requests
+  wait_for test -f requests.port
+  cannot_restart 1234 -s app.log_level=debug -s processor.kind=http -s "processor.url=http://127.0.0.1:$(<requests.port)/orders" \
+    -s "processor.headers=X-Key: \${file:pipe}"
+  grep "a secret came through a pipe" tracker.out
 }
 
 recreate_unseen() {

@@ -629,6 +629,20 @@ static void dead_letters_are_denied(void)
     pods[A].world->sink.otherwise.report_later = true;
 }
 
+static struct fake_answer reject_one(void *ctx, const struct attempt *a)
+{
+    bool is_refused = a->message->partition == 0 && a->message->offset == 10;
+
+    (void)ctx;
+    return (struct fake_answer){.kind = is_refused ? ATTEMPT_REJECT : ATTEMPT_OK};
+}
+
+static void one_dead_letter_waits(void)
+{
+    pods[A].world->processor.decide = reject_one;
+    pods[A].world->sink.otherwise.report_later = true;
+}
+
 /* The flow does not begin until the relay has read the topic. */
 static void actions_are_denied_at_start(void)
 {
@@ -963,6 +977,15 @@ TEST(each_scene_has_its_level_with_one_tracker_and_with_two)
             play(&rows[i], 1, false);
         play(&rows[i], 2, false);
     }
+}
+
+/* With two trackers, A would have no other partition that goes on. */
+TEST(a_dead_letter_that_holds_up_only_its_partition_is_named)
+{
+    static const struct scene row = {SCENE(one_dead_letter_waits), WARN, WARN,
+                                     "the dead letter of 0-100 at offset 10", SERVED};
+
+    play(&row, 1, false);
 }
 
 TEST(a_scene_whose_partitions_are_served_has_the_same_alarm_without_the_census)
