@@ -8,14 +8,15 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/stop.h"
 
 #define PATIENCE_MS     1000
-#define RANGE_CLOEXEC   4U    /* CLOSE_RANGE_CLOEXEC, which musl lacks */
-#define DESCRIPTORS_MAX 65536 /* far more than we open; the system's limit can be a billion */
+#define RANGE_CLOEXEC   4U                /* CLOSE_RANGE_CLOEXEC, which musl lacks */
+#define DESCRIPTORS_MAX ((rlim_t)1 << 19) /* we never open more; the limit can be a billion */
 
 void standard_hold(void)
 {
@@ -28,10 +29,13 @@ void standard_hold(void)
 
 void standard_close_others_on_exec(void)
 {
+    struct rlimit limit = {.rlim_cur = DESCRIPTORS_MAX};
+
     if (syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, RANGE_CLOEXEC) == 0)
         return;
     /* Linux before 5.11. */
-    for (int fd = STDERR_FILENO + 1; fd < DESCRIPTORS_MAX; fd++)
+    getrlimit(RLIMIT_NOFILE, &limit);
+    for (int fd = STDERR_FILENO + 1; fd < (int)MIN(limit.rlim_cur, DESCRIPTORS_MAX); fd++)
         fcntl(fd, F_SETFD, FD_CLOEXEC);
 }
 
