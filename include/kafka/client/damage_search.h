@@ -6,13 +6,13 @@
 
 /* Finds out, for every reader, where a damaged batch ends.
  *
- *  * librdkafka reports such a batch with its first offset, and then parses on at a wrong byte. So
+ * librdkafka reports such a batch with its first offset, and then parses on at a wrong byte. So
  * nothing that follows in that partition can be trusted: no record, no error, and not the position
  * (2.0.2 and 2.16). A reader has to stop the partition, and start it again at an offset of its own.
  * If the wrong bytes look like an old message with a size below 4, librdkafka even aborts, before
  * any callback could prevent that: see docs/alarms.md.
  *
- *  * The batch's own header cannot be trusted either. But a broker answers each offset inside a
+ * The batch's own header cannot be trusted either. But a broker answers each offset inside a
  * batch with that whole batch, so a binary search finds the first offset that gets another
  * answer. */
 

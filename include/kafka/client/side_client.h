@@ -4,7 +4,7 @@
 
 /* A lasting client beside the one that reads the orders, such as the producer of actions.
  *
- *  * It can fail for good where a new client would work: it reads its certificate only once, and
+ * It can fail for good where a new client would work: it reads its certificate only once, and
  * may be left with old brokers (known_brokers.h). The program does not restart for such a client.
  * So its owner calls side_client_maintain before it uses `rk`, and side_client_note afterwards. One
  * thread at a time may do that. */

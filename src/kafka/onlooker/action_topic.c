@@ -1,7 +1,7 @@
 /* There are two clients. The producer also asks the questions, since the consumer's connection is
  * busy with waiting for records. A watcher has a third one, which asks for the group's members.
  *
- *  * A failed read or write ends its client at once. librdkafka reports a missing permission only
+ * A failed read or write ends its client at once. librdkafka reports a missing permission only
  * once, and does not always find its way into a recreated topic. */
 
 #include "kafka/onlooker/action_topic.h"
