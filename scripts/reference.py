@@ -353,7 +353,7 @@ def options_parts(settings: list[Setting]) -> Parts:
 # ---- Log events
 
 EVENT_ROW = re.compile(r"""(?:/\*\ (?P<comment>(?:(?!\*/).)*)\*/[\s\\]*)?
-                           ROW\(EVENT_\w+,\ "(?P<name>[^"]+)",\ LOG_(?P<level>\w+),(?P<message>.*?")\)""",
+                           ROW\(EVENT_\w+,\ "(?P<name>[^"]+)",\ LOG_(?P<level>\w+),(?P<message>(?:[\s\\]*"[^"]*")+)""",
                        re.VERBOSE | re.DOTALL)
 
 

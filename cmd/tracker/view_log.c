@@ -12,33 +12,15 @@
 /* The fields that say where. The others are for programs. */
 #define PLACES "file, broker, topic, group, name, partition, offset, from, to, orders"
 
-/* A single broker is not among them: if its partitions move away, no event ends its outage. */
-static const struct outage {
-    enum log_event_id begin, end;
-} outages[] = {
-    {EVENT_KAFKA_UNAVAILABLE, EVENT_KAFKA_AVAILABLE},
-    {EVENT_KAFKA_RESTART_NEEDED, EVENT_KAFKA_AVAILABLE},
-    {EVENT_PARTITION_UNSERVED, EVENT_PARTITION_SERVED},
-    {EVENT_REGISTRY_UNAVAILABLE, EVENT_REGISTRY_AVAILABLE},
-    {EVENT_RELAY_UNAVAILABLE, EVENT_RELAY_AVAILABLE},
-    {EVENT_JOURNAL_BLOCKED, EVENT_JOURNAL_UNBLOCKED},
-    {EVENT_JOURNAL_NO_SPACE, EVENT_JOURNAL_SPACE_AVAILABLE},
-    {EVENT_DEFERRED_FULL, EVENT_DEFERRED_NOT_FULL},
-    {EVENT_DEAD_LETTER_DELAYED, EVENT_DEAD_LETTER_NOT_DELAYED},
-    {EVENT_PROCESSOR_UNAVAILABLE, EVENT_PROCESSOR_AVAILABLE}, /* of a watched group */
-};
-
 static bool is(const struct log_entry *entry, enum log_event_id id)
 {
     return entry->event == &log_events[id];
 }
 
+/* If the partitions of a single broker move away, no event ends its outage. */
 static const struct log_event *find_end(const struct log_entry *entry)
 {
-    for (size_t i = 0; i < sizeof(outages) / sizeof(*outages); i++)
-        if (is(entry, outages[i].begin))
-            return &log_events[outages[i].end];
-    return NULL;
+    return is(entry, EVENT_BROKER_UNAVAILABLE) ? NULL : entry->event->end;
 }
 
 static const char *find_remedy(const struct log_entry *entry)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -21,7 +22,9 @@ struct log_field {
 struct log_event {
     const char *name; /* stable, for programs */
     enum log_level level;
-    const char *message; /* for people, may change */
+    const char *message;         /* for people, may change */
+    const struct log_event *end; /* if this event begins an outage; otherwise NULL */
+    bool has_own_words;          /* its error is known to quote neither a handler nor an order */
 };
 
 struct log_entry {

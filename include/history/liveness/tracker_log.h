@@ -65,10 +65,11 @@ struct tracker_log {
     int errors_in_a_row;
     char error[240];                   /* the text of the newest ERROR line */
     size_t error_words_len;            /* so much of it comes before the members of that line */
+    enum log_event_id error_event;     /* of that line */
     const struct period *error_outage; /* the outage that it reports; NULL: none */
-    bool is_error_of_handler;          /* or of the memory for the orders that it fails */
-    int64_t fatal_ms;                  /* of the last FATAL line; 0: none */
-    struct tally errors;               /* ERROR lines per second */
+    bool is_error_of_handler; /* the newest ERROR line, even a count, is about its outage */
+    int64_t fatal_ms;         /* of the last FATAL line; 0: none */
+    struct tally errors;      /* ERROR lines per second */
     struct log_metrics metrics;
     struct retry_report retry_report; /* of the same line */
     struct deferred_metrics deferred; /* likewise */

@@ -11,7 +11,11 @@
  * To add an event, add a row here and its name to docs/log.schema.json, and run `make reference`.
  * That copies the comment above each row to docs/log-events.md, so write it in Markdown and for
  * users: what the message leaves unsaid, then "Remedy:" if they should act, then "Metadata:" with
- * the fields. The top of that page explains the fields that many events have. */
+ * the fields. The top of that page explains the fields that many events have.
+ *
+ * Two marks can follow the message. UNTIL names the event that ends an outage. OWN_WORDS says that
+ * `error` never quotes a handler or an order. Alarms quote the errors of ERROR lines, and mask them
+ * unless the row has this mark. */
 
 /* clang-format off */
 #define LOG_EVENTS(ROW) \
@@ -74,13 +78,14 @@
      * `kafka.broker` and the network.
      * Metadata: If the cause is known, [`reason`](alarms.md#kafka-cannot-be-reached) and `remedy`.
      * Otherwise, `broker`. */ \
-    ROW(EVENT_KAFKA_UNAVAILABLE, "kafka.unavailable", LOG_WARN, "Kafka is unavailable, retrying") \
+    ROW(EVENT_KAFKA_UNAVAILABLE, "kafka.unavailable", LOG_WARN, "Kafka is unavailable, retrying", \
+        UNTIL(EVENT_KAFKA_AVAILABLE)) \
     /* `error` says why the tracker does not
      * [restart itself](operations.md#when-certificates-or-addresses-change).
      * Remedy: Check that, and restart the tracker.
      * Metadata: `remedy`. */ \
     ROW(EVENT_KAFKA_RESTART_NEEDED, "kafka.restart_needed", LOG_WARN, \
-        "only a new client reaches Kafka") \
+        "only a new client reaches Kafka", UNTIL(EVENT_KAFKA_AVAILABLE)) \
     /* This ends `kafka.unavailable` and `kafka.restart_needed`. */ \
     ROW(EVENT_KAFKA_AVAILABLE, "kafka.available", LOG_INFO, "Kafka is available again") \
     /* The program tries again every 10 seconds.
@@ -122,7 +127,7 @@
     /* The other members of the group may have to wait for this tracker's partitions until its
      * session times out. */ \
     ROW(EVENT_KAFKA_CONSUMER_NOT_CLOSED, "kafka.consumer_not_closed", LOG_ERROR, \
-        "Kafka consumer cannot be closed") \
+        "Kafka consumer cannot be closed", OWN_WORDS) \
     /* This keeps the tracker within `tracker.max_buffered_bytes`.
      * Metadata: `partitions`, `bytes` (the new limit for each partition). */ \
     ROW(EVENT_KAFKA_FETCH_REDUCED, "kafka.fetch_reduced", LOG_INFO, \
@@ -133,7 +138,7 @@
         "switching to the partition assignor that the rest of the group uses") \
     /* Remedy: If the lag of a partition keeps growing, restart the tracker. */ \
     ROW(EVENT_KAFKA_FETCH_NOT_WOKEN, "kafka.fetch_not_woken", LOG_ERROR, \
-        "fetching of a partition could not be resumed") \
+        "fetching of a partition could not be resumed", OWN_WORDS) \
     /* Orders or dead letters without an acknowledgment are sent again and may then be in the topic
      * twice. Two copies of a dead letter have the same `dlq.id` header.
      * Metadata: `in_flight` (the number of records that are sent again). */ \
@@ -141,7 +146,7 @@
         "Kafka producer failed, replacing it") \
     /* Remedy: Correct what `error` reports. */ \
     ROW(EVENT_KAFKA_PRODUCER_NOT_REPLACED, "kafka.producer_not_replaced", LOG_ERROR, \
-        "Kafka producer cannot be replaced") \
+        "Kafka producer cannot be replaced", OWN_WORDS) \
     /* The batch was too large for the topic. Later batches stay smaller, so that Kafka rejects only
      * the records that are too large themselves.
      * Remedy: To avoid this, set the librdkafka property `batch.size` below the `max.message.bytes`
@@ -155,7 +160,7 @@
      * machine.
      * Metadata: `broker`; also `reason` and `remedy` if the cause is known. */ \
     ROW(EVENT_BROKER_UNAVAILABLE, "broker.unavailable", LOG_WARN, \
-        "a broker is unavailable, its partitions are on hold") \
+        "a broker is unavailable, its partitions are on hold", UNTIL(EVENT_BROKER_AVAILABLE)) \
     /* This ends `broker.unavailable`.
      * Metadata: `broker`. */ \
     ROW(EVENT_BROKER_AVAILABLE, "broker.available", LOG_INFO, "broker available again") \
@@ -171,14 +176,15 @@
      * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
      * journal had reached). A trace has `topic`, and `to` instead of `journal`. */ \
     ROW(EVENT_TOPIC_RECREATED, "topic.recreated", LOG_ERROR, \
-        "the topic was recreated or truncated, reading its new records") \
+        "the topic was recreated or truncated, reading its new records", OWN_WORDS) \
     /* The partition ends before the last offset in the journal, for example after an unclean leader
      * election. Orders that the tracker had not read yet may be lost.
      * Remedy: Check the brokers, and have any missing orders sent again from their source.
      * Metadata: `partition`, `from` (where reading continues), `journal` (the offset that the
      * journal had reached). */ \
     ROW(EVENT_TOPIC_RECORDS_LOST, "topic.records_lost", LOG_ERROR, \
-        "Kafka has lost records that are in the journal, continuing at the end of the partition") \
+        "Kafka has lost records that are in the journal, continuing at the end of the partition", \
+        OWN_WORDS) \
     /* The tracker has decided [where to start reading](internals.md#where-a-partition-starts).
      * Metadata: `partition`, `start` (the first offset to read), `journal_offset`,
      * `committed_offset`, `low_watermark`, `high_watermark`. An offset of -1 means none or
@@ -192,7 +198,7 @@
      * their source.
      * Metadata: `partition`, `from`, `to`. */ \
     ROW(EVENT_PARTITION_ABANDONED, "partition.abandoned", LOG_ERROR, \
-        "gave up on unfinished records of a deleted or replaced topic") \
+        "gave up on unfinished records of a deleted or replaced topic", OWN_WORDS) \
     /* Usually the tracker's session has timed out. The next owner of the partitions may pass some
      * orders to your handler again.
      * Remedy: If this happens often, raise the librdkafka property `session.timeout.ms`.
@@ -213,15 +219,16 @@
      * does not let the tracker find that out. `error` has the cause. The line comes again when the
      * cause changes, and every minute while it has a number of records.
      * Metadata: `remedy`. The metrics have the details, as `unserved`. */ \
-    ROW(EVENT_PARTITION_UNSERVED, "partition.unserved", LOG_WARN, "orders may be stuck") \
+    ROW(EVENT_PARTITION_UNSERVED, "partition.unserved", LOG_WARN, "orders may be stuck", \
+        UNTIL(EVENT_PARTITION_SERVED)) \
     /* This ends `partition.unserved`. Orders that another program has skipped stay skipped. */ \
     ROW(EVENT_PARTITION_SERVED, "partition.served", LOG_INFO, "all partitions are served again") \
     /* Remedy: If this keeps happening, restart the tracker and report the `error`. */ \
     ROW(EVENT_PARTITION_ASSIGN_FAILED, "partition.assign_failed", LOG_ERROR, \
-        "librdkafka failed to assign partitions") \
+        "librdkafka failed to assign partitions", OWN_WORDS) \
     /* Remedy: If this keeps happening, restart the tracker and report the `error`. */ \
     ROW(EVENT_PARTITION_UNASSIGN_FAILED, "partition.unassign_failed", LOG_ERROR, \
-        "librdkafka failed to unassign partitions") \
+        "librdkafka failed to unassign partitions", OWN_WORDS) \
     /* The tracker pauses partitions to limit its memory.
      * Remedy: If this keeps happening, restart the tracker and report the `error`. */ \
     ROW(EVENT_PARTITION_PAUSE_FAILED, "partition.pause_failed", LOG_WARN, \
@@ -230,7 +237,7 @@
      * Metadata: `partition`, `offset` (of the misrouted record), `position` (where reading
      * continues). */ \
     ROW(EVENT_PARTITION_MISROUTED, "partition.misrouted", LOG_ERROR, \
-        "records were in the wrong queue of librdkafka, reading them again") \
+        "records were in the wrong queue of librdkafka, reading them again", OWN_WORDS) \
     /* Metadata: `partition`, `offset`. */ \
     ROW(EVENT_OFFSETS_COMMITTED, "offsets.committed", LOG_DEBUG, "offset committed") \
     /* The next commit also covers these records. The level is DEBUG if another line already
@@ -299,7 +306,7 @@
         "there is a gap in the offsets, but no record is missing") \
     /* Only earlier versions wrote this event. */ \
     ROW(EVENT_OFFSETS_JUMPED, "offsets.jumped", LOG_ERROR, \
-        "the consumer skipped records, reading again from the first skipped one") \
+        "the consumer skipped records, reading again from the first skipped one", OWN_WORDS) \
     /* The tracker regularly fetches its most recent record again, to detect whether the topic has
      * been deleted and recreated.
      * Remedy: If this lasts, check the brokers and their quotas.
@@ -362,7 +369,7 @@
      * `retry.keep_trying`, failing orders become dead letters sooner, which frees their memory.
      * Metadata: `records`, `bytes`, `remedy`. */ \
     ROW(EVENT_DEFERRED_FULL, "deferred.full", LOG_ERROR, \
-        "the memory for deferred orders is full, new orders wait") \
+        "the memory for deferred orders is full, new orders wait", UNTIL(EVENT_DEFERRED_NOT_FULL)) \
     /* At least a tenth of the memory for deferred records is free. */ \
     ROW(EVENT_DEFERRED_NOT_FULL, "deferred.not_full", LOG_INFO, \
         "the memory for deferred orders has room again") \
@@ -395,7 +402,7 @@
      * journal, and send its order again.
      * Metadata: `partition`, `offset`, `remedy`. */ \
     ROW(EVENT_DEFERRED_LOST, "deferred.lost", LOG_ERROR, \
-        "Kafka has deleted a deferred order") \
+        "Kafka has deleted a deferred order", OWN_WORDS) \
     /* The monitor passes commands such as `--give-up` to the tracker through [this
      * file](formats.md#actions).
      * Metadata: `newest` (the newest action's timestamp), `given_up` and `retried` (how many
@@ -436,7 +443,7 @@
      * Metadata: `relay`, as in [the metrics in the log](metrics.md#metrics-in-the-log), and
      * `remedy`. */ \
     ROW(EVENT_RELAY_UNAVAILABLE, "relay.unavailable", LOG_WARN, \
-        "actions cannot be shared through tracker.actions_topic") \
+        "actions cannot be shared through tracker.actions_topic", UNTIL(EVENT_RELAY_AVAILABLE)) \
     /* This ends `relay.unavailable`.
      * Metadata: `relay`. */ \
     ROW(EVENT_RELAY_AVAILABLE, "relay.available", LOG_INFO, "actions are shared again") \
@@ -511,7 +518,7 @@
      * Remedy: Repair the handler, or correct the settings in the section `processor`.
      * Metadata: `partitions` (how many wait), `remedy`. */ \
     ROW(EVENT_PROCESSOR_UNAVAILABLE, "processor.unavailable", LOG_ERROR, \
-        "the handler is unavailable, orders are waiting") \
+        "the handler is unavailable, orders are waiting", UNTIL(EVENT_PROCESSOR_AVAILABLE)) \
     /* This ends `processor.unavailable`.
      * Metadata: `lasted_ms`. */ \
     ROW(EVENT_PROCESSOR_AVAILABLE, "processor.available", LOG_INFO, \
@@ -519,7 +526,7 @@
     /* A partition waits if its next record needs a new schema.
      * Remedy: Check the registry, `order.registry_url`, and the credentials in that URL. */ \
     ROW(EVENT_REGISTRY_UNAVAILABLE, "registry.unavailable", LOG_ERROR, \
-        "schema registry is unavailable, orders are waiting") \
+        "schema registry is unavailable, orders are waiting", UNTIL(EVENT_REGISTRY_AVAILABLE)) \
     /* This ends `registry.unavailable`. */ \
     ROW(EVENT_REGISTRY_AVAILABLE, "registry.available", LOG_INFO, \
         "schema registry is available again") \
@@ -564,7 +571,7 @@
      * Metadata: `partition` and `offset` (of the original record), `topic`, `sends` (the number of
      * tries). */ \
     ROW(EVENT_DEAD_LETTER_REFUSED, "dead_letter.refused", LOG_ERROR, \
-        "a dead letter could not be written, retrying") \
+        "a dead letter could not be written, retrying", OWN_WORDS) \
     /* The error "Cluster authorization failed" means that the user cannot write to any topic.
      * Remedy: Grant WRITE on `dlq.topic`.
      * Metadata: `topic`. */ \
@@ -576,7 +583,8 @@
      * Metadata: `count` (how many wait); `partition`, `offset` and `waiting_ms` of the order that
      * has waited longest. */ \
     ROW(EVENT_DEAD_LETTER_DELAYED, "dead_letter.delayed", LOG_WARN, \
-        "Kafka has not acknowledged dead letters, their partitions are on hold") \
+        "Kafka has not acknowledged dead letters, their partitions are on hold", \
+        UNTIL(EVENT_DEAD_LETTER_NOT_DELAYED)) \
     /* This ends `dead_letter.delayed`. */ \
     ROW(EVENT_DEAD_LETTER_NOT_DELAYED, "dead_letter.not_delayed", LOG_INFO, \
         "dead letters are acknowledged again") \
@@ -674,7 +682,7 @@
      * deleted file are gone.
      * Remedy: To [rotate the journal](operations.md#rotation), rename it and send SIGHUP. */ \
     ROW(EVENT_JOURNAL_REPLACED, "journal.replaced", LOG_ERROR, \
-        "the journal was deleted or replaced, a new file was opened") \
+        "the journal was deleted or replaced, a new file was opened", OWN_WORDS) \
     /* For example, the journal was renamed without a SIGHUP. The tracker continues.
      * Remedy: Read `error`, and see [Damaged files](alarms.md#damaged-files). */ \
     ROW(EVENT_JOURNAL_WARNING, "journal.warning", LOG_WARN, \
@@ -683,12 +691,14 @@
      * Remedy: [Free some disk space](alarms.md#disk).
      * Metadata: `remedy`. */ \
     ROW(EVENT_JOURNAL_BLOCKED, "journal.blocked", LOG_ERROR, \
-        "journal cannot be written, processing is paused") \
+        "journal cannot be written, processing is paused", \
+        UNTIL(EVENT_JOURNAL_UNBLOCKED), OWN_WORDS) \
     /* This ends `journal.blocked`. */ \
     ROW(EVENT_JOURNAL_UNBLOCKED, "journal.unblocked", LOG_INFO, "journal can be written again") \
     /* Remedy: [Free some disk space](alarms.md#disk). */ \
     ROW(EVENT_JOURNAL_NO_SPACE, "journal.no_space", LOG_ERROR, \
-        "no disk space to open the journal, waiting") \
+        "no disk space to open the journal, waiting", \
+        UNTIL(EVENT_JOURNAL_SPACE_AVAILABLE), OWN_WORDS) \
     /* This ends `journal.no_space`. */ \
     ROW(EVENT_JOURNAL_SPACE_AVAILABLE, "journal.space_available", LOG_INFO, \
         "disk space is available again") \
@@ -734,11 +744,12 @@
         "the journal was written for another consumer group, processing the records again") \
     /* The tracker keeps writing to the old file.
      * Remedy: Correct what `error` reports, and send SIGHUP. */ \
-    ROW(EVENT_LOG_REOPEN_FAILED, "log.reopen_failed", LOG_ERROR, "log file cannot be reopened") \
+    ROW(EVENT_LOG_REOPEN_FAILED, "log.reopen_failed", LOG_ERROR, "log file cannot be reopened", \
+        OWN_WORDS) \
     /* Lines that were written before the tracker noticed this are lost.
      * Remedy: To [rotate the log](operations.md#rotation), rename it and send SIGHUP. */ \
     ROW(EVENT_LOG_REPLACED, "log.replaced", LOG_ERROR, \
-        "the log file was deleted or replaced, a new file was opened") \
+        "the log file was deleted or replaced, a new file was opened", OWN_WORDS) \
     /* No line is lost. */ \
     ROW(EVENT_LOG_RENAMED, "log.renamed", LOG_WARN, \
         "the log file was renamed without a SIGHUP, a new file was opened") \
@@ -781,7 +792,7 @@
      * be a symbolic link or a mount point.
      * Metadata: `remedy`. */ \
     ROW(EVENT_FILES_NOT_LIMITED, "files.not_limited", LOG_ERROR, \
-        "a file could not be rotated or deleted") \
+        "a file could not be rotated or deleted", OWN_WORDS) \
     /* The tracker still retries these orders, but the monitor may no longer list them. While their
      * journal lines are missing, `monitor --give-up` exits with status 1 unless you add `--close`.
      * Remedy: Enlarge the disk. Then restart the tracker, which writes the journal lines of the
@@ -805,6 +816,9 @@ extern const struct log_event log_events[EVENT_COUNT];
 
 /* The event of this name, or EVENT_NONE. Pure. */
 enum log_event_id log_event_find(const char *name, size_t len);
+
+/* True if the event begins an outage that lasts until `end`. Pure. */
+bool log_event_lasts_until(enum log_event_id event, enum log_event_id end);
 
 /* True for the events that say that the tracker has given an order up. Pure. */
 bool log_event_is_refusal(const struct log_event *event);

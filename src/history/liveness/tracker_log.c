@@ -173,8 +173,7 @@ static void take_kafka(struct tracker_log *log, const struct log_line *line)
 {
     bool is_late = log->is_assigned && log_line_is_count(line); /* see take_processor */
     bool is_denied = line->event == EVENT_KAFKA_READ_DENIED && !is_late;
-    bool is_out = is_denied || line->event == EVENT_KAFKA_UNAVAILABLE ||
-                  line->event == EVENT_KAFKA_RESTART_NEEDED;
+    bool is_out = is_denied || log_event_lasts_until(line->event, EVENT_KAFKA_AVAILABLE);
 
     carry_kafka_over(log, line);
     take_outage(log, &log->kafka, "Kafka was unavailable", line,
@@ -375,6 +374,7 @@ static void take_error(struct tracker_log *log, const struct log_line *line, con
         if (!*log->error || !log_line_is_count(line)) { /* a count says less */
             utf8_copy(log->error, sizeof(log->error), summary);
             log->error_words_len = log_line_words_len(line);
+            log->error_event = line->event;
             log->error_outage = NULL;
         }
     }

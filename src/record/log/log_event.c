@@ -2,11 +2,12 @@
 
 #include <string.h>
 
-const struct log_event log_events[EVENT_COUNT] = {
-#define ROW(id, name, level, message) [id] = {name, level, message},
-    LOG_EVENTS(ROW)
-#undef ROW
-};
+#define ROW(id, its_name, its_level, ...) \
+    [id] = {.name = its_name, .level = its_level, .message = __VA_ARGS__},
+#define UNTIL(id) .end = &log_events[id]
+#define OWN_WORDS .has_own_words = true
+
+const struct log_event log_events[EVENT_COUNT] = {LOG_EVENTS(ROW)};
 
 enum log_event_id log_event_find(const char *name, size_t len)
 {
@@ -17,6 +18,11 @@ enum log_event_id log_event_find(const char *name, size_t len)
             return (enum log_event_id)i;
     }
     return EVENT_NONE;
+}
+
+bool log_event_lasts_until(enum log_event_id event, enum log_event_id end)
+{
+    return log_events[event].end == &log_events[end];
 }
 
 bool log_event_is_refusal(const struct log_event *event)

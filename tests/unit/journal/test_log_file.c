@@ -53,7 +53,7 @@ static const struct log_event *event_with(const char *message)
     while (events[i].name && strcmp(events[i].message, message) != 0)
         i++;
     assert_true(i < 63);
-    events[i] = (struct log_event){"test.event", LOG_INFO, message};
+    events[i] = (struct log_event){.name = "test.event", .level = LOG_INFO, .message = message};
     return &events[i];
 }
 
@@ -452,6 +452,26 @@ TEST(a_flood_of_refusals_does_not_make_other_repeats_come_again)
     }
     read_lines(f, f->path);
     assert_int_equal(f->line_count, 20 + 20);
+}
+
+TEST(no_count_of_an_outage_follows_its_end)
+{
+    struct fixture *f = *state;
+    size_t outages = 0;
+
+    for (enum log_event_id begin = 0; begin < EVENT_COUNT; begin++) {
+        const struct log_event *end = log_events[begin].end;
+
+        if (!end)
+            continue;
+        log_plain(&f->port, begin, "why");
+        log_plain(&f->port, begin, "why");
+        log_emit(&f->port, end->level, end, NULL, NULL, 0);
+        end_window(f);
+        assert_int_equal(f->line_count, 3 * ++outages);
+        assert_string_equal(text_of(f->lines[f->line_count - 1], "event"), end->name);
+    }
+    assert_true(outages > 10);
 }
 
 TEST(what_was_settled_leaves_the_last_line_to_the_caller)

@@ -359,8 +359,8 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         rule_blame_letter(f, w);
     if (kind == STUCK_WITH_ERROR)
         rule_blame_logged(log, w);
-    if (kind == STOPPED) /* a halt at an order quotes its error */
-        (strstr(log->failure, "stopped at ") ? rule_blame_handler : rule_blame)(log->failure, w);
+    if (kind == STOPPED) /* a halt and a failed drain quote the error of an order */
+        rule_blame_handler(log->failure, w);
 
     if (kind == REPLACED_BY_ANOTHER)
         w->screen_remedy = "if it should not run, end it";

@@ -167,7 +167,10 @@ void rule_blame_logged(const struct tracker_log *log, struct problem_words *w)
     LOCAL_STRBUF words = {0};
 
     strbuf_add(&words, log->error, len);
-    (log->is_error_of_handler ? rule_blame_handler : rule_blame)(strbuf_text(&words), w);
+    if (log_events[log->error_event].has_own_words)
+        rule_blame(strbuf_text(&words), w);
+    else
+        rule_blame_handler(strbuf_text(&words), w);
     w->chat_cause_len = w->cause.len;
     strbuf_adds(&w->cause, log->error + len);
 }

@@ -9,6 +9,7 @@
 #include "monitor/health/figures.h"
 #include "monitor/health/health.h"
 #include "monitor/health/urgency.h"
+#include "support/feed_log.h"
 #include "support/test.h"
 #include "support/usual_settings.h"
 
@@ -444,6 +445,35 @@ TEST(errors)
         flow.log.errors_in_a_row = (int)cells[i].in_a_row;
         flow.log.fatal_ms = cells[i].fatal_age < 0 ? 0 : f.now_ms - cells[i].fatal_age;
         judge_one(name, HEALTH_ERRORS, &f, cells[i].level);
+    }
+}
+
+TEST(a_logged_error_is_masked_unless_its_event_has_only_our_own_words)
+{
+    static const struct {
+        const char *message, *then_counted;
+        bool is_masked;
+    } cells[] = {
+        {"tracker stopped", NULL, true},
+        {"an event of a later version", NULL, true},
+        {"orders keep failing, so they are parked", "log file cannot be reopened", true},
+        {"log file cannot be reopened", NULL, false},
+    };
+
+    for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
+        struct flow_summary *d = flow_summary_new(1, 1);
+        struct figures f = healthy();
+        struct health h;
+
+        feed_log_error(d, f.now_ms, "ERROR", cells[i].message, "no jane@post.example", "{}");
+        if (cells[i].then_counted)
+            feed_log(d, f.now_ms, "ERROR", cells[i].then_counted, "{\"similar_lines_omitted\":2}");
+        f.flow = d;
+        f.errors_60s = 1;
+        health_judge(&h, &f);
+        assert_non_null(
+            strstr(h.findings[HEALTH_ERRORS].text, cells[i].is_masked ? "no #" : "no jane@post"));
+        flow_summary_free(d);
     }
 }
 
