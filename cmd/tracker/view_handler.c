@@ -155,8 +155,7 @@ void view_command_end(void *view, const struct command_end *end)
 /* These errors of command.c are stored, and were worded before the cause was known. */
 void view_add_error(const struct view *v, const char *error, struct strbuf *out)
 {
-    bool is_ignored = strstr(error, "output was ignored") || strstr(error, "answer_ignored") ||
-                      strstr(error, STORED_NO_ANSWER);
+    bool is_ignored = shown_error_is_about_output(error);
     LOCAL_STRBUF shown = {0};
 
     shown_error_add(&shown, error);

@@ -1,7 +1,8 @@
 #pragma once
 
-/* Journals, logs, dead letters and files of actions have three facts only as words in an error. The
- * programs read the files of all releases by these words, so the words must never change. */
+/* Journals, logs, dead letters and files of actions have some facts only as words in an error. The
+ * programs read the files of all releases by these words, and scripts select by them, so the words
+ * must never change. No other text of ours may be searched for a fact: pass that as a field. */
 
 /* ---- The handler may have stored a refused record: see letters/booked.h ---- */
 
@@ -16,13 +17,39 @@
 
 /* ---- A person has given a record up: see actions/action.h ---- */
 
-/* This begins the error. */
+/* The error is one of these three, and only a remark about a booking may end the first two. The
+ * second is for a record that no line names, and that was given up as a part of its order. The
+ * handler's last error follows the third. */
 #define ACTION_GIVEN_UP_ERROR "given up by hand"
-
-/* The error of a record that no line names, and that was given up as a part of its order. */
 #define ACTION_UNLISTED_ERROR ACTION_GIVEN_UP_ERROR " when its order was closed"
+#define ACTION_BEFORE_CAUSE   ACTION_GIVEN_UP_ERROR ": "
 
 /* ---- The status of an HTTP response ---- */
 
 /* The status follows, and then ": " and the body, as in "answered 503: try later". */
 #define BEFORE_HTTP_STATUS "answered "
+
+/* ---- How a command has failed: see letters/shown_error.h ---- */
+
+/* "command ended with exit status 1: KeyError", or "command ended by signal 9 (Killed)". */
+#define STORED_COMMAND   "command "
+#define STORED_ENDED     "ended "
+#define STORED_WITH      "with "
+#define STORED_NO_REASON "the command answered " /* its result follows */
+
+/* Each of these three says that the command's output was no answer. */
+#define STORED_NO_ANSWER      "; what it writes is no answer: "
+#define STORED_OUTPUT_IGNORED ": the command's output was ignored; "
+#define STORED_SEE_IGNORED    ": see processor.answer_ignored in the log"
+
+#define STORED_ANSWER_RULE \
+    "an answer needs \"result\" and the \"id\" of the request, not of the order"
+
+/* ---- The log of commit 493f350, whose lines have a message but no event ---- */
+
+#define STORED_METRICS           "periodic metrics"
+#define STORED_STARTED           "tracker started"
+#define STORED_STOPPED           "tracker stopped"
+#define STORED_ASSIGNED          "partition assigned"
+#define STORED_KAFKA_UNAVAILABLE "Kafka is away, trying until it is back"
+#define STORED_KAFKA_AVAILABLE   "Kafka is back"

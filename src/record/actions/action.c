@@ -13,6 +13,7 @@
 #include "record/actions/packed_bounds.h"
 #include "record/lines/journal_line.h"
 #include "record/message.h"
+#include "record/letters/booked.h"
 
 static const struct {
     const char *event_type, *name;
@@ -57,27 +58,38 @@ bool action_is_order_rule(enum action_kind kind)
     return kind == ACTION_ORDER_GIVEN_UP || kind == ACTION_ORDER_RESUMED;
 }
 
-bool action_is_given_up_error(const char *error, size_t len)
+static bool begins_with(const char *text, size_t len, const char *words)
 {
-    size_t own_len = strlen(ACTION_GIVEN_UP_ERROR);
-
-    return len >= own_len && memcmp(error, ACTION_GIVEN_UP_ERROR, own_len) == 0;
+    return len >= strlen(words) && memcmp(text, words, strlen(words)) == 0;
 }
 
-/* Returns the rest of a text that begins with the words, and otherwise NULL. */
-static const char *after(const char *text, const char *words)
+/* True if the error has these words, and after them at most a remark about a booking. */
+static bool is_only(const char *error, size_t len, const char *words)
 {
-    return text && strncmp(text, words, strlen(words)) == 0 ? text + strlen(words) : NULL;
+    size_t own_len = strlen(words);
+
+    if (!begins_with(error, len, words))
+        return false;
+    return len == own_len || booked_is_remark(error + own_len, len - own_len);
+}
+
+bool action_is_given_up_error(const char *error, size_t len)
+{
+    if (begins_with(error, len, ACTION_BEFORE_CAUSE))
+        return true;
+    return is_only(error, len, ACTION_GIVEN_UP_ERROR) || is_only(error, len, ACTION_UNLISTED_ERROR);
 }
 
 const char *action_given_up_cause(const char *error)
 {
-    return after(error, ACTION_GIVEN_UP_ERROR ": ");
+    if (!error || !begins_with(error, strlen(error), ACTION_BEFORE_CAUSE))
+        return NULL;
+    return error + strlen(ACTION_BEFORE_CAUSE);
 }
 
 bool action_is_unlisted_error(const char *error)
 {
-    return after(error, ACTION_UNLISTED_ERROR) != NULL;
+    return error && is_only(error, strlen(error), ACTION_UNLISTED_ERROR);
 }
 
 const char *action_kind_name(enum action_kind kind)

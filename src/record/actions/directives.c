@@ -35,7 +35,7 @@ static const char *keep_error(struct directives *d, const char *cause)
     size_t len;
 
     if (cause && *cause)
-        snprintf(error, sizeof(error), ACTION_GIVEN_UP_ERROR ": %s", cause);
+        snprintf(error, sizeof(error), ACTION_BEFORE_CAUSE "%s", cause);
     utf8_trim(error);
     len = strlen(error);
     return memcpy(hash_table_get(&d->errors, error, len, len + 1), error, len);

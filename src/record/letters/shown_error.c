@@ -1,6 +1,5 @@
 #include "record/letters/shown_error.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #define SHOWN_ANSWER_RULE "an answer is JSON, with \"result\" and the \"id\" of the request"
@@ -13,13 +12,13 @@ static const char *after(const char *text, const char *words)
 
 static bool add_crash(struct strbuf *out, const char *error)
 {
-    const char *end = after(error, "command ended ");
+    const char *end = after(error, STORED_COMMAND STORED_ENDED);
     const char *said = end ? strpbrk(end, ":;") : NULL;
 
     if (!said || !after(said, ": "))
         return false;
-    if (after(end, "with "))
-        end = after(end, "with ");
+    if (after(end, STORED_WITH))
+        end = after(end, STORED_WITH);
     strbuf_addf(out, "%s (%.*s)", said + 2, (int)(said - end), end);
     return true;
 }
@@ -50,4 +49,10 @@ void shown_error_add(struct strbuf *out, const char *error)
                     rule + strlen(STORED_ANSWER_RULE));
     else
         strbuf_adds(out, error);
+}
+
+bool shown_error_is_about_output(const char *error)
+{
+    return strstr(error, STORED_NO_ANSWER) || strstr(error, STORED_OUTPUT_IGNORED) ||
+           strstr(error, STORED_SEE_IGNORED);
 }

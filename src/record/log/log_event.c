@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "record/stored_words.h"
+
 #define ROW(id, its_name, its_level, ...) \
     [id] = {.name = its_name, .level = its_level, .message = __VA_ARGS__},
 #define UNTIL(id) .end = &log_events[id]
@@ -61,12 +63,12 @@ enum log_event_id log_event_find_earlier(const char *message)
         const char *message;
         enum log_event_id event;
     } messages[] = {
-        {"periodic metrics", EVENT_TRACKER_METRICS},
-        {"tracker started", EVENT_TRACKER_STARTED},
-        {"tracker stopped", EVENT_TRACKER_STOPPED},
-        {"partition assigned", EVENT_PARTITION_ASSIGNED},
-        {"Kafka is away, trying until it is back", EVENT_KAFKA_UNAVAILABLE},
-        {"Kafka is back", EVENT_KAFKA_AVAILABLE},
+        {STORED_METRICS, EVENT_TRACKER_METRICS},
+        {STORED_STARTED, EVENT_TRACKER_STARTED},
+        {STORED_STOPPED, EVENT_TRACKER_STOPPED},
+        {STORED_ASSIGNED, EVENT_PARTITION_ASSIGNED},
+        {STORED_KAFKA_UNAVAILABLE, EVENT_KAFKA_UNAVAILABLE},
+        {STORED_KAFKA_AVAILABLE, EVENT_KAFKA_AVAILABLE},
     };
 
     for (size_t i = 0; i < sizeof(messages) / sizeof(messages[0]); i++)

@@ -100,3 +100,33 @@ TEST(a_rule_is_written_with_the_bounds_that_it_was_read_with)
                          action_identity(&rule));
     }
 }
+
+TEST(only_an_error_that_a_release_has_written_is_a_give_up)
+{
+    static const struct {
+        const char *error;
+        bool is_given_up, is_unlisted;
+    } cases[] = {
+        {"given up by hand", true, false},
+        {"given up by hand: answered 500", true, false},
+        {"given up by hand; the order may be booked", true, false},
+        {"given up by hand; an earlier attempt had no answer, so the order may be booked", true,
+         false},
+        {"given up by hand when its order was closed", true, true},
+        {"given up by hand when its order was closed; the handler said that it was working on the "
+         "order, so it may be booked",
+         true, true},
+        {"given up by hand in the warehouse", false, false},
+        {"given up by handler", false, false},
+        {"given up by hand; ask the warehouse", false, false},
+        {"given up by hand when its order was closed for lunch", false, false},
+        {"it was given up by hand", false, false},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        const char *error = cases[i].error;
+
+        assert_int_equal(action_is_given_up_error(error, strlen(error)), cases[i].is_given_up);
+        assert_int_equal(action_is_unlisted_error(error), cases[i].is_unlisted);
+    }
+}
