@@ -197,8 +197,7 @@ int processors_open(struct processors *p, const struct config *cfg, int wake_fd,
                                               .log = log,
                                               .wake_fd = wake_fd,
                                               .queue_ms = queue_ms(cfg),
-                                              .observe_end = p->view ? view_command_end : NULL,
-                                              .observe_ctx = p->view,
+                                              .observer = p->observer.self ? &p->observer : NULL,
                                               .read_secret = reference_read_secret};
 
     switch (cfg->processor.kind) {

@@ -9,11 +9,10 @@
 #include "tracker/processor/command/command.h"
 #include "tracker/processor/http/http.h"
 #include "tracker/processor/simulate.h"
-#include "view.h"
 
 /* The processor that processor.kind selects. Zero it before processors_open. */
 struct processors {
-    struct view *view; /* the caller may set it, to show the crashes of a command */
+    struct command_observer observer; /* the caller may set it */
     struct simulate simulate;
     struct command *command;
     struct http *http;

@@ -4,6 +4,7 @@
 
 #include "record/lines/journal_line_write.h"
 #include "tracker/consume/failure_news.h"
+#include "tracker/processor/command/command.h"
 
 /* What a person sees if both output streams of the tracker are one terminal:
  *
@@ -99,9 +100,9 @@ void view_flush(struct view *v);
 
 /* ---- view_handler.c ---- */
 
+struct command_observer view_observer(struct view *v);
 void view_attempt(struct view *v, const struct seen_attempt *a);
 void view_refusal(struct view *v, const struct record_line *line);
-void view_command_end(void *view, const struct command_end *end);
 void view_ignored_line(struct view *v, const char *line);
 void view_show_recovery(struct view *v);
 

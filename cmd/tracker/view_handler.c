@@ -19,11 +19,6 @@
     "Print each answer as one line of JSON, with \"result\" and the \"id\" of the request " \
     "(not of the order), and flush it."
 
-static const char *after(const char *text, const char *words)
-{
-    return strncmp(text, words, strlen(words)) == 0 ? text + strlen(words) : NULL;
-}
-
 static void add_waiting(const struct view *v, struct strbuf *out)
 {
     if (v->waiting > 0)
@@ -82,19 +77,20 @@ void view_ignored_line(struct view *v, const char *line)
 
 static void report_timeout(struct view *v, const struct command_end *end)
 {
-    const char *advice = strstr(end->how, "; ");
+    const char *advice = command_end_advice(end);
     struct view_report r = {.level = LOG_ERROR, .one = "timeout", .many = "timeouts"};
     LOCAL_STRBUF headline = {0};
 
-    strbuf_addf(&headline, "the handler %.*s", (int)strcspn(end->how, ";"), end->how);
+    strbuf_adds(&headline, "the handler ");
+    command_end_add_words(end, &headline);
     add_waiting(v, &headline);
     r.headline = headline.data;
     r.lines = end->lines;
-    if (end->prints_no_answers && v->ignored) {
-        r.cause = v->ignored;
+    if (end->silence == SILENCE_NO_ANSWERS) {
+        r.cause = v->ignored ? v->ignored : "the handler prints no answer";
         r.remedy = HOW_TO_ANSWER;
     } else if (advice) {
-        r.cause = r.remedy = advice + 2;
+        r.cause = r.remedy = advice;
     } else if (v->has_ignored_answer && v->ignored) {
         r.cause = v->ignored;
         r.remedy = "If an ignored line was its answer, repair that. If it is only slow, raise "
@@ -103,51 +99,56 @@ static void report_timeout(struct view *v, const struct command_end *end)
         r.cause = "the handler does not answer in time";
         r.remedy = "If it is only slow, raise processor.timeout_ms.";
     }
-    v->awaits_suspect = report_failure(v, r) && !advice;
+    v->awaits_suspect = report_failure(v, r) && end->silence == SILENCE_UNEXPLAINED;
     v->has_ignored_answer = false;
 }
 
 /* The shell has an exit status for each reason why it cannot run a program. */
-static const char *remedy_of_crash(const char *status)
+static const char *remedy_of_crash(const struct command_end *end)
 {
-    if (status && strcmp(status, "exit status 126") == 0)
+    if (end->status == 126)
         return "Make its file executable. The tracker starts it again by itself.";
-    if (status && strcmp(status, "exit status 127") == 0)
+    if (end->status == 127)
         return "Check the path in processor.command. A script with Windows line endings is not "
                "found, either.";
     return "Repair it. The tracker starts it again by itself.";
 }
 
-void view_command_end(void *view, const struct command_end *end)
+static void take_end(void *view, const struct command_end *end)
 {
     struct view *v = view;
-    const char *status = after(end->how, "ended with ");
     struct view_report r = {.level = LOG_ERROR,
                             .one = "crash",
                             .many = "crashes",
-                            .cause = *end->cause ? end->cause : end->how,
                             .lines = end->lines,
-                            .remedy = remedy_of_crash(status)};
-    LOCAL_STRBUF headline = {0};
+                            .remedy = remedy_of_crash(end)};
+    LOCAL_STRBUF headline = {0}, how = {0};
 
-    if (end->was_too_slow) {
+    if (end->kind == COMMAND_TOO_SLOW) {
         report_timeout(v, end);
         return;
     }
-    if (status && strcmp(status, "exit status 0") == 0) {
+    command_end_add_words(end, &how);
+    r.cause = *end->cause ? end->cause : how.data;
+    if (end->kind != COMMAND_EXITED) {
+        strbuf_addf(&headline, "the handler %s", how.data);
+    } else if (end->status != 0) {
+        strbuf_addf(&headline, "the handler crashed (exit status %d)", end->status);
+    } else {
         r.one = "exit";
         r.many = "exits";
         r.cause = "the handler has exited without an answer";
         r.remedy = "It must read requests from standard input in a loop. " HOW_TO_ANSWER;
         strbuf_adds(&headline, r.cause);
-    } else if (status) {
-        strbuf_addf(&headline, "the handler crashed (%s)", status);
-    } else {
-        strbuf_addf(&headline, "the handler %s", end->how);
     }
     add_waiting(v, &headline);
     r.headline = headline.data;
     v->awaits_suspect = report_failure(v, r);
+}
+
+struct command_observer view_observer(struct view *v)
+{
+    return (struct command_observer){.self = v, .end = take_end};
 }
 
 /* ---- orders ---- */

@@ -16,7 +16,9 @@
 #include "tracker/console.h"
 #include "record/log/crash_cause.h"
 
-#define TOO_SLOW "did not answer an order within 5000 ms, so the tracker killed it"
+#define EXIT(code) ((struct command_end){.kind = COMMAND_EXITED, .status = (code)})
+#define TOO_SLOW(why) \
+    ((struct command_end){.kind = COMMAND_TOO_SLOW, .timeout_ms = 5000, .silence = (why)})
 
 static struct fake_clock now;
 static struct clock port;
@@ -74,7 +76,7 @@ static void pass(int seconds)
     }
 }
 
-static void crash(const char *how, const char *errors)
+static void crash(struct command_end end, const char *errors)
 {
     struct crash_cause cause = {0};
     LOCAL_STRBUF lines = {0};
@@ -82,7 +84,9 @@ static void crash(const char *how, const char *errors)
     for (; *errors; errors = strchr(errors, '\n') + 1)
         crash_cause_note(&cause, errors, strcspn(errors, "\n"), false, now.mono);
     crash_cause_add_lines(&cause, &lines);
-    view_command_end(&view, &(struct command_end){how, cause.text, .lines = strbuf_text(&lines)});
+    end.cause = cause.text;
+    end.lines = strbuf_text(&lines);
+    view_observer(&view).end(&view, &end);
 }
 
 static void attempt(int order, enum seen_kind kind, bool is_first, struct attempt_result r)
@@ -111,14 +115,11 @@ static void settle(int order, const char *error)
 
 static void answer_wrongly(const char *line)
 {
-    const struct command_end end = {TOO_SLOW "; what it writes is no answer: x", .cause = "",
-                                    .was_too_slow = true, .prints_no_answers = true};
-
     for (int i = 0; i < 8; i++) {
         log_plain(&entries, EVENT_PROCESSOR_ANSWER_IGNORED, line);
         pass(5);
-        view_command_end(&view, &end);
-        log_with(&entries, EVENT_PROCESSOR_ENDED, end.how, LOG_TEXT("remedy", "not shown"));
+        crash(TOO_SLOW(SILENCE_NO_ANSWERS), "");
+        log_with(&entries, EVENT_PROCESSOR_ENDED, "killed", LOG_TEXT("remedy", "not shown"));
     }
     succeed(true);
 }
@@ -126,13 +127,13 @@ static void answer_wrongly(const char *line)
 TEST(python_has_a_syntax_error_forgets_dumps_and_lacks_a_key)
 {
     for (int i = 0; i < 9; i++) {
-        crash("ended with exit status 1", "  File \"handler.py\", line 3\n    for l in sys.stdin\n"
-                                          "                      ^\nSyntaxError: expected ':'\n");
+        crash(EXIT(1), "  File \"handler.py\", line 3\n    for l in sys.stdin\n"
+                       "                      ^\nSyntaxError: expected ':'\n");
         pass(4);
     }
     answer_wrongly("{'id': 'orders/0/0/1798924027348/eb87bde4', 'result': 'ok'}");
     for (int i = 0; i < 2; i++) {
-        crash("ended with exit status 1",
+        crash(EXIT(1),
               "Traceback (most recent call last):\n  File \"handler.py\", line 4, in <module>\n"
               "KeyError: 'customer'\n");
         attempt(2, SEEN_FAILURE, true,
@@ -144,7 +145,7 @@ TEST(python_has_a_syntax_error_forgets_dumps_and_lacks_a_key)
 
 TEST(node_throws_prints_an_object_and_answers_with_the_id_of_the_order)
 {
-    crash("ended with exit status 1",
+    crash(EXIT(1),
           "one\ntwo\nthree\n/shop/handler.js:2\n  order.customer.name\n                 ^\n\n"
           "TypeError: Cannot read properties of undefined (reading 'name')\n"
           "    at a (/shop/handler.js:2:18)\n    at b\n    at c\n    at d\n\nNode.js v20.20.2\n");
@@ -155,12 +156,10 @@ TEST(node_throws_prints_an_object_and_answers_with_the_id_of_the_order)
 
 TEST(a_script_is_not_executable_has_no_loop_and_does_not_flush)
 {
-    crash("ended with exit status 126", "sh: 1: ./handler.sh: \033[2JPermission denied\n");
+    crash(EXIT(126), "sh: 1: ./handler.sh: \033[2JPermission denied\n");
     log_plain(&entries, EVENT_PROCESSOR_ANSWER_IGNORED, "ok");
-    crash("ended with exit status 0", "");
-    view_command_end(
-        &view, &(struct command_end){TOO_SLOW "; it must read line by line, and flush each answer",
-                                     .cause = "", .was_too_slow = true});
+    crash(EXIT(0), "");
+    crash(TOO_SLOW(SILENCE_UNFLUSHED), "");
     view_tick(&view, true);
     expect_golden("shell");
 }
@@ -209,7 +208,7 @@ TEST(kafka_is_down_until_the_log_says_otherwise_and_a_command_stays_on_one_row)
 TEST(a_handler_that_fails_now_and_then_does_not_flood_the_terminal)
 {
     for (int i = 0; i < 500; i++) {
-        crash("ended by signal 11 (Segmentation fault)", "");
+        crash((struct command_end){.kind = COMMAND_SIGNALED, .signal = 11}, "");
         succeed(true);
     }
     pass(60);
@@ -219,8 +218,6 @@ TEST(a_handler_that_fails_now_and_then_does_not_flood_the_terminal)
 TEST(a_give_up_gets_no_advice_and_one_wrong_answer_is_not_called_slow)
 {
     const struct order_facts order = {.id = "A-1", .status = "paid"};
-    const struct command_end killed = {"did not answer an order within 5000 ms", "",
-                                       .was_too_slow = true};
 
     view_refusal(&view, &(struct record_line){.order = &order,
                                               .outcome = RECORD_DEAD_LETTERED,
@@ -228,15 +225,13 @@ TEST(a_give_up_gets_no_advice_and_one_wrong_answer_is_not_called_slow)
     view_refusal(&view, &(struct record_line){
                             .order = &order, .outcome = RECORD_DROPPED, .error = "no stock"});
     view_ignored_line(&view, "{'id': 'a', 'result': 'ok'}");
-    view_command_end(&view, &killed);
-    view_command_end(&view, &killed);
+    crash(TOO_SLOW(SILENCE_UNEXPLAINED), "");
+    crash(TOO_SLOW(SILENCE_UNEXPLAINED), "");
     expect_golden("advice");
 }
 
 TEST(a_handler_that_hangs_shows_what_it_has_written_last)
 {
-    view_command_end(&view, &(struct command_end){TOO_SLOW, "jqq: not found",
-                                                  .lines = "./handler.sh: 3: jqq: not found\n",
-                                                  .was_too_slow = true});
+    crash(TOO_SLOW(SILENCE_UNEXPLAINED), "./handler.sh: 3: jqq: not found\n");
     expect_golden("hanging");
 }

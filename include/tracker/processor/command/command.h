@@ -3,6 +3,7 @@
 #include <stdint.h>
 
 #include "port/processor.h"
+#include "tracker/processor/command/command_end.h"
 
 /* A processor that sends each order to the user's own program. It runs several workers, that is,
  * processes of the same command. A worker reads requests from its standard input and writes answers
@@ -13,6 +14,13 @@
  * worker handles one order at a time, the orders that wait do not time out. */
 
 struct command;
+
+/* What the tracker's terminal learns of the workers. All is borrowed during the call. */
+struct command_observer {
+    void *self;
+    /* A process has ended, and not because its work was done. */
+    void (*end)(void *self, const struct command_end *end);
+};
 
 /* Starts the workers, and later those that cannot be started now. Fills `port`, which is valid
  * until command_close. Returns NULL with `e` without epoll. */

@@ -10,6 +10,7 @@
 #include "base/line_reader.h"
 #include "base/strbuf.h"
 #include "settings/settings.h"
+#include "tracker/processor/command/command_end.h"
 
 /* A process that runs the user's command, in a process group of its own, with pipes as standard
  * input, output and error. When it has ended, the caller starts it again at `restart_ms`: after
@@ -43,15 +44,15 @@ struct worker {
     struct worker_lines answers;
     struct worker_lines errors;
     int64_t started_ms;
-    bool was_killed;         /* by worker_kill */
-    bool has_answered;       /* this process; set by the caller */
-    bool has_finished;       /* the last process ended with status 0 after an answer */
-    const char *closed;      /* "input" or "output" if the process closed that first; else NULL */
-    int64_t checked_ms;      /* when worker_has_ended last checked */
-    int64_t ending_ms;       /* WORKER_ENDING: when it gets SIGKILL; 0 until the first check */
-    int64_t restart_ms;      /* WORKER_DOWN: when to start it again */
-    struct backoff delay;    /* before a restart */
-    char ended[256];         /* how the last process ended; "" if none did */
+    bool was_killed;              /* by worker_kill */
+    bool has_answered;            /* this process; set by the caller */
+    bool has_finished;            /* the last process ended with status 0 after an answer */
+    enum command_end_kind ending; /* WORKER_ENDING: why the tracker kills it */
+    int64_t checked_ms;           /* when worker_has_ended last checked */
+    int64_t ending_ms;            /* WORKER_ENDING: when it gets SIGKILL; 0 until the first check */
+    int64_t restart_ms;           /* WORKER_DOWN: when to start it again */
+    struct backoff delay;         /* before a restart */
+    struct command_end end;       /* WORKER_DOWN: kind, status and signal of the last process */
     int failed_starts;       /* in a row: the process failed early, before it had read anything */
     int64_t failed_after_ms; /* how long the last of them had run */
 };
@@ -83,7 +84,7 @@ bool worker_read(struct worker *w);
 int worker_next_line(struct worker_lines *l, const char **line, size_t *len);
 
 /* Checks whether the process has ended, and if so kills the rest of its group. Returns true once
- * for each process. `ended` then says how it ended, and `has_begun` whether it had read. Its last
+ * for each process. `end` then says how it ended, and `has_begun` whether it had read. Its last
  * output can still be read. */
 bool worker_has_ended(struct worker *w, int64_t now_ms);
 

@@ -136,14 +136,13 @@ int worker_start(struct worker *w, int64_t now_ms, struct err *e)
     begin_lines(&w->errors, error[0]);
     if (pid < 0) {
         close_all(w);
-        snprintf(w->ended, sizeof(w->ended), "cannot be started: %.200s", e->text);
+        w->end = (struct command_end){.kind = COMMAND_NOT_STARTED};
         count_start(w, true, now_ms);
         restart_later(w, now_ms);
         return -1;
     }
     w->pid = pid;
     w->state = WORKER_RUNNING;
-    w->closed = NULL;
     w->written = 0;
     strbuf_reset(&w->out);
     watch(w, w->answers.fd, EPOLLIN);
@@ -158,10 +157,10 @@ bool worker_has_room(const struct worker *w)
     return w->state == WORKER_RUNNING && w->out.len < OUT_BYTES;
 }
 
-static void begin_ending(struct worker *w, const char *closed)
+static void begin_ending(struct worker *w, enum command_end_kind why)
 {
     w->state = WORKER_ENDING;
-    w->closed = closed;
+    w->ending = why;
     w->ending_ms = w->checked_ms = 0;
 }
 
@@ -183,7 +182,7 @@ void worker_flush(struct worker *w)
     if (error == EAGAIN)
         watch(w, w->in_fd, EPOLLOUT | EPOLLONESHOT);
     if (error == EPIPE) /* the process may still answer the requests that it has read */
-        begin_ending(w, "input");
+        begin_ending(w, COMMAND_CLOSED_INPUT);
 }
 
 bool worker_has_begun(struct worker *w)
@@ -240,7 +239,7 @@ bool worker_read(struct worker *w)
 
     has_read |= read_pipe(&w->errors);
     if (was_open && w->answers.fd < 0 && w->state == WORKER_RUNNING)
-        begin_ending(w, "output");
+        begin_ending(w, COMMAND_CLOSED_OUTPUT);
     return has_read;
 }
 
@@ -266,20 +265,19 @@ void worker_kill(struct worker *w)
 {
     worker_signal(w, SIGKILL);
     w->was_killed = true;
-    begin_ending(w, NULL);
+    begin_ending(w, COMMAND_TOO_SLOW);
 }
 
-static void describe_end(struct worker *w, const siginfo_t *info, int64_t now_ms)
+static struct command_end find_end(const struct worker *w, const siginfo_t *info, int64_t now_ms)
 {
-    if (w->closed && now_ms >= w->ending_ms && info->si_code == CLD_KILLED &&
-        info->si_status == SIGKILL)
-        snprintf(w->ended, sizeof(w->ended), "closed its standard %s, so the tracker killed it",
-                 w->closed);
-    else if (info->si_code == CLD_EXITED)
-        snprintf(w->ended, sizeof(w->ended), "ended with exit status %d", info->si_status);
-    else
-        snprintf(w->ended, sizeof(w->ended), "ended by signal %d (%s)", info->si_status,
-                 strsignal(info->si_status));
+    bool is_past_ending = w->state == WORKER_ENDING && now_ms >= w->ending_ms;
+    bool got_sigkill = info->si_code == CLD_KILLED && info->si_status == SIGKILL;
+
+    if (w->was_killed || (is_past_ending && got_sigkill))
+        return (struct command_end){.kind = w->ending};
+    if (info->si_code == CLD_EXITED)
+        return (struct command_end){.kind = COMMAND_EXITED, .status = info->si_status};
+    return (struct command_end){.kind = COMMAND_SIGNALED, .signal = info->si_status};
 }
 
 /* Empties the pipe of the requests, and returns how many bytes it has taken out; without /proc,
@@ -318,7 +316,7 @@ bool worker_has_ended(struct worker *w, int64_t now_ms)
     /* Kills what the process has started. Until waitpid the group id cannot be reused. */
     worker_signal(w, SIGKILL);
     waitpid(w->pid, NULL, 0);
-    describe_end(w, &info, now_ms);
+    w->end = find_end(w, &info, now_ms);
     w->has_finished = w->has_answered && info.si_code == CLD_EXITED && info.si_status == 0;
     if (now_ms - w->started_ms >= LIFE_MS || w->has_answered)
         w->delay.ms = 0;

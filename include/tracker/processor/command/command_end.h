@@ -1,0 +1,46 @@
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/strbuf.h"
+
+/* How a process of the user's command has ended. Pure. */
+
+enum command_end_kind {
+    COMMAND_NOT_STARTED, /* the tracker could not make a process */
+    COMMAND_EXITED,
+    COMMAND_SIGNALED,
+    /* The tracker has killed it for these reasons. */
+    COMMAND_CLOSED_INPUT,
+    COMMAND_CLOSED_OUTPUT,
+    COMMAND_TOO_SLOW,
+};
+
+/* Why a process may have been too slow. This is a guess, and only for messages. */
+enum command_silence {
+    SILENCE_UNEXPLAINED,
+    SILENCE_NO_ANSWERS, /* the command has printed something, but never an answer */
+    SILENCE_UNREAD,     /* the process has not read its first request */
+    SILENCE_OF_ONE,     /* only the other workers have ever answered */
+    SILENCE_UNFLUSHED,
+};
+
+struct command_end {
+    enum command_end_kind kind;
+    int status; /* COMMAND_EXITED */
+    int signal; /* COMMAND_SIGNALED */
+    /* COMMAND_TOO_SLOW. */
+    int64_t timeout_ms;
+    enum command_silence silence;
+    /* Only the tracker's terminal gets these, since the lines may quote an order. */
+    const char *cause; /* see crash_cause.h; may be "" */
+    const char *lines; /* of its standard error around the cause; may be "" */
+};
+
+/* Appends words such as "ended with exit status 1". Errors store them, so they never change. */
+void command_end_add_words(const struct command_end *end, struct strbuf *out);
+
+/* Returns that guess in words, which errors store, too. For SILENCE_UNEXPLAINED and
+ * SILENCE_NO_ANSWERS, it returns NULL. */
+const char *command_end_advice(const struct command_end *end);
