@@ -5,7 +5,7 @@
 
 #include "record/lines/journal_line_write.h"
 #include "tracker/consume/failure_news.h"
-#include "view.h"
+#include "tracker/view/view.h"
 
 /* Shows the orders on the terminal: a block of lines for each order, or one line with counters per
  * second if there are many orders. Never waits for a reader (base/outlet.h). Begins zeroed,

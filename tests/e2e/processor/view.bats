@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# A tracker with a real handler in a real terminal. unit/cmd/test_view.c owns the wording.
+# A tracker with a real handler in a real terminal. unit/tracker/view/test_view.c owns the wording.
 
 # shellcheck disable=SC2154 # flow.bash sets these variables
 

@@ -1,7 +1,7 @@
 /* The view shows an entry of the log if it is an error, has a remedy, or ends a trouble that the
  * view has shown. */
 
-#include "view.h"
+#include "tracker/view/view.h"
 
 #include <inttypes.h>
 #include <string.h>

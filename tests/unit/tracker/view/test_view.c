@@ -54,7 +54,7 @@ EACH_TEST(set_up, tear_down)
 
 static void expect_golden(const char *name)
 {
-    const struct text_buffer path = format_text("tests/unit/cmd/golden/%s.txt", name);
+    const struct text_buffer path = format_text("tests/unit/tracker/view/golden/%s.txt", name);
     bool updates = getenv("UPDATE_GOLDEN") != NULL;
     int fd = open(path.text, updates ? O_RDWR | O_CREAT | O_TRUNC : O_RDONLY, 0644);
     LOCAL_STRBUF shown = {0}, golden = {0};

@@ -1,7 +1,7 @@
 /* What the view says about the handler and its orders. A command that ends is reported once, and
  * not again for each order that it leaves. */
 
-#include "view.h"
+#include "tracker/view/view.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -12,6 +12,7 @@
 #include "text/format.h"
 #include "text/plural.h"
 #include "tracker/consume/answer.h"
+#include "tracker/consume/consume.h"
 
 #define QUOTE_BYTES 200
 
@@ -219,6 +220,23 @@ static void report_attempt(struct view *v, const struct seen_attempt *a)
     r.headline = headline.data;
     r.cause = strbuf_text(&cause);
     report_failure(v, r);
+}
+
+/* An order in progress may be on a further attempt, so `retrying` falls only if there is none. */
+void view_count_orders(struct view *v, const struct consume *c)
+{
+    size_t waiting = c->env.deferred.count;
+    size_t retrying = waiting;
+
+    for (size_t i = 0; i < c->lane_count; i++) {
+        const struct slots *s = &c->lanes[i]->slots;
+
+        waiting += s->count - s->counts[SLOT_SETTLED];
+        retrying += s->counts[SLOT_WAITING] + s->counts[SLOT_PARKED] + s->ready_repeats;
+    }
+    v->waiting = (int64_t)waiting;
+    if (retrying > 0 || c->env.in_flight == 0)
+        v->retrying = (int64_t)retrying;
 }
 
 /* While single orders keep failing, the success of another order proves no repair. */

@@ -1,4 +1,4 @@
-#include "view.h"
+#include "tracker/view/view.h"
 
 #include <ctype.h>
 #include <string.h>

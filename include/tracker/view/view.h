@@ -21,6 +21,8 @@
  * The console adds the processed orders. No stored text depends on the view. Any thread may log;
  * all other functions are for the flow's thread. None waits for the terminal. */
 
+struct consume;
+
 #define VIEW_REMINDER_MS 30000
 #define VIEW_TROUBLES    16
 
@@ -101,6 +103,7 @@ void view_flush(struct view *v);
 /* ---- view_handler.c ---- */
 
 struct command_observer view_observer(struct view *v);
+void view_count_orders(struct view *v, const struct consume *c); /* call it in each turn */
 void view_attempt(struct view *v, const struct seen_attempt *a);
 void view_refusal(struct view *v, const struct record_line *line);
 void view_ignored_line(struct view *v, const char *line);

@@ -1,4 +1,4 @@
-#include "unwritten_letter.h"
+#include "tracker/consume/unwritten_letter.h"
 
 #include <inttypes.h>
 
