@@ -51,7 +51,7 @@ static bool follows_from_settings(const struct monitor *m, const char *journal)
     if (m->options->events.count || strcmp(journal, cfg->monitor.events_file) != 0)
         return false;
     /* The shell into which a command is pasted may have other variables. */
-    return strncmp(config_origin(cfg, key), "env ", strlen("env ")) != 0;
+    return config_origin(cfg, key).kind != ORIGIN_ENV;
 }
 
 void commands_name_options(struct monitor *m)

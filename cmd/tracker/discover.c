@@ -158,18 +158,17 @@ static bool is_output_private(void)
            (output.st_mode & (S_IRGRP | S_IROTH)) == 0;
 }
 
-/* A secret goes only from a file into a private file. Only the origin in a file has a colon. */
+/* A secret goes only from a file into a private file. */
 static void add_setting(struct strbuf *yaml, int indent, const char *name, const char *value,
-                        const char *origin, bool is_secret)
+                        struct setting_origin origin, bool is_secret)
 {
     LOCAL_STRBUF shown = {0};
 
     secret_mask(&shown, value, is_secret);
-    if (strcmp(strbuf_text(&shown), value) != 0 && !(strchr(origin, ':') && is_output_private())) {
-        strbuf_addf(yaml, "%*s# %s is left out because it contains a secret. Copy it from ", indent,
-                    "", name);
-        printable_adds(yaml, origin);
-        strbuf_adds(yaml, ".\n");
+    if (strcmp(strbuf_text(&shown), value) != 0 &&
+        !(origin.kind == ORIGIN_FILE && is_output_private())) {
+        strbuf_addf(yaml, "%*s# %s is left out because it contains a secret. Copy it from %s.\n",
+                    indent, "", name, setting_origin_words(origin).text);
         return;
     }
     strbuf_addf(yaml, "%*s", indent, "");

@@ -148,7 +148,7 @@ int processors_check(const struct config *cfg, struct err *e)
     if (max_rate_read(cfg->processor.max_rate, &gap_us, e) < 0)
         return err_wrap(e, "processor.max_rate: %s (from %s)",
                         value_quote(cfg->processor.max_rate).text,
-                        config_origin(cfg, "processor.max_rate"));
+                        config_origin_words(cfg, "processor.max_rate").text);
     if (kind != PROCESSOR_HTTP)
         return 0;
     /* The error of value_check_url could show a secret. */

@@ -23,5 +23,5 @@ bool secret_is_in_property(const char *property, const char *value);
 bool secret_is_in_setting(const struct key *key, const char *value);
 
 /* Sets cfg->exposed_file to `path`, from which `cfg` was just loaded, if the file contains a secret
- * and is readable by all users. Keeps an earlier one. The origins have `shown` as its name. */
-void secret_note_exposed(struct config *cfg, const char *path, const char *shown);
+ * and is readable by all users. Keeps an earlier one. */
+void secret_note_exposed(struct config *cfg, const char *path);

@@ -419,10 +419,9 @@ static int set_all(const struct command_line *cl, struct config *cfg, struct err
 {
     for (const struct given *o = cl->settings; o < cl->settings + cl->setting_count; o++) {
         const char *value = o->arg->setting ? o->value : strchr(o->value, '=') + 1;
-        char origin[sizeof("flag ") + sizeof(o->name)];
+        const struct setting_origin origin = {.kind = ORIGIN_FLAG, .name = o->name};
         LOCAL_STRBUF name = {0};
 
-        snprintf(origin, sizeof(origin), "flag %s", o->name);
         if (o->arg->setting)
             strbuf_adds(&name, o->arg->setting);
         else

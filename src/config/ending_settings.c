@@ -59,14 +59,11 @@ static int edit_order(const struct config *cfg, struct strbuf *text, const struc
     for (size_t i = 0, count = find_changed(c, lists); i < count; i++) {
         const char *const path[] = {"order", lists[i].key, NULL};
         LOCAL_STRBUF name = {0};
-        const char *origin;
 
         strbuf_addf(&name, "order.%s", lists[i].key);
-        origin = config_origin(cfg, name.data);
-        if (strncmp(origin, "env ", strlen("env ")) == 0 ||
-            strncmp(origin, "flag ", strlen("flag ")) == 0)
+        if (config_overrides_file(cfg, name.data))
             return err_set(e, ERR_RUNTIME, "%s comes from %s, which overrides the file", name.data,
-                           origin);
+                           config_origin_words(cfg, name.data).text);
         if (yaml_edit_list(text, path, lists[i].before, lists[i].after, e) < 0)
             return -1;
     }

@@ -5,18 +5,10 @@
 #include <string.h>
 #include <unistd.h>
 
-static void set_default(struct config *cfg, const char *key, const char *value)
-{
-    config_set(cfg, key, value, "default", NULL);
-}
-
 /* The unit's variables override the paths in the settings file, so those say little. */
 static bool is_named_by_caller(const struct config *cfg, const char *key)
 {
-    const char *origin = config_origin(cfg, key);
-
-    return strncmp(origin, "env ", strlen("env ")) == 0 ||
-           strncmp(origin, "flag ", strlen("flag ")) == 0;
+    return config_overrides_file(cfg, key);
 }
 
 /* Somebody may also run a tracker with these settings by hand, in a folder of their own. */
@@ -36,7 +28,7 @@ static void lead_to_journal(struct config *cfg, const struct instance *i)
     bool is_here =
         instance_of_journal(INSTANCE_JOURNAL, &here) && strcmp(here.folder, i->folder) == 0;
 
-    set_default(cfg, "monitor.events_file", is_here ? INSTANCE_JOURNAL : i->journal);
+    config_set_default(cfg, "monitor.events_file", is_here ? INSTANCE_JOURNAL : i->journal);
 }
 
 static void follow_to_journal(struct config *cfg, const char *program)
@@ -64,7 +56,7 @@ static void follow_to_log(struct config *cfg)
     if (!instance_of_journal(cfg->monitor.events_file, &i))
         return;
     if (instance_has_own_log(&i, cfg->monitor.log_file))
-        set_default(cfg, "monitor.log_file", i.log);
+        config_set_default(cfg, "monitor.log_file", i.log);
 }
 
 void instance_settings_follow(struct config *cfg, const char *program)
@@ -82,9 +74,9 @@ int instance_settings_load_found(struct config *cfg, struct found_settings *foun
     found->names_journal =
         config_is_set(cfg, "monitor.events_file") || config_is_set(cfg, "tracker.events_file");
     cfg->file = i->settings;
-    set_default(cfg, "monitor.notify_url", "");
-    set_default(cfg, "monitor.producer_settings", "");
+    config_set_default(cfg, "monitor.notify_url", "");
+    config_set_default(cfg, "monitor.producer_settings", "");
     lead_to_journal(cfg, i);
-    set_default(cfg, "monitor.log_file", "");
+    config_set_default(cfg, "monitor.log_file", "");
     return 0;
 }

@@ -39,7 +39,7 @@ static void print_properties(const struct config *cfg, const struct key *key, st
         yaml_string(out, p->name);
         strbuf_adds(out, ": ");
         add_property_value(out, p);
-        strbuf_addf(out, "  # %s\n", p->origin);
+        strbuf_addf(out, "  # %s\n", setting_origin_words(p->origin).text);
     }
 }
 
@@ -50,7 +50,7 @@ static void print_value(const struct config *cfg, const struct key *key, struct 
         add_text(out, key, cfg);
     else
         key_format(key, cfg, out);
-    strbuf_addf(out, "  # %s", cfg->origins[key - key_table]);
+    strbuf_addf(out, "  # %s", config_origin_words(cfg, key->name).text);
     if (cfg->follows[key - key_table])
         strbuf_addf(out, ", as %s", key->follows);
     strbuf_addc(out, '\n');
@@ -74,29 +74,13 @@ void config_print(const struct config *cfg, struct strbuf *out)
 
 /* ---- Effective settings, for scripts ---- */
 
-/* Takes an element of config.origins apart. Only the origin in a file has a colon. */
-static const char *source_of(const char *origin, const char **place)
+static void add_row(const char *name, struct setting_origin origin, const char *value,
+                    const char *shown, struct strbuf *out)
 {
-    if (strchr(origin, ':')) {
-        *place = origin;
-        return "file";
-    }
-    if (!strchr(origin, ' ')) {
-        *place = "-";
-        return "default";
-    }
-    *place = strchr(origin, ' ') + 1;
-    return strncmp(origin, "env ", 4) == 0 ? "env" : "flag";
-}
-
-static void add_row(const char *name, const char *origin, const char *value, const char *shown,
-                    struct strbuf *out)
-{
-    const char *place;
-    const char *source = source_of(origin, &place);
+    const struct setting_origin_words from = setting_origin_words(origin);
     const char *form = strcmp(shown, value) == 0 ? "whole" : "masked";
 
-    porcelain_add_line(out, (const char *[]){name, source, place, form, shown, NULL});
+    porcelain_add_line(out, (const char *[]){name, from.source, from.place, form, shown, NULL});
 }
 
 static void add_property_rows(const struct config *cfg, const struct key *key, struct strbuf *out)

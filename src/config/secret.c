@@ -96,12 +96,9 @@ void secret_mask_setting(struct strbuf *out, const struct key *key, const char *
         secret_mask(out, value, key->is_secret);
 }
 
-/* Returns true if `origin` is "FILE:LINE" with this file. */
-static bool is_from(const char *file, const char *origin)
+static bool is_from(const char *file, struct setting_origin origin)
 {
-    size_t len = strlen(file);
-
-    return strncmp(origin, file, len) == 0 && origin[len] == ':';
+    return origin.kind == ORIGIN_FILE && strcmp(origin.name, file) == 0;
 }
 
 bool secret_is_in_property(const char *property, const char *value)
@@ -135,11 +132,11 @@ static bool contains_secret(const struct config *cfg, const char *file)
     return false;
 }
 
-void secret_note_exposed(struct config *cfg, const char *path, const char *shown)
+void secret_note_exposed(struct config *cfg, const char *path)
 {
     struct stat st;
 
     if (!cfg->exposed_file && stat(path, &st) == 0 && S_ISREG(st.st_mode) && st.st_mode & S_IROTH &&
-        contains_secret(cfg, shown))
+        contains_secret(cfg, path))
         cfg->exposed_file = mem_strdup(path);
 }

@@ -403,7 +403,6 @@ static int check_source(const struct trace_settings *s, const struct trace_topic
 static int check_other_sections(const struct config *cfg, struct err *e)
 {
     for (const struct key *key = key_table; key < key_table + key_count; key++) {
-        const char *origin = config_origin(cfg, key->name);
         bool is_of_a_topic = key_is_path(key) || strcmp(key->name, "order.format") == 0 ||
                              strcmp(key->name, "order.minor_units") == 0 ||
                              strcmp(key->name, "order.total_in_cents") == 0;
@@ -411,17 +410,17 @@ static int check_other_sections(const struct config *cfg, struct err *e)
 
         key_format(key, cfg, &value);
         if (is_of_a_topic && strcmp(strbuf_text(&value), key->value) != 0 &&
-            strncmp(origin, "env ", strlen("env ")) != 0)
+            config_origin(cfg, key->name).kind != ORIGIN_ENV)
             return err_set(e, ERR_USAGE,
                            "%s (from %s): in a trace each topic has its own; write %s under the "
                            "topic's name in trace.topics",
-                           key->name, origin, key_leaf(key));
+                           key->name, config_origin_words(cfg, key->name).text, key_leaf(key));
     }
     if (cfg->processor.kind != PROCESSOR_SIMULATE)
         return err_set(e, ERR_USAGE,
                        "processor.kind (from %s): a trace only reads and processes nothing; give "
                        "the section trace a settings file of its own",
-                       config_origin(cfg, "processor.kind"));
+                       config_origin_words(cfg, "processor.kind").text);
     return 0;
 }
 

@@ -12,6 +12,7 @@
 #include "kafka/onlooker/kafka_preflight.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
+#include "support/origins.h"
 #include "support/test.h"
 
 struct fixture {
@@ -170,7 +171,7 @@ TEST(a_bad_property_is_a_failure_of_usage)
 {
     struct fixture *f = *state;
 
-    config_set_property(&f->kafka.cfg, "no.such.property", "1", "flag -X");
+    config_set_property(&f->kafka.cfg, "no.such.property", "1", FROM_FLAG("-X"));
     assert_null(kafka_admin_open(&f->kafka.cfg, &f->log_port, &f->e));
     assert_int_equal(err_exit_status(&f->e), 2);
     assert_non_null(strstr(f->e.text, "no.such.property"));

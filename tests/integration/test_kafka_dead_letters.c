@@ -9,6 +9,7 @@
 #include "kafka/onlooker/kafka_dead_letters.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
+#include "support/origins.h"
 #include "support/test.h"
 
 #define TOPIC      "orders-dlq"
@@ -36,7 +37,7 @@ static int set_up(void **state)
      * which come with version 7. Only the mock cluster sends both. */
     rd_kafka_mock_set_apiversion(f->kafka.cluster, MOCK_METADATA, 0, 6);
     mock_kafka_create(&f->kafka, TOPIC, PARTITIONS);
-    config_set_property(&f->kafka.cfg, "fetch.wait.max.ms", "10", "test");
+    config_set_property(&f->kafka.cfg, "fetch.wait.max.ms", "10", FROM_TEST);
     f->log_port = fake_log_port(&f->log);
     f->wake_fd = wake_open();
     *state = f;
@@ -270,7 +271,7 @@ TEST(a_commit_without_an_answer_holds_up_no_turn)
 {
     struct fixture *f = *state;
 
-    config_set_property(&f->kafka.cfg, "socket.timeout.ms", "1000", "test");
+    config_set_property(&f->kafka.cfg, "socket.timeout.ms", "1000", FROM_TEST);
     begin_reader(f);
     mock_kafka_ignore(&f->kafka, MOCK_OFFSET_COMMIT, 1);
     f->port.store(f->port.self, 0, 1, "one");
@@ -366,7 +367,7 @@ TEST(a_bad_value_is_refused_even_if_it_is_replaced)
     struct fixture *f = *state;
     struct err e = {0};
 
-    config_set_property(&f->kafka.cfg, "auto.offset.reset", "earliestt", "test");
+    config_set_property(&f->kafka.cfg, "auto.offset.reset", "earliestt", FROM_TEST);
     assert_null(
         kafka_dead_letters_open(&f->kafka.cfg, TOPIC, GROUP, 1, f->wake_fd, &f->log_port, &e));
     assert_int_equal(err_exit_status(&e), 2);

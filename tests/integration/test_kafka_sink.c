@@ -14,6 +14,7 @@
 #include "kafka/client/kafka_sink.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
+#include "support/origins.h"
 #include "support/test.h"
 
 #define TOPIC "orders-dlq"
@@ -291,7 +292,7 @@ static void open_lingering(struct fixture *f)
     struct message o = record("first");
 
     kafka_sink_close(f->sink);
-    config_set_property(&f->kafka.cfg, "linger.ms", "200", "test");
+    config_set_property(&f->kafka.cfg, "linger.ms", "200", FROM_TEST);
     open_sink(f);
     send_tagged(f, &o, 0);
     assert_int_equal(wait_for_report(f).status, SINK_OK);
@@ -363,7 +364,7 @@ TEST(only_the_record_at_fault_is_reported_as_too_large)
 
     large.value_len = 1 << 20;
     large.value = mem_alloc(large.value_len);
-    config_set_property(&f->kafka.cfg, "compression.type", "none", "test");
+    config_set_property(&f->kafka.cfg, "compression.type", "none", FROM_TEST);
     open_lingering(f);
     rd_kafka_mock_push_request_errors(f->kafka.cluster, MOCK_PRODUCE, 2,
                                       RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE,
@@ -482,7 +483,7 @@ TEST(what_waits_is_bounded_and_a_larger_record_goes_alone)
     large[4000] = '\0';
     o = record(large);
     kafka_sink_close(f->sink);
-    config_set_property(&f->kafka.cfg, "queue.buffering.max.kbytes", "1", "test");
+    config_set_property(&f->kafka.cfg, "queue.buffering.max.kbytes", "1", FROM_TEST);
     open_sink(f);
     for (uint64_t tag = 1; tag < 4; tag++) {
         assert_int_equal(f->port.send(f->port.self, &o, tag, &r), SEND_TAKEN);
@@ -512,7 +513,7 @@ TEST(the_program_bounds_what_waits_unless_the_user_does)
     assert_int_equal(f->port.send(f->port.self, &o, 2, &r), SEND_FULL);
     assert_int_equal(wait_for_report(f).status, SINK_OK);
     kafka_sink_close(f->sink);
-    config_set_property(&f->kafka.cfg, "queue.buffering.max.kbytes", "4", "test");
+    config_set_property(&f->kafka.cfg, "queue.buffering.max.kbytes", "4", FROM_TEST);
     open_sink_with(f, &options);
     assert_int_equal(f->port.send(f->port.self, &o, 1, &r), SEND_TAKEN);
     assert_int_equal(f->port.send(f->port.self, &o, 2, &r), SEND_TAKEN);
@@ -529,7 +530,7 @@ TEST(a_sink_that_waits_sends_nothing_before_its_start_and_all_in_order_after_it)
     struct sink_report r;
 
     kafka_sink_close(f->sink);
-    config_set_property(&f->kafka.cfg, "queue.buffering.max.messages", "3", "test");
+    config_set_property(&f->kafka.cfg, "queue.buffering.max.messages", "3", FROM_TEST);
     open_sink_with(
         f, &(struct kafka_sink_options){.linger_ms = "0", .topic_wait_ms = "5000", .waits = true});
     o.topic = "created-later";
@@ -558,7 +559,7 @@ TEST(a_sink_that_waits_is_refused_what_librdkafka_does_not_accept)
     struct fixture *f = *state;
     struct err e = {0};
 
-    config_set_property(&f->kafka.cfg, "max.in.flight", "10", "flag -X");
+    config_set_property(&f->kafka.cfg, "max.in.flight", "10", FROM_FLAG("-X"));
     assert_null(kafka_sink_open(
         &f->kafka.cfg,
         &(struct kafka_sink_options){.linger_ms = "0", .topic_wait_ms = "5000", .waits = true}, -1,
@@ -622,7 +623,7 @@ TEST(a_broker_that_ends_while_one_connects_is_one_line)
 
     kafka_sink_close(f->sink);
     mock_kafka_set(&f->kafka, "kafka.broker", broker);
-    config_set_property(&f->kafka.cfg, "statistics.interval.ms", "5", "test");
+    config_set_property(&f->kafka.cfg, "statistics.interval.ms", "5", FROM_TEST);
     open_sink(f);
     send_tagged(f, &o, 1); /* an idle producer logs no error */
     MOCK_WAIT((connection = accept(listening, NULL, NULL)) >= 0, next_report(f, &r));
@@ -722,10 +723,10 @@ TEST(a_producer_is_recreated_without_holding_a_turn_up)
     struct sink_report r;
 
     kafka_sink_close(f->sink);
-    config_set_property(&f->kafka.cfg, "socket.timeout.ms", "3000", "test");
-    config_set_property(&f->kafka.cfg, "api.version.request.timeout.ms", "3000", "test");
+    config_set_property(&f->kafka.cfg, "socket.timeout.ms", "3000", FROM_TEST);
+    config_set_property(&f->kafka.cfg, "api.version.request.timeout.ms", "3000", FROM_TEST);
     /* The first error must come after all ten records were accepted. */
-    config_set_property(&f->kafka.cfg, "linger.ms", "1000", "test");
+    config_set_property(&f->kafka.cfg, "linger.ms", "1000", FROM_TEST);
     open_sink(f);
     send_tagged(f, &o, 0);
     assert_int_equal(wait_for_report(f).status, SINK_OK);
@@ -779,7 +780,7 @@ TEST(a_property_for_consumers_only_is_no_news)
     const struct fake_log_entry *entry;
 
     kafka_sink_close(f->sink);
-    config_set_property(&f->kafka.cfg, "check.crcs", "false", "test");
+    config_set_property(&f->kafka.cfg, "check.crcs", "false", FROM_TEST);
     open_sink(f);
     send_tagged(f, &o, 1);
     assert_int_equal(wait_for_report(f).status, SINK_OK);
@@ -823,7 +824,7 @@ TEST(what_the_promise_rests_on_cannot_be_set_otherwise)
         struct kafka_sink *sink;
 
         config_init(&cfg);
-        config_set_property(&cfg, cases[i].name, cases[i].value, "flag -X");
+        config_set_property(&cfg, cases[i].name, cases[i].value, FROM_FLAG("-X"));
         sink = kafka_sink_open(
             &cfg, &(struct kafka_sink_options){.linger_ms = "0", .topic_wait_ms = "5000"}, -1,
             &f->log_port, &e);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/stop.h"
+#include "support/origins.h"
 #include "support/source_group.h"
 #include "support/test.h"
 
@@ -300,7 +301,7 @@ TEST(however_much_memory_is_allowed_it_opens)
     struct err e = {0};
 
     f->a.log_port = fake_log_port(&f->a.log);
-    config_set_property(&f->kafka.cfg, "fetch.max.bytes", "2147483135", "flag -X");
+    config_set_property(&f->kafka.cfg, "fetch.max.bytes", "2147483135", FROM_FLAG("-X"));
     f->a.source = kafka_source_open(&(struct kafka_source_options){.cfg = &f->kafka.cfg,
                                                                    .fetch_bytes = (size_t)1 << 40,
                                                                    .wake_fd = -1,
@@ -347,7 +348,7 @@ TEST(what_the_promise_rests_on_cannot_be_set_otherwise)
         struct err e = {0};
 
         config_init(&cfg);
-        config_set_property(&cfg, names[i][0], names[i][1], "flag -X");
+        config_set_property(&cfg, names[i][0], names[i][1], FROM_FLAG("-X"));
         assert_null(kafka_source_open(
             &(struct kafka_source_options){
                 .cfg = &cfg, .fetch_bytes = 1 << 20, .wake_fd = -1, .log = &f->a.log_port},

@@ -4,6 +4,7 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "support/origins.h"
 #include "support/source_group.h"
 #include "support/test.h"
 
@@ -154,7 +155,7 @@ TEST(a_full_commit_is_no_longer_counted_when_its_partition_is_revoked)
     struct group *f = *state;
 
     /* A cooperative member that is alone keeps its partitions in a rebalance. */
-    config_set_property(&f->kafka.cfg, "partition.assignment.strategy", "range", "test");
+    config_set_property(&f->kafka.cfg, "partition.assignment.strategy", "range", FROM_TEST);
     join(f);
     commit_deferred(&f->a, 4100);
     MOCK_WAIT(has_counted(&f->a, "nearly_full=0 full=1 "), member_serve(&f->a));

@@ -1,6 +1,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "support/origins.h"
 #include "support/source_group.h"
 #include "support/test.h"
 
@@ -66,7 +67,7 @@ TEST(a_member_that_is_fenced_is_one_warning)
     struct group *f = *state;
     struct member *m = &f->a;
 
-    config_set_property(&f->kafka.cfg, "group.instance.id", "named", "test");
+    config_set_property(&f->kafka.cfg, "group.instance.id", "named", FROM_TEST);
     group_write(f, 0, 0, 5);
     member_open(f, m);
     member_join(m);
@@ -115,7 +116,7 @@ TEST(a_member_that_the_group_has_removed_loses_its_partitions)
     int64_t next = 0;
 
     config_set_property(&f->kafka.cfg, "partition.assignment.strategy", "cooperative-sticky",
-                        "test");
+                        FROM_TEST);
     member_open(f, m);
     member_join(m);
     mock_kafka_delay(&f->kafka, MOCK_JOIN_GROUP, 0, RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID);

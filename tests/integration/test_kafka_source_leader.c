@@ -2,6 +2,7 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "support/origins.h"
 #include "support/source_group.h"
 #include "support/test.h"
 
@@ -84,7 +85,7 @@ TEST(a_partition_waits_for_kafka_while_it_lacks_a_leader_and_not_while_it_lacks_
 
     /* A newer response names the leader, and the mock cluster of 2.8 crashes if there is none. */
     rd_kafka_mock_set_apiversion(f->kafka.cluster, MOCK_FETCH, 0, 11);
-    config_set_property(&f->kafka.cfg, "statistics.interval.ms", "50", "test");
+    config_set_property(&f->kafka.cfg, "statistics.interval.ms", "50", FROM_TEST);
     rd_kafka_mock_partition_set_leader(f->kafka.cluster, GROUP_TOPIC, 2, -1);
     member_open(f, m);
     MOCK_WAIT(waits(m, SOURCE_NEW_PARTITIONS), member_serve(m));
@@ -102,7 +103,7 @@ TEST(so_it_does_when_partitions_come_and_go_one_by_one)
     struct group *f = *state;
 
     config_set_property(&f->kafka.cfg, "partition.assignment.strategy", "cooperative-sticky",
-                        "test");
+                        FROM_TEST);
     read_with_a_partition_without_a_leader(f);
 }
 
@@ -126,7 +127,7 @@ TEST(no_partition_is_ever_assigned_at_a_logical_offset)
     struct member *m = &f->a;
     int taken[GROUP_PARTITIONS] = {0};
 
-    config_set_property(&f->kafka.cfg, "debug", "topic", "test");
+    config_set_property(&f->kafka.cfg, "debug", "topic", FROM_TEST);
     group_write(f, 2, 0, 20);
     rd_kafka_mock_partition_set_leader(f->kafka.cluster, GROUP_TOPIC, 2, -1);
     member_open(f, m);
@@ -144,7 +145,7 @@ TEST(a_partition_without_a_leader_can_be_released)
     struct err error;
 
     config_set_property(&f->kafka.cfg, "partition.assignment.strategy", "cooperative-sticky",
-                        "test");
+                        FROM_TEST);
     rd_kafka_mock_partition_set_leader(f->kafka.cluster, GROUP_TOPIC, 2, -1);
     member_open(f, &f->a);
     MOCK_WAIT(member_count(&f->a) == GROUP_PARTITIONS - 1, member_serve(&f->a));

@@ -2,6 +2,7 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "support/origins.h"
 #include "support/source_group.h"
 #include "support/test.h"
 
@@ -44,7 +45,7 @@ TEST(a_missing_broker_is_logged_once_and_the_source_recovers)
 /* Kafka is unavailable, and the client dies when it is back. */
 static void replace_after_outage(struct group *f, struct member *m)
 {
-    config_set_property(&f->kafka.cfg, "group.instance.id", "named", "test");
+    config_set_property(&f->kafka.cfg, "group.instance.id", "named", FROM_TEST);
     member_open(f, m);
     member_join(m);
     rd_kafka_mock_broker_set_down(f->kafka.cluster, 1);
@@ -115,7 +116,7 @@ TEST(what_only_other_settings_help_is_for_good)
     assert_non_null(strstr(e.text, "Invalid session timeout"));
     member_close(m);
     member_release(m);
-    config_set_property(&f->kafka.cfg, "auto.offset.reset", "error", "test");
+    config_set_property(&f->kafka.cfg, "auto.offset.reset", "error", FROM_TEST);
     group_write(f, 1, 0, 1);
     member_open(f, m);
     MOCK_WAIT(member_serve_once(m, &e) < 0, (void)0);

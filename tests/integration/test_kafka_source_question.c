@@ -1,6 +1,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "support/origins.h"
 #include "support/source_group.h"
 #include "support/test.h"
 
@@ -24,7 +25,7 @@ static void join_without_answer(struct group *f, struct member *m)
 {
     int64_t until_ms;
 
-    config_set_property(&f->kafka.cfg, "socket.timeout.ms", "8000", "test");
+    config_set_property(&f->kafka.cfg, "socket.timeout.ms", "8000", FROM_TEST);
     member_open(f, m);
     MOCK_WAIT(fake_log_count(&m->log, EVENT_OFFSETS_QUERY_FAILED), serve_without_answer(f, m));
     until_ms = clock_now_ms() + 1000;
@@ -56,7 +57,8 @@ TEST(a_stop_while_a_question_is_open_ends_in_time)
     for (size_t i = 0; i < sizeof(assignors) / sizeof(assignors[0]); i++) {
         int64_t began_ms;
 
-        config_set_property(&f->kafka.cfg, "partition.assignment.strategy", assignors[i], "test");
+        config_set_property(&f->kafka.cfg, "partition.assignment.strategy", assignors[i],
+                            FROM_TEST);
         join_without_answer(f, m);
         began_ms = clock_now_ms();
         assert_int_equal(kafka_source_leave(m->source, 2000), 0);

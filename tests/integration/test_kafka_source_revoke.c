@@ -1,6 +1,7 @@
 #include <dlfcn.h>
 #include <unistd.h>
 
+#include "support/origins.h"
 #include "support/source_group.h"
 #include "support/test.h"
 
@@ -82,7 +83,7 @@ TEST(a_commit_that_is_not_answered_before_the_release_is_logged)
     struct member *m = &f->a;
 
     /* A cooperative member that is alone keeps its partitions in a rebalance. */
-    config_set_property(&f->kafka.cfg, "partition.assignment.strategy", "range", "test");
+    config_set_property(&f->kafka.cfg, "partition.assignment.strategy", "range", FROM_TEST);
     group_write(f, 0, 0, 5);
     member_open(f, m);
     member_join(m);

@@ -10,6 +10,7 @@
 #include "kafka/onlooker/cluster_questions.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
+#include "support/origins.h"
 #include "support/test.h"
 
 /* kafka.broker names two clusters here, like an address that is moved from one to the other. The
@@ -87,9 +88,9 @@ static int set_up(void **state)
     rd_kafka_mock_broker_set_down(f.second.cluster, 1);
     snprintf(both, sizeof(both), "%s,%s", f.first.cfg.kafka.broker, f.second.cfg.kafka.broker);
     config_init(&f.cfg);
-    assert_int_equal(config_set(&f.cfg, "kafka.broker", both, "test", NULL), 0);
-    assert_int_equal(config_set(&f.cfg, "tracker.actions_topic", TOPIC, "test", NULL), 0);
-    config_set_property(&f.cfg, "statistics.interval.ms", "50", "test");
+    assert_int_equal(config_set(&f.cfg, "kafka.broker", both, FROM_TEST, NULL), 0);
+    assert_int_equal(config_set(&f.cfg, "tracker.actions_topic", TOPIC, FROM_TEST, NULL), 0);
+    config_set_property(&f.cfg, "statistics.interval.ms", "50", FROM_TEST);
     open_reader();
     await_reader_in(&f.first);
     return 0;

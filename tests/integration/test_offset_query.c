@@ -13,6 +13,7 @@
 #include "record/commits/commit_text.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
+#include "support/origins.h"
 #include "support/test.h"
 
 #define TOPIC      "orders"
@@ -212,7 +213,7 @@ TEST(why_nothing_could_be_checked_is_logged_by_who_asked)
     rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
     struct offset_answer *answer = NULL;
 
-    config_set_property(&f->kafka.cfg, "no.such.property", "1", "test");
+    config_set_property(&f->kafka.cfg, "no.such.property", "1", FROM_TEST);
     rd_kafka_topic_partition_list_add(list, TOPIC, 1)->offset = 5;
     MOCK_WAIT(answer, answer = offset_query_turn(f->query, list));
     rd_kafka_topic_partition_list_destroy(list);
@@ -509,10 +510,10 @@ TEST(a_new_password_is_used)
 {
     struct fixture *f = *state;
 
-    config_set_property(&f->kafka.cfg, "sasl.username", "user", "test");
-    config_set_property(&f->kafka.cfg, "sasl.password", "old", "test");
+    config_set_property(&f->kafka.cfg, "sasl.username", "user", FROM_TEST);
+    config_set_property(&f->kafka.cfg, "sasl.password", "old", FROM_TEST);
     MOCK_WAIT(offset_probe_ask(f->probe, 0, 0, 0).result == PROBE_END, );
-    config_set_property(&f->kafka.cfg, "sasl.password", "new", "test");
+    config_set_property(&f->kafka.cfg, "sasl.password", "new", FROM_TEST);
     MOCK_WAIT(offset_probe_ask(f->probe, 0, 0, 0).result == PROBE_END, );
     assert_string_equal(password, "new");
 }
@@ -527,10 +528,10 @@ TEST(a_new_password_is_used_to_watch_a_group)
 
     brokers.err = RD_KAFKA_RESP_ERR__TIMED_OUT;
     f->kafka.cfg.watched = "group";
-    config_set_property(&f->kafka.cfg, "sasl.username", "user", "test");
-    config_set_property(&f->kafka.cfg, "sasl.password", "old", "test");
+    config_set_property(&f->kafka.cfg, "sasl.username", "user", FROM_TEST);
+    config_set_property(&f->kafka.cfg, "sasl.password", "old", FROM_TEST);
     w = watch_open(&f->kafka.cfg, -1, &f->log_port, &port, NULL);
-    config_set_property(&f->kafka.cfg, "sasl.password", "new", "test");
+    config_set_property(&f->kafka.cfg, "sasl.password", "new", FROM_TEST);
     port.start(port.self, &(struct attempt){.message = &waits}, 1000, &result);
     *password = '\0';
     port.next_result(port.self, 1000, &result);

@@ -3,6 +3,7 @@
 #include "kafka/onlooker/kafka_dead_letters.h"
 #include "support/fake_log.h"
 #include "support/mock_kafka.h"
+#include "support/origins.h"
 #include "support/test.h"
 
 /* The broker is down, so a close cannot destroy most of these clients. They go on using the
@@ -19,7 +20,7 @@ static void begin_outage(void)
         return;
     log_port = fake_log_port(&lines);
     mock_kafka_open(&kafka);
-    config_set_property(&kafka.cfg, "statistics.interval.ms", "50", "test");
+    config_set_property(&kafka.cfg, "statistics.interval.ms", "50", FROM_TEST);
     rd_kafka_mock_broker_set_down(kafka.cluster, 1);
 }
 

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "kafka/client/kafka_consumer.h"
 #include "kafka/client/kafka_login.h"
+#include "support/origins.h"
 #include "support/test.h"
 
 static rd_kafka_t *client(rd_kafka_type_t type, const char *const *properties)
@@ -28,7 +29,7 @@ void mock_kafka_set(struct mock_kafka *m, const char *key, const char *value)
 {
     struct err e = {0};
 
-    if (config_set(&m->cfg, key, value, "test", &e) < 0)
+    if (config_set(&m->cfg, key, value, FROM_TEST, &e) < 0)
         fail_msg("%s", e.text);
 }
 
@@ -64,12 +65,12 @@ void mock_kafka_create(struct mock_kafka *m, const char *topic, int partitions)
 
 void mock_kafka_set_group_times(struct mock_kafka *m)
 {
-    config_set_property(&m->cfg, "session.timeout.ms", "4000", "test");
-    config_set_property(&m->cfg, "heartbeat.interval.ms", "300", "test");
+    config_set_property(&m->cfg, "session.timeout.ms", "4000", FROM_TEST);
+    config_set_property(&m->cfg, "heartbeat.interval.ms", "300", FROM_TEST);
     /* Unlike Kafka, the mock cluster ends the session of a member that waits to join, and never
      * answers the join. That happens when this process stalls. The member asks again after this
      * time, which is five minutes by default. */
-    config_set_property(&m->cfg, "max.poll.interval.ms", "20000", "test");
+    config_set_property(&m->cfg, "max.poll.interval.ms", "20000", FROM_TEST);
 }
 
 #define NEVER_MS 3600000

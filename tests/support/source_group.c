@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/wake.h"
+#include "support/origins.h"
 #include "support/test.h"
 
 static void begin(struct member *m, const struct assigned_partition *a)
@@ -133,8 +134,8 @@ int group_set_up(void **state)
     mock_kafka_open(&f->kafka);
     mock_kafka_create(&f->kafka, GROUP_TOPIC, GROUP_PARTITIONS);
     mock_kafka_set_group_times(&f->kafka);
-    config_set_property(&f->kafka.cfg, "fetch.wait.max.ms", "10", "test");
-    config_set_property(&f->kafka.cfg, "auto.commit.interval.ms", "100", "test");
+    config_set_property(&f->kafka.cfg, "fetch.wait.max.ms", "10", FROM_TEST);
+    config_set_property(&f->kafka.cfg, "auto.commit.interval.ms", "100", FROM_TEST);
     *state = f;
     return 0;
 }

@@ -235,7 +235,7 @@ static int set_user_property(rd_kafka_conf_t *conf, const struct config_property
     if (config_property_value(p, &value, e) < 0)
         return -1;
     if (set_value(conf, p->name, strbuf_text(&value), role, e) < 0)
-        return err_wrap(e, "%s", p->origin);
+        return err_wrap(e, "%s", setting_origin_words(p->origin).text);
     return 0;
 }
 
@@ -290,7 +290,7 @@ static bool is_foreign(const struct config_property *p, struct err *e)
 {
     rd_kafka_conf_t *conf;
 
-    if (strncmp(p->origin, "env ", 4) != 0)
+    if (p->origin.kind != ORIGIN_ENV)
         return false;
     if (refusal_of(p->name)) {
         err_set(e, ERR_USAGE, "%s", refusal_of_value(p->name, p->value));
@@ -306,7 +306,7 @@ static bool is_foreign(const struct config_property *p, struct err *e)
 static void log_doubt(const struct log *log, const struct config_property *p, const char *why)
 {
     log_with(log, EVENT_SETTINGS_DOUBTFUL, why, LOG_TEXT("property", p->name),
-             LOG_TEXT("from", p->origin));
+             LOG_TEXT("from", setting_origin_words(p->origin).text));
 }
 
 void kafka_conf_review(struct config *cfg, bool commits, const struct log *log)

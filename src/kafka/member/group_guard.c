@@ -24,8 +24,8 @@ int group_allows(const struct config *cfg, const char *processor, struct err *e)
                    "orders of the group %s.\n"
                    "To process them, set processor.kind: %s and its settings as before.\n"
                    "To simulate, set another kafka.consumer_group.",
-                   config_origin(cfg, "processor.kind"), processor, cfg->kafka.consumer_group,
-                   processor);
+                   config_origin_words(cfg, "processor.kind").text, processor,
+                   cfg->kafka.consumer_group, processor);
 }
 
 enum log_event_id group_judge(enum processor_kind kind, const struct group_past *past)

@@ -18,14 +18,14 @@ int topic_allows_deferring(const struct config *cfg, struct err *e)
             "retry.keep_trying is set (from %s), but the topic %s is compacted, so Kafka "
             "could delete an order that is still being tried; set cleanup.policy=delete "
             "for the topic, or remove the setting",
-            config_origin(cfg, "retry.keep_trying"), cfg->kafka.topic);
+            config_origin_words(cfg, "retry.keep_trying").text, cfg->kafka.topic);
     if (cleanup.retention_ms < needed_ms)
         return err_set(
             e, ERR_USAGE,
             "retry.keep_trying is %s (from %s), but the topic %s has retention.ms=%" PRId64
             ", so Kafka could delete an order that is still being tried; raise "
             "retention.ms to at least %" PRId64 ", or lower the setting",
-            cfg->retry.keep_trying, config_origin(cfg, "retry.keep_trying"), cfg->kafka.topic,
-            cleanup.retention_ms, needed_ms);
+            cfg->retry.keep_trying, config_origin_words(cfg, "retry.keep_trying").text,
+            cfg->kafka.topic, cleanup.retention_ms, needed_ms);
     return cleanup.is_known;
 }

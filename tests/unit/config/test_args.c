@@ -121,11 +121,6 @@ static void assert_runs(const struct run *r)
         fail_msg("%s", r->e.text);
 }
 
-static const char *origin(const struct run *r, const char *key)
-{
-    return config_origin(&r->cfg, key);
-}
-
 ALL_TESTS(no_settings_enter, no_settings_leave)
 
 EACH_TEST(NULL, clean)
@@ -268,10 +263,12 @@ TEST(each_source_overrides_the_one_before)
     assert_int_equal(r.cfg.retry.max_attempts, 11);
     assert_int_equal(r.cfg.retry.initial_delay_ms, 22);
     assert_int_equal(r.cfg.producer.interval_ms, 33);
-    assert_string_equal(origin(&r, "retry.max_delay_ms"), "default");
-    assert_string_equal(origin(&r, "retry.max_attempts"), "config.yaml:2");
-    assert_string_equal(origin(&r, "retry.initial_delay_ms"), "env RETRY_INITIAL_DELAY_MS");
-    assert_string_equal(origin(&r, "producer.interval_ms"), "flag --interval-ms");
+    assert_string_equal(config_origin_words(&r.cfg, "retry.max_delay_ms").text, "default");
+    assert_string_equal(config_origin_words(&r.cfg, "retry.max_attempts").text, "config.yaml:2");
+    assert_string_equal(config_origin_words(&r.cfg, "retry.initial_delay_ms").text,
+                        "env RETRY_INITIAL_DELAY_MS");
+    assert_string_equal(config_origin_words(&r.cfg, "producer.interval_ms").text,
+                        "flag --interval-ms");
     config_release(&r.cfg);
 }
 
@@ -290,7 +287,7 @@ TEST(a_flag_overrides_the_file_on_either_side_of_it)
         run(&r, orders[i]);
         assert_runs(&r);
         assert_int_equal(r.cfg.retry.max_attempts, 9);
-        assert_string_equal(origin(&r, "retry.max_attempts"), "flag -s");
+        assert_string_equal(config_origin_words(&r.cfg, "retry.max_attempts").text, "flag -s");
         config_release(&r.cfg);
     }
 }
@@ -306,7 +303,7 @@ TEST(among_flags_the_last_one_wins)
     assert_int_equal(r.cfg.producer.interval_ms, 2);
     assert_int_equal(r.cfg.kafka.property_count, 2);
     assert_string_equal(r.cfg.kafka.properties[0].value, "b=c");
-    assert_string_equal(r.cfg.kafka.properties[0].origin, "flag -X");
+    assert_string_equal(setting_origin_words(r.cfg.kafka.properties[0].origin).text, "flag -X");
     assert_string_equal(r.cfg.kafka.properties[1].value, "");
     config_release(&r.cfg);
     RUN(&r, "-s", "producer.interval_ms=2", "--interval-ms", "1");

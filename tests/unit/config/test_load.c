@@ -61,11 +61,6 @@ static void assert_refused(const char *text, const char *message)
     assert_refused_bytes(text, strlen(text), message);
 }
 
-static const char *origin(const struct config *cfg, const char *key)
-{
-    return config_origin(cfg, key);
-}
-
 ALL_TESTS(no_settings_enter, leave_folder)
 
 /* ---- valid files ---- */
@@ -85,9 +80,9 @@ TEST(settings_are_taken_with_file_and_line)
     assert_int_equal(cfg.retry.jitter, RETRY_JITTER_NONE);
     assert_string_equal(cfg.kafka.broker, "a:1,b:2");
     assert_false(cfg.kafka.create_topics);
-    assert_string_equal(origin(&cfg, "retry.max_attempts"), "config.yaml:3");
-    assert_string_equal(origin(&cfg, "kafka.broker"), "config.yaml:6");
-    assert_string_equal(origin(&cfg, "kafka.topic"), "default");
+    assert_string_equal(config_origin_words(&cfg, "retry.max_attempts").text, "config.yaml:3");
+    assert_string_equal(config_origin_words(&cfg, "kafka.broker").text, "config.yaml:6");
+    assert_string_equal(config_origin_words(&cfg, "kafka.topic").text, "default");
     config_release(&cfg);
 }
 
@@ -170,7 +165,7 @@ TEST(a_file_without_settings_changes_nothing)
 
         load_good(&cfg, texts[i]);
         for (size_t k = 0; k < key_count; k++)
-            assert_string_equal(cfg.origins[k], "default");
+            assert_int_equal(cfg.origins[k].kind, ORIGIN_DEFAULT);
         config_release(&cfg);
     }
 }
@@ -219,7 +214,7 @@ TEST(an_alias_means_what_its_anchor_marks)
                     "    a: b\n");
     assert_int_equal(cfg.retry.initial_delay_ms, 70);
     assert_int_equal(cfg.retry.max_delay_ms, 70);
-    assert_string_equal(origin(&cfg, "retry.max_delay_ms"), "config.yaml:3");
+    assert_string_equal(config_origin_words(&cfg, "retry.max_delay_ms").text, "config.yaml:3");
     config_release(&cfg);
 }
 
@@ -242,7 +237,7 @@ TEST(properties_are_taken_as_they_are_written)
     assert_int_equal(cfg.kafka.property_count, 5);
     assert_string_equal(p[0].name, "security.protocol");
     assert_string_equal(p[0].value, "SASL_SSL");
-    assert_string_equal(p[0].origin, "config.yaml:3");
+    assert_string_equal(setting_origin_words(p[0].origin).text, "config.yaml:3");
     assert_string_equal(p[1].value, "0010");
     assert_string_equal(p[2].value, "");
     assert_string_equal(p[3].value, "-----BEGIN\nx\n");
@@ -281,7 +276,7 @@ TEST(a_byte_order_mark_and_windows_line_ends_are_taken)
     (void)state;
     load_good(&cfg, "\xef\xbb\xbfretry:\r\n  max_attempts: 5\r\n");
     assert_int_equal(cfg.retry.max_attempts, 5);
-    assert_string_equal(origin(&cfg, "retry.max_attempts"), "config.yaml:2");
+    assert_string_equal(config_origin_words(&cfg, "retry.max_attempts").text, "config.yaml:2");
     config_release(&cfg);
 }
 
@@ -305,7 +300,7 @@ TEST(utf16_is_taken)
         config_init(&cfg);
         assert_int_equal(load_file(&cfg, FILE_NAME, &e), 0);
         assert_string_equal(cfg.app.env, "caf\xc3\xa9");
-        assert_string_equal(origin(&cfg, "app.env"), "config.yaml:2");
+        assert_string_equal(config_origin_words(&cfg, "app.env").text, "config.yaml:2");
         config_release(&cfg);
     }
 }
@@ -565,9 +560,10 @@ TEST(a_variable_overrides_the_file)
     setenv("RETRY_MAX_ATEMPTS", "other people's", 1);
     assert_int_equal(config_load_environment(&cfg, NULL), 0);
     assert_int_equal(cfg.retry.max_attempts, 9);
-    assert_string_equal(origin(&cfg, "retry.max_attempts"), "env RETRY_MAX_ATTEMPTS");
+    assert_string_equal(config_origin_words(&cfg, "retry.max_attempts").text,
+                        "env RETRY_MAX_ATTEMPTS");
     assert_true(cfg.retry.multiplier == 3);
-    assert_string_equal(origin(&cfg, "retry.multiplier"), "config.yaml:3");
+    assert_string_equal(config_origin_words(&cfg, "retry.multiplier").text, "config.yaml:3");
     config_release(&cfg);
     no_settings();
 }
@@ -595,7 +591,7 @@ TEST(every_key_with_a_variable_takes_it)
     config_init(&cfg);
     assert_int_equal(config_load_environment(&cfg, NULL), 0);
     for (size_t i = 0; i < key_count; i++)
-        assert_true(key_table[i].type == KEY_MAP || strncmp(cfg.origins[i], "env ", 4) == 0);
+        assert_true(key_table[i].type == KEY_MAP || cfg.origins[i].kind == ORIGIN_ENV);
     config_release(&cfg);
     no_settings();
 }
@@ -609,7 +605,7 @@ TEST(app_log_level_overrides_log_level)
     setenv("LOG_LEVEL", "warn", 1);
     assert_int_equal(config_load_environment(&cfg, NULL), 0);
     assert_int_equal(cfg.app.log_level, LOG_WARN);
-    assert_string_equal(origin(&cfg, "app.log_level"), "env LOG_LEVEL");
+    assert_string_equal(config_origin_words(&cfg, "app.log_level").text, "env LOG_LEVEL");
     setenv("APP_LOG_LEVEL", "debug", 1);
     setenv("LOG_LEVEL", "trace", 1);
     assert_int_equal(config_load_environment(&cfg, NULL), 0);

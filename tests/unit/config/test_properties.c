@@ -11,6 +11,7 @@
 #include "config/key.h"
 #include "config/secret.h"
 #include "support/no_settings.h"
+#include "support/origins.h"
 #include "support/test.h"
 
 #define FILE_NAME "client.properties"
@@ -46,7 +47,7 @@ static void assert_property(const struct config *cfg, const char *name, const ch
         if (strcmp(p->name, name) != 0)
             continue;
         assert_string_equal(p->value, value);
-        assert_string_equal(p->origin, origin);
+        assert_string_equal(setting_origin_words(p->origin).text, origin);
         return;
     }
     fail_msg("no property %s", name);
@@ -73,7 +74,7 @@ TEST(a_file_of_the_cloud_console_is_taken)
     config_init(&cfg);
     assert_int_equal(load_properties(&cfg, FILE_NAME, &e), 0);
     assert_string_equal(cfg.kafka.broker, "pkc-1.example.cloud:9092");
-    assert_string_equal(config_origin(&cfg, "kafka.broker"), FILE_NAME ":2");
+    assert_string_equal(config_origin_words(&cfg, "kafka.broker").text, FILE_NAME ":2");
     assert_int_equal(cfg.kafka.property_count, 5);
     assert_property(&cfg, "security.protocol", "SASL_SSL", FILE_NAME ":3");
     assert_property(&cfg, "sasl.mechanisms", "PLAIN", FILE_NAME ":4");
@@ -160,7 +161,7 @@ TEST(variables_are_properties)
     setenv("KAFKA_PROPERTIES_LOG_LEVEL", "7", 1);
     setenv("KAFKA_PROPERTIES_SASL_USERNAME", "", 1);
     config_init(&cfg);
-    config_set_property(&cfg, "sasl.password", "older", "config.yaml:1");
+    config_set_property(&cfg, "sasl.password", "older", FROM_FILE("config.yaml", 1));
     assert_int_equal(config_load_environment(&cfg, &e), 0);
     assert_int_equal(cfg.kafka.property_count, 2);
     assert_property(&cfg, "sasl.password", "a=b", "env KAFKA_PROPERTIES_SASL_PASSWORD");
@@ -208,8 +209,9 @@ TEST(references_are_read_again_all_or_none)
     write_file("first\n");
     setenv("TEST_USER", "me", 1);
     config_init(&cfg);
-    config_set_property(&cfg, "sasl.username", "${env:TEST_USER}", "flag -X");
-    config_set_property(&cfg, "sasl.password", "<${file:" FILE_NAME "}>", "config.yaml:7");
+    config_set_property(&cfg, "sasl.username", "${env:TEST_USER}", FROM_FLAG("-X"));
+    config_set_property(&cfg, "sasl.password", "<${file:" FILE_NAME "}>",
+                        FROM_FILE("config.yaml", 7));
     assert_value(&cfg, "sasl.password", "<first>");
     assert_int_equal(config_resolve_properties(&cfg, &e), 1);
     assert_int_equal(config_resolve_properties(&cfg, &e), 0);
@@ -226,7 +228,7 @@ TEST(references_are_read_again_all_or_none)
     assert_value(&cfg, "sasl.username", "me");
     assert_value(&cfg, "sasl.password", "<second>");
     assert_value(&cfg, "not.set", "");
-    config_set_property(&cfg, "sasl.password", "third", "flag -X");
+    config_set_property(&cfg, "sasl.password", "third", FROM_FLAG("-X"));
     assert_value(&cfg, "sasl.password", "third");
     unsetenv("TEST_USER");
     config_release(&cfg);
@@ -237,13 +239,11 @@ TEST(references_are_read_again_all_or_none)
 static bool is_exposed(const char *file, const char *name, const char *value)
 {
     struct config cfg;
-    char origin[64];
     bool is;
 
-    snprintf(origin, sizeof(origin), "%s:1", file);
     config_init(&cfg);
-    config_set_property(&cfg, name, value, origin);
-    secret_note_exposed(&cfg, file, file);
+    config_set_property(&cfg, name, value, FROM_FILE(file, 1));
+    secret_note_exposed(&cfg, file);
     is = cfg.exposed_file != NULL;
     config_release(&cfg);
     return is;

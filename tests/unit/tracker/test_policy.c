@@ -1,5 +1,6 @@
 #include "tracker/policy.h"
 
+#include "support/origins.h"
 #include "support/test.h"
 
 TEST(a_handover_has_the_time_of_a_stop_as_far_as_the_group_can_wait)
@@ -21,7 +22,8 @@ TEST(a_handover_has_the_time_of_a_stop_as_far_as_the_group_can_wait)
         config_init(&cfg);
         cfg.tracker.drain_timeout_ms = cases[i].drain_timeout_ms;
         if (cases[i].max_poll_interval)
-            config_set_property(&cfg, "max.poll.interval.ms", cases[i].max_poll_interval, "test");
+            config_set_property(&cfg, "max.poll.interval.ms", cases[i].max_poll_interval,
+                                FROM_TEST);
         assert_int_equal(policy_handover_ms(&cfg), cases[i].expected_ms);
         config_release(&cfg);
     }

@@ -1,4 +1,5 @@
 #include "kafka/client/kafka_internal.h"
+#include "support/origins.h"
 #include "support/test.h"
 
 TEST(the_tuning_of_fetches_reaches_only_the_reader_of_the_orders)
@@ -19,14 +20,14 @@ TEST(the_tuning_of_fetches_reaches_only_the_reader_of_the_orders)
         struct config cfg;
 
         config_init(&cfg);
-        config_set_property(&cfg, cases[i].name, "15000", "test");
+        config_set_property(&cfg, cases[i].name, "15000", FROM_TEST);
         aside = kafka_conf_new(&cfg, role, NULL);
         tuned = kafka_conf_new_tuned(&cfg, role, NULL);
         assert_int_equal(kafka_conf_number(aside, cases[i].name), cases[i].aside);
         assert_int_equal(kafka_conf_number(tuned, cases[i].name), 15000);
         rd_kafka_conf_destroy(aside);
         rd_kafka_conf_destroy(tuned);
-        config_set_property(&cfg, cases[i].name, "-5", "test");
+        config_set_property(&cfg, cases[i].name, "-5", FROM_TEST);
         assert_null(kafka_conf_new(&cfg, role, NULL));
         config_release(&cfg);
     }
@@ -38,8 +39,8 @@ TEST(a_side_reader_keeps_the_small_queue_that_a_limit_on_answers_needs)
     struct config cfg;
 
     config_init(&cfg);
-    config_set_property(&cfg, "queued.max.messages.kbytes", "4096", "test");
-    config_set_property(&cfg, "receive.message.max.bytes", "8000000", "test");
+    config_set_property(&cfg, "queued.max.messages.kbytes", "4096", FROM_TEST);
+    config_set_property(&cfg, "receive.message.max.bytes", "8000000", FROM_TEST);
     conf = kafka_conf_new(&cfg, (const struct kafka_property[]){{0}}, NULL);
     assert_int_equal(kafka_conf_number(conf, "queued.max.messages.kbytes"), 4096);
     rd_kafka_conf_destroy(conf);
