@@ -8,9 +8,9 @@
 #include "tracker/consume/answer.h"
 #include "tracker/consume/breaker/last_chance.h"
 #include "tracker/consume/breaker/parking.h"
+#include "tracker/consume/dlq_writer.h"
 #include "tracker/consume/doubt.h"
 #include "tracker/consume/failure.h"
-#include "tracker/consume/give_up.h"
 #include "tracker/consume/retry.h"
 #include "tracker/consume/wind_down.h"
 
@@ -71,7 +71,7 @@ static void end_attempts(struct lane *lane, struct slot *slot, struct lane_env *
     if (next)
         breaker_pass_on(&slot->breaker, &next->breaker);
     failure_keep_texts(lane, slot, env, r);
-    give_up(lane, slot, env);
+    dlq_writer_give_up(lane, slot, env);
 }
 
 /* ---- the order may have another attempt ---- */

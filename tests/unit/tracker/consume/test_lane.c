@@ -13,8 +13,8 @@
 #include "support/test.h"
 #include "support/valid_order.h"
 #include "tracker/consume/breaker/parking.h"
+#include "tracker/consume/dlq_writer.h"
 #include "tracker/consume/fate.h"
-#include "tracker/consume/give_up.h"
 #include "tracker/consume/lane_lines.h"
 #include "tracker/consume/wind_down.h"
 #include "tracker/consume/window.h"
@@ -182,7 +182,7 @@ static void report(struct fixture *f)
     assert_int_equal(state_of(f, 0), SLOT_SENDING);
     assert_int_equal(f->sink_port.next_report(&f->sink, &r), 1);
     assert_int_equal(r.tag, lane_tag(&f->lane, slot_at(f, 0)));
-    give_up_reported(&f->lane, &f->env, &r);
+    dlq_writer_reported(&f->lane, &f->env, &r);
     window_write_lines(&f->lane, &f->env);
 }
 

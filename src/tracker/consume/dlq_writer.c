@@ -1,4 +1,4 @@
-#include "tracker/consume/give_up.h"
+#include "tracker/consume/dlq_writer.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -51,11 +51,11 @@ static void take_refusal(struct lane *lane, struct slot *slot, struct lane_env *
         block(lane, slot, env, why);
     } else {
         slot->letter.form++;
-        give_up_send(lane, slot, env);
+        dlq_writer_send(lane, slot, env);
     }
 }
 
-void give_up_send(struct lane *lane, struct slot *slot, struct lane_env *env)
+void dlq_writer_send(struct lane *lane, struct slot *slot, struct lane_env *env)
 {
     struct message original = slot->message;
     struct message out;
@@ -108,7 +108,7 @@ static void check_dlq(struct lane_env *env, const struct sink_report *r)
     *end = (struct dlq_end){r->partition, r->offset + 1};
 }
 
-void give_up_reported(struct lane *lane, struct lane_env *env, const struct sink_report *r)
+void dlq_writer_reported(struct lane *lane, struct lane_env *env, const struct sink_report *r)
 {
     struct slot *slot = lane_find_slot(lane, r->tag);
 
@@ -162,13 +162,13 @@ static void drop(struct lane *lane, struct slot *slot, const struct lane_env *en
 
 /* Invariant 4 of docs/internals.md: each of these ends with a dead letter that Kafka acknowledges,
  * with the record's bytes in the journal, or with the tracker. */
-void give_up(struct lane *lane, struct slot *slot, struct lane_env *env)
+void dlq_writer_give_up(struct lane *lane, struct slot *slot, struct lane_env *env)
 {
     add_warning(slot);
     if (env->policy->halts)
         slots_set(&lane->slots, slot, SLOT_HALTED);
     else if (env->policy->dlq_topic)
-        give_up_send(lane, slot, env);
+        dlq_writer_send(lane, slot, env);
     else
         drop(lane, slot, env);
 }
