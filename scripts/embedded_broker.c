@@ -127,6 +127,7 @@ static int serve(rd_kafka_t *rk, char **topics, const sigset_t *signals)
             goto out;
         }
     }
+    /* scripts/lib/kafka_choice.sh waits for the word "listening". */
     printf("embedded-broker: listening on 127.0.0.1:%u, in memory only, for a first look\n",
            (unsigned)fixed_port);
     fflush(stdout);

@@ -246,6 +246,7 @@ def main() -> None:
     while not closing.is_set() and not (has_refused.is_set() and has_mailed.is_set() and has_charged.is_set()):
         closing.wait(0.2)
     if not closing.is_set():
+        # scripts/lib/trace.sh waits for the first four words.
         print("the shop is open, and shipping has refused an order", flush=True)
     for thread in threads:
         thread.join()

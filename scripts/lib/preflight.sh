@@ -4,7 +4,7 @@
 # The topic is checked before anything is created: if it has records that do not fit the settings, it is somebody
 # else's, and start.sh proposes settings that fit. On a Kafka that start.sh has not started, made-up orders also need a
 # topic that nobody else uses. Permissions and files are checked before the tracker starts.
-# Decisions depend on the state and the name of a check, never on its text.
+# Decisions depend on the state and the name of a check. Only the id of the cluster is read from a text, in check_use.
 
 # start.sh and the other parts set $rung, $address, $watch, $watching, $own_settings, $no_producer and $force.
 # shellcheck disable=SC2154
