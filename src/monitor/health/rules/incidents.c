@@ -5,6 +5,7 @@
 
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/utf8.h"
 #include "history/incidents/incident_words.h"
@@ -326,6 +327,8 @@ bool incident_alarm_note(const struct figures *f, struct note *note)
     found = finding_of(f, HEALTH_INCIDENTS, &p);
     utf8_copy(note->text, sizeof(note->text), found.text);
     utf8_copy(note->screen_text, sizeof(note->screen_text), found.screen_text);
+    found.text[MIN(found.remedy_at, sizeof(found.text) - 1)] = '\0';
+    utf8_copy(note->short_text, sizeof(note->short_text), found.text);
     return true;
 }
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/command.h"
 #include "base/rng.h"
 #include "history/incidents/incident_words.h"
 #include "monitor/health/incident_alarm.h"
@@ -801,6 +802,25 @@ TEST(the_setting_makes_an_incident_a_warning_or_turns_it_off)
     health_take(f);
     assert_int_equal(f->health.level, LEVEL_OK);
     assert_null(notes_find(&f->health.notes, NOTE_INCIDENT));
+}
+
+TEST(the_command_in_the_note_about_an_incident_has_its_options_once)
+{
+    struct invocation options = {0};
+    struct figures *f = &shop.figures;
+    const struct note *note;
+    struct inbox box;
+
+    RUN(AT(0, 21), .declines = {AT(0, 15), AT(1, 0)});
+    box = *shop_take()->inbox;
+    invocation_add(&options, "--events", "a.events");
+    box.commands.invocation = &options;
+    f->inbox = &box;
+    health_take(f);
+    note = notes_find(&f->health.notes, NOTE_INCIDENT);
+    assert_has(note->text, "; see monitor --events a.events incidents");
+    assert_lacks(note->short_text, "monitor");
+    invocation_release(&options);
 }
 
 /* ---- a running monitor ---- */
