@@ -89,7 +89,7 @@ static int change_refusals(const struct monitor *m, const struct inbox *box, str
         return plan_carry_out(&plan, m->store, NULL, what, result, e);
     if (has_others)
         return 0;
-    command_add_hint(&m->invocation, "monitor refused lists them", &hint);
+    command_add_hint(&m->invocation, HINT("", "refused", " lists them"), &hint);
     return err_set(e, ERR_RUNTIME, "no %s refusal matches; %s",
                    m->options->reopen ? "dismissed" : "open",
                    box->assumptions.count > 0 && !names_only_orders(m->options)

@@ -159,7 +159,7 @@ static int check_names(const struct monitor *m, const struct request *r, bool ma
                 continue;
             strbuf_addf(&out->remarks, "monitor: --%s %s: no service has this name; ",
                         selection_option_name(services[i]), *name);
-            command_add_hint(&m->invocation, "monitor services lists them\n", &out->remarks);
+            command_add_hint(&m->invocation, HINT("", "services", " lists them\n"), &out->remarks);
         }
     }
     add_lag_doubts(a, r, out);
@@ -289,8 +289,8 @@ static const struct inbox *select_refusals(struct monitor *m, const struct reque
     if (box->refusals.count == 0 && store_answers(m->store)->inbox.has_summaries &&
         selection_uses(&r->selection, SELECT_SUMMARY))
         command_add_hint(&m->invocation,
-                         "monitor: --summary must match the full text of a summary; monitor "
-                         "refused --by-cause prints the filter of each entry\n",
+                         HINT("monitor: --summary must match the full text of a summary; ",
+                              "refused --by-cause", " prints the filter of each entry\n"),
                          &out->remarks);
     ARRAY_EACH (refusal, &box->refusals)
         refusal_match(*refusal, &r->selection, &matches);

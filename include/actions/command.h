@@ -58,9 +58,15 @@ void command_print_for(const struct invocation *i, int journal, const char *prog
 /* Returns the number that instance_options_fn has for the journal, or -1. */
 int command_group_of(const struct invocation *i, int journal);
 
-/* Appends a text for people that names commands such as "monitor refused", and gives each the
- * options that it needs. `i` may be NULL. */
-void command_add_hint(const struct invocation *i, const char *text, struct strbuf *out);
+/* Words for people around a command of the monitor, such as HINT("see ", "overdue", " for a list").
+ * The commands are only the arguments. Each member may be NULL. */
+struct hint {
+    const char *before, *command, *after, *next_command;
+};
+#define HINT(...) ((struct hint){.before = __VA_ARGS__})
+
+/* Appends the words, and gives each command the options that it needs. `i` may be NULL. */
+void command_add_hint(const struct invocation *i, struct hint hint, struct strbuf *out);
 
 /* Starts the program at `path` as shell_command_start_program does, with both of its outputs in
  * `output`. It leaves out the arguments that are NULL. */

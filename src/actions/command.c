@@ -160,31 +160,21 @@ int command_group_of(const struct invocation *i, int journal)
 
 #define HINT_MAX 200 /* bytes of a command in a sentence */
 
-static bool begins_with_command(const char *text)
-{
-    static const char *const commands[] = {
-        "monitor --",      "monitor incidents", "monitor order ID", "monitor overdue",
-        "monitor refused", "monitor report",    "monitor routes",   "monitor services"};
-
-    for (size_t i = 0; i < sizeof(commands) / sizeof(*commands); i++)
-        if (strncmp(text, commands[i], strlen(commands[i])) == 0)
-            return true;
-    return false;
-}
-
-void command_add_hint(const struct invocation *i, const char *text, struct strbuf *out)
+void command_add_hint(const struct invocation *i, struct hint hint, struct strbuf *out)
 {
     LOCAL_STRBUF program = {0};
+    const char *monitor;
 
     command_print(i, "monitor", "", &program);
-    for (const char *at = text; *at;) {
-        if (!begins_with_command(at) || (at > text && at[-1] != ' ')) {
-            strbuf_addc(out, *at++);
-            continue;
-        }
-        strbuf_adds(out, program.len <= HINT_MAX ? program.data : "monitor (with your options)");
-        at += strlen("monitor");
-    }
+    monitor = program.len <= HINT_MAX ? program.data : "monitor (with your options)";
+    if (hint.before)
+        strbuf_adds(out, hint.before);
+    if (hint.command)
+        strbuf_addf(out, "%s %s", monitor, hint.command);
+    if (hint.after)
+        strbuf_adds(out, hint.after);
+    if (hint.next_command)
+        strbuf_addf(out, "%s %s", monitor, hint.next_command);
 }
 
 pid_t command_start(const struct invocation *i, const char *path, const char *const *arguments,

@@ -75,7 +75,8 @@ struct order_summary {
     char unknown_limit[64], unknown_kind[64]; /* in order.overdue_after, but in no order; or "" */
     bool has_too_many_kinds;                  /* see KINDS_MAX */
     int64_t beginnings;                       /* the status_bit of each step that is one */
-    char goes_on[700], never_left[500]; /* see contradictions.h; "" if there is nothing to say */
+    /* See contradictions.h; "" if there is nothing to say. */
+    char goes_on[700], goes_on_rest[320], never_left[500];
     struct shop_changes changes;
     int64_t overdue, without_beginning;
     int status_count;

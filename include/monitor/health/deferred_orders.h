@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actions/command.h"
 #include "base/strbuf.h"
 #include "monitor/health/figures.h"
 #include "record/commits/commit_room.h"
@@ -9,7 +10,7 @@
  * Pure. */
 
 /* Returns where people find them: "monitor refused --by-cause lists them". */
-const char *deferred_orders_hint(const struct figures *f);
+struct hint deferred_orders_hint(const struct figures *f);
 
 /* False if the tracker has ended or is silent. Its orders may have moved to another one. */
 bool deferred_orders_are_known(const struct figures *tracker);

@@ -69,8 +69,8 @@ struct note {
 struct note_rule {
     const char *name; /* for programs */
     /* Writes the text of the note and returns true, if there is something to say. With several
-     * trackers, `f` are the figures of all together. It writes `screen_text` only if that
-     * differs. */
+     * trackers, `f` are the figures of all together. It writes the other texts only if
+     * they differ. */
     bool (*find)(const struct figures *f, struct note *note);
     const char *chat_text; /* what a chat gets if the text is about files; or NULL */
     bool is_doubt;         /* the rules may pass for the wrong reason: nobody says "All is well" */

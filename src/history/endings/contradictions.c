@@ -5,7 +5,7 @@
 #include "order/status/status_words.h"
 
 #define ENOUGH_ORDERS 20
-#define REMEDY        "correct its ending " CONTRADICTIONS_COMMAND
+#define REMEDY        "correct its ending"
 
 /* Of the topics that have the status of this row, returns the one that is first in the settings. */
 static const struct topic *topic_of(const struct statuses *all, const struct status_summary *row)
@@ -48,7 +48,7 @@ static bool is_beside(const struct order_summary *r, int final, int next)
 }
 
 static void find_goes_on(const struct order_summary *r, const struct statuses *all, int final,
-                         struct strbuf *out)
+                         struct strbuf *out, struct strbuf *rest)
 {
     const struct status_summary *row = &r->statuses[final];
     const struct topic *topic = topic_of(all, row);
@@ -67,7 +67,7 @@ static void find_goes_on(const struct order_summary *r, const struct statuses *a
                     "not end an order, " REMEDY,
                     next->label, row->label);
         if (other != topic)
-            strbuf_addf(out, "; if it does, write \"sets_status: false\" for the topic %s",
+            strbuf_addf(rest, "; if it does, write \"sets_status: false\" for the topic %s",
                         other->facts.name);
         return;
     }
@@ -83,14 +83,14 @@ static bool is_from_change(const struct statuses *all, const struct status_summa
 
 void contradictions_find(struct order_summary *r, const struct statuses *statuses, int64_t now_ms)
 {
-    LOCAL_STRBUF goes_on = {0};
+    LOCAL_STRBUF goes_on = {0}, rest = {0};
     LOCAL_STRBUF never_left = {0};
 
     for (int i = 0; i < r->shown_count; i++) {
         const struct status_summary *row = &r->statuses[r->shown[i]];
 
         if (row->is_final && goes_on.len == 0 && !is_attempt(statuses, row))
-            find_goes_on(r, statuses, r->shown[i], &goes_on);
+            find_goes_on(r, statuses, r->shown[i], &goes_on, &rest);
         if (!order_summary_is_never_left(r, row, now_ms) || row->steps_before == 0 ||
             row->orders < ENOUGH_ORDERS || row->orders * 10 < row->entered * 9 ||
             !topic_of(statuses, row) || is_from_change(statuses, row))
@@ -101,5 +101,6 @@ void contradictions_find(struct order_summary *r, const struct statuses *statuse
                     row->label);
     }
     utf8_copy(r->goes_on, sizeof(r->goes_on), strbuf_text(&goes_on));
+    utf8_copy(r->goes_on_rest, sizeof(r->goes_on_rest), strbuf_text(&rest));
     utf8_copy(r->never_left, sizeof(r->never_left), strbuf_text(&never_left));
 }

@@ -63,8 +63,8 @@ const char *change_note_repair(enum change_kind kind, const struct shop_change *
     if (kind == CHANGE_LOST_STATUS)
         return "correct the topic's status_path and restart the trace";
     if (strcmp(c->status, c->topic) == 0 || change_note_is_flood(c))
-        return "check the topic's status_path and " CHANGE_NOTE_COMMANDS;
-    return "check it with " CHANGE_NOTE_COMMANDS;
+        return "check the topic's status_path and ";
+    return "check it with ";
 }
 
 /* No command lists the new topics, so the note names as many as fit. */
@@ -84,8 +84,10 @@ static void add_further_topics(const struct shop_changes *changes, struct strbuf
         strbuf_adds(out, ", ...");
 }
 
-void change_note_add_all(const struct shop_changes *changes, struct strbuf *out)
+const char *change_note_add_all(const struct shop_changes *changes, struct strbuf *out,
+                                struct strbuf *rest)
 {
+    const char *repair = NULL;
     const char *gap = "";
 
     for (enum change_kind kind = 0; kind < CHANGE_KINDS; kind++) {
@@ -104,7 +106,13 @@ void change_note_add_all(const struct shop_changes *changes, struct strbuf *out)
                 add_further_topics(changes, out);
             strbuf_addc(out, ')');
         }
-        strbuf_addf(out, "; %s", change_note_repair(kind, first));
         gap = ". ";
+        if (kind == CHANGE_NEW_STATUS) {
+            repair = change_note_repair(kind, first);
+            out = rest;
+        } else {
+            strbuf_addf(out, "; %s", change_note_repair(kind, first));
+        }
     }
+    return repair;
 }

@@ -136,9 +136,9 @@ void deferred_orders_add_cause(const struct deferred_metrics *m, const struct fi
     add_end(m, f->now_ms, out);
 }
 
-const char *deferred_orders_hint(const struct figures *f)
+struct hint deferred_orders_hint(const struct figures *f)
 {
     if (f->inbox->is_at_watcher)
-        return "the group's watcher lists them";
-    return "monitor refused --by-cause lists them";
+        return HINT("the group's watcher lists them");
+    return HINT("", "refused --by-cause", " lists them");
 }

@@ -6,6 +6,7 @@
 
 #include "base/stable_hash.h"
 #include "base/url.h"
+#include "base/utf8.h"
 #include "monitor/health/change_note.h"
 #include "monitor/health/health.h"
 #include "monitor/health/joint_alarm.h"
@@ -303,6 +304,7 @@ static void add_change(struct problems *list, enum change_kind kind, const struc
     struct worded_problem p = {.source = PROBLEM_OF_NOTE, .key = key.text};
     LOCAL_STRBUF what = {0};
     LOCAL_STRBUF end = {0};
+    LOCAL_STRBUF remedy = {0};
 
     if (problems_find(list, key.text))
         return;
@@ -312,7 +314,10 @@ static void add_change(struct problems *list, enum change_kind kind, const struc
     p.end = end.data;
     p.list = kind == CHANGE_NEW_STATUS ? "?routes" : NULL;
     p.finding = finding_make(LEVEL_OK, "The shop has changed: %s", what.data);
-    p.finding.chat.remedy = change_note_repair(kind, c);
+    strbuf_adds(&remedy, change_note_repair(kind, c));
+    if (kind == CHANGE_NEW_STATUS)
+        command_add_hint(NULL, CHANGE_NOTE_HINT, &remedy);
+    utf8_copy(p.finding.remedy, sizeof(p.finding.remedy), remedy.data);
     problems_add(list, &p);
 }
 

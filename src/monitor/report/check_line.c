@@ -211,7 +211,7 @@ static void add_findings(struct line *l, const struct health *h, bool says_why_u
 static void add_pointers(struct line *l, const struct figures *f)
 {
     if (l->is_shortened)
-        command_add_hint(f->inbox->commands.invocation, ". More: monitor report", &l->text);
+        command_add_hint(f->inbox->commands.invocation, HINT(". More: ", "report"), &l->text);
     if (f->health.level == LEVEL_OK)
         return;
     strbuf_adds(&l->text, ". See ");

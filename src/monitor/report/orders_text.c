@@ -193,9 +193,9 @@ static void add_summary(const struct order_summary *r, int64_t now_ms, struct st
     overdue_add_without_beginning(r, "", out);
     add_never_left(r, now_ms, out);
     if (*r->goes_on)
-        strbuf_addf(out, "%s\n", r->goes_on);
+        strbuf_addf(out, "%s with monitor routes%s\n", r->goes_on, r->goes_on_rest);
     if (*r->never_left)
-        strbuf_addf(out, "%s\n", r->never_left);
+        strbuf_addf(out, "%s with monitor routes\n", r->never_left);
 }
 
 void orders_text(const struct order_summary *r, int64_t now_ms, struct strbuf *out)

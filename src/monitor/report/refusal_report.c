@@ -213,7 +213,8 @@ void refusal_report_text(const struct search *s, const struct story *story, bool
     if (count <= REFUSALS_MAX)
         return;
     strbuf_addf(out, "\n%d more are open; ", count - REFUSALS_MAX);
-    command_add_hint(s->answers->inbox.commands.invocation, "monitor refused lists them\n", out);
+    command_add_hint(s->answers->inbox.commands.invocation, HINT("", "refused", " lists them\n"),
+                     out);
 }
 
 /* ---- for the page ---- */

@@ -83,7 +83,7 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
     if (c->open <= REFUSALS_MAX)
         return;
     strbuf_addf(out, "%zu more: ", c->open - REFUSALS_MAX);
-    command_add_hint(f->inbox->commands.invocation, "monitor refused lists all\n", out);
+    command_add_hint(f->inbox->commands.invocation, HINT("", "refused", " lists all\n"), out);
 }
 
 static void describe_refusal(const struct view *v, const struct refusal *r, struct strbuf *out)

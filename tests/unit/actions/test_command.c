@@ -55,11 +55,11 @@ TEST(each_command_in_a_hint_gets_the_options_but_other_words_do_not)
 
     invocation_add(&i, "--events", "b.events");
     command_add_hint(
-        &i, "monitor refused lists them, the monitor goes on, and monitor --give-up ends them",
+        &i, HINT("", "refused", " lists them, monitor --help does not, so run ", "--give-up"),
         &text);
     assert_string_equal(text.data,
-                        "monitor --events b.events refused lists them, the monitor goes on, and "
-                        "monitor --events b.events --give-up ends them");
+                        "monitor --events b.events refused lists them, monitor --help does not, so "
+                        "run monitor --events b.events --give-up");
     invocation_release(&i);
 }
 

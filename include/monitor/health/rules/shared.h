@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actions/command.h"
 #include "monitor/health/rule.h"
 
 /* What several rules have in common. */
@@ -54,8 +55,8 @@ void rule_blame_handler(const char *error, struct problem_words *w);
 /* The same for the last error of the log. A chat does not get the fields of that line. */
 void rule_blame_logged(const struct tracker_log *log, struct problem_words *w);
 
-/* Appends a constant text that names a command of the monitor to the remedy. */
-void rule_add_hint(const struct figures *f, const char *text, struct problem_words *w);
+/* Appends words that name a command of the monitor to the remedy. */
+void rule_add_hint(const struct figures *f, struct hint hint, struct problem_words *w);
 
 /* Makes a dead letter that waits for Kafka the cause. Returns false if there is none. */
 bool rule_blame_letter(const struct figures *f, struct problem_words *w);

@@ -33,7 +33,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     strbuf_addf(&w->what, "%s order%s unconfirmed", format_count(p->count).text,
                 ONE_OR_MANY(p->count, " is", "s are"));
     strbuf_addf(&w->cause, "your system may lack %s", ONE_OR_MANY(p->count, "it", "them"));
-    rule_add_hint(f, "monitor refused lists them", w);
+    rule_add_hint(f, HINT("", "refused", " lists them"), w);
     w->keys = KEYS_OF_UNCONFIRMED;
     w->screen_remedy = w->chat.remedy = "";
 }

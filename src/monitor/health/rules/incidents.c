@@ -234,7 +234,7 @@ static void word_incident(const struct figures *f, const struct incident *i, int
     add_common(i, &w->cause);
     if (others > 0)
         strbuf_addf(&w->cause, "; %d more incident%s", others, PLURAL_S(others));
-    rule_add_hint(f, "see monitor incidents", w);
+    rule_add_hint(f, HINT("see ", "incidents"), w);
     w->chat.remedy = "";
 }
 

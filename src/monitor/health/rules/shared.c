@@ -175,7 +175,7 @@ void rule_blame_logged(const struct tracker_log *log, struct problem_words *w)
     strbuf_adds(&w->cause, log->error + len);
 }
 
-void rule_add_hint(const struct figures *f, const char *text, struct problem_words *w)
+void rule_add_hint(const struct figures *f, struct hint hint, struct problem_words *w)
 {
-    command_add_hint(f->inbox->commands.invocation, text, &w->remedy);
+    command_add_hint(f->inbox->commands.invocation, hint, &w->remedy);
 }
