@@ -63,10 +63,8 @@ static void describe_cause(const struct view *v, const struct inbox_cause *c, st
     add_time(v, out, "latest", c->latest_ms);
     explanation_add_once(&error, c->refusals[0]->error);
     add_line(out, "latest error: ", strbuf_text(&error));
-    if (inbox_add_redrive(f->inbox, c, &command)) {
-        strbuf_adds(out, "\nto send them again:\n    ");
-        inbox_add_for_people(command.data, out);
-    }
+    if (inbox_add_redrive_for_people(f->inbox, c, &command))
+        strbuf_addf(out, "\nto send them again:\n    %s", command.data);
     strbuf_addc(out, '\n');
     offer_write_remarks(c->refusals, c->open, "", out);
     preview_write_doubts(c->refusals, c->open, f->services, "", out);
