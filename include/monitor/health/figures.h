@@ -7,6 +7,7 @@
 #include "history/files/completeness.h"
 #include "history/liveness/liveness.h"
 #include "monitor/counts/flow_summary.h"
+#include "monitor/health/alarm_id.h"
 #include "monitor/health/notes.h"
 #include "settings/settings.h"
 #include "text/format.h"
@@ -64,12 +65,12 @@ struct figures_settings {
 
 #define FINDING_PART_SIZE 600
 
-/* What a chat gets where the other words do not suit it. All are constants, or NULL. */
+/* What a chat gets where the other words do not suit it. Texts are constants, or NULL. */
 struct chat_wording {
     const char *what;    /* instead of one that only an operator understands */
     const char *remedy;  /* instead of one that needs a terminal; may be "" */
-    const char *end;     /* instead of the rule's */
-    const char *subject; /* likewise */
+    const char *subject; /* instead of the rule's */
+    enum alarm_id id;    /* it decides how the end is announced */
 };
 
 /* A problem in words: see problem.h and finding.h. */

@@ -16,6 +16,7 @@
 
 struct worded_problem {
     int source;
+    enum alarm_id id;
     const char *key;  /* "services/shipping": the same for as long as the problem lasts */
     const char *name; /* for later messages, so without counts: "shipping is stuck" */
     const char *end;  /* says that things work again: "The service shipping keeps up again" */

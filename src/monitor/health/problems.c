@@ -67,7 +67,7 @@ static void add_rest(struct problems *list, int rule)
         format_text("The rule %s finds no further problems", health_rules[rule]->name);
     int64_t count = list->listed[rule] - PROBLEMS_LISTED;
     struct worded_problem rest = {
-        .source = rule, .key = key.text, .name = name.text, .end = end.text};
+        .source = rule, .id = ALARM_OF_PART, .key = key.text, .name = name.text, .end = end.text};
 
     if (count <= 0) {
         if (list->listed[rule] > 0)
@@ -124,14 +124,19 @@ static bool is_blind(const struct figures *f, int rule)
            rule != HEALTH_READER;
 }
 
+#define END_OF(name, end) [ALARM_##name] = (end),
+static const char *const ends[] = {ALARMS(END_OF)};
+
 static struct worded_problem problem_of_rule(const struct figures *f, int rule)
 {
     const struct health_finding *found = &f->health.findings[rule];
     const char *subject = found->chat.subject ? found->chat.subject : health_rules[rule]->subject;
+    enum alarm_id id = found->chat.id;
     struct worded_problem p = {.source = rule,
+                               .id = id,
                                .key = health_rules[rule]->name,
                                .name = subject ? subject : found->what,
-                               .end = found->chat.end ? found->chat.end : health_rules[rule]->end,
+                               .end = id == ALARM_OF_RULE ? health_rules[rule]->end : ends[id],
                                .list = found->list,
                                .finding = *found};
 
@@ -209,6 +214,7 @@ static struct worded_problem word_part(struct problems *list, const struct figur
     p.counts = false;
     health_rules[rule]->name_part(&p, &names);
     return copy_of(list, &(struct worded_problem){.source = rule,
+                                                  .id = ALARM_OF_PART,
                                                   .key = strbuf_text(&names.key),
                                                   .name = strbuf_text(&names.name),
                                                   .end = strbuf_text(&names.end),
@@ -301,7 +307,7 @@ static void add_change(struct problems *list, enum change_kind kind, const struc
     uint64_t status = change_note_is_flood(c) ? 0 : c->status_key;
     struct alarm_part key =
         finding_part("note/shop_changed/%d/%" PRIx64 "/%s", (int)kind, status, c->topic);
-    struct worded_problem p = {.source = PROBLEM_OF_NOTE, .key = key.text};
+    struct worded_problem p = {.source = PROBLEM_OF_NOTE, .id = ALARM_OF_PART, .key = key.text};
     LOCAL_STRBUF what = {0};
     LOCAL_STRBUF end = {0};
     LOCAL_STRBUF remedy = {0};

@@ -69,7 +69,7 @@ void unserved_alarm_word(const struct figures *f, struct problem_words *w)
     const struct unserved *u = &f->flow->log.last_unserved;
 
     w->chat.subject = "a partition is not served";
-    w->chat.end = "The alarm about unserved partitions has ended";
+    w->chat.id = ALARM_UNSERVED;
     if (f->flow->log.served.unserved.cause) {
         unserved_add_what(u, &w->what);
     } else {

@@ -331,7 +331,7 @@ static bool is_said_by(const struct episode *e, const struct episode *other)
     if (e->source != other->source || is_joint(e) == is_joint(other))
         return false;
     if (e->news == NEWS_OVER)
-        return is_joint(other) && other->news == NEWS_OVER && strcmp(e->end, other->end) == 0;
+        return is_joint(other) && other->news == NEWS_OVER && e->id == other->id;
     return e->news == NEWS_NONE && e->sighting != SEEN_PRESENT && other->sighting == SEEN_PRESENT;
 }
 

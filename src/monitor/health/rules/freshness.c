@@ -261,32 +261,30 @@ static const struct {
                              START},
 };
 
-#define RUNS_AGAIN "The tracker runs again"
-#define SEEN_AGAIN "The monitor can see the tracker again"
-
 static const struct chat_wording chat_words[] = {
-    [CLOCKS_DISAGREE] = {.end = "The clocks agree again"},
-    [FILE_UNREADABLE] = {.end = SEEN_AGAIN},
-    [NO_JOURNAL_LINE] = {"The monitor's file is not a tracker's journal", .end = SEEN_AGAIN},
-    [JOURNAL_MISSING] = {"The monitor cannot find the journal", .end = SEEN_AGAIN},
+    [CLOCKS_DISAGREE] = {.id = ALARM_CLOCKS_DISAGREE},
+    [FILE_UNREADABLE] = {.id = ALARM_TRACKER_UNSEEN},
+    [NO_JOURNAL_LINE] = {"The monitor's file is not a tracker's journal",
+                         .id = ALARM_TRACKER_UNSEEN},
+    [JOURNAL_MISSING] = {"The monitor cannot find the journal", .id = ALARM_TRACKER_UNSEEN},
     [NOTHING_READ] = {.what = "The tracker has recorded nothing yet"},
     [TRACE_HAS_NO_RECORD] = {.what = "The trace has recorded nothing yet"},
     [NO_EVENT_NO_LAG] = {.what = "The tracker has recorded nothing yet, and orders may wait"},
-    [NO_LOG] = {"The monitor cannot find the log, so the lag is unknown", .end = SEEN_AGAIN},
-    [STARTS_WITH_FAILING_ORDERS] = {.end = "The restarted tracker reports its metrics"},
-    [WATCHER_STARTS] = {.end = "The watcher has started"},
+    [NO_LOG] = {"The monitor cannot find the log, so the lag is unknown",
+                .id = ALARM_TRACKER_UNSEEN},
+    [STARTS_WITH_FAILING_ORDERS] = {.id = ALARM_TRACKER_STARTS},
+    [WATCHER_STARTS] = {.id = ALARM_WATCHER_STARTS},
     [REPLACED_BY_ANOTHER] = {.remedy = "if it should not run, end it",
-                             .end = "The alarm about another tracker's takeover has ended"},
-    [WITHOUT_PARTITION] = {.end = "The alarm about the tracker without a partition has ended"},
-    [WATCHED_GROUP_STUCK] = {.end = "The group commits again"},
+                             .id = ALARM_TRACKER_REPLACED},
+    [WITHOUT_PARTITION] = {.id = ALARM_NO_PARTITION},
+    [WATCHED_GROUP_STUCK] = {.id = ALARM_GROUP_STUCK},
     [STUCK] = {.remedy = WORDS_SEE_LOG},
-    [TRACE_STUCK] = {.remedy = WORDS_SEE_LOG, .end = "The trace reads records again"},
-    [JOURNAL_STAYS_EMPTY] = {.end = RUNS_AGAIN},
-    [KILLED] = {.end = RUNS_AGAIN},
-    [STOPPED] = {.end = RUNS_AGAIN},
-    [NO_SIGN] = {.end = RUNS_AGAIN},
-    [MEMBER_HAS_VANISHED] = {.end = "The alarm about the missing tracker has ended",
-                             .subject = "a tracker is missing"},
+    [TRACE_STUCK] = {.remedy = WORDS_SEE_LOG, .id = ALARM_TRACE_STUCK},
+    [JOURNAL_STAYS_EMPTY] = {.id = ALARM_TRACKER_DOWN},
+    [KILLED] = {.id = ALARM_TRACKER_DOWN},
+    [STOPPED] = {.id = ALARM_TRACKER_DOWN},
+    [NO_SIGN] = {.id = ALARM_TRACKER_DOWN},
+    [MEMBER_HAS_VANISHED] = {.id = ALARM_TRACKER_MISSING, .subject = "a tracker is missing"},
 };
 
 static const char *why_idle(const struct figures *f)
