@@ -107,7 +107,8 @@ struct health_finding {
     size_t chat_cause_len; /* as in struct problem_words */
     char chat_redrive[FINDING_PART_SIZE];
     char service[256];
-    const char *list; /* a constant, or NULL */
+    const char *list;  /* a constant, or NULL */
+    const void *about; /* see struct problem_words; it is only compared, within the same figures */
     int64_t until_ms, ends_ms, count;
     int64_t sum_since_ms, sum_count; /* see struct problem_words */
     bool waits, is_minimum;

@@ -32,6 +32,7 @@ struct problem_words {
     const char *keyless_what; /* if `what` or `cause` has a person's name or note; else NULL */
     const char *list;         /* the page's address of its orders, if only the kind knows it */
     const char *service;      /* of a trace; or NULL */
+    const void *about;        /* what the words share with exactly one part of the rule; or NULL */
     uint64_t fault;           /* fault_of_error, if an error explains the outage; else 0 */
     bool is_plain;            /* `what` is the whole text */
 };

@@ -63,18 +63,9 @@ static const char *list_of(struct concerns *out, int rule, const struct health_f
     return list;
 }
 
-/* The finding of a rule has the cause of one of its problems, and may go on about the others. Of
- * refusals it may say that they are over or old, which the problem does not. */
 static bool is_named_by(const struct concern *part, const struct health_finding *found)
 {
-    const struct health_finding *own = &part->finding;
-    size_t len = strlen(own->cause);
-
-    if (strcmp(own->service, found->service) != 0 || strncmp(own->cause, found->cause, len) != 0)
-        return false;
-    if (part->rule != HEALTH_DLQ)
-        return strcmp(own->what, found->what) == 0;
-    return found->cause[len] == '\0' || found->cause[len] == ';';
+    return found->about && part->finding.about == found->about;
 }
 
 /* The finding of a rule names only its newest cause or its worst service. It comes first, as on the

@@ -213,6 +213,7 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
     found.chat = w.chat;
     found.chat_cause_len = w.chat_cause_len;
     found.list = w.list;
+    found.about = w.about;
     found.fault = !w.fault && p->level == LEVEL_CRIT ? fault_of_kind(p->kind) : w.fault;
     keep(found.chat_redrive, &w.chat_redrive);
     utf8_copy(found.service, sizeof(found.service), w.service ? w.service : "");

@@ -230,6 +230,7 @@ static void word_incident(const struct figures *f, const struct incident *i, int
         *w->what.data = (char)(*w->what.data - 'a' + 'A');
     w->keys = incident_has_orders(i) ? KEYS_OF_INCIDENT : "[i] shows the incident";
     w->screen_remedy = "";
+    w->about = i;
     incident_add_usual(i, &w->cause);
     add_common(i, &w->cause);
     if (others > 0)

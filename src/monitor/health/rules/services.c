@@ -233,6 +233,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     }
     w->service = v->name;
+    w->about = v;
     if (p->waits && p->count > 0)
         w->keys = KEYS_OF_SERVICE;
     if (p->counts) /* it speaks for all services */

@@ -77,6 +77,30 @@ TEST(the_page_leads_with_the_only_cause_or_with_the_sum_of_all)
     concerns_release(&all);
 }
 
+TEST(the_page_leads_with_the_key_and_the_list_of_the_service_that_the_verdict_names)
+{
+    struct concerns all = {0};
+    const struct figures *f;
+
+    GROUP("mail", 1, "orders", AT_END);
+    GROUP("pay", 1, "orders", AT_END);
+    RECORD("orders", "1");
+    GROUP("mail", 1, "orders", AT_END);
+    GROUP("pay", 1, "orders", AT_END);
+    RECORD("orders", "2");
+    GROUP("mail", 1, "orders", AT_END);
+    RECORD("orders", "3");
+    shop.now_ms += HOURS(1);
+    f = shop_take();
+    problems_take(&list, f);
+    concerns_take(&all, f, &list);
+    assert_has(all.items[0].finding.text, "also in trouble: mail");
+    assert_string_equal(all.items[0].key, "services/pay");
+    assert_string_equal(all.items[0].list, "?orders&waits_for=pay");
+    assert_string_equal(all.items[1].key, "services/mail");
+    concerns_release(&all);
+}
+
 TEST(each_stuck_service_is_a_problem_and_ends_by_itself)
 {
     RECORD("orders", "1");
