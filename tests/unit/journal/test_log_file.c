@@ -402,6 +402,19 @@ TEST(each_refusal_has_a_line_although_its_error_repeats)
     assert_int_equal(field(f, 59, "offset"), 19);
 }
 
+TEST(each_retry_has_a_line_up_to_a_limit_that_refusals_do_not_use_up)
+{
+    struct fixture *f = *state;
+
+    refuse(f, EVENT_RECORD_DROPPED, 20, true);
+    refuse(f, EVENT_RECORD_RETRIED, 25, true);
+    end_window(f);
+    assert_int_equal(f->line_count, 20 + 20 + 1);
+    assert_int_equal(field(f, 39, "offset"), 19);
+    assert_int_equal(field(f, 40, "similar_lines_omitted"), 5);
+    assert_string_equal(text_of(f->lines[40], "event"), "record.retried");
+}
+
 TEST(each_partition_has_its_own_warnings_about_the_room_in_its_commit)
 {
     struct fixture *f = *state;
@@ -447,7 +460,7 @@ TEST(a_flood_of_refusals_does_not_make_other_repeats_come_again)
         char error[32];
 
         snprintf(error, sizeof(error), "request %d has failed", i);
-        log_plain(&f->port, EVENT_RECORD_RETRIED, error);
+        log_plain(&f->port, EVENT_RECORD_DEFERRED, error);
         log_plain(&f->port, EVENT_RECORD_DEAD_LETTERED, error);
     }
     read_lines(f, f->path);
