@@ -22,6 +22,7 @@ struct crash_lines {
 struct crash_cause {
     char text[CRASH_LINE_SIZE]; /* the best line so far, safe to print; "": none */
     int64_t error_ms;           /* when a line last named an error */
+    int64_t line_ms;            /* when the last line came that counts */
     struct crash_lines last, around;
     size_t after; /* how many of `around` follow `text` */
 };

@@ -48,6 +48,7 @@ void crash_cause_note(struct crash_cause *c, const char *line, size_t len, bool 
     is_error = names_error(strbuf_text(&text));
     if (text.len == 0 || (is_output && !is_error))
         return;
+    c->line_ms = now_ms;
     if (is_error)
         c->error_ms = now_ms;
     push(&c->last, text.data);

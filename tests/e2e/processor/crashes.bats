@@ -71,6 +71,25 @@ has_ended() { # COUNT
   run -1 grep '"reason":"unreachable"' "$log"
 }
 
+@test "a command that ends when no order comes, and then works, raises no alarm" {
+  make_topics 1
+  cat >handler.sh <<'END'
+while IFS= read -r -t 2 line || exit; do
+  jq -c '{id, result: "ok"}' <<<"$line"
+done
+END
+  export ORDER_FORMAT=json ORDER_ID_PATH=id ORDER_STATUS_PATH=status
+  export PROCESSOR_KIND=command PROCESSOR_COMMAND='exec bash handler.sh'
+  start_tracker
+  has_ended_often() {
+    [ "$(jq -n '[0, (inputs | select(.event == "processor.ended") | .metadata.repeated // 1)] | add' "$log")" -ge 4 ]
+  }
+  wait_for has_ended_often
+  run -1 grep '"reason":"unreachable"' "$log"
+  send A:paid
+  wait_for has_outcomes A:paid
+}
+
 @test "the alarm of an outage quotes only the first line of the error" {
   start_handler
   send {1..30}:unsent

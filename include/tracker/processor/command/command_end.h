@@ -28,8 +28,10 @@ enum command_silence {
 
 struct command_end {
     enum command_end_kind kind;
-    int status; /* COMMAND_EXITED */
-    int signal; /* COMMAND_SIGNALED */
+    int status;    /* COMMAND_EXITED */
+    int signal;    /* COMMAND_SIGNALED */
+    bool has_read; /* some of its input, so it has started */
+    bool is_idle;  /* it seems to have ended because no order came; a guess */
     /* COMMAND_TOO_SLOW. */
     int64_t timeout_ms;
     enum command_silence silence;

@@ -52,7 +52,7 @@ struct worker {
     int64_t ending_ms;            /* WORKER_ENDING: when it gets SIGKILL; 0 until the first check */
     int64_t restart_ms;           /* WORKER_DOWN: when to start it again */
     struct backoff delay;         /* before a restart */
-    struct command_end end;       /* WORKER_DOWN: kind, status and signal of the last process */
+    struct command_end end;  /* WORKER_DOWN: of the last process; the caller adds its guesses */
     int failed_starts;       /* in a row: the process failed early, before it had read anything */
     int64_t failed_after_ms; /* how long the last of them had run */
 };
@@ -64,7 +64,10 @@ void worker_release(struct worker *w);
 /* Starts the process. Returns 0, or -1 with `e`; `restart_ms` is then the time to try again. */
 int worker_start(struct worker *w, int64_t now_ms, struct err *e);
 
-/* True after several failed starts, until a process answers or stays running. */
+/* Call it when a process has ended, and `end` is complete. */
+void worker_count_start(struct worker *w, int64_t now_ms);
+
+/* True after several failed starts, until a process reads a request or stays running. */
 bool worker_cannot_start(const struct worker *w, int64_t now_ms);
 
 /* True if the process runs and `out` has room for another request. */

@@ -88,8 +88,12 @@ static void restart_later(struct worker *w, int64_t now_ms)
     w->restart_ms = now_ms + (w->was_killed || w->has_finished ? 0 : backoff_next(&w->delay));
 }
 
-static void count_start(struct worker *w, bool has_failed, int64_t now_ms)
+void worker_count_start(struct worker *w, int64_t now_ms)
 {
+    const struct command_end *end = &w->end;
+    bool is_success = end->kind == COMMAND_EXITED && end->status == 0;
+    bool has_failed = !is_success && !end->is_idle && !w->was_killed;
+
     w->failed_after_ms = now_ms - w->started_ms;
     if (has_failed && !w->has_begun && w->failed_after_ms < START_MS)
         w->failed_starts = MIN(w->failed_starts + 1, 2);
@@ -103,7 +107,7 @@ bool worker_cannot_start(const struct worker *w, int64_t now_ms)
 
     if (w->failed_starts < 2)
         return false;
-    return w->state == WORKER_DOWN || !(has_lasted || w->has_answered);
+    return w->state == WORKER_DOWN || !(has_lasted || w->has_begun);
 }
 
 static int open_pipes(int in[2], int out[2], int error[2], struct err *e)
@@ -137,7 +141,7 @@ int worker_start(struct worker *w, int64_t now_ms, struct err *e)
     if (pid < 0) {
         close_all(w);
         w->end = (struct command_end){.kind = COMMAND_NOT_STARTED};
-        count_start(w, true, now_ms);
+        worker_count_start(w, now_ms);
         restart_later(w, now_ms);
         return -1;
     }
@@ -326,7 +330,7 @@ bool worker_has_ended(struct worker *w, int64_t now_ms)
         w->read_at_end -= take_back_unread(w);
     }
     close_fd(&w->in_fd);
-    count_start(w, !w->was_killed && (info.si_code != CLD_EXITED || info.si_status != 0), now_ms);
+    w->end.has_read = w->has_begun;
     restart_later(w, now_ms);
     return true;
 }

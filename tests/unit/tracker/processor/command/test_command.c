@@ -1181,6 +1181,57 @@ TEST(at_a_stop_no_answer_is_late)
     close_in_order(f, "while read -r line; do :; done", false);
 }
 
+/* Lets the present process end by itself, and says that it has run for so long. */
+static void end_after(struct fixture *f, int64_t *now_ms, int64_t lived_ms)
+{
+    size_t ends = fake_log_count(&f->log, EVENT_PROCESSOR_ENDED);
+    struct attempt_result r;
+    siginfo_t info;
+
+    assert_int_equal(waitid(P_ALL, 0, &info, WEXITED | WNOWAIT), 0);
+    *now_ms += lived_ms;
+    assert_int_equal(f->port.next_result(f->port.self, *now_ms, &r), 0);
+    assert_int_equal(fake_log_count(&f->log, EVENT_PROCESSOR_ENDED), ends + 1);
+}
+
+TEST(a_command_that_ends_when_idle_has_started_and_the_next_order_starts_it_again)
+{
+    static const struct {
+        const char *command;
+        int64_t lived_ms;
+        bool can_start;
+    } cases[] = {
+        {"exit 142", 12000, true},
+        {"exit 1", 2000, true},
+        {"kill -ALRM $$", 30000, true},
+        {"exit 1", 200, false},
+        {"echo 'no database' >&2; exit 1", 12000, false},
+        {"echo 'java.sql.SQLException: refused'; exit 1", 12000, false},
+    };
+    struct fixture *f = *state;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct attempt_result r;
+        int64_t now_ms;
+
+        open_command(f, cases[i].command);
+        now_ms = now();
+        for (int process = 0; process < 4; process++) {
+            end_after(f, &now_ms, cases[i].lived_ms);
+            if (process == 3)
+                break;
+            now_ms = f->port.deadline_ms(f->port.self);
+            assert_int_equal(f->port.next_result(f->port.self, now_ms, &r), 0);
+        }
+        assert_int_equal(f->port.load(f->port.self).start_error == NULL, cases[i].can_start);
+        assert_int_equal(start_keyed(f, 0, "key", &r),
+                         cases[i].can_start ? ATTEMPT_FULL : ATTEMPT_ANSWERED);
+        assert_int_equal(f->port.deadline_ms(f->port.self) <= now(), cases[i].can_start);
+        command_close(f->command, now());
+        f->command = NULL;
+    }
+}
+
 TEST(one_that_ignores_it_is_ended_with_all_that_it_started)
 {
     struct fixture *f = *state;
