@@ -18,17 +18,18 @@ struct console {
     int64_t in_second;                      /* orders in it */
     bool was_busy;                          /* the second before had too many orders for blocks */
     int64_t outcomes[RECORD_OUTCOME_COUNT]; /* since the start */
-    struct failure_news failures, command_events;
+    struct failure_news failures, warnings, command_events;
 };
 
 /* Shows or counts one settled record: `observe` of struct consume_ports. */
 void console_settled(void *console, const struct record_line *r);
 
-/* Shows or counts an order that is tried again. Scripts may read a pipe or a file, so this function
- * and the next are only for a terminal that has no view. */
+/* Without a view: writes a line on standard error if an order that is tried again has a new kind of
+ * failure. Scripts may read a pipe or a file, so only a terminal also shows or counts the order. */
 void console_failed(struct console *c, const struct seen_attempt *f);
 
-/* Shows the entries of a command's log that say why its orders get no answer. */
+/* Shows the entries of a command's log that say why its orders get no answer. This is only for a
+ * terminal without a view. */
 void console_command_event(struct console *c, const struct log_entry *entry);
 
 /* Writes the line with counters if a second is over. To be called in each turn. */

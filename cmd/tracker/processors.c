@@ -39,7 +39,7 @@ static struct referring {
     const char *key;
     char *written;
 } referring[] = {
-    {.key = "processor.url"},
+    {.key = "processor.url"}, /* the first, for processors_written_url */
     {.key = "processor.proxy"},
     {.key = "processor.oauth_token_url"},
     {.key = "processor.oauth_client_id"},
@@ -125,6 +125,11 @@ static int complete_http(struct config *cfg, struct err *e)
     for (size_t i = 0; i < REFERRING_COUNT; i++)
         mem_replace(&referring[i].written, *place_of(cfg, referring[i].key));
     return resolve_all(cfg, e);
+}
+
+const char *processors_written_url(void)
+{
+    return referring[0].written ? referring[0].written : "";
 }
 
 int processors_complete_settings(struct config *cfg, struct err *e)

@@ -25,6 +25,9 @@ struct processors {
  * into the environment if there is none. Returns 0, or -1 with `e`. */
 int processors_complete_settings(struct config *cfg, struct err *e);
 
+/* Returns processor.url with its references, whose values may be secret, or "". */
+const char *processors_written_url(void);
+
 /* Checks that this build has the processor, and that its completed settings are usable. Returns 0,
  * or -1 with `e`. */
 int processors_check(const struct config *cfg, struct err *e);

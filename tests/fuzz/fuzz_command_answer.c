@@ -11,11 +11,21 @@
 #include "base/stable_hash.h"
 #include "base/utf8.h"
 #include "record/log/crash_cause.h"
+#include "text/plain_line.h"
 #include "tracker/processor/command/framing.h"
 
 #include "expect.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static void expect_plain(const char *text, size_t len)
+{
+    LOCAL_STRBUF plain = {0};
+
+    plain_line_add(&plain, text, len, 100);
+    EXPECT(utf8_valid(strbuf_text(&plain), plain.len, NULL));
+    EXPECT(!strpbrk(strbuf_text(&plain), "\n\r\t\x1b"));
+}
 
 /* Adds id and result of each answer to the hash. */
 static void take_answers(struct worker_lines *lines, uint64_t *hash)
@@ -32,6 +42,7 @@ static void take_answers(struct worker_lines *lines, uint64_t *hash)
         crash_cause_note(&cause, text, len, false, 1);
         EXPECT(utf8_valid(cause.text, strlen(cause.text), NULL));
         EXPECT(!strpbrk(cause.text, "\n\r\x1b"));
+        expect_plain(text, len);
     }
     line_reader_drop(&lines->reader);
 }

@@ -16,3 +16,6 @@ void shown_error_add(struct strbuf *out, const char *error);
 
 /* True if the error says that the command has printed something that was no answer. */
 bool shown_error_is_about_output(const char *error);
+
+/* Appends the summary of an error, after the status if the error is an HTTP response. */
+void shown_error_add_summary(struct strbuf *out, const char *error, const char *summary);

@@ -2,10 +2,17 @@
 
 #include "record/log/hold_report.h"
 
-/* What the log says about the records that still need the handler. Both functions walk through all
- * of them, which is too slow for each turn. Nothing here changes the flow. */
+/* What the log and the terminal say about the records that still need the handler. All functions
+ * but the first walk through them, which is too slow for each turn. None changes the flow. */
 
 struct consume;
+
+/* Counts the records that are read, and have no outcome. */
+int64_t unfinished_count(const struct consume *c);
+
+/* Counts the deferred records, and the others that have failed and not succeeded since. A refused
+ * one counts until its line is written. */
+int64_t unfinished_count_failing(const struct consume *c);
 
 /* Fills all of the evidence except `worked_ms`. */
 void unfinished_describe(const struct consume *c, struct hold_evidence *e);

@@ -2,20 +2,24 @@
 
 #include <pthread.h>
 
+#include "base/array.h"
 #include "record/lines/journal_line_write.h"
+#include "record/log/crash_cause.h"
 #include "tracker/consume/failure_news.h"
 #include "tracker/processor/command/command.h"
 
 /* What a person sees if both output streams of the tracker are one terminal:
  *
- *     21:07:13  ERROR  the handler crashed (exit status 1); 3 orders wait       news
- *         | SyntaxError: expected ':'
+ *         | KeyError: 'vat'                                                  standard error
+ *     21:07:13  ERROR  the handler crashed (exit status 1): KeyError: 'vat'  news
  *         Repair it. The tracker starts it again by itself.
- *     21:07:43  ERROR  8 more crashes: SyntaxError: expected ':'                a reminder
- *     21:08:02  the handler works again                                         the end
+ *     21:07:43  ERROR  8 more crashes: KeyError: 'vat'                       a reminder
+ *     21:08:02  the handler works again                                      the end
  *
  *   view.c           chooses between news and reminders, and writes them
- *   view_handler.c   words what happens to the handler and to orders
+ *   view_command.c   words how a command has ended, and what it has printed in place of an answer
+ *   view_stderr.c    shows the command's standard error
+ *   view_orders.c    words what happens to orders, and decides when the handler works again
  *   view_log.c       words the other entries of the log
  *
  * The console adds the processed orders. No stored text depends on the view. Any thread may log;
@@ -25,18 +29,19 @@ struct consume;
 
 #define VIEW_REMINDER_MS 30000
 #define VIEW_TROUBLES    16
+#define VIEW_BLOCKS      1024
 
 /* Each has limits of its own, so that a flood of refusals hides no outage. */
-enum view_subject { VIEW_HANDLER, VIEW_REFUSALS, VIEW_OTHERS, VIEW_SUBJECTS };
+enum view_subject { VIEW_HANDLER, VIEW_REFUSALS, VIEW_REPEATS, VIEW_OTHERS, VIEW_SUBJECTS };
 
 /* One failure in words. Texts need not be safe to print. */
 struct view_report {
     enum view_subject subject;
     enum log_level level;
-    const char *one, *many; /* static; what a reminder counts, such as "crash" and "crashes" */
-    const char *cause;      /* tells the kinds of failure apart, and is in the reminder */
-    const char *headline;
-    const char *lines;           /* that the handler has written; may be NULL */
+    const char *one, *many;      /* static; what a reminder counts, such as "crash" and "crashes" */
+    const char *cause;           /* tells the kinds of failure apart, and is in the reminder */
+    const char *headline;        /* NULL: it is only counted */
+    const char *quote;           /* a line that the handler has written; may be NULL */
     const char *remedy;          /* may be NULL */
     bool is_of_new_order;        /* it is news even if its cause is known */
     const struct log_event *end; /* the failure lasts until this event; may be NULL */
@@ -54,15 +59,31 @@ struct view_trouble {
     int64_t since_ms, seen_ms;
 };
 
+/* The standard error of one worker. */
+struct view_stream {
+    struct strbuf block;       /* lines that are safe to print, and not shown yet */
+    int64_t begun_ms, line_ms; /* of its first and its last line */
+    struct crash_cause cause;
+};
+
+struct view_stderr {
+    ARRAY(struct view_stream) streams; /* by worker */
+    struct view_block {
+        uint64_t hash;
+        int64_t shown_ms;
+    } known[VIEW_BLOCKS];
+    int64_t flood_end_ms; /* both counts are of the time until then */
+    int64_t shown_lines, cut_lines;
+};
+
 /* The caller sets the first part, and zeroes the rest. Times are monotonic. */
 struct view {
     int fd;
     bool has_colors;
     const struct clock *clock;
     enum processor_kind handler;
-    int64_t stop_ms;  /* how long a stop waits for orders */
-    int64_t waiting;  /* the orders that are read and unfinished; the caller keeps it current */
-    int64_t retrying; /* those of them that have failed; likewise */
+    const char *url; /* processor.url as the user has written it */
+    int64_t stop_ms; /* how long a stop waits for orders */
     pthread_mutex_t lock;
 
     struct view_ledger {
@@ -71,46 +92,101 @@ struct view {
         int64_t reminder_ms; /* 0: none is due */
     } ledgers[VIEW_SUBJECTS];
     bool is_stopping;
+    _Atomic int64_t rows; /* of the terminal, written so far */
+    struct view_stderr errors;
 
-    /* Of view_handler.c. */
-    bool is_handler_down;    /* as opposed to single orders that fail */
-    bool has_recovered;      /* which no line has said yet */
+    /* Of view_orders.c. */
+    int64_t waiting;      /* the orders that are read and unfinished */
+    int64_t failing;      /* those of them that have failed, or wait behind one that has */
+    int64_t count_due_ms; /* of `failing` */
+    bool is_handler_down; /* it could not start or be reached, so no order is to blame */
+    bool has_recovered;   /* a success suggests that, and no failure has followed */
+    struct failure_news recoveries;
+    char last_error[400]; /* of an order that may still fail; or "" */
+    int last_status;      /* of that response; or 0 */
+    int64_t error_row;    /* where the terminal last had such an error */
+
+    /* Of view_command.c. */
     bool awaits_suspect;     /* the last news was a crash */
     const char *ignored;     /* static; why a line of the command was no answer, or NULL */
     bool has_ignored_answer; /* such a line began with a brace, since the last timeout */
-    struct failure_news recoveries;
 };
 
 /* ---- view.c ---- */
 
+/* Writes whole lines that are safe to print. */
+void view_write(struct view *v, const struct strbuf *lines);
+
 /* Each shows a sentence: with the time, without it, or below the last news. */
-void view_say(const struct view *v, enum log_level level, const char *text);
-void view_say_plain(const struct view *v, const char *text);
-void view_say_more(const struct view *v, const char *text);
+void view_say(struct view *v, enum log_level level, const char *text);
+void view_say_plain(struct view *v, const char *text);
+void view_say_more(struct view *v, const char *text);
+
+/* True if what was written just before this row is about to leave the screen. */
+bool view_has_scrolled(const struct view *v, int64_t row);
 
 /* Shows a failure and returns true, or counts it for the next reminder. */
 bool view_report(struct view *v, const struct view_report *r);
+
+/* Shows the counts of a subject now. */
+void view_remind(struct view *v, enum view_subject subject);
 
 /* Both are about the troubles that last until `end`, which may be NULL. After view_end, their next
  * failure is news again. */
 bool view_has_trouble(struct view *v, enum view_subject subject, const struct log_event *end);
 void view_end(struct view *v, enum view_subject subject, const struct log_event *end);
 
-/* Call it in each turn. view_flush shows the counts that remain. */
+/* Call it in each turn. */
 void view_tick(struct view *v, bool is_stopping);
-void view_flush(struct view *v);
 
-/* ---- view_handler.c ---- */
+/* Shows the lines and counts that remain. Call it when the workers have ended. */
+void view_close(struct view *v);
 
-struct command_observer view_observer(struct view *v);
-void view_count_orders(struct view *v, const struct consume *c); /* call it in each turn */
+/* ---- view_command.c ---- */
+
+struct command_observer view_command_observer(struct view *v);
+
+/* Says which order a crash has hit, if that crash was news. */
+void view_command_name_suspect(struct view *v, const char *order);
+
+/* ---- view_stderr.c ---- */
+
+/* `error_line` of a struct command_observer. */
+void view_stderr_take(void *view, size_t worker, const char *line, size_t len);
+
+/* Each shows the blocks that are held: those that are due, all, or all for the last time. */
+void view_stderr_tick(struct view *v);
+void view_stderr_flush(struct view *v);
+void view_stderr_close(struct view *v);
+
+/* Takes a plain line of standard output, where some languages print the cause of a crash. */
+void view_stderr_note_output(struct view *v, size_t worker, const struct strbuf *line);
+
+/* Shows the last block of a process, and appends the line that may say why it has ended. */
+void view_stderr_end_process(struct view *v, size_t worker, struct strbuf *cause);
+
+/* Returns a line that has just named an error, or NULL. It is borrowed until the next line. */
+const char *view_stderr_recent_error(const struct view *v);
+
+/* ---- view_orders.c ---- */
+
+/* Call it in each turn, before view_tick. */
+void view_count_orders(struct view *v, const struct consume *c);
+
 void view_attempt(struct view *v, const struct seen_attempt *a);
 void view_refusal(struct view *v, const struct record_line *line);
-void view_ignored_line(struct view *v, const char *line);
-void view_show_recovery(struct view *v);
+
+/* Like view_report, for a failure of the handler. `is_down`: no order is to blame for it. */
+bool view_failure(struct view *v, struct view_report r, bool is_down);
+
+/* Says that the handler works again, or keeps the error of failing orders on the screen. */
+void view_orders_tick(struct view *v);
 
 /* Appends a stored error as the view shows it. */
 void view_add_error(const struct view *v, const char *error, struct strbuf *out);
+
+/* If the status suggests a wrong setting, appends which one to check and returns true. */
+bool view_add_setting(const struct view *v, int status, struct strbuf *out);
 
 /* ---- view_log.c ---- */
 

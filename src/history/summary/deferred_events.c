@@ -6,7 +6,7 @@
 
 #include "base/stable_hash.h"
 #include "record/letters/cause.h"
-#include "record/stored_words.h"
+#include "record/letters/shown_error.h"
 #include "story/story_retrying.h"
 
 /* ---- one event ---- */
@@ -15,15 +15,10 @@
 static const char *mask_error(const struct fact_detail *d, struct arena *arena)
 {
     LOCAL_STRBUF text = {0};
-    size_t head = strlen(BEFORE_HTTP_STATUS);
 
     if (!d->summary)
         return arena_strdup(arena, d->masked ? d->masked : d->error);
-    if (strncmp(d->error, BEFORE_HTTP_STATUS, head) == 0) {
-        strbuf_add(&text, d->error, head + strspn(d->error + head, "0123456789"));
-        strbuf_adds(&text, ": ");
-    }
-    strbuf_adds(&text, d->masked ? d->masked : d->summary);
+    shown_error_add_summary(&text, d->error, d->masked ? d->masked : d->summary);
     return arena_strdup(arena, text.data);
 }
 

@@ -21,15 +21,17 @@
 static void word_passage(const struct passage *p, char buffer[ROW_TEXT_SIZE])
 {
     struct crash_cause cause = {0};
-    const char *shown;
 
     for (const char *line = p->text.data; *line; line = strchr(line, '\n') + 1)
         crash_cause_note(&cause, line, strcspn(line, "\n"), false, p->last_ms);
-    shown = *cause.text ? cause.text : cause.last.items[0];
+    if (!*cause.text) { /* all lines are those of a stack */
+        utf8_copy(cause.text, sizeof(cause.text), p->text.data);
+        cause.text[strcspn(cause.text, "\n")] = '\0';
+    }
     if (p->lines == 1)
-        snprintf(buffer, ROW_TEXT_SIZE, "stderr: %s", shown);
+        snprintf(buffer, ROW_TEXT_SIZE, "stderr: %s", cause.text);
     else
-        snprintf(buffer, ROW_TEXT_SIZE, "stderr, %d lines: %s", p->lines, shown);
+        snprintf(buffer, ROW_TEXT_SIZE, "stderr, %d lines: %s", p->lines, cause.text);
 }
 
 const char *row_text(const struct row *row, char buffer[ROW_TEXT_SIZE])

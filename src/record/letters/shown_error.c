@@ -56,3 +56,12 @@ bool shown_error_is_about_output(const char *error)
     return strstr(error, STORED_NO_ANSWER) || strstr(error, STORED_OUTPUT_IGNORED) ||
            strstr(error, STORED_SEE_IGNORED);
 }
+
+void shown_error_add_summary(struct strbuf *out, const char *error, const char *summary)
+{
+    const char *status = after(error, BEFORE_HTTP_STATUS);
+
+    if (status)
+        strbuf_addf(out, BEFORE_HTTP_STATUS "%.*s: ", (int)strspn(status, "0123456789"), status);
+    strbuf_adds(out, summary);
+}

@@ -5,8 +5,7 @@
 #include "base/strbuf.h"
 #include "base/utf8.h"
 
-#define DETAILS_MS  1000 /* from a line with an error to the last of its details */
-#define STACK_LINES 3    /* after the cause, even if lines before it have to go */
+#define DETAILS_MS 1000 /* from a line with an error to the last of its details */
 
 /* The first letter is left out where it may be a capital or not. */
 static bool names_error(const char *text)
@@ -31,13 +30,6 @@ static bool is_detail(const char *line)
     return false;
 }
 
-static void push(struct crash_lines *lines, const char *text)
-{
-    if (lines->count == CRASH_LINES)
-        memmove(lines->items, lines->items + 1, --lines->count * sizeof(*lines->items));
-    utf8_copy(lines->items[lines->count++], CRASH_LINE_SIZE, text);
-}
-
 void crash_cause_note(struct crash_cause *c, const char *line, size_t len, bool is_output,
                       int64_t now_ms)
 {
@@ -51,27 +43,6 @@ void crash_cause_note(struct crash_cause *c, const char *line, size_t len, bool 
     c->line_ms = now_ms;
     if (is_error)
         c->error_ms = now_ms;
-    push(&c->last, text.data);
-    if (!is_detail(line) && (is_error || now_ms - c->error_ms >= DETAILS_MS)) {
+    if (!is_detail(line) && (is_error || now_ms - c->error_ms >= DETAILS_MS))
         utf8_copy(c->text, sizeof(c->text), text.data);
-        c->around = c->last;
-        c->after = 0;
-    } else if (c->after < STACK_LINES || c->around.count < CRASH_LINES) {
-        push(&c->around, text.data);
-        c->after++;
-    }
-}
-
-void crash_cause_add_lines(const struct crash_cause *c, struct strbuf *out)
-{
-    const struct crash_lines *lines = *c->text ? &c->around : &c->last;
-
-    for (size_t i = 0; i < lines->count; i++)
-        strbuf_addf(out, "%s\n", lines->items[i]);
-}
-
-void crash_cause_forget(struct crash_cause *c)
-{
-    *c->text = '\0';
-    c->last.count = 0;
 }

@@ -9,6 +9,31 @@
 #define BLOCKED_MIN 20        /* orders */
 #define NOT_YET     INT64_MAX /* as the time of a first failure */
 
+int64_t unfinished_count(const struct consume *c)
+{
+    size_t count = c->env.deferred.count;
+
+    for (size_t i = 0; i < c->lane_count; i++)
+        count += c->lanes[i]->slots.count - c->lanes[i]->slots.counts[SLOT_SETTLED];
+    return (int64_t)count;
+}
+
+int64_t unfinished_count_failing(const struct consume *c)
+{
+    size_t count = c->env.deferred.count;
+
+    for (size_t i = 0; i < c->lane_count; i++) {
+        for (size_t k = 0; k < c->lanes[i]->slots.count; k++) {
+            const struct slot *slot = slots_at(&c->lanes[i]->slots, k);
+            bool is_processed =
+                slot->state == SLOT_SETTLED && slot->line.outcome == RECORD_PROCESSED;
+
+            count += slot_has_failed(slot) && !is_processed;
+        }
+    }
+    return (int64_t)count;
+}
+
 /* ---- the evidence ---- */
 
 /* True until the lane knows its place, and has the deferred records of its last owner. */

@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 
 #include "base/outlet.h"
 #include "base/time_units.h"
@@ -14,15 +15,43 @@
 #include "text/plural.h"
 
 #define USUAL_WIDTH  80
+#define USUAL_HEIGHT 24
+#define MESSAGE_ROWS 5                /* that a message may take */
 #define FORGOTTEN_MS (10 * MINUTE_MS) /* a failure that was away for so long is news again */
 
 /* ---- writing ---- */
 
-static int width_of(const struct view *v)
+static struct winsize size_of(const struct view *v)
 {
     struct winsize size;
 
-    return ioctl(v->fd, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : USUAL_WIDTH;
+    if (ioctl(v->fd, TIOCGWINSZ, &size) < 0 || size.ws_col == 0)
+        return (struct winsize){.ws_row = USUAL_HEIGHT, .ws_col = USUAL_WIDTH};
+    return size;
+}
+
+static int width_of(const struct view *v)
+{
+    return size_of(v).ws_col;
+}
+
+/* A color or a character of several bytes may make the count of rows too high, never too low. */
+void view_write(struct view *v, const struct strbuf *lines)
+{
+    const char *at = strbuf_text(lines);
+    int width = width_of(v);
+
+    for (const char *end; (end = strchr(at, '\n')); at = end + 1)
+        v->rows += 1 + MAX(end - at - 1, 0) / width;
+    if (lines->len > 0)
+        outlet_write(v->fd, lines->data, lines->len);
+}
+
+bool view_has_scrolled(const struct view *v, int64_t row)
+{
+    int64_t since = v->rows - row;
+
+    return since > MESSAGE_ROWS && since >= size_of(v).ws_row - MESSAGE_ROWS;
 }
 
 static void add_headline(const struct view *v, enum log_level level, const char *text,
@@ -62,37 +91,28 @@ static void add_remedy(const struct view *v, const char *remedy, struct strbuf *
     add_indented(v, strbuf_text(&text), out);
 }
 
-/* These are not wrapped, since a ^ may point into the line above. */
-static void add_quoted(const char *lines, struct strbuf *out)
-{
-    for (size_t len; lines && *lines; lines += len + (lines[len] == '\n')) {
-        len = strcspn(lines, "\n");
-        printable_add_line(out, PARAGRAPH_INDENT "| %.*s", (int)len, lines);
-    }
-}
-
-void view_say(const struct view *v, enum log_level level, const char *text)
+void view_say(struct view *v, enum log_level level, const char *text)
 {
     LOCAL_STRBUF out = {0};
 
     add_headline(v, level, text, &out);
-    outlet_write(v->fd, out.data, out.len);
+    view_write(v, &out);
 }
 
-void view_say_plain(const struct view *v, const char *text)
+void view_say_plain(struct view *v, const char *text)
 {
     LOCAL_STRBUF out = {0};
 
     paragraph_add(&out, text, 0, width_of(v));
-    outlet_write(v->fd, out.data, out.len);
+    view_write(v, &out);
 }
 
-void view_say_more(const struct view *v, const char *text)
+void view_say_more(struct view *v, const char *text)
 {
     LOCAL_STRBUF out = {0};
 
     add_indented(v, text, &out);
-    outlet_write(v->fd, out.data, out.len);
+    view_write(v, &out);
 }
 
 /* ---- news ---- */
@@ -139,14 +159,15 @@ bool view_report(struct view *v, const struct view_report *r)
     int64_t now_ms = clock_mono_ms(v->clock);
     LOCAL_STRBUF out = {0};
     struct view_trouble *t;
-    bool is_new, is_shown;
+    bool is_new, is_news, is_shown;
 
     pthread_mutex_lock(&v->lock);
     t = find_trouble(l, hash);
     is_new = !t->one || t->hash != hash || now_ms - t->seen_ms >= FORGOTTEN_MS;
     if (is_new)
         begin_trouble(t, r, now_ms);
-    is_shown = (is_new || r->is_of_new_order) && failure_news_add(&l->news, r->cause, true, now_ms);
+    is_news = r->headline && (is_new || r->is_of_new_order);
+    is_shown = is_news && failure_news_add(&l->news, r->cause, true, now_ms);
     keep_cause(t, r->cause);
     t->seen_ms = now_ms;
     t->count += !is_shown;
@@ -157,16 +178,17 @@ bool view_report(struct view *v, const struct view_report *r)
     if (!is_shown)
         return false;
     add_headline(v, r->level, r->headline, &out);
-    add_quoted(r->lines, &out);
+    if (r->quote)
+        printable_add_line(&out, PARAGRAPH_INDENT "| %s", r->quote);
     if (is_new && r->remedy)
         add_remedy(v, r->remedy, &out);
-    outlet_write(v->fd, out.data, out.len);
+    view_write(v, &out);
     return true;
 }
 
 /* ---- reminders and ends ---- */
 
-static void remind(const struct view *v, struct view_trouble *t, int64_t now_ms)
+static void remind(struct view *v, struct view_trouble *t, int64_t now_ms)
 {
     LOCAL_STRBUF text = {0};
 
@@ -190,23 +212,27 @@ static bool is_replaced(const struct view_ledger *l, const struct view_trouble *
     return false;
 }
 
-static void remind_all(struct view *v, bool is_last)
+/* `is_early`: only counts are shown, since an outage needs no reminder before its time. */
+static void remind_of(struct view *v, struct view_ledger *l, bool is_early)
 {
     int64_t now_ms = clock_mono_ms(v->clock);
 
     pthread_mutex_lock(&v->lock);
-    for (struct view_ledger *l = v->ledgers; l < v->ledgers + VIEW_SUBJECTS; l++) {
-        if (!l->reminder_ms || (now_ms < l->reminder_ms && !is_last))
-            continue;
+    if (l->reminder_ms && (is_early || now_ms >= l->reminder_ms)) {
         l->reminder_ms = 0;
         for (struct view_trouble *t = l->troubles; t < l->troubles + VIEW_TROUBLES; t++) {
-            if (t->end ? is_last || is_replaced(l, t) : t->count == 0)
+            if (t->end ? is_early || is_replaced(l, t) : t->count == 0)
                 continue;
             remind(v, t, now_ms);
             l->reminder_ms = now_ms + VIEW_REMINDER_MS;
         }
     }
     pthread_mutex_unlock(&v->lock);
+}
+
+void view_remind(struct view *v, enum view_subject subject)
+{
+    remind_of(v, &v->ledgers[subject], true);
 }
 
 bool view_has_trouble(struct view *v, enum view_subject subject, const struct log_event *end)
@@ -258,11 +284,15 @@ void view_tick(struct view *v, bool is_stopping)
         announce_stop(v);
     v->is_stopping = is_stopping;
     v->awaits_suspect = false;
-    view_show_recovery(v);
-    remind_all(v, false);
+    view_stderr_tick(v);
+    view_orders_tick(v);
+    for (enum view_subject subject = 0; subject < VIEW_SUBJECTS; subject++)
+        remind_of(v, &v->ledgers[subject], false);
 }
 
-void view_flush(struct view *v)
+void view_close(struct view *v)
 {
-    remind_all(v, true);
+    view_stderr_close(v);
+    for (enum view_subject subject = 0; subject < VIEW_SUBJECTS; subject++)
+        view_remind(v, subject);
 }

@@ -56,7 +56,7 @@ static void add_places(const struct log_entry *entry, struct strbuf *text)
 static void report(struct view *v, const struct log_entry *entry)
 {
     struct view_report r = {VIEW_OTHERS, entry->level, .one = "time", .many = "times"};
-    LOCAL_STRBUF text = {0};
+    LOCAL_STRBUF text = {0}, setting = {0};
 
     r.remedy = find_remedy(entry);
     r.end = find_end(entry);
@@ -65,6 +65,8 @@ static void report(struct view *v, const struct log_entry *entry)
     if (is(entry, EVENT_CIRCUIT_BREAKER_OPENED) && entry->error) {
         strbuf_adds(&text, "orders keep failing: ");
         view_add_error(v, entry->error, &text);
+        if (view_add_setting(v, v->last_status, &setting))
+            r.remedy = setting.data;
     } else {
         strbuf_adds(&text, entry->event->message);
         add_places(entry, &text);
@@ -75,7 +77,7 @@ static void report(struct view *v, const struct log_entry *entry)
     view_report(v, &r);
 }
 
-/* view_handler.c and the end of the session show these with more knowledge. */
+/* The other files of the view and the end of the session show these with more knowledge. */
 static bool is_shown_elsewhere(const struct view *v, const struct log_entry *entry)
 {
     if (is(entry, EVENT_PROCESSOR_UNAVAILABLE))
@@ -89,11 +91,9 @@ void view_log(void *view, const struct log_entry *entry)
 
     if (entry->level < LOG_INFO || is_shown_elsewhere(v, entry))
         return;
-    if (is(entry, EVENT_PROCESSOR_ANSWER_IGNORED)) {
-        view_ignored_line(v, entry->error);
-    } else if (is(entry, EVENT_TRACKER_PAUSED) || is(entry, EVENT_TRACKER_RESUMED) ||
-               is(entry, EVENT_TRACKER_RESTARTING) || is(entry, EVENT_TRACKER_RECONNECTING) ||
-               is(entry, EVENT_BROKER_AVAILABLE)) {
+    if (is(entry, EVENT_TRACKER_PAUSED) || is(entry, EVENT_TRACKER_RESUMED) ||
+        is(entry, EVENT_TRACKER_RESTARTING) || is(entry, EVENT_TRACKER_RECONNECTING) ||
+        is(entry, EVENT_BROKER_AVAILABLE)) {
         view_say(v, entry->level, entry->event->message);
     } else if (view_has_trouble(v, VIEW_OTHERS, entry->event)) {
         view_end(v, VIEW_OTHERS, entry->event);

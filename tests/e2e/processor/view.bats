@@ -67,3 +67,41 @@ close_terminal() {
   wait_for has_outcomes A:paid
   close_terminal
 }
+
+# start_picky REDIRECTION: the handler crashes on the status "bad", until the file `repaired` exists.
+start_picky() {
+  make_topics 1
+  cat >handler.py <<'END'
+import json, os, sys
+for line in sys.stdin:
+    request = json.loads(line)
+    print("got", request["order"]["id"], file=sys.stderr)
+    assert request["order"]["status"] != "bad" or os.path.exists("repaired"), "no such status"
+    print(json.dumps({"id": request["id"], "result": "ok"}), flush=True)
+END
+  export ORDER_FORMAT=json ORDER_ID_PATH=id ORDER_STATUS_PATH=status RETRY_KEEP_TRYING=6h
+  export PROCESSOR_KIND=command PROCESSOR_COMMAND='/usr/bin/python3 -S handler.py'
+  send A:paid B:bad
+  terminal new-session -d -x 80 -y 24 "timeout --foreground 600 '$ROOT/bin/tracker' $1"
+  wait_for has_deferred B:bad
+}
+
+@test "while one order crashes the handler, the success of others is no repair" {
+  start_picky ''
+  send C:paid D:paid
+  wait_for has_outcomes {A,C,D}:paid
+  wait_for shows '\| got D'
+  run -1 shows 'works again'
+  touch repaired
+  wait_for shows 'works again'
+  close_terminal
+}
+
+@test "through a pipe, a new kind of failure gets one line on standard error" {
+  start_picky '2>&1 | tee -i output'
+  wait_for grep -q 'tracker: an order has failed.*no such status' output
+  touch repaired
+  wait_for has_outcomes A:paid B:bad
+  [ "$(grep -c 'an order has failed' output)" -eq 1 ]
+  close_terminal
+}

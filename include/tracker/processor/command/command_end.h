@@ -35,9 +35,6 @@ struct command_end {
     /* COMMAND_TOO_SLOW. */
     int64_t timeout_ms;
     enum command_silence silence;
-    /* Only the tracker's terminal gets these, since the lines may quote an order. */
-    const char *cause; /* see crash_cause.h; may be "" */
-    const char *lines; /* of its standard error around the cause; may be "" */
 };
 
 /* Appends words such as "ended with exit status 1". Errors store them, so they never change. */

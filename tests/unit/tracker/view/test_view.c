@@ -14,11 +14,14 @@
 #include "support/test.h"
 #include "text/format.h"
 #include "tracker/console.h"
-#include "record/log/crash_cause.h"
+#include "tracker/view/view.h"
 
-#define EXIT(code) ((struct command_end){.kind = COMMAND_EXITED, .status = (code)})
-#define TOO_SLOW(why) \
-    ((struct command_end){.kind = COMMAND_TOO_SLOW, .timeout_ms = 5000, .silence = (why)})
+#define EXIT(code) \
+    ((struct command_end){.kind = COMMAND_EXITED, .status = (code), .has_read = true})
+#define NO_START(code) ((struct command_end){.kind = COMMAND_EXITED, .status = (code)})
+#define TOO_SLOW(why)      \
+    ((struct command_end){ \
+        .kind = COMMAND_TOO_SLOW, .timeout_ms = 5000, .silence = (why), .has_read = true})
 
 static struct fake_clock now;
 static struct clock port;
@@ -38,6 +41,7 @@ static int set_up(void **state)
     view = (struct view){.fd = fileno(terminal),
                          .clock = &port,
                          .handler = PROCESSOR_COMMAND,
+                         .url = "https://shop:s3cr3t@api.example/order?key=s3cr3t",
                          .stop_ms = 10000,
                          .waiting = 3,
                          .lock = PTHREAD_MUTEX_INITIALIZER};
@@ -48,6 +52,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     (void)state;
+    view_close(&view);
     return fclose(terminal);
 }
 EACH_TEST(set_up, tear_down)
@@ -76,17 +81,45 @@ static void pass(int seconds)
     }
 }
 
+static void write_errors(size_t worker, const char *lines)
+{
+    for (; *lines; lines = strchr(lines, '\n') + 1)
+        view_command_observer(&view).error_line(&view, worker, lines, strcspn(lines, "\n"));
+}
+
+static void print(const char *line)
+{
+    view_command_observer(&view).ignored_line(&view, 0, line, strlen(line));
+}
+
 static void crash(struct command_end end, const char *errors)
 {
-    struct crash_cause cause = {0};
-    LOCAL_STRBUF lines = {0};
+    write_errors(0, errors);
+    view_command_observer(&view).end(&view, 0, &end, NULL);
+}
 
-    for (; *errors; errors = strchr(errors, '\n') + 1)
-        crash_cause_note(&cause, errors, strcspn(errors, "\n"), false, now.mono);
-    crash_cause_add_lines(&cause, &lines);
-    end.cause = cause.text;
-    end.lines = strbuf_text(&lines);
-    view_observer(&view).end(&view, &end);
+/* Returns how often the terminal has had these words. */
+static int times_shown(const char *words)
+{
+    LOCAL_STRBUF shown = {0};
+    int count = 0;
+
+    assert_true(disk_read(view.fd, 0, 1 << 20, &shown) >= 0);
+    for (const char *at = strbuf_text(&shown); (at = strstr(at, words)); at++)
+        count++;
+    return count;
+}
+
+static bool is_on_screen(const char *words)
+{
+    LOCAL_STRBUF shown = {0};
+    const char *top;
+
+    assert_true(disk_read(view.fd, 0, 1 << 20, &shown) > 0);
+    top = shown.data + shown.len;
+    for (int rows = 0; top > shown.data && rows < 24; top--)
+        rows += top[-1] == '\n';
+    return strstr(top, words) != NULL;
 }
 
 static void attempt(int order, enum seen_kind kind, bool is_first, struct attempt_result r)
@@ -100,6 +133,14 @@ static void attempt(int order, enum seen_kind kind, bool is_first, struct attemp
 static void succeed(bool is_first)
 {
     attempt(1, SEEN_SUCCESS, is_first, (struct attempt_result){0});
+}
+
+/* The last order that had failed succeeds. */
+static void recover(void)
+{
+    succeed(false);
+    view.failing = 0;
+    view_tick(&view, false);
 }
 
 static void settle(int order, const char *error)
@@ -116,19 +157,19 @@ static void settle(int order, const char *error)
 static void answer_wrongly(const char *line)
 {
     for (int i = 0; i < 8; i++) {
-        log_plain(&entries, EVENT_PROCESSOR_ANSWER_IGNORED, line);
+        print(line);
         pass(5);
         crash(TOO_SLOW(SILENCE_NO_ANSWERS), "");
         log_with(&entries, EVENT_PROCESSOR_ENDED, "killed", LOG_TEXT("remedy", "not shown"));
     }
-    succeed(true);
+    recover();
 }
 
 TEST(python_has_a_syntax_error_forgets_dumps_and_lacks_a_key)
 {
     for (int i = 0; i < 9; i++) {
-        crash(EXIT(1), "  File \"handler.py\", line 3\n    for l in sys.stdin\n"
-                       "                      ^\nSyntaxError: expected ':'\n");
+        crash(NO_START(1), "  File \"handler.py\", line 3\n    for l in sys.stdin\n"
+                           "                      ^\nSyntaxError: expected ':'\n");
         pass(4);
     }
     answer_wrongly("{'id': 'orders/0/0/1798924027348/eb87bde4', 'result': 'ok'}");
@@ -156,8 +197,8 @@ TEST(node_throws_prints_an_object_and_answers_with_the_id_of_the_order)
 
 TEST(a_script_is_not_executable_has_no_loop_and_does_not_flush)
 {
-    crash(EXIT(126), "sh: 1: ./handler.sh: \033[2JPermission denied\n");
-    log_plain(&entries, EVENT_PROCESSOR_ANSWER_IGNORED, "ok");
+    crash(NO_START(126), "sh: 1: ./handler.sh: \033[2JPermission denied\n");
+    print("ok");
     crash(EXIT(0), "");
     crash(TOO_SLOW(SILENCE_UNFLUSHED), "");
     view_tick(&view, true);
@@ -169,14 +210,16 @@ TEST(an_endpoint_is_down_and_then_fails_until_a_failed_order_succeeds)
     const struct attempt_result broken = {.text = "answered 500: no such table: orders"};
 
     view.handler = PROCESSOR_HTTP;
-    attempt(1, SEEN_OUTAGE, true, (struct attempt_result){.text = "Couldn't connect to server"});
+    attempt(
+        1, SEEN_OUTAGE, true,
+        (struct attempt_result){.kind = ATTEMPT_UNAVAILABLE, .text = "Couldn't connect to server"});
     log_with(&entries, EVENT_PROCESSOR_UNAVAILABLE, "the same", LOG_TEXT("remedy", "not shown"));
     succeed(true);
     for (int i = 1; i <= 100; i++)
         attempt(i, SEEN_FAILURE, true, broken);
     succeed(true);
     pass(40);
-    succeed(false);
+    recover();
     attempt(2, SEEN_FAILURE, false, broken);
     expect_golden("endpoint");
 }
@@ -209,7 +252,7 @@ TEST(a_handler_that_fails_now_and_then_does_not_flood_the_terminal)
 {
     for (int i = 0; i < 500; i++) {
         crash((struct command_end){.kind = COMMAND_SIGNALED, .signal = 11}, "");
-        succeed(true);
+        recover();
     }
     pass(60);
     expect_golden("flapping");
@@ -224,7 +267,7 @@ TEST(a_give_up_gets_no_advice_and_one_wrong_answer_is_not_called_slow)
                                               .error = "given up by hand: answered 500"});
     view_refusal(&view, &(struct record_line){
                             .order = &order, .outcome = RECORD_DROPPED, .error = "no stock"});
-    view_ignored_line(&view, "{'id': 'a', 'result': 'ok'}");
+    print("{'id': 'a', 'result': 'ok'}");
     crash(TOO_SLOW(SILENCE_UNEXPLAINED), "");
     crash(TOO_SLOW(SILENCE_UNEXPLAINED), "");
     expect_golden("advice");
@@ -234,4 +277,143 @@ TEST(a_handler_that_hangs_shows_what_it_has_written_last)
 {
     crash(TOO_SLOW(SILENCE_UNEXPLAINED), "./handler.sh: 3: jqq: not found\n");
     expect_golden("hanging");
+}
+
+/* ---- standard error ---- */
+
+#define TRACE                                                                          \
+    "\033[31mERROR\033[0m booking failed\njava.lang.IllegalStateException: no stock\n" \
+    "\tat Handler.book(Handler.java:3)\n\n\tat Handler.main(Handler.java:9)\n"
+
+TEST(standard_error_is_shown_as_it_comes_and_a_known_block_is_counted)
+{
+    const struct attempt_result no_reason = {.kind = ATTEMPT_RETRY,
+                                             .text = "the command answered retry"};
+
+    write_errors(0, "starting\n\r  0%\r 50%\r100%\n");
+    pass(1);
+    write_errors(0, TRACE TRACE TRACE);
+    attempt(1, SEEN_FAILURE, true, no_reason);
+    write_errors(0, "one\n");
+    write_errors(1, "of another worker\n");
+    write_errors(0, "two\n");
+    pass(598);
+    write_errors(1, TRACE);
+    pass(40);
+    write_errors(0, TRACE);
+    pass(3);
+    crash((struct command_end){.kind = COMMAND_EXITED, .status = 142, .is_idle = true}, "");
+    expect_golden("stderr");
+}
+
+TEST(a_flood_is_cut_and_counted_and_a_crash_in_it_still_has_its_cause)
+{
+    for (int i = 0; i < 5000; i++)
+        write_errors(0, format_text("line %d\n", i).text);
+    crash(EXIT(1), "\033[31mKeyError: 'vat'\033[0m\n");
+    pass(10);
+    assert_int_equal(times_shown("| line"), 200);
+    assert_int_equal(times_shown("crashed (exit status 1):\n    KeyError: 'vat';"), 1);
+    assert_int_equal(times_shown(format_text("%s lines of the", format_count(4801).text).text), 1);
+    write_errors(0, "calm again\n");
+    view_close(&view);
+    assert_int_equal(times_shown("| calm again"), 1);
+}
+
+TEST(an_old_line_is_not_the_cause_of_a_crash)
+{
+    write_errors(0, "listening\n");
+    pass(5);
+    crash(EXIT(3), "");
+    assert_int_equal(times_shown("listening"), 1);
+}
+
+/* ---- what the terminal claims ---- */
+
+/* c: an order crashes the command  f: it cannot start  u: the endpoint is unavailable
+ * e: an order fails  n: a new order succeeds  s: one succeeds that had failed  r: one is refused
+ * A digit: the flow counts so many failing orders. */
+static void play(const char *steps)
+{
+    for (; *steps; steps++) {
+        if (*steps == 'c' || *steps == 'f')
+            crash(*steps == 'c' ? EXIT(1) : NO_START(1), "KeyError: 'vat'\n");
+        else if (*steps == 'e' || *steps == 'u')
+            attempt(1, *steps == 'e' ? SEEN_FAILURE : SEEN_OUTAGE, true,
+                    (struct attempt_result){.kind = ATTEMPT_RETRY, .text = "no database"});
+        else if (*steps == 'n' || *steps == 's')
+            succeed(*steps == 'n');
+        else if (*steps == 'r')
+            settle(1, "no database");
+        else
+            view.failing = *steps - '0';
+        pass(1);
+    }
+}
+
+TEST(the_handler_works_again_only_when_its_failed_orders_have_succeeded)
+{
+    static const struct {
+        const char *steps;
+        int claims;
+    } cases[] = {
+        {"c1nnc1nn", 0}, {"cc2s1nn", 0}, {"ee2s1r0nn", 0}, {"c1r0nn", 0},  {"fc1n", 0},
+        {"ue1n", 0},     {"nns0", 0},    {"c1ns0nn", 1},   {"ee2s1s0", 1}, {"ff0n", 1},
+        {"ff3n", 1},     {"u3n", 1},     {"e1s0e1s0", 2},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        tear_down(NULL);
+        set_up(NULL);
+        play(cases[i].steps);
+        if (times_shown("works again") != cases[i].claims)
+            fail_msg("%s: %d claims", cases[i].steps, times_shown("works again"));
+    }
+}
+
+TEST(the_error_of_a_retrying_order_stays_on_the_screen_while_others_are_processed)
+{
+    write_errors(0, "KeyError: 'vat'\n");
+    attempt(1, SEEN_FAILURE, true,
+            (struct attempt_result){.kind = ATTEMPT_RETRY, .text = "the command answered retry"});
+    for (int i = 0; i < 200; i++) {
+        view.failing = i < 100;
+        settle(i, NULL);
+        pass(1);
+        assert_true(i >= 100 || is_on_screen("KeyError: 'vat'"));
+    }
+    assert_false(is_on_screen("KeyError"));
+    assert_in_range(times_shown("1 order is retrying"), 8, 12);
+}
+
+TEST(a_status_that_waiting_cannot_cure_names_its_setting_and_a_refusal_has_its_summary)
+{
+    static const int statuses[] = {401, 404, 405, 307};
+    const struct explanation summary = {.summary = "postcode: Field required"};
+
+    view.handler = PROCESSOR_HTTP;
+    for (size_t i = 0; i < sizeof(statuses) / sizeof(*statuses); i++) {
+        struct attempt_result r = {.kind = ATTEMPT_RETRY, .status = statuses[i]};
+
+        snprintf(r.text, sizeof(r.text), "answered %d", statuses[i]);
+        attempt(1, SEEN_FAILURE, true, r);
+    }
+    log_with(&entries, EVENT_CIRCUIT_BREAKER_OPENED, "answered 307",
+             LOG_TEXT("remedy", "repair the handler"));
+    view_refusal(&view, &(struct record_line){.order = &(struct order_facts){.id = "A-2"},
+                                              .outcome = RECORD_DEAD_LETTERED,
+                                              .error = "answered 422: {\"detail\":[{\"loc\":[]}]}",
+                                              .explanation = summary});
+    expect_golden("settings");
+}
+
+TEST(an_unserved_partition_is_shown_until_it_is_served)
+{
+    log_with(&entries, EVENT_PARTITION_UNSERVED, "rdkafka on 10.0.0.5 holds partition 3",
+             LOG_TEXT("remedy", "stop it"));
+    pass(31);
+    log_plain(&entries, EVENT_PARTITION_SERVED, NULL);
+    pass(60);
+    assert_int_equal(times_shown("holds partition 3"), 2);
+    assert_int_equal(times_shown("served again"), 1);
 }

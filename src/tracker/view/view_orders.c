@@ -1,0 +1,267 @@
+/* What the view says about orders that fail, and when it says that the handler works again. */
+
+#include "tracker/view/view.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/url.h"
+#include "base/utf8.h"
+#include "record/actions/action.h"
+#include "record/letters/shown_error.h"
+#include "text/format.h"
+#include "text/plural.h"
+#include "tracker/consume/answer.h"
+#include "tracker/consume/unfinished.h"
+
+#define COUNT_MS 200 /* a count of the failing orders walks through all windows */
+
+/* ---- words ---- */
+
+/* A stored error was worded before it was known why the command's output was no answer. */
+void view_add_error(const struct view *v, const char *error, struct strbuf *out)
+{
+    LOCAL_STRBUF shown = {0};
+
+    if (v->ignored && shown_error_is_about_output(error))
+        strbuf_adds(&shown, v->ignored);
+    else
+        shown_error_add(&shown, error);
+    explanation_add_once(out, strbuf_text(&shown));
+}
+
+static void add_explained(const struct view *v, const char *error, const struct explanation *x,
+                          struct strbuf *out)
+{
+    if (x->summary)
+        shown_error_add_summary(out, error, x->summary);
+    else
+        view_add_error(v, error, out);
+}
+
+static void add_order(const struct order_facts *o, const struct message *m, struct strbuf *out)
+{
+    if (o->id)
+        strbuf_addf(out, "order %.200s", o->id);
+    else
+        strbuf_addf(out, "record %s/%" PRId32 " @%" PRId64, m->topic, m->partition, m->offset);
+    if (o->status)
+        strbuf_addf(out, " (%.200s)", o->status);
+}
+
+static const char *setting_to_check(int status)
+{
+    if (status == 401 || status == 403)
+        return "Check the credentials in processor.token_file, processor.headers or "
+               "processor.oauth_*.";
+    if (status == 404)
+        return "Unless the endpoint means only this order, check processor.url and processor.path.";
+    if (status == 405)
+        return "Check processor.method and processor.url.";
+    if (status / 100 == 3)
+        return "The tracker follows no redirect, so put the right address into processor.url.";
+    return NULL;
+}
+
+static void add_url(const struct view *v, struct strbuf *out)
+{
+    strbuf_adds(out, " The URL is: ");
+    url_mask(out, v->url);
+}
+
+bool view_add_setting(const struct view *v, int status, struct strbuf *out)
+{
+    const char *check = setting_to_check(status);
+
+    if (!check)
+        return false;
+    strbuf_adds(out, check);
+    add_url(v, out);
+    return true;
+}
+
+static void add_remedy(const struct view *v, const struct seen_attempt *a, struct strbuf *out)
+{
+    if (view_add_setting(v, a->result->status, out))
+        return;
+    if (a->result->kind == ATTEMPT_UNAVAILABLE) {
+        strbuf_adds(out, "Start or repair the endpoint, or correct the processor.* settings.");
+        add_url(v, out);
+    } else if (v->handler == PROCESSOR_COMMAND) {
+        strbuf_adds(out,
+                    "The order is tried again. If you change the handler, restart the tracker.");
+    } else {
+        strbuf_adds(out, "The tracker tries it again by itself.");
+    }
+}
+
+/* ---- failures ---- */
+
+/* A handler may log its exception, and give the tracker no reason. */
+static void keep_error(struct view *v, const char *cause)
+{
+    const char *logged = view_stderr_recent_error(v);
+    LOCAL_STRBUF text = {0};
+
+    strbuf_adds(&text, cause);
+    if (logged && !strstr(cause, logged))
+        strbuf_addf(&text, "; on standard error: %s", logged);
+    utf8_copy(v->last_error, sizeof(v->last_error), strbuf_text(&text));
+}
+
+bool view_failure(struct view *v, struct view_report r, bool is_down)
+{
+    r.subject = VIEW_HANDLER;
+    v->is_handler_down = is_down;
+    v->has_recovered = false;
+    v->failing = MAX(v->failing, 1); /* until the next count */
+    keep_error(v, r.cause);
+    if (!view_report(v, &r))
+        return false;
+    v->error_row = v->rows;
+    return true;
+}
+
+static void report_attempt(struct view *v, const struct seen_attempt *a)
+{
+    struct view_report r = {.level = LOG_WARN, .one = "failed attempt", .many = "failed attempts"};
+    LOCAL_STRBUF headline = {0}, cause = {0}, remedy = {0};
+
+    if (a->kind == SEEN_OUTAGE) {
+        r.level = LOG_ERROR;
+        strbuf_adds(&headline, "the handler is unavailable: ");
+    } else {
+        r.is_of_new_order = a->is_first;
+        add_order(a->order, a->message, &headline);
+        strbuf_adds(&headline, " failed: ");
+    }
+    if (a->result->status / 100 == 3) /* only the error has the address */
+        view_add_error(v, a->result->text, &headline);
+    else
+        add_explained(v, a->result->text, &a->result->explanation, &headline);
+    view_add_error(v, answer_logged_text(a->result), &cause);
+    add_remedy(v, a, &remedy);
+    r.headline = headline.data;
+    r.cause = strbuf_text(&cause);
+    r.remedy = remedy.data;
+    v->last_status = a->result->status;
+    view_stderr_flush(v);
+    view_failure(v, r, a->kind == SEEN_OUTAGE);
+}
+
+static void name_suspect(struct view *v, const struct seen_attempt *a)
+{
+    LOCAL_STRBUF order = {0};
+
+    add_order(a->order, a->message, &order);
+    view_command_name_suspect(v, order.data);
+}
+
+void view_refusal(struct view *v, const struct record_line *line)
+{
+    const struct explanation *x = &line->explanation;
+    const char *error = line->error ? line->error : record_reason_name(line->reason);
+    bool is_given_up = action_is_given_up_error(error, strlen(error));
+    bool is_dropped = line->outcome == RECORD_DROPPED;
+    struct view_report r = {VIEW_REFUSALS, LOG_WARN, .one = "refusal", .many = "refusals"};
+    LOCAL_STRBUF headline = {0}, cause = {0};
+
+    add_order(line->order, &line->message, &headline);
+    if (is_given_up) /* the error itself begins with "given up" */
+        strbuf_addc(&headline, ' ');
+    else
+        strbuf_adds(&headline, is_dropped ? " dropped: " : " refused: ");
+    add_explained(v, error, x, &headline);
+    view_add_error(v, x->summary ? x->summary : error, &cause);
+    r.headline = headline.data;
+    r.cause = strbuf_text(&cause);
+    if (!is_given_up && !is_dropped)
+        r.remedy = "To list such orders and send them again: monitor refused --by-cause";
+    r.is_of_new_order = true;
+    v->has_recovered = false; /* this may be why no order fails any more */
+    view_stderr_flush(v);
+    view_report(v, &r);
+}
+
+/* ---- the end of the failures ---- */
+
+/* Each recovery makes the next failure news, so recoveries have the limits of news, too. */
+static void show_recovery(struct view *v)
+{
+    static const char text[] = "the handler works again";
+
+    if (!v->has_recovered || (v->failing > 0 && !v->is_handler_down))
+        return;
+    if (!failure_news_add(&v->recoveries, text, true, clock_mono_ms(v->clock)))
+        return;
+    view_remind(v, VIEW_HANDLER);
+    view_remind(v, VIEW_REPEATS);
+    view_remind(v, VIEW_OTHERS);
+    view_end(v, VIEW_HANDLER, NULL);
+    view_end(v, VIEW_OTHERS, NULL);
+    view_say(v, LOG_INFO, text);
+    v->has_recovered = v->is_handler_down = false;
+    v->ignored = NULL;
+    *v->last_error = '\0';
+}
+
+/* While single orders keep failing, the success of another order proves no repair. */
+static void take_success(struct view *v, const struct seen_attempt *a)
+{
+    if (v->handler == PROCESSOR_SIMULATE || !*v->last_error)
+        return;
+    v->has_recovered |= v->is_handler_down || !a->is_first;
+    show_recovery(v);
+}
+
+/* Processed orders would scroll the cause away, and the next attempt may be minutes ahead. */
+static void keep_error_in_sight(struct view *v)
+{
+    LOCAL_STRBUF text = {0};
+
+    if (!view_has_scrolled(v, v->error_row))
+        return;
+    view_remind(v, VIEW_REFUSALS);
+    if (v->failing > 0 && *v->last_error) {
+        strbuf_addf(&text, "%s order%s retrying; the last error was: %s",
+                    format_count(v->failing).text, ONE_OR_MANY(v->failing, " is", "s are"),
+                    v->last_error);
+        view_say(v, LOG_WARN, text.data);
+    }
+    v->error_row = v->rows;
+}
+
+/* ---- use ---- */
+
+void view_attempt(struct view *v, const struct seen_attempt *a)
+{
+    const struct attempt_result *r = a->result;
+    bool has_ended = r->kind == ATTEMPT_UNAVAILABLE || r->reason == RECORD_TIMEOUT;
+
+    if (v->handler == PROCESSOR_WATCH)
+        return;
+    if (a->kind == SEEN_SUCCESS)
+        take_success(v, a);
+    else if (v->handler != PROCESSOR_COMMAND || !has_ended)
+        report_attempt(v, a);
+    else if (r->hint == HINT_NO_ANSWER)
+        name_suspect(v, a);
+}
+
+void view_count_orders(struct view *v, const struct consume *c)
+{
+    int64_t now_ms = clock_mono_ms(v->clock);
+
+    v->waiting = unfinished_count(c);
+    if (!*v->last_error || now_ms < v->count_due_ms)
+        return;
+    v->failing = unfinished_count_failing(c);
+    v->count_due_ms = now_ms + COUNT_MS;
+}
+
+void view_orders_tick(struct view *v)
+{
+    show_recovery(v);
+    keep_error_in_sight(v);
+}
