@@ -40,7 +40,8 @@ void invocation_set_name(struct invocation *i, const char *name);
 /* Adds an option such as -c or --events. The journals must come last. */
 void invocation_add(struct invocation *i, const char *option, const char *value);
 
-/* Adds the settings of this program. `given` has the words of its -c, -F, -s and -X. */
+/* Adds the settings of this program, except those of the web UI and the chat. `given` has the words
+ * of its -c, -F, -s and -X. */
 void invocation_add_settings(struct invocation *i, const struct config *cfg,
                              const struct arg_list *given);
 

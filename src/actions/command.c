@@ -60,6 +60,22 @@ static void add_variable_of(const char *property, const struct key *key, struct 
         strbuf_addc(out, *c == '.' ? '_' : (char)toupper((unsigned char)*c));
 }
 
+/* No command that is printed or started serves the web UI or posts to the chat. */
+static bool is_for_serving(const struct key *key)
+{
+    static const char *const names[] = {
+        "monitor.page_key",          "monitor.operator_key",
+        "monitor.producer_settings", "monitor.user_header",
+        "monitor.trusted_proxies",   "monitor.show_message",
+        "monitor.page_url",          "monitor.notify_url",
+        "monitor.notify_format",     "monitor.notify_after_seconds"};
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+        if (strcmp(key->name, names[i]) == 0)
+            return true;
+    return false;
+}
+
 /* `pair` is the "name=value" of -s or -X. */
 static void add_pair(struct invocation *i, const char *option, const char *pair)
 {
@@ -69,6 +85,8 @@ static void add_pair(struct invocation *i, const char *option, const char *pair)
     const struct key *key = key_find(name);
     LOCAL_STRBUF variable = {0};
 
+    if (key && is_for_serving(key))
+        return;
     if (!(property || key) || !has_secret(property, key, value)) {
         invocation_add(i, option, pair);
         return;

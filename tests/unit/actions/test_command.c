@@ -36,6 +36,30 @@ TEST(a_printed_command_has_the_settings_but_no_secret)
     invocation_release(&i);
 }
 
+TEST(a_printed_command_has_no_setting_of_the_web_ui_or_the_chat)
+{
+    static const char *given[] = {
+        "-s", "monitor.page_key=${file:page.key}",
+        "-s", "monitor.operator_key=${file:operator.key}",
+        "-s", "monitor.producer_settings=writer.yaml",
+        "-s", "monitor.user_header=X-User",
+        "-s", "monitor.trusted_proxies=10.0.0.7",
+        "-s", "monitor.show_message=true",
+        "-s", "monitor.fields=Mail=mail",
+        "-s", "monitor.page_url=https://orders.example",
+        "-s", "monitor.notify_url=${file:webhook}",
+        "-s", "monitor.notify_format=teams",
+        "-s", "monitor.notify_after_seconds=5",
+    };
+    struct invocation i = {0};
+    LOCAL_STRBUF text = {0};
+
+    invocation_add_settings(&i, &(struct config){0}, &(struct arg_list){given, COUNT(given)});
+    command_print(&i, "monitor", "refused", &text);
+    assert_string_equal(text.data, "monitor -s monitor.fields='Mail=mail' refused");
+    invocation_release(&i);
+}
+
 TEST(a_command_for_the_tracker_has_the_settings_but_no_journal)
 {
     struct invocation i = {0};
