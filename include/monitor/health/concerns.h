@@ -3,7 +3,8 @@
 #include "monitor/health/problems.h"
 
 /* All that speaks against "All is well", in the order of the page's banner: the alarms, then what
- * does not count for the verdict. Pure. */
+ * does not count for the verdict. A support desk reads the banner, so what it shows of a finding
+ * has no shell command. Pure. */
 
 struct concern {
     enum level level;

@@ -102,6 +102,7 @@ struct health_finding {
 
     /* The parts of `text`, as in struct problem_words; "" or 0 where it has none. */
     char what[FINDING_PART_SIZE], cause[FINDING_PART_SIZE], remedy[FINDING_PART_SIZE];
+    char banner_remedy[FINDING_PART_SIZE]; /* without commands */
     size_t remedy_at; /* where `text` has the "; " before the remedy; 0: nowhere */
     struct chat_wording chat;
     size_t chat_cause_len; /* as in struct problem_words */

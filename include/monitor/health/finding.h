@@ -13,6 +13,9 @@ struct health_finding finding_make(enum level level, const char *fmt, ...)
 /* Puts the names of some trackers among several before the texts of their finding. */
 void finding_name_trackers(struct health_finding *found, const char *names);
 
+/* Takes the shell commands out of `cause` and `remedy`, for the banner of the web UI. */
+void finding_drop_commands(struct health_finding *found);
+
 /* Appends " since 14:05, 12 orders wait", as far as that is known, or a planned end as in " until
  * 14:30". `moment` writes a time. */
 void finding_add_extent(const struct figures *f, const struct health_finding *found,

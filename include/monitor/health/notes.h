@@ -64,6 +64,8 @@ struct note {
     char text[720];        /* whole sentences without the last full stop; not safe to print */
     char screen_text[800]; /* the same with keys instead of shell commands */
     char short_text[720];  /* the same without the options of commands */
+    char banner_text[800]; /* the same for the web UI, without commands and keys */
+    const char *list;      /* the page's address of what it is about; a constant, or NULL */
 };
 
 struct note_rule {

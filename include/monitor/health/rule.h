@@ -15,7 +15,7 @@
 
 /* The texts of a problem, for people who do not know the program. They are put together as in
  * "WHAT since 14:05, 12 orders wait: CAUSE; REMEDY". The page shows times in the reader's time
- * zone, and hides commands from those who cannot run them. So no text has a time of day, and only
+ * zone, and its banner has no commands. So no text has a time of day, and only
  * the remedy has commands. */
 struct problem_words {
     struct strbuf what, cause, remedy;
@@ -28,13 +28,14 @@ struct problem_words {
     /* The screen names no shell command. It has the keys that list the orders, if there are any,
      * and `screen_remedy` instead of a remedy with a command. Both may be NULL. */
     const char *keys, *screen_remedy;
-    bool is_command_in_guide; /* the screen names the rule's entry in the manual instead */
-    const char *keyless_what; /* if `what` or `cause` has a person's name or note; else NULL */
-    const char *list;         /* the page's address of its orders, if only the kind knows it */
-    const char *service;      /* of a trace; or NULL */
-    const void *about;        /* what the words share with exactly one part of the rule; or NULL */
-    uint64_t fault;           /* fault_of_error, if an error explains the outage; else 0 */
-    bool is_plain;            /* `what` is the whole text */
+    struct strbuf banner_remedy; /* for the web UI; if empty, it gets the screen's remedy */
+    bool is_command_in_guide;    /* the screen names the rule's entry in the manual instead */
+    const char *keyless_what;    /* if `what` or `cause` has a person's name or note; else NULL */
+    const char *list;            /* the page's address of its orders, if only the kind knows it */
+    const char *service;         /* of a trace; or NULL */
+    const void *about; /* what the words share with exactly one part of the rule; or NULL */
+    uint64_t fault;    /* fault_of_error, if an error explains the outage; else 0 */
+    bool is_plain;     /* `what` is the whole text */
 };
 
 /* The keys of the screen that list orders: see monitor/screen/ui.c. */
@@ -82,7 +83,9 @@ struct health_rule {
 extern const struct health_rule *const health_rules[HEALTH_RULES];
 
 /* The page's addresses of lists: see monitor/page/address.js and record/filters/filter_table.c. */
-#define LIST_OF_REFUSED  "?refused"
-#define LIST_OF_OVERDUE  "?orders&overdue"
-#define LIST_OF_RETRYING "?orders&retrying"
+#define LIST_OF_REFUSED     "?refused"
+#define LIST_OF_OVERDUE     "?orders&overdue"
+#define LIST_OF_RETRYING    "?orders&retrying"
+#define LIST_OF_ROUTES      "?routes"
+#define LIST_OF_UNCONFIRMED "?" /* the overview */
 void problem_names_add_filter(struct problem_names *names, const char *name, const char *value);

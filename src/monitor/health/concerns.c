@@ -54,6 +54,8 @@ static const char *list_of(struct concerns *out, int rule, const struct health_f
         return LIST_OF_REFUSED;
     if (rule == HEALTH_OVERDUE)
         return LIST_OF_OVERDUE;
+    if (rule == HEALTH_ASSUMED)
+        return LIST_OF_UNCONFIRMED;
     if (!*found->service || !found->waits)
         return found->list;
     strbuf_adds(&names.list, "?orders");
@@ -171,13 +173,13 @@ static void add_note(struct concerns *out, const struct figures *f, const struct
                    finding_make(LEVEL_WARN, "%s refusal%s open%s", format_count(open).text,
                                 ONE_OR_MANY(open, " is", "s are"),
                                 f->inbox->is_complete ? "" : " so far"),
-                   LIST_OF_REFUSED);
+                   note->list);
         return;
     }
     if (note->kind == NOTE_INCIDENT && add_parts(out, problems, HEALTH_INCIDENTS) > 0)
         return;
     if (note_rules[note->kind].is_doubt)
-        add_remark(out, finding_make(LEVEL_WARN, "%s", note->text), NULL);
+        add_remark(out, finding_make(LEVEL_WARN, "%s", note->banner_text), note->list);
 }
 
 void concerns_take(struct concerns *out, const struct figures *f, const struct problems *problems)
@@ -192,6 +194,8 @@ void concerns_take(struct concerns *out, const struct figures *f, const struct p
     add_quiet(out, problems, HEALTH_OVERDUE);
     if (out->count == 0 && !f->inbox->is_complete)
         add_remark(out, finding_make(LEVEL_UNKNOWN, "Nothing is wrong so far"), NULL);
+    ARRAY_EACH (c, out)
+        finding_drop_commands(&c->finding);
 }
 
 void concerns_release(struct concerns *c)

@@ -162,6 +162,30 @@ static void word_for_screen(const struct figures *f, int rule, const struct prob
     found->screen_hint = is_expiring(f, p) ? EXPIRING : w->keys;
 }
 
+/* ---- for the banner ---- */
+
+static void word_for_banner(const struct figures *f, const struct problem *p,
+                            struct problem_words *w)
+{
+    if (w->banner_remedy.len == 0)
+        strbuf_adds(&w->banner_remedy,
+                    w->screen_remedy ? w->screen_remedy : strbuf_text(&w->remedy));
+    if (is_expiring(f, p))
+        add_clause(&w->banner_remedy, EXPIRING);
+}
+
+void finding_drop_commands(struct health_finding *found)
+{
+    size_t len = find_logged_command(found->cause);
+    LOCAL_STRBUF remedy = {0};
+
+    if (found->cause[len])
+        add_clause(&remedy, "the tracker's log has the remedy");
+    add_clause(&remedy, found->banner_remedy);
+    found->cause[len] = '\0';
+    utf8_copy(found->remedy, sizeof(found->remedy), strbuf_text(&remedy));
+}
+
 /* ---- all words ---- */
 
 static void keep(char part[FINDING_PART_SIZE], struct strbuf *words)
@@ -220,6 +244,8 @@ struct health_finding finding_of(const struct figures *f, int rule, const struct
     if (!w.is_plain)
         add_facts(f, &found, &text);
     word_for_screen(f, rule, p, &w, strbuf_text(&text), &found);
+    word_for_banner(f, p, &w);
+    keep(found.banner_remedy, &w.banner_remedy);
     if (is_expiring(f, p))
         add_clause(&w.remedy, EXPIRING);
     if (is_expiring(f, p) && w.chat.remedy)

@@ -318,7 +318,7 @@ static void add_change(struct problems *list, enum change_kind kind, const struc
     strbuf_addf(&end, "This change of the shop no longer needs attention: %s", what.data);
     p.name = what.data;
     p.end = end.data;
-    p.list = kind == CHANGE_NEW_STATUS ? "?routes" : NULL;
+    p.list = kind == CHANGE_NEW_STATUS ? LIST_OF_ROUTES : NULL;
     p.finding = finding_make(LEVEL_OK, "The shop has changed: %s", what.data);
     strbuf_adds(&remedy, change_note_repair(kind, c));
     if (kind == CHANGE_NEW_STATUS)

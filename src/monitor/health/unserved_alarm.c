@@ -67,6 +67,7 @@ struct problem unserved_alarm_judge(const struct figures *f, int first_kind)
 void unserved_alarm_word(const struct figures *f, struct problem_words *w)
 {
     const struct unserved *u = &f->flow->log.last_unserved;
+    struct unserved without_command = *u;
 
     w->chat.subject = "a partition is not served";
     w->chat.id = ALARM_UNSERVED;
@@ -77,9 +78,12 @@ void unserved_alarm_word(const struct figures *f, struct problem_words *w)
         strbuf_adds(&w->cause, "at the last finding, ");
     }
     unserved_add_cause(u, &w->cause);
-    if (u->cause == UNSERVED_DAMAGED && !f->flow->log.served.unserved.cause)
-        strbuf_adds(&w->remedy,
-                    "wait for the tracker's next report"); /* the old command may rewind */
-    else
-        unserved_add_remedy(u, &w->remedy);
+    if (u->cause == UNSERVED_DAMAGED && !f->flow->log.served.unserved.cause) {
+        /* The old command may rewind. */
+        strbuf_adds(&w->remedy, "wait for the tracker's next report");
+        return;
+    }
+    unserved_add_remedy(u, &w->remedy);
+    *without_command.command = '\0';
+    unserved_add_remedy(&without_command, &w->banner_remedy);
 }

@@ -1,8 +1,9 @@
 // The state of the whole: one line for everybody, the operator's details folded below it, and the tab's title and icon.
 
 /** @import {Child} from './dom.js' */
-/** @import {Level, Problem, Report, Shop} from './types.js' */
+/** @import {Level, Overview, Problem, Report, Shop} from './types.js' */
 
+import { address } from './address.js';
 import { byId, h, show } from './dom.js';
 import { fold, link, soft } from './parts.js';
 import { steady } from './steady.js';
@@ -74,22 +75,29 @@ export function countOverdue({ orders }) {
 }
 
 /**
+ * @param {string} list
+ * @returns {Element}
+ */
+function listLink(list) {
+  return link(list, list === address({ routes: true }) ? 'Show the routes' : 'Show them');
+}
+
+/**
  * @param {Concern} concern
  * @param {boolean} withCause
  * @returns {Child[]}
  */
 function sentence({ what, rest, cause, list }, withCause) {
   const more = `${rest ?? ''}${withCause && cause ? `: ${cause}` : ''}`;
-  return [h('strong', null, what), list ? `${withStop(more)} ` : more, list && link(list, 'Show them')];
+  return [h('strong', null, what), list ? `${withStop(more)} ` : more, list && listLink(list)];
 }
 
 /**
- * @param {Report} report
+ * @param {Overview} overview
  * @param {Concern[]} concerns
  * @returns {Child}
  */
-function details(report, concerns) {
-  const notes = report.notes.filter((n) => !n.is_doubt && n.note !== 'progress');
+function details({ notes }, concerns) {
   const [first, ...others] = concerns;
   const firstCause = first && !first.isAboutOrders && first.cause;
   const remedy = (/** @type {Concern} */ c) => (c.remedy || c.guide)
@@ -101,7 +109,7 @@ function details(report, concerns) {
       firstCause && h('li.first', null, h('p', null, soft('Cause: '), firstCause)),
       firstRemedy && h('li.first', null, firstRemedy),
       ...others.map((c) => h(`li.${c.level}`, null, h('p', null, ...sentence(c, true)), remedy(c))),
-      ...notes.map((n) => h('li', null, h('p', null, `${n.text}.`)))));
+      ...notes.map((n) => h('li', null, h('p', null, `${n.text}. `, n.list && listLink(n.list))))));
 }
 
 /**
@@ -143,7 +151,7 @@ export function showState(shop) {
   const first = concerns.at(0);
   const line = first ? sentence(first, Boolean(first.isAboutOrders))
     : [h('strong', null, 'All is well'), soft(` at ${clock(report.at)}`)];
-  showBanner(first?.level ?? 'ok', line, ...warnings(report), details(report, concerns));
+  showBanner(first?.level ?? 'ok', line, ...warnings(report), details(shop.overview, concerns));
   return first?.what ?? 'All is well';
 }
 

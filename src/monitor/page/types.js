@@ -113,6 +113,7 @@
  * @property {{ongoing: string[], blind: ?string}} incidents
  * @property {{open: number, latest: {id: ?string, status: string, record: string, time: string, why: string}[]}} unconfirmed
  * @property {Problem[]} concerns all that speaks against "All is well", the worst first
+ * @property {{text: string, list: ?string}[]} notes those that are no concern, without commands
  * @property {Cause[]} causes
  * @property {number} cause_count
  */

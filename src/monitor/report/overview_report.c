@@ -91,6 +91,21 @@ static void put_unconfirmed(struct json_writer *w, const struct inbox *inbox)
     json_end_object(w);
 }
 
+/* The other notes are among the concerns. */
+static void put_notes(struct json_writer *w, const struct notes *notes)
+{
+    json_begin_array(w, "notes");
+    for (const struct note *n = notes->items; n < notes->items + notes->count; n++) {
+        if (note_rules[n->kind].is_doubt)
+            continue;
+        json_begin_object(w, NULL);
+        json_text(w, "text", n->banner_text);
+        json_text(w, "list", n->list);
+        json_end_object(w);
+    }
+    json_end_array(w);
+}
+
 /* ---- causes ---- */
 
 /* A cause that has open refusals, or had refusals today. One that was repaired at noon may still be
@@ -267,6 +282,7 @@ void overview_report(const struct answers *a, const struct figures *f,
     put_unconfirmed(&w, &a->inbox);
     put_services(&w, &a->services);
     report_put_problems(&w, f);
+    put_notes(&w, &f->health.notes);
     put_causes(&w, &a->inbox, r->midnight_ms);
     json_end_object(&w);
     strbuf_addc(out, '\n');

@@ -804,7 +804,7 @@ class State(PageTest):
     def log(self, event, **metadata):
         append("tracker.log", log_line(shop.in_ms(time.time()), event, message="m", metadata=metadata))
 
-    def test_line_title_and_icon_follow_the_state_and_commands_are_folded(self):
+    def test_line_title_and_icon_follow_the_state_and_remedies_are_folded(self):
         self.event(0, "SO-1", "delivered")
         shop.write_log(self.now, topic="shop", processor="simulate")
         self.listen(MONITOR_CONTACT="Ada, 4711")
@@ -819,6 +819,17 @@ class State(PageTest):
         self.assertNotEqual(self.icon(), well)
         self.tab.click("#state summary")
         self.tab.wait("#state", "For operators: start it again; see ", "docs/alarms.md#freshness")
+
+    def test_the_banner_links_to_the_retrying_orders_and_has_no_command(self):
+        RetryingShop().defer("SO-1", "paid", "the bank is down")
+        self.log("tracker.metrics", lag=0, deferred={"records": 1, "orders": 1, "error": "the bank is down"})
+        self.listen()
+        self.open()
+        self.tab.wait("#state .line", "1 order is being retried", "the bank is down")
+        self.check_view("banner")
+        self.assertNotIn("monitor", self.tab.text("#state"))
+        self.tab.click("#state .line a", "Show them")
+        self.tab.wait(".title", "Orders that are retrying", "1 order")
 
     def test_while_the_history_is_read_the_page_says_so_and_marks_its_counts(self):
         self.event(0, "SO-1", "created")
@@ -934,7 +945,8 @@ class State(PageTest):
         self.listen()
         self.open()
         self.assertNotIn("All is well", self.tab.wait("body", 'The status "completed" is new on orders'))
-        self.open("routes")
+        self.assertNotIn("--confirm", self.tab.text("#state"))
+        self.tab.click("#state a", "Show the routes")
         self.assertRegex(self.tab.wait(".routes tbody"), r"open\s+created › completed \(new\)")
         self.tab.click(".commands summary")
         self.assertIn("--confirm", self.tab.text(".commands"))

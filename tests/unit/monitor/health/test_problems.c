@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "monitor/health/concerns.h"
+#include "monitor/health/finding.h"
 #include "support/feed_log.h"
 #include "support/test.h"
 #include "support/traced_shop.h"
@@ -75,6 +76,31 @@ TEST(the_page_leads_with_the_only_cause_or_with_the_sum_of_all)
         assert_has(f->health.findings[HEALTH_DLQ].screen_text, all.items[0].finding.what);
     }
     concerns_release(&all);
+}
+
+TEST(the_banner_has_the_list_of_a_cause_instead_of_its_command)
+{
+    struct concerns all = {0};
+    const struct figures *f;
+
+    refuse("shipping", "no stock");
+    f = shop_take();
+    problems_take(&list, f);
+    concerns_take(&all, f, &list);
+    assert_has(f->health.findings[HEALTH_DLQ].remedy, "monitor refused lists them");
+    assert_string_equal(all.items[0].finding.remedy, "");
+    assert_string_equal(all.items[0].list, LIST_OF_REFUSED);
+    concerns_release(&all);
+}
+
+TEST(the_banner_points_to_the_log_for_a_command_of_a_log_line)
+{
+    struct health_finding found = {
+        .cause = "offsets were skipped; to read them, run tracker --read-again"};
+
+    finding_drop_commands(&found);
+    assert_string_equal(found.cause, "offsets were skipped");
+    assert_string_equal(found.remedy, "the tracker's log has the remedy");
 }
 
 TEST(the_page_leads_with_the_key_and_the_list_of_the_service_that_the_verdict_names)
