@@ -103,6 +103,14 @@ function inferredLines({ report }, { topic, services: visits = [] }) {
 }
 
 /**
+ * @param {?Refusal} [refusal]
+ * @returns {boolean} true if it is settled without its event, as after a refund
+ */
+function isNeverProcessed(refusal) {
+  return refusal?.exact_state === 'dismissed';
+}
+
+/**
  * @param {Shop} shop
  * @param {Story} story
  * @param {OrderEvent} event
@@ -115,7 +123,9 @@ function eventItem(shop, story, event, before) {
   const gapMs = before ? Date.parse(event.time) - Date.parse(before.time) : 0;
   const isBad = refusal?.is_open || visits.some((v) => v.refusal?.is_open || v.is_stuck || v.state === 'missed');
   const isUnfinished = event.retry || visits.some((v) => v.state === 'retrying' || v.state === 'waiting');
-  return h(`li${isBad ? '.crit' : ''}${isUnfinished ? '.unfinished' : ''}`, { 'data-key': `${event.topic} ${event.partition} ${event.offset} ${event.group} ${event.read}` },
+  const isDropped = isNeverProcessed(refusal) || visits.some((v) => isNeverProcessed(v.refusal));
+  return h(`li${isDropped ? '.dropped' : ''}${isBad ? '.crit' : ''}${isUnfinished ? '.unfinished' : ''}`,
+    { 'data-key': `${event.topic} ${event.partition} ${event.offset} ${event.group} ${event.read}` },
     h('p', null, h('strong', null, capital(event.label || (event.taken ? 'taken' : 'event'))), event.skipped && soft(' (skipped)'),
       event.part && ' ', whole(event.part),
       amount && ', ', whole(amount), soft(`${amount && ','} ${time(event.time)}`, gapMs >= 1000 && `, ${duration(gapMs)} later`),
@@ -189,7 +199,8 @@ function timeline(shop, story) {
   const actionsAt = (/** @type {number} */ place) => story.actions.filter((_, i) => places[i] === place)
     .map((action) => actionItem(shop, action));
   return card('history', 'History', null, h('ol.timeline', null,
-    ...(story.dead_letters ?? []).map((letter) => h(`li${letter.refusal?.is_open ? '.crit' : ''}`, null,
+    ...(story.dead_letters ?? []).map((letter) => h(
+      `li${isNeverProcessed(letter.refusal) ? '.dropped' : ''}${letter.refusal?.is_open ? '.crit' : ''}`, null,
       h('p', null, h('strong', null, 'An event that is in no journal'), soft(` ${time(letter.copy.time)}`)), visitLine(letter))),
     ...events.flatMap((event, i) => [...actionsAt(i), eventItem(shop, story, event, events[i - 1])]),
     ...actionsAt(-1),

@@ -1124,6 +1124,21 @@ class Acting(PageTest):
         self.tab.click("dialog .main:enabled", "Resume")
         obey("no longer paused")
 
+    def test_only_a_processed_event_has_a_green_dot_after_a_refund(self):
+        tracker = RetryingShop(first_offset=1)
+        self.event(9, "SO-1", "created")
+        tracker.defer("SO-1", "paid", "the bank is down")
+        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR)
+        self.open("order=SO-1")
+        self.act("Close and give up", "settled by hand", "refunded")
+        self.tab.wait(".reply", "Waiting for the tracker")
+        tracker.obey()
+        self.tab.wait(".timeline", "dismissed", "given up by hand")
+        self.check_view("dots")
+        dots = self.tab.value("""[...document.querySelectorAll('.timeline li:not(.action)')]
+            .map((event) => getComputedStyle(event, '::before').backgroundColor)""")
+        self.assertEqual([dot == "rgb(37, 160, 93)" for dot in dots], [True, False])
+
     def test_a_redrive_takes_a_rate_shows_its_results_and_is_stopped(self):
         silent = socket.create_server(("127.0.0.1", 0))  # The redrive stays running, since this broker never answers.
         self.addCleanup(silent.close)
