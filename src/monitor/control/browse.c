@@ -44,9 +44,9 @@ static void add_story(struct monitor *m, struct strbuf *lines)
         char id[ORDER_ID_SIZE];
 
         memcpy(id, found.similar.items[0].id, sizeof(id));
-        strbuf_adds(lines, "No order ");
+        strbuf_adds(lines, "No order \"");
         printable_adds(lines, found.id);
-        strbuf_adds(lines, " is known. This is the only similar id:\n");
+        strbuf_adds(lines, "\" is known. This is the only similar id:\n");
         search_release(&found);
         store_search(m->store, id, m->trackers.since_ms, &found);
     }

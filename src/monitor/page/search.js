@@ -195,7 +195,7 @@ export async function searchView(shop, id, followsSimilar = true) {
     if (answer.matches.length) return [...(hasSimilar ? similarParts(shop, answer) : []), ...matchParts(shop, answer, hasSimilar), newOrder];
     if (!hasSimilar) return [...similarParts(shop, answer), ...nextSteps(shop, answer.id)];
     if (answer.similar.length > 1 || !followsSimilar) return [...similarParts(shop, answer), newOrder];
-    return [notice(`No order ${answer.id} is known. This is the only similar id.`),
+    return [notice(`No order “${answer.id}” is known. This is the only similar id.`),
       ...await searchView(shop, answer.similar[0].id, false), newOrder];
   }
   if (!('status' in answer)) return [...retries, ...customerParts(shop, answer, 'h1'), ...matchParts(shop, answer, true), newOrder];

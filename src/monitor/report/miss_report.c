@@ -78,7 +78,9 @@ void miss_report_text(const struct search *s, int (*offset_at)(int64_t ms), stru
     strbuf_adds(out, may_exist(s) ? "No order has the id "
                      : is_name    ? "No order "
                                   : "No order and no customer ");
+    strbuf_addc(out, '"');
     printable_adds(out, s->id);
+    strbuf_addc(out, '"');
     strbuf_adds(out, may_exist(s) ? "" : " is known");
     if (s->since_ms)
         strbuf_addf(out, " since %s, and --since leaves out older events",

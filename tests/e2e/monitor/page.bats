@@ -339,7 +339,7 @@ is_unknown() { # ID
   event 0 SO-9 created
   listen --since 10m
   wait_for is_unknown SO-1
-  grep -q 'SO-1 is known since .*, and --since leaves out older events' story
+  grep -q '"SO-1" is known since .*, and --since leaves out older events' story
   story_of SO-9
   run -1 "$ROOT/bin/monitor" --order SO-1 --since 10m
   [[ $output == *"All events of SO-1 are from before"* ]]

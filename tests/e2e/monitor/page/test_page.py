@@ -757,11 +757,11 @@ class Search(PageTest):
         self.listen()
         self.open()
         for typed, *shown in (("so", "3 orders begin with so", "SO-1 delivered", "refused"),
-                              ("#so-3", "No order #so-3 is known", "Order SO-3"),
+                              ("#so-3", "No order “#so-3” is known", "Order SO-3"),
                               ("SO-1\u200b", "Order SO-1"),
                               ("1001", "Order 1001"),
                               ("\u202aSO-2\u202c", "Order SO-2"),
-                              ("anna", "Nothing found", "No order anna is known", "monitor.fields says which names"),
+                              ("anna", "Nothing found", 'No order "anna" is known', "monitor.fields says which names"),
                               ("7", "This is the only similar id", "Customer C7 3 orders", "refused outdated no VAT number")):
             self.search(typed)
             self.tab.wait("#view", *shown)

@@ -19,7 +19,7 @@ TEST(an_order_is_found_by_each_of_its_names_or_else_the_similar_ones_are_offered
         {"so 45", "similar: SO-0045\n"},
         {"Where is #44?", "similar: SO-0044, C44\n"},
         {"SO-004", "similar: SO-0044, SO-0045\n"},
-        {"P1x", "No order"},
+        {"P1x", "No order has the id \"P1x\""},
         {"---", "No order"},
         {"\"a* OR \u00e4(%'", "No order"},
     };

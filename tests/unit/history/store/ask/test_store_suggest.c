@@ -234,7 +234,7 @@ TEST(a_search_says_which_values_the_journal_lacks)
 {
     EVENT("A", "new");
     assert_has(tracked_text("Eva", 0),
-               "No order has the id Eva. Name, Family, E-mail, Phone cannot be searched");
+               "No order has the id \"Eva\". Name, Family, E-mail, Phone cannot be searched");
     EVENT("B", "new", .json = "[1,2,3]");
     assert_has(tracked_text("Eva", 0), ". Phone cannot be searched");
     EVENT("B", "paid", .json = "[1,2,3,4]");
