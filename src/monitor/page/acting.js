@@ -211,6 +211,17 @@ export function orderButtons(shop, { id: order, closed, retry, given_up_at: give
 }
 
 /**
+ * Three buttons sound alike. After a give-up, the button itself says that it is for a refund.
+ * @param {Shop} shop
+ * @param {Story} story
+ * @returns {Child}
+ */
+export function refundAdvice(shop, { given_up_at: givenUpAt }) {
+  return canRefund(shop) && !givenUpAt && h('p.soft.advice', { 'data-key': 'refund' },
+    'For a refund, choose “Close and give up”. It keeps the order’s unfinished events from the handler, but pays nothing back.');
+}
+
+/**
  * @param {Redrive} redrive
  * @returns {string} such as "3 sent: 1 processed, 2 refused again"
  */

@@ -3,7 +3,7 @@
 /** @import {Child} from './dom.js' */
 /** @import {Action, OrderEvent, Refusal, Shop, Stay, Story, Visit} from './types.js' */
 
-import { orderButtons } from './acting.js';
+import { orderButtons, refundAdvice } from './acting.js';
 import { address, causeAddress } from './address.js';
 import { h } from './dom.js';
 import { ENDING_KINDS } from './endings.js';
@@ -294,6 +294,7 @@ export function orderParts(shop, story, place) {
     h('p.headline', null, headline(shop, story), story.is_unconfirmed && ' Check that your system has this order.',
       ...(story.limit_ms || story.lacks_beginning ? [h('br'), soft(story.limit_text)] : []),
       contact && holdups.some(Boolean) && soft(` Who helps: ${contact}`)),
+    refundAdvice(shop, story),
     ...story.events.map(retryCard),
     ...story.open_refusals.map((refusal) => refusalCard(refusal, story.events)),
     h('div.columns.story', { 'data-key': `${story.id} ${place}` }, timeline(shop, story),

@@ -1124,6 +1124,18 @@ class Acting(PageTest):
         self.tab.click("dialog .main:enabled", "Resume")
         obey("no longer paused")
 
+    def test_an_order_says_which_action_is_for_a_refund_if_the_page_can_act(self):
+        RetryingShop().defer("SO-1", "paid", "the bank is down")
+        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR)
+        self.open("order=SO-1")
+        self.tab.wait("#view", "For a refund, choose “Close and give up”")
+        self.tab.wait("#view .buttons", "Close and give up")
+        self.check_view("refund-advice")
+        self.stop()
+        self.listen()
+        self.open("order=SO-1")
+        self.assertNotIn("refund", self.tab.wait("#view", "the bank is down"))
+
     def test_only_a_processed_event_has_a_green_dot_after_a_refund(self):
         tracker = RetryingShop(first_offset=1)
         self.event(9, "SO-1", "created")
