@@ -24,6 +24,11 @@
 #define ACTION_UNLISTED_ERROR ACTION_GIVEN_UP_ERROR " when its order was closed"
 #define ACTION_BEFORE_CAUSE   ACTION_GIVEN_UP_ERROR ": "
 
+/* ---- The fault of an error: see letters/fault.h ---- */
+
+/* This begins what the tracker has added to an error, such as advice or a remark. */
+#define BEFORE_OWN_REMARK "; "
+
 /* ---- The status of an HTTP response ---- */
 
 /* The status follows, and then ": " and the body, as in "answered 503: try later". */

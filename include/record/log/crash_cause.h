@@ -21,3 +21,10 @@ struct crash_cause {
  * The latter counts only if it names an error. */
 void crash_cause_note(struct crash_cause *c, const char *line, size_t len, bool is_output,
                       int64_t now_ms);
+
+/* Returns the cause of whole lines, each with its newline. If all are those of a stack, its `text`
+ * is the first one. */
+struct crash_cause crash_cause_of_lines(const char *lines);
+
+/* True if `text` has a word such as "error" or "failed", in any case. */
+bool crash_cause_sounds_bad(const struct crash_cause *c);

@@ -20,14 +20,8 @@
 
 static void word_passage(const struct passage *p, char buffer[ROW_TEXT_SIZE])
 {
-    struct crash_cause cause = {0};
+    const struct crash_cause cause = crash_cause_of_lines(p->text.data);
 
-    for (const char *line = p->text.data; *line; line = strchr(line, '\n') + 1)
-        crash_cause_note(&cause, line, strcspn(line, "\n"), false, p->last_ms);
-    if (!*cause.text) { /* all lines are those of a stack */
-        utf8_copy(cause.text, sizeof(cause.text), p->text.data);
-        cause.text[strcspn(cause.text, "\n")] = '\0';
-    }
     if (p->lines == 1)
         snprintf(buffer, ROW_TEXT_SIZE, "stderr: %s", cause.text);
     else

@@ -18,7 +18,7 @@ static uint64_t status_of(const char *error)
 
 uint64_t fault_of_error(const char *error)
 {
-    const char *remedy = strstr(error, "; ");
+    const char *remedy = strstr(error, BEFORE_OWN_REMARK);
     LOCAL_STRBUF own = {0};
     char cause[CAUSE_SIZE];
 

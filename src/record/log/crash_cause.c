@@ -46,3 +46,27 @@ void crash_cause_note(struct crash_cause *c, const char *line, size_t len, bool 
     if (!is_detail(line) && (is_error || now_ms - c->error_ms >= DETAILS_MS))
         utf8_copy(c->text, sizeof(c->text), text.data);
 }
+
+struct crash_cause crash_cause_of_lines(const char *lines)
+{
+    struct crash_cause c = {0};
+
+    for (const char *line = lines; *line; line = strchr(line, '\n') + 1)
+        crash_cause_note(&c, line, strcspn(line, "\n"), false, DETAILS_MS);
+    if (!*c.text) {
+        utf8_copy(c.text, sizeof(c.text), lines);
+        c.text[strcspn(c.text, "\n")] = '\0';
+    }
+    return c;
+}
+
+bool crash_cause_sounds_bad(const struct crash_cause *c)
+{
+    static const char *const words[] = {"error", "exception", "fatal",  "panic",
+                                        "fail",  "refused",   "cannot", "denied"};
+
+    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
+        if (strcasestr(c->text, words[i]))
+            return true;
+    return false;
+}

@@ -1205,6 +1205,7 @@ TEST(a_command_that_ends_when_idle_has_started_and_the_next_order_starts_it_agai
         {"exit 1", 2000, true},
         {"kill -ALRM $$", 30000, true},
         {"exit 1", 200, false},
+        {"echo 'FATAL no database' >&2; exit 1", 12000, false},
         {"echo 'no database' >&2; exit 1", 12000, false},
         {"echo 'java.sql.SQLException: refused'; exit 1", 12000, false},
     };
