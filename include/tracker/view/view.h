@@ -96,11 +96,11 @@ struct view {
     struct view_stderr errors;
 
     /* Of view_orders.c. */
-    int64_t waiting;      /* the orders that are read and unfinished */
-    int64_t failing;      /* those of them that have failed, or wait behind one that has */
-    int64_t count_due_ms; /* of `failing` */
-    bool is_handler_down; /* it could not start or be reached, so no order is to blame */
-    bool has_recovered;   /* a success suggests that, and no failure has followed */
+    int64_t waiting;       /* the orders that are read and unfinished */
+    int64_t failing;       /* those of them that have failed, or wait behind one that has */
+    int64_t count_due_ms;  /* of `failing` */
+    bool has_failed_start; /* that was the last failure, so no order is to blame */
+    bool has_recovered;    /* a success suggests that, and no failure has followed */
     struct failure_news recoveries;
     char last_error[400]; /* of an order that may still fail; or "" */
     int last_status;      /* of that response; or 0 */
@@ -176,8 +176,8 @@ void view_count_orders(struct view *v, const struct consume *c);
 void view_attempt(struct view *v, const struct seen_attempt *a);
 void view_refusal(struct view *v, const struct record_line *line);
 
-/* Like view_report, for a failure of the handler. `is_down`: no order is to blame for it. */
-bool view_failure(struct view *v, struct view_report r, bool is_down);
+/* Like view_report, for a failure of the handler. `is_of_start`: it has read no order. */
+bool view_failure(struct view *v, struct view_report r, bool is_of_start);
 
 /* Says that the handler works again, or keeps the error of failing orders on the screen. */
 void view_orders_tick(struct view *v);

@@ -10,8 +10,6 @@
 #include "base/utf8.h"
 #include "record/actions/action.h"
 #include "record/letters/shown_error.h"
-#include "text/format.h"
-#include "text/plural.h"
 #include "tracker/consume/answer.h"
 #include "tracker/consume/unfinished.h"
 
@@ -110,10 +108,10 @@ static void keep_error(struct view *v, const char *cause)
     utf8_copy(v->last_error, sizeof(v->last_error), strbuf_text(&text));
 }
 
-bool view_failure(struct view *v, struct view_report r, bool is_down)
+bool view_failure(struct view *v, struct view_report r, bool is_of_start)
 {
     r.subject = VIEW_HANDLER;
-    v->is_handler_down = is_down;
+    v->has_failed_start = is_of_start;
     v->has_recovered = false;
     v->failing = MAX(v->failing, 1); /* until the next count */
     keep_error(v, r.cause);
@@ -147,7 +145,7 @@ static void report_attempt(struct view *v, const struct seen_attempt *a)
     r.remedy = remedy.data;
     v->last_status = a->result->status;
     view_stderr_flush(v);
-    view_failure(v, r, a->kind == SEEN_OUTAGE);
+    view_failure(v, r, false); /* an order may have crashed an endpoint that is unavailable */
 }
 
 static void name_suspect(struct view *v, const struct seen_attempt *a)
@@ -191,7 +189,7 @@ static void show_recovery(struct view *v)
 {
     static const char text[] = "the handler works again";
 
-    if (!v->has_recovered || (v->failing > 0 && !v->is_handler_down))
+    if (!v->has_recovered || (v->failing > 0 && !v->has_failed_start))
         return;
     if (!failure_news_add(&v->recoveries, text, true, clock_mono_ms(v->clock)))
         return;
@@ -201,7 +199,7 @@ static void show_recovery(struct view *v)
     view_end(v, VIEW_HANDLER, NULL);
     view_end(v, VIEW_OTHERS, NULL);
     view_say(v, LOG_INFO, text);
-    v->has_recovered = v->is_handler_down = false;
+    v->has_recovered = v->has_failed_start = false;
     v->ignored = NULL;
     *v->last_error = '\0';
 }
@@ -211,7 +209,7 @@ static void take_success(struct view *v, const struct seen_attempt *a)
 {
     if (v->handler == PROCESSOR_SIMULATE || !*v->last_error)
         return;
-    v->has_recovered |= v->is_handler_down || !a->is_first;
+    v->has_recovered |= v->has_failed_start || !a->is_first;
     show_recovery(v);
 }
 
@@ -224,9 +222,7 @@ static void keep_error_in_sight(struct view *v)
         return;
     view_remind(v, VIEW_REFUSALS);
     if (v->failing > 0 && *v->last_error) {
-        strbuf_addf(&text, "%s order%s retrying; the last error was: %s",
-                    format_count(v->failing).text, ONE_OR_MANY(v->failing, " is", "s are"),
-                    v->last_error);
+        strbuf_addf(&text, "an order is still retrying; the last error was: %s", v->last_error);
         view_say(v, LOG_WARN, text.data);
     }
     v->error_row = v->rows;

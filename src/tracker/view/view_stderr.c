@@ -19,7 +19,8 @@
 #define BLOCK_BYTES 65536 /* or this size */
 #define LINE_BYTES  1000
 #define KNOWN_MS    (10 * MINUTE_MS)
-#define RECENT_MS   2000 /* an older line does not explain a failure */
+#define RECENT_MS   2000  /* an older line does not explain a failure */
+#define EXIT_MS     10000 /* but a program may need so long to end after an error */
 #define FLOOD_MS    10000
 #define FLOOD_LINES 200 /* in that time */
 
@@ -73,11 +74,12 @@ static bool show_lines(struct view *v, const char *lines, int64_t now_ms)
 
 static void count_repeat(struct view *v, const struct view_stream *s)
 {
+    const struct crash_cause cause = crash_cause_of_lines(s->block.data);
     struct view_report r = {.subject = VIEW_REPEATS,
                             .level = LOG_INFO,
                             .one = "repeat on standard error",
                             .many = "repeats on standard error",
-                            .cause = s->cause.text};
+                            .cause = cause.text};
 
     view_report(v, &r);
 }
@@ -168,9 +170,10 @@ void view_stderr_note_output(struct view *v, size_t worker, const struct strbuf 
 void view_stderr_end_process(struct view *v, size_t worker, struct strbuf *cause)
 {
     struct view_stream *s = stream_of(v, worker);
+    int64_t age_ms = clock_mono_ms(v->clock) - s->cause.line_ms;
 
     end_block(v, s, true);
-    if (clock_mono_ms(v->clock) - s->cause.line_ms < RECENT_MS)
+    if (age_ms < (crash_cause_sounds_bad(&s->cause) ? EXIT_MS : RECENT_MS))
         strbuf_adds(cause, s->cause.text);
     s->cause = (struct crash_cause){0};
 }

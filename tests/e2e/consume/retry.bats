@@ -14,7 +14,7 @@ is_share() {
 }
 
 # delays JITTER: runs one order that always fails, with 9 attempts. Writes "ATTEMPT DELAY_MS" for each logged delay
-# into the file JITTER. Each error text differs, since the log would summarize equal errors.
+# into the file JITTER.
 delays() {
   drain -s kafka.consumer_group="$KAFKA_CONSUMER_GROUP-$1" -s tracker.events_file="$PWD/$1.events" \
     -s tracker.log_file="$PWD/$1.log" -s simulate.transient_rate=1 -s retry.max_attempts=9 \

@@ -135,7 +135,7 @@ static void feed_old_metrics(const struct tracker *t, const char *metadata)
     cJSON_Delete(json);
 }
 
-/* As in the real log, only the first of a run of retries has a line with its error. */
+/* As in a flood or in an old log, only the first of a run of retries has a line with its error. */
 static void follow_log(void *self, const struct log_entry *entry)
 {
     struct tracker *t = self;

@@ -191,7 +191,7 @@ static void follow_log(void *pod, const struct log_entry *entry)
         metadata.text = text.data;
         old.fields = &metadata;
     }
-    if (entry->event != &log_events[EVENT_RECORD_RETRIED]) /* the real log only counts them */
+    if (entry->event != &log_events[EVENT_RECORD_RETRIED]) /* as in a flood */
         feed_log_entry(p->summary, p->world->clock.wall, &old);
 }
 

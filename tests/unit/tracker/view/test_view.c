@@ -214,7 +214,7 @@ TEST(an_endpoint_is_down_and_then_fails_until_a_failed_order_succeeds)
         1, SEEN_OUTAGE, true,
         (struct attempt_result){.kind = ATTEMPT_UNAVAILABLE, .text = "Couldn't connect to server"});
     log_with(&entries, EVENT_PROCESSOR_UNAVAILABLE, "the same", LOG_TEXT("remedy", "not shown"));
-    succeed(true);
+    recover();
     for (int i = 1; i <= 100; i++)
         attempt(i, SEEN_FAILURE, true, broken);
     succeed(true);
@@ -328,6 +328,25 @@ TEST(an_old_line_is_not_the_cause_of_a_crash)
     assert_int_equal(times_shown("listening"), 1);
 }
 
+TEST(an_error_is_the_cause_of_a_crash_although_the_program_ends_slowly)
+{
+    write_errors(0, "FATAL no db\n");
+    pass(5);
+    crash(EXIT(3), "");
+    assert_int_equal(times_shown("FATAL no db"), 2);
+}
+
+TEST(a_count_of_repeats_names_the_repeated_block)
+{
+    write_errors(0, "got an order\n");
+    pass(1);
+    write_errors(0, "ValueError: x\n");
+    view_stderr_flush(&view);
+    write_errors(0, "got an order\n");
+    view_close(&view);
+    assert_int_equal(times_shown("on standard error: got an order"), 1);
+}
+
 /* ---- what the terminal claims ---- */
 
 /* c: an order crashes the command  f: it cannot start  u: the endpoint is unavailable
@@ -357,9 +376,9 @@ TEST(the_handler_works_again_only_when_its_failed_orders_have_succeeded)
         const char *steps;
         int claims;
     } cases[] = {
-        {"c1nnc1nn", 0}, {"cc2s1nn", 0}, {"ee2s1r0nn", 0}, {"c1r0nn", 0},  {"fc1n", 0},
-        {"ue1n", 0},     {"nns0", 0},    {"c1ns0nn", 1},   {"ee2s1s0", 1}, {"ff0n", 1},
-        {"ff3n", 1},     {"u3n", 1},     {"e1s0e1s0", 2},
+        {"c1nnc1nn", 0}, {"cc2s1nn", 0}, {"ee2s1r0nn", 0}, {"c1r0nn", 0},   {"fc1n", 0},
+        {"ue1n", 0},     {"nns0", 0},    {"c1ns0nn", 1},   {"ee2s1s0", 1},  {"ff0n", 1},
+        {"ff3n", 1},     {"eu3ns1n", 0}, {"u3ss0", 1},     {"e1s0e1s0", 2},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
@@ -383,7 +402,7 @@ TEST(the_error_of_a_retrying_order_stays_on_the_screen_while_others_are_processe
         assert_true(i >= 100 || is_on_screen("KeyError: 'vat'"));
     }
     assert_false(is_on_screen("KeyError"));
-    assert_in_range(times_shown("1 order is retrying"), 8, 12);
+    assert_in_range(times_shown("is still retrying"), 8, 12);
 }
 
 TEST(a_status_that_waiting_cannot_cure_names_its_setting_and_a_refusal_has_its_summary)
