@@ -426,6 +426,14 @@ TEST(a_status_that_waiting_cannot_cure_names_its_setting_and_a_refusal_has_its_s
     expect_golden("settings");
 }
 
+TEST(a_url_that_begins_with_a_reference_is_shown_without_its_secrets)
+{
+    view.handler = PROCESSOR_HTTP;
+    view.url = "${file:/run/api}/hook/s3cr3tK9x?key=s3cr3t";
+    attempt(1, SEEN_FAILURE, true, (struct attempt_result){.status = 404, .text = "answered 404"});
+    assert_int_equal(times_shown("${file:/run/api}/hook/********?key=********"), 1);
+}
+
 TEST(an_unserved_partition_is_shown_until_it_is_served)
 {
     log_with(&entries, EVENT_PARTITION_UNSERVED, "rdkafka on 10.0.0.5 holds partition 3",
