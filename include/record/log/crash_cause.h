@@ -26,5 +26,5 @@ void crash_cause_note(struct crash_cause *c, const char *line, size_t len, bool 
  * is the first one. */
 struct crash_cause crash_cause_of_lines(const char *lines);
 
-/* True if `text` has a word such as "error" or "failed", in any case. */
-bool crash_cause_sounds_bad(const struct crash_cause *c);
+/* True if the line has a word such as "error" or "failed", in any case. */
+bool crash_cause_sounds_bad(const char *line);

@@ -10,9 +10,13 @@ struct consume;
 /* Counts the records that are read, and have no outcome. */
 int64_t unfinished_count(const struct consume *c);
 
-/* Counts the deferred records, and the others that have failed and not succeeded since. A refused
- * one counts until its line is written. */
-int64_t unfinished_count_failing(const struct consume *c);
+struct failed_records {
+    int64_t retrying; /* with the deferred records that wait behind them */
+    int64_t refused;  /* they have no journal line yet */
+};
+
+/* Counts the records that have failed, and have not succeeded since. */
+struct failed_records unfinished_count_failed(const struct consume *c);
 
 /* Fills all of the evidence except `worked_ms`. */
 void unfinished_describe(const struct consume *c, struct hold_evidence *e);

@@ -6,6 +6,7 @@
 #include "record/lines/journal_line_write.h"
 #include "record/log/crash_cause.h"
 #include "tracker/consume/failure_news.h"
+#include "tracker/consume/unfinished.h"
 #include "tracker/processor/command/command.h"
 
 /* What a person sees if both output streams of the tracker are one terminal:
@@ -24,8 +25,6 @@
  *
  * The console adds the processed orders. No stored text depends on the view. Any thread may log;
  * all other functions are for the flow's thread. None waits for the terminal. */
-
-struct consume;
 
 #define VIEW_REMINDER_MS 30000
 #define VIEW_TROUBLES    16
@@ -54,7 +53,7 @@ struct view_trouble {
     const struct log_event *end;
     uint64_t hash;
     char cause[200];
-    bool has_others; /* the count includes causes that have found no place */
+    bool has_others; /* the count includes other words than `cause` */
     int64_t count;   /* that no line has shown yet */
     int64_t since_ms, seen_ms;
 };
@@ -72,6 +71,8 @@ struct view_stderr {
         uint64_t hash;
         int64_t shown_ms;
     } known[VIEW_BLOCKS];
+    char error[CRASH_LINE_SIZE]; /* the last line that has sounded like one */
+    int64_t error_ms;
     int64_t flood_end_ms; /* both counts are of the time until then */
     int64_t shown_lines, cut_lines;
 };
@@ -96,9 +97,9 @@ struct view {
     struct view_stderr errors;
 
     /* Of view_orders.c. */
-    int64_t waiting;       /* the orders that are read and unfinished */
-    int64_t failing;       /* those of them that have failed, or wait behind one that has */
-    int64_t count_due_ms;  /* of `failing` */
+    int64_t waiting; /* the orders that are read and unfinished */
+    struct failed_records failed;
+    int64_t count_due_ms;  /* of `failed` */
     bool has_failed_start; /* that was the last failure, so no order is to blame */
     bool has_recovered;    /* a success suggests that, and no failure has followed */
     struct failure_news recoveries;
@@ -165,7 +166,7 @@ void view_stderr_note_output(struct view *v, size_t worker, const struct strbuf 
 /* Shows the last block of a process, and appends the line that may say why it has ended. */
 void view_stderr_end_process(struct view *v, size_t worker, struct strbuf *cause);
 
-/* Returns a line that has just named an error, or NULL. It is borrowed until the next line. */
+/* Returns a recent line that sounds like an error, or NULL. It is borrowed until the next line. */
 const char *view_stderr_recent_error(const struct view *v);
 
 /* ---- view_orders.c ---- */

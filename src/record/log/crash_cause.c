@@ -60,13 +60,13 @@ struct crash_cause crash_cause_of_lines(const char *lines)
     return c;
 }
 
-bool crash_cause_sounds_bad(const struct crash_cause *c)
+bool crash_cause_sounds_bad(const char *line)
 {
     static const char *const words[] = {"error", "exception", "fatal",  "panic",
                                         "fail",  "refused",   "cannot", "denied"};
 
     for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
-        if (strcasestr(c->text, words[i]))
+        if (strcasestr(line, words[i]))
             return true;
     return false;
 }

@@ -18,20 +18,30 @@ int64_t unfinished_count(const struct consume *c)
     return (int64_t)count;
 }
 
-int64_t unfinished_count_failing(const struct consume *c)
+static void count_slot(const struct slot *slot, struct failed_records *failed)
 {
-    size_t count = c->env.deferred.count;
+    if (slot->state <= SLOT_PARKED)
+        failed->retrying++;
+    else if (slot->state != SLOT_SETTLED || slot->line.outcome != RECORD_PROCESSED)
+        failed->refused++;
+}
+
+/* A deferred record that has a late slot counts by that slot. */
+struct failed_records unfinished_count_failed(const struct consume *c)
+{
+    struct failed_records failed = {.retrying = (int64_t)c->env.deferred.count};
 
     for (size_t i = 0; i < c->lane_count; i++) {
-        for (size_t k = 0; k < c->lanes[i]->slots.count; k++) {
-            const struct slot *slot = slots_at(&c->lanes[i]->slots, k);
-            bool is_processed =
-                slot->state == SLOT_SETTLED && slot->line.outcome == RECORD_PROCESSED;
+        const struct slots *s = &c->lanes[i]->slots;
 
-            count += slot_has_failed(slot) && !is_processed;
-        }
+        for (size_t k = 0; k < s->count; k++)
+            if (slot_has_failed(slots_at(s, k)))
+                count_slot(slots_at(s, k), &failed);
+        failed.retrying -= (int64_t)s->late.count;
+        ARRAY_EACH (late, &s->late)
+            count_slot(*late, &failed);
     }
-    return (int64_t)count;
+    return failed;
 }
 
 /* ---- the evidence ---- */

@@ -149,6 +149,7 @@ static void keep_cause(struct view_trouble *t, const char *cause)
     LOCAL_STRBUF cut = {0};
 
     printable_add_marked(&cut, cause, strlen(cause), sizeof(t->cause) - sizeof(CUT_MARK));
+    t->has_others |= t->count > 0 && strcmp(t->cause, strbuf_text(&cut)) != 0;
     utf8_copy(t->cause, sizeof(t->cause), strbuf_text(&cut));
 }
 

@@ -4,14 +4,12 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "base/url.h"
 #include "base/utf8.h"
 #include "record/actions/action.h"
 #include "record/letters/shown_error.h"
 #include "tracker/consume/answer.h"
-#include "tracker/consume/unfinished.h"
 
 #define COUNT_MS 200 /* a count of the failing orders walks through all windows */
 
@@ -58,7 +56,8 @@ static const char *setting_to_check(int status)
     if (status == 405)
         return "Check processor.method and processor.url.";
     if (status / 100 == 3)
-        return "The tracker follows no redirect, so put the right address into processor.url.";
+        return "The tracker follows no redirect. Check processor.url, or the credentials if the "
+               "new address is a login page.";
     return NULL;
 }
 
@@ -118,7 +117,7 @@ bool view_failure(struct view *v, struct view_report r, bool is_of_start)
     r.subject = VIEW_HANDLER;
     v->has_failed_start = is_of_start;
     v->has_recovered = false;
-    v->failing = MAX(v->failing, 1); /* until the next count */
+    v->failed.retrying++; /* until the next count */
     keep_error(v, r.cause);
     if (!view_report(v, &r))
         return false;
@@ -183,6 +182,7 @@ void view_refusal(struct view *v, const struct record_line *line)
         r.remedy = "To list such orders and send them again: monitor refused --by-cause";
     r.is_of_new_order = true;
     v->has_recovered = false; /* this may be why no order fails any more */
+    v->count_due_ms = 0;
     view_stderr_flush(v);
     view_report(v, &r);
 }
@@ -194,7 +194,9 @@ static void show_recovery(struct view *v)
 {
     static const char text[] = "the handler works again";
 
-    if (!v->has_recovered || (v->failing > 0 && !v->has_failed_start))
+    if (!v->has_recovered)
+        return;
+    if (v->failed.retrying + v->failed.refused > 0 && !v->has_failed_start)
         return;
     if (!failure_news_add(&v->recoveries, text, true, clock_mono_ms(v->clock)))
         return;
@@ -212,6 +214,8 @@ static void show_recovery(struct view *v)
 /* While single orders keep failing, the success of another order proves no repair. */
 static void take_success(struct view *v, const struct seen_attempt *a)
 {
+    if (!a->is_first)
+        v->count_due_ms = 0;
     if (v->handler == PROCESSOR_SIMULATE || !*v->last_error)
         return;
     v->has_recovered |= v->has_failed_start || !a->is_first;
@@ -226,7 +230,7 @@ static void keep_error_in_sight(struct view *v)
     if (!view_has_scrolled(v, v->error_row))
         return;
     view_remind(v, VIEW_REFUSALS);
-    if (v->failing > 0 && *v->last_error) {
+    if (v->failed.retrying > 0 && *v->last_error) {
         strbuf_addf(&text, "an order is still retrying; the last error was: %s", v->last_error);
         view_say(v, LOG_WARN, text.data);
     }
@@ -257,7 +261,7 @@ void view_count_orders(struct view *v, const struct consume *c)
     v->waiting = unfinished_count(c);
     if (!*v->last_error || now_ms < v->count_due_ms)
         return;
-    v->failing = unfinished_count_failing(c);
+    v->failed = unfinished_count_failed(c);
     v->count_due_ms = now_ms + COUNT_MS;
 }
 

@@ -9,6 +9,7 @@
 
 #include "base/stable_hash.h"
 #include "base/time_units.h"
+#include "base/utf8.h"
 #include "text/format.h"
 #include "text/paragraph.h"
 #include "text/plain_line.h"
@@ -128,7 +129,12 @@ void view_stderr_take(void *view, size_t worker, const char *line, size_t len)
         s->begun_ms = now_ms;
     s->line_ms = now_ms;
     strbuf_add(&s->block, plain.data, plain.len);
-    crash_cause_note(&s->cause, plain.data, plain.len - 1, false, now_ms);
+    strbuf_cut(&plain, plain.len - 1);
+    crash_cause_note(&s->cause, plain.data, plain.len, false, now_ms);
+    if (*plain.data != ' ' && crash_cause_sounds_bad(plain.data)) { /* a stack is indented */
+        utf8_copy(v->errors.error, sizeof(v->errors.error), plain.data);
+        v->errors.error_ms = now_ms;
+    }
 }
 
 void view_stderr_tick(struct view *v)
@@ -173,18 +179,14 @@ void view_stderr_end_process(struct view *v, size_t worker, struct strbuf *cause
     int64_t age_ms = clock_mono_ms(v->clock) - s->cause.line_ms;
 
     end_block(v, s, true);
-    if (age_ms < (crash_cause_sounds_bad(&s->cause) ? EXIT_MS : RECENT_MS))
+    if (age_ms < (crash_cause_sounds_bad(s->cause.text) ? EXIT_MS : RECENT_MS))
         strbuf_adds(cause, s->cause.text);
     s->cause = (struct crash_cause){0};
 }
 
 const char *view_stderr_recent_error(const struct view *v)
 {
-    int64_t now_ms = clock_mono_ms(v->clock);
+    bool is_recent = clock_mono_ms(v->clock) - v->errors.error_ms < RECENT_MS;
 
-    ARRAY_EACH (s, &v->errors.streams) {
-        if (*s->cause.text && now_ms - s->cause.error_ms < RECENT_MS)
-            return s->cause.text;
-    }
-    return NULL;
+    return is_recent && *v->errors.error ? v->errors.error : NULL;
 }

@@ -139,7 +139,7 @@ static void succeed(bool is_first)
 static void recover(void)
 {
     succeed(false);
-    view.failing = 0;
+    view.failed.retrying = 0;
     view_tick(&view, false);
 }
 
@@ -338,13 +338,17 @@ TEST(an_error_is_the_cause_of_a_crash_although_the_program_ends_slowly)
 
 TEST(a_count_of_repeats_names_the_repeated_block)
 {
-    write_errors(0, "got an order\n");
+    write_errors(0, "got order 1\n");
+    pass(1);
+    write_errors(0, "got order 2\n");
     pass(1);
     write_errors(0, "ValueError: x\n");
     view_stderr_flush(&view);
-    write_errors(0, "got an order\n");
+    write_errors(0, "got order 1\n");
+    view_stderr_flush(&view);
+    write_errors(0, "got order 2\n");
     view_close(&view);
-    assert_int_equal(times_shown("on standard error: got an order"), 1);
+    assert_int_equal(times_shown("2 more repeats on standard error, such as: got order 2"), 1);
 }
 
 /* ---- what the terminal claims ---- */
@@ -365,7 +369,7 @@ static void play(const char *steps)
         else if (*steps == 'r')
             settle(1, "no database");
         else
-            view.failing = *steps - '0';
+            view.failed.retrying = *steps - '0';
         pass(1);
     }
 }
@@ -392,16 +396,16 @@ TEST(the_handler_works_again_only_when_its_failed_orders_have_succeeded)
 
 TEST(the_error_of_a_retrying_order_stays_on_the_screen_while_others_are_processed)
 {
-    write_errors(0, "KeyError: 'vat'\n");
+    write_errors(0, "step 1\nfailed: no 'vat'\nstep 2\n");
     attempt(1, SEEN_FAILURE, true,
             (struct attempt_result){.kind = ATTEMPT_RETRY, .text = "the command answered retry"});
     for (int i = 0; i < 200; i++) {
-        view.failing = i < 100;
+        view.failed.retrying = i < 100;
         settle(i, NULL);
         pass(1);
-        assert_true(i >= 100 || is_on_screen("KeyError: 'vat'"));
+        assert_true(i >= 100 || is_on_screen("no 'vat'"));
     }
-    assert_false(is_on_screen("KeyError"));
+    assert_false(is_on_screen("no 'vat'"));
     assert_in_range(times_shown("is still retrying"), 8, 12);
 }
 
