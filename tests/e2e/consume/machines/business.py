@@ -65,11 +65,11 @@ class Shop:
         events = self.diary.orders.setdefault(order, [])
         value = {"id": order, "status": status, "step": len(events), "text": "x" * size}
         topic = self.topics[-1 if status in OF_SECOND_TOPIC else 0]
-        event = Event(order, status, flaw, is_in_second_topic=topic != self.topics[0], **traits)
+        event = Event(order, status, flaw, is_in_second_topic=topic != self.topics[0], partition=int(order[2:]) % PARTITIONS, **traits)
         earliest_ms = events[-1].timestamp_ms + 1 if events else 0
         event.timestamp_ms = earliest_ms if event.is_backdated else max(earliest_ms, int(event.produced * 1000))
         events.append(event)
-        self.group.producer.produce(topic, json.dumps(value), order, int(order[2:]) % PARTITIONS, timestamp=event.timestamp_ms,
+        self.group.producer.produce(topic, json.dumps(value), order, event.partition, timestamp=event.timestamp_ms,
                                     on_delivery=functools.partial(self.note_written, event))
         return event
 

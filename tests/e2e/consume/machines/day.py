@@ -18,7 +18,7 @@ import judge
 import troubles
 from business import Backend, Shop
 from desk_page import DeskPage
-from diary import NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, Diary, Period, Post, clock, moment_of
+from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, Diary, Period, Post, clock, moment_of
 from group import BROKER, PARTITIONS, Group, Machine, cluster, comes_true, wait_for
 from person import ACTIONS, Person
 
@@ -51,6 +51,10 @@ def draw(seed, is_long):
     if is_long and lots.random() < STOP_CHANCE:
         pair = [lots.choice(list(troubles.STOPS)), lots.choice([lots.choice(troubles.ON_CALL), *troubles.OF_MACHINES])]
         episodes.insert(lots.randrange(len(episodes)), (pair, lots.sample(ACTIONS, 5)))
+    if is_long and "no_answer" in setup and "group" not in setup:  # a colleague would repeat all orders since the last commit
+        setup.add("rush")
+        pair = [troubles.kafka_down_in_rush, lots.choice([troubles.backlog, troubles.maintenance, troubles.rollout, troubles.kill])]
+        episodes.insert(0, (pair, lots.sample(ACTIONS, 5)))  # before a trouble has left an order that hangs or fails
     return setup, episodes
 
 
@@ -76,7 +80,7 @@ class Day(contextlib.ExitStack):
     def open_group(self):
         """A day that disturbs Kafka has one of its own."""
         size = 3 if "three_brokers" in self.setup else 1
-        if size == 1 and not any(troubles.kafka_down in pair for pair, _ in self.episodes):
+        if size == 1 and "rush" not in self.setup and not any(troubles.kafka_down in pair for pair, _ in self.episodes):
             return Group(self.backend)
         patient = {"broker.session.timeout.ms": 30000, "initial.broker.registration.timeout.ms": 180000,
                    "replica.lag.time.max.ms": 30000, "min.insync.replicas": min(size, 2)}
@@ -105,6 +109,8 @@ class Day(contextlib.ExitStack):
         if "no_answer" in self.setup:
             settings["processor"]["statuses"] = {"no_answer": "reject"}
             settings["tracker"]["drain_timeout_ms"] = (TIMEOUT_SECONDS + 3) * 1000  # as the recipe for POST says
+        if "rush" in self.setup:
+            settings["processor"]["max_in_flight"] = MAX_IN_FLIGHT
 
     def install(self, machine):
         machine.lose_volume()

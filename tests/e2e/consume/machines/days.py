@@ -52,6 +52,7 @@ def count(diary, breaches):
         "records that were sent again": sum(len(e.copies) for e in events),
         "outages": len(diary.outages),
         "outages that lasted until their alarm": sum(bool(judge.alarm_of(diary, outage)) for outage in diary.outages),
+        "events that came again after Kafka was down in a rush": len(judge.repeats_after_rush(diary)),
         "verdicts while orders waited unserved": sum(
             len(judge.unserved_verdicts(diary, stop, post)) for stop in diary.stops for post in diary.posts.values()),
         "verdicts of a healthy shop": len(judge.healthy_verdicts(diary)),
@@ -94,7 +95,7 @@ def print_tables(results):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("seeds", type=int, nargs="+")
-    parser.add_argument("--long", action="store_true", help="a day has more episodes, and may have three brokers or unserved partitions")
+    parser.add_argument("--long", action="store_true", help="a day has more episodes, and may have three brokers, unserved partitions or a rush")
     parser.add_argument("--jobs", type=int, default=4, help="days at the same time")
     options = parser.parse_args()
     page = (ROOT / "docs/guarantee.md").read_text()

@@ -11,6 +11,7 @@ from typing import NamedTuple
 SKIPPED = "viewed"  # the status that order.skip_statuses leaves out
 TIMEOUT_SECONDS = 5  # of a request
 NOTICE_SECONDS = 180  # which a running tracker may need to notice unserved orders
+MAX_IN_FLIGHT = 8  # on a day with a rush
 
 
 def many():
@@ -68,6 +69,7 @@ class Event:
     is_in_second_topic: bool = False
     is_backdated: bool = False  # it follows a refund, but has an earlier timestamp
     timestamp_ms: int = 0
+    partition: int = 0
     refund: Refund | None = None  # the one that has come after it, even if no tracker has confirmed that
     produced: float = dataclasses.field(default_factory=time.time)
     written: float = math.inf  # when Kafka has acknowledged it
@@ -116,6 +118,7 @@ class Diary:
     commands: list = many()  # `text` is the output
     verdicts: list = many()  # `what` is the level, and `text` the whole line
     lost_desks: list = many()  # when the machine at which the person works has lost its volume
+    rush_end: float = math.inf  # when Kafka came back, after it had failed in a rush
     # These are from the end of the day.
     journal_begin: float = 0  # 0 if the journal has lost nothing; that of the second topic never does
     journaled: set = dataclasses.field(default_factory=set)  # the places whose outcome is still in that journal's files

@@ -24,6 +24,7 @@ import kafka_admin  # noqa: E402
 BROKER = os.environ["KAFKA_BROKER"]
 PROGRAMS = pathlib.Path(os.environ.get("PROGRAMS", ROOT / "bin")).resolve()
 PARTITIONS = 6
+SESSION_SECONDS = 6
 
 
 def wait_for(condition, what):
@@ -156,7 +157,7 @@ class Group:
         self.actions, self.endpoint, self.machines, self.sent = f"{self.name}-actions", endpoint or Endpoint(), [], set()
         self.settings = {
             "kafka": {"broker": broker, "topic": self.name, "consumer_group": self.name,
-                      "properties": {"session.timeout.ms": 6000, "heartbeat.interval.ms": 500}},
+                      "properties": {"session.timeout.ms": SESSION_SECONDS * 1000, "heartbeat.interval.ms": 500}},
             "dlq": {"topic": f"{self.name}-dlq"},
             "order": {"format": "json", "id_path": "id", "status_path": "status"},
             "processor": {"kind": "http", "url": f"http://127.0.0.1:{self.endpoint.server_port}/",

@@ -2,12 +2,13 @@
 
 A rule yields each Breach that it finds. A breach is allowed if it has an exception, which that page must name."""
 
+import collections
 import itertools
 import math
 import re
 from typing import NamedTuple
 
-from diary import NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, clock
+from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, clock
 
 FORGOTTEN = "The journal has forgotten the order"
 LOST_ACTIONS = "The volume is lost"
@@ -198,15 +199,38 @@ def sequence_holds(diary):
                 yield Breach(f"{later} has arrived before {event.status} was stored", event.order)
 
 
+def repeats(diary):
+    """Yields an event and two successive requests for it, unless a redrive explains the second."""
+    for event in diary.events():
+        for before, request in itertools.pairwise(event.requests):
+            if not any_between(event.copies, before.at, request.at):
+                yield event, before, request
+
+
 def nothing_is_repeated(diary):
     """This judges the trackers under `no_answer: reject`, while judge_copy judges the redrives."""
     if diary.is_idempotent:
         return
-    for event in diary.events():
-        for before, request in itertools.pairwise(event.requests):
-            if before.status in (200, None) and not any_between(event.copies, before.at, request.at):
-                exception = first((has_break(diary, before.at, request.at), UNCOMMITTED))
-                yield Breach(f"{event} was repeated after {before.status or 'no response'}", event.order, exception)
+    for event, before, request in repeats(diary):
+        if before.status in (200, None):
+            exception = first((has_break(diary, before.at, request.at), UNCOMMITTED))
+            yield Breach(f"{event} was repeated after {before.status or 'no response'}", event.order, exception)
+
+
+def repeats_after_rush(diary):
+    """Returns the events that came again when Kafka was back, including the refused one."""
+    return [event for event, before, request in repeats(diary) if before.at < diary.rush_end < request.at]
+
+
+def outage_repeats_few(diary):
+    """The exception for a tracker that cannot commit has a bound: guarantee.md#after-an-outage-of-kafka."""
+    partitions = collections.defaultdict(list)
+    for event in repeats_after_rush(diary):
+        partitions[event.is_in_second_topic, event.partition].append(event)
+    for events in partitions.values():
+        if len(events) > MAX_IN_FLIGHT:
+            last = events[-1]
+            yield Breach(f"an outage of Kafka has repeated {len(events)} events of partition {last.partition}, up to {last}", last.order)
 
 
 def alarm_of(diary, outage):
@@ -294,7 +318,8 @@ def repair_ends_all(diary):
 
 
 RULES = [(1, nothing_is_lost), (2, decisions_hold), (2, later_events_pass), (2, late_refunds_are_named), (2, results_are_true),
-         (3, sequence_holds), (3, nothing_is_repeated), (4, verdict_is_true), (4, no_stop_is_silent), (5, repair_ends_all)]
+         (3, sequence_holds), (3, nothing_is_repeated), (3, outage_repeats_few), (4, verdict_is_true), (4, no_stop_is_silent),
+         (5, repair_ends_all)]
 
 
 def judge(diary):

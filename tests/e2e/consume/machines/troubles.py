@@ -4,10 +4,11 @@ import signal
 import time
 
 from business import HANGS
-from group import comes_true, kafka_admin, wait_for
+from group import SESSION_SECONDS, comes_true, kafka_admin, wait_for
 from stranger import CLIENT_ID, ONLY_READS, Stranger
 
 NAMED_BROKER = 2
+KAFKA_ALARM = "Kafka is unavailable|cannot see"
 HANDLER_ALARM = r"processor (\S+: )?(Orders cannot be processed|The handler has processed no order)"
 
 
@@ -86,6 +87,26 @@ def kafka_down(day):
     for proxy, target in proxies.items():
         proxy.accept(target)
     day.has_kafka = True
+
+
+def kafka_down_in_rush(day):
+    """The tracker has fetched a backlog, and loses its session before it is through. The backend refuses one order meanwhile."""
+    answered, refused = [], []
+
+    def status_of(event):
+        time.sleep(0.3)  # the bound is for requests that take equally long
+        answered.append(event)
+        if not day.has_kafka and not refused:
+            refused.append(event)
+        return 422 if event in refused else 0
+
+    for _ in fault(day, status_of):
+        day.shop.sell(250)
+        wait_for(lambda: len(answered) >= 40, "the rush")
+        for _ in kafka_down(day):
+            time.sleep(SESSION_SECONDS + 2)
+            yield
+            day.diary.rush_end = time.time()
 
 
 def trackers_gone(day):
@@ -180,10 +201,11 @@ ON_CALL = [provider_down, deployment, port_closed, database_down, wrong_rejectio
 OF_MACHINES = [rollout, kill, lost_volume]
 # These leave partitions unserved. Their alarms must name the cause, and the repair that ends the trouble.
 STOPS = {stranger_joins: rf"{CLIENT_ID} on 127\.0\.0\.1 .*stop it", read_revoked: "READ permission on topic shop-.*kafka-acls"}
-ALL = [*ON_CALL, *OF_MACHINES, *STOPS, broker_restart, named_broker_down]
+ALL = [*ON_CALL, *OF_MACHINES, *STOPS, kafka_down_in_rush, broker_restart, named_broker_down]
 
 # The alarms of those in which no order gets through.
 OUTAGES = {deployment: HANDLER_ALARM, port_closed: HANDLER_ALARM, database_down: HANDLER_ALARM, expired_secret: HANDLER_ALARM,
-           endpoint_hangs: HANDLER_ALARM, kafka_down: "Kafka is unavailable|cannot see", trackers_gone: "tracker was stopped|no members"}
+           endpoint_hangs: HANDLER_ALARM, kafka_down: KAFKA_ALARM, kafka_down_in_rush: KAFKA_ALARM,
+           trackers_gone: "tracker was stopped|no members"}
 HARMLESS = {maintenance, backlog, broker_restart}
-OF_KAFKA = {kafka_down, broker_restart, named_broker_down, read_revoked}  # a commit needs READ, too
+OF_KAFKA = {kafka_down, kafka_down_in_rush, broker_restart, named_broker_down, read_revoked}  # a commit needs READ, too
