@@ -159,6 +159,13 @@ class Person:
         if held and "older than the remaining journal files" in output:
             self.send(re.findall(r"\S+ @\d+", "".join(held)), "--ask")
 
+    def send_after_repair(self, command):
+        """Follows a redrive's advice for an event that was sent too often before its cause was repaired."""
+        output = self.redrive(command)
+        if limits := re.findall(r"add --max-replays (\d+)", output):
+            output += self.redrive([*command, "--max-replays", max(limits, key=int)])
+        return output
+
     def look_up_doubtful(self):
         """Follows the advice for the orders that may be booked: what the endpoint has is dismissed, and the rest is sent."""
         refusals = [row for row in self.open_refusals() if row["state"] == "refused"]
@@ -178,7 +185,7 @@ class Person:
         self.day.shop.look_into_kafka()
         if refusals:
             for command in self.printed_redrives(self.day.desk):
-                self.pass_forgotten(self.redrive(command))
+                self.pass_forgotten(self.send_after_repair(command))
         if unwanted := [row for row in refusals if row["state"] == "refused" and self.is_unwanted(row)]:
             self.dismiss_all(unwanted)
         if refusals:
