@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import re
 import shlex
 import sys
 
@@ -41,6 +42,7 @@ def interrupted(g):
         desk.insist("monitor refused --by-cause", 0, "7 refusals are open")
         assert sorted(row["id"] for row in objects(desk, "refused") if row.get("may_be_booked")) == stored
         assert desk.run("monitor", "refused").stdout.count("may be booked") == 6
+        assert all(re.search("may be (booked|stored)", desk.run("monitor", "order", order).stdout) for order in stored)
         # Only the error of the oldest request has a remark, as in earlier versions.
         assert len(objects(desk, "refused", "--exact-cause", "no stock")) == 6
     Machine(g, "no-journal", TRACKER_ACTIONS_TOPIC="").expect("producer --redrive --dry-run", 0, "6 records may be booked")
