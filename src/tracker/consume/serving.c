@@ -129,9 +129,21 @@ static void take_holder(const struct consume *c, struct served_partition *p,
         snprintf(p->member, sizeof(p->member), "%.64s on %.45s", member->client_id, member->host);
 }
 
+/* Another program's commit drops the deferred offsets, which only the journal then has. */
+static int64_t count_deferred(const struct consume *c, const struct census_partition *seen,
+                              int32_t partition)
+{
+    const struct journal_port *journal = c->ports.journal;
+
+    if (seen->author != COMMIT_BY_OTHERS)
+        return seen->deferred;
+    return (int64_t)journal->position(journal->self, partition).deferred.count;
+}
+
 /* A commit without a tracker's metadata that was there before this tracker is a reset by hand, or
  * that of the program which the trackers have replaced. */
-static void take_commit(struct served_partition *p, const struct census_partition *seen)
+static void take_commit(struct served_partition *p, const struct census_partition *seen,
+                        int64_t deferred)
 {
     bool has_changed = seen->position != p->committed || seen->text_hash != p->text_hash;
     bool is_of_tracker = seen->position >= 0 && seen->author != COMMIT_BY_OTHERS;
@@ -140,7 +152,7 @@ static void take_commit(struct served_partition *p, const struct census_partitio
         prove(p);
     if (!p->was_seen || is_of_tracker || seen->position < p->position) {
         p->position = seen->position;
-        p->deferred = seen->deferred;
+        p->deferred = deferred;
     }
     if (!p->is_skipped) /* retention must not end that alarm */
         p->position = MAX(p->position, seen->low);
@@ -191,7 +203,7 @@ static void take_partition(struct consume *c, const struct census *census, size_
     if (seen->end < 0)
         return;
     if (!lane)
-        take_commit(p, seen);
+        take_commit(p, seen, count_deferred(c, seen, (int32_t)number));
     else if (!has_started(lane)) /* otherwise the lane knows better than its last commit */
         p->position = MAX(seen->position, seen->low);
     take_wait(p, seen, c->env.now_ms);

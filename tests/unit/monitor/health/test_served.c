@@ -1136,21 +1136,25 @@ TEST(deferred_orders_wait_while_no_tracker_holds_their_partition)
     }
 }
 
-TEST(a_new_tracker_learns_of_waiting_deferred_orders_from_the_commit)
+TEST(a_restarted_tracker_learns_of_waiting_deferred_orders_from_the_commit_or_its_journal)
 {
-    make_shop(1);
-    orders_retry_all_night();
-    live(30);
-    kcat_reads();
-    stop(A);
-    start(A);
-    give(1, A);
-    live(180);
-    expect(A, CRIT, "1 record waits");
-    give(0, A);
-    live(60);
-    expect(A, OK, "");
-    close_shop();
+    void (*const strangers[])(void) = {kcat_reads, kcat_commits};
+
+    for (size_t i = 0; i < sizeof(strangers) / sizeof(*strangers); i++) {
+        make_shop(1);
+        orders_retry_all_night();
+        live(30);
+        strangers[i]();
+        stop(A);
+        start(A);
+        give(1, A);
+        live(180);
+        expect(A, CRIT, "1 record waits");
+        give(0, A);
+        live(60);
+        expect(A, OK, "");
+        close_shop();
+    }
 }
 
 TEST(new_metadata_at_the_same_position_is_a_proof)
