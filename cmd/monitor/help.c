@@ -75,7 +75,8 @@ static void add_overview(const struct arg_program *program, const struct arg *ar
     static const char *const actions[] = {"retry-now", "give-up", "pause", "resume", "dismiss"};
 
     usage_add_synopsis(program, out);
-    strbuf_adds(out, "Shows where your orders are. Without a question, it shows a live screen.\n");
+    strbuf_adds(
+        out, "Shows your orders live, or answers a question. It needs no broker and no topic.\n");
     EACH_QUESTION (q) {
         if (q->name || q == question_of_option("retrying"))
             add_question(q, out);

@@ -59,11 +59,13 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
     };
     const struct arg_program program = {
         .name = "tracker",
-        .summary = "Reads orders from Kafka and records what happens to each. The tracker passes "
-                   "each order to your handler, retries it after a failure, and writes the outcome "
-                   "to its journal. By default it only simulates the processing, and still commits "
-                   "the offsets. If the settings have a section `trace`, the tracker only follows "
-                   "orders through your own services.",
+        .summary =
+            "Reads orders from Kafka and records what happens to each. The tracker passes each "
+            "order to your handler, retries it after a failure, and writes the outcome to its "
+            "journal. By default it only simulates the processing, and still commits the offsets. "
+            "If the settings have a section `trace`, the tracker only follows orders through your "
+            "own services. Choose the broker with `-b` or the variable `KAFKA_BROKER`, and the "
+            "topic with the setting `kafka.topic` or the variable `KAFKA_TOPIC`.",
         .examples = {{"", "Run with config.yaml, or only simulate."},
                      {"-s processor.kind=command -s processor.command=./handler",
                       "Pass each order to your handler."},
