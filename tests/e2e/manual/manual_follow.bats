@@ -141,7 +141,11 @@ has_settings_for() { # FORMAT
 
   before 'cat >orders.jsonl*' 'has_settings_for protobuf; mv json.yaml config.yaml'
   prints '* --input *' 'sent 2, acknowledged 2, failed 0'
+  replaces order-sample guide-sample
+  before '* order.format=bytes' "cp config.yaml json.yaml; sed -i '/^order:/,\$d' config.yaml"
   follow docs/orders.md
+  grep '^  id_path: payload.orderId  # for example A-2001' config.yaml
+  mv json.yaml config.yaml
   bin/tracker --preflight | grep '16 of the newest 16 records fit'
   diff <(blocks yaml "$ROOT/docs/orders.md" | sed '/^```/,$d; s/ *#.*//') <(sed '/^order:/,$!d; /^ *#/d; s/ *#.*//' config.yaml | head -n 8)
 }

@@ -185,6 +185,7 @@ drop_orders() {
  *dismiss     \./bin/monitor --dismiss .*17 open at .*28 refusals are open, with 3 causes"
   before '* --retrying *' fail_at_sunpay
   prints '* --retrying *' 'SO-301 .*Sunpay does not answer'
+  prints './bin/producer --redrive --dry-run' '[0-9]+ would be sent'
   prints '* --skip-outdated --with-earlier --dry-run' '7 records of 7 orders \(360.50 EUR\).*SO-208  paid.*7 would be sent'
   prints '* --skip-outdated --with-earlier --ask --note *' 'sent 7, acknowledged 7'
   before '* refused --cause *' "wait_for monitor_says '7 of them processed' refused"
