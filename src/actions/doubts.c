@@ -75,6 +75,8 @@ void doubt_facts_add_services(struct doubt_facts *f, const struct service_summar
         ARRAY_EACH (topic, &service->topics)
             doubt_facts_add_reader(f, *topic, service->name);
     }
+    /* The screen and the page have no other source. So they know that a group is one of our
+     * trackers only after the trace has read one of its dead letters. */
     ARRAY_EACH (refuser, &services->refusers)
         doubt_facts_add_refuser(f, refuser);
     ARRAY_EACH (group, &services->journaled)

@@ -22,6 +22,8 @@ void consent_cover(struct consent *c, const struct doubt_facts *facts, const str
         *(struct asked *)hash_table_get(&c->asked, place, strlen(place), sizeof(now)) = now;
 }
 
+/* An answer holds only for the doubts that were asked about. A record that has got another doubt
+ * since then is held back, as after `hold`. */
 static bool covers(const struct asked *then, struct asked now)
 {
     if (!then || now.readers > then->readers)
