@@ -4,7 +4,23 @@
 
 /* A refund is what one `monitor --close --give-up` has written about one order: the closing, a rule
  * for each consumer group and topic, and a line for each retrying record. These lines have the same
- * time, and nothing else joins them. docs/internals.md#refunds has the whole course. Pure. */
+ * time, and nothing else joins them. Pure.
+ *
+ * A tracker or a watcher then asks Kafka which offsets wait, and writes the rule again with these
+ * bounds (order_rule.h). `--ensure` writes an existing rule again with its old time, so it covers
+ * no further event, unless `--new-since` asks for a new refund. `--unclose` ends the rules.
+ *
+ * The result of a refund (story_fates.c) and the redrive (letter_closing.c) ask this module whether
+ * a refund holds. Four readers decide that for themselves, each for a reason:
+ *
+ *   order_rule.c           The tracker asks for each record, so it keeps an index of its own rules.
+ *   story_actions.c        An order is closed as a whole, so the rule of any group counts.
+ *   order_action_cover.c   A repeat of the command also finds a rule whose tracker has changed its
+ *                          group, or whose topic 0.13.0 has damaged.
+ *   lost_rule.c            The warning looks for exactly the rules with such a damaged topic.
+ *
+ * tests/unit/actions/test_refund_readers.c draws sequences of actions, and compares the readers
+ * with the tracker. */
 
 /* It borrows the lines of a struct actions. */
 struct refund {

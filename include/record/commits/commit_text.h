@@ -10,7 +10,8 @@
 /* The commit metadata: a line of text that a tracker stores in Kafka with each offset that it
  * commits. From it, the next owner of the partition learns whether a tracker made the commit, which
  * one, and whether the log still holds the record that was journaled last. Released trackers read
- * the parts by their place, so a new part goes at the end. Pure. */
+ * the parts by their place, so a new part goes at the end. docs/internals.md#commit-metadata lists
+ * them for other programs. Pure. */
 
 /* A run is one reading of a partition. Another one begins when somebody resets the group's offset,
  * or when the log is another one. The number is never 0. Two trackers do not make the same one. */
@@ -54,8 +55,9 @@ struct commit_text {
 #define COMMIT_TEXT_OVERFLOW 101  /* as a percentage: not all deferred offsets fit */
 
 /* Adds the deferred offsets to `c`, whose `offset` is the position. If the text would be longer
- * than `room`, the position goes back to the first offset that does not fit. `c` borrows from
- * `word`. Returns how many percent of their room the offsets need, or COMMIT_TEXT_OVERFLOW. */
+ * than `room`, their times are rounded up to minutes. If it is still too long, the position goes
+ * back to the first offset that does not fit, and `last` becomes unknown. `c` borrows from `word`.
+ * Returns how many percent of their room the offsets need, or COMMIT_TEXT_OVERFLOW. */
 int commit_text_defer(struct commit_text *c, const struct deferred_set *deferred, size_t room,
                       struct strbuf *word);
 

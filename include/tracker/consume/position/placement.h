@@ -15,9 +15,8 @@
  * asked again until such a broker's session has expired, and the last journaled record is compared
  * with the one that Kafka holds at its offset.
  *
- * The cases are numbered: placement.c, its test and docs/internals.md have the same ones, in the
- * same order. Compaction, transactions and retention leave gaps between offsets, so offsets are
- * never compared for equality. */
+ * placement.c lists the cases by number. Compaction, transactions and retention leave gaps between
+ * offsets, so offsets are never compared for equality. */
 
 #define PLACEMENT_CONFIRM_MS \
     20000 /* broker sessions: 9 s by default with KRaft, 18 s with ZooKeeper */

@@ -1,3 +1,10 @@
+/* The start is chosen in two steps: judge says whether Kafka has replaced the log, and then
+ * start_in_new_log or start_in_same_log finds the offset. In each step, the first case that applies
+ * decides. tests/unit/tracker/consume/position/test_placement.c uses the same numbers.
+ *
+ * For example, after a kill -9 the journal ends at 120, the commit is 100, and the partition has
+ * the offsets 0 to 149. That is case 1 and then case 18, so the tracker starts at 120. */
+
 #include "tracker/consume/position/placement.h"
 
 #include <sys/param.h>
@@ -96,8 +103,33 @@ enum which_log {
     NEW_LOG, /* recreated or truncated */
 };
 
-/* The numbers are those of docs/internals.md and of
- * tests/unit/tracker/consume/position/test_placement.c. */
+/* These warning signs raise a doubt, which lasts until the start is decided:
+ *
+ *   - The log is too short: it ends before the journal's end or before the commit.
+ *   - The commit has disappeared, and the journal ends after the log's first offset. Kafka deletes
+ *     the commits of a topic together with the topic.
+ *   - The broker has refused our offset as out of range, the topic was missing, or same_log.c has
+ *     found another record. This does not count if retention has deleted the last journaled record.
+ *
+ * The source then checks the log. It fetches the first record, fetches whatever is now at the
+ * offset of the last journaled record, and searches for newer records by their timestamps.
+ *
+ *   1  same   There is no warning sign, or the partition has neither a journal line nor a commit.
+ *   2  ask    The check has not finished, or records that arrived during it make it unreliable.
+ *   3  new    After 20 seconds the log is still too short, and there is a reason to stop waiting,
+ *             such as newer records. The wait rules out a stale answer from a broker that is cut
+ *             off from its cluster, since that broker would no longer answer by then.
+ *   4  ask    The log is too short, but the broker's answer may be outdated.
+ *   5  same   The last journaled record is still at its offset.
+ *   6  new    Another record is at that offset. Or the log has only newer records, although
+ *             retention should not have deleted the last journaled one.
+ *   7  ask    The log was too short or our offset was refused, and the doubt is not yet 20 seconds
+ *             old: either of the broker's two answers may be outdated. Or the check has found only
+ *             a record before the last journaled one.
+ *   8  new    The log was too short, our offset was refused or the commit has disappeared, and the
+ *             last journaled record has no timestamp to compare with. Repeating records is safer
+ *             than skipping them.
+ *   9  same   Otherwise, compaction has removed the last journaled record. */
 static enum which_log judge(const struct placement_facts *k)
 {
     bool holds_a_record_there =
@@ -120,7 +152,7 @@ static enum which_log judge(const struct placement_facts *k)
         return ASK_AGAIN;
     if (k->last.timestamp_ms < 0 && (was_short(k) || has_lost_a_commit(k))) /* 8 */
         return NEW_LOG;
-    return SAME_LOG; /* 9: compaction has removed the last journaled record */
+    return SAME_LOG; /* 9 */
 }
 
 /* ---- the start in a new log ---- */
@@ -140,6 +172,15 @@ static int64_t cut_of(const struct placement_facts *k)
     return end > k->kafka->low ? end : -1;
 }
 
+/* Each of these cases writes a journal.replay line:
+ *
+ *   10  Somebody has reset the group's offset: the commit is below the one that this tracker last
+ *       saw, and lies within the log, but not beyond a cut. The start is the commit.
+ *   11  The log was truncated, so some old records remain. The start is the first record that is
+ *       newer than the last journaled one, with a margin of one second for unordered timestamps.
+ *       Without such a record, it is where the log was truncated.
+ *   12  After any other replacement, the start is the first offset. That is also so after a
+ *       truncation if the commit has disappeared, or the last journaled record has no timestamp. */
 static struct start start_in_new_log(const struct placement_facts *k)
 {
     int64_t cut = cut_of(k);
@@ -214,6 +255,20 @@ static enum start_kind skip_of(const struct placement_facts *k)
     return START_NORMAL;
 }
 
+/* Cases 14 and 15 write a journal.gap line, and cases 13, 16 and 17 a journal.replay line:
+ *
+ *   13  Somebody has reset the commit below the journal's end. Or journal lines are missing, so it
+ *       is unknown which records after the commit are deferred. The start is the commit.
+ *   14  Another program has moved the commit past the journal's end, or the journal was restored
+ *       from an older copy. The start is the commit.
+ *   15  Retention has deleted unread records. The start is the first offset.
+ *   16  The journal was written for another consumer group, and has offsets that this group has yet
+ *       to read. The start is the commit.
+ *   17  The journal was written for another cluster. The start is the commit.
+ *   18  Normally, the start is the higher of the journal's end and the commit.
+ *
+ * If Kafka has deleted the record at the committed offset, cases 13 and 14 start at the first
+ * offset instead. Without a commit or a journal line, cases 16 to 18 follow auto.offset.reset. */
 static struct start start_in_same_log(const struct placement_facts *k)
 {
     const struct checkpoint_entry *j = &k->journal;

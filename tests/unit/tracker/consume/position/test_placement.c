@@ -20,7 +20,7 @@ static void assert_start(const char *name, const struct start *got, const struct
                  (int)got->from, (int)got->to);
 }
 
-/* The numbers are those of the cases in placement.c and docs/internals.md. */
+/* The numbers are those of the cases in placement.c. */
 
 /* ---- 1 to 12: which log is it, and the start in a new one ---- */
 
