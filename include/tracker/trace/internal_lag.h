@@ -10,7 +10,8 @@
 
 /* What waits on the internal topics of one service. Kafka Streams commits an order as soon as it
  * has passed it on to its repartition topic, so only this shows that its second half hangs. The
- * records are not read: they are counted by their offsets. Pure. */
+ * records are not read: they are counted by their offsets. A lag of one offset in a partition is
+ * ignored, because that offset may be just a transaction marker. Pure. */
 
 /* Begins zeroed. */
 struct internal_lag {

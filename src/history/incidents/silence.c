@@ -5,7 +5,8 @@
  * For a beginning, the usual is cautious in three ways. It is the smaller of two medians, that of
  * this weekday and that of the last week. Each day gives only three quarters of the window. And it
  * gives its emptiest such stretch nearby, because a warehouse does not ship at the same minute
- * every day.
+ * every day. So there is no silence if new orders merely come up to an hour later in the day than
+ * usual. For the later steps, such as shipping, the margin is three hours.
  *
  * For an end, a low usual would be careless, since a trickle of orders would reach half of it. So
  * each day gives the whole window, and the days of the silence itself do not count. And if

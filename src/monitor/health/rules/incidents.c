@@ -1,5 +1,10 @@
 /* Do the orders flow as usual? history/incidents finds the incidents. With monitor.incidents, one
- * that has not ended is an alarm of this rule or a note. Refusals have the rule `dlq`. */
+ * that has not ended is an alarm of this rule or a note. Refusals have the rule `dlq`.
+ *
+ * One outage raises one alarm. For example, a lack of shipments raises none while no orders arrive
+ * (incidents_find leaves it out, or marks it as an echo), or while a stuck service explains it. But
+ * an incident at the level CRIT raises its alarm even as an echo or with a stuck service, unless
+ * another CRIT incident, which nothing explains, already raises one. */
 
 #include "monitor/health/incident_alarm.h"
 
