@@ -6,7 +6,7 @@
 
 #include "base/disk.h"
 
-/* Records beyond this size go to a file in $TMPDIR or /var/tmp. */
+/* When the records in memory reach this size in total, they go to a file in $TMPDIR or /var/tmp. */
 #define MEMORY_BYTES ((size_t)16 << 20)
 
 /* A record is the number of its headers, and then its parts: key, value, and name and value of each
