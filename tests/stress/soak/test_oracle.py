@@ -1063,6 +1063,19 @@ class Deferred(Judged):
         for figure in ("deferred records", "late lines processed", "commits with deferred records"):
             self.assertRegex(text, rf"  {figure} +1\n")
 
+    def follow_a_commit_of(self, run):
+        self.case.commits.insert(0, (0, 4))
+        self.case.metadata[0, 4] = f"order-tracker 3 -1 0 4 {run} - tracker-b 0 command".encode()
+        self.case.delays[0, 4] = 3000
+
+    def test_deferred_records_below_the_commit_of_another_run(self):
+        self.follow_a_commit_of("2e")
+        self.accepts()
+
+    def test_deferred_records_below_the_commit_of_the_same_run(self):
+        self.follow_a_commit_of("1f")
+        self.objects("commit_backwards")
+
     def test_without_the_setting_nothing_may_be_deferred(self):
         self.objects("malformed", "lost", "commit_malformed", arguments=())
 
