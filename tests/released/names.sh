@@ -64,6 +64,9 @@ sleep 2 # the monitor counts whole seconds
 "$bin/monitor" --json >report
 "$bin/monitor" --metrics >metrics.txt 2>/dev/null || :
 "$bin/producer" --redrive --quiet
+# The log counts retries only in a flood.
+KAFKA_CONSUMER_GROUP=$KAFKA_TOPIC-flood TRACKER_EVENTS_FILE=flood.events TRACKER_LOG_FILE=flood.log DLQ_ENABLED=false \
+  SIMULATE_TRANSIENT_RATE=1 "$bin/tracker" -q --drain
 
 # run_with KIND SETTING...: lets a processor do the orders again, for another group.
 run_with() {
