@@ -27,10 +27,11 @@ void view_add_error(const struct view *v, const char *error, struct strbuf *out)
     explanation_add_once(out, strbuf_text(&shown));
 }
 
+/* A summary masks the order's values, so a short and plain error is better as it is. */
 static void add_explained(const struct view *v, const char *error, const struct explanation *x,
                           struct strbuf *out)
 {
-    if (x->summary)
+    if (x->summary && (x->detail || strchr(error, '{')))
         shown_error_add_summary(out, error, x->summary);
     else
         view_add_error(v, error, out);
