@@ -21,3 +21,7 @@ load ../../support/model
 @test "a full disk gives a clear message and no wrong answer" {
   check --first-seed 2 --seeds 1 --orders 1000 full_disk
 }
+
+@test "a reopening reaches a dead letter that is not in the order which the line names" {
+  check --first-seed 52035 --seeds 1 mess
+}

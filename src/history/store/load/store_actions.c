@@ -73,6 +73,13 @@ static bool read_files(struct store *s, enum action_file file, struct actions *a
     return true;
 }
 
+/* A dead letter without an id joins an order by its original, and leaves it when that line goes. */
+static bool has_its_refusal(struct store *s, int64_t order, const struct action *a)
+{
+    return db_number(&s->db, "SELECT 1 FROM refusal_rows WHERE order_n = ? AND refused_ms = ?",
+                     DB_INT(order), DB_INT(a->failed_ms));
+}
+
 /* Returns false if the line may be about a record whose order it does not name. */
 static bool mark_order(struct store *s, const struct action *a)
 {
@@ -87,6 +94,8 @@ static bool mark_order(struct store *s, const struct action *a)
     order = db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(key));
     if (order)
         db_run(&s->db, "INSERT OR IGNORE INTO stale VALUES (?)", DB_INT(order));
+    if (a->kind == ACTION_DISMISSED || a->kind == ACTION_REOPENED)
+        return has_its_refusal(s, order, a);
     return order != 0 || action_is_order_rule(a->kind);
 }
 
