@@ -10,7 +10,6 @@
 #include "base/utf8.h"
 #include "order/detect/order_detect.h"
 #include "record/letters/dead_letter.h"
-#include "record/letters/dead_letter.h"
 #include "record/letters/hand_made.h"
 #include "record/message.h"
 

@@ -5,9 +5,12 @@
 #include "record/stored_words.h"
 
 #define ROW(id, its_name, its_level, ...) \
-    [id] = {.name = its_name, .level = its_level, .message = __VA_ARGS__},
+    [id] = {.name = (its_name), .level = (its_level), .message = __VA_ARGS__},
+/* These two are initializers, which cannot have parentheses. */
+/* NOLINTBEGIN(bugprone-macro-parentheses) */
 #define UNTIL(id) .end = &log_events[id]
 #define OWN_WORDS .has_own_words = true
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 const struct log_event log_events[EVENT_COUNT] = {LOG_EVENTS(ROW)};
 
