@@ -19,7 +19,8 @@ void store_catalog_save(struct store *s);
 void store_catalog_load_groups(struct store *s, int64_t file, struct groups *out);
 void store_catalog_save_groups(struct store *s, int64_t file, const struct groups *groups);
 
-/* Gives each journal its row. Returns the row of the one with this number. */
+/* Gives each journal its row, and makes its orders stale if it has another group. Returns the row
+ * of the one with this number. */
 void store_catalog_add_journals(struct store *s);
 int64_t store_catalog_journal(struct store *s, size_t number);
 

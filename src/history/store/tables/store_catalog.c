@@ -275,6 +275,17 @@ int64_t store_catalog_journal(struct store *s, size_t number)
                      DB_TEXT(s->journals.items[number].absolute));
 }
 
+/* The lines of a tracker take their group from the journal, and the group decides which of them are
+ * repeats, and which one stands for a record. So it concerns orders without a failure, too. */
+static void make_orders_stale(struct store *s, const struct store_journal *j)
+{
+    db_run(&s->db,
+           "INSERT OR IGNORE INTO stale SELECT order_n FROM files CROSS JOIN packs"
+           " ON line >= n << ?1 AND line < (n + 1) << ?1"
+           " WHERE journal = (SELECT n FROM journals WHERE path = ?2)",
+           DB_INT(LINE_BITS), DB_TEXT(j->absolute));
+}
+
 void store_catalog_add_journals(struct store *s)
 {
     ARRAY_EACH (j, &s->journals) {
@@ -283,6 +294,8 @@ void store_catalog_add_journals(struct store *s)
                "UPDATE journals SET service = ?1 WHERE path = ?2 AND ?1 != ''"
                " AND service IS NOT ?1",
                DB_TEXT(j->group), DB_TEXT(j->absolute));
+        if (db_has_changed(&s->db))
+            make_orders_stale(s, j);
     }
     arena_reset(&s->catalog->journal_groups);
     load_journals(s);
