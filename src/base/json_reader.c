@@ -14,25 +14,65 @@
 /* Signed, so that the bytes above 0x7f are below 0x20, too. */
 typedef signed char sixteen __attribute__((vector_size(16)));
 
+/* Returns the index of the first byte that is not 0, or 16. */
+static inline int first_mark(sixteen marks)
+{
+    uint64_t halves[2];
+
+    memcpy(halves, &marks, sizeof(marks));
+    if (halves[0])
+        return __builtin_ctzll(le64toh(halves[0])) / 8;
+    if (halves[1])
+        return 8 + __builtin_ctzll(le64toh(halves[1])) / 8;
+    return 16;
+}
+
 /* Returns the first byte in [p, end) that is not plain, or `end` if all are. Plain are all ASCII
  * characters but the quote, the backslash and the control characters before the blank. */
 static inline const char *skip_plain(const char *p, const char *end)
 {
     for (; end - p >= 16; p += 16) {
-        uint64_t marks[2];
         sixteen c;
+        int at;
 
         memcpy(&c, p, sizeof(c));
-        c = (sixteen)((c < 0x20) | (c == '"') | (c == '\\'));
-        memcpy(marks, &c, sizeof(c));
-        if (marks[0])
-            return p + __builtin_ctzll(le64toh(marks[0])) / 8;
-        if (marks[1])
-            return p + 8 + __builtin_ctzll(le64toh(marks[1])) / 8;
+        at = first_mark((sixteen)((c < 0x20) | (c == '"') | (c == '\\')));
+        if (at < 16)
+            return p + at;
     }
     while (p < end && (signed char)*p >= 0x20 && *p != '"' && *p != '\\')
         p++;
     return p;
+}
+
+/* True where skip_quoted must stop. `next` is the byte after `c`. This serves for one byte and, with
+ * a result for each, for sixteen. */
+#define ENDS_QUOTED(c, next) (((c) < 0x20) | (((c) == '\\') ^ ((next) == '"')))
+
+/* Like skip_plain, but also passes \". A journal line holds its record as a string, in which every
+ * eighth byte is such a quote. Each pair of neighbors is judged by itself: a backslash must be
+ * followed by a quote, and a quote must follow a backslash. So this stops at the first of two
+ * backslashes, and never needs to count them. `p` is not within an escape. */
+static const char *skip_quoted(const char *p, const char *end)
+{
+    if (p == end || *p == '"')
+        return p;
+    for (; end - p > 16; p += 16) {
+        sixteen c, next;
+        int at;
+
+        memcpy(&c, p, sizeof(c));
+        memcpy(&next, p + 1, sizeof(next));
+        at = first_mark((sixteen)ENDS_QUOTED(c, next));
+        if (at < 16) {
+            p += at;
+            break;
+        }
+    }
+    while (end - p > 1 && !ENDS_QUOTED((signed char)p[0], p[1]))
+        p++;
+    /* A plain byte or an escaped quote is passed, even if the string or the text ends after it. */
+    return p + ((signed char)*p >= 0x20 && *p != '\\');
 }
 
 /* The character that a letter after a backslash stands for; 0 if there is none. */
@@ -266,24 +306,22 @@ static const char *pass_character(struct json_reader *r, const char *p)
 static const char *read_rest_of_string(struct json_reader *r, const char *p, const char **text,
                                        size_t *len)
 {
-    bool has_escapes = false;
     char *copy;
 
     for (;;) {
-        p = skip_plain(p, r->end);
+        p = skip_quoted(p, r->end);
         if (p == r->end)
             return refuse_end(r);
         if (*p == '"')
             break;
         if ((unsigned char)*p < 0x20)
             return refuse(r, p, *p ? "control character in a string" : "NUL byte");
-        has_escapes = has_escapes || *p == '\\';
         p = *p == '\\' ? pass_escape(r, p) : pass_character(r, p);
         if (!p)
             return NULL;
     }
     *len = (size_t)(p - *text);
-    if (has_escapes && r->arena) {
+    if (r->arena && memchr(*text, '\\', *len)) {
         copy = arena_alloc(r->arena, *len + 1);
         *len = json_copy_text(*text, *len, true, copy, *len + 1);
         *text = copy;

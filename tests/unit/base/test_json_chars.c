@@ -2,9 +2,11 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/json_reader.h"
+#include "base/mem.h"
 #include "support/test.h"
 
 /* Reads the text as a JSON value. Returns the offset of the error, SIZE_MAX if there is none. */
@@ -113,5 +115,56 @@ TEST(escapes_are_those_of_json)
             assert_memory_equal(tree.root->text, cases[i].text, tree.root->text_len);
         }
         arena_release(&arena);
+    }
+}
+
+/* Returns the length of the string at `text` with its quotes, or 0 if it is none. */
+static size_t string_len(const char *text, size_t len)
+{
+    for (size_t i = 1; i < len && text[i] != '\t'; i++) {
+        if (text[i] == '"')
+            return i + 1;
+        if (text[i] != '\\')
+            continue;
+        if (++i == len || !strchr("\"\\n", text[i]))
+            break;
+    }
+    return 0;
+}
+
+/* The text has exactly its size, so that a sanitizer notices a byte too many. */
+static void expect_same_end(const struct strbuf *made)
+{
+    char *text = memcpy(mem_alloc(made->len), made->data, made->len);
+    struct json_reader r = {.start = text, .end = text + made->len, .rules = JSON_LENIENT};
+    struct json_node n;
+    const char *end = json_read_child(&r, text, &n, false);
+
+    if ((end ? (size_t)(end - text) : 0) != string_len(text, made->len))
+        fail_msg("%s", made->data);
+    free(text);
+}
+
+/* Sixteen bytes are judged at once, and the last ones of a text one by one. So each sequence of
+ * five special bytes is tried at each distance from the first escape, and from the end. */
+TEST(escaped_quotes_and_backslashes_are_told_apart_wherever_they_are)
+{
+    static const char bytes[] = "\"\\n\t\xc3";
+    static const char *const ends[] = {"", "\"", "................\\\"..\",\"next\""};
+    LOCAL_STRBUF text = {0};
+
+    (void)state;
+    for (int before = 0; before <= 34; before++) {
+        for (int sequence = 0; sequence < 5 * 5 * 5 * 5 * 5; sequence++) {
+            strbuf_reset(&text);
+            strbuf_addf(&text, "\"\\\"%*s", before, "");
+            for (int i = 0, rest = sequence; i < 5; i++, rest /= 5)
+                strbuf_addc(&text, bytes[rest % 5]);
+            for (size_t i = 0; i < sizeof(ends) / sizeof(*ends); i++) {
+                strbuf_adds(&text, ends[i]);
+                expect_same_end(&text);
+                strbuf_cut(&text, text.len - strlen(ends[i]));
+            }
+        }
     }
 }
