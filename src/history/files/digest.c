@@ -22,8 +22,11 @@ enum {
     IS_MALFORMED = 1 << 12,
     IS_SKIPPED = 1 << 13,
     IS_LATE = 1 << 14,
+    IS_DEFERRED = 1 << 15,
+    HAS_NULL_VALUE = 1 << 16,
 };
 
+#define HAS_TEXTS (IS_FAILED | IS_DEFERRED)
 #define NEW_TOPIC (-1)
 
 /* The times and offsets of a journal may be any numbers, so these two may wrap around. */
@@ -50,7 +53,8 @@ static int flags_of(const struct journal_line *l)
            has_rare_numbers * HAS_RARE_NUMBERS | l->is_failed * IS_FAILED |
            l->is_replay * IS_REPLAY | l->is_recreated * IS_RECREATED | l->is_watched * IS_WATCHED |
            l->is_taken * IS_TAKEN | l->is_assumed * IS_ASSUMED | l->is_skipped * IS_SKIPPED |
-           (l->kind == JOURNAL_STATE) * IS_STATE | l->is_late * IS_LATE;
+           (l->kind == JOURNAL_STATE) * IS_STATE | l->is_late * IS_LATE |
+           l->is_deferred * IS_DEFERRED | l->has_null_value * HAS_NULL_VALUE;
 }
 
 static void pack_value(struct strbuf *out, const struct scan_value *v)
@@ -97,7 +101,7 @@ void digest_add(struct digest *d, int64_t at, size_t len, const struct journal_l
     if (flags & HAS_RARE_NUMBERS)
         PACK_NUMBERS(&d->bytes, line->kind, line->outcome, line->attempts, line->skipped,
                      line->elsewhere, line->first_timestamp_ms, line->gap_from, line->gap_to);
-    if (line->is_failed) {
+    if (flags & HAS_TEXTS) {
         pack_value(&d->bytes, &line->error);
         pack_value(&d->bytes, &line->reason);
     }
@@ -152,6 +156,8 @@ static void take_flags(struct journal_line *l, int64_t flags)
     l->is_assumed = flags & IS_ASSUMED;
     l->is_skipped = flags & IS_SKIPPED;
     l->is_late = flags & IS_LATE;
+    l->is_deferred = flags & IS_DEFERRED;
+    l->has_null_value = flags & HAS_NULL_VALUE;
 }
 
 static void unpack_line(struct reading *r, int64_t flags)
@@ -176,8 +182,8 @@ static void unpack_line(struct reading *r, int64_t flags)
     l->first_timestamp_ms = is_rare ? unpack_number(u) : -1;
     l->gap_from = is_rare ? unpack_number(u) : 0;
     l->gap_to = is_rare ? unpack_number(u) : 0;
-    l->error = l->is_failed ? unpack_value(u) : (struct scan_value){0};
-    l->reason = l->is_failed ? unpack_value(u) : (struct scan_value){0};
+    l->error = flags & HAS_TEXTS ? unpack_value(u) : (struct scan_value){0};
+    l->reason = flags & HAS_TEXTS ? unpack_value(u) : (struct scan_value){0};
 }
 
 bool digest_read(const void *bytes, size_t len, const struct digest_sink *sink)
