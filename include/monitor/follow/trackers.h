@@ -24,6 +24,7 @@ struct trackers {
     int source_count;
     size_t events_kept, logs_kept; /* rows that each list keeps */
     enum trackers_need need;
+    bool shows_sums; /* of the last minute's orders: digests lack their values and items */
     struct digest_source digests;
     int64_t since_ms;              /* ignore older journal lines (wall clock); 0: none */
     int64_t late_ms;               /* an order that takes longer is delayed */

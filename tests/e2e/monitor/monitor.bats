@@ -285,6 +285,20 @@ screen_shows() { # TEXT
   run ! screen_shows "missing"
 }
 
+@test "after a burst, only a report that shows the sums of the last minute reads those lines again" {
+  journal 100000 3 | sed "s/\"latency_ms\"/\"note\":\"$(printf %0300d 0)\",&/" >tracker.events
+  export MONITOR_NOW
+  MONITOR_NOW=$(($(date -d "$(head -n 1 tracker.events | jq -r .timestamp)" +%s%3N) + 3000))
+  $monitor --index
+  for question in check report metrics; do
+    bytes=$(bash -c '"$@" >answer; sed -n "s/^rchar: //p" /proc/$$/io' - $monitor "$question")
+    ((bytes < $(stat -c %s tracker.events))) || fail "$question has read $bytes bytes"
+  done
+  grep -qx 'order_tracker_records_total{outcome="processed"} 90000' answer
+  $monitor --json | jq -e '.orders_60s.n == 90000'
+  $monitor --once --size 160x50 | grep -q '495 000'
+}
+
 @test "--json has the members that its schema names, no more and no fewer" {
   journal 2000 3 | sed '1~2s/pending/paid/' >tracker.events
   journal 2000 3 | sed 's/"kafka_offset":/&1/; s/pending/paid/' >>tracker.events
