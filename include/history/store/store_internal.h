@@ -21,7 +21,7 @@
 /* An id has a multiple of SHOPS_MAX as its number. An order adds the number of its shop to that,
  * which is nearly always 0. */
 #define ORDER_ID(order) ((order) / SHOPS_MAX * SHOPS_MAX)
-#define IDS_WITH_ORDERS "ids JOIN order_rows o ON o.n BETWEEN ids.n AND ids.n + 63"
+#define ORDERS_OF_ID    "SELECT n FROM order_rows WHERE n BETWEEN ?1 AND ?1 + 63"
 _Static_assert(SHOPS_MAX == 64 && FACT_RECORD == 1 && FACT_COPY == 2, "the SQL has these numbers");
 
 /* As it was read last. */

@@ -53,6 +53,16 @@ struct tallied_groups {
     struct group_keys of_order;
 };
 
+/* A hash table of the ids that the index lacks: see store_add_ids.c. */
+struct waiting_ids {
+    struct waiting_id *slots; /* NULL: we do not know which ids wait */
+    size_t size;              /* a power of 2 */
+    int64_t first;            /* the number of the first one; the others follow without gaps */
+    uint32_t count;
+    uint32_t saved; /* so many are in the tables `ids` and `stale` */
+    struct db_batch rows;
+};
+
 struct store_loader {
     struct store_listener listener; /* may be zeroed */
     struct file_summary file_summary;
@@ -80,12 +90,11 @@ struct store_loader {
     struct line_file *text; /* of the file that is being read */
     int64_t text_file, text_offset;
     bool is_at_point;
+    struct waiting_ids waiting_ids;
 
     /* Of the present transaction. */
     int64_t deadline_ms;
     struct hash_table recent_orders;
-    int64_t last_order;       /* the highest number of an id; 0: not looked up yet */
-    int64_t last_saved_order; /* the same at the last store_facts_save */
     ARRAY(struct unsaved_pack *) unsaved_packs;
     ARRAY(struct unsaved_records) unsaved_records; /* by the number of the log */
     struct hash_table extents;
@@ -156,12 +165,23 @@ void store_facts_add(struct store *s, const struct store_file *file, int64_t off
                      const struct journal_line *line);
 void store_facts_save(struct store *s);
 
-/* Returns the order of this key, which is added if it is new, and makes it stale. */
-int64_t store_facts_order(struct store *s, const char *key);
-
 void offset_index_add(struct store *s, const struct fact *f, int64_t skipped, int64_t pack,
                       int64_t order);
 void offset_index_save(struct store *s);
+
+/* ---- store_add_ids.c ---- */
+
+/* Returns the number of this key, which is added if it is new, and makes it stale. The tables have
+ * that only after store_ids_save, so do not ask for the same key again before. */
+int64_t store_ids_get(struct store *s, const char *key);
+void store_ids_save(struct store *s);
+
+/* Lets store_ids_find know all ids. Only then may an id be dropped. */
+void store_ids_index(struct store *s);
+void store_ids_drop(struct store *s, int64_t n);
+
+/* Frees the hash table, which the tables may no longer fit. The ids must be saved. */
+void store_ids_forget(struct store *s);
 
 /* ---- file_summaries.c ---- */
 

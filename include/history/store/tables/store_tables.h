@@ -24,6 +24,13 @@ void store_catalog_save_groups(struct store *s, int64_t file, const struct group
 void store_catalog_add_journals(struct store *s);
 int64_t store_catalog_journal(struct store *s, size_t number);
 
+/* ---- store_ids.c ---- */
+
+int32_t store_ids_hash(const char *key);
+
+/* Returns the number of the id with this key, or 0. It may lack the ids of an unfinished round. */
+int64_t store_ids_find(struct store *s, const char *key);
+
 /* ---- store_facts.c ---- */
 
 /* Reads the column `facts` of a pack into the arena. store_facts_next returns NULL after the last

@@ -316,7 +316,7 @@ static int64_t number_of(struct store *s, const char *id)
     if (!id)
         return 0;
     fact_key_of(key, id);
-    return db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(key));
+    return store_ids_find(s, key);
 }
 
 static bool has_topic_of(const struct story *story, const char *place)

@@ -216,8 +216,7 @@ static void add_ids(struct query *q, const struct selection *s)
         struct db_rows rows;
 
         fact_key_of(key, *id);
-        rows = db_select(&q->store->db, "SELECT o.n FROM " IDS_WITH_ORDERS " WHERE key = ?",
-                         DB_TEXT(key));
+        rows = db_select(&q->store->db, ORDERS_OF_ID, DB_INT(store_ids_find(q->store, key)));
         while (db_next(&rows)) {
             int64_t order = db_int(&rows);
 

@@ -25,7 +25,7 @@ static void add_ids(struct store *s, const char *typed, struct ids *ids, struct 
     char key[ORDER_ID_SIZE];
 
     fact_key_of(key, typed);
-    if (!db_number(&s->db, "SELECT 1 FROM " IDS_WITH_ORDERS " WHERE key = ?", DB_TEXT(key))) {
+    if (!db_number(&s->db, ORDERS_OF_ID, DB_INT(store_ids_find(s, key)))) {
         store_candidates_ask(&c, search_word_of_id(WORD_OF_ID, key), WORD_IS);
         while (store_candidates_next(&c))
             if (is_number_or_part(c.names, key))

@@ -104,8 +104,7 @@ static const char *add_wish(struct store *s, struct route_samples *out,
 
     order_id_copy(id, wish->id);
     fact_key_of(key, id);
-    rows = db_select(&s->db, "SELECT o.n FROM " IDS_WITH_ORDERS " WHERE key = ? AND status NOTNULL",
-                     DB_TEXT(key));
+    rows = db_select(&s->db, ORDERS_OF_ID " AND status NOTNULL", DB_INT(store_ids_find(s, key)));
     for (; db_next(&rows); count++)
         sample = add_sample(s, out, db_int(&rows), 0);
     if (!sample)

@@ -76,10 +76,8 @@ static void find_orders(struct store *s, struct search *out)
     int64_t order;
 
     fact_key_of(key, out->id);
-    rows = db_select(&s->db,
-                     "SELECT o.n FROM " IDS_WITH_ORDERS " WHERE key = ?"
-                     " ORDER BY since_ms DESC",
-                     DB_TEXT(key));
+    rows =
+        db_select(&s->db, ORDERS_OF_ID " ORDER BY since_ms DESC", DB_INT(store_ids_find(s, key)));
     while (db_next(&rows))
         add_story(s, out, &out->orders, db_int(&rows));
     if (out->orders.count == 0 &&

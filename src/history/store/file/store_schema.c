@@ -49,8 +49,10 @@ static const char facts[] =
     "CREATE TABLE mentions (kind INT, n INT, file INT, count INT, PRIMARY KEY (kind, n, file))"
     " WITHOUT ROWID;"
 
-    /* One row for each id, and for lines that have no id but belong together. */
-    "CREATE TABLE ids (n INTEGER PRIMARY KEY, key TEXT UNIQUE);"
+    /* One row for each id, and for lines that have no id but belong together. See
+     * store_add_ids.c. */
+    "CREATE TABLE ids (n INTEGER PRIMARY KEY, key TEXT, hash INT);"
+    "CREATE TABLE id_hashes (hash INT, n INT, PRIMARY KEY (hash, n)) WITHOUT ROWID;"
 
     /* See store_facts.c and offset_index.c. */
     "CREATE TABLE packs (line INTEGER PRIMARY KEY, order_n INT, facts BLOB);"

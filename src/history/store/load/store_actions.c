@@ -91,7 +91,7 @@ static bool mark_order(struct store *s, const struct action *a)
     if (a->kind == ACTION_CLOSED)
         statuses_get(&s->catalog->statuses, NULL, STATUS_CLOSED);
     fact_key_of(key, a->id ? a->id : "");
-    order = db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(key));
+    order = store_ids_find(s, key);
     if (order)
         db_run(&s->db, "INSERT OR IGNORE INTO stale VALUES (?)", DB_INT(order));
     if (a->kind == ACTION_DISMISSED || a->kind == ACTION_REOPENED)

@@ -27,38 +27,14 @@ struct recent_order {
     struct unsaved_pack *pack; /* that takes its next fact; or NULL */
 };
 
-/* A new order becomes stale in store_facts_save, together with the others. */
-static int64_t find_or_add_order(struct store *s, const char *key)
-{
-    int64_t known;
-
-    if (!s->loader->last_order)
-        s->loader->last_order = s->loader->last_saved_order =
-            db_number(&s->db, "SELECT max(n) FROM ids", );
-    db_run(&s->db, "INSERT OR IGNORE INTO ids VALUES (?, ?)",
-           DB_INT(s->loader->last_order + SHOPS_MAX), DB_TEXT(key));
-    if (db_has_changed(&s->db)) {
-        store_join_note_order(s, key);
-        return s->loader->last_order += SHOPS_MAX;
-    }
-    known = db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(key));
-    db_run(&s->db, "INSERT OR IGNORE INTO stale VALUES (?)", DB_INT(known));
-    return known;
-}
-
 static struct recent_order *get_order(struct store *s, const char *key)
 {
     struct recent_order *o =
         hash_table_get(&s->loader->recent_orders, key, strlen(key), sizeof(*o));
 
     if (!o->n)
-        o->n = find_or_add_order(s, key);
+        o->n = store_ids_get(s, key);
     return o;
-}
-
-int64_t store_facts_order(struct store *s, const char *key)
-{
-    return get_order(s, key)->n;
 }
 
 static struct unsaved_pack *add_pack(struct store *s, int64_t order, int64_t line)
@@ -135,10 +111,7 @@ void store_facts_save(struct store *s)
     for (size_t i = 0; s->loader->has_values && i < s->loader->unsaved_packs.count; i++)
         store_join_note_pack(s, s->loader->unsaved_packs.items[i]->line);
     s->loader->unsaved_packs.count = 0;
-    if (s->loader->last_order > s->loader->last_saved_order)
-        db_run(&s->db, "INSERT OR IGNORE INTO stale SELECT n FROM ids WHERE n > ?",
-               DB_INT(s->loader->last_saved_order));
-    s->loader->last_order = 0;
+    store_ids_save(s);
     hash_table_release(&s->loader->recent_orders);
     offset_index_save(s);
 }

@@ -289,7 +289,7 @@ static void derive_id(struct store *s, struct deriving *d, const struct stored_p
     for (int shop = 1; shop < shops || shop < rows; shop++)
         derive_order(s, d, packs, id + shop, shop < rows);
     if (shops == 0)
-        db_run(&s->db, "DELETE FROM ids WHERE n = ?", DB_INT(id));
+        store_ids_drop(s, id);
 }
 
 /* ---- all stale orders ---- */
@@ -381,6 +381,8 @@ void store_derive_nothing(struct store *s)
     word_index_save(&s->db, &s->loader->words);
     store_tallies_save(s);
     store_groups_save(s);
-    db_script(&s->db, "DELETE FROM ids WHERE n IN stale"
-                      " AND NOT EXISTS (SELECT 1 FROM packs WHERE order_n = n)");
+    rows = db_select(
+        &s->db, "SELECT n FROM stale WHERE NOT EXISTS (SELECT 1 FROM packs WHERE order_n = n)", );
+    while (db_next(&rows))
+        store_ids_drop(s, db_int(&rows));
 }

@@ -326,18 +326,16 @@ static void offer_originals(struct store *s, struct choice *c)
 /* Guests must not keep an id alive after the last line that names it has gone. */
 static int64_t find_named_order(struct store *s, const char *id)
 {
-    return db_number(
-        &s->db,
-        "SELECT n FROM ids CROSS JOIN packs ON order_n = n LEFT JOIN guests USING (line)"
-        " WHERE ids.key = ?1 AND ifnull(guests.key, ?1) = ?1",
-        DB_TEXT(id));
+    return db_number(&s->db,
+                     "SELECT order_n FROM packs LEFT JOIN guests USING (line)"
+                     " WHERE order_n = ?1 AND ifnull(guests.key, ?2) = ?2",
+                     DB_INT(store_ids_find(s, id)), DB_TEXT(id));
 }
 
 /* Returns 0 if the guest has no host. */
 static int64_t find_order_of_host(struct store *s, const struct fact *guest, const char *key)
 {
-    struct choice c = {guest,
-                       .own = db_number(&s->db, "SELECT n FROM ids WHERE key = ?", DB_TEXT(key))};
+    struct choice c = {guest, .own = store_ids_find(s, key)};
 
     if (guest->kind == FACT_COPY) {
         offer_originals(s, &c);
@@ -363,6 +361,18 @@ static bool shares_host_with_guests(const struct fact *f)
     return is_unread_refusal(f) && !f->part && !fact_is(f, FACT_IS_LOST);
 }
 
+/* The id of a guest is deleted while the guest is with another order. */
+static int64_t own_order(struct store *s, const char *key)
+{
+    int64_t order = store_ids_find(s, key);
+
+    if (order)
+        return order;
+    order = store_ids_get(s, key);
+    store_ids_index(s);
+    return order;
+}
+
 static void match(struct store *s, int64_t line)
 {
     struct db_rows rows = db_select(
@@ -382,7 +392,7 @@ static void match(struct store *s, int64_t line)
     if (!guest || !key)
         return;
     of_host = find_order_of_host(s, guest, key);
-    order = of_host ? of_host : store_facts_order(s, key);
+    order = of_host ? of_host : own_order(s, key);
     if (order == before)
         return;
     db_run(&s->db, "UPDATE packs SET order_n = ? WHERE line = ?", DB_INT(order), DB_INT(line));
@@ -398,6 +408,7 @@ bool store_join(struct store *s)
 {
     int64_t line;
 
+    store_ids_index(s);
     while ((line = db_number(&s->db, "SELECT line FROM unmatched ORDER BY kind, line LIMIT 1", ))) {
         db_run(&s->db,
                "DELETE FROM unmatched WHERE line = ? AND kind = (SELECT min(kind) FROM unmatched)",
@@ -409,6 +420,5 @@ bool store_join(struct store *s)
         if (!store_has_time(s))
             return false;
     }
-    store_facts_save(s);
     return true;
 }

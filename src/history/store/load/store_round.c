@@ -25,6 +25,7 @@ void store_loader_reset(struct store *s)
 {
     store_files_release(s);
     file_summary_release(s);
+    store_ids_forget(s);
     s->loader->round_ms = s->loader->round_bytes = s->loader->round_orders =
         s->loader->joined_version = 0;
     s->loader->as_of_ms = 0;
@@ -34,6 +35,7 @@ void store_loader_reset(struct store *s)
 void store_loader_reload(struct store *s)
 {
     file_summary_release(s);
+    store_ids_forget(s);
     s->loader->has_settled = store_state(&s->db, "has_settled");
     s->loader->has_values = store_state(&s->db, "has_values");
     store_catalog_load(s);
