@@ -30,6 +30,14 @@ static const struct figures *take_figures(void *self)
     return &m->figures;
 }
 
+static void answer_request(void *self, const struct httpd_request *r, struct httpd_answer *answer)
+{
+    struct site *site = self;
+
+    monitor_catch_up(site->self);
+    routes_answer(site, r, answer);
+}
+
 static const struct web_route *find_route(const struct httpd_request *r)
 {
     const struct question *q = question_of_request(r);
@@ -187,7 +195,7 @@ int serve_run(struct monitor *m, struct err *e)
                         .find = find_route};
     int listening = endpoint_listen(at, e);
     struct httpd *h =
-        listening < 0 ? NULL : httpd_open(listening, m->clock, routes_answer, &site, e);
+        listening < 0 ? NULL : httpd_open(listening, m->clock, answer_request, &site, e);
     LOCAL_STRBUF problems = {0};
     int64_t keys_due_ms = 0;
     int rc;

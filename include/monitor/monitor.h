@@ -40,15 +40,20 @@ struct monitor {
     struct delivery *delivery;     /* NULL: nobody gets messages */
     int64_t notified_ms;           /* monotonic: the delivery's last turn */
     bool is_behind;                /* new lines are waiting for the figures */
+    bool store_has_more;           /* the result of the last monitor_update_store */
     bool has_warned;               /* about the store */
     bool has_screen;               /* so nothing may be printed */
 };
 
 /* Reads what is new in the files for a moment, for the figures and for the store. Returns how many
- * milliseconds to wait before the next call. */
+ * milliseconds to wait before the next call. The store may remain up to a second behind. */
 int monitor_poll(struct monitor *m);
 
-/* The same for the store alone. Returns true if more remains. */
+/* Gives the store the lines that monitor_poll has left for later. Call it before you answer a
+ * request or a key, or post a message. */
+void monitor_catch_up(struct monitor *m);
+
+/* Reads what is new for the store alone. Returns true if more remains. */
 bool monitor_update_store(struct monitor *m, int64_t slice_ms);
 
 /* Updates the store until it is done, or until this monotonic time. A long reading shows its

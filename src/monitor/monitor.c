@@ -18,12 +18,12 @@
 #define LIVE_SLICE_MS   60 /* keys and requests wait for so long at most */
 #define SHORT_SLICE_MS  10 /* while the figures have lines to count */
 #define REPORT_SLICE_MS 1000
+#define CATCH_UP_MS     500
 #define WAIT_MS         2 /* for another monitor that is writing into the store */
 
 bool monitor_update_store(struct monitor *m, int64_t slice_ms)
 {
     const struct store_status *status = store_status(m->store);
-    bool has_more;
 
     for (int i = 0; i < m->trackers.count; i++) {
         const struct flow_summary *a = m->trackers.items[i]->flow;
@@ -31,33 +31,46 @@ bool monitor_update_store(struct monitor *m, int64_t slice_ms)
         store_name_journal(m->store, a->events_reader.path, a->log.group);
         store_name_log(m->store, a->events_reader.path, a->log_reader.path);
     }
-    has_more = store_update(m->store, slice_ms);
+    m->store_has_more = store_update(m->store, slice_ms);
     if (*status->warning && !m->has_warned && !m->has_screen && !m->needs_kept_store)
         outlet_say_first(
             "monitor: the store cannot be written, so a temporary one is used: %s; set "
             "monitor.index_folder to another folder, or to \"-\"\n",
             status->warning);
     m->has_warned = *status->warning;
-    return has_more;
+    return m->store_has_more;
 }
 
-/* The logs come first, since they explain journal lines. Then the store reads, and hands the new
- * lines on to the figures. */
+/* The logs come first, since they explain journal lines and name the group of today. Then the store
+ * reads, and hands the new lines on to the figures. While the store rests, the figures read these
+ * lines by themselves. */
 int monitor_poll(struct monitor *m)
 {
-    bool has_more;
+    bool has_logs = trackers_poll_logs(&m->trackers);
+    bool is_due = m->store_has_more || !store_may_rest(m->store);
+    int64_t slice_ms = m->is_behind ? SHORT_SLICE_MS : LIVE_SLICE_MS;
     int wait_ms;
 
-    trackers_poll_logs(&m->trackers);
-    has_more = monitor_update_store(m, m->is_behind ? SHORT_SLICE_MS : LIVE_SLICE_MS);
-    store_check_daily(m->store);
-    if (!has_more)
+    if (!has_logs && is_due && !monitor_update_store(m, slice_ms))
         trackers_leave_to_store(&m->trackers);
+    store_check_daily(m->store);
     wait_ms = trackers_poll(&m->trackers);
     m->is_behind = wait_ms == 0;
-    if (!has_more)
+    if (!m->store_has_more)
         return wait_ms;
     return store_status(m->store)->is_waiting && wait_ms > 0 ? WAIT_MS : 0;
+}
+
+void monitor_catch_up(struct monitor *m)
+{
+    int64_t until_ms = clock_mono_ms(m->clock) + CATCH_UP_MS;
+
+    if (m->store_has_more) /* it has not rested, and may have work for minutes */
+        return;
+    if (trackers_poll_logs(&m->trackers)) /* they come first here, too */
+        return;
+    while (monitor_update_store(m, CATCH_UP_MS) && clock_mono_ms(m->clock) < until_ms)
+        poll(NULL, 0, store_status(m->store)->is_waiting ? WAIT_MS : 0);
 }
 
 void monitor_read_store(struct monitor *m, int64_t until_ms)

@@ -31,6 +31,7 @@ void monitor_notify(struct monitor *m)
     if (!m->delivery || now_ms - m->notified_ms < TURN_MS)
         return;
     m->notified_ms = now_ms;
+    monitor_catch_up(m);
     monitor_take(m);
     if (!delivery_turn(m->delivery, &m->figures, now_ms) || m->has_screen)
         return;

@@ -86,6 +86,11 @@ uint64_t store_signature(const struct store *s);
  * of the store is damaged, it begins again; if that cannot be written, it takes a temporary one. */
 bool store_update(struct store *s, int64_t slice_ms);
 
+/* True if the store is less than a second old, and lacks few lines. An update writes dozens of
+ * pages even for one line, so a program that runs for weeks skips it then, unless somebody asks a
+ * question. */
+bool store_may_rest(const struct store *s);
+
 /* Makes the next update look at all files, even if the journals seem to be unchanged, and the next
  * store_take sum up again. */
 void store_look_again(struct store *s);

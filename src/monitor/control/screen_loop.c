@@ -48,6 +48,7 @@ struct loop {
     const struct screen_options *options;
     int64_t drawn_ms;           /* when the last frame was drawn; monotonic */
     uint64_t rows;              /* lines counted by then */
+    int64_t stored_ms;          /* the time as of which the store had the journals then */
     size_t holes;               /* in the history, that were reported */
     int left_out;               /* journals reported as left out */
     int wait_ms;                /* until the next poll of the files; 0: new lines are waiting */
@@ -82,6 +83,11 @@ static uint64_t count_rows(const struct monitor *m)
     return recent_lines_ring(m->flow, false)->total + recent_lines_ring(m->flow, true)->total;
 }
 
+static int64_t stored_ms_of(const struct monitor *m)
+{
+    return store_status(m->store)->completeness.as_of_ms;
+}
+
 static void draw(struct monitor *m, struct loop *l)
 {
     struct screen s = {0};
@@ -97,6 +103,7 @@ static void draw(struct monitor *m, struct loop *l)
     screen_release(&s);
     l->drawn_ms = clock_mono_ms(m->clock);
     l->rows = count_rows(m);
+    l->stored_ms = stored_ms_of(m);
     l->answered_ms = l->has_key ? l->drawn_ms : l->answered_ms;
     l->has_key = false;
     l->frames++;
@@ -105,7 +112,7 @@ static void draw(struct monitor *m, struct loop *l)
 static bool is_due(const struct monitor *m, const struct loop *l)
 {
     int64_t since = clock_mono_ms(m->clock) - l->drawn_ms;
-    bool is_new = l->rows != count_rows(m);
+    bool is_new = l->rows != count_rows(m) || l->stored_ms != stored_ms_of(m);
 
     if (l->frames == 0) /* avoids an empty first frame */
         return l->wait_ms > 0 || clock_mono_ms(m->clock) - m->started_ms >= FIRST_MS;
@@ -284,6 +291,7 @@ static bool act(struct monitor *m, struct loop *l, enum ui_action action)
 {
     if (action == UI_NOTHING && !(m->ui.work && m->ui.work->due_ms == 0))
         return true;
+    monitor_catch_up(m);
     monitor_take(m); /* the figures are valid only until the next line is counted */
     /* The story is that of the row that was last shown, even if this has left the list. */
     if (action != UI_STORY || m->ui.lists[m->ui.panel].cursor != m->ui.chosen_at)

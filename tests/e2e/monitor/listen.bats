@@ -152,6 +152,35 @@ END
   [ "$(<counts)" = 'order_tracker_records_total{outcome="processed"} 180000' ]
 }
 
+# Each transaction of the store ends in a frame of its log that has the size of the store.
+transactions() {
+  python3 - store/*/*.db-wal <<'END'
+import sys
+log = open(sys.argv[1], "rb").read()
+frame = 24 + int.from_bytes(log[8:12], "big")
+print(sum(log[at + 4:at + 8] != bytes(4) for at in range(32, len(log), frame)))
+END
+}
+
+@test "the store is written once a second, and a request gets the newest line all the same" {
+  export MONITOR_INDEX_FOLDER=store MONITOR_PAGE_KEY=a-key-for-this-test
+  journal 60 1 >lines
+  head -n 10 lines >tracker.events
+  listen
+  wait_for has_history
+  before=$(transactions) began=$SECONDS
+  for n in {11..50}; do
+    sed -n "${n}p" lines >>tracker.events
+    sleep 0.1
+  done
+  (($(transactions) - before <= SECONDS - began + 3))
+  for n in {51..59}; do
+    sed -n "${n}p" lines >>tracker.events
+    id=$(tail -n 1 tracker.events | jq -r .order_id)
+    [ "$(status_of "/order?id=$id&key=$MONITOR_PAGE_KEY")" = 200 ]
+  done
+}
+
 @test "a build without libmicrohttpd works, lists no feature and refuses --listen" {
   mkdir build
   cp -a "$ROOT"/build/{src,cmd,flags,features,libcore.a} build

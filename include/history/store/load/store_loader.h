@@ -71,11 +71,12 @@ struct store_loader {
 
     /* A round reads the files as far as they go at its start, and then derives the orders. */
     bool is_in_round;
-    bool knows_holes;   /* of this round */
-    int64_t round_ms;   /* monotonic: when the last one began */
-    int64_t listed_ms;  /* the same by the wall clock */
-    int64_t as_of_ms;   /* that time of the last round that has ended; 0 after store_doubt */
-    uint64_t signature; /* of the journals then */
+    bool knows_holes;      /* of this round */
+    int64_t round_ms;      /* monotonic: when the last one began */
+    int64_t listed_ms;     /* the same by the wall clock */
+    int64_t as_of_ms;      /* that time of the last round that has ended; 0 after store_doubt */
+    uint64_t signature;    /* of the journals then */
+    int64_t journal_bytes; /* their size when the last round began */
     struct journal_files listed;
     int64_t compare_ms; /* monotonic: from when on a file with a new time is compared again */
     ARRAY(struct store_file) files; /* the oldest first */

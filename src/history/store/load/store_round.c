@@ -18,8 +18,9 @@
 #include "journal/action_file.h"
 
 #define ROUND_EVERY_MS 1000 /* only a look at the folder shows that a rotated file has gone */
-#define MOMENT_BYTES   ((int64_t)16 << 20) /* so much is read in a moment */
-#define READING_SHARE  75                  /* percent of a round */
+#define FEW_BYTES      ((int64_t)256 << 10) /* so much is read without a delay that people notice */
+#define MOMENT_BYTES   ((int64_t)16 << 20)  /* so much is read in a moment */
+#define READING_SHARE  75                   /* percent of a round */
 
 void store_loader_reset(struct store *s)
 {
@@ -166,12 +167,39 @@ bool store_round_has_any_file(struct store *s)
     return has_any || has_any_action(s) || (s->status.path && access(s->status.path, F_OK) == 0);
 }
 
+static int64_t size_of_journals(const struct store *s)
+{
+    int64_t size = 0;
+
+    ARRAY_EACH (j, &s->journals) {
+        struct stat st;
+
+        if (stat(j->path, &st) == 0)
+            size += st.st_size;
+    }
+    return size;
+}
+
+/* True if the last round has left nothing to do, and is not old. */
+static bool is_recent(const struct store *s, int64_t now_ms)
+{
+    if (s->loader->is_in_round || s->loader->is_caught_up)
+        return false;
+    if (!completeness_is_read(&s->status.completeness))
+        return false;
+    return s->loader->round_ms && now_ms - s->loader->round_ms < ROUND_EVERY_MS;
+}
+
 bool store_round_is_due(const struct store *s, int64_t now_ms)
 {
-    return s->loader->is_in_round || s->loader->is_caught_up ||
-           !completeness_is_read(&s->status.completeness) || !s->loader->round_ms ||
-           now_ms - s->loader->round_ms >= ROUND_EVERY_MS ||
-           signature_of_files(s) != s->loader->signature;
+    return !is_recent(s, now_ms) || signature_of_files(s) != s->loader->signature;
+}
+
+bool store_may_rest(const struct store *s)
+{
+    if (store_must_recover(s) || !is_recent(s, clock_mono_ms(s->options.clock)))
+        return false;
+    return llabs(size_of_journals(s) - s->loader->journal_bytes) < FEW_BYTES;
 }
 
 static void begin_round(struct store *s)
@@ -181,6 +209,7 @@ static void begin_round(struct store *s)
     s->loader->round_ms = clock_mono_ms(s->options.clock);
     s->loader->listed_ms = clock_wall_ms(s->options.clock);
     s->loader->signature = signature_of_files(s);
+    s->loader->journal_bytes = size_of_journals(s);
     store_catalog_add_journals(s);
     store_holes_read_states(s);
     store_files_list(s);

@@ -258,6 +258,25 @@ TEST(a_reading_continues_where_it_was_interrupted_and_is_not_repeated)
     assert_int_equal(update(store), 1);
 }
 
+TEST(the_store_may_rest_for_a_second_unless_it_has_work_or_many_lines_come)
+{
+    assert_false(store_may_rest(store));
+    assert_true(store_update(store, 0));
+    assert_false(store_may_rest(store));
+
+    take(store);
+    append(journal, LINE_START LINE_END("next") "\n");
+    fake_clock_advance(&time_of_test, 999);
+    assert_true(store_may_rest(store));
+    fake_clock_advance(&time_of_test, 1);
+    assert_false(store_may_rest(store));
+
+    take(store);
+    assert_true(store_may_rest(store));
+    write_day(journal, 3);
+    assert_false(store_may_rest(store));
+}
+
 TEST(a_torn_line_is_read_when_it_is_whole_and_a_broken_one_is_counted)
 {
     append(journal, "no JSON\n" LINE_START);
