@@ -7,8 +7,8 @@ Each program runs in a terminal of 120x40, in three situations: nothing happens 
 lines per second are written (for two thirds of that time), and a journal of 1 GB is opened. Prints a table with the
 goals of our monitor and whether it reached them. Writes all results to build/bench-monitor.json.
 
-The last release runs beside them; unless --released names a built checkout of it, the benchmark builds one from git. Our
-monitor also opens the month of month_shop.py, where the benchmark measures the time from a key to its answer.
+The last release runs beside them; unless --released names a built checkout of it, the benchmark builds one from git. Both
+monitors also open the month of month_shop.py, where the benchmark measures the time from a key to its answer.
 
 Exit status: 0 all was measured, even if goals were missed, 1 our monitor could not be measured.
 """
@@ -275,7 +275,9 @@ class Bench:
     def keys(self, command: list[str]) -> dict:
         """Each figure is that of the slowest key of its kind, whose median is taken."""
         folder = Path(self.folder) / "month"
-        subprocess.run([MONTH_SHOP, "--values", *self.shop, folder], check=True)
+        if not folder.exists():
+            subprocess.run([MONTH_SHOP, "--values", *self.shop, folder], check=True)
+        shutil.rmtree(folder / "store", ignore_errors=True)
         end_ms = json.loads((folder / "truth.json").read_text())["end_ms"]
         settings = {"MONITOR_NOW": str(end_ms), "MONITOR_FIELDS": FIELDS}
         monitor = [command[0], "-c", "trace.yaml"]
@@ -302,22 +304,38 @@ class Bench:
         return {**slowest, "month_sort_all_s": statistics.median(sorts), "month_steps": medians}
 
 
-ROWS = [  # figure, title, digits, limit for our monitor
-    ("idle_cpu_percent", "idle: % of a core", 2, 0.3),
-    ("idle_wakeups_per_s", "idle: wake-ups/s", 1, 15),
-    ("idle_tty_bytes_per_s", "idle: bytes/s to the terminal", 1, 50),
-    ("follow_cpu_percent", "lines followed: % of a core", 1, 10),
-    ("follow_lag_s", "lines followed: behind at the end, s", 2, 1),
-    ("follow_tty_bytes_per_s", "lines followed: bytes/s to the terminal", 0, None),
-    ("open_full_s", "big journal: screen full after s", 2, 1),
-    ("open_complete_s", "big journal: read whole after s", 2, 5),
-    ("open_cpu_s", "big journal: CPU s", 2, None),
-    ("open_peak_mb", "big journal: peak MB", 0, 64),
-    ("month_key_s", "the month: a key is answered after s", 3, 0.1),
-    ("month_list_s", "the month: a list is opened or sorted after s", 3, 0.1),
-    ("month_sort_all_s", "the month: all delivered orders are sorted after s", 3, None),
-    ("month_search_s", "the month: a search is answered after s", 3, 0.3),
+# A goal for time is a ratio to a peer in the same run, so that it holds on any machine. Idle, the monitor needs 0.2 to 0.3
+# of lnav's time. Under load, the other viewers fall behind or fill a core, so the peer is the last release. There is only
+# one round, so that limit lies halfway between the same cost and twice as much.
+AS_RELEASED = 1.5, RELEASE
+ROWS = [  # figure, title, digits, limit for our monitor, the peer by whose figure the limit is multiplied
+    ("idle_cpu_percent", "idle: % of a core", 2, 0.4, "lnav"),
+    ("idle_wakeups_per_s", "idle: wake-ups/s", 1, 15, None),
+    ("idle_tty_bytes_per_s", "idle: bytes/s to the terminal", 1, 50, None),
+    ("follow_cpu_percent", "lines followed: % of a core", 1, *AS_RELEASED),
+    ("follow_lag_s", "lines followed: behind at the end, s", 2, None, None),
+    ("follow_tty_bytes_per_s", "lines followed: bytes/s to the terminal", 0, None, None),
+    ("open_full_s", "big journal: screen full after s", 2, *AS_RELEASED),
+    ("open_complete_s", "big journal: read whole after s", 2, *AS_RELEASED),
+    ("open_cpu_s", "big journal: CPU s", 2, None, None),
+    ("open_peak_mb", "big journal: peak MB", 0, 64, None),
+    ("month_key_s", "the month: a key is answered after s", 3, *AS_RELEASED),
+    ("month_list_s", "the month: a list is opened or sorted after s", 3, *AS_RELEASED),
+    ("month_sort_all_s", "the month: all delivered orders are sorted after s", 3, None, None),
+    ("month_search_s", "the month: a search is answered after s", 3, *AS_RELEASED),
 ]
+
+
+def judge(results: dict[str, dict], figure: str, limit: float | None, peer: str | None) -> list[str]:
+    """Returns the goal and whether it was reached. Without the peer's figure there is no verdict."""
+    if limit is None:
+        return ["", ""]
+    goal = f"<= {limit:g} x {peer}" if peer else f"<= {limit:g}"
+    unit = results.get(peer, {}).get(figure) if peer else 1
+    if unit is None:
+        return [goal, ""]
+    ours = results["monitor"].get(figure)
+    return [goal, "yes" if ours is not None and ours <= limit * unit else "no"]
 
 
 def show(value, digits):
@@ -327,12 +345,8 @@ def show(value, digits):
 def print_table(results):
     names = list(results)
     rows = [["", *names, "goal", "reached"]]
-    for figure, title, digits, goal in ROWS:
-        ours = results["monitor"].get(figure)
-        row = [title] + [show(results[n].get(figure), digits) for n in names]
-        row.append("" if goal is None else f"<= {goal:g}")
-        row.append("" if goal is None else "yes" if ours is not None and ours <= goal else "no")
-        rows.append(row)
+    for figure, title, digits, limit, peer in ROWS:
+        rows.append([title, *(show(results[n].get(figure), digits) for n in names), *judge(results, figure, limit, peer)])
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
     for i, row in enumerate(rows):
         print("| " + " | ".join(c.ljust(w) if k == 0 else c.rjust(w) for k, (c, w) in enumerate(zip(row, widths))) + " |")
@@ -352,7 +366,7 @@ def measure(bench, released):
             results[name] = {"problem": "not installed"}
             continue
         results[name] = {}
-        for step in (bench.idle, bench.follow, bench.open, *([bench.keys] if name == "monitor" else [])):
+        for step in (bench.idle, bench.follow, bench.open, *([bench.keys] if name in ("monitor", RELEASE) else [])):
             try:
                 results[name].update(step(command))
             except (OSError, subprocess.CalledProcessError) as e:

@@ -35,6 +35,7 @@ PARTITIONS = 3
 ORDERS_AT_ONCE = 10000  # few, since the peak of a child is never below our own memory, about 60 MB
 RUN_SECONDS = 600
 MAX_MB = 300
+AS_RELEASED = 1.5  # times by the clock include Kafka's, so the limit lies halfway between the same cost and twice as much
 
 
 def write_orders(shop: Shop, records: int, refusals: int) -> None:
@@ -110,10 +111,10 @@ def compare(options: argparse.Namespace, checkouts: list[Path], folder: Path) ->
     shop = tracked_shop(options.broker, Path(tempfile.mkdtemp(dir=folder)), count)
     own = median_seconds(shop, checkouts, rounds, f"acknowledged {count},")
     print_table(f"seconds for {count:,} refusals", versions, [
-        (f"--redrive, among {options.records:,} records of a trace", *scattered, 5 * scattered[0]),
-        ("the same with --dry-run", *dry_run, 1),
-        ("--redrive, of our tracker", *own, 1.5 * own[0])])
-    print_table(f"seconds for {count:,} refusals", versions[1:], [("the preview on the page", page, 1)])
+        (f"--redrive, among {options.records:,} records of a trace", *scattered, AS_RELEASED * scattered[0]),
+        ("the same with --dry-run", *dry_run, AS_RELEASED * dry_run[0]),
+        ("--redrive, of our tracker", *own, AS_RELEASED * own[0])])
+    print_table(f"seconds for {count:,} refusals", versions[1:], [("the preview on the page", page, None)])
 
     shop = traced_shop(options.broker, Path(tempfile.mkdtemp(dir=folder)), options.large, options.large)
     runs = [redrive(shop, checkout, f"acknowledged {options.large},") for checkout in checkouts]

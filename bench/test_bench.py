@@ -18,8 +18,10 @@ import compare  # noqa: E402
 import contenders  # noqa: E402
 import endpoints  # noqa: E402
 import goals  # noqa: E402
+import monitor  # noqa: E402
 import processing  # noqa: E402
 import probes  # noqa: E402
+import tracing  # noqa: E402
 from measure import Failed, Job, measure, next_look  # noqa: E402
 from report import PROCESSING_COLUMNS, RUN_COLUMNS, tabulate  # noqa: E402
 
@@ -154,7 +156,7 @@ class Senders(unittest.TestCase):
 
     def test_all_that_send_alike_have_the_same_settings_and_headers(self):
         for suffix in ("", goals.UNCOMPRESSED):
-            kcat, constant = goals.FROM_A_FILE + suffix, goals.CONSTANT + suffix
+            kcat, constant = goals.FROM_A_FILE + suffix, "rdkafka_performance -P, one record" + suffix
             self.assertEqual(self.values_of(kcat, "-X"), self.values_of(constant, "-X"))
             self.assertEqual(self.values_of(kcat, "-H"), ["ce_id=an-id", "ce_type=order.created"])
             self.assertEqual(self.values_of(kcat, "-H"), self.values_of(constant, "-H"))
@@ -165,7 +167,7 @@ class Senders(unittest.TestCase):
     def test_each_goal_of_the_producer_names_a_row(self):
         rows = [{"group": "producer", "name": r.name, "orders": 10, "rounds": [{"seconds": 1}]} for r in contenders.PRODUCERS]
         lines = [line for line in goals.table_of(rows) if "producer" in line]
-        self.assertEqual(len(lines), 4)
+        self.assertEqual(len(lines), 2)
         self.assertTrue(all("1.00" in line for line in lines))
 
 
@@ -227,7 +229,7 @@ class Processing(Folder):
     def test_each_goal_of_the_processors_names_a_row(self):
         rounds = [{"seconds": 1, "first_seconds": None, "cpu_seconds": 3, "own_cpu_seconds": 1}]
         rows = [{"group": "processing", "name": r.name, "orders": 1000000, "rounds": rounds} for r in processing.ROWS]
-        self.assertEqual([line.split("|")[4].strip() for line in goals.table_of(rows)[2:]], ["yes"] * 4)
+        self.assertEqual([line.split("|")[4].strip() for line in goals.table_of(rows)[2:]], ["yes"] * 3)
 
     def test_what_a_handler_took_has_its_own_column(self):
         rounds = [{"seconds": 1, "first_seconds": None, "cpu_seconds": 3, "own_cpu_seconds": 1}]
@@ -251,11 +253,11 @@ class Endpoints(Folder):
 
     def test_each_goal_compares_the_rows_of_one_endpoint(self) -> None:
         runs = [(endpoints.STEADY.row(endpoints.TRACKER), 10, 151e6), (endpoints.STEADY.row(endpoints.GO), 9.5, 1e6),
-                (endpoints.TAIL.row(endpoints.TRACKER), 20, 149e6), (endpoints.TAIL.row(endpoints.GO), 17, 1e6)]
+                (endpoints.TAIL.row(endpoints.TRACKER), 20, 149e6), (endpoints.TAIL.row(endpoints.GO), 15, 1e6)]
         rows = [{"group": endpoints.GROUP, "name": name, "orders": 100, "rounds": [{"seconds": seconds, "peak_bytes": peak}]}
                 for name, seconds, peak in runs]
         self.assertEqual([line.replace(" ", "").split("|")[3:5] for line in goals.table_of(rows)[2:]],
-                         [["0.95", "yes"], ["151", "no"], ["0.85", "no"], ["149", "yes"]])
+                         [["0.95", "yes"], ["151", "no"], ["0.75", "no"], ["149", "yes"]])
 
     def test_the_tracker_that_keeps_trying_differs_only_in_that_setting(self) -> None:
         words = endpoints.trying_tracker(self.new_bench(), self.folder.name, endpoints.TAIL, "URL").argv
@@ -265,14 +267,89 @@ class Endpoints(Folder):
 
     def test_keep_trying_may_cost_a_twentieth_of_the_rate(self) -> None:
         for seconds, expected in (10.4, ["0.96", "yes"]), (10.6, ["0.94", "no"]):
-            rows = [{"group": endpoints.GROUP, "name": endpoints.INSTANT.row(name), "orders": 100, "rounds": [{"seconds": time}]}
+            rows = [{"group": endpoints.GROUP, "name": endpoints.STEADY.row(name), "orders": 100,
+                     "rounds": [{"seconds": time, "peak_bytes": 1e6}]}
                     for name, time in ((endpoints.TRACKER, 10), (endpoints.TRYING, seconds))]
-            self.assertEqual([line.replace(" ", "").split("|")[3:5] for line in goals.table_of(rows)[2:]], [expected])
+            self.assertEqual(goals.table_of(rows)[-1].replace(" ", "").split("|")[3:5], expected)
 
     def test_they_run_alone_or_once_with_processing(self) -> None:
         self.assertEqual(bench.parse(["endpoints"]).what, ["endpoints"])
         self.assertEqual(bench.parse(["processing", "idle"]).what, ["processing", "endpoints", "idle"])
         self.assertEqual(bench.parse([]).what.count("endpoints"), 1)
+
+
+class AnyMachine(unittest.TestCase):
+    # The orders a second and the CPU µs per order of a fast machine.
+    RACES = {
+        "tracker": {"tracker": (138e3, 8.7), "tracker, fsync: never": (197e3, 7.9), "tracker, events_payload: raw": (194e3, 6.9),
+                    "tracker, 12 partitions": (127e3, 10.1), "kcat -C > file; sync": (219e3, 3.6),
+                    "rsyslog imkafka to omfile": (237e3, 5.9), "dd conv=fdatasync, the journal's bytes": (166e3, 2.9)},
+        "producer": {row.name: (160e3, 7) for row in contenders.PRODUCERS},
+        "processing": {"simulate": (138e3, 8.7), "command, C, 64 in flight": (82e3, 11), "command, Python, 64 in flight": (26e3, 15),
+                       "Python handler, from a file": (32e3, 30), "http, nginx, 64 in flight": (18e3, 45),
+                       "wrk, nginx, 64 connections": (117e3, 8.2)},
+        "endpoints": {endpoint.row(name): (2800, 150)
+                      for endpoint in (*endpoints.ENDPOINTS, endpoints.HTTPS)
+                      for name in (endpoints.TRACKER, endpoints.TRYING, endpoints.API, endpoints.FILTERED, endpoints.GO,
+                                   endpoints.ONCE, endpoints.ONCE_ONE_CA, endpoints.GO_RECONNECTING)},
+        "trace": {tracing.TRACE: (88e3, 12), tracing.TRACKER: (138e3, 8.7), "kcat, one topic": (219e3, 3.6)},
+    }
+
+    def run_of(self, slower=1, row_is_slower=None):
+        """All work takes `slower` times as long, or only that of one row. The wait for a timer stays the same."""
+        def factor(name):
+            return slower if row_is_slower in (None, name) else 1
+
+        rounds = {(group, name): {"seconds": factor(name) * 1e6 / rate, "cpu_seconds": factor(name) * cpu,
+                                  "own_cpu_seconds": factor(name) * cpu, "peak_bytes": 1e8}
+                  for group, rows in self.RACES.items() for name, (rate, cpu) in rows.items()}
+        k = factor("the others")
+        rounds |= {("endpoints", endpoints.RATES[rate].row(endpoints.LIMITED)): {"journal_rate": rate} for rate in (5, 100)}
+        rounds |= {
+            ("latency", "1,000 a second"): {"p99_ms": 200 + 10 * k},
+            ("recovery", "default settings"): {"seconds": 0.5 * k},
+            ("recovery", "a dynamic member"): {"seconds": 9.1 + 0.5 * k},
+            ("memory", "tracker"): {"quarter2_bytes": 107e6, "quarter4_bytes": 111e6},
+            ("idle", "tracker, nothing comes"): {"cpu_percent": 0.4 * k},
+            (tracing.FIGURES, "monitor"): {"peak_bytes": 7e7},
+            (tracing.FIGURES, "running"): {"record_seconds": 0.3 * k, "commit_seconds": 0.9 + 0.3 * k, "requests_per_second": 8},
+            (tracing.FIGURES, "discovery"): {"seconds": 25 * k},
+        }
+        return [{"group": group, "name": name, "orders": 1000000, "rounds": [figures]} for (group, name), figures in rounds.items()]
+
+    def verdicts(self, *how):
+        rows = [line.split("|") for line in goals.table_of(self.run_of(*how))[2:]]
+        return {row[1].strip(): row[4].strip() for row in rows}
+
+    def missed(self, *how):
+        return [goal for goal, verdict in self.verdicts(*how).items() if verdict == "no"]
+
+    def test_a_machine_that_is_three_times_slower_gets_the_same_verdicts(self):
+        self.assertEqual(self.verdicts(3), self.verdicts())
+        self.assertEqual(len(self.verdicts()), len(goals.GOALS), "the run lacks the rows of a goal")
+
+    def test_a_disk_that_is_ten_times_faster_misses_no_goal(self):
+        self.assertEqual(self.missed(0.1, "dd conv=fdatasync, the journal's bytes"), [])
+
+    def test_twice_the_cost_misses_a_goal(self):
+        for row in ("tracker", "tracker, fsync: never", "producer", "producer, uncompressed", "command, C, 64 in flight",
+                    "command, Python, 64 in flight", "http, nginx, 64 in flight", tracing.TRACE):
+            self.assertGreater(len(self.missed(2, row)), len(self.missed()), row)
+
+    def test_the_screen_gets_the_same_verdicts_on_a_slower_machine(self):
+        def verdicts(slower):
+            def figures(time):
+                return {figure: time * slower if figure.endswith(("_percent", "_s")) and "_per_" not in figure else 10
+                        for figure, *_ in monitor.ROWS}
+
+            results = {"monitor": figures(1), monitor.RELEASE: figures(1), "lnav": figures(5)}
+            return {monitor.judge(results, figure, limit, peer)[1] for figure, _, _, limit, peer in monitor.ROWS if limit}
+
+        self.assertEqual([verdicts(1), verdicts(1000)], [{"yes"}, {"yes"}])
+
+    def test_a_goal_of_the_screen_has_no_verdict_without_its_peer(self):
+        self.assertEqual(monitor.judge({"monitor": {"x": 1}}, "x", 0.4, "lnav"), ["<= 0.4 x lnav", ""])
+        self.assertEqual(monitor.judge({"monitor": {"x": 1}, "lnav": {"x": 2}}, "x", 0.4, "lnav")[1], "no")
 
 
 class Tables(Folder):
@@ -283,8 +360,8 @@ class Tables(Folder):
         self.assertEqual(lines[-1], "- peer: not set")
 
     def test_goals_that_were_not_measured_are_not_listed(self):
-        lines = goals.table_of([race("tracker", 1, 1, 1), race("dd conv=fdatasync, the journal's bytes", 0.5)])
-        self.assertTrue(any("of dd's rate" in x and "0.50" in x and "no" in x for x in lines))
+        lines = goals.table_of([race("tracker", 1, 1, 1), race(goals.DD, 0.4), race(goals.KCAT_READS, 0.2)])
+        self.assertTrue(any("kcat or dd" in x and "0.40" in x and "no" in x for x in lines))
         self.assertFalse(any("rsyslog" in x for x in lines))
 
     def compare(self, a, b):

@@ -38,6 +38,7 @@ LOG_REQUESTS = "-Dorg.slf4j.simpleLogger.log.kafka.request.logger=debug"
 FIGURES = "trace figures"  # the group of the results that only the goals show
 TRACE = "trace, three topics"
 TRACKER = "tracker --drain, one topic"
+KCAT = "kcat, one topic"
 
 
 def write_settings(folder: str, address: str, topics: list[str], keys: str) -> list[str]:
@@ -98,7 +99,7 @@ def catch_up(bench: "Bench") -> None:
         for service in range(SERVICES):
             kafka_admin.commit(bench.broker.address, f"service-{service}", topic, 0, share if service else 0)
     rows = [(TRACE, lambda: run_trace(bench, records)), (TRACKER, lambda: run_tracker(bench)),
-            ("kcat, one topic", lambda: run_kcat(bench))]
+            (KCAT, lambda: run_kcat(bench))]
     for name, _ in rows:
         bench.result("trace", name)["orders"] = records
     bench.once("warm-up", TRACE, rows[0][1])

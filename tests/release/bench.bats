@@ -108,7 +108,7 @@ need_history() {
 
 @test "trace: catching up, following and discovery are measured" {
   part trace --trace-percent 10
-  has_figures 'trace, three topics' 'monitor of that trace' 'trace, longest s from a '{record,commit} 'idle trace' discovery
+  has_figures 'trace, three topics' 'monitor of that trace' 'trace, longest time from a '{record,commit} 'idle trace' discovery
 }
 
 @test "monitor: the screen and its keys are measured" {

@@ -6,7 +6,6 @@ from month_shop import stamp_of_second
 
 # By the seconds over which the lines are spread.
 BUSY_QUESTIONS = {600: ["--order SO-7", "--orders", "--refused"], 86400: ["--check", "--json"]}
-MAX_SECONDS = 0.3
 STATUSES = ["created", "paid", "delivered"]
 PARTITIONS = 4
 
