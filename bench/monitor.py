@@ -33,7 +33,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 from month import MONTH_SHOP, RELEASE, build_release  # noqa: E402
-from month_shop import FIELDS, name_of  # noqa: E402
+from month_shop import FIELDS, name_of, random_id  # noqa: E402
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 RESULT = os.path.join(ROOT, "build", "bench-monitor.json")
@@ -72,7 +72,7 @@ class Journal:
         head = '{"timestamp":"%s","event_type":"message.received","kafka_topic":"orders",' % stamp
         lines = []
         for i in range(self.lines, self.lines + count):
-            rest = self.rest.replace(ORDER, "%s%012x" % (ORDER[:24], i))
+            rest = self.rest.replace(ORDER, random_id(0, i))
             lines.append('%s"kafka_partition":%d,"kafka_offset":%d,"message_size":969,"deserialized":true,%s'
                          % (head, i % PARTITIONS, i // PARTITIONS, rest))
         self.lines += count
@@ -276,22 +276,22 @@ class Bench:
         """Each figure is that of the slowest key of its kind, whose median is taken."""
         folder = Path(self.folder) / "month"
         if not folder.exists():
-            subprocess.run([MONTH_SHOP, "--values", *self.shop, folder], check=True)
+            subprocess.run([*MONTH_SHOP, "--values", *self.shop, folder], check=True)
         shutil.rmtree(folder / "store", ignore_errors=True)
         end_ms = json.loads((folder / "truth.json").read_text())["end_ms"]
         settings = {"MONITOR_NOW": str(end_ms), "MONITOR_FIELDS": FIELDS}
-        monitor = [command[0], "-c", "trace.yaml"]
-        lines = subprocess.run([*monitor, "--order", "SO-0-0", "--json"], cwd=folder, check=True, capture_output=True,
+        monitor, order = [command[0], "-c", "trace.yaml"], random_id(0, 0)
+        lines = subprocess.run([*monitor, "--order", order, "--json"], cwd=folder, check=True, capture_output=True,
                                env={**os.environ, **settings, "MONITOR_INDEX_FOLDER": "store"}).stdout
         surname = name_of(int(json.loads(lines.splitlines()[0])["order_customer"][1:])).split()[1]
         steps = [("key", "v", "USUAL"), ("key", "j", "USUAL"), ("key", "j", "USUAL"),
                  ("list", "\r", "oldest"), ("list", "o", "newest"), ("key", "j", "newest"),
                  ("key", "\r", "Scroll"), ("key", "\x1b", "newest"), ("key", "x", "CAUSE"),
                  ("list", "\r", "ERROR"), ("key", "s", "MEMBERS"), ("list", "\r", "Sort"), ("list", "i", "Incidents"),
-                 ("search", "/SO-0-0\r", "KNOWN"), ("search", f"/{surname}\r", "KNOWN"),
+                 ("search", f"/{order}\r", "KNOWN"), ("search", f"/{surname}\r", "KNOWN"),
                  ("search", "/Xylander\r", "Search:")]
         w = Watcher(monitor, str(folder), **settings)
-        w.press("/SO-0-0\r", "KNOWN")
+        w.press(f"/{order}\r", "KNOWN")
         w.wait_until_done(0, time.monotonic())
         rounds = [[w.press(keys, answer) for _, keys, answer in steps] for _ in range(KEY_ROUNDS)]
         w.end()

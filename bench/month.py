@@ -3,8 +3,8 @@
 
     month.py [--orders-a-day N] [--days N] [--growth] [--groups] [--released CHECKOUT] [--folder FOLDER]
 
-The shop of month_shop.py has 10,000 orders a day, which makes 1.9 million lines in a month. Each question is compared
-with one pass of zcat over the files. Questions, queries and building the store are also compared with the last release;
+The shop of month_shop.py has 10,000 orders a day with random ids, which makes 1.9 million lines in a month. Each question
+is compared with one pass of zcat over the files. Questions, queries and building the store are also compared with the last release;
 unless --released names a built checkout of it, the benchmark builds one from git. Two more journals have a million lines
 in their current file, from ten minutes and from a day. --growth adds a shop with ten
 times the orders, which needs 3 GB of disk. --groups gives the orders fields, with the largest number of groups
@@ -34,14 +34,14 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-MONTH_SHOP = ROOT / "tests" / "support" / "month_shop.py"
+MONTH_SHOP = [ROOT / "tests" / "support" / "month_shop.py", "--random-ids"]
 sys.dont_write_bytecode = True
 sys.path.append(str(ROOT / "tests" / "support"))
 from ask_monitor import KEY, Monitor, NoAnswer  # noqa: E402
 from browser import Browser, Tab  # noqa: E402
 from busy_journal import BUSY_QUESTIONS, write_journal  # noqa: E402
 from measure import Failed, own_cpu_seconds  # noqa: E402
-from month_shop import USUAL  # noqa: E402
+from month_shop import USUAL, random_id  # noqa: E402
 from report import table  # noqa: E402
 
 RELEASE = (ROOT / "tests/released/last").read_text().strip()
@@ -67,9 +67,9 @@ class Month:
     def __init__(self, folder: Path, orders: int, days: int, has_groups: bool = False) -> None:
         """Another process writes the journals, since each child would report our peak of memory as its own."""
         groups = ["--groups"] if has_groups else []
-        self.folder, self.orders, self.days = folder / f"trace-{days}x{orders}{''.join(groups)}", orders, days
+        self.folder, self.orders, self.days = folder / f"trace-uuid-{days}x{orders}{''.join(groups)}", orders, days
         if not (self.folder / "truth.json").exists():
-            subprocess.run([MONTH_SHOP, f"--orders-a-day={orders}", f"--days={days}", *groups, self.folder], check=True)
+            subprocess.run([*MONTH_SHOP, f"--orders-a-day={orders}", f"--days={days}", *groups, self.folder], check=True)
         self.truth = json.loads((self.folder / "truth.json").read_text())
         self.monitor = self.monitor_of(ROOT, self.folder / "store")
         self.rng = random.Random(1)
@@ -79,7 +79,7 @@ class Month:
         return Monitor(checkout / "bin" / "monitor", self.folder, ["-c", "trace.yaml"], store, self.truth["end_ms"])
 
     def delivered_order(self) -> str:
-        return f"SO-{self.rng.randrange(self.days - 1)}-{self.rng.randrange(self.orders) // 10 * 10}"
+        return random_id(self.rng.randrange(self.days - 1), self.rng.randrange(self.orders) // 10 * 10)
 
     def cpu_seconds(self, process: subprocess.Popen) -> float:
         try:
@@ -130,7 +130,7 @@ class Month:
         """Opens the orders of a rare route and of the usual one, and then gives them their ending back."""
         settings, figures = self.folder / "trace.yaml", {}
         text = settings.read_text()
-        for name, order in ("rare", "SO-0-3"), ("usual", "SO-0-0"):
+        for name, order in ("rare", random_id(0, 3)), ("usual", random_id(0, 0)):
             try:
                 figures[f"ending_{name}"] = self.ask(f"--ending {order}=open")
                 figures[f"after_{name}"] = self.ask("--routes")

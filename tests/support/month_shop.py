@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes the journals that the trace of a made-up shop has after some days, and the truth about them.
 
-    month_shop.py [--orders-a-day N] [--days N] [--values | --groups] FOLDER
+    month_shop.py [--orders-a-day N] [--days N] [--values | --groups] [--random-ids] FOLDER
 
 There is a journal file for each day, and all but the latest two are compressed. Order n of day d is SO-d-n. It passes
 five topics, and a service reads each of the first four. The service mail also reads the first topic, and stops two hours
@@ -9,6 +9,7 @@ before the end. Of each thousand orders, shipping refuses four: see FATES. With 
 values, with the fields of FIELDS. Each order that is too heavy is paid with Sunpay, as is a fifth of the others.
 With --groups, each order has four fields with 10 values each, and one more with a value of its own. Then nearly 4 % of
 the payments are declined, and about 2 % take half an hour. An order whose number ends in 0 is never declined.
+With --random-ids, the id of an order is a UUID instead: see random_id.
 
 A shop of two weeks or more has two outages. Five days before the end, nine of ten payments are declined for an hour.
 Three days before the end, nothing is shipped for four hours.
@@ -16,6 +17,7 @@ Three days before the end, nothing is shipped for four hours.
 
 import argparse
 import gzip
+import hashlib
 import json
 import sys
 import time
@@ -59,14 +61,21 @@ def name_of(customer: int) -> str:
     return f"{''.join(syllables[:2])} {''.join(syllables[2:])}".title()
 
 
+def random_id(day: int, number: int) -> str:
+    """A hash in the form of a UUID. Ids that are sorted by time would hide what an index of ids costs."""
+    h = hashlib.blake2s(b"%d-%d" % (day, number), digest_size=16).hexdigest()
+    return f"{h[:8]}-{h[8:12]}-4{h[13:16]}-8{h[17:20]}-{h[20:]}"
+
+
 @lru_cache(maxsize=1)
 def stamp_of_second(at: int) -> str:
     return stamp(at * 1000)
 
 
 class Shop:
-    def __init__(self, orders: int, days: int, has_values: bool, has_groups: bool = False) -> None:
+    def __init__(self, orders: int, days: int, has_values: bool, has_groups: bool = False, has_random_ids: bool = False) -> None:
         self.orders, self.days, self.has_values, self.has_groups = orders, days, has_values, has_groups
+        self.has_random_ids = has_random_ids
         self.end = int(time.time())
         self.began = self.end - days * DAY_SECONDS
         self.ends = {topic: [0] * PARTITIONS for topic in [topic for _, topic, _ in USUAL] + [DEAD_LETTERS]}
@@ -84,7 +93,8 @@ class Shop:
 
     def record_line(self, at: int, topic: str, status: str, day: int, number: int) -> str:
         """Formats the line itself, because there are millions, and journal_lines.record_line is too slow for that."""
-        order, partition = f"SO-{day}-{number}", number % PARTITIONS
+        order = random_id(day, number) if self.has_random_ids else f"SO-{day}-{number}"
+        partition = number % PARTITIONS
         offset = self.ends[topic][partition]
         self.ends[topic][partition] += 1
         mixed = (day * self.orders + number + 1) * 0x9E3779B97F4A7C15 % 2 ** 64
@@ -167,9 +177,10 @@ def main() -> None:
     parser.add_argument("--days", type=int, default=30)
     parser.add_argument("--values", action="store_true")
     parser.add_argument("--groups", action="store_true")
+    parser.add_argument("--random-ids", action="store_true")
     parser.add_argument("folder", type=Path)
     options = parser.parse_args()
-    Shop(options.orders_a_day, options.days, options.values, options.groups).write(options.folder)
+    Shop(options.orders_a_day, options.days, options.values, options.groups, options.random_ids).write(options.folder)
 
 
 if __name__ == "__main__":
