@@ -3,8 +3,8 @@
 
     bench.py [--rounds N] [--orders N] [--trace-percent N] [--json FILE] [WHAT]...
 
-WHAT: tracker, producer, processing, endpoints, latency, startup, recovery, memory, idle, trace, monitor, month,
-redrive, large_cluster; default: all. processing includes endpoints, for which --orders is only an upper limit.
+WHAT: tracker, producer, processing, endpoints, latency, startup, recovery, memory, idle, trace, store, monitor,
+month, redrive, large_cluster; default: all. processing includes endpoints, for which --orders is only an upper limit.
 --trace-percent scales the second half of trace: its 500 topics, its 200 groups, and how long it is measured.
 
 Starts a Kafka of its own and stops it at the end. Contenders take turns (A B C A B C).
@@ -29,8 +29,8 @@ settings of librdkafka; each record has a key and seven headers, about 280 bytes
 Environment: RDKAFKA_PERFORMANCE=path of librdkafka's program, else it is searched in $PATH or compiled from the example
 in Debian's librdkafka-dev; PEER_TRACKER=path of another tracker, which reads KAFKA_BROKER, KAFKA_TOPIC and
 KAFKA_CONSUMER_GROUP and writes logs/tracker.events or tracker.events; RELEASED=path of a built checkout, whose tracker
-runs next to ours in the part endpoints; ROWS, a regular expression for the rows of that part and of tracker;
-NO_INSTALL=1: missing programs are not installed.
+runs next to ours in the part endpoints, and whose monitor replaces the last release in the part store; ROWS, a regular
+expression for the rows of endpoints and of tracker; NO_INSTALL=1: missing programs are not installed.
 
 Exit status: 0 all was measured, 1 one of our programs could not be measured, 2 wrong usage.
 """
@@ -54,13 +54,14 @@ import goals  # noqa: E402
 import machine  # noqa: E402
 import processing  # noqa: E402
 import probes  # noqa: E402
+import store  # noqa: E402
 import tracing  # noqa: E402
 from broker import ROOT, Broker, run  # noqa: E402
 from contenders import CONSUMERS, PRODUCERS, Missing, topic_of  # noqa: E402
 from measure import Failed, count_lines, measure, size_of  # noqa: E402
 from report import (  # noqa: E402
     ENDPOINT_COLUMNS, IDLE_COLUMNS, LATENCY_COLUMNS, MEMORY_COLUMNS, PROCESSING_COLUMNS, RECOVERY_COLUMNS, RUN_COLUMNS,
-    STARTUP_COLUMNS, tabulate,
+    STARTUP_COLUMNS, STORE_COLUMNS, tabulate,
 )
 
 RUN_SECONDS = 600
@@ -226,6 +227,7 @@ BENCHES = {
     "memory": (probes.memory, ("resident memory", MEMORY_COLUMNS, None), True),
     "idle": (probes.idle, ("idle", IDLE_COLUMNS, None), True),
     "trace": (tracing.trace, ("catching up", RUN_COLUMNS, tracing.TRACE), True),
+    "store": (store.store, ("the monitor's store", STORE_COLUMNS, None), True),
     "monitor": (lambda bench: run_own_program(bench, "monitor", "MONITOR"), None, False),
     "month": (bench_month, None, False),
     "redrive": (lambda bench: run_own_program(bench, "redrive", "REDRIVE", f"--rounds={bench.rounds}", bench.broker.address),

@@ -15,7 +15,7 @@ import sys
 sys.dont_write_bytecode = True
 from report import (  # noqa: E402
     ENDPOINT_COLUMNS, IDLE_COLUMNS, LATENCY_COLUMNS, MEMORY_COLUMNS, PROCESSING_COLUMNS, RECOVERY_COLUMNS, RUN_COLUMNS,
-    STARTUP_COLUMNS, figures, median, table,
+    STARTUP_COLUMNS, STORE_COLUMNS, figures, median, table,
 )
 
 # One or two figures for each kind of measurement; the others depend on them.
@@ -29,6 +29,7 @@ COMPARED = {
     "recovery": RECOVERY_COLUMNS[:1],
     "memory": MEMORY_COLUMNS[3:4],
     "idle": IDLE_COLUMNS,
+    "store": STORE_COLUMNS,
 }
 
 

@@ -10,6 +10,7 @@ decides, the limit leaves the worst of them 25% for noise, and the best of them 
 from collections.abc import Callable
 
 import endpoints
+import store
 from report import figures, median, rate, table, Column
 from tracing import FIGURES, KCAT, TRACE
 
@@ -102,6 +103,10 @@ def peak_with(endpoint: endpoints.Endpoint) -> Figure:
     return peak(endpoint.row(endpoints.TRACKER), endpoints.GROUP)
 
 
+def against_release(scene: str, key: str) -> Figure:
+    return ratio_of(key, store.GROUP, store.row(scene, store.OURS), store.row(scene, store.RELEASED))
+
+
 # goal, function, 1: at least or -1: at most, limit or None, format
 GOALS = [
     # 0.74 and 0.83. Without fsync, as on a very fast disk, 0.69 and 0.90.
@@ -177,6 +182,14 @@ GOALS = [
      -1, 1.5, "{:.2f}"),
     ("idle trace, 10 of many groups, requests a second", value(FIGURES, "running", "requests_per_second"), -1, 20, "{:.1f}"),
     ("discovery among many topics and groups, s", value(FIGURES, "discovery", "seconds"), -1, None, "{:.1f}"),
+
+    # Nothing grows from one release to the next. The rest of each limit is the noise of its kind of figure.
+    *((f"monitor, {scene}, times the CPU time of the last release", against_release(scene, "cpu_seconds"), -1, 1.3, "{:.2f}")
+      for scene in (store.ONCE, store.CHECK)),
+    ("monitor, serving, times the bytes that the last release writes", against_release(store.SERVING, "bytes_per_order"),
+     -1, 1.2, "{:.2f}"),
+    *((f"monitor, {scene}, times the peak memory of the last release", against_release(scene, "peak_bytes"), -1, 1.05, "{:.2f}")
+      for scene in (store.ONCE, store.CHECK, store.SERVING)),
 ]
 
 

@@ -18,14 +18,16 @@ class Failed(Exception):
 class Job:
     """What to run. `output` is the file that the program writes; its first byte is timed. A program that does not end
     by itself has a function `is_done`; when it returns True, the program is stopped. `written` returns the bytes
-    written; default: the size of `output`. `is_lines`: the output has one line per order."""
+    written; default: the size of `output`. `is_lines`: the output has one line per order. `statuses` are the
+    exit statuses that are no failure."""
 
-    def __init__(self, argv, output=None, env=None, is_done=None, written=None, is_lines=True):
+    def __init__(self, argv, output=None, env=None, is_done=None, written=None, is_lines=True, statuses=(0,)):
         self.argv = argv
         self.output = output
         self.env = env
         self.is_done = is_done
         self.written = written
+        self.statuses = statuses
         self.is_lines = is_lines and output is not None
 
 
@@ -127,7 +129,7 @@ def measure(job, folder, seconds):
         ended = time.monotonic() - began
     finally:
         end(process)
-    if done_at is None and (process.returncode != 0 or job.is_done):
+    if done_at is None and (process.returncode not in job.statuses or job.is_done):
         raise Failed(f"status {process.returncode}: {last_words(os.path.join(folder, 'out'))}")
     return {
         "seconds": ended if done_at is None else done_at,

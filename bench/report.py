@@ -90,6 +90,11 @@ MEMORY_COLUMNS = [field(f"quarter{q}_bytes", f"MB in quarter {q}", scale=1e6) fo
     Column("msg/s", lambda r, _: r["orders"] / r["seconds"], count),
     field("written_bytes", "MB written", scale=1e6),
 ]
+STORE_COLUMNS = [
+    field("cpu_seconds", "CPU s", digits(3), with_spread=True),
+    field("bytes_per_order", "kB written per order", digits(1), scale=1e3),
+    field("peak_bytes", "peak MB", digits(1), scale=1e6),
+]
 IDLE_COLUMNS = [
     field("cpu_percent", "% of a core", digits(2), with_spread=True),
     field("wakes_per_second", "wake-ups/s", digits(1)),

@@ -21,6 +21,7 @@ import goals  # noqa: E402
 import monitor  # noqa: E402
 import processing  # noqa: E402
 import probes  # noqa: E402
+import store  # noqa: E402
 import tracing  # noqa: E402
 from measure import Failed, Job, measure, next_look  # noqa: E402
 from report import PROCESSING_COLUMNS, RUN_COLUMNS, tabulate  # noqa: E402
@@ -293,6 +294,8 @@ class AnyMachine(unittest.TestCase):
                       for name in (endpoints.TRACKER, endpoints.TRYING, endpoints.API, endpoints.FILTERED, endpoints.GO,
                                    endpoints.ONCE, endpoints.ONCE_ONE_CA, endpoints.GO_RECONNECTING)},
         "trace": {tracing.TRACE: (88e3, 12), tracing.TRACKER: (138e3, 8.7), "kcat, one topic": (219e3, 3.6)},
+        "store": {store.row(scene, version): (100e3, 10)
+                  for scene in (store.ONCE, store.CHECK, store.SERVING) for version in (store.OURS, store.RELEASED)},
     }
 
     def run_of(self, slower=1, row_is_slower=None):
@@ -301,7 +304,7 @@ class AnyMachine(unittest.TestCase):
             return slower if row_is_slower in (None, name) else 1
 
         rounds = {(group, name): {"seconds": factor(name) * 1e6 / rate, "cpu_seconds": factor(name) * cpu,
-                                  "own_cpu_seconds": factor(name) * cpu, "peak_bytes": 1e8}
+                                  "own_cpu_seconds": factor(name) * cpu, "peak_bytes": 1e8, "bytes_per_order": 1e5}
                   for group, rows in self.RACES.items() for name, (rate, cpu) in rows.items()}
         k = factor("the others")
         rounds |= {("endpoints", endpoints.RATES[rate].row(endpoints.LIMITED)): {"journal_rate": rate} for rate in (5, 100)}
@@ -333,7 +336,8 @@ class AnyMachine(unittest.TestCase):
 
     def test_twice_the_cost_misses_a_goal(self):
         for row in ("tracker", "tracker, fsync: never", "producer", "producer, uncompressed", "command, C, 64 in flight",
-                    "command, Python, 64 in flight", "http, nginx, 64 in flight", tracing.TRACE):
+                    "command, Python, 64 in flight", "http, nginx, 64 in flight", tracing.TRACE,
+                    store.row(store.ONCE, store.OURS), store.row(store.CHECK, store.OURS)):
             self.assertGreater(len(self.missed(2, row)), len(self.missed()), row)
 
     def test_the_screen_gets_the_same_verdicts_on_a_slower_machine(self):

@@ -111,6 +111,14 @@ need_history() {
   has_figures 'trace, three topics' 'monitor of that trace' 'trace, longest time from a '{record,commit} 'idle trace' discovery
 }
 
+@test "store: the three costs are measured beside the last release" {
+  need_history
+  RELEASED='' part store
+  ! grep 'lines are from the last minute' out || fail 'the lines are not recent'
+  has_figures {'first --once','--check after it',serving}', '{'this version','last release'} \
+    'monitor, '{'first --once','--check after it',serving}', times the '{'(CPU|bytes)',peak}
+}
+
 @test "monitor: the screen and its keys are measured" {
   MONITOR="--seconds 1 --rate 100 --size 1000000 ${SHOP[*]}" part monitor
   ! grep -E ': (idle|follow|open): ' out || fail 'another viewer could not be measured'
