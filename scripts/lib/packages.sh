@@ -92,6 +92,7 @@ vm      socat                 command socat
 vm      python3-confluent-kafka python confluent_kafka
 cache   ccache                command ccache
 bench   kcat                  command kcat
+bench   time                  file    /usr/bin/time
 bench   python3               command python3
 rivals  rsyslog-kafka         rsyslog imkafka
 rivals  nginx-light           file    /usr/sbin/nginx
