@@ -13,7 +13,7 @@
 
 #define PACK_FACTS_MAX    32 /* a pack is unpacked whole to find one of its facts */
 #define PACK_BYTES_USUAL  300
-#define UNSAVED_PACKS_MAX 50000
+#define UNSAVED_PACKS_MAX 30000 /* they take about 600 bytes each */
 
 struct unsaved_pack {
     int64_t line; /* of its first fact */

@@ -75,7 +75,10 @@ static int64_t recall(void *self, const struct stat *file, int64_t from,
         if (!digest_read(bytes, len, sink))
             db_fail(&s->db, DB_DAMAGED, "a saved summary of journal lines is invalid");
     }
-    return db_end(&s->db) ? to : 0;
+    if (!db_end(&s->db))
+        return 0;
+    db_run(&s->db, "PRAGMA shrink_memory", ); /* nobody reads a digest twice */
+    return to;
 }
 
 struct digest_source store_digest_source(struct store *s)
