@@ -32,6 +32,7 @@ struct store_action_file {
 
 struct store_journal {
     char *path, *group; /* as the caller has named them */
+    bool has_new_group; /* no round has begun since it was named */
     char *absolute;
     char *log;                /* NULL if it is unknown, or there is none */
     struct checkpoint state;  /* its state file; may be empty */

@@ -276,13 +276,15 @@ int64_t store_catalog_journal(struct store *s, size_t number)
 }
 
 /* The lines of a tracker take their group from the journal, and the group decides which of them are
- * repeats, and which one stands for a record. So it concerns orders without a failure, too. */
+ * repeats, and which one stands for a record. So with several journals, it concerns orders without
+ * a failure, too. */
 static void make_orders_stale(struct store *s, const struct store_journal *j)
 {
     db_run(&s->db,
            "INSERT OR IGNORE INTO stale SELECT order_n FROM files CROSS JOIN packs"
            " ON line >= n << ?1 AND line < (n + 1) << ?1"
-           " WHERE journal = (SELECT n FROM journals WHERE path = ?2)",
+           " WHERE journal = (SELECT n FROM journals WHERE path = ?2)"
+           " AND (SELECT count(*) FROM journals) > 1",
            DB_INT(LINE_BITS), DB_TEXT(j->absolute));
 }
 
@@ -294,8 +296,10 @@ void store_catalog_add_journals(struct store *s)
                "UPDATE journals SET service = ?1 WHERE path = ?2 AND ?1 != ''"
                " AND service IS NOT ?1",
                DB_TEXT(j->group), DB_TEXT(j->absolute));
-        if (db_has_changed(&s->db))
+        /* Two monitors with different logs may undo each other's group in every round. */
+        if (db_has_changed(&s->db) && j->has_new_group)
             make_orders_stale(s, j);
+        j->has_new_group = false;
     }
     arena_reset(&s->catalog->journal_groups);
     load_journals(s);

@@ -809,6 +809,22 @@ TEST(two_monitors_take_turns_with_one_store)
     expect_orders(3 * ORDERS + 1);
 }
 
+/* With no time, deriving all orders again would take several updates. */
+TEST(two_monitors_that_disagree_about_a_group_come_to_rest)
+{
+    struct store *both[] = {store, new_store("cache", "")};
+
+    append("j/other.events", LINE_START LINE_END("other") "\n");
+    for (int i = 0; i < 2; i++) {
+        store_name_journal(both[i], "j/other.events", "");
+        store_name_journal(both[i], journal, i ? "billing" : "billing-watch");
+        take(both[i]);
+    }
+    for (int i = 0; i < 4; i++)
+        assert_in_range(update(both[i % 2]), 1, 2);
+    store_free(both[1]);
+}
+
 TEST(a_question_notices_that_another_monitor_has_begun_to_build_the_store_again)
 {
     struct store *other = new_store("cache", "");
