@@ -15,11 +15,21 @@
 #include "monitor/health/known_until.h"
 #include "monitor/screen/paint.h"
 
-#define LIVE_SLICE_MS   60 /* keys and requests wait for so long at most */
+#define LIVE_SLICE_MS   60 /* keys and requests wait for so long during a long reading */
 #define SHORT_SLICE_MS  10 /* while the figures have lines to count */
 #define REPORT_SLICE_MS 1000
-#define CATCH_UP_MS     500
-#define WAIT_MS         2 /* for another monitor that is writing into the store */
+#define CATCH_UP_MS     500 /* a few milliseconds are usual */
+#define WAIT_MS         2   /* for another monitor that is writing into the store */
+
+/* Returns "" while the log may yet name a later group. */
+static const char *group_of(const struct follow *f)
+{
+    const struct reader *log = &f->flow->log_reader;
+
+    if (f->rotated_log.count > 0 || (log->state == READER_OPEN && !log->was_at_end))
+        return "";
+    return f->flow->log.group;
+}
 
 bool monitor_update_store(struct monitor *m, int64_t slice_ms)
 {
@@ -28,7 +38,7 @@ bool monitor_update_store(struct monitor *m, int64_t slice_ms)
     for (int i = 0; i < m->trackers.count; i++) {
         const struct flow_summary *a = m->trackers.items[i]->flow;
 
-        store_name_journal(m->store, a->events_reader.path, a->log.group);
+        store_name_journal(m->store, a->events_reader.path, group_of(m->trackers.items[i]));
         store_name_log(m->store, a->events_reader.path, a->log_reader.path);
     }
     m->store_has_more = store_update(m->store, slice_ms);
@@ -41,17 +51,15 @@ bool monitor_update_store(struct monitor *m, int64_t slice_ms)
     return m->store_has_more;
 }
 
-/* The logs come first, since they explain journal lines and name the group of today. Then the store
- * reads, and hands the new lines on to the figures. While the store rests, the figures read these
- * lines by themselves. */
+/* The logs come first, since they explain journal lines. Then the store reads, and hands the new
+ * lines on to the figures. While the store rests, the figures read these lines by themselves. */
 int monitor_poll(struct monitor *m)
 {
-    bool has_logs = trackers_poll_logs(&m->trackers);
     bool is_due = m->store_has_more || !store_may_rest(m->store);
-    int64_t slice_ms = m->is_behind ? SHORT_SLICE_MS : LIVE_SLICE_MS;
     int wait_ms;
 
-    if (!has_logs && is_due && !monitor_update_store(m, slice_ms))
+    trackers_poll_logs(&m->trackers);
+    if (is_due && !monitor_update_store(m, m->is_behind ? SHORT_SLICE_MS : LIVE_SLICE_MS))
         trackers_leave_to_store(&m->trackers);
     store_check_daily(m->store);
     wait_ms = trackers_poll(&m->trackers);
@@ -64,13 +72,15 @@ int monitor_poll(struct monitor *m)
 void monitor_catch_up(struct monitor *m)
 {
     int64_t until_ms = clock_mono_ms(m->clock) + CATCH_UP_MS;
+    int64_t left_ms = CATCH_UP_MS;
 
     if (m->store_has_more) /* it has not rested, and may have work for minutes */
         return;
-    if (trackers_poll_logs(&m->trackers)) /* they come first here, too */
-        return;
-    while (monitor_update_store(m, CATCH_UP_MS) && clock_mono_ms(m->clock) < until_ms)
+    trackers_poll_logs(&m->trackers);
+    while (left_ms > 0 && monitor_update_store(m, left_ms)) {
         poll(NULL, 0, store_status(m->store)->is_waiting ? WAIT_MS : 0);
+        left_ms = until_ms - clock_mono_ms(m->clock);
+    }
 }
 
 void monitor_read_store(struct monitor *m, int64_t until_ms)

@@ -173,7 +173,7 @@ void offset_index_save(struct store *s);
 /* ---- store_add_ids.c ---- */
 
 /* Returns the number of this key, which is added if it is new, and makes it stale. The tables have
- * that only after store_ids_save, so do not ask for the same key again before. */
+ * that only after store_ids_save. A new key that is asked for again before gets a second number. */
 int64_t store_ids_get(struct store *s, const char *key);
 void store_ids_save(struct store *s);
 

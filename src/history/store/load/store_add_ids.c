@@ -17,7 +17,7 @@
 #include "base/stable_hash.h"
 
 #define FIRST_SLOTS 1024
-#define WAITING_MAX (1 << 19) /* they take 8 MB, and indexing them takes up to a second */
+#define WAITING_MAX (1 << 19) /* they take 8 MB, and sorting them 16 MB and up to a second */
 
 struct waiting_id {
     int32_t hash;

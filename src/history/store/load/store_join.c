@@ -361,7 +361,8 @@ static bool shares_host_with_guests(const struct fact *f)
     return is_unread_refusal(f) && !f->part && !fact_is(f, FACT_IS_LOST);
 }
 
-/* The id of a guest is deleted while the guest is with another order. */
+/* A guest's own id may have been dropped while the guest was with another order. It is then added
+ * and indexed at once, because the next match may look for it. */
 static int64_t own_order(struct store *s, const char *key)
 {
     int64_t order = store_ids_find(s, key);
