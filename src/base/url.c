@@ -139,9 +139,14 @@ void url_mask(struct strbuf *out, const char *text)
     const char *colon = strchr(text, ':');
     bool is_socket = colon && strncasecmp(text, "unix:/", strlen("unix:/")) == 0;
 
-    /* A URL without "://": its scheme was forgotten or misspelt. */
-    if (!scheme && colon && !strchr(text, ' ') && *text != '/' && !is_socket)
+    /* A URL without "://": its scheme was forgotten or misspelt, or is in a reference. */
+    if (!scheme && colon && !strchr(text, ' ') && *text != '/' && !is_socket) {
+        bool has_reference = colon < text + reference_len(text, strlen(text));
+
         text = mask_login(out, text, strrchr(colon, '@'));
+        if (has_reference)
+            text = add_address(out, text, false);
+    }
     if (is_socket) { /* unix:/path/to/socket:/url/path */
         size_t len = strlen("unix:") + strcspn(colon + 1, ":");
 

@@ -62,15 +62,10 @@ static const char *setting_to_check(int status)
     return NULL;
 }
 
-/* A reference may stand for the scheme, without which url_mask would see no URL. */
 static void add_url(const struct view *v, struct strbuf *out)
 {
-    const char *scheme = strstr(v->url, "://") ? "" : "http://";
-    LOCAL_STRBUF url = {0}, masked = {0};
-
-    strbuf_addf(&url, "%s%s", scheme, v->url);
-    url_mask(&masked, url.data);
-    strbuf_addf(out, " The URL is: %s", masked.data + strlen(scheme));
+    strbuf_adds(out, " The URL is: ");
+    url_mask(out, v->url);
 }
 
 bool view_add_setting(const struct view *v, int status, struct strbuf *out)
