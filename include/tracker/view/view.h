@@ -13,7 +13,7 @@
  *
  *         | KeyError: 'vat'                                                  standard error
  *     21:07:13  ERROR  the handler crashed (exit status 1): KeyError: 'vat'  news
- *         Repair it. The tracker starts it again by itself.
+ *         Repair it. The tracker restarts the handler by itself.
  *     21:07:43  ERROR  8 more crashes: KeyError: 'vat'                       a reminder
  *     21:08:02  the handler works again                                      the end
  *

@@ -125,11 +125,11 @@ static void report_early_exit(struct view *v, const struct command_end *end)
 static const char *remedy_of_crash(const struct command_end *end)
 {
     if (end->status == 126)
-        return "Make its file executable. The tracker starts it again by itself.";
+        return "Make its file executable. The tracker restarts the handler by itself.";
     if (end->status == 127)
         return "Check the path in processor.command. A script with Windows line endings is not "
                "found, either.";
-    return "Repair it. The tracker starts it again by itself.";
+    return "Repair it. The tracker restarts the handler by itself.";
 }
 
 /* `cause` may be "". */
