@@ -5,12 +5,6 @@
 #include <string.h>
 #include <unistd.h>
 
-/* The unit's variables override the paths in the settings file, so those say little. */
-static bool is_named_by_caller(const struct config *cfg, const char *key)
-{
-    return config_overrides_file(cfg, key);
-}
-
 /* Somebody may also run a tracker with these settings by hand, in a folder of their own. */
 static bool is_journal_without_unit(const char *path)
 {
@@ -35,7 +29,10 @@ static void follow_to_journal(struct config *cfg, const char *program)
 {
     struct instance i;
 
-    if (config_is_set(cfg, "monitor.events_file") || is_named_by_caller(cfg, "tracker.events_file"))
+    if (config_is_set(cfg, "monitor.events_file"))
+        return;
+    /* The unit's variables override the paths in the settings file, so those say little. */
+    if (config_overrides_file(cfg, "tracker.events_file"))
         return;
     if (!cfg->file || !instance_of_settings(cfg->file, &i))
         return;
@@ -51,7 +48,7 @@ static void follow_to_log(struct config *cfg)
 {
     struct instance i;
 
-    if (config_is_set(cfg, "monitor.log_file") || is_named_by_caller(cfg, "tracker.log_file"))
+    if (config_is_set(cfg, "monitor.log_file") || config_overrides_file(cfg, "tracker.log_file"))
         return;
     if (!instance_of_journal(cfg->monitor.events_file, &i))
         return;

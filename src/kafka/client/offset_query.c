@@ -169,8 +169,9 @@ static rd_kafka_resp_err_t query_begin(struct offset_query *q, int64_t deadline,
     return err;
 }
 
-/* No start is right for it: its first offset would process the old orders that `latest` skips, and
- * its end would skip new ones. So it waits like a partition without a leader. */
+/* The search by time has failed for this partition. A start at its first offset would process the
+ * old orders that `latest` skips, and a start at its end would skip new ones. So the partition
+ * waits like one without a leader. */
 static void leave_unknown(struct offset_query *q, const rd_kafka_topic_partition_t *p)
 {
     struct assigned_partition *a = find(q, p);
