@@ -45,8 +45,8 @@ static inline const char *skip_plain(const char *p, const char *end)
     return p;
 }
 
-/* True where skip_quoted must stop. `next` is the byte after `c`. This serves for one byte and, with
- * a result for each, for sixteen. */
+/* True where skip_quoted must stop. `next` is the byte after `c`. This serves for one byte, and for
+ * sixteen with a result for each. */
 #define ENDS_QUOTED(c, next) (((c) < 0x20) | (((c) == '\\') ^ ((next) == '"')))
 
 /* Like skip_plain, but also passes \". A journal line holds its record as a string, in which every

@@ -71,14 +71,17 @@ int monitor_poll(struct monitor *m)
 
 void monitor_catch_up(struct monitor *m)
 {
+    const struct store_status *status = store_status(m->store);
     int64_t until_ms = clock_mono_ms(m->clock) + CATCH_UP_MS;
     int64_t left_ms = CATCH_UP_MS;
 
-    if (m->store_has_more) /* it has not rested, and may have work for minutes */
+    if (!completeness_is_read(&status->completeness))
+        return;
+    if (m->store_has_more && !status->is_waiting) /* it may have work for minutes */
         return;
     trackers_poll_logs(&m->trackers);
     while (left_ms > 0 && monitor_update_store(m, left_ms)) {
-        poll(NULL, 0, store_status(m->store)->is_waiting ? WAIT_MS : 0);
+        poll(NULL, 0, status->is_waiting ? WAIT_MS : 0);
         left_ms = until_ms - clock_mono_ms(m->clock);
     }
 }
