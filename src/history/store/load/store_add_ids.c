@@ -13,11 +13,13 @@
 
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/mem.h"
 #include "base/stable_hash.h"
 
 #define FIRST_SLOTS 1024
-#define WAITING_MAX (1 << 19) /* they take 8 MB, and sorting them 16 MB and up to a second */
+#define HASH_STEP   (INT64_C(1) << 32)
+#define WAITING_MAX (1 << 19) /* they take 8 MB, and indexing them takes up to a second */
 
 struct waiting_id {
     int32_t hash;
@@ -134,6 +136,32 @@ void store_ids_forget(struct store *s)
     s->loader->waiting_ids = (struct waiting_ids){0};
 }
 
+/* ORDER BY would need 16 MB more than the waiting ids have just freed. So each id is sorted as one
+ * number, which has its hash above its distance from `first`. */
+static void index_from(struct store *s, int64_t first)
+{
+    struct db_rows rows = db_select(&s->db, "SELECT hash, n FROM ids WHERE n >= ?", DB_INT(first));
+    struct db_batch batch = {.start = "INSERT OR FAIL INTO id_hashes"};
+    ARRAY(int64_t) ids = {0};
+
+    while (db_next(&rows)) {
+        int64_t hash = db_int(&rows);
+        int64_t distance = db_int(&rows) - first;
+
+        *array_add(&ids) = hash * HASH_STEP + distance;
+    }
+    array_sort_numbers(ids.items, ids.count);
+    for (size_t i = 0; i < ids.count; i++) {
+        int64_t distance = ids.items[i] & (HASH_STEP - 1);
+        int64_t hash = (ids.items[i] - distance) / HASH_STEP;
+        const struct db_value row[] = {DB_INT(hash), DB_INT(first + distance)};
+
+        db_batch_add(&s->db, &batch, row, sizeof(row) / sizeof(*row));
+    }
+    db_batch_end(&s->db, &batch);
+    free(ids.items);
+}
+
 void store_ids_index(struct store *s)
 {
     int64_t first = store_state(&s->db, "first_waiting_id");
@@ -142,9 +170,7 @@ void store_ids_index(struct store *s)
     store_ids_forget(s);
     if (!first)
         return;
-    db_run(&s->db,
-           "INSERT OR FAIL INTO id_hashes SELECT hash, n FROM ids WHERE n >= ? ORDER BY hash, n",
-           DB_INT(first));
+    index_from(s, first);
     store_set_state(&s->db, "first_waiting_id", 0);
 }
 

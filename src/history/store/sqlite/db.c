@@ -17,7 +17,7 @@
  * have personal data, so they are overwritten. */
 static const char settings[] = "PRAGMA page_size = 8192;"
                                "PRAGMA synchronous = NORMAL;"
-                               "PRAGMA cache_size = -32768;"
+                               "PRAGMA cache_size = -20480;"
                                "PRAGMA wal_autocheckpoint = 4000;"
                                "PRAGMA journal_size_limit = 67108864;"
                                "PRAGMA secure_delete = ON;";
