@@ -136,8 +136,8 @@ void store_ids_forget(struct store *s)
     s->loader->waiting_ids = (struct waiting_ids){0};
 }
 
-/* ORDER BY would need 16 MB more than the waiting ids have just freed. So each id is sorted as one
- * number, which has its hash above its distance from `first`. */
+/* ORDER BY would need 16 MB, twice what the waiting ids have just freed. So each id is sorted as
+ * one number, which has its hash above its distance from `first`. */
 static void index_from(struct store *s, int64_t first)
 {
     struct db_rows rows = db_select(&s->db, "SELECT hash, n FROM ids WHERE n >= ?", DB_INT(first));
