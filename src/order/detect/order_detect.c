@@ -221,7 +221,7 @@ static void add_step(struct strbuf *path, const char *name, size_t len)
 }
 
 /* False if no setting could name this place: it is too long or too deep, has a control character,
- * or ends in a blank, which json_path_parse takes away. */
+ * has a comma, which makes a list of paths, or ends in a blank, which json_path_parse removes. */
 static bool can_be_set(const struct strbuf *pointer)
 {
     struct json_path path;
@@ -229,6 +229,8 @@ static bool can_be_set(const struct strbuf *pointer)
     for (size_t i = 0; i < pointer->len; i++)
         if ((unsigned char)pointer->data[i] < ' ' || pointer->data[i] == 0x7f)
             return false;
+    if (strchr(pointer->data, ','))
+        return false;
     return pointer->data[pointer->len - 1] != ' ' && json_path_parse(&path, pointer->data);
 }
 

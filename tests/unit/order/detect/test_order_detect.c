@@ -68,6 +68,17 @@ TEST(a_proposal_is_a_section_that_says_what_was_seen)
         "  # currency_path: \"\"  no currency was recognized\n");
 }
 
+TEST(a_name_with_a_comma_is_not_proposed_since_it_would_be_a_list_of_paths)
+{
+    const char *value = "{\",orderId\":\"A-1\",\"order,status\":\"new\"}";
+    struct strbuf yaml = {0};
+
+    assert_int_equal(detect(NULL, value, strlen(value), &yaml), ORDER_DETECT_NO_ID);
+    assert_null(strstr(yaml.data, "_path: \",orderId"));
+    assert_null(strstr(yaml.data, "order,status"));
+    strbuf_release(&yaml);
+}
+
 TEST(the_paths_are_those_of_the_order)
 {
     static const struct {
