@@ -95,6 +95,14 @@ static void add_shortened(struct line *l, const struct health_finding *found)
         strbuf_adds(&l->text, "..");
 }
 
+/* Returns the label of an alarm other than the verdict's reason, such as ". WARN dlq"; or "". */
+static struct text_buffer other_alarm_label(const struct health *h, int rule)
+{
+    if (rule == h->reason || !health_is_cause(h, rule))
+        return (struct text_buffer){0};
+    return format_text(". %s %s", level_names[h->findings[rule].level], health_rules[rule]->name);
+}
+
 /* The reason of the verdict, and the other alarms. */
 static void add_alarms(struct line *l, const struct health *h)
 {
@@ -103,12 +111,12 @@ static void add_alarms(struct line *l, const struct health *h)
         add_shortened(l, &h->findings[h->reason]);
     for (int i = 0; i < HEALTH_RULES; i++) {
         int rule = h->ranking[i];
-        const struct health_finding *found = &h->findings[rule];
+        struct text_buffer label = other_alarm_label(h, rule);
 
-        if (rule == h->reason || !health_is_cause(h, rule))
+        if (!*label.text)
             continue;
-        strbuf_addf(&l->text, ". %s %s", level_names[found->level], health_rules[rule]->name);
-        add_if_room(l, " ", text_of(l, found));
+        strbuf_adds(&l->text, label.text);
+        add_if_room(l, " ", text_of(l, &h->findings[rule]));
     }
 }
 
@@ -133,13 +141,16 @@ static void add_passed(struct line *l, const struct health *h, bool says_why)
     }
 }
 
-/* Returns the room that is left for notes if the verdict's reason has all but its remedy. */
+/* Returns the room that is left for notes if the verdict's reason has all but its remedy, and the
+ * other alarms are only named. */
 static size_t room_after_facts(const struct health *h)
 {
     const struct health_finding *found = &h->findings[h->reason];
     size_t used = strlen("UNKNOWN processor " NOTE_LABEL);
 
     used += found->remedy_at ? found->remedy_at : strlen(found->text);
+    for (int rule = 0; rule < HEALTH_RULES; rule++)
+        used += strlen(other_alarm_label(h, rule).text);
     return used < TEXTS_MAX ? TEXTS_MAX - used : 0;
 }
 
