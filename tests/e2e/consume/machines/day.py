@@ -18,7 +18,7 @@ import judge
 import troubles
 from business import Backend, Shop
 from desk_page import DeskPage
-from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, Diary, Period, Post, clock, moment_of
+from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, SKIPPED, TIMEOUT_SECONDS, Diary, Period, Post, Verdict, clock, moment_of
 from group import BROKER, PARTITIONS, Group, Machine, cluster, comes_true, wait_for
 from person import ACTIONS, Person
 
@@ -224,12 +224,18 @@ class Day(contextlib.ExitStack):
 
     # ---- what goes on all day
 
+    def ask_at(self, machine, command):
+        return self.ask(command) if machine is self.desk else machine.run("monitor", command, is_shown=False)
+
     def take_verdict(self, machine):
+        """A line that is too long loses its remedy, and points to the report."""
         with self.at_desk:
             begin = time.time()
-            line = self.ask("check") if machine is self.desk else machine.run("monitor", "check", is_shown=False)
-        level = {0: "OK", 1: "WARN", 2: "CRIT", 3: "UNKNOWN"}[line.returncode]
-        verdict = Period(level, begin, time.time(), line.stdout.split(" | ")[0].strip())
+            line = self.ask_at(machine, "check")
+            level = {0: "OK", 1: "WARN", 2: "CRIT", 3: "UNKNOWN"}[line.returncode]
+            verdict = Verdict(level, begin, time.time(), line.stdout.split(" | ")[0].strip())
+            if ". More: " in verdict.text and any(stop.covers(verdict) for stop in self.diary.stops):
+                verdict.report = self.ask_at(machine, "report").stdout
         self.diary.posts[machine.folder.name].verdicts.append(verdict)
         return verdict
 

@@ -40,6 +40,13 @@ class Period:
         return self.has(other.begin) and self.has(other.end)
 
 
+@dataclasses.dataclass
+class Verdict(Period):
+    """`what` is the level, and `text` the line of `monitor check`."""
+
+    report: str = ""  # read only during a stop, if the line is shortened
+
+
 @dataclasses.dataclass(eq=False)
 class Refund:
     order: str
@@ -116,7 +123,7 @@ class Diary:
     dismissed: list = many()  # likewise the places of records, until they are reopened
     breaks: list = many()  # periods in which a tracker may have lost what it had not committed
     commands: list = many()  # `text` is the output
-    verdicts: list = many()  # `what` is the level, and `text` the whole line
+    verdicts: list = many()
     lost_desks: list = many()  # when the machine at which the person works has lost its volume
     rush_end: float = math.inf  # when Kafka came back, after it had failed in a rush
     # These are from the end of the day.

@@ -16,11 +16,13 @@ UNDER_WAY = "The event was already on its way"
 UNSENT = "The event was not in Kafka yet"
 UNCONFIRMED = "The tracker has missed a success"
 OVERTAKEN = "The order moves on during the redrive"
+UNSEEN = "A watcher sees only the dead letter"
 UNCHECKED = "The redrive may not read the topic"
 WATCHED = "The monitor reads only a watcher's files"
 REMINDER = "A warning lasts for 15 minutes"
 UNCOMMITTED = "A tracker stops before it can commit"
-EXCEPTIONS = [FORGOTTEN, LOST_ACTIONS, UNDER_WAY, UNSENT, UNCONFIRMED, UNCOMMITTED, OVERTAKEN, UNCHECKED, WATCHED, REMINDER]
+EXCEPTIONS = [FORGOTTEN, LOST_ACTIONS, UNDER_WAY, UNSENT, UNCONFIRMED, UNCOMMITTED, UNSEEN, OVERTAKEN, UNCHECKED, WATCHED,
+              REMINDER]
 
 REMINDERS = "Closing an order has given up|[Aa] give-up has come too late"
 REMINDER_SECONDS = 15 * 60
@@ -116,6 +118,14 @@ def is_unconfirmed(diary, event, moment):
     return last.status != 200 or is_doubted(event, moment) or is_lost
 
 
+def is_cut_off(diary, event):
+    """True if the files have lost all that joins this event of the second topic to the closing on the first.
+    The refund of its own topic must then have told the person that the event was processed."""
+    others = [each for each in diary.orders[event.order] if not each.is_in_second_topic]
+    is_told = any((status, fate) == (event.status, "processed") for _, status, fate in fates_of(event.refund))
+    return event.is_in_second_topic and is_told and all(is_forgotten(diary, each) for each in others)
+
+
 def judge_booking(diary, event):
     """The event is stored, although its order is refunded."""
     refund = event.refund
@@ -125,7 +135,7 @@ def judge_booking(diary, event):
             exception = first((has_break(diary, event.stored, refund.confirmed), UNCOMMITTED))
             yield Breach(f"the refund does not warn of {event}, which had no response", event.order, exception)
     elif event.stored > refund.closed:
-        exception = first((is_forgotten(diary, event), FORGOTTEN), (event.written > refund.begin, UNSENT),
+        exception = first((is_forgotten(diary, event) or is_cut_off(diary, event), FORGOTTEN), (event.written > refund.begin, UNSENT),
                           (has_lost_actions(diary, event, refund.begin, math.inf), LOST_ACTIONS))
         is_recent = diary.verdicts[-1].end < event.stored + REMINDER_SECONDS
         if f"came too late for {event.status}" not in refund.story:
@@ -174,12 +184,20 @@ def results_are_true(diary):
                 yield from breaches[0]
 
 
+def has_stale_letter(diary, event):
+    """True if a tracker has refused the event without committing that, and a repeat of the same record has stored it."""
+    refused = max((at for at, _ in event.letters if at < event.stored), default=math.inf)
+    return refused < event.stored < min(event.copies) and has_break(diary, refused, event.stored)
+
+
 def judge_copy(diary, event, sent):
     (command,) = [c for c in diary.commands if c.has(sent)]
     if event.stored < command.begin:
         is_unknown = is_unconfirmed(diary, event, command.begin) and not is_doubted(event, command.begin)
         may_repeat = diary.is_idempotent or has_break(diary, event.stored, command.begin)
-        yield Breach(f"{event} was stored, and then sent again", event.order, first((is_unknown and may_repeat, UNCONFIRMED)))
+        is_unseen = not diary.is_alone and sent == min(event.copies) and has_stale_letter(diary, event)
+        exception = first((is_unknown and may_repeat, UNCONFIRMED), (is_unseen, UNSEEN))
+        yield Breach(f"{event} was stored, and then sent again", event.order, exception)
     arrival = min((request.at for request in event.requests if request.at > sent), default=sent)
     for later in diary.later(event):
         if later.stored < arrival:
@@ -271,7 +289,7 @@ def unserved_verdicts(diary, stop, post):
 
 
 def alarms_at(post, stop):
-    return [verdict for verdict in list(post.verdicts) if stop.covers(verdict) and re.search(stop.text, verdict.text, re.I)]
+    return [v for v in list(post.verdicts) if stop.covers(v) and re.search(stop.text, f"{v.text}\n{v.report}", re.I)]
 
 
 def is_named(diary, stop):
