@@ -103,6 +103,15 @@ static struct text_buffer other_alarm_label(const struct health *h, int rule)
     return format_text(". %s %s", level_names[h->findings[rule].level], health_rules[rule]->name);
 }
 
+static size_t length_of_other_labels(const struct health *h)
+{
+    size_t length = 0;
+
+    for (int rule = 0; rule < HEALTH_RULES; rule++)
+        length += strlen(other_alarm_label(h, rule).text);
+    return length;
+}
+
 /* The reason of the verdict, and the other alarms. */
 static void add_alarms(struct line *l, const struct health *h)
 {
@@ -149,8 +158,7 @@ static size_t room_after_facts(const struct health *h)
     size_t used = strlen("UNKNOWN processor " NOTE_LABEL);
 
     used += found->remedy_at ? found->remedy_at : strlen(found->text);
-    for (int rule = 0; rule < HEALTH_RULES; rule++)
-        used += strlen(other_alarm_label(h, rule).text);
+    used += length_of_other_labels(h);
     return used < TEXTS_MAX ? TEXTS_MAX - used : 0;
 }
 
@@ -206,7 +214,7 @@ static void add_findings(struct line *l, const struct health *h, bool says_why_u
     size_t reserved;
 
     shorten_retrying(h, retrying);
-    reserved = *retrying ? strlen(NOTE_LABEL) + strlen(retrying) : 0;
+    reserved = *retrying ? length_of_other_labels(h) + strlen(NOTE_LABEL) + strlen(retrying) : 0;
     strbuf_reset(&l->text);
     strbuf_addf(&l->text, "%s ", level_names[h->level]);
     l->max -= reserved;

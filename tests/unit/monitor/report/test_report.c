@@ -414,32 +414,46 @@ TEST(the_error_of_retrying_orders_matters_more_than_the_remedy_of_an_alarm)
     assert_non_null(strstr(out.data, "0 is its error"));
 }
 
-/* The names of other alarms are never left out, so they take room from the error. */
-TEST(a_remedy_is_not_dropped_for_an_error_that_is_then_left_out)
+static void assert_remedy_or_error(struct figures *f, int facts_length, int remedy_length)
 {
-    static const int others[] = {HEALTH_DLQ, HEALTH_SUCCESS, HEALTH_LATENCY};
-    struct figures f = {.settings = &usual_settings, .inbox = &empty_inbox};
-    struct health_finding *found = &f.health.findings[HEALTH_PROGRESS];
-    struct note *note = f.health.notes.items;
+    struct health_finding *found = &f->health.findings[f->health.reason];
     LOCAL_STRBUF out = {0};
 
+    snprintf(found->text, sizeof(found->text), "%0*d; stop it %0*d", facts_length, 0, remedy_length,
+             0);
+    found->remedy_at = (size_t)facts_length;
+    report_short_check(f, &out);
+    if (strstr(out.data, "retried: answered"))
+        return;
+    if (facts_length <= 120)
+        fail_msg("there is room for the error in %s", out.data);
+    if (remedy_length == 1 && !strstr(out.data, "; stop it"))
+        fail_msg("neither the remedy nor the error is in %s", out.data);
+}
+
+/* The names of other alarms are never left out, so they take room from the error. */
+TEST(other_alarms_do_not_push_the_error_of_retrying_orders_out_of_the_line)
+{
+    static const int others[] = {HEALTH_SUCCESS, HEALTH_LATENCY, HEALTH_DLQ};
+    struct figures f = {.settings = &usual_settings, .inbox = &empty_inbox};
+    struct note *note = f.health.notes.items;
+
+    (void)state;
     f.health = (struct health){.level = LEVEL_CRIT, .reason = HEALTH_PROGRESS, .notes.count = 1};
-    found->level = LEVEL_CRIT;
+    f.health.findings[HEALTH_PROGRESS].level = LEVEL_CRIT;
     note->kind = NOTE_RETRYING;
     strcpy(note->text, "1 order is being retried: answered 500: the database is locked");
     memcpy(note->short_text, note->text, sizeof(note->text));
     for (int rule = 0; rule < HEALTH_RULES; rule++)
         f.health.ranking[rule] = rule;
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-        f.health.findings[others[i]].level = LEVEL_WARN;
-        snprintf(f.health.findings[others[i]].text, sizeof(found->text), "%0200d", 0);
-        for (int length = 100; length <= 200; length++) {
-            snprintf(found->text, sizeof(found->text), "%0*d; stop it", length, 0);
-            found->remedy_at = (size_t)length;
-            strbuf_reset(&out);
-            report_short_check(&f, &out);
-            if (!strstr(out.data, "; stop it") && !strstr(out.data, "retried: answered"))
-                fail_msg("neither the remedy nor the error is in %s", out.data);
+        struct health_finding *other = &f.health.findings[others[i]];
+
+        other->level = LEVEL_WARN;
+        snprintf(other->text, sizeof(other->text), "%040d", 0);
+        for (int length = 20; length <= 200; length++) {
+            assert_remedy_or_error(&f, length, 1);
+            assert_remedy_or_error(&f, length, 100);
         }
     }
 }
