@@ -228,7 +228,7 @@ class Day(contextlib.ExitStack):
         return self.ask(command) if machine is self.desk else machine.run("monitor", command, is_shown=False)
 
     def take_verdict(self, machine):
-        """A line that is too long loses its remedy, and points to the report."""
+        """During a stop, this also reads the report if the line points to it, since a shortened line may lack the remedy."""
         with self.at_desk:
             begin = time.time()
             line = self.ask_at(machine, "check")
@@ -308,7 +308,7 @@ class Day(contextlib.ExitStack):
             self.diary.outages.append(period)
             comes_true(lambda: judge.alarm_of(self.diary, period), ALARM_SECONDS[self.is_long])
         if trouble in troubles.STOPS:
-            period.text = troubles.STOPS[trouble]
+            period.text, self.diary.remedies[period.what] = troubles.STOPS[trouble]
             self.diary.stops.append(period)
             self.await_notice(period)
 

@@ -115,7 +115,8 @@ class Diary:
     orders: dict = dataclasses.field(default_factory=dict)  # the events of each order, in their sequence
     troubles: list = many()
     outages: list = many()  # `text` is a pattern for the alarm
-    stops: list = many()  # periods in which partitions are not served; `text` is a pattern for the cause and its remedy
+    stops: list = many()  # periods in which partitions are not served; `text` is a pattern for the cause
+    remedies: dict = dataclasses.field(default_factory=dict)  # a pattern for each kind of stop
     posts: dict = dataclasses.field(default_factory=dict)  # by the machine's name
     healthy: list = many()
     pauses: list = many()  # those that the command has confirmed

@@ -119,11 +119,11 @@ def is_unconfirmed(diary, event, moment):
 
 
 def is_cut_off(diary, event):
-    """True if the files have lost all that joins this event of the second topic to the closing on the first.
-    The refund of its own topic must then have told the person that the event was processed."""
-    others = [each for each in diary.orders[event.order] if not each.is_in_second_topic]
-    is_told = any((status, fate) == (event.status, "processed") for _, status, fate in fates_of(event.refund))
-    return event.is_in_second_topic and is_told and all(is_forgotten(diary, each) for each in others)
+    """True if this event of the second topic was late only for the closing on the first, whose lines are forgotten."""
+    others = [each for each in diary.orders[event.order] if not each.is_in_second_topic and each.status != SKIPPED]
+    closings = [begin for begin, output in event.refund.results if f"{event.order} is closed" in output]
+    is_between = event.is_in_second_topic and event.stored < max(closings, default=0)
+    return is_between and all((each.requests or each.letters) and is_forgotten(diary, each) for each in others)
 
 
 def judge_booking(diary, event):
@@ -187,7 +187,8 @@ def results_are_true(diary):
 def has_stale_letter(diary, event):
     """True if a tracker has refused the event without committing that, and a repeat of the same record has stored it."""
     refused = max((at for at, _ in event.letters if at < event.stored), default=math.inf)
-    return refused < event.stored < min(event.copies) and has_break(diary, refused, event.stored)
+    is_repeated = any(refused < request.at <= event.stored for request in event.requests)
+    return is_repeated and event.stored < min(event.copies) and has_break(diary, refused, event.stored)
 
 
 def judge_copy(diary, event, sent):
@@ -289,11 +290,13 @@ def unserved_verdicts(diary, stop, post):
 
 
 def alarms_at(post, stop):
-    return [v for v in list(post.verdicts) if stop.covers(v) and re.search(stop.text, f"{v.text}\n{v.report}", re.I)]
+    return [verdict for verdict in list(post.verdicts) if stop.covers(verdict) and re.search(stop.text, verdict.text, re.I)]
 
 
 def is_named(diary, stop):
-    return any(alarms_at(post, stop) for post in diary.posts.values())
+    """The line itself must have the cause. Only the remedy may be left to the report."""
+    alarms = [alarm for post in diary.posts.values() for alarm in alarms_at(post, stop)]
+    return any(re.search(f"{stop.text}.*{diary.remedies[stop.what]}", f"{alarm.text}\n{alarm.report}", re.I) for alarm in alarms)
 
 
 def may_not_know(post, stop, verdict):

@@ -200,7 +200,7 @@ ON_CALL = [provider_down, deployment, port_closed, database_down, wrong_rejectio
            payments_hang, quota, poison_pill, backlog, maintenance, kafka_down, trackers_gone]
 OF_MACHINES = [rollout, kill, lost_volume]
 # These leave partitions unserved. Their alarms must name the cause, and the repair that ends the trouble.
-STOPS = {stranger_joins: rf"{CLIENT_ID} on 127\.0\.0\.1 .*stop it", read_revoked: "READ permission on topic shop-.*kafka-acls"}
+STOPS = {stranger_joins: (rf"{CLIENT_ID} on 127\.0\.0\.1 ", "stop it"), read_revoked: ("READ permission on topic shop-", "kafka-acls")}
 ALL = [*ON_CALL, *OF_MACHINES, *STOPS, kafka_down_in_rush, broker_restart, named_broker_down]
 
 # The alarms of those in which no order gets through.
