@@ -49,3 +49,8 @@ bool json_path_parse_padded(struct json_path *path, const char *text, size_t len
  * begins as the list. Returns false at its end. `path` has no steps if the element is no path.
  * Pure. */
 bool json_path_next(const char **rest, struct json_path *path);
+
+#define JSON_PATH_MAX_ALTERNATIVES 16
+
+/* True if each element of this list is a path, and there are not too many. Pure. */
+bool json_path_is_list(const char *text);

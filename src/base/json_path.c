@@ -162,3 +162,13 @@ bool json_path_next(const char **rest, struct json_path *path)
     *rest = *end ? end + 1 : NULL;
     return true;
 }
+
+bool json_path_is_list(const char *text)
+{
+    struct json_path path;
+
+    for (int count = 0; json_path_next(&text, &path); count++)
+        if (path.count == 0 || count == JSON_PATH_MAX_ALTERNATIVES)
+            return false;
+    return true;
+}

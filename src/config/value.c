@@ -280,9 +280,7 @@ int value_check_filter(const char *text, struct err *e)
     return check_lines(text, FILTER_LONGEST, e);
 }
 
-#define CHOICE_LONGEST   16384
-#define ALTERNATIVES_MAX 16
-
+#define CHOICE_LONGEST 16384
 /* A oneof may have more cases than one path has room for. */
 static bool is_choice_of_paths(const char *text)
 {
@@ -312,7 +310,7 @@ static int refuse_path(const char *text, struct err *e)
         return err_set(e, ERR_USAGE,
                        "%s is not a list of paths (allowed: up to %d paths with a comma between "
                        "them, as in order.id, orderId; each has up to %d names and %d bytes)",
-                       value_quote(text).text, ALTERNATIVES_MAX, JSON_PATH_MAX_STEPS,
+                       value_quote(text).text, JSON_PATH_MAX_ALTERNATIVES, JSON_PATH_MAX_STEPS,
                        JSON_PATH_MAX_BYTES);
     return err_set(e, ERR_USAGE,
                    "%s is not a path (allowed: up to %d names with dots, as payload.order.id, or a "
@@ -322,14 +320,10 @@ static int refuse_path(const char *text, struct err *e)
 
 int value_check_path(const char *text, struct err *e)
 {
-    const char *rest = *text ? text : NULL;
-    struct json_path path;
-
     if (value_check_text(text, 0, strchr(text, ',') ? LIST_LONGEST : JSON_PATH_MAX_BYTES, e) < 0)
         return -1;
-    for (int count = 0; json_path_next(&rest, &path); count++)
-        if (path.count == 0 || count == ALTERNATIVES_MAX)
-            return refuse_path(text, e);
+    if (*text && !json_path_is_list(text))
+        return refuse_path(text, e);
     return 0;
 }
 

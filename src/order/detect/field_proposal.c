@@ -262,7 +262,7 @@ static bool is_wanted(const struct order_fields *all, const struct order_field *
 
     if (!(uses & use) || !(is_each || begins_with(f->path, beginning)) || f == all->id ||
         (use != FIELD_LISTS && !is_right_element(all, strchr(f->path, '/'), is_each)) ||
-        strpbrk(f->path, ";|") || is_about_something_else(f->path))
+        strpbrk(f->path, ",;|") || is_about_something_else(f->path))
         return false;
     if (use != FIELD_GROUPS)
         return true;

@@ -337,11 +337,11 @@ const struct order_field *order_choice_alternative(const struct order_fields *al
 {
     const struct order_field *found = NULL;
 
-    if (!best || !all->id || !is_told_once(path) || strchr(best->path, '['))
+    if (!best || !all->id || !is_told_once(path) || strpbrk(best->path, ",["))
         return NULL;
     for (const struct order_field *f = all->fields; f < all->fields + all->field_count; f++)
         if (score_by_name(all, f, path) >= CERTAIN && f->usable[path] == f->count &&
-            f->count > (found ? found->count : 0) && !strchr(f->path, '[') &&
+            f->count > (found ? found->count : 0) && !strpbrk(f->path, ",[") &&
             order_names_is_cents(f->path) == order_names_is_cents(best->path) &&
             stands_in(all, f, best))
             found = f;
@@ -519,7 +519,7 @@ static bool takes_over(const struct order_fields *all, const struct order_field 
 /* A type names the event, so it does not take turns with a status. */
 static bool can_take_turns(const struct order_field *f)
 {
-    return f->may_be_status && f->vague == 0 &&
+    return f->may_be_status && f->vague == 0 && !strchr(f->path, ',') &&
            (strcasestr(f->path, "stat") ||
             order_names_score(ORDER_PATH_STATUS, f->path) > TYPE_SCORE);
 }
@@ -553,8 +553,8 @@ bool order_choice_is_new_state(const struct order_fields *all, const struct orde
         is_named &= !strcasestr(f->path, earlier[i]);
     for (size_t i = 0; is_named && i < count_compared(all); i++)
         with_change += type->is_vague[i] && f->values[i] != 0;
-    return f != type && f->vague == 0 && with_change > 0 && with_change * 10 >= f->count * 9 &&
-           f->count < type->count;
+    return f != type && f->vague == 0 && !strchr(f->path, ',') && with_change > 0 &&
+           with_change * 10 >= f->count * 9 && f->count < type->count;
 }
 
 /* ---- times ---- */

@@ -220,8 +220,17 @@ static void add_step(struct strbuf *path, const char *name, size_t len)
             strbuf_addc(path, name[i]);
 }
 
-/* False if no setting could name this place: it is too long or too deep, has a control character,
- * has a comma, which makes a list of paths, or ends in a blank, which json_path_parse removes. */
+/* A name may have a comma, but the settings accept such a path only if it is also a valid list. */
+static bool is_valid_as_list(const char *pointer)
+{
+    LOCAL_STRBUF setting = {0};
+
+    order_path_add(&setting, pointer);
+    return json_path_is_list(setting.data);
+}
+
+/* False if no setting could name this place: it is too long or too deep, has a control character
+ * or a misplaced comma, or ends in a blank, which json_path_parse removes. */
 static bool can_be_set(const struct strbuf *pointer)
 {
     struct json_path path;
@@ -229,7 +238,7 @@ static bool can_be_set(const struct strbuf *pointer)
     for (size_t i = 0; i < pointer->len; i++)
         if ((unsigned char)pointer->data[i] < ' ' || pointer->data[i] == 0x7f)
             return false;
-    if (strchr(pointer->data, ','))
+    if (strchr(pointer->data, ',') && !is_valid_as_list(pointer->data))
         return false;
     return pointer->data[pointer->len - 1] != ' ' && json_path_parse(&path, pointer->data);
 }

@@ -61,7 +61,7 @@ static const char *name_of(const struct order_field *f)
 /* True for a field with this prefix that a status_path can name, and that is about the order. */
 static bool is_place(const struct order_field *f, const char *prefix)
 {
-    return strncmp(f->path, prefix, strlen(prefix)) == 0 && !strchr(f->path, '|') &&
+    return strncmp(f->path, prefix, strlen(prefix)) == 0 && !strpbrk(f->path, ",|") &&
            !order_names_is_in_list(pointer_of(f)) && !strstr(f->path, "/before/");
 }
 

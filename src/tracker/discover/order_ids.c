@@ -303,7 +303,7 @@ const struct sample_field *order_ids_join(const struct sample *s, const struct s
 /* The id of a deleted row is read from "before" anyway. */
 static bool can_be_listed(const struct sample_field *f)
 {
-    return *f->path == '/' && !f->is_wrapped && !strchr(f->path, '[') &&
+    return *f->path == '/' && !f->is_wrapped && !strpbrk(f->path, ",[") &&
            !strstr(f->path, "/before/") && sample_is_named_id(f);
 }
 

@@ -68,15 +68,30 @@ TEST(a_proposal_is_a_section_that_says_what_was_seen)
         "  # currency_path: \"\"  no currency was recognized\n");
 }
 
-TEST(a_name_with_a_comma_is_not_proposed_since_it_would_be_a_list_of_paths)
+/* The tracker looks for a field with the whole name before it reads a path as a list. */
+TEST(a_name_with_a_comma_is_proposed_unless_the_settings_refuse_it)
 {
-    const char *value = "{\",orderId\":\"A-1\",\"order,status\":\"new\"}";
-    struct strbuf yaml = {0};
+    static const struct {
+        const char *value, *proposed;
+    } cases[] = {
+        {"{\"order, id\":\"A-1\"}", "id_path: \"order, id\""},
+        {"{\"order, v2\":{\"orderId\":\"A-1\"}}", "id_path: \"order, v2.orderId\""},
+        {"{\"orderId\":\"A-1\",\"order,status\":\"new\"}", "status_path: \"order,status\""},
+        {"{\",orderId\":\"A-1\"}", NULL},
+        {"{\"orderId,\":\"A-1\"}", NULL},
+        {"{\"order,,id\":\"A-1\"}", NULL},
+        {"{\"order,\":{\"orderId\":\"A-1\"}}", NULL},
+    };
+    LOCAL_STRBUF yaml = {0};
 
-    assert_int_equal(detect(NULL, value, strlen(value), &yaml), ORDER_DETECT_NO_ID);
-    assert_null(strstr(yaml.data, "_path: \",orderId"));
-    assert_null(strstr(yaml.data, "order,status"));
-    strbuf_release(&yaml);
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        const char *value = cases[i].value, *proposed = cases[i].proposed;
+        enum order_detect_result result = detect(NULL, value, strlen(value), &yaml);
+
+        if (proposed ? !strstr(yaml.data, proposed) : result != ORDER_DETECT_NO_ID)
+            fail_msg("%s gives %s", value, yaml.data);
+    }
 }
 
 TEST(the_paths_are_those_of_the_order)
