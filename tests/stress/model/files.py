@@ -10,6 +10,16 @@ from history import CONFIRMED, COPY_TOPICS, FIRST_GROUP, NOW_MS, TOPICS, TRACKER
 from journal_lines import append, log_line, stamp, text_of
 
 
+def with_jumps(lines: list[dict], regrouped_ms: int) -> Iterator[dict]:
+    """A tracker counts the offsets that another one of its group has had. Otherwise they can look like a missing file."""
+    expected: dict[tuple[bool, int], int] = {}
+    for line in lines:
+        key, offset = (line["timestamp"] < stamp(regrouped_ms), line["kafka_partition"]), line["kafka_offset"]
+        elsewhere = offset - expected.get(key, offset)
+        expected[key] = offset + 1
+        yield {"timestamp": line["timestamp"], "offsets_elsewhere": elsewhere, **line} if elsewhere > 0 else line
+
+
 class Journal:
     def __init__(self, folder: Path, lines: list[dict], dismissals: list[dict], regrouped_ms: int) -> None:
         self.path = folder / "tracker.events"
@@ -20,6 +30,7 @@ class Journal:
         self.path.touch()
         self.regrouped_ms = None  # until it has happened
         if folder.name.startswith("tracker"):
+            self.lines = list(with_jumps(lines, regrouped_ms))
             self.regrouped_ms = regrouped_ms
             self.start(NOW_MS - 86400_000, FIRST_GROUP)
 
