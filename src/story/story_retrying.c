@@ -187,8 +187,9 @@ void story_find_waiting(struct story *s)
             continue;
         STORY_EACH_NEAR (i, s, at) {
             const struct fact *other = s->facts.items[i];
+            int64_t lowest = f->waits_for ? f->waits_for->offset : INT64_MAX;
 
-            if (holds_up(other, f) && (!f->waits_for || other->offset < f->waits_for->offset))
+            if (other->offset < lowest && holds_up(other, f))
                 f->waits_for = other;
         }
     }
