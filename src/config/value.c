@@ -281,6 +281,7 @@ int value_check_filter(const char *text, struct err *e)
 }
 
 #define CHOICE_LONGEST 16384
+
 /* A oneof may have more cases than one path has room for. */
 static bool is_choice_of_paths(const char *text)
 {

@@ -123,7 +123,7 @@ def is_cut_off(diary, event):
     others = [each for each in diary.orders[event.order] if not each.is_in_second_topic and each.status != SKIPPED]
     closings = [begin for begin, output in event.refund.results if f"{event.order} is closed" in output]
     is_between = event.is_in_second_topic and event.stored < max(closings, default=0)
-    return is_between and all((each.requests or each.letters) and is_forgotten(diary, each) for each in others)
+    return is_between and bool(others) and all((each.requests or each.letters) and is_forgotten(diary, each) for each in others)
 
 
 def judge_booking(diary, event):
