@@ -11,6 +11,11 @@ from diary import Period, Refund, moment_of
 CHANCES = {"ensures": 0.5, "is_announced": 0.8, "is_backdated": 0.6, "is_repeated": 0.3}
 
 
+def with_ensure(words):
+    """The manual says to repeat a refund with --ensure. A plain repeat can be a new give-up, which covers newer events."""
+    return words if "--ensure" in words else [*words, "--ensure"]
+
+
 class BackOffice:
     def __init__(self, person):
         self.person, self.day, self.diary = person, person.day, person.diary
@@ -59,7 +64,7 @@ class BackOffice:
         if not failed:
             self.note_confirmation(refund)
         elif self.can_ensure:
-            self.unconfirmed[refund] = failed
+            self.unconfirmed[refund] = [with_ensure(words) for words in failed]
         if not refund.is_closed:
             self.note_closing(refund)
         if refund.is_closed and self.draws(refund, "is_announced"):

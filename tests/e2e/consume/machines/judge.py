@@ -118,11 +118,15 @@ def is_unconfirmed(diary, event, moment):
     return last.status != 200 or is_doubted(event, moment) or is_lost
 
 
+def last_closing(refund):
+    """Returns the beginning of the last command that has closed the order anew, or 0."""
+    return max((begin for begin, output in refund.results if f"{refund.order} is closed" in output), default=0)
+
+
 def is_cut_off(diary, event):
     """True if this event of the second topic was late only for the closing on the first, whose lines are forgotten."""
     others = [each for each in diary.orders[event.order] if not each.is_in_second_topic and each.status != SKIPPED]
-    closings = [begin for begin, output in event.refund.results if f"{event.order} is closed" in output]
-    is_between = event.is_in_second_topic and event.stored < max(closings, default=0)
+    is_between = event.is_in_second_topic and event.stored < last_closing(event.refund)
     return is_between and bool(others) and all((each.requests or each.letters) and is_forgotten(diary, each) for each in others)
 
 
@@ -330,7 +334,8 @@ def repair_ends_all(diary):
     shown = {row["id"]: row["status"] for row in diary.statuses}
     for order, events in diary.orders.items():
         stored = [event for event in events if event.is_stored]
-        if all(event.is_refunded for event in stored) and shown.get(order) == "closed by hand":
+        closed = max((last_closing(event.refund) for event in events if event.is_refunded), default=0)  # again, after a lost volume
+        if all(event.is_refunded or event.written < closed for event in stored) and shown.get(order) == "closed by hand":
             continue
         if stored and shown.get(order) != stored[-1].status:
             last = stored[-1]
