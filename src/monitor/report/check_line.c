@@ -214,6 +214,7 @@ static void add_findings(struct line *l, const struct health *h, bool says_why_u
     size_t reserved;
 
     shorten_retrying(h, retrying);
+    /* Labels are added even without room, so their length is reserved together with the note. */
     reserved = *retrying ? length_of_other_labels(h) + strlen(NOTE_LABEL) + strlen(retrying) : 0;
     strbuf_reset(&l->text);
     strbuf_addf(&l->text, "%s ", level_names[h->level]);

@@ -220,8 +220,8 @@ static void add_step(struct strbuf *path, const char *name, size_t len)
             strbuf_addc(path, name[i]);
 }
 
-/* A name may have a comma, but the settings accept such a path only if it is also a valid list.
- * Only status_path accepts more, which is too rare for a rule of its own. */
+/* The settings accept a path with a comma only if that path is also a valid list. status_path also
+ * accepts a name such as "status,", but such names are too rare for a separate rule. */
 static bool is_valid_as_list(const char *pointer)
 {
     LOCAL_STRBUF setting = {0};

@@ -11,10 +11,12 @@ from journal_lines import append, log_line, stamp, text_of
 
 
 def with_jumps(lines: list[dict], regrouped_ms: int) -> Iterator[dict]:
-    """A tracker counts the offsets that another one of its group has had. Otherwise they can look like a missing file."""
+    """Adds offsets_elsewhere, without which the other tracker's offsets can look like a missing file."""
     expected: dict[tuple[bool, int], int] = {}
     for line in lines:
-        key, offset = (line["timestamp"] < stamp(regrouped_ms), line["kafka_partition"]), line["kafka_offset"]
+        is_first_group = line["timestamp"] < stamp(regrouped_ms)  # a tracker does not count the jump to a new group
+        key = (is_first_group, line["kafka_partition"])
+        offset = line["kafka_offset"]
         elsewhere = offset - expected.get(key, offset)
         expected[key] = offset + 1
         yield {"timestamp": line["timestamp"], "offsets_elsewhere": elsewhere, **line} if elsewhere > 0 else line

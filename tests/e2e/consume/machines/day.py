@@ -228,7 +228,7 @@ class Day(contextlib.ExitStack):
         return self.ask(command) if machine is self.desk else machine.run("monitor", command, is_shown=False)
 
     def take_verdict(self, machine):
-        """During a stop, this also reads the report if the line points to it, since a shortened line may lack the remedy."""
+        """A shortened line may lack the remedy. So during a stop, such a verdict also gets the output of `monitor report`."""
         with self.at_desk:
             begin = time.time()
             line = self.ask_at(machine, "check")

@@ -116,7 +116,7 @@ class Diary:
     troubles: list = many()
     outages: list = many()  # `text` is a pattern for the alarm
     stops: list = many()  # periods in which partitions are not served; `text` is a pattern for the cause
-    remedies: dict = dataclasses.field(default_factory=dict)  # a pattern for each kind of stop
+    remedies: dict = dataclasses.field(default_factory=dict)  # the pattern for the remedy, by the `what` of a stop
     posts: dict = dataclasses.field(default_factory=dict)  # by the machine's name
     healthy: list = many()
     pauses: list = many()  # those that the command has confirmed

@@ -119,15 +119,16 @@ def is_unconfirmed(diary, event, moment):
 
 
 def last_closing(refund):
-    """Returns the beginning of the last command that has closed the order anew, or 0."""
+    """Returns the beginning of the last command that has made a new closing, or 0."""
     return max((begin for begin, output in refund.results if f"{refund.order} is closed" in output), default=0)
 
 
 def is_cut_off(diary, event):
-    """True if this event of the second topic was late only for the closing on the first, whose lines are forgotten."""
+    """True if the event was late only for the closing on the first topic, and the journal has forgotten the order there."""
+    if not event.is_in_second_topic or event.stored >= last_closing(event.refund):
+        return False
     others = [each for each in diary.orders[event.order] if not each.is_in_second_topic and each.status != SKIPPED]
-    is_between = event.is_in_second_topic and event.stored < last_closing(event.refund)
-    return is_between and bool(others) and all((each.requests or each.letters) and is_forgotten(diary, each) for each in others)
+    return bool(others) and all((each.requests or each.letters) and is_forgotten(diary, each) for each in others)
 
 
 def judge_booking(diary, event):
@@ -189,7 +190,7 @@ def results_are_true(diary):
 
 
 def has_stale_letter(diary, event):
-    """True if a tracker has refused the event without committing that, and a repeat of the same record has stored it."""
+    """True if a tracker may not have committed the event's refusal, and the event was then stored without a redrive."""
     refused = max((at for at, _ in event.letters if at < event.stored), default=math.inf)
     is_repeated = any(refused < request.at <= event.stored for request in event.requests)
     return is_repeated and event.stored < min(event.copies) and has_break(diary, refused, event.stored)
@@ -334,7 +335,8 @@ def repair_ends_all(diary):
     shown = {row["id"]: row["status"] for row in diary.statuses}
     for order, events in diary.orders.items():
         stored = [event for event in events if event.is_stored]
-        closed = max((last_closing(event.refund) for event in events if event.is_refunded), default=0)  # again, after a lost volume
+        # Any new closing counts here, such as the one that a repeated command makes after a lost volume.
+        closed = max((last_closing(event.refund) for event in events if event.is_refunded), default=0)
         if all(event.is_refunded or event.written < closed for event in stored) and shown.get(order) == "closed by hand":
             continue
         if stored and shown.get(order) != stored[-1].status:

@@ -431,7 +431,7 @@ static void assert_remedy_or_error(struct figures *f, int facts_length, int reme
         fail_msg("neither the remedy nor the error is in %s", out.data);
 }
 
-/* The names of other alarms are never left out, so they take room from the error. */
+/* The names of other alarms are never left out, and leave less room for the error. */
 TEST(other_alarms_do_not_push_the_error_of_retrying_orders_out_of_the_line)
 {
     static const int others[] = {HEALTH_SUCCESS, HEALTH_LATENCY, HEALTH_DLQ};
