@@ -39,6 +39,8 @@ struct speed {
     int64_t lowered_ms;          /* attempts that began before it say nothing about the limit */
     size_t queued_limit;         /* the limit at which the round before has found a queue; else 0 */
     int64_t stalled_ms;          /* while that queue empties, an answer must come by then; else 0 */
+    bool has_overtaken;          /* the last answer came before those of all earlier attempts */
+    int64_t stuck_ms;            /* if all places stay taken until then, they hang; else 0 */
 };
 
 void speed_init(struct speed *s, size_t max, int64_t timeout_ms);
@@ -49,7 +51,7 @@ size_t speed_limit(const struct speed *s);
 void speed_note_answer(struct speed *s, const struct speed_attempt *a, int64_t now_ms);
 void speed_note_timeout(struct speed *s, const struct speed_attempt *a, int64_t now_ms);
 
-/* Call it in each turn, and at `stalled_ms`. `open` attempts are in progress. */
+/* Call it in each turn, and at `stalled_ms` and `stuck_ms`. `open` attempts are in progress. */
 void speed_serve(struct speed *s, size_t open, int64_t now_ms);
 
 /* Begins again with one attempt at a time. */

@@ -9,6 +9,7 @@
 #define ROUND_ANSWERS 16  /* enough for a mean */
 #define SILENT_AFTER  4   /* timeouts */
 #define FORGET_AFTER  256 /* answers, after which `too_many` is one more */
+#define STUCK_MS      250 /* without an answer, beyond twice the slowest one */
 
 void speed_init(struct speed *s, size_t max, int64_t timeout_ms)
 {
@@ -138,12 +139,22 @@ static bool is_newer(const struct speed_attempt *a, const struct speed_attempt *
     return a->open_at_start > b->open_at_start;
 }
 
+/* True if the attempt has had the only answer since it began, although others were open. */
+static bool has_overtaken(const struct speed *s, const struct speed_attempt *a)
+{
+    if (a->open_at_start <= 1 || a->open_at_end < a->open_at_start)
+        return false;
+    return s->answered_ms <= a->started_ms;
+}
+
 void speed_note_answer(struct speed *s, const struct speed_attempt *a, int64_t now_ms)
 {
     struct speed_round *r = &s->round;
     int64_t took_ms = now_ms - a->started_ms;
     int64_t gap_ms = MIN(now_ms - s->answered_ms, took_ms);
 
+    s->has_overtaken = has_overtaken(s, a);
+    s->stuck_ms = 0;
     s->answered_ms = now_ms;
     s->unanswered = 0;
     if (is_newer(a, &s->newest))
@@ -189,10 +200,26 @@ void speed_note_timeout(struct speed *s, const struct speed_attempt *a, int64_t 
     }
 }
 
+/* Only answers end a round, so hanging attempts that take all places would keep the limit low.
+ * Each doubling needs a new answer that has overtaken them, which a queue hardly ever gives. Even
+ * one more place without such an answer makes an overloaded endpoint book more orders twice. */
+static void pass_hanging(struct speed *s, size_t open, int64_t now_ms)
+{
+    if (open < s->limit || !s->has_overtaken) {
+        s->stuck_ms = 0;
+    } else if (s->stuck_ms == 0) {
+        s->stuck_ms = now_ms + STUCK_MS + 2 * MAX(s->slowest_ms, s->round.slowest_ms);
+    } else if (now_ms >= s->stuck_ms) {
+        s->limit = open + speed_limit(s);
+        s->has_overtaken = false;
+    }
+}
+
 /* A queue empties answer by answer. If none comes, the open attempts hang, and the other orders
  * need a higher limit. */
 void speed_serve(struct speed *s, size_t open, int64_t now_ms)
 {
+    pass_hanging(s, open, now_ms);
     if (open < s->limit)
         s->stalled_ms = 0;
     if (s->stalled_ms == 0 || now_ms < s->stalled_ms)

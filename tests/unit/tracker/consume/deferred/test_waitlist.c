@@ -63,7 +63,7 @@ static struct deferral *add_redriven(int64_t offset, int64_t first_offset)
 
 static int64_t take(int64_t now_ms)
 {
-    const struct deferral *d = waitlist_take(set, now_ms);
+    const struct deferral *d = waitlist_take(set, now_ms, true);
 
     return d ? d->offset : NONE;
 }
@@ -124,7 +124,7 @@ TEST(the_records_of_a_key_go_in_the_order_of_their_first_offsets)
     add_redriven(25, -1);
     add_redriven(26, -1);
     for (size_t i = 0; i < sizeof(sequence) / sizeof(*sequence); i++) {
-        struct deferral *d = waitlist_take(set, 0);
+        struct deferral *d = waitlist_take(set, 0, true);
 
         assert_int_equal(d->offset, sequence[i]);
         assert_int_equal(take(0), NONE);
