@@ -12,7 +12,7 @@
  *
  *   "reject", 400, 413, 422   The order is a dead letter at once. The breaker is not asked.
  *   402, 410, 501 and others  A doubtful refusal: it may be about the handler. The round ends.
- *                             So is a 400 with a web page, until an order has been accepted.
+ *                             So is a 400 or 422 with a web page, until an order is accepted.
  *   "retry", 500, no answer   One attempt.
  *   "come again later"        No attempt, until a minute after the time that the handler named. The
  *                             minute begins again whenever another order succeeds after such a

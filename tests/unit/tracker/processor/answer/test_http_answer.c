@@ -412,9 +412,11 @@ TEST(the_receipt_is_that_of_the_last_head)
     release(&a);
 }
 
-TEST(a_400_with_a_web_page_is_doubtful_until_an_order_is_accepted)
+TEST(a_400_or_422_with_a_web_page_is_doubtful_until_an_order_is_accepted)
 {
     static const char page[] = "\n<!doctype html>\n<html><h1>Bad Request (400)</h1></html>";
+    static const char rails[] = "<!DOCTYPE html>\n<html>\n<head>\n"
+                                "  <title>The change you wanted was rejected (422)</title>";
     static const struct {
         int status;
         const char *head, *body;
@@ -428,7 +430,12 @@ TEST(a_400_with_a_web_page_is_doubtful_until_an_order_is_accepted)
         {400, "content-type: text/html", "<b>no postcode</b>", false, HINT_NONE},
         {400, NULL, "{\"error\":\"<html>\"}", false, HINT_NONE},
         {413, NULL, page, false, HINT_NONE},
-        {422, NULL, page, false, HINT_NONE},
+        {422, "Content-Type: text/html; charset=UTF-8", rails, false, HINT_DOUBTFUL_REFUSAL},
+        {422, NULL, rails, true, HINT_NONE},
+        {422, "order-result: reject", rails, false, HINT_NONE},
+        {422, "content-type: text/html", "no postcode", false, HINT_NONE},
+        {422, NULL, "{\"status\":422,\"error\":\"Unprocessable Entity\"}", false, HINT_NONE},
+        {422, NULL, "", false, HINT_NONE},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -442,6 +449,26 @@ TEST(a_400_with_a_web_page_is_doubtful_until_an_order_is_accepted)
         http_answer_judge(&a, &context, &r);
         assert_int_equal(r.kind, ATTEMPT_REJECT);
         assert_int_equal(r.hint, cases[i].hint);
+        release(&a);
+    }
+}
+
+TEST(a_listed_422_has_its_meaning_also_with_a_web_page_before_any_success)
+{
+    static const struct {
+        enum http_meaning listed;
+        enum result_kind kind;
+    } cases[] = {{MEANING_REJECT, ATTEMPT_REJECT}, {MEANING_RETRY, ATTEMPT_RETRY}};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        const struct http_context context = {.secrets = {"", "", ""}, .listed = cases[i].listed};
+        struct http_answer a = {.status = 422};
+        struct attempt_result r = {0};
+
+        strbuf_adds(&a.body, "<html>The change you wanted was rejected.");
+        http_answer_judge(&a, &context, &r);
+        assert_int_equal(r.kind, cases[i].kind);
+        assert_int_equal(r.hint, HINT_NONE);
         release(&a);
     }
 }
