@@ -21,10 +21,12 @@ struct census_member {
 
 struct census_partition {
     int64_t low;
-    int64_t end;      /* the readable one; -1: Kafka has not answered for this partition */
-    int64_t position; /* of the group's commit (commit_text_position), -1 if there is none */
-    int64_t deferred; /* how many records below it the commit leaves open */
+    int64_t end;           /* the readable one; -1: Kafka has not answered for this partition */
+    int64_t position;      /* of the group's commit (commit_text_position), -1 if there is none */
+    int64_t deferred;      /* how many records below it the commit leaves open */
+    int64_t last_deferred; /* how many of those follow the last finished one */
     enum commit_author author;
+    uint64_t tracker_hash;              /* of the name of the tracker that has written it */
     uint64_t text_hash;                 /* of the commit's metadata */
     const struct census_member *holder; /* NULL: nobody, or not known */
     bool lacks_schema;                  /* the source keeps a fetched record back for that reason */

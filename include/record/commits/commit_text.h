@@ -66,6 +66,10 @@ int64_t commit_text_position(const struct commit_text *c);
 
 int64_t commit_text_count_deferred(const struct commit_text *c);
 
+/* Returns how many of the last offsets before the position are deferred, with none between them
+ * that is not. */
+int64_t commit_text_count_last_deferred(const struct commit_text *c);
+
 void commit_text_write(const struct commit_text *c, struct strbuf *out);
 
 /* Fills `c` from the text of a commit. `here` has the committed offset, and the cluster and tracker

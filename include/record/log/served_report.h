@@ -15,6 +15,7 @@ struct cJSON;
 /* The most important one last. */
 enum unserved_cause {
     UNSERVED_NONE,
+    UNSERVED_ONLY_RETRIED, /* by a colleague, which commits, but finishes nothing */
     UNSERVED_BY_COLLEAGUE,
     UNSERVED_BY_UNKNOWN,
     UNSERVED_NO_ANSWER,

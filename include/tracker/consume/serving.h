@@ -6,6 +6,7 @@
 #include "base/array.h"
 #include "port/census.h"
 #include "record/log/served_report.h"
+#include "tracker/consume/retry_growth.h"
 
 /* Is every partition of the topic served, whoever holds it? The lack of errors does not show that,
  * so each partition has to prove it again and again. This only reports: it moves neither a
@@ -27,6 +28,7 @@ struct served_partition {
     char member[UNSERVED_MEMBER_SIZE];
     int64_t colleague_ms; /* when another tracker held it last; 0: never */
     int64_t stranger_ms;  /* likewise */
+    struct retry_growth growth;
 
     bool has_proof;      /* since the start, its assignment to this tracker, or its last cause */
     int64_t since_ms;    /* when orders were first seen to wait after the last proof; 0: none do */
@@ -41,9 +43,10 @@ struct serving {
     ARRAY(struct served_partition) partitions; /* by number */
     bool has_seen_topic;
     bool has_colleague;
-    int64_t denied_ms; /* since when Kafka has denied something; 0: it does not */
-    int64_t due_ms;    /* of the next look at the lanes */
-    int64_t looked_ms; /* of the last one */
+    bool was_stopped_too; /* at the last census, this tracker finished no order either */
+    int64_t denied_ms;    /* since when Kafka has denied something; 0: it does not */
+    int64_t due_ms;       /* of the next look at the lanes */
+    int64_t looked_ms;    /* of the last one */
     struct served_report report;
     enum unserved_cause logged;
     uint64_t logged_command; /* its hash */

@@ -26,14 +26,18 @@ static struct census_partition *read_partitions(struct group_census *g,
         const struct kafka_partition *ours = kafka_consumer_find(&m->consumer, a->partition);
         const rd_kafka_topic_partition_t *commit = &answer->committed->elems[i];
         const char *text = commit->metadata_size ? commit->metadata : "";
+        const char *tracker = a->commit.tracker;
 
-        all[i] = (struct census_partition){.low = a->low,
-                                           .end = a->readable_end,
-                                           .position = a->committed,
-                                           .deferred = commit_text_count_deferred(&a->commit),
-                                           .author = a->author,
-                                           .text_hash = stable_hash(0, text, commit->metadata_size),
-                                           .lacks_schema = ours && ours->waiting.handle};
+        all[i] =
+            (struct census_partition){.low = a->low,
+                                      .end = a->readable_end,
+                                      .position = a->committed,
+                                      .deferred = commit_text_count_deferred(&a->commit),
+                                      .last_deferred = commit_text_count_last_deferred(&a->commit),
+                                      .author = a->author,
+                                      .tracker_hash = stable_hash(0, tracker, strlen(tracker)),
+                                      .text_hash = stable_hash(0, text, commit->metadata_size),
+                                      .lacks_schema = ours && ours->waiting.handle};
     }
     return all;
 }

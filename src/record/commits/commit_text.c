@@ -47,6 +47,19 @@ int64_t commit_text_count_deferred(const struct commit_text *c)
     return count;
 }
 
+int64_t commit_text_count_last_deferred(const struct commit_text *c)
+{
+    struct deferred_set set = {0};
+    int64_t count = 0;
+
+    if (c->deferred)
+        deferred_set_read(&set, c->deferred, c->deferred_len);
+    while (deferred_set_has(&set, c->next - count - 1))
+        count++;
+    deferred_set_release(&set);
+    return count;
+}
+
 /* ---- writing ---- */
 
 /* A text that was cut or altered could name fewer deferred offsets, and so finish the others. */

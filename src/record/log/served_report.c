@@ -14,14 +14,15 @@
 
 #define NOT_SERVED "No tracker has served "
 #define SEE_KAFKA  "check the brokers and this client's quota"
+#define SEE_HOLDER "see its monitor, or stop it if it should not run"
 
 static const struct {
     const char *name;
     const char *what; /* the partitions follow */
     const char *remedy;
 } causes[UNSERVED_CAUSES] = {
-    [UNSERVED_BY_COLLEAGUE] = {"other_tracker", "No tracker has committed ",
-                               "see its monitor, or stop it if it should not run"},
+    [UNSERVED_ONLY_RETRIED] = {"other_tracker", "No tracker has finished an order of ", SEE_HOLDER},
+    [UNSERVED_BY_COLLEAGUE] = {"other_tracker", "No tracker has committed ", SEE_HOLDER},
     [UNSERVED_BY_UNKNOWN] = {"unknown_member", "No tracker has committed ",
                              "check the other members of the group"},
     [UNSERVED_NO_ANSWER] = {"no_answer", "Kafka has not said whether orders wait in ", SEE_KAFKA},
@@ -59,6 +60,8 @@ static void write_unserved(const struct unserved *u, struct json_writer *w)
 {
     json_begin_object(w, "unserved");
     json_string(w, "cause", causes[u->cause].name);
+    if (u->cause == UNSERVED_ONLY_RETRIED)
+        json_bool(w, "only_retries", true);
     json_time(w, "since", u->since_ms);
     json_known(w, "records", u->records > 0 ? u->records : -1);
     json_int(w, "partition_count", u->partition_count);
@@ -95,9 +98,13 @@ void served_report_write(const struct served_report *r, struct json_writer *w)
 }
 
 /* The cause of a later version must not pass for none. */
-static enum unserved_cause find_cause(const char *name)
+static enum unserved_cause find_cause(const cJSON *object)
 {
-    for (enum unserved_cause c = UNSERVED_NONE + 1; c < UNSERVED_CAUSES; c++)
+    const char *name = log_member_text(object, "cause");
+
+    if (log_member_is_true(object, "only_retries"))
+        return UNSERVED_ONLY_RETRIED;
+    for (enum unserved_cause c = UNSERVED_BY_COLLEAGUE; c < UNSERVED_CAUSES; c++)
         if (strcmp(causes[c].name, name) == 0)
             return c;
     return UNSERVED_BY_UNKNOWN;
@@ -108,7 +115,7 @@ static void read_unserved(struct unserved *u, const cJSON *object)
     const cJSON *partitions = json_doc_get(object, "partitions");
     const cJSON *p;
 
-    u->cause = find_cause(log_member_text(object, "cause"));
+    u->cause = find_cause(object);
     u->since_ms = log_member_time(object, "since");
     u->records = log_member_count(object, "records");
     u->partition_count = log_member_count(object, "partition_count");
@@ -172,6 +179,8 @@ void unserved_add_cause(const struct unserved *u, struct strbuf *out)
     else if (u->cause == UNSERVED_BY_STRANGER)
         strbuf_addf(out, "%s holds partition %" PRId32 ", and does not look like a tracker",
                     member.data, first);
+    else if (u->cause == UNSERVED_ONLY_RETRIED)
+        strbuf_addf(out, "%s holds partition %" PRId32 ", and only retries", member.data, first);
     else if (u->cause == UNSERVED_BY_COLLEAGUE)
         strbuf_addf(out, "%s holds partition %" PRId32, member.data, first);
     else if (u->cause == UNSERVED_BY_UNKNOWN)

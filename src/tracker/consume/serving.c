@@ -8,11 +8,14 @@
  * holder says how bad that is. A stranger's commit is no proof, and its orders still count as
  * waiting. An outage of Kafka would leave every partition without a proof, so only the time counts
  * in which Kafka can be reached. The lack of answers is a cause of its own. So is a damaged batch,
- * which is certain at once. */
+ * which is certain at once.
+ *
+ * A tracker whose orders all fail changes its commits, too. retry_growth.c finds that out. */
 
 #include "tracker/consume/serving.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -183,21 +186,89 @@ static void take_wait(struct served_partition *p, const struct census_partition 
     }
 }
 
+static bool may_have_colleague(const struct served_partition *p)
+{
+    return p->holder == UNSERVED_BY_COLLEAGUE || p->holder == UNSERVED_BY_UNKNOWN;
+}
+
 /* The trackers of a group share their pauses and their handler. */
 static bool shares_our_hold(const struct consume *c, const struct served_partition *p)
 {
-    bool may_be_colleague = p->holder == UNSERVED_BY_COLLEAGUE || p->holder == UNSERVED_BY_UNKNOWN;
-
-    if (!may_be_colleague || p->is_skipped)
+    if (!may_have_colleague(p) || p->is_skipped)
         return false;
     return c->pause.until_ms > 0 || c->holding.report.present.is_down;
 }
 
-static void take_partition(struct consume *c, const struct census *census, size_t number)
+/* ---- a colleague that only retries ---- */
+
+/* In a quiet shop, a colleague has its five failures long before our handler counts as down. */
+static bool is_stopped_too(const struct consume *c)
+{
+    const struct lane_env *env = &c->env;
+
+    if (c->pause.until_ms > 0 || hold_is_outage(c->holding.report.present.reason))
+        return true;
+    return MIN(env->schedule.failed_in_a_row, (int64_t)env->deferred.count) >= RETRY_GROWTH_MIN;
+}
+
+/* The hashes of their names. */
+struct working_trackers {
+    ARRAY(uint64_t) all;
+};
+
+static bool is_working(const struct working_trackers *working, uint64_t tracker_hash)
+{
+    ARRAY_EACH (hash, &working->all) {
+        if (*hash == tracker_hash)
+            return true;
+    }
+    return false;
+}
+
+/* The later events of a poison order are deferred behind it, and a commit does not tell them from
+ * failing ones. So a record that a tracker has finished in any partition speaks for all of them. */
+static void find_working(struct consume *c, const struct census *census,
+                         struct working_trackers *working)
+{
+    for (size_t i = 0; i < census->count; i++) {
+        const struct census_partition *seen = &census->partitions[i];
+
+        if (seen->end < 0 || is_working(working, seen->tracker_hash))
+            continue;
+        if (retry_growth_shows_finish(&partition_of(c, i)->growth, seen->position, seen->deferred))
+            *array_add(&working->all) = seen->tracker_hash;
+    }
+}
+
+/* The census after our own stop still shows what has failed during it. */
+static void take_growth(const struct consume *c, struct served_partition *p,
+                        const struct census_partition *seen, bool has_finished)
+{
+    const struct retry_sight sight = {.position = seen->position,
+                                      .deferred = seen->deferred,
+                                      .last_deferred = seen->last_deferred,
+                                      .now_ms = c->env.now_ms,
+                                      .passed_ms = p->silent_ms};
+    bool is_shared = is_stopped_too(c) || c->serving.was_stopped_too;
+
+    if (seen->author == COMMIT_BY_OTHERS)
+        p->growth = (struct retry_growth){0};
+    else if (has_finished || is_shared || !may_have_colleague(p))
+        retry_growth_restart(&p->growth, &sight);
+    else
+        retry_growth_note(&p->growth, &sight);
+}
+
+/* ---- a partition of a census ---- */
+
+static void take_partition(struct consume *c, const struct census *census, size_t number,
+                           const struct working_trackers *working)
 {
     const struct census_partition *seen = &census->partitions[number];
     const struct lane *lane = rebalance_lane_of(c, (int32_t)number);
     struct served_partition *p = partition_of(c, number);
+    bool has_finished = is_working(working, seen->tracker_hash);
+    bool had_proof = p->has_proof;
 
     take_holder(c, p, lane ? UNSERVED_BY_US : find_holder(census, seen), seen->holder);
     if (seen->end < 0)
@@ -209,6 +280,9 @@ static void take_partition(struct consume *c, const struct census *census, size_
     take_wait(p, seen, c->env.now_ms);
     if (shares_our_hold(c, p))
         forget_wait(p);
+    take_growth(c, p, seen, has_finished);
+    if (may_have_colleague(p) && !has_finished && retry_growth_is_undecided(&p->growth))
+        p->has_proof = had_proof; /* or a restart of this tracker would end that alarm */
     p->answered_ms = c->env.now_ms;
     p->silent_ms = 0;
     p->was_seen = census->is_member;
@@ -251,6 +325,10 @@ static void look_at_lane(struct consume *c, const struct lane *lane)
     p->position = lane_next_new(lane);
     p->deferred = (int64_t)lane->watermark.deferred.count;
     p->was_seen = true;
+    /* The next holder is not to blame for the records that we have deferred. */
+    retry_growth_restart(&p->growth, &(struct retry_sight){.position = lane->watermark.durable,
+                                                           .deferred = p->deferred,
+                                                           .now_ms = c->env.now_ms});
 }
 
 /* ---- the report ---- */
@@ -264,7 +342,9 @@ static enum unserved_cause cause_of_partition(const struct served_partition *p, 
         return UNSERVED_SKIPPED;
     if (p->waited_ms >= UNSERVED_MS) /* a new holder is not to blame for a colleague's pause */
         return has_left_colleague ? UNSERVED_BY_UNKNOWN : p->holder;
-    return p->silent_ms >= UNSERVED_MS ? UNSERVED_NO_ANSWER : UNSERVED_NONE;
+    if (p->silent_ms >= UNSERVED_MS)
+        return UNSERVED_NO_ANSWER;
+    return retry_growth_is_alarming(&p->growth) ? UNSERVED_ONLY_RETRIED : UNSERVED_NONE;
 }
 
 static enum unserved_cause cause_of_denial(const struct serving *s, enum source_denial denial)
@@ -287,11 +367,17 @@ static int64_t count_waiting(const struct served_partition *p)
     return p->since_ms ? count_open(p, p->end) : 0;
 }
 
+static int64_t find_beginning(const struct served_partition *p, enum unserved_cause cause)
+{
+    if (cause == UNSERVED_NO_ANSWER)
+        return p->answered_ms;
+    return cause == UNSERVED_ONLY_RETRIED ? p->growth.since_ms : p->since_ms;
+}
+
 static void add_partition(const struct consume *c, size_t number, struct unserved *u)
 {
     const struct served_partition *p = &c->serving.partitions.items[number];
     enum unserved_cause cause = cause_of_partition(p, c->env.now_ms);
-    int64_t since_ms = cause == UNSERVED_NO_ANSWER ? p->answered_ms : p->since_ms;
 
     if (cause == UNSERVED_NONE || cause < u->cause)
         return;
@@ -299,9 +385,11 @@ static void add_partition(const struct consume *c, size_t number, struct unserve
         *u = (struct unserved){.cause = cause, .since_ms = c->env.wall_ms};
         utf8_copy(u->member, sizeof(u->member), p->member);
     }
-    u->since_ms = MIN(u->since_ms, lane_wall_ms(&c->env, since_ms));
+    u->since_ms = MIN(u->since_ms, lane_wall_ms(&c->env, find_beginning(p, cause)));
     if (cause == UNSERVED_SKIPPED)
         u->records += p->committed - p->position;
+    else if (cause == UNSERVED_ONLY_RETRIED)
+        u->records += count_waiting(p) + p->deferred;
     else if (cause != UNSERVED_NO_ANSWER)
         u->records += count_waiting(p);
     u->partition_count++;
@@ -403,14 +491,18 @@ static void count_silence(struct consume *c, bool could_answer)
 void serving_take_census(struct consume *c, const struct census *census)
 {
     struct serving *s = &c->serving;
+    struct working_trackers working = {0};
 
     if (census->count == 0 || c->policy.lane.watches)
         return;
     count_silence(c, true);
     s->has_seen_topic = true;
     s->partitions.count = MIN(s->partitions.count, census->count); /* if it was recreated */
+    find_working(c, census, &working);
     for (size_t i = 0; i < census->count; i++)
-        take_partition(c, census, i);
+        take_partition(c, census, i, &working);
+    free(working.all.items);
+    s->was_stopped_too = is_stopped_too(c);
     s->has_colleague = shows_colleague(c, census);
     s->due_ms = 0;
 }

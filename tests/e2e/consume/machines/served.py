@@ -12,7 +12,7 @@ import traceback
 import confluent_kafka
 
 from diary import NOTICE_SECONDS, moment_of
-from group import BROKER, PARTITIONS, Group, comes_true, kafka_admin, wait_for
+from group import BROKER, PARTITIONS, Endpoint, Group, comes_true, kafka_admin, wait_for
 from stranger import CLIENT_ID, ONLY_READS, Stranger
 
 OK, WARN, CRIT = 0, 1, 2
@@ -195,6 +195,22 @@ def join_is_refused(g):
     await_recovery(g, tracker)
 
 
+def colleague_only_retries(g):
+    """The second tracker has a wrong address, at which each order fails."""
+    tracker = open_shop(g)
+    elsewhere = Endpoint()
+    elsewhere.failing = {(f"A-{n}", "paid"): 401 for n in range(5 * PARTITIONS)}
+    forgotten = start(g, PROCESSOR_URL=f"http://127.0.0.1:{elsewhere.server_port}/")
+    taken = await_half(tracker)
+    await_half(forgotten)
+    g.send(range(5 * PARTITIONS), "paid")
+    unserved = await_cause(tracker, "other_tracker", taken)
+    assert (unserved["only_retries"], unserved["records"]) == (True, 5 * len(taken)), unserved
+    assert verdict(tracker) == (WARN, set())
+    forgotten.stop()
+    await_recovery(g, tracker)
+
+
 # ---- healthy twins
 
 
@@ -246,7 +262,8 @@ def last_transaction_is_aborted(g):
 
 
 SCENES = {scene.__name__: scene for scene in [stranger_commits, stranger_reads, read_is_revoked, topic_is_denied_at_start,
-                                              join_is_refused, colleague_is_paused, standby, last_transaction_is_aborted]}
+                                              join_is_refused, colleague_only_retries, colleague_is_paused, standby,
+                                              last_transaction_is_aborted]}
 
 
 def play(name):

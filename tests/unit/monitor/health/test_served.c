@@ -55,6 +55,7 @@ static struct shop {
     bool lacks_schema;   /* A keeps the next record of partition 0 back */
     bool is_served;      /* the table's row is, so a new alarm fails the test at once */
     bool may_warn;
+    bool is_uneven; /* only partition 0 gets the usual orders */
     const char *row;
     struct fake_watch *watch; /* NULL without a watcher */
     const char *watch_error;
@@ -132,13 +133,16 @@ static void take_census(int pod)
     census.us = named[pod];
     for (int i = 0; i < PARTITIONS; i++) {
         const struct fake_partition *p = partition_at(pod, i);
+        int other = pod == A ? B : A;
 
         partitions[i] = (struct census_partition){
             .low = p->low,
             .end = p->is_unknown ? -1 : p->end,
             .position = p->committed > 0 ? p->committed : -1,
             .deferred = commit_text_count_deferred(&p->commit),
+            .last_deferred = commit_text_count_last_deferred(&p->commit),
             .author = p->author,
+            .tracker_hash = (uint64_t)(p->author == COMMIT_BY_US ? pod : other),
             .text_hash = p->commit.deferred_len,
             .holder = census.knows_holders ? named[shop.holders[i]] : NULL,
             .lacks_schema = shop.lacks_schema && pod == A && i == 0};
@@ -146,9 +150,10 @@ static void take_census(int pod)
     pods[pod].world->source.census = &census;
 }
 
-static void place(int partition)
+/* The events with the same number are those of one order. */
+static void place_event(int partition, int number)
 {
-    struct text_buffer order = format_text("{\"id\":\"%d-%d\"}", partition, shop.second);
+    struct text_buffer order = format_text("{\"id\":\"%d-%d\"}", partition, number);
     size_t len = strlen(order.text);
 
     if (shop.watch && !*shop.watch_error)
@@ -163,6 +168,11 @@ static void place(int partition)
         fake_source_add_bytes(s, partition, order.text, len, order.text, len);
         fake_source_skip(s, partition, shop.has_markers);
     }
+}
+
+static void place(int partition)
+{
+    place_event(partition, shop.second);
 }
 
 /* ---- the day ---- */
@@ -224,7 +234,7 @@ static void step_relay(void)
 static void live(int seconds)
 {
     for (; seconds > 0; seconds--, shop.second++) {
-        for (int i = 0; i < PARTITIONS; i++)
+        for (int i = 0; i < (shop.is_uneven ? 1 : PARTITIONS); i++)
             if (shop.every_seconds > 0 && shop.second % shop.every_seconds == 0)
                 place(i);
         for (int pod = 0; pod < PODS; pod++)
@@ -236,6 +246,13 @@ static void live(int seconds)
         if (*sharing.folder)
             step_relay();
     }
+}
+
+/* The witness of a world knows only what its own tracker has deferred. */
+static void inherit(int pod, int partition)
+{
+    for (int64_t offset = 0; offset < partition_at(pod, partition)->committed; offset++)
+        pods[pod].world->records[partition][offset].is_inherited = true;
 }
 
 static void give(int partition, int holder)
@@ -250,8 +267,10 @@ static void give(int partition, int holder)
     }
     shop.holders[partition] = holder;
     shop.has_kcat |= holder == KCAT;
-    if (holder < PODS)
-        fake_source_assign(&pods[holder].world->source, partition, partition);
+    if (holder >= PODS)
+        return;
+    inherit(holder, partition);
+    fake_source_assign(&pods[holder].world->source, partition, partition);
 }
 
 static void give_all(int holder)
@@ -340,7 +359,8 @@ static void make_shop(int pod_count)
 
 static void start_watcher(void)
 {
-    const struct fake_source *sources[] = {&pods[A].world->source, &pods[A].world->source};
+    const struct fake_source *sources[] = {&pods[A].world->source,
+                                           &pods[shop.pod_count - 1].world->source};
     struct world *w;
 
     make_pod(&watcher, "watcher");
@@ -1375,5 +1395,456 @@ TEST(a_restart_during_a_pause_does_not_end_the_alarm)
     give(1, A);
     live(20);
     assert_true(judge(&pods[A].figures, pods[A].alone)->level >= WARN);
+    close_shop();
+}
+
+/* ---- a colleague that only retries ---- */
+
+#define POISON      9999 /* the number of an order */
+#define ONLY_TRIES  "pod-b on 10.0.0.2 holds partition 1, and only retries; see its monitor, or stop"
+#define NO_COMMIT   "No tracker has committed partition 1"
+#define ANY_MEMBER  "a member of the group holds partition 1, and only retries"
+#define BOTH_HALVES "No tracker has finished an order of partitions 0 and 1"
+
+static const struct fake_answer fine = {ATTEMPT_OK};
+static const struct fake_answer error_500 = {ATTEMPT_RETRY, .status = 500, .text = "answered 500"};
+static const struct fake_answer error_401 = {ATTEMPT_UNAVAILABLE, .is_alone = true, .status = 401,
+                                             .text = "answered 401"};
+
+static struct fake_answer fail_poison(void *world, const struct attempt *a)
+{
+    bool is_poison = a->message->key_len > 5 && strstr(a->message->key, "-9999");
+
+    return is_poison ? error_500 : ((struct world *)world)->processor.otherwise;
+}
+
+static void answer_at(int pod, struct fake_answer answer)
+{
+    pods[pod].world->processor.otherwise = answer;
+}
+
+static void answer_everywhere(struct fake_answer answer)
+{
+    answer_at(A, answer);
+    answer_at(B, answer);
+}
+
+static void make_patient_shop(void)
+{
+    make_shop(2);
+    for (int pod = 0; pod < PODS; pod++) {
+        struct world *w = pods[pod].world;
+
+        world_keep_trying(w, 6 * HOUR_MS);
+        w->processor.decide = fail_poison;
+        w->processor.decide_ctx = w;
+    }
+}
+
+static void token_is_stale(void)
+{
+    answer_at(B, error_401);
+}
+
+static void stale_tracker_is_old(void)
+{
+    pods[B].world->source_port.trouble = NULL;
+    token_is_stale();
+}
+
+static void stale_tracker_is_hidden(void)
+{
+    shop.hides_members = true;
+    token_is_stale();
+}
+
+static void stale_tracker_takes_all(void)
+{
+    token_is_stale();
+    give_all(B);
+}
+
+static void stale_tracker_restarts(void)
+{
+    token_is_stale();
+    live(60);
+    give(1, NOBODY);
+    stop(B);
+    start(B);
+    give(1, B);
+}
+
+static void stale_tracker_meets_rebalance(void)
+{
+    token_is_stale();
+    live(60);
+    shop.is_rebalancing = true;
+    live(60);
+    shop.is_rebalancing = false;
+}
+
+static void stale_tracker_meets_our_poison(void)
+{
+    token_is_stale();
+    live(60);
+    place_event(0, POISON);
+    night_falls();
+    for (int i = 0; i < 10; i++, live(10))
+        place(1);
+}
+
+static void stale_list_is_cut_off(void)
+{
+    pods[B].world->source.commit_room = 90;
+    token_is_stale();
+    live(300);
+    assert_true(partition_at(A, 1)->committed < partition_at(A, 1)->end - 10);
+}
+
+/* The next census no longer shows a finished order. */
+static void await_night(void)
+{
+    night_falls();
+    live(30);
+}
+
+static void fail_at_night(int orders)
+{
+    token_is_stale();
+    for (int i = 0; i < orders; i++, live(1))
+        place(1);
+}
+
+static void five_fail_at_night(void)
+{
+    await_night();
+    fail_at_night(5);
+    live(180);
+}
+
+static void five_fail_after_handover(void)
+{
+    night_falls();
+    give(1, A);
+    live(10);
+    give(1, B);
+    fail_at_night(5);
+}
+
+static void five_fail_before_our_start(void)
+{
+    await_night();
+    give(0, NOBODY);
+    stop(A);
+    fail_at_night(5);
+    start(A);
+    give(0, A);
+    live(180);
+}
+
+static void four_fail_at_night(void)
+{
+    await_night();
+    fail_at_night(4);
+}
+
+static void stale_tracker_has_markers(void)
+{
+    shop.has_markers = true;
+    token_is_stale();
+}
+
+static void colleague_rejects_all(void)
+{
+    answer_at(B, (struct fake_answer){ATTEMPT_REJECT});
+}
+
+static void poison_gets_events(void)
+{
+    for (int i = 0; i < 8; i++, live(3))
+        place_event(1, POISON);
+    live(10);
+    assert_int_equal(commit_text_count_deferred(&partition_at(A, 1)->commit), 8);
+}
+
+static void poison_is_alone_in_its_partition(void)
+{
+    give_all(B);
+    shop.is_uneven = true;
+    poison_gets_events();
+}
+
+static void fail_briefly_after_quiet_time(void)
+{
+    night_falls();
+    live(600);
+    fail_at_night(6);
+    live(60);
+    answer_at(B, fine);
+}
+
+static void old_poison_meets_short_failure(void)
+{
+    await_night();
+    place_event(1, POISON);
+    fail_briefly_after_quiet_time();
+}
+
+static void failing_orders_move_to_us(void)
+{
+    token_is_stale();
+    live(90);
+    give(1, A);
+}
+
+static void old_failures_move_to_colleague(void)
+{
+    night_falls();
+    give(1, A);
+    poison_gets_events();
+    live(60);
+    give(1, B);
+}
+
+/* No order comes after the repair, so the colleague's orders wait for their next attempts. */
+static void share_outage(struct fake_answer answer)
+{
+    answer_everywhere(answer);
+    live(900);
+    night_falls();
+    answer_everywhere(fine);
+    place(0);
+}
+
+static void all_get_500(void)
+{
+    share_outage(error_500);
+}
+
+static void all_get_500_in_quiet_shop(void)
+{
+    shop.every_seconds = 25;
+    share_outage(error_500);
+}
+
+static void all_get_401(void)
+{
+    share_outage(error_401);
+}
+
+static void all_get_429(void)
+{
+    share_outage((struct fake_answer){ATTEMPT_RETRY, .status = 429, .hint = HINT_BUSY,
+                                      .is_over_quota = true, .text = "answered 429"});
+}
+
+/* The colleague is asked to wait for long, and its last failures come after a census. */
+static void colleague_rests_after_outage(void)
+{
+    struct fake_answer rest = error_500;
+
+    rest.retry_after_ms = 10 * MINUTE_MS;
+    answer_everywhere(rest);
+    live(300);
+    for (int i = 0; i < 6; i++, live(1))
+        place(1);
+    night_falls();
+    answer_everywhere(fine);
+    place(0);
+}
+
+static void failing_orders_are_paused(void)
+{
+    answer_everywhere(error_500);
+    for (int i = 0; i < 6; i++, live(1))
+        place(1);
+    live(40);
+    for (int pod = 0; pod < PODS; pod++)
+        world_pause(pods[pod].world, 10 * MINUTE_MS);
+    answer_everywhere(fine);
+}
+
+/* The words are those of the rule `progress` at A, three minutes after the scene has begun or when
+ * it has ended, and ten minutes later. NULL: that rule never has an alarm. */
+static const struct {
+    const char *name;
+    void (*begin)(void);
+    const char *words;
+} colleagues[] = {
+    {SCENE(token_is_stale), ONLY_TRIES},
+    {SCENE(stale_tracker_is_old), ONLY_TRIES},
+    {SCENE(stale_tracker_is_hidden), ANY_MEMBER},
+    {SCENE(stale_tracker_takes_all), BOTH_HALVES},
+    {SCENE(stale_tracker_restarts), ONLY_TRIES},
+    {SCENE(stale_tracker_meets_rebalance), ONLY_TRIES},
+    {SCENE(stale_tracker_meets_our_poison), ONLY_TRIES},
+    {SCENE(stale_list_is_cut_off), NO_COMMIT},
+    {SCENE(five_fail_at_night), "5 records wait: " ONLY_TRIES},
+    {SCENE(five_fail_after_handover), ONLY_TRIES},
+    {SCENE(five_fail_before_our_start), ONLY_TRIES},
+
+    {SCENE(stale_tracker_has_markers), NULL}, /* guarantee.md admits these three */
+    {SCENE(colleague_rejects_all), NULL},
+    {SCENE(four_fail_at_night), NULL},
+
+    {SCENE(night_falls), NULL},
+    {SCENE(restart_in_turn), NULL},
+    {SCENE(poison_gets_events), NULL},
+    {SCENE(poison_is_alone_in_its_partition), NULL},
+    {SCENE(fail_briefly_after_quiet_time), NULL},
+    {SCENE(old_poison_meets_short_failure), NULL},
+    {SCENE(failing_orders_move_to_us), NULL},
+    {SCENE(old_failures_move_to_colleague), NULL},
+    {SCENE(all_get_500), NULL},
+    {SCENE(all_get_500_in_quiet_shop), NULL},
+    {SCENE(all_get_401), NULL},
+    {SCENE(all_get_429), NULL},
+    {SCENE(colleague_rests_after_outage), NULL},
+    {SCENE(failing_orders_are_paused), NULL},
+};
+
+static void expect_warning(const char *words)
+{
+    const struct health_finding *found = &pods[A].figures.health.findings[HEALTH_PROGRESS];
+
+    judge(&pods[A].figures, pods[A].alone);
+    if (found->level != WARN || !strstr(found->text, words))
+        fail_msg("%s, after %d s: %s %s", shop.row ? shop.row : "scene", shop.second,
+                 level_names[found->level], found->text);
+    assert_int_equal(pods[A].figures.health.level, WARN);
+    assert_false(pages(&pods[A].figures));
+}
+
+TEST(a_colleague_is_named_only_if_it_finishes_nothing_while_its_retries_grow)
+{
+    for (size_t i = 0; i < sizeof(colleagues) / sizeof(*colleagues); i++) {
+        const char *words = colleagues[i].words;
+        int began;
+
+        make_patient_shop();
+        shop.row = colleagues[i].name;
+        shop.is_served = !words;
+        open_shop();
+        began = shop.second;
+        colleagues[i].begin();
+        live(began + 180 - shop.second);
+        if (words)
+            expect_warning(words);
+        live(600);
+        if (words)
+            expect_warning(words);
+        assert_int_equal(pods[A].served_lines, 0);
+        close_shop();
+    }
+}
+
+static void open_with_stale_tracker(void)
+{
+    make_patient_shop();
+    open_shop();
+    token_is_stale();
+    live(180);
+    expect_warning(ONLY_TRIES);
+}
+
+TEST(retries_of_less_than_two_minutes_are_no_alarm)
+{
+    for (int offset = 0; offset < 30; offset += 7) {
+        make_patient_shop();
+        shop.every_seconds = 2;
+        open_shop();
+        live(offset);
+        token_is_stale();
+        live(119);
+        assert_int_equal(pods[A].unserved_lines, 0);
+        close_shop();
+    }
+}
+
+TEST(rare_orders_raise_the_alarm_within_three_minutes_of_the_fifth)
+{
+    make_patient_shop();
+    open_shop();
+    await_night();
+    for (int i = 0; i < 5; i++) {
+        live(i > 0 ? 600 : 0);
+        assert_int_equal(pods[A].unserved_lines, 0);
+        fail_at_night(1);
+    }
+    live(180);
+    expect_warning(ONLY_TRIES);
+    close_shop();
+}
+
+static void stale_tracker_is_stopped(void)
+{
+    stop(B);
+}
+
+static void token_is_renewed(void)
+{
+    answer_at(B, fine);
+}
+
+TEST(the_alarm_ends_when_the_colleague_is_stopped_or_repaired)
+{
+    void (*const repairs[])(void) = {stale_tracker_is_stopped, token_is_renewed};
+
+    for (size_t i = 0; i < sizeof(repairs) / sizeof(*repairs); i++) {
+        open_with_stale_tracker();
+        repairs[i]();
+        live(60);
+        expect(A, OK, "");
+        assert_int_equal(pods[A].served_lines, 1);
+        close_shop();
+    }
+}
+
+TEST(neither_our_restart_nor_our_pause_ends_the_alarm_about_retries)
+{
+    open_with_stale_tracker();
+    give(0, NOBODY);
+    stop(A);
+    start(A);
+    give(0, A);
+    expect_all_the_time(WARN, 200);
+    expect_warning(ONLY_TRIES);
+    world_pause(pods[A].world, 40000);
+    expect_all_the_time(WARN, 260);
+    expect_warning(ONLY_TRIES);
+    close_shop();
+}
+
+TEST(a_restarted_tracker_soon_knows_that_a_colleague_with_old_failures_serves)
+{
+    make_patient_shop();
+    open_shop();
+    poison_gets_events();
+    give(0, NOBODY);
+    stop(A);
+    start(A);
+    give(0, A);
+    live(75);
+    assert_true(pods[A].alone->log.served.is_served);
+    close_shop();
+}
+
+TEST(a_monitor_of_both_trackers_shows_only_the_failures_of_the_holder)
+{
+    open_with_stale_tracker();
+    assert_non_null(strstr(judge(&shop.figures, shop.whole)->text, "answered 401"));
+    assert_int_equal(shop.figures.health.findings[HEALTH_PROGRESS].level, OK);
+    close_shop();
+}
+
+TEST(a_watcher_has_its_own_alarm_about_a_tracker_that_only_retries)
+{
+    make_patient_shop();
+    start_watcher();
+    open_shop();
+    token_is_stale();
+    live(180);
+    expect_at(&watcher, WARN, "orders are being retried", false);
+    assert_int_equal(watcher.unserved_lines, 0);
     close_shop();
 }

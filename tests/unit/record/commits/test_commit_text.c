@@ -74,6 +74,24 @@ TEST(the_oldest_deferred_offset_is_committed_and_the_text_has_the_position)
 }
 
 /* 0.9.0 refuses a text whose last record lies behind the commit. It reads the rest by place. */
+TEST(the_last_deferred_offsets_are_those_after_the_last_finished_one)
+{
+    static const int64_t offsets[] = {10, 12, 13, 14};
+    struct deferred_set set = {0};
+
+    for (size_t i = 0; i < sizeof(offsets) / sizeof(*offsets); i++)
+        deferred_set_change(&set, (struct deferred_offset){offsets[i], SINCE_MS});
+    for (int64_t position = 15; position <= 16; position++) {
+        LOCAL_STRBUF text = {0};
+        int64_t offset = write_text(at(position), &set, COMMIT_TEXT_ROOM, &text);
+        struct commit_text c = read_text(text.data, offset);
+
+        assert_int_equal(commit_text_count_deferred(&c), 4);
+        assert_int_equal(commit_text_count_last_deferred(&c), position == 15 ? 3 : 0);
+    }
+    deferred_set_release(&set);
+}
+
 TEST(the_first_ten_fields_are_what_the_last_release_needs)
 {
     struct deferred_set set = every_third(10, 2, 1);
