@@ -44,7 +44,8 @@ static struct sharing {
 static struct shop {
     int second;
     int pod_count;
-    int every_seconds; /* each partition gets an order so often; 0: never */
+    size_t partition_count; /* by the census */
+    int every_seconds;      /* each partition gets an order so often; 0: never */
     int holders[PARTITIONS];
     struct census_member members[NOBODY];
     bool has_kcat, kcat_commits;
@@ -119,7 +120,7 @@ static void take_census(int pod)
     const struct census_member *named[NOBODY + 1] = {0};
 
     census = (struct census){.partitions = partitions,
-                             .count = shop.is_silent ? 0 : PARTITIONS,
+                             .count = shop.is_silent ? 0 : shop.partition_count,
                              .members = members,
                              .client_id = shop.members[pod].client_id,
                              .is_member = pods[pod].trouble.denial != DENIAL_OF_GROUP,
@@ -346,6 +347,7 @@ static void make_pod(struct pod *p, const char *name)
 static void make_shop(int pod_count)
 {
     shop = (struct shop){.pod_count = pod_count,
+                         .partition_count = PARTITIONS,
                          .every_seconds = 10,
                          .holders = {NOBODY, NOBODY},
                          .members = {{"tracker-0123456789abcdef-2-1f-x", "pod-a", "10.0.0.1"},
@@ -1287,6 +1289,67 @@ static void expect_all_the_time(enum level level, int seconds)
         live(1);
         assert_true(judge(&pods[A].figures, pods[A].alone)->level >= level);
     }
+}
+
+TEST(orders_wait_again_when_a_stranger_moves_the_commit_back)
+{
+    open_with(1);
+    night_falls();
+    kcat_reads();
+    fake_source_reset(&pods[A].world->source, 0, 3);
+    live(180);
+    expect(A, CRIT, "7 records wait: rdkafka on 10.0.0.9 holds partition 0");
+    close_shop();
+}
+
+TEST(retention_does_not_end_the_alarm_about_skipped_orders)
+{
+    open_with(1);
+    kcat_commits_at_dusk();
+    live(90);
+    fake_source_expire(&pods[A].world->source, 0, partition_at(A, 0)->end);
+    live(180);
+    expect(A, CRIT, "1 record was skipped");
+    close_shop();
+}
+
+TEST(a_reset_while_the_tracker_is_not_in_the_group_is_no_commit_of_a_stranger)
+{
+    open_with(1);
+    group_is_full();
+    live(60);
+    night_falls();
+    for (int i = 0; i < PARTITIONS; i++)
+        fake_source_reset(&pods[A].world->source, i, partition_at(A, i)->end);
+    live(60);
+    tell(DENIAL_NONE, "");
+    live(180);
+    assert_int_equal(pods[A].alone->log.served.unserved.cause, UNSERVED_NONE);
+    close_shop();
+}
+
+TEST(a_partition_that_waits_for_memory_is_served)
+{
+    make_shop(1);
+    world_keep_trying(pods[A].world, 6 * HOUR_MS);
+    pods[A].world->policy.max_buffered_bytes = 4096;
+    pods[A].world->processor.otherwise.kind = ATTEMPT_RETRY;
+    open_shop();
+    live(600);
+    assert_true(partition_at(A, 0)->committed < partition_at(A, 0)->end - 20);
+    assert_int_equal(pods[A].unserved_lines, 0);
+    close_shop();
+}
+
+TEST(a_partition_that_a_recreated_topic_lacks_is_forgotten)
+{
+    open_with(1);
+    night_falls();
+    give(1, NOBODY);
+    shop.partition_count = 1;
+    live(300);
+    assert_int_equal(pods[A].unserved_lines, 0);
+    close_shop();
 }
 
 TEST(a_frozen_process_does_not_blame_kafka)
