@@ -1,8 +1,9 @@
 #!/bin/bash
 # Lets the programs of a released checkout write the files that e2e/journal/released.bats opens, into the folder
-# VERSION-COMMIT next to this script. It needs an empty Kafka, and build/kafka-fill of this checkout:
+# VERSION-COMMIT next to this script. It needs an empty Kafka of scripts/local_kafka.sh, whose data it damages, and
+# build/kafka-fill of this checkout:
 #
-#   KAFKA_BROKER=HOST:PORT record.sh CHECKOUT COMMIT
+#   KAFKA_BROKER=HOST:PORT KAFKA_DIR=FOLDER record.sh CHECKOUT COMMIT
 #
 #   stopped   a clean stop, after a rewind of the offsets and a redrive of one reason
 #   crashed   kill -9 after a rotation, with lines that the state file does not cover, the last of them torn
@@ -18,6 +19,9 @@
 #   refunds_watcher, refunds_member   the same, typed at a watcher
 #   repeats   refunds that --ensure has repeated, given-up errors, and what a redrive by cause has left of these
 #   amended   a second refund by --new-since, and a given-up ending that --reopen has returned to the inbox
+#   interrupted, interrupted_member   a watcher and its tracker, whose orders may be booked because a command has crashed
+#   unserved  a running tracker, whose log says that a partition waits at a damaged batch
+#   gap       a trace that has passed over that batch
 #   rotated   tracker.keep_mb: the files from before that setting, and those that it has rotated
 #   deleted   the same, after it has deleted a journal file with an open refusal
 #
@@ -478,6 +482,77 @@ record_amended() (
   keep commits dead_letters.jsonl tracker.*
 )
 
+# The shipments of A, B and C are deferred behind the payments, and the command crashes when it has read all three. Its
+# next process rejects A:shipped and B:shipped, and never answers C:shipped. Only the error of A mentions the crash.
+record_interrupted() (
+  local member
+  export TRACKER_ACTIONS_TOPIC=$name-interrupted-actions
+  begin_with_endpoint interrupted
+  unset PROCESSOR_URL
+  export PROCESSOR_KIND=command PROCESSOR_COMMAND='exec /usr/bin/python3 handler.py'
+  mkdir member
+  cat >member/handler.py <<'END'
+import json, os, sys
+shipments = 0
+for request in map(json.loads, sys.stdin):
+    if request["order"]["status"] != "shipped":
+        is_due = os.path.exists("unlocked") and (request["order"]["id"] == "A" or shipments > 0)
+        is_locked = request["order"]["status"] == "paid" and not is_due
+        answer = {"result": "retry", "error": "the ledger is locked"} if is_locked else {"result": "ok"}
+    elif not os.path.exists("crashed"):
+        if (shipments := shipments + 1) == 3:
+            open("crashed", "w")
+            sys.exit(1)
+        continue
+    elif request["order"]["id"] == "C":
+        continue
+    else:
+        answer = {"result": "reject", "error": "no stock"}
+    print(json.dumps({"id": request["id"], **answer}), flush=True)
+END
+  send D:created {A..C}:paid {A..C}:shipped
+  PROCESSOR_MAX_IN_FLIGHT=10 PROCESSOR_TIMEOUT_MS=600000 env -C member "$bin/tracker" -q &
+  member=$!
+  await has_lines member/tracker.events 7
+  PROCESSOR_KIND=watch "$bin/tracker" -q &
+  await has_lines tracker.events 7
+  touch member/unlocked
+  await has_outcomes 6
+  await grep -q '"kafka_offset":6,.*"may_be_booked":true' tracker.events
+  kill -KILL "$member" # A stop would wait for C:shipped.
+  wait "$member" || :
+  stop_children
+  rm member/{handler.py,unlocked,crashed}
+  keep_group interrupted_member
+)
+
+# Each order is a batch, and that of B is damaged. topic.jsonl has it as it was.
+record_damaged_batch() (
+  begin_with_endpoint unserved
+  send A:paid
+  send B:paid
+  send C:paid
+  dump "$KAFKA_TOPIC" >topic.jsonl
+  "$here/../support/flip_bit.py" "$KAFKA_DIR/data/$KAFKA_TOPIC-0" 1
+  "$bin/tracker" -q &
+  child=$!
+  await grep -qs '"periodic metrics".*"command":' tracker.log
+  await has_committed 1
+  kill -KILL "$child" # A clean stop would end the alarm.
+  wait "$child" || :
+  print_commits >commits
+  keep commits tracker.*
+
+  scene=gap
+  cat >trace.yaml <<END
+kafka: {consumer_group: $name-gap-group}
+tracker: {events_file: trace.events, log_file: trace.log}
+trace: {topics: {$KAFKA_TOPIC: {id_path: id, status_path: status}}}
+END
+  env -i KAFKA_BROKER="$KAFKA_BROKER" "$bin/tracker" -q --drain -c trace.yaml
+  keep trace.*
+)
+
 # send_large COUNT: each of these events takes a little more than 30 kB of the journal.
 send_large() {
   jq -nc --argjson count "$1" 'range($count) | {id: "L", status: "created", padding: ("x" * 15000)}' |
@@ -578,6 +653,8 @@ record_refunds
 record_refunds_at_watcher
 record_repeats
 record_amended
+record_interrupted
+record_damaged_batch
 record_limited rotated 3
 record_limited deleted 30
 # The id of the boot would name the machine that has recorded the files.

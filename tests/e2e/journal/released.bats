@@ -10,7 +10,7 @@ load ../../support/flow_on_kafka
 load ../../support/deferring
 
 RELEASES=(493f350 bc34e8d f785677a 44da7ca1 8d879cdd 08bcd211 e6a4ea6c 0a5d9fd4 0f41cf98 2b0cef2c a5b1a20a 3277edf4 ce4bf109
-  08a98817 0547eedc 73da625f 6b0c6788)
+  08a98817 0547eedc 73da625f 6b0c6788 3cdee0bd)
 
 # use_files COMMIT SCENE: copies the files of a released tracker into a folder and goes there.
 use_files() {
@@ -431,6 +431,10 @@ continues_group() {
   continues_group 6b0c6788 E:paid
 }
 
+@test "so does a group of 0.16.0" {
+  continues_group 3cdee0bd E:paid
+}
+
 # has_kept_refunds: the rules have given up C:paid and E:paid, and only the unclosed order B has an open refusal.
 has_kept_refunds() {
   [ "$(requested | sort | xargs)" = 'C:refunded D:paid' ] || fail "it has posted: $(requested | xargs)"
@@ -468,6 +472,10 @@ continues_refunds_at_watcher() { # RELEASE
   continues_refunds 6b0c6788
 }
 
+@test "a tracker gives up the waiting events of the orders that 0.16.0 has refunded, and no others" {
+  continues_refunds 3cdee0bd
+}
+
 @test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.13.0, and no others" {
   continues_refunds_at_watcher 0547eedc
 }
@@ -478,6 +486,10 @@ continues_refunds_at_watcher() { # RELEASE
 
 @test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.15.0, and no others" {
   continues_refunds_at_watcher 6b0c6788
+}
+
+@test "a group gives up the waiting events of the orders that were refunded at a watcher of 0.16.0, and no others" {
+  continues_refunds_at_watcher 3cdee0bd
 }
 
 continues_repeats() { # RELEASE
@@ -498,8 +510,12 @@ continues_repeats() { # RELEASE
   continues_repeats 6b0c6788
 }
 
-@test "a second refund of 0.15.0 gives up the waiting event, and an ending that it has reopened is sent" {
-  restore_deferred 6b0c6788 amended
+@test "a refund that 0.16.0 has repeated spares the newer event, and what its redrives have sent is not sent again" {
+  continues_repeats 3cdee0bd
+}
+
+continues_amended() { # RELEASE
+  restore_deferred "$1" amended
   restore_commits
   fill_topic "$DLQ_TOPIC" <dead_letters.jsonl
   answers_sql 'SELECT id FROM orders WHERE is_open' A
@@ -508,6 +524,31 @@ continues_repeats() { # RELEASE
   drain
   [ "$(requested | sort | xargs)" = 'A:refunded B:refunded' ] || fail "it has posted: $(requested | xargs)"
   lines_are '.outcome == "dead_lettered"' A:{paid,refunded} B:{paid,shipped}
+}
+
+@test "a second refund of 0.15.0 gives up the waiting event, and an ending that it has reopened is sent" {
+  continues_amended 6b0c6788
+}
+
+@test "so it is with 0.16.0" {
+  continues_amended 3cdee0bd
+}
+
+@test "the orders that a crash has interrupted in 0.16.0 may be booked, also at a new watcher" {
+  restore_group 3cdee0bd interrupted interrupted_member
+  mkdir new
+  PROCESSOR_KIND=watch in_folder new drain
+  in_folder new lines_are .may_be_booked {A..C}:shipped
+  in_folder member drain
+  [ "$(requested)" = C:shipped ]
+}
+
+@test "a tracker continues where 0.16.0 has waited at a damaged batch, once that is repaired" {
+  restore_deferred 3cdee0bd unserved
+  restore_commits
+  drain
+  [ "$(requested | sort | xargs)" = 'B:paid C:paid' ]
+  has_outcomes {A..C}:paid
 }
 
 @test "a refund that 0.13.0 has damaged blocks nothing, and the printed command repairs it" {
