@@ -409,10 +409,71 @@ TEST(each_retry_has_a_line_up_to_a_limit_that_refusals_do_not_use_up)
     refuse(f, EVENT_RECORD_DROPPED, 20, true);
     refuse(f, EVENT_RECORD_RETRIED, 25, true);
     end_window(f);
-    assert_int_equal(f->line_count, 20 + 20 + 1);
-    assert_int_equal(field(f, 39, "offset"), 19);
-    assert_int_equal(field(f, 40, "similar_lines_omitted"), 5);
-    assert_string_equal(text_of(f->lines[40], "event"), "record.retried");
+    assert_int_equal(f->line_count, 20 + 21 + 1);
+    assert_int_equal(field(f, 40, "offset"), 20);
+    assert_int_equal(field(f, 41, "similar_lines_omitted"), 4);
+    assert_string_equal(text_of(f->lines[41], "event"), "record.retried");
+}
+
+TEST(a_flood_of_retries_hides_no_other_error_and_each_has_its_own_count)
+{
+    static const char *const rare[] = {"the licence has expired", "answered 500", "answered 503"};
+    struct fixture *f = *state;
+
+    refuse(f, EVENT_RECORD_RETRIED, 60, true);
+    end_window(f);
+    for (size_t i = 0; i < 3; i++) {
+        size_t before = f->line_count;
+
+        refuse(f, EVENT_RECORD_RETRIED, 60, true);
+        log_with(&f->port, EVENT_RECORD_RETRIED, rare[i], LOG_INT("offset", 77));
+        log_with(&f->port, EVENT_RECORD_RETRIED, rare[i], LOG_INT("offset", 78));
+        end_window(f);
+        assert_int_equal(f->line_count, before + 3);
+        assert_string_equal(text_of(f->lines[before], "error"), rare[i]);
+        assert_int_equal(field(f, before, "offset"), 77);
+        assert_int_equal(field(f, before + 1, "similar_lines_omitted"), 60);
+        assert_string_equal(text_of(f->lines[before + 2], "error"), rare[i]);
+        assert_int_equal(field(f, before + 2, "similar_lines_omitted"), 1);
+    }
+}
+
+TEST(each_retry_has_a_line_again_when_their_flood_has_ebbed)
+{
+    struct fixture *f = *state;
+    size_t before;
+
+    refuse(f, EVENT_RECORD_RETRIED, 60, true);
+    end_window(f);
+    refuse(f, EVENT_RECORD_RETRIED, 19, true);
+    end_window(f);
+    before = f->line_count;
+    refuse(f, EVENT_RECORD_RETRIED, 20, true);
+    read_lines(f, f->path);
+    assert_int_equal(f->line_count, before + 20);
+}
+
+TEST(retries_and_deferrals_whose_errors_all_differ_are_limited_and_all_counted)
+{
+    struct fixture *f = *state;
+    int64_t counted = 0;
+
+    for (int i = 0; i < 4000; i++) {
+        char error[32];
+
+        snprintf(error, sizeof(error), "request %d has failed", i);
+        log_plain(&f->port, EVENT_RECORD_RETRIED, error);
+        log_plain(&f->port, EVENT_RECORD_DEFERRED, error);
+        fake_clock_advance(&f->clock, 10);
+        log_file_tick(f->log);
+    }
+    log_file_settle(f->log);
+    read_lines(f, f->path);
+    assert_in_range(f->line_count, 1, 20 + 4 * 2 * 25); /* four windows, two events */
+    for (size_t i = 0; i < f->line_count; i++)
+        counted +=
+            field(f, i, "similar_lines_omitted") < 0 ? 1 : field(f, i, "similar_lines_omitted");
+    assert_int_equal(counted, 8000);
 }
 
 TEST(each_partition_has_its_own_warnings_about_the_room_in_its_commit)
