@@ -14,6 +14,7 @@
 /* The log and the journal of the tracker. Events of the journal are logged. */
 struct files {
     struct view *view; /* the caller may set it; it gets the log's entries, and its turns */
+    bool is_job;       /* the caller may set it: slow readers get each line */
     struct config *cfg;
     struct log_file *log_file;
     struct log log;           /* writes to `log_file` */
@@ -36,11 +37,18 @@ int files_open_journal(struct files *f, int wake_fd, struct console *console, st
  * and reads the secrets of the librdkafka properties again. */
 void files_check(struct files *f);
 
+/* True while a job should read no new records, so that a reader of its output can catch up. */
+bool files_is_reader_behind(const struct files *f);
+
 /* True if files_log_stop writes a line for this failure. */
 bool files_is_stop_logged(const struct files *f, const struct err *failure);
 
 /* Logs that the tracker has stopped, and why if `failure` is an error. `metrics` is a JSON object,
  * or empty. `remaining` counts the records without a line, and is -1 if that is not known. Output
- * that a reader has not taken after a short wait is dropped first. */
+ * that a reader has not taken after a short wait is dropped first. For a job, that wait begins when
+ * no reader keeps reading, or with a stop signal. */
 void files_log_stop(struct files *f, const struct strbuf *metrics, bool was_drained,
                     int64_t remaining, const struct err *failure);
+
+/* Gives the readers the rest of that wait for the last lines. Call it after the very last one. */
+void files_await_readers(const struct files *f);

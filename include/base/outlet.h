@@ -56,3 +56,27 @@ void outlet_await(int fd);
 
 /* Drops all texts that are not being written yet, so that the next ones come first. */
 void outlet_drop_waiting(void);
+
+/* Enlarges each pipe and socket for which texts wait, if the system allows it. A program's last
+ * lines then reach a reader who takes them only after the program has ended. */
+void outlet_enlarge(void);
+
+/* ---- for a job that lets slow readers keep up ----
+ *
+ * A reader keeps reading if it has taken something within OUTLET_PATIENCE_MS before the monotonic
+ * time `now_ms`. Ask often, because only these calls notice a reader who takes a few bytes. */
+
+#define OUTLET_PATIENCE_MS     10000
+#define OUTLET_BEHIND_BYTES    ((size_t)256 << 10)
+#define OUTLET_JOB_QUEUE_BYTES ((size_t)16 << 20)
+
+/* Lets each queue hold OUTLET_JOB_QUEUE_BYTES, for what the job's begun work still prints. */
+void outlet_begin_job(void);
+
+/* True if texts wait for a reader who keeps reading. */
+bool outlet_is_being_read(int64_t now_ms);
+
+/* True if more than OUTLET_BEHIND_BYTES wait for such a reader, so that the job should begin no new
+ * work. False from a loss until its count: output that does not come from that work could otherwise
+ * hold up the job for ever. */
+bool outlet_is_behind(int64_t now_ms);

@@ -16,6 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -25,7 +26,9 @@
 #include "base/queue.h"
 #include "base/terminal.h"
 
-#define FIRST_MS 1000
+#define FIRST_MS   1000
+#define AGAIN_MS   50         /* until a full destination is tried again */
+#define LAST_BYTES (64 << 10) /* room for the last lines of a program */
 
 struct text {
     struct queue_link link;
@@ -39,15 +42,18 @@ struct outlet {
     int fd; /* the thread's own copy; -1: there is no thread */
     pthread_cond_t changed;
     struct queue texts;
-    size_t bytes;    /* of these texts */
-    int64_t dropped; /* lines */
-    bool has_failed; /* the last write */
+    size_t bytes;     /* of these texts */
+    int64_t dropped;  /* lines */
+    int64_t moved_ms; /* when the reader last took something, or had nothing to take */
+    int unread;       /* bytes in a pipe, at the last look */
+    bool has_failed;  /* the last write */
     bool is_closing;
 };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards all, and is free in a write */
 static struct outlet *outlets;
 static int64_t all_dropped; /* the sum, which saves each turn of a loop the search */
+static size_t queue_bytes = OUTLET_QUEUE_BYTES;
 
 /* ---- the queue ---- */
 
@@ -87,6 +93,8 @@ static void add_text(struct outlet *o, const char *text, size_t len)
 
     t->len = len;
     memcpy(t->bytes, text, len);
+    if (queue_is_empty(&o->texts))
+        o->moved_ms = clock_now_ms();
     queue_add(&o->texts, t);
     o->bytes += len;
     pthread_cond_broadcast(&o->changed);
@@ -102,6 +110,20 @@ static void remove_text(struct outlet *o, struct text *t)
 
 /* ---- the thread ---- */
 
+/* Returns as disk_write does. A blocked write() to a socket goes on only when that is nearly empty,
+ * so it would notice neither a slow reader nor outlet_enlarge. */
+static size_t write_some(const struct outlet *o, int fd, const char *text, size_t len)
+{
+    size_t done = 0;
+    ssize_t sent;
+
+    if (!S_ISSOCK(o->destination.st_mode))
+        return disk_write(fd, text, len);
+    while (done < len && (sent = send(fd, text + done, len - done, MSG_DONTWAIT)) > 0)
+        done += (size_t)sent;
+    return done;
+}
+
 /* Waits as long as the reader needs, even if another process has set O_NONBLOCK. Each text gets a
  * write() of its own, so that the output of another process comes between two lines. */
 static void deliver(struct outlet *o, int fd, const char *text, size_t len)
@@ -110,10 +132,10 @@ static void deliver(struct outlet *o, int fd, const char *text, size_t len)
     size_t done;
 
     pthread_mutex_unlock(&lock);
-    done = disk_write(fd, text, len);
+    done = write_some(o, fd, text, len);
     while (done < len && errno == EAGAIN) {
-        poll(&p, 1, -1);
-        done += disk_write(fd, text + done, len - done);
+        poll(&p, 1, AGAIN_MS);
+        done += write_some(o, fd, text + done, len - done);
     }
     pthread_mutex_lock(&lock);
     o->has_failed = done < len;
@@ -133,6 +155,7 @@ static void *run(void *outlet)
         if (t) {
             deliver(o, fd, t->bytes, t->len);
             remove_text(o, t);
+            o->moved_ms = clock_now_ms();
         } else {
             pthread_cond_wait(&o->changed, &lock);
         }
@@ -215,7 +238,7 @@ void outlet_write(int fd, const char *text, size_t len)
     o = outlet_of(fd);
     if (!outlet_has_reader(fd))
         deliver(o, fd, text, len);
-    else if (o->bytes < OUTLET_QUEUE_BYTES && keep_running(o, fd) == 0)
+    else if (o->bytes < queue_bytes && keep_running(o, fd) == 0)
         add_text(o, text, len);
     else
         count_dropped(o, text, len);
@@ -332,4 +355,78 @@ void outlet_drop_waiting(void)
         }
     }
     pthread_mutex_unlock(&lock);
+}
+
+/* A refusal leaves the destination as it is. */
+static void enlarge(const struct outlet *o)
+{
+    int bytes = fcntl(o->fd, F_GETPIPE_SZ);
+    socklen_t size = sizeof(bytes);
+
+    if (bytes > 0)
+        fcntl(o->fd, F_SETPIPE_SZ, bytes + LAST_BYTES);
+    else if (getsockopt(o->fd, SOL_SOCKET, SO_SNDBUF, &bytes, &size) == 0)
+        setsockopt(o->fd, SOL_SOCKET, SO_SNDBUF, &bytes, size); /* Linux doubles the value */
+}
+
+void outlet_enlarge(void)
+{
+    pthread_mutex_lock(&lock);
+    for (const struct outlet *o = outlets; o; o = o->next)
+        if (o->texts.first)
+            enlarge(o);
+    pthread_mutex_unlock(&lock);
+}
+
+/* ---- for a job ---- */
+
+void outlet_begin_job(void)
+{
+    pthread_mutex_lock(&lock);
+    queue_bytes = OUTLET_JOB_QUEUE_BYTES;
+    pthread_mutex_unlock(&lock);
+}
+
+/* A write to a full pipe returns only when a whole page is free. A shell's `read` takes single
+ * bytes, and may need a minute for a page. */
+static void look_into_pipe(struct outlet *o, int64_t now_ms)
+{
+    int unread;
+
+    if (!S_ISFIFO(o->destination.st_mode) || ioctl(o->fd, FIONREAD, &unread) < 0)
+        return;
+    if (unread < o->unread)
+        o->moved_ms = now_ms;
+    o->unread = unread;
+}
+
+/* Returns how many bytes wait for the reader, or 0 if it has stopped reading. */
+static size_t measure_backlog(struct outlet *o, int64_t now_ms)
+{
+    if (queue_is_empty(&o->texts))
+        return 0;
+    look_into_pipe(o, now_ms);
+    return now_ms - o->moved_ms < OUTLET_PATIENCE_MS ? o->bytes : 0;
+}
+
+bool outlet_is_being_read(int64_t now_ms)
+{
+    bool is_read = false;
+
+    pthread_mutex_lock(&lock);
+    for (struct outlet *o = outlets; o; o = o->next)
+        is_read |= measure_backlog(o, now_ms) > 0;
+    pthread_mutex_unlock(&lock);
+    return is_read;
+}
+
+bool outlet_is_behind(int64_t now_ms)
+{
+    bool is_behind = false;
+
+    pthread_mutex_lock(&lock);
+    for (struct outlet *o = outlets; o; o = o->next)
+        is_behind |= measure_backlog(o, now_ms) > OUTLET_BEHIND_BYTES && o->dropped == 0;
+    pthread_mutex_unlock(&lock);
+    return is_behind;
 }

@@ -1,4 +1,5 @@
 #include <fcntl.h>
+#include <poll.h>
 #include <pthread.h>
 #include <pty.h>
 #include <stdio.h>
@@ -28,6 +29,7 @@ static int tear_down(void **state)
     (void)state;
     outlet_close(ends[1]);
     close(ends[0]);
+    outlet_await(ends[1]); /* the next test may ask about all destinations */
     close(ends[1]);
     alarm(0);
     return 0;
@@ -168,6 +170,80 @@ TEST(waiting_lines_make_way_for_a_last_one_and_none_is_torn)
     assert_in_range(kept, 1, 20);
     expect_rising_lines(kept);
     assert_int_equal(read_line(ends[0]), LINES);
+}
+
+/* Writes lines until the destination is full, and one of them waits. Returns their number. */
+static int fill(void)
+{
+    struct pollfd p = {.fd = ends[1], .events = POLLOUT};
+    int count = 0;
+
+    while (outlet_is_idle(ends[1]) || poll(&p, 1, 0) > 0) {
+        if (outlet_is_idle(ends[1]))
+            write_line(ends[1], count++);
+        outlet_flush(clock_now_ms() + 100);
+    }
+    return count;
+}
+
+static void enlarge_for_last_line(void)
+{
+    int count = fill();
+
+    write_line(ends[1], count);
+    outlet_enlarge();
+    outlet_await(ends[1]);
+    expect_rising_lines(count + 1);
+}
+
+TEST(an_enlarged_pipe_takes_the_last_lines_although_nobody_reads)
+{
+    assert_int_equal(pipe(ends), 0);
+    enlarge_for_last_line();
+}
+
+TEST(so_does_an_enlarged_socket)
+{
+    assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
+    enlarge_for_last_line();
+}
+
+static int64_t after_patience(void)
+{
+    return clock_now_ms() + OUTLET_PATIENCE_MS;
+}
+
+TEST(a_reader_keeps_reading_as_long_as_it_takes_a_byte_now_and_then)
+{
+    int64_t now_ms;
+    char byte;
+
+    assert_int_equal(pipe(ends), 0);
+    assert_false(outlet_is_being_read(clock_now_ms()));
+    fill();
+    assert_true(outlet_is_being_read(clock_now_ms()));
+    now_ms = after_patience();
+    assert_false(outlet_is_being_read(now_ms));
+    assert_int_equal(read(ends[0], &byte, 1), 1);
+    assert_true(outlet_is_being_read(now_ms));
+    assert_true(outlet_is_being_read(now_ms + OUTLET_PATIENCE_MS - 1));
+    assert_false(outlet_is_being_read(now_ms + OUTLET_PATIENCE_MS));
+}
+
+TEST(a_reader_is_behind_while_much_waits_unless_it_has_stopped_or_has_lost_lines)
+{
+    int64_t began_ms = clock_now_ms();
+
+    assert_int_equal(pipe(ends), 0);
+    fill();
+    assert_false(outlet_is_behind(began_ms));
+    for (size_t bytes = 0; bytes <= OUTLET_BEHIND_BYTES; bytes += LINE_BYTES)
+        write_line(ends[1], 0);
+    assert_true(outlet_is_behind(began_ms));
+    assert_false(outlet_is_behind(after_patience()));
+    flood();
+    assert_false(outlet_is_behind(began_ms));
+    assert_true(outlet_is_being_read(began_ms));
 }
 
 TEST(a_reader_who_has_gone_gets_only_the_last_count)
