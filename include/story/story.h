@@ -109,7 +109,9 @@ bool story_is_only_assumed(const struct story *s, size_t fact);
 
 /* The same, unless a person has dismissed it. */
 bool story_is_unconfirmed(const struct story *s, size_t fact);
-bool story_has_unconfirmed(const struct story *s);
+
+/* Returns the first such fact, or NULL. */
+const struct fact *story_unconfirmed(const struct story *s);
 
 /* ---- The state of a traced record at a service: story_copies.c ---- */
 

@@ -66,10 +66,10 @@ bool story_is_unconfirmed(const struct story *s, size_t fact)
     return true;
 }
 
-bool story_has_unconfirmed(const struct story *s)
+const struct fact *story_unconfirmed(const struct story *s)
 {
     for (size_t i = 0; i < s->facts.count; i++)
         if (story_is_unconfirmed(s, i))
-            return true;
-    return false;
+            return s->facts.items[i];
+    return NULL;
 }

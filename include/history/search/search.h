@@ -44,7 +44,7 @@ struct search {
     struct stories orders;
 
     /* The orders with this id as their customer or in a field, by the time of their status. Of
-     * each, the line of search_latest has been read; if a field may be a list, all have. */
+     * each, the lines of search_latest and search_row have been read; if a field may be a list, all have. */
     struct stories related;
     const char *field; /* the name of the field; NULL for a customer */
 
@@ -76,8 +76,12 @@ const char *search_shown_names(const struct search *s, const char *id, const cha
 /* False if the oldest events of one of its `orders` are left out. */
 bool search_shows_all(const struct search *s, const struct story *story);
 
-/* The fact that stands for an order in a list: its latest event, or else its latest copy. */
+/* Returns the place of an order's latest event, or else of its latest copy. */
 size_t search_latest(const struct story *s);
+
+/* The event that people need in the one row of an order: its open refusal, or else the one that is
+ * retrying or unconfirmed, or else the latest. */
+const struct fact *search_row(const struct story *s);
 
 /* The latest SEARCH_EVENTS_MAX facts in the sequence of their times, as pointers into the story.
  * The story itself has a record that was sent again next to its original. Free `items`. */

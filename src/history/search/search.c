@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "story/story_retrying.h"
+
 static void release_stories(struct stories *stories)
 {
     ARRAY_EACH (story, stories)
@@ -80,6 +82,18 @@ size_t search_latest(const struct story *s)
             return i;
     }
     return s->facts.count - 1;
+}
+
+const struct fact *search_row(const struct story *s)
+{
+    const struct refusal *open = story_open_refusal(s);
+    const struct fact *unfinished = story_retrying(s) ? story_retrying(s) : story_unconfirmed(s);
+
+    ARRAY_EACH (f, &s->facts) {
+        if (open && (*f)->refusal == open)
+            return *f;
+    }
+    return unfinished ? unfinished : s->facts.items[search_latest(s)];
 }
 
 static bool has_text_in(const struct story *story, size_t field)

@@ -1,43 +1,32 @@
 // One order: where it is, its timeline, and what was ordered.
 
 /** @import {Child} from './dom.js' */
-/** @import {Action, OrderEvent, Refusal, Shop, Stay, Story, Visit} from './types.js' */
+/** @import {Action, OrderEvent, Refusal, Shop, Story, Visit} from './types.js' */
 
 import { orderButtons, refundAdvice } from './acting.js';
 import { address, causeAddress } from './address.js';
 import { h } from './dom.js';
 import { ENDING_KINDS } from './endings.js';
+import { failureBadges, refusalBadges } from './failure.js';
 import { changeLine, indented, itemLines } from './message.js';
 import { badge, card, fold, link, orderLink, soft, table, whole } from './parts.js';
 import { refusalCard } from './refusal.js';
-import { refusalBadges, refusalState } from './refused.js';
+import { refusalState } from './refused.js';
 import { retryCard, retryingSince, retryRemark } from './retrying.js';
 import { ticketButton } from './ticket.js';
-import { capital, duration, money, now, roughly, statusLabel, time, withStop } from './words.js';
+import { capital, duration, failedEvent, money, now, roughly, statusLabel, time, withStop } from './words.js';
 
 /** @type {Record<string, 'ok'|'warn'|'crit'|'plain'>} */
 const VISIT_KINDS = { missed: 'crit', retrying: 'warn', taken: 'ok' };
 
 /**
- * @param {Stay} stay
- * @returns {Child[]}
- */
-export function holdupBadges({ refusal, retry, holdup, is_overdue: isOverdue }) {
-  return [
-    ...refusalBadges(refusal),
-    (holdup === 'stuck' || holdup === 'missed') && badge('crit', holdup),
-    (retry || holdup === 'retrying') && badge('warn', 'retrying'),
-    isOverdue && badge('warn', 'overdue')];
-}
-
-/**
  * @param {Refusal} refusal
  * @param {boolean} withError
- * @returns {string}
+ * @returns {string} such as "refused by billing at 14:02"
  */
 function refusedAt({ refused, service, refused_by: by, summary }, withError) {
   const error = withError ? `: ${summary || 'no reason is known'}` : '';
-  return `Refused${by ?? service ? ` by ${by ?? service}` : ''} at ${time(refused)}${error}`;
+  return `refused${by ?? service ? ` by ${by ?? service}` : ''} at ${time(refused)}${error}`;
 }
 
 /**
@@ -61,9 +50,10 @@ function headline(shop, story, isAlone = false) {
   if (story.headline) return story.headline;
   if (story.closed) return `Closed by ${story.closed.by ?? 'hand'} at ${time(story.closed.time)}.`;
   const stay = story.status && story.since && capital(`${statusLabel(shop, story.status)} since ${time(story.since)}`);
-  if (story.retry) return `${retryingSince(story.retry, isAlone)}${stay ? ` ${stay}.` : ''}`;
+  if (story.retry) return `${retryingSince(shop, story.retry, isAlone)}${stay ? ` ${stay}.` : ''}`;
   if (story.refusal) {
-    return `${withStop(refusedAt(story.refusal, isAlone || !hasCard(story, story.refusal)))}${stay ? ` ${stay}.` : ''}`;
+    const refused = refusedAt(story.refusal, isAlone || !hasCard(story, story.refusal));
+    return `${capital(failedEvent(shop, story.refusal.status))} was ${withStop(refused)}${stay ? ` ${stay}.` : ''}`;
   }
   if (!stay) return 'It was deleted, or no event of it was accepted.';
   if (story.waits_ms === null) return `${stay}.`;
@@ -134,7 +124,7 @@ function eventItem(shop, story, event, before) {
       ' ', h('span.place', { title: 'topic/partition @offset' }, `${event.topic}/${event.partition} @${event.offset}`)),
     event.why && h('p.reason', null, soft('Reason: '), event.why),
     ...(event.changes ?? []).map(changeLine),
-    refusal && h('p', null, ...refusalBadges(refusal), ' ', refusedAt(refusal, !hasCard(story, refusal)),
+    refusal && h('p', null, ...refusalBadges(refusal), ' ', capital(refusedAt(refusal, !hasCard(story, refusal))),
       refusal.processed && soft(`; ${refusal.exact_state} at ${time(refusal.processed)}`)),
     event.retry && h('p', null, ...retryRemark(event.retry, story.events)),
     ...visits.map(visitLine),
@@ -283,12 +273,11 @@ function ticketText(shop, story) {
  * @returns {Child[]}
  */
 export function orderParts(shop, story, place) {
-  const holdups = holdupBadges(story);
+  const holdups = [...failureBadges(shop, story), story.is_overdue && badge('warn', 'overdue')];
   const { contact } = shop.report;
   return [
     h('div.title', null, h('h1', null, `Order ${story.id}`),
       story.status && badge(ENDING_KINDS[(!story.retry && story.ending) || 'open'], statusLabel(shop, story.status)), ...holdups,
-      story.is_unconfirmed && badge('warn', 'unconfirmed'),
       story.events.some((event) => event.despite_give_up) && badge('warn', 'given up too late'),
       h('div.buttons', null, ...orderButtons(shop, story), ticketButton(story.id, () => ticketText(shop, story)))),
     h('p.headline', null, headline(shop, story), story.is_unconfirmed && ' Check that your system has this order.',

@@ -7,13 +7,13 @@ import { retryingColumn } from './acting.js';
 import { address, asked, changed } from './address.js';
 import { h } from './dom.js';
 import { guessedLine } from './endings.js';
+import { failureBadges } from './failure.js';
 import { commonLines, fieldColumns } from './fields.js';
 import { incidentCard } from './incidents.js';
 import { csvLink, listCard, rowKey, sortBy } from './list.js';
 import { askIncident, askList } from './monitor.js';
 import { badge, card, chip, link, orderCell, orderLink, soft, table } from './parts.js';
-import { refusalBadges } from './refused.js';
-import { failureRemark, retryingCard, retryingCommands } from './retrying.js';
+import { retryError, retryingCard, retryingCommands } from './retrying.js';
 import { unknownLagLines } from './services.js';
 import { countOverdue } from './banner.js';
 import { age, capital, duration, money, number, plural, statusLabel, sum, time } from './words.js';
@@ -35,9 +35,9 @@ function limitOf({ limit_ms: limitMs, limit_working_days: days }) {
  * @returns {Child[]}
  */
 function remark(shop, row) {
-  const { refusal, is_overdue: isOverdue, lacks_beginning: lacksBeginning } = row;
-  if (refusal) return [...refusalBadges(refusal), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.summary)];
-  if (row.retry) return failureRemark(row.retry, row.retry.status && statusLabel(shop, row.retry.status));
+  const { refusal, retry, is_overdue: isOverdue, lacks_beginning: lacksBeginning } = row;
+  if (refusal) return [...failureBadges(shop, row), ' ', soft(refusal.refused_by && `${refusal.refused_by}: `, refusal.summary)];
+  if (retry) return [...failureBadges(shop, row), ' ', soft(retryError(retry))];
   if (lacksBeginning) return [soft('its beginning is no longer known')];
   return isOverdue ? [badge('warn', 'overdue'), ' ', soft(`limit ${limitOf(row)}`)] : [];
 }
@@ -165,7 +165,7 @@ export async function overdueCard(shop) {
   const overdue = { orders: true, overdue: true, sort: 'since' };
   const { count, rows } = await askList(address({ ...overdue, rows: `${ON_OVERVIEW}`, no_common: true }));
   return count && card('overdue', 'Longest overdue', link(address(overdue), `${number(count)} overdue`), table([
-    { title: 'Order', cell: (o) => [...orderCell(o), o.refusal && ' ', ...refusalBadges(o.refusal)] },
+    { title: 'Order', cell: (o) => [...orderCell(o), ' ', ...failureBadges(shop, o)] },
     { title: 'Status', cell: (o) => statusLabel(shop, o.status) },
     { title: 'Waiting', kind: 'number.named', cell: (o) => age(o.since) },
     { title: 'Limit', kind: 'number.named', cell: (o) => soft(limitOf(o)) },

@@ -6,19 +6,17 @@
 import { listControls } from './acting.js';
 import { address, asked, causeAddress, changed } from './address.js';
 import { h } from './dom.js';
+import { refusalBadges } from './failure.js';
 import { commonLines, fieldColumns } from './fields.js';
 import { csvLink, listCard, sortBy } from './list.js';
 import { askCauses, askList } from './monitor.js';
-import { badge, card, chip, command, countLink, empty, fold, link, orderCell, orderLink, soft, table, whole, redriveCommand } from './parts.js';
+import { card, chip, command, countLink, empty, fold, link, orderCell, orderLink, soft, table, whole, redriveCommand } from './parts.js';
 import { retryingLine } from './retrying.js';
 import { money, now, number, plural, roughly, roughSum, soFar, statusLabel, time } from './words.js';
 
 const CAUSE_FILTERS = ['like', 'like_key', 'summary', 'summary_key', 'cause', 'cause_key'];
 const ON_OVERVIEW = 5;
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
-
-/** @type {Record<Refusal['exact_state'], 'ok'|'warn'|'crit'|'plain'>} */
-const KINDS = { refused: 'crit', 'sent again': 'warn', processed: 'ok', corrected: 'ok', dismissed: 'plain' };
 
 /**
  * @param {Shop} shop
@@ -85,18 +83,6 @@ function commands({ redrive, redrive_warning: warning, earlier, dismiss }) {
     ...(warning ?? '').split('\n').map((line) => line && h('p', null, line)),
     h('p', null, 'If nobody will fix it, dismiss the refusals:'),
     command(dismiss ?? '')));
-}
-
-/**
- * @param {?Refusal} [refusal]
- * @returns {Child[]}
- */
-export function refusalBadges(refusal) {
-  if (!refusal) return [];
-  const state = refusal.is_refused_again ? 'refused again' : refusal.exact_state;
-  const isInDoubt = refusal.is_open && refusal.may_be_booked;
-  return [badge(KINDS[refusal.exact_state], state), refusal.is_outdated && ' ',
-    refusal.is_outdated && badge('plain', 'outdated'), isInDoubt && ' ', isInDoubt && badge('warn', 'may be booked')];
 }
 
 /**

@@ -8,8 +8,8 @@ import { address } from './address.js';
 import { h } from './dom.js';
 import { commonLines } from './fields.js';
 import { indented } from './message.js';
-import { badge, card, command, countLink, fold, link, orderLink, soft, table } from './parts.js';
-import { now, number, plural, roughly, roughSum, saidOnce, soFar, time, withStop } from './words.js';
+import { badge, card, command, countLink, fold, link, orderLink, table } from './parts.js';
+import { capital, failedEvent, now, number, plural, roughly, roughSum, saidOnce, soFar, time, withStop } from './words.js';
 
 const WHY_NO_OUTCOME = 'The tracker may be stopped or still trying, or another journal may have the outcome.';
 
@@ -33,31 +33,22 @@ function nextAttempt({ next_attempt: at }) {
 }
 
 /**
+ * @param {Shop} shop
  * @param {Retry} retry
  * @param {boolean} withError
  * @returns {string}
  */
-export function retryingSince({ since, summary, title }, withError) {
-  return withStop(`Retrying${since ? ` since ${time(since)}` : ''}${withError ? `: ${title ?? summary}` : ''}`);
+export function retryingSince(shop, { status, since, summary, title }, withError) {
+  return withStop(`${capital(failedEvent(shop, status))} has been retrying${since ? ` since ${time(since)}` : ''}${withError ? `: ${title ?? summary}` : ''}`);
 }
 
 /**
  * @param {Retry} retry
- * @returns {Child}
+ * @returns {string} its error, and the end of a wait that the handler has asked for
  */
-function retryBadge(retry) {
-  return badge('warn', retry.may_be_booked ? 'retrying, may be booked' : 'retrying');
-}
-
-/**
- * @param {Retry} retry
- * @param {string} [label] of the event that fails, if nothing else names it
- * @returns {Child[]}
- */
-export function failureRemark(retry, label = '') {
+export function retryError(retry) {
   const next = nextAttempt(retry);
-  return [retryBadge(retry), ' ',
-    soft(label && `${label}: `, retry.title ?? retry.summary, next && ` (${next})`)];
+  return `${retry.title ?? retry.summary}${next && ` (${next})`}`;
 }
 
 /**
@@ -66,7 +57,7 @@ export function failureRemark(retry, label = '') {
  * @returns {Child[]}
  */
 export function retryRemark(retry, events) {
-  if (!retry.waits_for) return [retryBadge(retry)]; // its card has the error
+  if (!retry.waits_for) return [badge('warn', retry.may_be_booked ? 'retrying, may be booked' : 'retrying')]; // its card has the error
   const earlier = events.find((e) => e.retry?.record === retry.waits_for);
   return [badge('warn', `waits for ${earlier?.label || 'an earlier event'}`)];
 }

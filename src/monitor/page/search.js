@@ -2,17 +2,18 @@
 
 /** @import {Child} from './dom.js' */
 /** @import {Column} from './parts.js' */
-/** @import {Customer, Field, Match, Shop, Similar, SimilarId} from './types.js' */
+/** @import {Customer, Field, Match, Shop, Similar, Stay} from './types.js' */
 
 import { canRefund, unknownOrderCard } from './acting.js';
 import { address } from './address.js';
 import { h } from './dom.js';
+import { failureBadges } from './failure.js';
 import { fieldOf } from './fields.js';
 import { itemSummary } from './message.js';
 import { askOrder } from './monitor.js';
-import { holdupBadges, orderParts } from './order.js';
+import { orderParts } from './order.js';
 import { badge, link, orderCell, soft, table } from './parts.js';
-import { refusalBadges } from './refused.js';
+import { retryError } from './retrying.js';
 import { duration, money, plural, statusLabel, time } from './words.js';
 
 const ROWS_MAX = 200; // Guests may be one customer with thousands of orders.
@@ -30,21 +31,23 @@ function notice(text) {
 }
 
 /**
- * @param {CustomersOrder} order
+ * @param {Shop} shop
+ * @param {Partial<Stay>} order
  * @returns {Child[]}
  */
-function remark({ now }) {
-  const badges = holdupBadges(now);
-  const why = badges.some(Boolean) && (now.headline ?? now.refusal?.summary);
-  return [...badges, now.is_unconfirmed && badge('warn', 'unconfirmed'), why && soft(` ${why}`)];
+function troubleBadges(shop, order) {
+  return [...failureBadges(shop, order), order.is_overdue && badge('warn', 'overdue')];
 }
 
 /**
- * @param {Omit<SimilarId, 'is_customer'>} order
+ * @param {Shop} shop
+ * @param {CustomersOrder} order
  * @returns {Child[]}
  */
-function suggestionBadges({ refusal, is_overdue: isOverdue }) {
-  return [...refusalBadges(refusal), isOverdue && badge('warn', 'overdue')];
+function remark(shop, { now }) {
+  const badges = troubleBadges(shop, now);
+  const why = badges.some(Boolean) && (now.headline ?? now.refusal?.summary ?? (now.retry && retryError(now.retry)));
+  return [...badges, why && soft(` ${why}`)];
 }
 
 /**
@@ -85,7 +88,7 @@ function customerParts(shop, { id, field, events, is_whole: isWhole }, heading) 
       { title: 'Value', kind: 'number', cell: (o) => money(o.total, o.currency) },
       ...(field ? otherFields(shop, [field]) : []),
       ...lists,
-      { title: 'Remark', kind: 'long', cell: remark },
+      { title: 'Remark', kind: 'long', cell: (o) => remark(shop, o) },
     ], newest, (o) => o.id))];
 }
 
@@ -107,7 +110,7 @@ function similarParts(shop, { id, text, similar, is_whole: isWhole }) {
     { title: 'Order or customer', cell: orderCell },
     { title: 'Status', cell: (s) => (s.is_customer ? soft('a customer') : s.status && statusLabel(shop, s.status)) },
     { title: 'In status since', kind: 'time.named', cell: (s) => s.since && time(s.since) },
-    { title: 'Remark', cell: suggestionBadges },
+    { title: 'Remark', cell: (s) => troubleBadges(shop, s) },
   ], similar, (s) => s.id))];
 }
 
@@ -139,7 +142,7 @@ function matchParts(shop, { id, matches, has_more_matches: hasMore }, followsOth
       { title: 'Status', kind: 'status', cell: (m) => m.status && statusLabel(shop, m.status) },
       { title: 'In status since', kind: 'time.named', cell: (m) => m.since && time(m.since) },
       { title: 'Value', kind: 'number', cell: (m) => money(m.total ?? null, m.currency ?? null) },
-      { title: 'Remark', cell: suggestionBadges },
+      { title: 'Remark', cell: (m) => troubleBadges(shop, m) },
     ], matches, (m) => m.id))];
 }
 

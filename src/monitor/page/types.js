@@ -235,12 +235,14 @@
  * @property {?Ending} ending
  * @property {boolean} is_overdue
  * @property {boolean} is_unconfirmed
+ * @property {string} [unconfirmed_status] in the first such event
  * @property {?Action} closed
  * @property {string} [given_up_at] the time of the newest give-up that holds
  * @property {?Refusal} refusal the latest open one
  * @property {Retry} [retry] of its first failing record
- * @property {string} [headline] this and the next two only in a trace
+ * @property {string} [headline] this and the rest only in a trace
  * @property {?string} [holdup]
+ * @property {string} [holdup_status] in the event that is held up
  * @property {(Visit & {copy: {time: string}})[]} [dead_letters] those whose original is not known
  */
 
@@ -303,7 +305,7 @@
  *   has_more_matches: boolean}} Similar
  * @typedef {Omit<SimilarId, 'is_customer'> & Partial<Details> & {matched: Field[]}} Match
  * @typedef {{id: string, is_customer: boolean, status?: string, since?: string, is_overdue?: boolean,
- *   refusal?: ?Refusal, noted?: Action}} SimilarId
+ *   refusal?: ?Refusal, retry?: Retry, noted?: Action}} SimilarId
  */
 
 /**

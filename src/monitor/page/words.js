@@ -160,6 +160,16 @@ export function statusLabel(shop, status) {
 }
 
 /**
+ * A refused or retrying event gives its order no status, so a failure next to that status must name its own event.
+ * @param {Shop} shop
+ * @param {string} [status] in the event that has the failure
+ * @returns {string} "shipped", or "an event"
+ */
+export function failedEvent(shop, status) {
+  return status ? statusLabel(shop, status) : 'an event';
+}
+
+/**
  * @param {Shop} shop
  * @param {string} count with its noun
  * @returns {string} marked as partial while the history is being read, or has a hole

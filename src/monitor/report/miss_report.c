@@ -4,9 +4,11 @@
 
 #include "base/utf8.h"
 #include "monitor/report/action_report.h"
+#include "monitor/report/failure_text.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/money_report.h"
+#include "monitor/report/retrying_report.h"
 #include "monitor/report/story_report.h"
 #include "text/format.h"
 #include "text/plural.h"
@@ -139,10 +141,11 @@ static void look_up(const struct search *s, const char *id, int64_t since_ms,
 
 static void add_marks(const struct list_row *order, struct strbuf *rows)
 {
-    if (order->refusal)
-        strbuf_adds(rows, "refused");
-    else if (order->retrying)
-        strbuf_adds(rows, "retrying");
+    LOCAL_STRBUF failure = {0};
+
+    failure_text_add_row(order, &failure);
+    if (failure.len > 0)
+        printable_adds(rows, failure.data);
     else if (order->is_overdue)
         strbuf_adds(rows, "overdue");
     strbuf_adds(rows, order->note ? "\tnote" : "");
@@ -200,6 +203,7 @@ static void put_suggested(struct json_writer *w, const struct search *s, const c
         json_string(w, "currency", order->currency);
         json_bool(w, "is_overdue", order->is_overdue);
         list_report_put_refusal(w, "refusal", order->refusal);
+        retrying_report_put_order(w, order->retrying);
         if (order->note)
             action_report_put(w, "noted", order->note);
         fields_report_put(w, s->fields, order->names);

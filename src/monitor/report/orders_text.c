@@ -7,6 +7,7 @@
 
 #include "base/utf8.h"
 #include "history/summary/overdue.h"
+#include "monitor/report/failure_text.h"
 #include "monitor/report/retrying_report.h"
 #include "text/format.h"
 #include "text/money.h"
@@ -255,10 +256,11 @@ void orders_text_add_order(const struct list_row *order, int64_t now_ms, int utc
     strbuf_addc(&line, ')');
     if (isfinite(order->total))
         strbuf_addf(&line, "   %s", money_text(order->total, order->currency).text);
-    strbuf_addf(&line, "%s%s%s", *order->customer ? "   " : "", order->customer,
-                order->refusal ? "   refused" : "");
-    if (order->retrying)
-        strbuf_adds(&line, "   retrying");
+    if (*order->customer)
+        strbuf_addf(&line, "   %s", order->customer);
+    if (order->refusal || order->retrying)
+        strbuf_adds(&line, "   ");
+    failure_text_add_row(order, &line);
     if (order->retrying && order->retrying->may_be_booked)
         strbuf_adds(&line, ", may be booked");
     if (order->retrying && order->retrying->next_attempt_ms)

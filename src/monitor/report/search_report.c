@@ -84,6 +84,7 @@ static void put_status(const struct writing *x)
     const struct order_summary *orders = &x->search->answers->orders;
     const struct wait_group *peers = overdue_peers(orders, s);
     enum standing standing = overdue_judge_story(orders, s, x->order.now_ms);
+    const struct fact *unconfirmed = story_unconfirmed(s);
     bool waits = standing != STANDING_FINISHED;
     bool has_limit = standing == STANDING_IN_TIME || standing == STANDING_OVERDUE;
     LOCAL_STRBUF why = {0};
@@ -105,7 +106,9 @@ static void put_status(const struct writing *x)
     json_bool(x->w, "refused", story_open_refusal(s) != NULL);
     list_report_put_refusal(x->w, "refusal", story_open_refusal(s));
     put_retrying(x->w, s, x->order.now_ms);
-    json_bool(x->w, "is_unconfirmed", story_has_unconfirmed(s));
+    json_bool(x->w, "is_unconfirmed", unconfirmed != NULL);
+    if (unconfirmed && unconfirmed->status)
+        json_text(x->w, "unconfirmed_status", unconfirmed->status->name);
     json_known_time(x->w, "since", s->exists ? s->now.since_ms : 0);
     if (story_is_traced(s))
         trace_story_put_order(x->w, &x->order);

@@ -11,6 +11,7 @@
 #include "history/search/search.h"
 #include "history/summary/holdup.h"
 #include "history/summary/overdue.h"
+#include "monitor/report/failure_text.h"
 #include "monitor/report/list_report.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/story_report.h"
@@ -289,13 +290,35 @@ static void add_holdup(const struct trace_story *t, const struct holdup *h, stru
     }
 }
 
+/* Returns the status in the event that is held up; "" if it has none. */
+static const char *held_status(const struct story *s, const struct holdup *h)
+{
+    const struct status *status;
+
+    if (h->kind == HOLDUP_REFUSED)
+        return h->refusal->status;
+    status = s->facts.items[h->record]->status;
+    return status ? status->name : "";
+}
+
+/* A headline stands next to the status of the order, so it names any other event. */
+static void add_held_event(const struct story *s, const struct holdup *h, struct strbuf *out)
+{
+    const char *status = held_status(s, h);
+    bool lasts = h->kind == HOLDUP_RETRYING || h->kind == HOLDUP_STUCK;
+
+    if (!s->exists || strcmp(status, s->event->status ? s->event->status->name : "") == 0)
+        return;
+    failure_text_add(status, lasts ? "is " : "was ", out);
+}
+
 void trace_story_add_headline(const struct trace_story *t, struct strbuf *out)
 {
     struct holdup h = holdup_find(t->story, &t->answers->services);
     /* Somebody who reads only "Stuck at mail" would tell the customer that the parcel is late. */
     bool is_done = h.kind > HOLDUP_WAITING && story_is_final(t->story);
     const struct action *closing = story_closing(t->story);
-    size_t begin;
+    size_t from = out->len, begin;
 
     if (closing) {
         strbuf_addf(out, "Closed by %s %s ago", closing->by ? closing->by : "hand",
@@ -306,9 +329,11 @@ void trace_story_add_headline(const struct trace_story *t, struct strbuf *out)
         strbuf_addf(
             out, "%s (%s), but ", word_for_standing(t),
             status_without_package(order_summary_name(&t->answers->orders, t->story->now.step)));
+    if (h.kind > HOLDUP_WAITING)
+        add_held_event(t->story, &h, out);
     begin = out->len;
     add_holdup(t, &h, out);
-    if (is_done)
+    if (begin > from)
         out->data[begin] += 'a' - 'A';
 }
 
@@ -547,6 +572,8 @@ void trace_story_put_order(struct json_writer *w, const struct trace_story *t)
     json_text(w, "headline", headline.data);
     json_text(w, "holdup", holdup_name(h.kind));
     json_text(w, "service", h.service);
+    if (h.kind != HOLDUP_NONE)
+        json_text(w, "holdup_status", held_status(s, &h));
     json_begin_array(w, "dead_letters");
     for (size_t i = 0; i < s->facts.count; i++) {
         if (!story_is_stray(s, i))

@@ -7,6 +7,7 @@
 #include <sys/param.h>
 
 #include "history/incidents/incident_words.h"
+#include "monitor/report/failure_text.h"
 #include "monitor/report/orders_text.h"
 #include "monitor/screen/table.h"
 #include "order/status/status_words.h"
@@ -34,6 +35,16 @@ static void add_fields(struct table *t, const struct list_row *row)
     table_add(t, STYLE_TEXT, "%s", strbuf_text(&text));
 }
 
+static void add_trouble(struct table *t, const struct list_row *row)
+{
+    LOCAL_STRBUF text = {0};
+
+    failure_text_add_row(row, &text);
+    if (text.len == 0 && row->is_overdue)
+        strbuf_adds(&text, "overdue");
+    table_add(t, row->refusal ? STYLE_ERROR : STYLE_WARN, "%s", strbuf_text(&text));
+}
+
 static void add_order(struct table *t, const struct figures *f, const struct list_row *row)
 {
     table_add_row(t);
@@ -44,13 +55,7 @@ static void add_order(struct table *t, const struct figures *f, const struct lis
     table_add(t, STYLE_DIM, "%s", figures_moment(f, row->since_ms, TO_SECONDS).text);
     add_total(t, row);
     table_add(t, STYLE_TEXT, "%s", row->customer);
-    if (row->refusal)
-        table_add(t, STYLE_ERROR, "REFUSED%s",
-                  refusal_is_refused_again(row->refusal) ? " again" : "");
-    else if (row->retrying)
-        table_add(t, STYLE_WARN, "retrying");
-    else
-        table_add(t, STYLE_WARN, "%s", row->is_overdue ? "overdue" : "");
+    add_trouble(t, row);
     table_add(t, STYLE_NOTE, "%s", row->note ? "note" : "");
     add_fields(t, row);
 }
@@ -120,7 +125,7 @@ static void put_rows(struct screen *s, const struct view *v, struct rect r)
         {"SINCE", 0, 0, 0, 7},
         {"VALUE", 0, 20, COLUMN_RIGHT | COLUMN_OPTIONAL, 5},
         {"CUSTOMER", 0, text_max, COLUMN_OPTIONAL, 6},
-        {"", 0, 0, COLUMN_OPTIONAL, 2},
+        {"", 0, text_max + 12, COLUMN_OPTIONAL | COLUMN_KEEPS_END, 1},
         {"", 0, 0, COLUMN_OPTIONAL, 4},
         {"KNOWN AS", 18, 0, COLUMN_OPTIONAL | COLUMN_STRETCHES, w->kind == WORKLIST_SEARCH ? 2 : 8},
     };

@@ -11,6 +11,7 @@
     ROW(dialog)      \
     ROW(dom)         \
     ROW(endings)     \
+    ROW(failure)     \
     ROW(fields)      \
     ROW(flow)        \
     ROW(incidents)   \

@@ -98,7 +98,7 @@ class ExampleShop(unittest.TestCase):
         tmux("new-session", "-d", "-x", "80", "-y", "24", str(ROOT / "bin/monitor"), "-c", "shop.yaml", "--act")
         press(until="/ Search")
 
-        press("/", "kowalczyk", "Enter", until=r"501 .*REFUSED.*Irena Kowalczyk")
+        press("/", "kowalczyk", "Enter", until=r"501 .*was refused.*Irena Kowalczyk")
         press("Enter", until="Refused by shipping .* has no postcode")
         press("Escape", until="Search: kowalczyk")
         press("x", until=r"\[Refused \(DLQ\)\]")

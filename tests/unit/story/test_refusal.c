@@ -136,10 +136,10 @@ TEST(only_a_later_confirmed_event_with_the_same_part_and_status_confirms_an_assu
     EVENT("A", "shipped", .part = "P1");
     EVENT("A", "paid", .part = "P1", .error = "no stock");
     assert_int_equal(tracked_take()->inbox.unconfirmed, 1);
-    assert_true(story_has_unconfirmed(tracked_story("A")));
+    assert_non_null(story_unconfirmed(tracked_story("A")));
     EVENT("A", "PAID", .part = "P1");
     assert_int_equal(tracked_take()->inbox.unconfirmed, 0);
-    assert_false(story_has_unconfirmed(tracked_story("A")));
+    assert_null(story_unconfirmed(tracked_story("A")));
 }
 
 static void dismiss(bool is_taken_back)

@@ -196,12 +196,14 @@ static void want_events(struct search *search, const struct story *story, struct
 static void want_row(const struct search *search, const struct story *story, struct wanted *out)
 {
     bool needs_all = search_fields_need_lines(search, story);
-    size_t latest = search_latest(story);
+    struct fact *latest = story->facts.items[search_latest(story)];
+    const struct fact *row = search_row(story);
 
-    for (size_t i = 0; needs_all && i < story->facts.count; i++)
-        if (i != latest)
-            *array_add(out) = story->facts.items[i];
-    *array_add(out) = story->facts.items[latest]; /* last, since a row is shown if it has this */
+    ARRAY_EACH (f, &story->facts) {
+        if (*f != latest && (needs_all || *f == row))
+            *array_add(out) = *f;
+    }
+    *array_add(out) = latest; /* last, since the JSON has a row if it has this */
 }
 
 /* The line of a lost record gets the value that its deferred line has. */

@@ -151,7 +151,7 @@ class Questions(PageTest):
         self.assertTrue(self.tab.value("document.title").startswith("SO-3"))
         self.assertEqual(self.tab.text(".timeline details, .facts dt"), "Customer Value", "no payload by default")
         self.search("SO-2")
-        self.tab.wait(".headline", "Refused at", "Created since", "Who helps: Ada, 4711")
+        self.tab.wait(".headline", "Paid was refused at", "Created since", "Who helps: Ada, 4711")
         self.assertEqual(self.tab.text("#view").count("no VAT number"), 1)
         self.assertNotIn("usually follows", self.tab.text(".timeline"))
         self.tab.click(".refusals a")
@@ -243,9 +243,24 @@ class Questions(PageTest):
         Path("tracker.events").write_text(text_of({"error_summary": "# is down"} | paid, shipped))
         self.listen()
         self.open("orders&retrying=true")
-        self.tab.wait(".list", "paid: Sunpay is down")
+        self.tab.wait(".list", "paid is retrying Sunpay is down")
         self.tab.click(".list a", "SO-1")
         self.tab.wait(".retry strong", "Sunpay is down")
+
+    def test_a_failure_next_to_the_status_of_an_order_names_its_event(self):
+        for order_id, events in {"SO-11": ("paid", "shipped"), "SO-12": ("created", "paid")}.items():
+            self.event(9, order_id, events[0], email="ann.lee@shop.example")
+            self.event(8, order_id, events[1], "no postcode")
+        *others, last = map(json.loads, Path("tracker.events").read_text().splitlines())
+        Path("tracker.events").write_text(text_of(*others, deferred(last, round(self.now + HOUR) * 1000)))
+        self.listen(**shop.SETTINGS)
+        for query, title in (("orders", "Orders"), ("order=C7", "Customer"), ("order=ann.lee", "match"), ("order=SO-1", "begin with")):
+            self.open(query)
+            self.tab.wait("h1, #view tr", title, "shipped was refused", "paid is retrying")
+        self.open("order=SO-11")
+        self.tab.wait(".title", "paid shipped was refused")
+        self.open("order=SO-12")
+        self.tab.wait(".title, .headline", "created paid is retrying", "Paid has been retrying since")
 
     def test_the_overview_has_the_present_rate(self):
         for n, minutes in enumerate((1.2, 0.7, 0.4, 0.1)):
@@ -1047,7 +1062,7 @@ class Acting(PageTest):
         self.tab.wait(".headline", f"Closed by {TEXT}")
         self.check_view("closed")
         self.act("Unclose", "1 refusal will be reopened", "")
-        self.tab.wait(".headline", "Refused")
+        self.tab.wait(".headline", "was refused")
 
     def test_a_retrying_order_is_given_up_another_is_closed_and_the_tracker_is_paused(self):
         def obey(summary):
@@ -1255,7 +1270,7 @@ class Acting(PageTest):
         browser.call("Browser.grantPermissions", permissions=["clipboardReadWrite"], browserContextId=self.tab.context)
         self.tab.call("Runtime.evaluate", expression="document.querySelector('#view button').click()", userGesture=True)
         self.assertRegex(self.tab.value("navigator.clipboard.readText()"),
-                         r"^Order SO-2, customer C7, 12.50 EUR\nRefused .*no VAT number.*\nAs of .*\nhttp://[0-9.:]+/\?order=SO-2$")
+                         r"^Order SO-2, customer C7, 12.50 EUR\nPaid was refused .*no VAT number.*\nAs of .*\nhttp://[0-9.:]+/\?order=SO-2$")
 
     def test_no_id_breaks_across_lines_on_a_laptop(self):
         names = ["0f8fad5b-d9cb-469f-a165-70867728950e", "pay-0123456789ab-cdef", "shop-payment-events", "warehouse-service"]

@@ -628,7 +628,8 @@ TEST(an_order_that_is_done_says_so_before_what_is_wrong)
     DEAD_LETTER("dlt", order("1"), .topic = NAMED, .group = "mail");
     later();
     RECORD("shipments", "1", "delivered");
-    assert_string_equal(shop_headline("1"), "Done (delivered), but refused by mail 1 min ago");
+    assert_string_equal(shop_headline("1"),
+                        "Done (delivered), but created was refused by mail 1 min ago");
 }
 
 TEST(an_order_that_does_not_go_on_has_no_culprit)

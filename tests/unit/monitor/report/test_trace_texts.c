@@ -41,6 +41,22 @@ TEST(a_record_on_retry_topics_is_listed_once_until_it_is_taken_or_refused)
     assert_string_equal(shop_retrying(NULL, false), "No event is known to be retrying\n");
 }
 
+TEST(a_headline_names_the_event_that_is_held_up_unless_that_is_the_status_of_the_order)
+{
+    struct shop_record retried = order("A"), refused = order("B"), latest = order("C");
+
+    RECORD("orders", "A", "paid", .keeps_value = false);
+    RECORD("orders", "B", "delivered", .keeps_value = false);
+    GROUP("billing", 1, "orders", AT_END);
+    RETRY("retry-1", retried, .topic = NAMED);
+    DEAD_LETTER("dlt", refused, .topic = NAMED);
+    DEAD_LETTER("dlt", latest, .topic = NAMED);
+    assert_has(shop_headline("A"), "created is being retried by billing");
+    assert_has(shop_headline("B"), "Done (delivered), but created was refused by billing");
+    assert_has(shop_headline("C"), "Refused by billing");
+    assert_has(shop_story("A", true), "\"holdup_status\":\"created\"");
+}
+
 TEST(a_retry_without_a_known_service_or_error_is_listed)
 {
     SHOP_TOPICS({"orders", .role = TOPIC_ORDERS}, {"retry", .role = TOPIC_RETRY});

@@ -1332,7 +1332,7 @@ TEST(a_list_offers_to_send_its_refused_order_and_marks_a_note)
         &s.stored,
         (struct action){.kind = ACTION_NOTED, .at_ms = NOW, .id = "SO-1", .note = "called"});
     worklist_take(s.ui.work, stored_journal_take(&s.stored, NOW));
-    assert_says(&s, 80, 24, "REFUSED note");
+    assert_says(&s, 80, 24, "paid was refused note");
     stage_release(&s);
 }
 

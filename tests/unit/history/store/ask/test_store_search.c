@@ -58,11 +58,12 @@ TEST(a_customer_has_a_row_for_each_order_with_the_status_that_lists_show)
     EVENT("A", "paid");
     EVENT("A", "shipped", .customer = customer, .error = "no address");
     EVENT("A", "order.viewed", .customer = customer);
-    assert_string_equal(strchr(tracked_text(customer, 0), '\n') + 1,
-                        "2026-11-22 10:00:01.000  A  paid             refused    orders/0 @5"
-                        "   PROCESS: no address   orders-dlq/0 @5\n"
-                        "2026-11-22 10:00:02.000  B  order.delivered  processed  orders/0 @1\n"
-                        "2026-11-22 10:00:03.000  C  order.delivered  processed  orders/0 @2\n");
+    assert_string_equal(
+        strchr(tracked_text(customer, 0), '\n') + 1,
+        "2026-11-22 10:00:01.000  A  paid             shipped was refused  orders/0 @5"
+        "   PROCESS: no address   orders-dlq/0 @5\n"
+        "2026-11-22 10:00:02.000  B  order.delivered  processed            orders/0 @1\n"
+        "2026-11-22 10:00:03.000  C  order.delivered  processed            orders/0 @2\n");
     search_report_object(tracked_search(customer), "", "", true, tracked.now_ms, tracked_utc,
                          &tracked.answer);
     assert_has(tracked.answer.data, "\"status\":\"paid\",");

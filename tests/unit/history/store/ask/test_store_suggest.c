@@ -198,7 +198,7 @@ TEST(refused_and_then_overdue_orders_come_before_any_number_of_newer_namesakes)
     assert_has(matches_of("muller"), "refused: Name; late: Name; B");
     assert_has(matches_of("mull"), "refused: Name; late: Name; B");
     assert_lacks(matches_of("muller"), "other");
-    assert_has(tracked_text("muller", 0), "Name Zoë Müller   refused\n");
+    assert_has(tracked_text("muller", 0), "Name Zoë Müller   delivered was refused\n");
     assert_has(tracked_text("muller", 0), "Name Eva Müller   overdue\n");
     for (int i = 0; i < 2 * SEARCH_MATCHES_MAX; i++)
         EVENT(format_text("C%d", i).text, "new", AGO(HOURS(2)), .json = "[\"Jan Müller\"]");
