@@ -83,7 +83,8 @@ struct refusal {
     const char *summary, *masked; /* see record/letters/explanation.h */
     const char *summary_key;      /* cause_make of the summary; NULL like that */
     const char *shape;            /* if an inbox shows it together with similar causes; else NULL */
-    struct record_place record;   /* may be unknown, as may the next */
+    const char *response;       /* if an inbox shows each HTTP status apart: see cause_response.h */
+    struct record_place record; /* may be unknown, as may the next */
     struct record_place dead_letter;
     int64_t line; /* the store's number for its line */
     int journal;
@@ -207,11 +208,14 @@ struct selectable refusal_selectable(const struct refusal *r, struct refusal_pla
  * that of its record. */
 const char *refusal_position(const struct refusal *r, char out[DISMISSAL_PLACE_SIZE]);
 
-/* What it has in common with the refusals that people see in the same entry. */
+/* The key of the entry in which people see it. Entries with one key differ in their response. */
 static inline const char *refusal_entry(const struct refusal *r)
 {
     return r->shape ? r->shape : refusal_summary_key(r);
 }
+
+/* Returns 0 if people see both in the same entry, provided that one service has refused them. */
+int refusal_compare_entries(const struct refusal *a, const struct refusal *b);
 
 /* Sets `earlier` of refusals from the store, among which must be all open ones. Returns true if any
  * has an earlier one. */

@@ -94,7 +94,7 @@ struct similar {
 static bool is_of_group(const struct refusal *r, const struct similar *g)
 {
     return strcmp(r->status, g->example->status) == 0 &&
-           strcmp(refusal_entry(r), refusal_entry(g->example)) == 0;
+           refusal_compare_entries(r, g->example) == 0;
 }
 
 static void write_group(const struct similar *g, const char *indent, struct strbuf *out)

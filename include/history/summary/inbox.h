@@ -19,16 +19,18 @@
 #define INBOX_SIMILAR_MIN 5
 
 /* The open refusals of one service that have the same cause, or in an entry similar ones. The
- * summary of a refusal takes the place of its error, except in `error_causes`. */
+ * summary of a refusal takes the place of its error, and each response is apart, except in
+ * `error_causes`. */
 struct inbox_cause {
-    const char *text;          /* for people: a word with digits that all refusals share is kept */
-    const char *title;         /* of an entry that has a culprit, else NULL: see inbox_title */
-    const char *cause;         /* as cause_make writes it; it does not change while refusals come */
-    const char *masked;        /* `text` for a chat, or for a route that needs no key */
-    bool is_private;           /* `cause` may quote an order */
-    enum selection_key filter; /* which selects these refusals by `cause` */
-    bool is_shape;             /* `cause` is the shape of several causes */
-    const char *service;       /* NULL: not known */
+    const char *text;     /* for people: a word with digits that all refusals share is kept */
+    const char *title;    /* of an entry that has a culprit, else NULL: see inbox_title */
+    const char *cause;    /* as cause_make writes it; it does not change while refusals come */
+    const char *response; /* selects them too, with SELECT_CAUSE; or NULL: see cause_response.h */
+    const char *masked;   /* `text` for a chat, or for a route that needs no key */
+    bool is_private;      /* `cause` may quote an order */
+    enum selection_key filter;       /* which selects these refusals by `cause` */
+    bool is_shape;                   /* `cause` is the shape of several causes */
+    const char *service;             /* NULL: not known */
     const struct refusal **refusals; /* the latest first: the first one is the example */
     size_t open;                     /* their number, at least 1 */
     int64_t orders;                  /* an order may have several refused events */

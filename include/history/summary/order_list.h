@@ -29,6 +29,7 @@ struct list_spec {
     struct selection selection; /* only with filters that apply to such a list */
     bool only_unconfirmed;      /* of orders: those with a success that is only assumed */
     const char *retrying; /* of orders: those that retry with this cause, or with "" with any */
+    const char *response; /* with `retrying`: their error has this text; may be NULL */
     enum list_sort sort;
     bool is_descending;
     size_t skip, max_rows;

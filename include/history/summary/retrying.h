@@ -32,27 +32,33 @@ struct retrying_sample {
 };
 
 struct retrying_cause {
-    const char *cause, *text; /* as in struct inbox_cause */
-    const char *title;        /* likewise; set by retrying_finish */
+    const char *cause, *response, *text; /* as in struct inbox_cause */
+    const char *title;                   /* likewise; set by retrying_finish */
     struct retrying_sum sum;
     const struct retrying_order *example;  /* the oldest, and if possible one that is not expired */
     ARRAY(int64_t) numbers;                /* the store's, of its orders */
     ARRAY(struct retrying_sample) samples; /* for its title */
 };
 
+struct retrying_causes {
+    struct retrying_cause *items; /* after retrying_finish, the largest first */
+    size_t count, capacity;
+    size_t whole_count;       /* with those that were not kept */
+    struct hash_table places; /* from a cause to its place in `items`, plus 1 */
+};
+
 /* A zeroed struct is empty. It owns all that it points to. */
 struct retrying {
     struct retrying_sum sum;
-    ARRAY(struct retrying_cause) causes; /* after retrying_finish, the largest first */
-    size_t cause_count;                  /* with those that were not kept */
-    int64_t now_ms;                      /* at which they were counted */
+    struct retrying_causes causes;     /* for people, with each response apart */
+    struct retrying_causes key_causes; /* for scripts, by their keys alone */
+    int64_t now_ms;                    /* at which they were counted */
 
     /* Set by the store, or NULL. The function says what some orders have in common. */
     void (*find_common)(void *store, const int64_t *numbers, size_t count,
                         struct common_values *out);
     void *store;
 
-    struct hash_table places; /* from a cause to its place in `causes`, plus 1 */
     struct arena arena;
 };
 

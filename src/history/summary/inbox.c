@@ -9,6 +9,7 @@
 #include "base/utf8.h"
 #include "history/summary/culprit.h"
 #include "record/filters/order_names.h"
+#include "record/letters/cause_response.h"
 #include "record/letters/cause_shape.h"
 #include "record/letters/explanation.h"
 #include "text/format.h"
@@ -55,7 +56,7 @@ static int compare_causes(const struct refusal *a, const struct refusal *b)
 {
     int order = compare_texts(a->service, b->service);
 
-    return order ? order : strcmp(refusal_entry(a), refusal_entry(b));
+    return order ? order : refusal_compare_entries(a, b);
 }
 
 static int by_cause_and_id(const void *left, const void *right)
@@ -147,12 +148,17 @@ enum selection_key inbox_entry_filter(const struct inbox *s, const struct refusa
 
 static void name_for_people(struct inbox_cause *c, struct inbox *s)
 {
+    char shape[CAUSE_WORDING_SIZE];
     bool is_masked = false;
 
     c->is_shape = c->refusals[0]->shape != NULL;
     c->cause = refusal_entry(c->refusals[0]);
+    c->response = c->refusals[0]->response;
     c->filter = inbox_entry_filter(s, c->refusals[0]);
-    c->text = c->is_shape ? c->cause : share(c, refusal_summary_wording, &s->arena);
+    if (c->is_shape)
+        c->text = arena_strdup(&s->arena, cause_response_fill(shape, c->cause, c->response));
+    else
+        c->text = share(c, refusal_summary_wording, &s->arena);
     for (size_t i = 0; i < c->open; i++)
         is_masked |= c->refusals[i]->masked != NULL;
     c->masked = is_masked ? share(c, masked_wording, &s->arena) : c->text;
@@ -256,6 +262,26 @@ static bool find_similar(struct inbox *s)
     return has_any;
 }
 
+/* Several values of --cause mean "or", so the command of an entry must replace those of the
+ * selection with its response. That selects no more only if one of them selects the whole key. */
+static bool selects_whole_key(const struct selection *selection, const char *key)
+{
+    ARRAY_EACH (text, &selection->values[SELECT_CAUSE]) {
+        if (strstr(key, *text))
+            return true;
+    }
+    return !selection_uses(selection, SELECT_CAUSE);
+}
+
+static const char *find_response(struct inbox *s, const struct refusal *r)
+{
+    char response[CAUSE_RESPONSE_SIZE];
+
+    if (!selects_whole_key(&s->selection, refusal_summary_key(r)))
+        return NULL;
+    return arena_strdup(&s->arena, cause_response(response, refusal_summary_key(r), r->wording));
+}
+
 struct grouping {
     int (*compare)(const struct refusal *a, const struct refusal *b);
     int (*compare_with_id)(const void *left, const void *right);
@@ -300,16 +326,19 @@ static struct inbox_cause *group(struct inbox *s, const struct grouping *g, size
 void inbox_sum_up(struct inbox *s)
 {
     struct inbox_cause *entries;
+    bool has_responses = false;
 
     array_sort(&s->refusals, latest_first);
     ARRAY_EACH (r, &s->refusals) {
         (*r)->shape = NULL;
+        (*r)->response = find_response(s, *r);
+        has_responses |= (*r)->response != NULL;
         s->has_summaries |= (*r)->summary != NULL;
     }
     entries = group(s, &for_people, &s->cause_count);
     s->causes = s->error_causes = entries;
     s->entry_count = s->error_cause_count = s->cause_count;
-    if (s->has_summaries)
+    if (s->has_summaries || has_responses)
         s->error_causes = group(s, &for_scripts, &s->error_cause_count);
     if (find_similar(s))
         entries = group(s, &for_people, &s->entry_count);

@@ -5,7 +5,7 @@
 #include <sys/param.h>
 
 #include "base/utf8.h"
-#include "record/letters/cause.h"
+#include "record/letters/cause_response.h"
 
 const struct retrying_order *retrying_copy(const struct retrying_order *o, struct arena *arena)
 {
@@ -42,15 +42,19 @@ static void add_to_sum(struct retrying_sum *sum, const struct retrying_order *o,
         sum->next_attempt_ms = o->next_attempt_ms;
 }
 
-static struct retrying_cause *get_cause(struct retrying *r, const char *cause)
+static struct retrying_cause *get_cause(struct retrying_causes *all, const char *cause,
+                                        const char *response, struct arena *arena)
 {
-    size_t *place = hash_table_get(&r->places, cause, strlen(cause), sizeof(*place));
+    char filled[CAUSE_WORDING_SIZE];
+    const char *name = cause_response_fill(filled, cause, response);
+    size_t *place = hash_table_get(&all->places, name, strlen(name), sizeof(*place));
 
     if (!*place) {
-        array_add(&r->causes)->cause = arena_strdup(&r->arena, cause);
-        *place = r->causes.count;
+        *array_add(all) = (struct retrying_cause){.cause = arena_strdup(arena, cause),
+                                                  .response = arena_strdup(arena, response)};
+        *place = all->count;
     }
-    return &r->causes.items[*place - 1];
+    return &all->items[*place - 1];
 }
 
 static void share_wording(struct retrying_cause *c, const char *wording, struct arena *arena)
@@ -109,19 +113,27 @@ static void release_cause(struct retrying_cause *c)
     free(c->samples.items);
 }
 
-void retrying_add(struct retrying *r, int64_t number, const struct retrying_order *o,
-                  int64_t now_ms)
+static void add_to_cause(struct retrying *r, struct retrying_cause *c, int64_t number,
+                         const struct retrying_order *o)
 {
-    struct retrying_cause *c = get_cause(r, o->cause);
-
-    r->now_ms = now_ms;
-    add_to_sum(&r->sum, o, now_ms, &r->arena);
-    add_to_sum(&c->sum, o, now_ms, &r->arena);
+    add_to_sum(&c->sum, o, r->now_ms, &r->arena);
     share_wording(c, o->wording, &r->arena);
-    if (!c->example || is_better_example(o, c->example, now_ms))
+    if (!c->example || is_better_example(o, c->example, r->now_ms))
         c->example = retrying_copy(o, &r->arena);
     *array_add(&c->numbers) = number;
     keep_sample(c, o, &r->arena);
+}
+
+void retrying_add(struct retrying *r, int64_t number, const struct retrying_order *o,
+                  int64_t now_ms)
+{
+    char text[CAUSE_RESPONSE_SIZE];
+    const char *response = cause_response(text, o->cause, o->answer ? o->answer : o->wording);
+
+    r->now_ms = now_ms;
+    add_to_sum(&r->sum, o, now_ms, &r->arena);
+    add_to_cause(r, get_cause(&r->causes, o->cause, response, &r->arena), number, o);
+    add_to_cause(r, get_cause(&r->key_causes, o->cause, NULL, &r->arena), number, o);
 }
 
 /* The orders that only wait come last, since they do not say what is wrong. */
@@ -134,26 +146,40 @@ static int largest_first(const void *left, const void *right)
 
     if (!order)
         order = COMPARE(b->sum.orders, a->sum.orders);
-    return order ? order : strcmp(a->cause, b->cause);
+    if (!order)
+        order = strcmp(a->cause, b->cause);
+    return order ? order : strcmp(a->text, b->text);
+}
+
+static void finish_causes(struct retrying_causes *all, struct arena *arena)
+{
+    hash_table_release(&all->places);
+    array_sort(all, largest_first);
+    all->whole_count = all->count;
+    while (all->count > RETRYING_CAUSES_MAX)
+        release_cause(&all->items[--all->count]);
+    ARRAY_EACH (c, all)
+        find_title(c, arena);
+}
+
+static void release_causes(struct retrying_causes *all)
+{
+    ARRAY_EACH (c, all)
+        release_cause(c);
+    free(all->items);
+    hash_table_release(&all->places);
 }
 
 void retrying_finish(struct retrying *r)
 {
-    hash_table_release(&r->places);
-    array_sort(&r->causes, largest_first);
-    r->cause_count = r->causes.count;
-    while (r->causes.count > RETRYING_CAUSES_MAX)
-        release_cause(&r->causes.items[--r->causes.count]);
-    ARRAY_EACH (c, &r->causes)
-        find_title(c, &r->arena);
+    finish_causes(&r->causes, &r->arena);
+    finish_causes(&r->key_causes, &r->arena);
 }
 
 void retrying_release(struct retrying *r)
 {
-    ARRAY_EACH (c, &r->causes)
-        release_cause(c);
-    free(r->causes.items);
-    hash_table_release(&r->places);
+    release_causes(&r->causes);
+    release_causes(&r->key_causes);
     arena_release(&r->arena);
     *r = (struct retrying){0};
 }

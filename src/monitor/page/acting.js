@@ -12,6 +12,8 @@ import { fold, link } from './parts.js';
 import { refundParts } from './refund.js';
 import { capital, DAY_MS, HOUR_MS, now, number, time } from './words.js';
 
+/** @typedef {{order: string}|{retrying: string, response?: string}} Failing an order, or a cause */
+
 const USUAL_PAUSE_MS = HOUR_MS / 2;
 const FORGOTTEN_MS = 30000;
 
@@ -111,7 +113,7 @@ export function listControls(shop, list, query) {
 }
 
 /**
- * @param {{order: string}|{retrying: string}} which an order, or the key of a cause
+ * @param {Failing} which
  * @returns {Child[]}
  */
 function retryingButtons(which) {
@@ -122,7 +124,7 @@ function retryingButtons(which) {
 /**
  * @template T
  * @param {Shop} shop
- * @param {(row: T) => ?({order: string}|{retrying: string})} whichOf null for a row without buttons
+ * @param {(row: T) => ?Failing} whichOf null for a row without buttons
  * @returns {Column<T>} empty on a page that is read-only
  */
 export function retryingColumn(shop, whichOf) {

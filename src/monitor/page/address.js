@@ -41,11 +41,12 @@ export function changed(changes) {
 }
 
 /**
- * @param {{key: string, filter: string, service: ?string}} cause
+ * @param {{key: string, filter: string, service: ?string, response?: ?string}} cause
  * @param {Changes} [which]
  * @param {URLSearchParams} [list] the list that is narrowed further
  * @returns {string} the address of the refusals with this cause, by default of the open ones
  */
-export function causeAddress({ key, filter, service }, which = { open: true }, list = new URLSearchParams()) {
-  return address({ refused: true, page: null, ...which, [filter]: key || true, service: service ?? true }, list);
+export function causeAddress({ key, filter, service, response }, which = { open: true }, list = new URLSearchParams()) {
+  const status = response ? { cause_contains: response } : null;
+  return address({ refused: true, page: null, ...which, [filter]: key || true, ...status, service: service ?? true }, list);
 }

@@ -231,13 +231,12 @@ function facts({ number, customer, total, currency, fields }) {
 
 /**
  * @param {Shop} shop
- * @param {string} key of a summary
- * @param {?string} service
+ * @param {Refusal} refusal
  * @returns {string} the address that the overview has for this cause, which lists only the most frequent ones
  */
-function sameCause(shop, key, service) {
+function sameCause(shop, { summary_key: key, service, response }) {
   const listed = shop.overview.causes.find((c) => c.key === key && !c.is_shape);
-  return causeAddress({ key, filter: listed?.filter ?? 'summary_key', service });
+  return causeAddress({ key, filter: listed?.filter ?? 'summary_key', service, response });
 }
 
 /**
@@ -248,7 +247,7 @@ function sameCause(shop, key, service) {
 function refusalsCard(shop, { refusals }) {
   return refusals.length && card('refusals', 'Refusals', null, ...refusals.map((r) => h('p', null,
     h('strong', null, capital(statusLabel(shop, r.status))), r.part && ` ${r.part}`, ' ', ...refusalState(r), ' ',
-    r.is_open && link(sameCause(shop, r.summary_key, r.service), 'All with this cause, and what to do'))));
+    r.is_open && link(sameCause(shop, r), 'All with this cause, and what to do'))));
 }
 
 /**

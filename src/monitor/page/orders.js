@@ -13,7 +13,7 @@ import { incidentCard } from './incidents.js';
 import { csvLink, listCard, rowKey, sortBy } from './list.js';
 import { askIncident, askList } from './monitor.js';
 import { badge, card, chip, link, orderCell, orderLink, soft, table } from './parts.js';
-import { retryError, retryingCard, retryingCommands } from './retrying.js';
+import { askedCause, retryError, retryingCard, retryingCommands } from './retrying.js';
 import { unknownLagLines } from './services.js';
 import { countOverdue } from './banner.js';
 import { age, capital, duration, money, number, plural, statusLabel, sum, time } from './words.js';
@@ -56,7 +56,7 @@ function retryingOf({ id, retry }) {
  * @returns {string}
  */
 function retryingTitle(shop, key) {
-  const found = shop.report.retrying_orders.causes.find((c) => c.key === key);
+  const found = askedCause(shop);
   const cause = found?.title ?? found?.cause ?? key;
   return ` that are retrying${cause ? `: ${cause}` : ''}`;
 }
@@ -84,13 +84,14 @@ function titleOf(shop) {
 function chips(shop) {
   const query = asked();
   const chosen = query.getAll('status');
-  const isAll = !['open', 'overdue', 'status', 'waits_for', 'customer', 'incident', 'retrying'].some((name) => query.has(name));
+  const filters = ['open', 'overdue', 'status', 'waits_for', 'customer', 'incident', 'retrying', 'response'];
+  const isAll = !filters.some((name) => query.has(name));
   return [
-    chip('All', isAll, changed({ open: null, overdue: null, status: null, waits_for: null, customer: null, incident: null, retrying: null })),
+    chip('All', isAll, changed(Object.fromEntries(filters.map((name) => [name, null])))),
     chip('Open', query.has('open'), changed({ open: !query.has('open') })),
     chip('Overdue', query.has('overdue'), changed({ overdue: !query.has('overdue') })),
     (shop.report.retrying_orders.orders || query.has('retrying'))
-      && chip('Retrying', query.has('retrying'), changed({ retrying: !query.has('retrying') })),
+      && chip('Retrying', query.has('retrying'), changed({ retrying: !query.has('retrying'), response: null })),
     shop.report.orders.statuses.length && h('span.gap'),
     ...shop.report.orders.statuses.map(({ status }) => chip(capital(statusLabel(shop, status)), chosen.includes(status),
       changed({ status: chosen.includes(status) ? chosen.filter((s) => s !== status) : [...chosen, status] })))];
@@ -131,7 +132,7 @@ export async function ordersView(shop) {
       h('p', null, [plural(list.count, 'order'), sum(list.value, CURRENCIES)].filter(Boolean).join(' worth ')), csvLink(list)),
     incident && incidentCard(incident),
     asked().get('retrying') === '' && !list.filters.length && retryingCard(shop),
-    !list.filters.length && retryingCommands(shop, asked().get('retrying')),
+    !list.filters.length && retryingCommands(shop),
     ...unknownLagLines(shop, asked().getAll('waits_for')),
     asked().has('overdue') && unjudgedLine(shop),
     asked().has('overdue') && guessedLine(shop),

@@ -57,7 +57,7 @@ function causesTable(shop, { causes, cause_count: count }, list = new URLSearchP
       { title: 'Open', kind: 'number.named', cell: (c) => countLink(open(c), c.open) },
       { title: 'Open value', kind: 'number.named', cell: (c) => roughSum(c.value ?? []) },
       { title: 'Latest', kind: 'number.named', cell: (c) => `${roughly(now() - Date.parse(c.latest))} ago` },
-    ], causes, (c) => `${c.service} ${c.key}`),
+    ], causes, (c) => `${c.service} ${c.key} ${c.response}`),
     causes.some((c) => c.varies) && h('p.soft.more', null, '# stands for a value that varies.'),
     count > causes.length && h('p.soft.more', null, `and ${plural(count - causes.length, 'more cause')}`)];
 }
@@ -111,7 +111,8 @@ export async function refusedView(shop) {
   const query = asked();
   const service = query.get('service');
   const key = CAUSE_FILTERS.flatMap((name) => query.getAll(name))[0] ?? null;
-  const cause = shop.overview.causes.find((c) => c.key === key && (c.service ?? '') === service);
+  const cause = shop.overview.causes.find((c) => c.key === key && (c.service ?? '') === service
+    && (!c.response || c.response === query.get('cause_contains')));
   const isNarrowed = key !== null || query.has('service');
   const [list, causes] = await Promise.all([askList(location.search), isNarrowed ? null : askCauses(location.search)]);
   const controls = listControls(shop, list, query);
@@ -146,7 +147,7 @@ export async function refusedView(shop) {
       ],
       chips: [
         chip('All', !isNarrowed && !query.has('open'),
-          changed(Object.fromEntries(['open', 'service', ...CAUSE_FILTERS].map((name) => [name, null])))),
+          changed(Object.fromEntries(['open', 'service', 'cause_contains', ...CAUSE_FILTERS].map((name) => [name, null])))),
         chip('Open', query.has('open'), changed({ open: !query.has('open') }))],
       shownFilters: [...CAUSE_FILTERS, 'service'],
       dateTitle: 'Refused',

@@ -4,7 +4,7 @@
 /** @import {OrderEvent, Retry, RetryingCause, Shop} from './types.js' */
 
 import { retryingColumn } from './acting.js';
-import { address } from './address.js';
+import { address, asked } from './address.js';
 import { h } from './dom.js';
 import { commonLines } from './fields.js';
 import { indented } from './message.js';
@@ -98,11 +98,19 @@ function postponed(cause) {
 
 /**
  * @param {Shop} shop
- * @param {?string} key of a cause
- * @returns {Child} nothing if there is no such cause, or its orders only wait
+ * @returns {RetryingCause|undefined} the one that the address names
  */
-export function retryingCommands(shop, key) {
-  const cause = shop.report.retrying_orders.causes.find((c) => c.key === key);
+export function askedCause(shop) {
+  const query = asked();
+  return shop.overview.retrying.causes.find((c) => c.key === query.get('retrying') && (c.response ?? null) === query.get('response'));
+}
+
+/**
+ * @param {Shop} shop
+ * @returns {Child} nothing unless the address names a cause whose orders have an error
+ */
+export function retryingCommands(shop) {
+  const cause = askedCause(shop);
   if (!cause?.list) return null;
   return h('div.card.commands', { 'data-key': 'commands' }, fold('For operators: try now or give up',
     h('p', null, 'List all events that fail with this cause:'),
@@ -119,10 +127,10 @@ export function retryingCommands(shop, key) {
  * @returns {Child} nothing if no order is retrying
  */
 export function retryingCard(shop, rows = Infinity) {
-  const all = shop.report.retrying_orders;
+  const all = { ...shop.report.retrying_orders, ...shop.overview.retrying };
   if (!all.orders) return null;
   const causes = all.causes.slice(0, rows);
-  const list = (/** @type {RetryingCause} */ c) => address({ orders: true, retrying: c.key });
+  const list = (/** @type {RetryingCause} */ c) => address({ orders: true, retrying: c.key, response: c.response ?? null });
   return card('retrying', 'Retrying by cause', link(address({ orders: true, retrying: true }), soFar(shop, plural(all.orders, 'order'))),
     table([
       { title: 'Cause', kind: 'long', cell: (c) => [link(list(c), c.title ?? c.cause),
@@ -133,8 +141,8 @@ export function retryingCard(shop, rows = Infinity) {
       { title: 'Value', kind: 'number.named', cell: (c) => roughSum(c.value) },
       { title: 'First is given up at', kind: 'time.named', cell: (c) => c.until && time(c.until) },
       { title: 'Example', kind: 'named', cell: (c) => rows === Infinity && orderLink(c.example) },
-      retryingColumn(shop, (/** @type {RetryingCause} */ c) => (rows === Infinity ? { retrying: c.key } : null)),
-    ], causes, (c) => c.key),
+      retryingColumn(shop, (/** @type {RetryingCause} */ c) => (rows === Infinity ? { retrying: c.key, response: c.response } : null)),
+    ], causes, (c) => `${c.key} ${c.response}`),
     all.cause_count > causes.length && h('p.soft.more', null, `and ${plural(all.cause_count - causes.length, 'more cause')}`),
     all.expired && h('p.soft.more', null, `The retries of ${number(all.expired)} should have ended, but no outcome is known. ${WHY_NO_OUTCOME}`),
     h('p.soft.more', null, 'These orders are not refused, so there is nothing to send or dismiss.'));

@@ -22,7 +22,7 @@
  * @property {{level: 'whole'|'hole'|'reading'|'missing', why: ?string}} coverage
  * @property {Orders} orders
  * @property {{open: number, is_complete: boolean, is_known: boolean, at_watcher: boolean}} refusals
- * @property {{orders: number, expired: number, cause_count: number, causes: RetryingCause[]}} retrying_orders
+ * @property {{orders: number, expired: number}} retrying_orders
  * @property {?{services: Service[], known_until: ?string, former_services: {name: string, remark: string}[]}} trace
  */
 
@@ -112,6 +112,7 @@
  * @property {{from: string, period_ms: number, orders: number[], refused: number[]}} arrivals
  * @property {{ongoing: string[], blind: ?string}} incidents
  * @property {{open: number, latest: {id: ?string, status: string, record: string, time: string, why: string}[]}} unconfirmed
+ * @property {{cause_count: number, causes: RetryingCause[]}} retrying
  * @property {Problem[]} concerns all that speaks against "All is well", the worst first
  * @property {{text: string, list: ?string}[]} notes those that are no concern, without commands
  * @property {Cause[]} causes
@@ -122,7 +123,7 @@
  * @typedef {{from: string, to: string, count: number, usual_ms: ?number, is_history_short?: boolean}} Step
  * @typedef {{cause: string, title?: string, key: string, orders: number, value: Amount[], until: ?string, example: string,
  *   common: Common[], postponed: number, next_attempt: ?string, list?: string, retry_now?: string, give_up?: string,
- *   may_be_booked: number, example_text?: string, tried?: string}} RetryingCause
+ *   may_be_booked: number, example_text?: string, tried?: string, response?: string}} RetryingCause
  * @typedef {{record: string, summary: string, since: ?string, until: ?string, next_attempt?: string, waits_for?: ?string,
  *   detail?: string, title?: string, status?: string, may_be_booked?: boolean}} Retry
  */
@@ -135,6 +136,7 @@
  * @property {boolean} varies a # in the title, or else in the cause, replaces a value
  * @property {string} key
  * @property {string} filter the argument of a list that selects by the key
+ * @property {?string} response such as "answered 422", if the key hides the status; `cause_contains` selects by it
  * @property {boolean} is_shape the key stands for several similar causes
  * @property {?string} service
  * @property {number} open
@@ -202,6 +204,7 @@
  * @typedef {object} Refusal
  * @property {string} summary
  * @property {string} summary_key
+ * @property {string} [response] as in a Cause
  * @property {boolean} [may_be_booked]
  * @property {'refused'|'sent again'|'processed'|'corrected'|'dismissed'} exact_state
  * @property {boolean} is_open
@@ -333,6 +336,7 @@
  * @property {string[]} [without] the doubts whose records are left out
  * @property {string} [order]
  * @property {string} [retrying] the key of a cause of retrying orders
+ * @property {string} [response] of that cause
  * @property {boolean} [give_up] a closing also gives up the unfinished events
  * @property {boolean} [ensure] and takes an unknown or closed order, too
  * @property {string} [new_since] an earlier give-up does not count

@@ -9,6 +9,7 @@
 #include "monitor/report/action_report.h"
 #include "monitor/report/fields_report.h"
 #include "monitor/report/money_report.h"
+#include "record/letters/cause_response.h"
 #include "text/format.h"
 #include "monitor/report/retrying_report.h"
 
@@ -22,7 +23,7 @@ static const char *state_of(const struct refusal *r)
 
 void list_report_put_refusal(struct json_writer *w, const char *key, const struct refusal *r)
 {
-    char name[REFUSAL_KEY_SIZE];
+    char name[REFUSAL_KEY_SIZE], response[CAUSE_RESPONSE_SIZE];
 
     if (!r) {
         json_null(w, key);
@@ -44,6 +45,8 @@ void list_report_put_refusal(struct json_writer *w, const char *key, const struc
     json_text(w, "error", refusal_error(r));
     json_text(w, "summary", refusal_summary(r));
     json_text(w, "summary_key", refusal_summary_key(r));
+    if (cause_response(response, refusal_summary_key(r), r->wording))
+        json_string(w, "response", response);
     if (refusal_may_be_booked(r))
         json_bool(w, "may_be_booked", true);
     json_time(w, "refused", r->refused_ms);

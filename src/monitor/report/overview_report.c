@@ -7,6 +7,8 @@
 #include "base/mem.h"
 #include "monitor/report/refused_list.h"
 #include "monitor/report/report.h"
+#include "monitor/report/retrying_report.h"
+#include "record/letters/cause_response.h"
 
 #define CAUSES_MAX   100
 #define COMPARED_MAX 10 /* causes; the page asks every few seconds */
@@ -119,7 +121,7 @@ struct cause_tally {
 
 static int compare_names(const struct refusal *x, const struct refusal *y)
 {
-    int order = strcmp(refusal_entry(x), refusal_entry(y));
+    int order = refusal_compare_entries(x, y);
 
     return order ? order : strcmp(x->service ? x->service : "", y->service ? y->service : "");
 }
@@ -185,12 +187,16 @@ static void put_example(struct json_writer *w, const char *title, const struct r
 
 static void put_cause(struct json_writer *w, const struct cause_tally *t)
 {
+    char filled[CAUSE_WORDING_SIZE];
+    const char *pattern =
+        cause_response_fill(filled, refusal_entry(t->latest), t->latest->response);
+
     if (t->open) {
         struct inbox_cause shown = *t->open;
 
         /* The row also counts closed refusals, which need not share a word of the open ones. */
         if (t->has_other_wordings && !inbox_cause_varies(&shown))
-            shown.text = shown.cause;
+            shown.text = pattern;
         refused_list_put_cause(w, &shown);
         if (shown.title)
             json_text(w, "title", shown.title);
@@ -198,16 +204,17 @@ static void put_cause(struct json_writer *w, const struct cause_tally *t)
         put_example(w, inbox_title(&shown), shown.refusals[0]);
     } else {
         const char *wording = refusal_summary_wording(t->latest);
-        const char *title = t->today > 1 ? refusal_entry(t->latest) : wording;
+        const char *title = t->today > 1 ? pattern : wording;
 
         json_text(w, "cause", title);
         put_example(w, title, t->latest);
-        json_bool(w, "varies", t->today > 1 && strcmp(refusal_entry(t->latest), wording) != 0);
+        json_bool(w, "varies", t->today > 1 && strcmp(pattern, wording) != 0);
         json_text(w, "key", refusal_entry(t->latest));
         json_text(w, "service", t->latest->service);
         json_int(w, "open", 0);
         json_time(w, "latest", t->latest->refused_ms);
     }
+    json_text(w, "response", t->latest->response);
     json_bool(w, "is_shape", t->latest->shape != NULL);
     json_int(w, "today", t->today);
 }
@@ -280,6 +287,7 @@ void overview_report(const struct answers *a, const struct figures *f,
     put_arrivals(&w, r, &a->inbox);
     put_incidents(&w, &a->incidents);
     put_unconfirmed(&w, &a->inbox);
+    retrying_report_put_entries(&w, &a->inbox);
     put_services(&w, &a->services);
     report_put_problems(&w, f);
     put_notes(&w, &f->health.notes);

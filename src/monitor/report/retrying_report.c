@@ -138,14 +138,15 @@ void retrying_report_causes(const struct inbox *box, int (*offset_at)(int64_t ms
                             struct strbuf *out)
 {
     const struct retrying *r = &box->retrying;
+    size_t count = r->causes.whole_count;
 
     for (size_t i = 0; i < r->causes.count && i < CAUSES_SHOWN; i++) {
         retrying_report_cause(box, &r->causes.items[i], offset_at, out);
         strbuf_addc(out, '\n');
     }
-    if (r->cause_count > CAUSES_SHOWN)
-        strbuf_addf(out, "Retrying orders have %zu more cause%s.\n\n",
-                    r->cause_count - CAUSES_SHOWN, PLURAL_S(r->cause_count - CAUSES_SHOWN));
+    if (count > CAUSES_SHOWN)
+        strbuf_addf(out, "Retrying orders have %zu more cause%s.\n\n", count - CAUSES_SHOWN,
+                    PLURAL_S(count - CAUSES_SHOWN));
 }
 
 void retrying_report_count(const struct retrying *r, struct strbuf *out)
@@ -201,6 +202,8 @@ static void put_cause(struct json_writer *w, const struct inbox *box,
     if (c->title)
         json_text(w, "title", c->title);
     json_text(w, "key", c->cause);
+    if (c->response)
+        json_text(w, "response", c->response);
     put_sum(w, &c->sum);
     json_text(w, "example", retrying_name(c->example));
     culprit_explain(retrying_title(c), "", c->example->wording, c->example->answer, &example);
@@ -215,17 +218,28 @@ static void put_cause(struct json_writer *w, const struct inbox *box,
     json_end_object(w);
 }
 
+static void put_causes(struct json_writer *w, const struct inbox *box,
+                       const struct retrying_causes *all)
+{
+    json_int(w, "cause_count", (int64_t)all->whole_count);
+    json_begin_array(w, "causes");
+    for (size_t i = 0; i < all->count && i < CAUSES_SHOWN; i++)
+        put_cause(w, box, &all->items[i], i < CAUSES_COMPARED);
+    json_end_array(w);
+}
+
 void retrying_report_put_causes(struct json_writer *w, const struct inbox *box)
 {
-    const struct retrying *r = &box->retrying;
-
     json_begin_object(w, "retrying_orders");
-    put_sum(w, &r->sum);
-    json_int(w, "cause_count", (int64_t)r->cause_count);
-    json_begin_array(w, "causes");
-    for (size_t i = 0; i < r->causes.count && i < CAUSES_SHOWN; i++)
-        put_cause(w, box, &r->causes.items[i], i < CAUSES_COMPARED);
-    json_end_array(w);
+    put_sum(w, &box->retrying.sum);
+    put_causes(w, box, &box->retrying.key_causes);
+    json_end_object(w);
+}
+
+void retrying_report_put_entries(struct json_writer *w, const struct inbox *box)
+{
+    json_begin_object(w, "retrying");
+    put_causes(w, box, &box->retrying.causes);
     json_end_object(w);
 }
 

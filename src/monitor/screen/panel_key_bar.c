@@ -193,7 +193,7 @@ static uint64_t with_inbox(const struct view *v)
         return NO_REFUSALS;
     if (inbox->entry_count > 0)
         return is_active ? NO_REFUSALS : REFUSALS;
-    if (inbox->retrying.cause_count > 0)
+    if (inbox->retrying.causes.count > 0)
         return is_active ? 0 : ONLY_RETRYING;
     return NO_REFUSALS;
 }

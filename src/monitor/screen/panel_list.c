@@ -46,7 +46,7 @@ static void say_none_open(const struct view *v, struct strbuf *out)
 
     if (inbox->is_at_watcher)
         strbuf_adds(out, INBOX_IS_AT_WATCHER);
-    else if (inbox->cause_count || inbox->retrying.cause_count)
+    else if (inbox->cause_count || inbox->retrying.causes.count)
         strbuf_addf(out, "no cause with \"%s\"   [Esc] shows all", v->ui->filter);
     else if (!inbox->is_complete)
         strbuf_adds(out, "none so far; not all of the journal is counted");
@@ -216,7 +216,7 @@ static const char *name_of(const struct view *v, int panel)
 
     if (panel != PANEL_REFUSED || !inbox)
         return names[panel];
-    if (inbox->retrying.cause_count == 0)
+    if (inbox->retrying.causes.count == 0)
         return has_dropped(inbox) ? "x Refused" : names[panel];
     return inbox->cause_count > 0 ? "x Retrying, refused" : "x Retrying";
 }

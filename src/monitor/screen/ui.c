@@ -735,6 +735,11 @@ const struct retrying_cause *ui_chosen_retrying(const struct ui *ui, const struc
     return row ? retrying_of(ui, f, row) : NULL;
 }
 
+static const char *or_empty(const char *text)
+{
+    return text ? text : "";
+}
+
 static void name_row(const struct ui *ui, const struct figures *f, const void *row,
                      char name[ORDER_ID_SIZE])
 {
@@ -745,11 +750,13 @@ static void name_row(const struct ui *ui, const struct figures *f, const void *r
     if (!row)
         *name = '\0';
     else if (retrying)
-        snprintf(name, ORDER_ID_SIZE, "retrying\n%.160s", retrying->cause);
+        snprintf(name, ORDER_ID_SIZE, "retrying\n%.12s %.160s", or_empty(retrying->response),
+                 retrying->cause);
     else if (ui->panel == PANEL_PARTITIONS)
         snprintf(name, ORDER_ID_SIZE, "%" PRId64 " %.200s", p->number, p->topic);
     else if (ui->panel == PANEL_REFUSED)
-        snprintf(name, ORDER_ID_SIZE, "%.60s %.160s", c->service ? c->service : "", c->cause);
+        snprintf(name, ORDER_ID_SIZE, "%.60s %.12s %.160s", or_empty(c->service),
+                 or_empty(c->response), c->cause);
     else if (ui->panel == PANEL_TRACKERS)
         utf8_copy(name, ORDER_ID_SIZE, ((const struct figures *)row)->name);
     else if (ui->panel == PANEL_SERVICES)

@@ -95,6 +95,8 @@ struct worklist *worklist_of_cause(const struct inbox_cause *cause)
                               SELECTION_OF(cause->service ? cause->service : "")};
 
     s.values[cause->filter] = SELECTION_OF(cause->cause);
+    if (cause->response)
+        s.values[SELECT_CAUSE] = (struct selection_values){&cause->response, 1};
     return worklist_new(WORKLIST_REFUSALS, inbox_title(cause), &s);
 }
 
@@ -106,6 +108,7 @@ struct worklist *worklist_of_retrying(const struct retrying_cause *cause)
     strbuf_addf(&subject, "retrying: %s", retrying_title(cause));
     w = worklist_new(WORKLIST_ORDERS, subject.data, NULL);
     w->spec.retrying = arena_strdup(&w->arena, cause->cause);
+    w->spec.response = arena_strdup(&w->arena, cause->response);
     w->hint = "[Enter] shows the error and the record. To act on them all, go back first.";
     w->sort_step = OLDEST_FIRST;
     return w;

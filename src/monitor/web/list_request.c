@@ -88,6 +88,8 @@ static int read_form(struct list_request *out, const struct httpd_arguments *arg
             rc = check_flag(a, e);
         else if (is(a, "retrying"))
             rc = read_retrying(a, q, e);
+        else if (is(a, "response"))
+            q->response = a->value;
         else if (is(a, "sort"))
             rc = read_sort(a->value, q, e);
         else if (is(a, "page"))

@@ -17,6 +17,8 @@ SIMILAR_MIN = 5
 GIVEN_UP = "given up by hand: "
 MASKED = GIVEN_UP + "# is down"
 NO_ZONE = "no zone for '#'"
+ANSWERED = "answered #"
+RESPONSES = ["answered 422", "answered 500", "answered 503"]
 
 
 class Text(NamedTuple):
@@ -24,6 +26,7 @@ class Text(NamedTuple):
     cause: str
     summary: str | None = None
     summary_key: str | None = None
+    response: str | None = None
 
 
 # Each has a text that a filter could take for the key of another one.
@@ -37,6 +40,12 @@ TEXTS = [*[Text(GIVEN_UP + "Pay24 is down", MASKED, MASKED, MASKED)] * 4,
          *(Text(f"no zone for '{city}'", f"no zone for '{city}'") for city in ("Bonn", "Cork", "Gent", "Graz", "Lyon", "Pisa")),
          Text("no zone for 'Bonn'", "no zone for 'Bonn'", "no zone", "no zone"),
          Text("invalid", "invalid", NO_ZONE, NO_ZONE),
+         *(Text(response, ANSWERED, response=response) for response in RESPONSES),
+         *(Text(f"{response}: no product {number}", ANSWERED + ": no product #", response=response)
+           for response, number in zip(RESPONSES[:2] * 2, (7, 7, 8, 8))),
+         *(Text(GIVEN_UP + response, GIVEN_UP + ANSWERED, GIVEN_UP + response, GIVEN_UP + ANSWERED, response) for response in RESPONSES[1:]),
+         Text("answered 500: the bank answered 422", "answered #: the bank answered #"),
+         Text("answered 422: the bank answered 500", "answered #: the bank answered #"),
          Text("invalid", "invalid", "no zone for 'Cork'", "no zone for 'Cork'")]
 
 # The filters of a list, each with the texts that it selects.
@@ -46,9 +55,11 @@ LISTS: dict[tuple[str, ...], Callable[[Text], bool]] = {
     ("--exact-cause", MASKED): lambda text: text.summary == MASKED,
     ("--like", MASKED): lambda text: text.summary == MASKED,
     ("--like", NO_ZONE): lambda text: text.error.startswith("no zone"),
+    ("--cause", "answered"): lambda text: "answered" in text.error,
+    ("--cause", "product 7"): lambda text: "product 7" in text.error,
 }
 
-Groups = dict[tuple[str | None, str], list[Refusal]]  # by service and key
+Groups = dict[tuple[str | None, ...], list[Refusal]]  # by service and key, and for people by response
 
 
 def add_similar_errors(history: History) -> None:
@@ -71,13 +82,14 @@ def by_cause(refusals: list[Refusal]) -> Groups:
     return groups
 
 
-def by_entry(refusals: list[Refusal]) -> Groups:
+def by_entry(refusals: list[Refusal], options: tuple[str, ...] = ()) -> Groups:
     groups = defaultdict(list)
     for refusal in (refusal for refusal in refusals if refusal.is_open):
         key = text_of(refusal).summary_key or text_of(refusal).cause
         similar = {r.error for r in refusals if r.service == refusal.service and not r.summary and r.error.startswith("no zone for")}
         is_similar = key.startswith("no zone for") and len(similar) >= SIMILAR_MIN
-        groups[refusal.service, NO_ZONE if is_similar else key].append(refusal)
+        is_whole_cause = "--cause" not in options or options[1] in key
+        groups[refusal.service, NO_ZONE if is_similar else key, text_of(refusal).response if is_whole_cause else None].append(refusal)
     return groups
 
 
@@ -124,8 +136,9 @@ class Causes(Comparison):
     def check_links(self) -> None:
         right = by_entry(self.refusals)
         for cause in json.loads(self.page.get("/causes")[1])["causes"]:
-            own = right[cause["service"], cause["key"]]
-            query = urlencode({cause["filter"]: cause["key"], "service": cause["service"] or ""})
+            own = right[cause["service"], cause["key"], cause["response"]]
+            response = {"cause_contains": cause["response"]} if cause["response"] else {}
+            query = urlencode({cause["filter"]: cause["key"], "service": cause["service"] or ""} | response)
             self.same(f"the link {query}", [cause["open"], self.listed_by(f"refused&open&{query}")], [len(own), names(own)])
             self.check_commands(json.loads(self.page.get(f"/list?refused&open&{query}")[1]), own)
             if self.can_act:
@@ -141,7 +154,7 @@ class Causes(Comparison):
         for options, selects in LISTS.items():
             listed = [refusal for refusal in self.refusals if selects(text_of(refusal))]
             self.check_json(f"--by-cause {options}", objects(self.ask("refused", "--by-cause", "--json", *options)), by_cause(listed))
-            self.check_text(options, by_entry(listed))
+            self.check_text(options, by_entry(listed, options))
         self.check_json("/refused?by=cause", objects(self.page.get("/refused?by=cause")[1]), by_cause(self.refusals))
         self.check_incidents()
         self.check_links()

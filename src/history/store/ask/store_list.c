@@ -311,18 +311,25 @@ static const struct condition {
 };
 
 /* A deferred record may have no order id, and then its row has no status. */
-static void select_retrying(struct query *q, const char *cause)
+static void select_retrying(struct query *q, const char *cause, const char *response)
 {
-    strbuf_adds(&q->from, "FROM order_rows o WHERE o.n IN (SELECT order_n FROM retrying_rows");
-    strbuf_adds(&q->from, *cause ? " WHERE cause = ?)" : ")");
-    if (*cause)
+    strbuf_adds(&q->from,
+                "FROM order_rows o WHERE o.n IN (SELECT order_n FROM retrying_rows WHERE 1");
+    if (*cause) {
+        strbuf_adds(&q->from, " AND cause = ?");
         *array_add(&q->values) = DB_TEXT(cause);
+    }
+    if (response) {
+        strbuf_adds(&q->from, " AND instr(ifnull(answer, wording), ?)");
+        *array_add(&q->values) = DB_TEXT(response);
+    }
+    strbuf_addc(&q->from, ')');
 }
 
 static void select_orders(struct query *q, const struct selection *s)
 {
     if (q->list->retrying)
-        select_retrying(q, q->list->retrying);
+        select_retrying(q, q->list->retrying, q->list->response);
     else
         strbuf_adds(&q->from, "FROM order_rows o WHERE +o.status NOTNULL");
     for (enum selection_key key = 0; key < SELECT_KEYS; key++) {

@@ -1064,6 +1064,35 @@ class Acting(PageTest):
         self.act("Unclose", "1 refusal will be reopened", "")
         self.tab.wait(".headline", "was refused")
 
+    def test_each_http_status_has_its_own_row_and_its_buttons_select_no_other(self):
+        for n, status in enumerate((422, 500, 500)):
+            self.event(1, f"SO-{n}", "paid", f"answered {status}")
+        tracker = RetryingShop(first_offset=3)
+        for n, status in enumerate((502, 503, 503)):
+            tracker.defer(f"TO-{n}", "paid", f"answered {status}")
+        self.listen(MONITOR_OPERATOR_KEY=self.OPERATOR)
+        self.open()
+        self.tab.click(".causes td a", "answered 500")
+        self.tab.wait(".title", "answered 500 2 refusals")
+        self.open("order=SO-0")
+        self.tab.click(".refusals a")
+        self.tab.wait(".title", "answered 422 1 refusal")
+        self.tab.click(".toolbar button", "Select all")
+        self.tab.wait(".toolbar", "All open refusals")
+        self.begin_action("Dismiss", self.OPERATOR)
+        self.tab.wait("dialog", "1 refusal")
+        self.open("orders&retrying")
+        self.tab.wait(".retrying tbody tr:first-child", "answered 503")
+        self.begin_action("Give up", self.OPERATOR)
+        self.assertNotIn("TO-0", self.tab.wait("dialog", "2 failing events"))
+        self.tab.click("dialog button", "Cancel")
+        self.tab.click(".retrying td a", "answered 502")
+        self.tab.wait(".title", "retrying: answered 502 1 order")
+        self.tab.click(".commands summary")
+        self.tab.wait(".commands", "--give-up --cause 'answered 502' --summary 'answered #'")
+        causes = self.tab.value("fetch('json').then((answer) => answer.json())")["retrying_orders"]["causes"]
+        self.assertEqual([(cause["key"], cause["orders"]) for cause in causes], [("answered #", 3)])
+
     def test_a_retrying_order_is_given_up_another_is_closed_and_the_tracker_is_paused(self):
         def obey(summary):
             self.tab.wait(".reply", "Waiting for the tracker")

@@ -56,6 +56,75 @@ TEST(five_causes_that_differ_in_a_quoted_value_are_one_entry_for_people_only)
     assert_string_equal(box()->causes[0].cause, "no zone for `Pisa`");
 }
 
+static void answer_without_bodies(void)
+{
+    EVENT("A", "paid", .error = "answered 422");
+    EVENT("B", "paid", .error = "answered 500");
+    EVENT("C", "paid", .error = "answered 404");
+    EVENT("D", "paid", .error = "answered 500");
+}
+
+TEST(each_http_status_of_a_cause_is_an_entry_for_people_only)
+{
+    answer_without_bodies();
+    assert_has(causes(), "2 open at billing: answered 500\n");
+    assert_has(causes(), "--redrive --cause 'answered 500' --exact-cause 'answered #' --skip");
+    assert_has(causes(), "--dismiss --cause 'answered 422' --exact-cause 'answered #'\n");
+    assert_has(causes(), "4 refusals are open, with 3 causes\n");
+    refused_list_causes(&tracked_take()->inbox, NULL, true, tracked_utc, true, &tracked.answer);
+    assert_int_equal(box()->error_cause_count, 1);
+    assert_has(tracked.answer.data, "{\"cause\":\"answered #\",\"key\":\"answered #\",");
+    assert_has(tracked.answer.data, "\"monitor --dismiss --exact-cause 'answered #'\"");
+}
+
+/* The command may be run after another status has come. */
+TEST(the_command_for_the_only_http_status_names_it_too)
+{
+    EVENT("A", "paid", .error = "given up by hand: answered 500",
+          .summary = "given up by hand: answered 500");
+    assert_has(causes(), "1 open at billing: given up by hand: answered 500\n");
+    assert_has(causes(), "--cause 'answered 500' --summary 'given up by hand: answered #'\n");
+}
+
+static const char *causes_with(const char *text)
+{
+    const struct selection selection = {.values[SELECT_CAUSE] = SELECTION_OF(text)};
+    LOCAL_INBOX_PART part = {0};
+
+    refused_list_causes(inbox_select(&tracked_take()->inbox, &selection, &part), NULL, true,
+                        tracked_utc, false, &tracked.answer);
+    return tracked.answer.data;
+}
+
+TEST(an_http_status_replaces_the_readers_text_only_if_that_selects_no_more)
+{
+    answer_without_bodies();
+    EVENT("E", "paid", .error = "answered 422: no product LAMP-9");
+    EVENT("F", "paid", .error = "answered 422: no product VASE-2");
+    assert_has(causes_with("answered"), "--dismiss --cause 'answered 404' --exact-cause");
+    assert_has(causes_with("LAMP-9"), "--dismiss --cause LAMP-9 --exact-cause");
+}
+
+TEST(each_http_status_of_retrying_orders_is_an_entry_for_people_only)
+{
+    const struct list_spec spec = {
+        .retrying = "answered #", .response = "answered 503", .needs_sums = true};
+    const struct answers *answers;
+    struct order_list list;
+
+    EVENT("A", "paid", .error = "answered 500", .until_ms = SHOP_START_MS + HOURS(1));
+    EVENT("B", "paid", .error = "answered 503", .until_ms = SHOP_START_MS + HOURS(1));
+    EVENT("C", "paid", .error = "answered 500", .until_ms = SHOP_START_MS + HOURS(1));
+    assert_has(causes(), "2 retrying: answered 500\n");
+    assert_has(causes(), "--give-up --cause 'answered 503' --summary 'answered #'\n");
+    assert_int_equal(box()->retrying.key_causes.count, 1);
+    assert_string_equal(box()->retrying.key_causes.items[0].text, "answered #");
+    answers = tracked_take();
+    answers->list(answers->self, &spec, &list);
+    assert_int_equal(list.count, 1);
+    order_list_release(&list);
+}
+
 TEST(each_cause_has_its_own_count_and_value_and_the_newest_comes_first)
 {
     EVENT("SO-1", "paid", .error = "address of SO-1 has no postal code", .total = "10.50");
