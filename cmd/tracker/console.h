@@ -9,11 +9,12 @@
 
 /* Shows the orders on the terminal: a block of lines for each order, or one line with counters per
  * second if there are many orders. Never waits for a reader (base/outlet.h). Begins zeroed,
- * but for the first three members. */
+ * but for the first four members. */
 struct console {
     struct view *view;                      /* shows all but the processed orders; may be NULL */
     int fd;                                 /* -1: nowhere */
     bool is_terminal;                       /* and not a pipe or a file */
+    const char *command_log;                /* tracker.log_file if the handler is a command */
     int64_t second;                         /* the current one of the wall clock */
     int64_t in_second;                      /* orders in it */
     bool was_busy;                          /* the second before had too many orders for blocks */

@@ -97,11 +97,20 @@ END
   close_terminal
 }
 
-@test "through a pipe, a new kind of failure gets one line on standard error" {
+@test "through a pipe, a new kind of failure gets one line on standard error, without the command's words" {
   start_picky '2>&1 | tee -i output'
-  wait_for grep -q 'tracker: an order has failed.*no such status' output
+  wait_for grep -q "^tracker: an order has failed.*ended without an answer; see the log .*offset=1)" output
   touch repaired
   wait_for has_outcomes A:paid B:bad
   [ "$(grep -c 'an order has failed' output)" -eq 1 ]
+  run -1 grep 'an order has failed.*no such status' output
+  grep -q 'no such status' "$log"
+  close_terminal
+}
+
+@test "a terminal that is only standard error gets the command's words" {
+  start_picky '>/dev/null'
+  wait_for shows 'an order has failed.*AssertionError'
+  touch repaired
   close_terminal
 }

@@ -114,6 +114,41 @@ TEST(a_dead_letter_says_why_and_where_it_is)
         "  PROCESS: no answer ?[2J -> orders-dlq/1 offset 7\n");
 }
 
+TEST(a_pipe_on_standard_error_gets_the_kind_of_a_commands_failure_and_none_of_its_words)
+{
+    static const struct {
+        struct attempt_result result;
+        const char *said;
+    } cases[] = {
+        {{.kind = ATTEMPT_RETRY, .text = "Ann's card"}, "answered that it has failed"},
+        {{.kind = ATTEMPT_UNAVAILABLE, .hint = HINT_NO_ANSWER, .text = "ValueError: Ann"},
+         "ended without an answer"},
+        {{.kind = ATTEMPT_RETRY, .hint = HINT_NO_ANSWER, .reason = RECORD_TIMEOUT, .text = "Ann"},
+         "did not answer in time"},
+        {{.kind = ATTEMPT_RETRY, .hint = HINT_NO_ANSWER, .text = "no result for Ann"},
+         "printed no valid answer"},
+    };
+    const struct message m = {.partition = 3, .offset = 42};
+    struct fixture *f = *state;
+    int own = dup(STDERR_FILENO);
+
+    f->console.command_log = "shop.log";
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        LOCAL_STRBUF line = {0};
+
+        dup2(f->ends[1], STDERR_FILENO);
+        console_failed(&f->console,
+                       &(struct seen_attempt){.message = &m, .result = &cases[i].result});
+        dup2(own, STDERR_FILENO);
+        strbuf_addf(&line,
+                    "tracker: an order has failed and is tried again: the handler %s; see the log "
+                    "shop.log (partition=3, offset=42)\n",
+                    cases[i].said);
+        assert_string_equal(shown(f), line.data);
+    }
+    close(own);
+}
+
 TEST(many_orders_become_one_line_a_second)
 {
     struct order o = order(NULL, 0);
