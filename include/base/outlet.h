@@ -39,6 +39,11 @@ void outlet_say_first(const char *fmt, ...) __attribute__((format(printf, 1, 2))
 /* Like outlet_write, with the wait of outlet_say_first. */
 void outlet_write_first(int fd, const char *text, size_t len);
 
+/* Keeps these rows below all texts, on the terminal of status_area_open (status_area.h). Each row
+ * ends with a newline, and "" removes them. Call it a few times a second even without a change, so
+ * that they return after a resize or Ctrl+Z. */
+void outlet_set_status(int fd, const char *rows);
+
 /* ---- what has become of the texts ---- */
 
 /* True if no text waits for this destination. */

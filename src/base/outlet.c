@@ -24,6 +24,7 @@
 #include "base/disk.h"
 #include "base/mem.h"
 #include "base/queue.h"
+#include "base/status_area.h"
 #include "base/terminal.h"
 
 #define FIRST_MS   1000
@@ -48,6 +49,8 @@ struct outlet {
     int unread;       /* bytes in a pipe, at the last look */
     bool has_failed;  /* the last write */
     bool is_closing;
+    bool has_status;      /* it has had a status area */
+    struct strbuf status; /* the rows that it is to have now */
 };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards all, and is free in a write */
@@ -126,20 +129,50 @@ static size_t write_some(const struct outlet *o, int fd, const char *text, size_
 
 /* Waits as long as the reader needs, even if another process has set O_NONBLOCK. Each text gets a
  * write() of its own, so that the output of another process comes between two lines. */
-static void deliver(struct outlet *o, int fd, const char *text, size_t len)
+static size_t write_all(const struct outlet *o, int fd, const char *text, size_t len)
 {
     struct pollfd p = {.fd = fd, .events = POLLOUT};
-    size_t done;
+    size_t done = write_some(o, fd, text, len);
 
-    pthread_mutex_unlock(&lock);
-    done = write_some(o, fd, text, len);
     while (done < len && errno == EAGAIN) {
         poll(&p, 1, AGAIN_MS);
         done += write_some(o, fd, text + done, len - done);
     }
-    pthread_mutex_lock(&lock);
+    return done;
+}
+
+static void note_write(struct outlet *o, const char *text, size_t len, size_t done)
+{
     o->has_failed = done < len;
     count_dropped(o, text + done, len - done);
+}
+
+static void deliver(struct outlet *o, int fd, const char *text, size_t len)
+{
+    size_t done;
+
+    pthread_mutex_unlock(&lock);
+    done = write_all(o, fd, text, len);
+    pthread_mutex_lock(&lock);
+    note_write(o, text, len, done);
+}
+
+/* The status area is not in the queue, so a dropped text cannot leave it in a wrong state. It is
+ * drawn only below the last text that waits. Ctrl+Z waits for the end of this write, and may have
+ * interrupted the holder of the lock. */
+static void deliver_above_status(struct outlet *o, int fd, const struct text *t)
+{
+    LOCAL_STRBUF rows = {0}, bytes = {0};
+    size_t done;
+
+    if (t == o->texts.last)
+        strbuf_adds(&rows, strbuf_text(&o->status));
+    pthread_mutex_unlock(&lock);
+    status_area_begin_write(t->bytes, t->len, strbuf_text(&rows), &bytes);
+    done = write_all(o, fd, strbuf_text(&bytes), bytes.len);
+    status_area_end_write();
+    pthread_mutex_lock(&lock);
+    note_write(o, t->bytes, t->len, done == bytes.len ? t->len : 0);
 }
 
 static void *run(void *outlet)
@@ -152,13 +185,16 @@ static void *run(void *outlet)
     while (o->texts.first || !o->is_closing) {
         struct text *t = o->texts.first;
 
-        if (t) {
-            deliver(o, fd, t->bytes, t->len);
-            remove_text(o, t);
-            o->moved_ms = clock_now_ms();
-        } else {
+        if (!t) {
             pthread_cond_wait(&o->changed, &lock);
+            continue;
         }
+        if (o->has_status)
+            deliver_above_status(o, fd, t);
+        else
+            deliver(o, fd, t->bytes, t->len);
+        remove_text(o, t);
+        o->moved_ms = clock_now_ms();
     }
     o->fd = -1;
     pthread_mutex_unlock(&lock);
@@ -242,6 +278,23 @@ void outlet_write(int fd, const char *text, size_t len)
         add_text(o, text, len);
     else
         count_dropped(o, text, len);
+    pthread_mutex_unlock(&lock);
+}
+
+/* An empty text makes the thread draw. The first of the queue may already be on its way. */
+void outlet_set_status(int fd, const char *rows)
+{
+    bool is_due = *rows && status_area_is_outdated();
+    struct outlet *o;
+
+    pthread_mutex_lock(&lock);
+    o = outlet_of(fd);
+    is_due |= strcmp(rows, strbuf_text(&o->status)) != 0;
+    o->has_status = true;
+    strbuf_reset(&o->status);
+    strbuf_adds(&o->status, rows);
+    if (is_due && o->texts.first == o->texts.last && keep_running(o, fd) == 0)
+        add_text(o, "", 0);
     pthread_mutex_unlock(&lock);
 }
 

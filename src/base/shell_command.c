@@ -15,6 +15,7 @@
 #include "base/array.h"
 #include "base/clock.h"
 #include "base/standard.h"
+#include "base/status_area.h"
 
 #define SHELL       "/bin/sh"
 #define DEADLINE_MS 20000
@@ -127,7 +128,7 @@ static bool is_stderr_stalled(void)
     return poll(&p, 1, READER_MS) == 0;
 }
 
-int shell_command_output(const char *command, struct strbuf *out, struct err *e)
+static int run_for_output(const char *command, struct strbuf *out, struct err *e)
 {
     int64_t deadline = clock_now_ms() + DEADLINE_MS;
     int nothing;
@@ -165,4 +166,15 @@ int shell_command_output(const char *command, struct strbuf *out, struct err *e)
     if (out->len > MAX_BYTES)
         return err_set(e, ERR_RUNTIME, "it writes more than %d bytes", MAX_BYTES);
     return err_set(e, ERR_RUNTIME, "it does not end within %d s", DEADLINE_MS / 1000);
+}
+
+/* The command writes to our standard error. */
+int shell_command_output(const char *command, struct strbuf *out, struct err *e)
+{
+    int rc;
+
+    status_area_hide();
+    rc = run_for_output(command, out, e);
+    status_area_unhide();
+    return rc;
 }
