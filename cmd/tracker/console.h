@@ -19,6 +19,7 @@ struct console {
     int64_t in_second;                      /* orders in it */
     bool was_busy;                          /* the second before had too many orders for blocks */
     int64_t outcomes[RECORD_OUTCOME_COUNT]; /* since the start */
+    int64_t unconfirmed;                    /* of the processed ones */
     struct failure_news failures, warnings, command_events;
 };
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "record/log/hold_report.h"
+#include "tracker/consume/deferred/error_tally.h"
 
 /* What the log and the terminal say about the records that still need the handler. All functions
  * but the first walk through them, which is too slow for each turn. None changes the flow. */
@@ -10,13 +11,16 @@ struct consume;
 /* Counts the records that are read, and have no outcome. */
 int64_t unfinished_count(const struct consume *c);
 
-struct failed_records {
-    int64_t retrying; /* with the deferred records that wait behind them */
-    int64_t refused;  /* they have no journal line yet */
+/* The records that are read, and have no line with an outcome yet. A record whose first attempt is
+ * in progress is in none of the numbers. */
+struct unfinished_tally {
+    int64_t retrying; /* they have failed, and are tried again */
+    int64_t waiting;  /* they have not failed, and wait for another record or for the handler */
+    int64_t processed, unconfirmed, refused; /* only their lines are missing */
+    struct error_tally errors; /* the last error of each retrying record, and that of an outage */
 };
 
-/* Counts the records that have failed, and have not succeeded since. */
-struct failed_records unfinished_count_failed(const struct consume *c);
+void unfinished_tally(const struct consume *c, struct unfinished_tally *t);
 
 /* Fills all of the evidence except `worked_ms`. */
 void unfinished_describe(const struct consume *c, struct hold_evidence *e);

@@ -16,11 +16,14 @@
  *         Repair it. The tracker restarts the handler by itself.
  *     21:07:43  ERROR  8 more crashes: KeyError: 'vat'                       a reminder
  *     21:08:02  the handler works again                                      the end
+ *     processed 40  retrying 0  refused 1  unconfirmed 0                     the status area
+ *     refused: unknown product LAMP-9
  *
  *   view.c           chooses between news and reminders, and writes them
  *   view_command.c   words how a command has ended, and what it has printed in place of an answer
  *   view_stderr.c    shows the command's standard error
  *   view_orders.c    words what happens to orders, and decides when the handler works again
+ *   view_status.c    words the status area, and knows which causes still hold
  *   view_log.c       words the other entries of the log
  *
  * The console adds the processed orders. No stored text depends on the view. Any thread may log;
@@ -29,6 +32,7 @@
 #define VIEW_REMINDER_MS 30000
 #define VIEW_TROUBLES    16
 #define VIEW_BLOCKS      1024
+#define VIEW_OUTCOMES    64
 
 /* Each has limits of its own, so that a flood of refusals hides no outage. */
 enum view_subject { VIEW_HANDLER, VIEW_REFUSALS, VIEW_REPEATS, VIEW_OTHERS, VIEW_SUBJECTS };
@@ -77,10 +81,33 @@ struct view_stderr {
     int64_t shown_lines, cut_lines;
 };
 
+/* What the second row of the status area may show. */
+struct view_cause {
+    int64_t number;    /* a later cause has a higher one; 0: the place is unused */
+    const char *label; /* static, such as "refused" */
+    const char *hint;  /* static; it follows the text even if that is cut; may be NULL */
+    char text[400];    /* safe to print */
+};
+
+struct view_status {
+    int64_t processed, refused, unconfirmed; /* the events that have their journal line */
+    int64_t last_number;
+    struct view_fault {
+        uint64_t fault; /* of the error as the flow keeps it */
+        struct view_cause cause;
+    } failures[ERROR_TALLY_CAUSES];
+    /* The latest refused or unconfirmed events that were not processed since. */
+    struct view_event {
+        uint64_t place, event; /* two hashes, by either of which it is recognized */
+        struct view_cause cause;
+    } outcomes[VIEW_OUTCOMES];
+};
+
 /* The caller sets the first part, and zeroes the rest. Times are monotonic. */
 struct view {
     int fd;
     bool has_colors;
+    bool has_status_area;
     const struct clock *clock;
     enum processor_kind handler;
     const char *url; /* processor.url as the user has written it */
@@ -93,24 +120,23 @@ struct view {
         int64_t reminder_ms; /* 0: none is due */
     } ledgers[VIEW_SUBJECTS];
     bool is_stopping;
-    _Atomic int64_t rows; /* of the terminal, written so far */
     struct view_stderr errors;
+    struct view_status status;
 
     /* Of view_orders.c. */
     int64_t waiting; /* the orders that are read and unfinished */
-    struct failed_records failed;
-    int64_t count_due_ms;  /* of `failed` */
+    struct unfinished_tally open;
+    int64_t count_due_ms;  /* of `open` */
     bool has_failed_start; /* that was the last failure, so no order is to blame */
     bool has_recovered;    /* a success suggests that, and no failure has followed */
     struct failure_news recoveries;
     char last_error[400]; /* of an order that may still fail; or "" */
     int last_status;      /* of that response; or 0 */
-    int64_t error_row;    /* where the terminal last had such an error */
 
     /* Of view_command.c. */
-    bool awaits_suspect;     /* the last news was a crash */
-    const char *ignored;     /* static; why a line of the command was no answer, or NULL */
-    bool has_ignored_answer; /* such a line began with a brace, since the last timeout */
+    bool awaits_suspect;       /* the last news was a crash */
+    enum ignored_kind ignored; /* why a line of the command was no answer */
+    char json_fault[80];       /* of the last such line that was IGNORED_BROKEN */
 };
 
 /* ---- view.c ---- */
@@ -123,8 +149,8 @@ void view_say(struct view *v, enum log_level level, const char *text);
 void view_say_plain(struct view *v, const char *text);
 void view_say_more(struct view *v, const char *text);
 
-/* True if what was written just before this row is about to leave the screen. */
-bool view_has_scrolled(const struct view *v, int64_t row);
+/* Returns the columns of the terminal. */
+int view_width(const struct view *v);
 
 /* Shows a failure and returns true, or counts it for the next reminder. */
 bool view_report(struct view *v, const struct view_report *r);
@@ -140,12 +166,16 @@ void view_end(struct view *v, enum view_subject subject, const struct log_event 
 /* Call it in each turn. */
 void view_tick(struct view *v, bool is_stopping);
 
-/* Shows the lines and counts that remain. Call it when the workers have ended. */
+/* Shows the lines and counts that remain, and removes the status area. Call it when the workers
+ * have ended. */
 void view_close(struct view *v);
 
 /* ---- view_command.c ---- */
 
 struct command_observer view_command_observer(struct view *v);
+
+/* Appends why a line of the command was no answer. */
+void view_command_add_verdict(const struct view *v, enum ignored_kind kind, struct strbuf *out);
 
 /* Says which order a crash has hit, if that crash was news. */
 void view_command_name_suspect(struct view *v, const char *order);
@@ -171,16 +201,18 @@ const char *view_stderr_recent_error(const struct view *v);
 
 /* ---- view_orders.c ---- */
 
-/* Call it in each turn, before view_tick. */
+/* Call it in each turn, before view_tick. It keeps the status area up to date. */
 void view_count_orders(struct view *v, const struct consume *c);
 
 void view_attempt(struct view *v, const struct seen_attempt *a);
-void view_refusal(struct view *v, const struct record_line *line);
+
+/* Counts an outcome, and reports it if the event is refused or unconfirmed. */
+void view_outcome(struct view *v, const struct record_line *line);
 
 /* Like view_report, for a failure of the handler. `is_of_start`: it has read no order. */
 bool view_failure(struct view *v, struct view_report r, bool is_of_start);
 
-/* Says that the handler works again, or keeps the error of failing orders on the screen. */
+/* Says that the handler works again, if that is due. */
 void view_orders_tick(struct view *v);
 
 /* Appends a stored error as the view shows it. */
@@ -188,6 +220,26 @@ void view_add_error(const struct view *v, const char *error, struct strbuf *out)
 
 /* If the status suggests a wrong setting, appends which one to check and returns true. */
 bool view_add_setting(const struct view *v, int status, struct strbuf *out);
+
+/* ---- view_status.c ---- */
+
+/* Notes how an `error` that the flow keeps is worded. `hint` is as in struct view_cause. */
+void view_status_note_failure(struct view *v, const char *error, const char *text,
+                              const char *hint);
+
+/* Returns that wording, or NULL. It is borrowed until the next failure. */
+const struct view_cause *view_status_find_failure(const struct view *v, const char *error);
+
+/* Counts an event. `text` is its cause, and NULL if the handler has confirmed its success. */
+void view_status_note_outcome(struct view *v, const struct record_line *line, const char *text,
+                              const char *hint);
+
+/* Appends the rows, each with its newline, for a terminal of this width. */
+void view_status_add_rows(const struct view *v, int width, struct strbuf *out);
+
+/* These two put the rows on the terminal, and take them off it. */
+void view_status_show(struct view *v);
+void view_status_close(struct view *v);
 
 /* ---- view_log.c ---- */
 

@@ -18,30 +18,73 @@ int64_t unfinished_count(const struct consume *c)
     return (int64_t)count;
 }
 
-static void count_slot(const struct slot *slot, struct failed_records *failed)
+/* ---- the tally ---- */
+
+static void tally_outcome(const struct slot *slot, struct unfinished_tally *t)
 {
-    if (slot->state <= SLOT_PARKED)
-        failed->retrying++;
-    else if (slot->state != SLOT_SETTLED || slot->line.outcome != RECORD_PROCESSED)
-        failed->refused++;
+    if (slot->state == SLOT_HALTED || slot->line.is_skipped)
+        return;
+    if (slot->state != SLOT_SETTLED || slot->line.outcome != RECORD_PROCESSED)
+        t->refused++;
+    else if (slot->line.assumed)
+        t->unconfirmed++;
+    else
+        t->processed++;
 }
 
-/* A deferred record that has a late slot counts by that slot. */
-struct failed_records unfinished_count_failed(const struct consume *c)
+static void tally_slot(const struct slot *slot, struct unfinished_tally *t)
 {
-    struct failed_records failed = {.retrying = (int64_t)c->env.deferred.count};
+    if (slot->state > SLOT_PARKED)
+        tally_outcome(slot, t);
+    else if (slot_has_failed(slot))
+        t->retrying++;
+    else if (slot->state != SLOT_ATTEMPTING)
+        t->waiting++;
+}
 
-    for (size_t i = 0; i < c->lane_count; i++) {
-        const struct slots *s = &c->lanes[i]->slots;
+/* Of a record that another run or a watched group has deferred, the failures are not known. Unless
+ * it waits behind another record, it was deferred because it has failed. */
+static bool has_deferral_failed(const struct deferral *d)
+{
+    if (d->first_failure_ms != 0)
+        return true;
+    return !d->previous_of_key && (d->schedule.is_inherited || d->schedule.is_deferred);
+}
 
-        for (size_t k = 0; k < s->count; k++)
-            if (slot_has_failed(slots_at(s, k)))
-                count_slot(slots_at(s, k), &failed);
-        failed.retrying -= (int64_t)s->late.count;
-        ARRAY_EACH (late, &s->late)
-            count_slot(*late, &failed);
+static void tally_lane(const struct lane *lane, struct unfinished_tally *t)
+{
+    const struct slots *s = &lane->slots;
+
+    for (size_t i = 0; i < s->count; i++) {
+        const struct slot *slot = slots_at(s, i);
+
+        tally_slot(slot, t);
+        if (slot->state <= SLOT_PARKED && slot->error[0])
+            error_tally_add(&t->errors, slot->error);
     }
-    return failed;
+    ARRAY_EACH (late, &s->late) {
+        if ((*late)->state <= SLOT_PARKED && has_deferral_failed((*late)->deferral))
+            t->retrying++;
+        else
+            tally_slot(*late, t);
+    }
+    for (const struct deferral *d = lane->deferred.waitlist->all.first; d; d = d->link.next) {
+        if (d->is_taken) /* it has a late slot */
+            continue;
+        if (has_deferral_failed(d))
+            t->retrying++;
+        else
+            t->waiting++;
+    }
+}
+
+void unfinished_tally(const struct consume *c, struct unfinished_tally *t)
+{
+    *t = (struct unfinished_tally){.errors = c->env.deferred.causes};
+    for (size_t i = 0; i < c->lane_count; i++)
+        tally_lane(c->lanes[i], t);
+    if (c->env.pace.down_ms > 0 && t->retrying + t->waiting > 0)
+        error_tally_add(&t->errors, c->env.unavailable_why);
 }
 
 /* ---- the evidence ---- */

@@ -3,7 +3,6 @@
 #include <ctype.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/param.h>
 
 #include "base/outlet.h"
 #include "base/time_units.h"
@@ -15,43 +14,22 @@
 #include "text/plural.h"
 
 #define USUAL_WIDTH  80
-#define USUAL_HEIGHT 24
-#define MESSAGE_ROWS 5                /* that a message may take */
 #define FORGOTTEN_MS (10 * MINUTE_MS) /* a failure that was away for so long is news again */
 
 /* ---- writing ---- */
 
-static struct winsize size_of(const struct view *v)
+int view_width(const struct view *v)
 {
     struct winsize size;
 
     if (ioctl(v->fd, TIOCGWINSZ, &size) < 0 || size.ws_col == 0)
-        return (struct winsize){.ws_row = USUAL_HEIGHT, .ws_col = USUAL_WIDTH};
-    return size;
+        return USUAL_WIDTH;
+    return size.ws_col;
 }
 
-static int width_of(const struct view *v)
-{
-    return size_of(v).ws_col;
-}
-
-/* A color or a character of several bytes may make the count of rows too high, never too low. */
 void view_write(struct view *v, const struct strbuf *lines)
 {
-    const char *at = strbuf_text(lines);
-    int width = width_of(v);
-
-    for (const char *end; (end = strchr(at, '\n')); at = end + 1)
-        v->rows += 1 + MAX(end - at - 1, 0) / width;
-    if (lines->len > 0)
-        outlet_write(v->fd, lines->data, lines->len);
-}
-
-bool view_has_scrolled(const struct view *v, int64_t row)
-{
-    int64_t since = v->rows - row;
-
-    return since > MESSAGE_ROWS && since >= size_of(v).ws_row - MESSAGE_ROWS;
+    outlet_write(v->fd, lines->data, lines->len);
 }
 
 static void add_headline(const struct view *v, enum log_level level, const char *text,
@@ -67,13 +45,13 @@ static void add_headline(const struct view *v, enum log_level level, const char 
                     v->has_colors ? "\033[0m" : "");
         column += strlen("ERROR  ");
     }
-    paragraph_add(out, text, (int)column, width_of(v));
+    paragraph_add(out, text, (int)column, view_width(v));
 }
 
 static void add_indented(const struct view *v, const char *text, struct strbuf *out)
 {
     strbuf_adds(out, PARAGRAPH_INDENT);
-    paragraph_add(out, text, (int)strlen(PARAGRAPH_INDENT), width_of(v));
+    paragraph_add(out, text, (int)strlen(PARAGRAPH_INDENT), view_width(v));
 }
 
 /* The log has remedies as clauses. A capital or a full stop would spoil a command or a setting. */
@@ -103,7 +81,7 @@ void view_say_plain(struct view *v, const char *text)
 {
     LOCAL_STRBUF out = {0};
 
-    paragraph_add(&out, text, 0, width_of(v));
+    paragraph_add(&out, text, 0, view_width(v));
     view_write(v, &out);
 }
 
@@ -146,9 +124,11 @@ static void begin_trouble(struct view_trouble *t, const struct view_report *r, i
 
 static void keep_cause(struct view_trouble *t, const char *cause)
 {
+    size_t len = strlen(cause);
     LOCAL_STRBUF cut = {0};
 
-    printable_add_marked(&cut, cause, strlen(cause), sizeof(t->cause) - sizeof(CUT_MARK));
+    if (printable_add_marked(&cut, cause, len, sizeof(t->cause) - sizeof(CUT_MARK)) < len)
+        strbuf_adds(&cut, CUT_MARK);
     t->has_others |= t->count > 0 && strcmp(t->cause, strbuf_text(&cut)) != 0;
     utf8_copy(t->cause, sizeof(t->cause), strbuf_text(&cut));
 }
@@ -293,6 +273,7 @@ void view_tick(struct view *v, bool is_stopping)
 
 void view_close(struct view *v)
 {
+    view_status_close(v);
     view_stderr_close(v);
     for (enum view_subject subject = 0; subject < VIEW_SUBJECTS; subject++)
         view_remind(v, subject);

@@ -3,7 +3,9 @@
 
 #include "tracker/view/view.h"
 
-#include "base/json_doc.h"
+#include <inttypes.h>
+
+#include "base/utf8.h"
 #include "text/format.h"
 #include "text/plain_line.h"
 #include "text/plural.h"
@@ -16,46 +18,60 @@
 
 /* ---- lines that are no answers ---- */
 
-static bool is_json(const char *line, size_t len)
-{
-    struct cJSON *value = json_doc_read(line, len);
-    bool is_valid = value != NULL;
+static const struct verdict {
+    const char *cause, *remedy;
+} verdicts[] = {
+    [IGNORED_NOTHING] = {"the handler prints no answer", HOW_TO_ANSWER},
+    [IGNORED_TEXT] = {"the handler prints a line that is not JSON",
+                      "Standard output is for answers. Write other text to standard error."},
+    [IGNORED_NO_RESULT] = {"a line of the handler has no \"result\" of ok, retry or reject",
+                           HOW_TO_ANSWER},
+    [IGNORED_TOO_LONG] = {"a line of the handler is longer than processor.max_answer_bytes",
+                          "Keep answers short, and write other text to standard error."},
+    [IGNORED_NO_ID] = {"the handler's answer lacks the request's \"id\", which is a string",
+                       HOW_TO_ANSWER},
+    [IGNORED_UNKNOWN_ID] = {"the \"id\" of the handler's answer belongs to no open request",
+                            "Answer each request once, with the \"id\" of the request (not of the "
+                            "order)."},
+    [IGNORED_BROKEN] = {"the handler's answer is not JSON",
+                        "Let a library write it, such as json.dumps, JSON.stringify or jq -c."},
+    [IGNORED_TEXT_FIRST] = {"the handler prints other text on the line of its answer",
+                            "An answer must begin its line. Write other text to standard error."},
+};
 
-    cJSON_Delete(value);
-    return is_valid;
+void view_command_add_verdict(const struct view *v, enum ignored_kind kind, struct strbuf *out)
+{
+    strbuf_adds(out, verdicts[kind].cause);
+    if (kind == IGNORED_BROKEN)
+        strbuf_addf(out, ": %s", v->json_fault);
 }
 
-/* A command that works may print lines of its own, so only a line with a brace is an answer. */
-static void take_ignored_line(void *view, size_t worker, const char *line, size_t len)
+/* A command may print lines of its own, which must not hide what is wrong with its answers. */
+static void keep_verdict(struct view *v, const struct ignored_line *line)
+{
+    if (line->id || line->kind > IGNORED_NO_RESULT || line->kind > v->ignored)
+        v->ignored = line->kind;
+    if (line->kind == IGNORED_BROKEN)
+        utf8_copy(v->json_fault, sizeof(v->json_fault), line->fault);
+}
+
+static void take_ignored_line(void *view, size_t worker, const struct ignored_line *line)
 {
     struct view *v = view;
     struct view_report r = {VIEW_OTHERS, LOG_WARN, .one = "ignored line", .many = "ignored lines"};
-    LOCAL_STRBUF quote = {0};
+    LOCAL_STRBUF quote = {0}, cause = {0};
     char first;
 
-    if (line)
-        plain_line_add(&quote, line, len, QUOTE_BYTES);
+    if (line->text)
+        plain_line_add(&quote, line->text, line->len, QUOTE_BYTES);
     view_stderr_note_output(v, worker, &quote);
     first = *strbuf_text(&quote);
-    if (first == ' ' || first == '}') /* it continues the line before */
-        return;
-    if (!line) {
-        r.cause = "a line of the handler is longer than processor.max_answer_bytes";
-        r.remedy = "Keep answers short, and write other text to standard error.";
-    } else if (is_json(line, len)) {
-        r.cause = "a line of the handler lacks \"result\" or the request's \"id\"";
-        r.remedy = HOW_TO_ANSWER;
-    } else if (first == '{') {
-        r.cause = "the handler's answer is not JSON";
-        r.remedy = "Let a library write it, such as json.dumps, JSON.stringify or jq -c.";
-    } else {
-        r.cause = "the handler prints a line that is not JSON";
-        r.remedy = "Standard output is for answers. Write other text to standard error.";
-    }
-    if (!v->ignored || first == '{')
-        v->ignored = r.cause;
-    v->has_ignored_answer |= first == '{';
-    r.headline = r.cause;
+    if (line->kind == IGNORED_TEXT && (first == ' ' || first == '}'))
+        return; /* it continues the line before */
+    keep_verdict(v, line);
+    view_command_add_verdict(v, line->kind, &cause);
+    r.headline = r.cause = cause.data;
+    r.remedy = verdicts[line->kind].remedy;
     r.quote = quote.data;
     view_report(v, &r);
 }
@@ -77,26 +93,41 @@ static bool report_end(struct view *v, const struct command_end *end, struct vie
     return view_failure(v, r, !end->has_read);
 }
 
+/* More time would not help a handler whose answer was ignored. */
+static void report_ignored_answer(struct view *v, const struct command_end *end)
+{
+    enum ignored_kind kind = end->ignored ? end->ignored : v->ignored;
+    struct view_report r = {.one = "timeout", .many = "timeouts"};
+    LOCAL_STRBUF cause = {0}, what = {0};
+
+    view_command_add_verdict(v, kind, &cause);
+    strbuf_addf(&what, "gave no valid answer within %" PRId64 " ms, so the tracker killed it",
+                end->timeout_ms);
+    r.cause = cause.data;
+    r.remedy = kind == IGNORED_TEXT ? HOW_TO_ANSWER : verdicts[kind].remedy;
+    v->awaits_suspect = report_end(v, end, r, what.data) && end->has_worked;
+}
+
 static void report_timeout(struct view *v, const struct command_end *end, const char *how)
 {
     const char *advice = command_end_advice(end);
     struct view_report r = {.one = "timeout", .many = "timeouts"};
+    LOCAL_STRBUF cause = {0};
 
-    if (end->silence == SILENCE_NO_ANSWERS) {
-        r.cause = v->ignored ? v->ignored : "the handler prints no answer";
-        r.remedy = HOW_TO_ANSWER;
-    } else if (advice) {
-        r.cause = r.remedy = advice;
-    } else if (v->has_ignored_answer && v->ignored) {
-        r.cause = v->ignored;
-        r.remedy = "If an ignored line was its answer, repair that. If it is only slow, raise "
-                   "processor.timeout_ms.";
+    if (advice) {
+        strbuf_addf(&cause, "no answer in time; %s", advice);
+        r.remedy = advice;
+    } else if (end->has_overtaken) {
+        strbuf_adds(&cause, "the handler answers later requests, but not this one in time");
+        r.remedy = "It must answer every request within processor.timeout_ms, even one that it "
+                   "skips.";
     } else {
-        r.cause = "the handler does not answer in time";
-        r.remedy = "If it is only slow, raise processor.timeout_ms.";
+        strbuf_adds(&cause, "the handler does not answer within processor.timeout_ms");
+        r.remedy = "It must answer every request, even one that it skips. If it is only slow, "
+                   "raise processor.timeout_ms.";
     }
+    r.cause = cause.data;
     v->awaits_suspect = report_end(v, end, r, how) && end->silence == SILENCE_UNEXPLAINED;
-    v->has_ignored_answer = false;
 }
 
 static void report_idle_end(struct view *v, const char *how)
@@ -112,12 +143,15 @@ static void report_idle_end(struct view *v, const char *how)
 
 static void report_early_exit(struct view *v, const struct command_end *end)
 {
-    const struct view_report r = {
-        .one = "exit",
-        .many = "exits",
-        .cause = "the handler has exited without an answer",
-        .remedy = "It must read requests from standard input in a loop. " HOW_TO_ANSWER};
+    struct view_report r = {
+        .one = "exit", .many = "exits", .cause = "the handler has exited without an answer"};
 
+    if (end->has_worked)
+        r.remedy = "It has answered other requests, so look for what ends it at this one, such as "
+                   "a limit on the length of a line.";
+    else
+        r.remedy = "Check that it reads requests from standard input in a loop, however long "
+                   "their lines are. " HOW_TO_ANSWER;
     v->awaits_suspect = report_end(v, end, r, "has exited without an answer");
 }
 
@@ -154,12 +188,15 @@ static void report_crash(struct view *v, const struct command_end *end, const ch
 static void take_end(void *view, size_t worker, const struct command_end *end, const char *error)
 {
     struct view *v = view;
+    bool has_printed = end->ignored || end->silence == SILENCE_NO_ANSWERS;
     LOCAL_STRBUF how = {0}, cause = {0};
 
     view_stderr_end_process(v, worker, &cause);
     command_end_add_words(end, &how);
     if (end->is_idle)
         report_idle_end(v, how.data);
+    else if (end->kind == COMMAND_TOO_SLOW && has_printed)
+        report_ignored_answer(v, end);
     else if (end->kind == COMMAND_TOO_SLOW)
         report_timeout(v, end, how.data);
     else if (end->kind == COMMAND_EXITED && end->status == 0)

@@ -11,7 +11,20 @@
 #include "record/letters/shown_error.h"
 #include "tracker/consume/answer.h"
 
-#define COUNT_MS 200 /* a count of the failing orders walks through all windows */
+#define COUNT_MS 200 /* a count of the open orders walks through all windows */
+
+/* Where to look if the error of an endpoint has no reason. */
+struct lead {
+    const char *remedy;
+    const char *hint; /* the same for the status area */
+};
+
+static const struct lead no_lead;
+static const struct lead slow_endpoint = {
+    "The endpoint may have stored the order. If it is only slow, raise processor.timeout_ms.",
+    " (processor.timeout_ms); the order may be stored"};
+static const struct lead silent_endpoint = {"Look for the reason in the endpoint's own log.",
+                                            "; see the endpoint's own log"};
 
 /* ---- words ---- */
 
@@ -21,7 +34,7 @@ void view_add_error(const struct view *v, const char *error, struct strbuf *out)
     LOCAL_STRBUF shown = {0};
 
     if (v->ignored && shown_error_is_about_output(error))
-        strbuf_adds(&shown, v->ignored);
+        view_command_add_verdict(v, v->ignored, &shown);
     else
         shown_error_add(&shown, error);
     explanation_add_once(out, strbuf_text(&shown));
@@ -79,8 +92,34 @@ bool view_add_setting(const struct view *v, int status, struct strbuf *out)
     return true;
 }
 
+/* Most frameworks fill the body of a 500 only with the name of that status. */
+static bool is_bare_500(int status, const char *error)
+{
+    return status == 500 && (!strchr(error, ':') || strcasestr(error, "Internal Server Error"));
+}
+
+/* The request has reached the endpoint. `status` is 0 if no response came. */
+static const struct lead *find_lead(const struct view *v, enum record_reason reason, int status,
+                                    const char *error)
+{
+    if (v->handler != PROCESSOR_HTTP)
+        return &no_lead;
+    if (reason == RECORD_TIMEOUT)
+        return &slow_endpoint;
+    return status == 0 || is_bare_500(status, error) ? &silent_endpoint : &no_lead;
+}
+
+static const struct lead *lead_of_attempt(const struct view *v, const struct attempt_result *r)
+{
+    if (r->status == 0 && r->hint != HINT_NO_ANSWER)
+        return &no_lead;
+    return find_lead(v, r->reason, r->status, r->text);
+}
+
 static void add_remedy(const struct view *v, const struct seen_attempt *a, struct strbuf *out)
 {
+    const struct lead *lead = lead_of_attempt(v, a->result);
+
     if (view_add_setting(v, a->result->status, out))
         return;
     if (a->result->kind == ATTEMPT_UNAVAILABLE) {
@@ -89,6 +128,8 @@ static void add_remedy(const struct view *v, const struct seen_attempt *a, struc
     } else if (v->handler == PROCESSOR_COMMAND) {
         strbuf_adds(out,
                     "The order is tried again. If you change the handler, restart the tracker.");
+    } else if (lead->remedy) {
+        strbuf_addf(out, "%s The tracker tries the order again by itself.", lead->remedy);
     } else {
         strbuf_adds(out, "The tracker tries it again by itself.");
     }
@@ -96,7 +137,7 @@ static void add_remedy(const struct view *v, const struct seen_attempt *a, struc
 
 /* ---- failures ---- */
 
-/* A handler may log its exception, and give the tracker no reason. */
+/* A handler may log its exception, and give the tracker a poor reason. */
 static void keep_error(struct view *v, const char *cause)
 {
     const char *logged = view_stderr_recent_error(v);
@@ -113,12 +154,9 @@ bool view_failure(struct view *v, struct view_report r, bool is_of_start)
     r.subject = VIEW_HANDLER;
     v->has_failed_start = is_of_start;
     v->has_recovered = false;
-    v->failed.retrying++; /* until the next count */
+    v->open.retrying++; /* until the next count */
     keep_error(v, r.cause);
-    if (!view_report(v, &r))
-        return false;
-    v->error_row = v->rows;
-    return true;
+    return view_report(v, &r);
 }
 
 static void report_attempt(struct view *v, const struct seen_attempt *a)
@@ -156,15 +194,49 @@ static void name_suspect(struct view *v, const struct seen_attempt *a)
     view_command_name_suspect(v, order.data);
 }
 
-void view_refusal(struct view *v, const struct record_line *line)
+/* Gives the status area the words for this attempt, or for the end of its process. That a command
+ * gave no reason would fill the row, and leave no room for what it has logged. */
+static void keep_for_status(struct view *v, const struct attempt_result *r)
+{
+    const char *logged = view_stderr_recent_error(v);
+    bool has_no_reason = strncmp(r->text, STORED_NO_REASON, strlen(STORED_NO_REASON)) == 0;
+    LOCAL_STRBUF text = {0};
+
+    if (logged && has_no_reason)
+        strbuf_addf(&text, "on standard error: %s", logged);
+    else
+        strbuf_adds(&text, v->last_error);
+    if (text.len > 0)
+        view_status_note_failure(v, answer_logged_text(r), text.data, lead_of_attempt(v, r)->hint);
+}
+
+/* ---- outcomes ---- */
+
+/* The stored error of a timeout does not say what a command has done instead, and it has a long
+ * remark. So the wording of an earlier attempt is better. */
+static void add_cause_of_refusal(const struct view *v, const struct record_line *line,
+                                 const char *error, struct strbuf *out)
+{
+    const struct view_cause *known = view_status_find_failure(v, error);
+
+    if (known && line->reason == RECORD_TIMEOUT)
+        strbuf_adds(out, known->text);
+    else
+        add_explained(v, error, &line->explanation, out);
+}
+
+static void report_refusal(struct view *v, const struct record_line *line)
 {
     const struct explanation *x = &line->explanation;
     const char *error = line->error ? line->error : record_reason_name(line->reason);
     bool is_given_up = action_is_given_up_error(error, strlen(error));
     bool is_dropped = line->outcome == RECORD_DROPPED;
+    const struct lead *lead = &no_lead;
     struct view_report r = {VIEW_REFUSALS, LOG_WARN, .one = "refusal", .many = "refusals"};
-    LOCAL_STRBUF headline = {0}, cause = {0};
+    LOCAL_STRBUF headline = {0}, cause = {0}, remedy = {0}, lasting = {0};
 
+    if (line->processor && !is_given_up)
+        lead = find_lead(v, line->reason, line->processor_status, error);
     add_order(line->order, &line->message, &headline);
     if (is_given_up) /* the error itself begins with "given up" */
         strbuf_addc(&headline, ' ');
@@ -172,15 +244,45 @@ void view_refusal(struct view *v, const struct record_line *line)
         strbuf_adds(&headline, is_dropped ? " dropped: " : " refused: ");
     add_explained(v, error, x, &headline);
     view_add_error(v, x->summary ? x->summary : error, &cause);
+    if (lead->remedy)
+        strbuf_addf(&remedy, "%s ", lead->remedy);
+    if (!is_given_up && !is_dropped)
+        strbuf_adds(&remedy, "To list such orders and send them again: monitor refused --by-cause");
     r.headline = headline.data;
     r.cause = strbuf_text(&cause);
-    if (!is_given_up && !is_dropped)
-        r.remedy = "To list such orders and send them again: monitor refused --by-cause";
+    r.remedy = remedy.data;
     r.is_of_new_order = true;
     v->has_recovered = false; /* this may be why no order fails any more */
-    v->count_due_ms = 0;
     view_stderr_flush(v);
     view_report(v, &r);
+    add_cause_of_refusal(v, line, error, &lasting);
+    view_status_note_outcome(v, line, strbuf_text(&lasting), lead->hint);
+}
+
+/* The console gives each such order a row, unless there are too many. So only a cause is news. */
+static void report_unconfirmed(struct view *v, const struct record_line *line)
+{
+    struct view_report r = {VIEW_REFUSALS, LOG_WARN, .one = "unconfirmed order",
+                            .many = "unconfirmed orders", .cause = line->assumed};
+    LOCAL_STRBUF headline = {0};
+
+    add_order(line->order, &line->message, &headline);
+    strbuf_addf(&headline, " is unconfirmed: %s", line->assumed);
+    r.headline = headline.data;
+    r.remedy = "It is not sent again, so look it up in your system. To list such orders: monitor "
+               "refused";
+    view_report(v, &r);
+    view_status_note_outcome(v, line, line->assumed, NULL);
+}
+
+void view_outcome(struct view *v, const struct record_line *line)
+{
+    if (line->outcome != RECORD_PROCESSED)
+        report_refusal(v, line);
+    else if (line->assumed)
+        report_unconfirmed(v, line);
+    else
+        view_status_note_outcome(v, line, NULL, NULL);
 }
 
 /* ---- the end of the failures ---- */
@@ -192,7 +294,7 @@ static void show_recovery(struct view *v)
 
     if (!v->has_recovered)
         return;
-    if (v->failed.retrying + v->failed.refused > 0 && !v->has_failed_start)
+    if (v->open.retrying + v->open.refused > 0 && !v->has_failed_start)
         return;
     if (!failure_news_add(&v->recoveries, text, true, clock_mono_ms(v->clock)))
         return;
@@ -203,34 +305,21 @@ static void show_recovery(struct view *v)
     view_end(v, VIEW_OTHERS, NULL);
     view_say(v, LOG_INFO, text);
     v->has_recovered = v->has_failed_start = false;
-    v->ignored = NULL;
+    v->ignored = IGNORED_NOTHING;
     *v->last_error = '\0';
 }
 
 /* While single orders keep failing, the success of another order proves no repair. */
 static void take_success(struct view *v, const struct seen_attempt *a)
 {
-    if (!a->is_first)
-        v->count_due_ms = 0;
     if (v->handler == PROCESSOR_SIMULATE || !*v->last_error)
         return;
+    if (a->result->hint == HINT_SAYS_FAILED) {
+        v->has_recovered = false;
+        return;
+    }
     v->has_recovered |= v->has_failed_start || !a->is_first;
     show_recovery(v);
-}
-
-/* Processed orders would scroll the cause away, and the next attempt may be minutes ahead. */
-static void keep_error_in_sight(struct view *v)
-{
-    LOCAL_STRBUF text = {0};
-
-    if (!view_has_scrolled(v, v->error_row))
-        return;
-    view_remind(v, VIEW_REFUSALS);
-    if (v->failed.retrying > 0 && *v->last_error) {
-        strbuf_addf(&text, "an order is still retrying; the last error was: %s", v->last_error);
-        view_say(v, LOG_WARN, text.data);
-    }
-    v->error_row = v->rows;
 }
 
 /* ---- use ---- */
@@ -242,12 +331,15 @@ void view_attempt(struct view *v, const struct seen_attempt *a)
 
     if (v->handler == PROCESSOR_WATCH)
         return;
-    if (a->kind == SEEN_SUCCESS)
+    if (a->kind == SEEN_SUCCESS) {
         take_success(v, a);
-    else if (v->handler != PROCESSOR_COMMAND || !has_ended)
+        return;
+    }
+    if (v->handler != PROCESSOR_COMMAND || !has_ended)
         report_attempt(v, a);
     else if (r->hint == HINT_NO_ANSWER)
         name_suspect(v, a);
+    keep_for_status(v, r);
 }
 
 void view_count_orders(struct view *v, const struct consume *c)
@@ -255,14 +347,14 @@ void view_count_orders(struct view *v, const struct consume *c)
     int64_t now_ms = clock_mono_ms(v->clock);
 
     v->waiting = unfinished_count(c);
-    if (!*v->last_error || now_ms < v->count_due_ms)
+    if (now_ms < v->count_due_ms)
         return;
-    v->failed = unfinished_count_failed(c);
+    unfinished_tally(c, &v->open);
     v->count_due_ms = now_ms + COUNT_MS;
+    view_status_show(v);
 }
 
 void view_orders_tick(struct view *v)
 {
     show_recovery(v);
-    keep_error_in_sight(v);
 }

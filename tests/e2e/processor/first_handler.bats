@@ -6,7 +6,7 @@ load ../../support/flow_on_kafka
 load ../../support/deferring
 
 drain_in_terminal() { # [OPTION]...
-  script -qc "$(printf '%q ' "$ROOT/bin/tracker" --drain "$@")" /dev/null </dev/null | tr -d '\r'
+  TERM=dumb script -qc "$(printf '%q ' "$ROOT/bin/tracker" --drain "$@")" /dev/null </dev/null | tr -d '\r'
 }
 
 @test "a terminal shows the error of a retrying order once and in local time, but a pipe and -q do not" {
@@ -49,4 +49,43 @@ drain_in_terminal() { # [OPTION]...
   unset PROCESSOR_URL
   export PROCESSOR_KIND=command PROCESSOR_TIMEOUT_MS=500
   PROCESSOR_COMMAND='cat >/dev/null' drain_in_terminal | grep 'flush each answer'
+}
+
+# drain_with_handler SHELL_CODE: the command confirms order A, and runs the code for each other one, with its `id`.
+drain_with_handler() {
+  begin_deferring
+  cat >handler.sh <<END
+answer() { echo '{"id": "'"\$id"'", "result": "ok"}'; }
+while read -r line; do
+  id=\${line#*\"id\":\"} id=\${id%%\"*}
+  case \$line in *'"id":"'[AC]'"'*) answer ;; *) $1 ;; esac
+done
+END
+  unset PROCESSOR_URL
+  export PROCESSOR_KIND=command PROCESSOR_COMMAND='sh handler.sh' PROCESSOR_TIMEOUT_MS=1500
+  send A:paid B:paid C:paid
+  drain_in_terminal | tr -s '\n ' ' ' | tee shown
+}
+
+@test "a command that prints text before its answer hears that, and not of a longer timeout" {
+  drain_with_handler "printf 'sending mail... '; answer"
+  grep -q 'other text on the line of its answer.*no valid answer' shown
+  run -1 grep timeout_ms shown
+}
+
+@test "a command whose answer has a raw tab hears what the reader of answers says" {
+  drain_with_handler "printf '{\"id\": \"%s\", \"result\": \"reject\", \"error\": \"no\\tstock\"}\\n' \"\$id\""
+  grep -q "order B (paid) failed: the handler's answer is not JSON: control character in a string" shown
+  run -1 grep -E 'timeout_ms|lacks' shown
+}
+
+@test "a command that skips a request is not called slow" {
+  drain_with_handler continue
+  grep -q 'must answer every request within' shown
+}
+
+@test "a command that exits at one request is not told to read in a loop" {
+  drain_with_handler 'exit 0'
+  grep -q 'It has answered other requests' shown
+  run -1 grep loop shown
 }

@@ -15,13 +15,13 @@
 
 struct command;
 
-/* What the tracker's terminal learns of the workers. All is borrowed during the call. A `line` has
- * the bytes as they came, and is NULL if it was longer than processor.max_answer_bytes. */
+/* What the tracker's terminal learns of the workers. All is borrowed during the call. */
 struct command_observer {
     void *self;
+    /* `line` has the bytes as they came, and is NULL if it exceeds processor.max_answer_bytes. */
     void (*error_line)(void *self, size_t worker, const char *line, size_t len);
     /* The line is on standard output, and answers no open request. */
-    void (*ignored_line)(void *self, size_t worker, const char *line, size_t len);
+    void (*ignored_line)(void *self, size_t worker, const struct ignored_line *line);
     /* A process has ended, and not because its work was done. `error` says why the tracker could
      * make no process, or is NULL. */
     void (*end)(void *self, size_t worker, const struct command_end *end, const char *error);

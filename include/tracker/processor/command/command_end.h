@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
+#include "tracker/processor/command/ignored_line.h"
 
 /* How a process of the user's command has ended. Pure. */
 
@@ -32,6 +33,10 @@ struct command_end {
     int signal;    /* COMMAND_SIGNALED */
     bool has_read; /* some of its input, so it has started */
     bool is_idle;  /* it seems to have ended because no order came; a guess */
+    /* Only for the observer. */
+    bool has_worked;           /* this or another process has answered a request */
+    bool has_overtaken;        /* it has answered a request after its oldest open one */
+    enum ignored_kind ignored; /* what it has printed in place of an answer to that one */
     /* COMMAND_TOO_SLOW. */
     int64_t timeout_ms;
     enum command_silence silence;

@@ -32,6 +32,10 @@ struct exchange_answer {
  * or -1 if the line is not one JSON object or array. */
 int exchange_read(struct exchange_answer *answer, const char *text, size_t len);
 
+/* The same, and -1 comes with `e`, which may be NULL, if the text begins like an object. */
+int exchange_read_or_explain(struct exchange_answer *answer, const char *text, size_t len,
+                             struct err *e);
+
 /* Finds the end of the object or array with which `text` begins; another object may follow. Returns
  * its length, 0 if more text is needed, or -1 if it is no JSON, or only a part of a line. As pretty
  * printers indent what is in an object, one that begins a line is in no other. */

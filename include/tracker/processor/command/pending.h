@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "port/processor.h"
+#include "tracker/processor/command/ignored_line.h"
 
 /* The requests that one worker has not answered yet, in the order in which they were sent. An
  * answer names its request by an id, and answers may come in any order. Pure. */
@@ -21,6 +22,8 @@ struct pending {
     int64_t error_ms;    /* when a line had its id and an error or no JSON; 0: none had */
     bool is_deferred;    /* see `is_late` in struct attempt */
     bool has_timed_out;
+    bool is_overtaken;         /* a later request was answered while this was the oldest */
+    enum ignored_kind ignored; /* of the lines that may have been meant as its answer */
 };
 
 /* Begin with `= {0}`. A request is valid until the next one is added or removed. */

@@ -161,7 +161,8 @@ static void read_result(struct exchange_answer *answer, const struct scan_value 
     }
 }
 
-int exchange_read(struct exchange_answer *answer, const char *text, size_t len)
+int exchange_read_or_explain(struct exchange_answer *answer, const char *text, size_t len,
+                             struct err *e)
 {
     struct scan s;
     struct scan_value key;
@@ -175,6 +176,7 @@ int exchange_read(struct exchange_answer *answer, const char *text, size_t len)
     *answer = (struct exchange_answer){0};
     if (scan_begin(&s, text + mark, len - mark) < 0)
         return -1;
+    s.reader.e = e;
     while ((rc = scan_next(&s, &key, &value)) == 1) {
         if (scan_is(&key, "id") && value.kind == JSON_STRING)
             id_len = scan_text(&value, id, sizeof(id)); /* some encoders escape slashes */
@@ -190,7 +192,14 @@ int exchange_read(struct exchange_answer *answer, const char *text, size_t len)
     }
     if (id_len > 0)
         *(rc == 0 ? &answer->id : &answer->broken_id) = exchange_id_hash(id, id_len);
+    if (rc < 0 && !s.reader.failed_at) /* the scan itself has stopped, between two members */
+        err_set(e, ERR_RUNTIME, "expected ',' or a last '}'");
     return rc;
+}
+
+int exchange_read(struct exchange_answer *answer, const char *text, size_t len)
+{
+    return exchange_read_or_explain(answer, text, len, NULL);
 }
 
 /* Text after the last bracket makes a log line of it; only another object may follow an object. */

@@ -89,7 +89,9 @@ static void write_errors(size_t worker, const char *lines)
 
 static void print(const char *line)
 {
-    view_command_observer(&view).ignored_line(&view, 0, line, strlen(line));
+    const struct ignored_line judged = ignored_line_judge(line, strlen(line));
+
+    view_command_observer(&view).ignored_line(&view, 0, &judged);
 }
 
 static void crash(struct command_end end, const char *errors)
@@ -110,18 +112,6 @@ static int times_shown(const char *words)
     return count;
 }
 
-static bool is_on_screen(const char *words)
-{
-    LOCAL_STRBUF shown = {0};
-    const char *top;
-
-    assert_true(disk_read(view.fd, 0, 1 << 20, &shown) > 0);
-    top = shown.data + shown.len;
-    for (int rows = 0; top > shown.data && rows < 24; top--)
-        rows += top[-1] == '\n';
-    return strstr(top, words) != NULL;
-}
-
 static void attempt(int order, enum seen_kind kind, bool is_first, struct attempt_result r)
 {
     const struct text_buffer id = format_text("A-%d", order);
@@ -139,7 +129,7 @@ static void succeed(bool is_first)
 static void recover(void)
 {
     succeed(false);
-    view.failed.retrying = 0;
+    view.open.retrying = 0;
     view_tick(&view, false);
 }
 
@@ -262,13 +252,16 @@ TEST(a_give_up_gets_no_advice_and_one_wrong_answer_is_not_called_slow)
 {
     const struct order_facts order = {.id = "A-1", .status = "paid"};
 
-    view_refusal(&view, &(struct record_line){.order = &order,
+    view_outcome(&view, &(struct record_line){.order = &order,
                                               .outcome = RECORD_DEAD_LETTERED,
                                               .error = "given up by hand: answered 500"});
-    view_refusal(&view, &(struct record_line){
+    view_outcome(&view, &(struct record_line){
                             .order = &order, .outcome = RECORD_DROPPED, .error = "no stock"});
     print("{'id': 'a', 'result': 'ok'}");
-    crash(TOO_SLOW(SILENCE_UNEXPLAINED), "");
+    crash((struct command_end){.kind = COMMAND_TOO_SLOW,
+                               .timeout_ms = 5000,
+                               .ignored = IGNORED_BROKEN},
+          "");
     crash(TOO_SLOW(SILENCE_UNEXPLAINED), "");
     expect_golden("advice");
 }
@@ -351,6 +344,19 @@ TEST(a_count_of_repeats_names_the_repeated_block)
     assert_int_equal(times_shown("2 more repeats on standard error, such as: got order 2"), 1);
 }
 
+TEST(a_reminder_marks_a_cause_that_it_cuts)
+{
+    LOCAL_STRBUF error = {0};
+
+    for (int i = 0; i < 60; i++)
+        strbuf_adds(&error, i % 2 ? "no " : "stock ");
+    for (int i = 0; i < 6; i++)
+        settle(i, error.data);
+    assert_int_equal(times_shown(CUT_MARK), 0);
+    pass(30);
+    assert_int_equal(times_shown(CUT_MARK), 1);
+}
+
 /* ---- what the terminal claims ---- */
 
 /* c: an order crashes the command  f: it cannot start  u: the endpoint is unavailable
@@ -369,7 +375,7 @@ static void play(const char *steps)
         else if (*steps == 'r')
             settle(1, "no database");
         else
-            view.failed.retrying = *steps - '0';
+            view.open.retrying = *steps - '0';
         pass(1);
     }
 }
@@ -394,19 +400,59 @@ TEST(the_handler_works_again_only_when_its_failed_orders_have_succeeded)
     }
 }
 
-TEST(the_error_of_a_retrying_order_stays_on_the_screen_while_others_are_processed)
+TEST(a_failure_of_an_endpoint_has_the_remedy_that_fits_it)
 {
-    write_errors(0, "step 1\nfailed: no 'vat'\nstep 2\n");
-    attempt(1, SEEN_FAILURE, true,
-            (struct attempt_result){.kind = ATTEMPT_RETRY, .text = "the command answered retry"});
-    for (int i = 0; i < 200; i++) {
-        view.failed.retrying = i < 100;
-        settle(i, NULL);
-        pass(1);
-        assert_true(i >= 100 || is_on_screen("no 'vat'"));
+    static const struct {
+        struct attempt_result result;
+        const char *remedy; /* NULL: none of the two */
+    } cases[] = {
+        {{.reason = RECORD_TIMEOUT, .hint = HINT_NO_ANSWER, .text = "no answer in 5000 ms"},
+         "processor.timeout_ms"},
+        {{.hint = HINT_NO_ANSWER, .text = "Empty reply from server"}, "own log"},
+        {{.status = 500, .text = "answered 500"}, "own log"},
+        {{.status = 500, .text = "answered 500: 500 Internal Server Error The server"}, "own log"},
+        {{.status = 500, .text = "answered 500: no such table"}, NULL},
+        {{.status = 429, .text = "answered 429"}, NULL},
+        {{.kind = ATTEMPT_UNAVAILABLE, .text = "no connection within 5000 ms"}, NULL},
+    };
+
+    for (size_t i = 0; i < 2 * sizeof(cases) / sizeof(*cases); i++) {
+        const struct attempt_result *r = &cases[i / 2].result;
+        const char *remedy = cases[i / 2].remedy ? cases[i / 2].remedy : "";
+        bool is_slow = strcmp(remedy, "processor.timeout_ms") == 0;
+
+        tear_down(NULL);
+        set_up(NULL);
+        view.handler = PROCESSOR_HTTP;
+        if (i % 2 == 0 || r->kind == ATTEMPT_UNAVAILABLE)
+            attempt(1, SEEN_FAILURE, true, *r);
+        else
+            view_outcome(&view, &(struct record_line){.order = &(struct order_facts){.id = "A-1"},
+                                                      .outcome = RECORD_DEAD_LETTERED,
+                                                      .processor = "http",
+                                                      .processor_status = r->status,
+                                                      .reason = r->reason,
+                                                      .error = r->text});
+        assert_int_equal(times_shown("processor.timeout_ms"), is_slow);
+        assert_int_equal(times_shown("may have stored"), is_slow);
+        assert_int_equal(times_shown("own log"), strcmp(remedy, "own log") == 0);
     }
-    assert_false(is_on_screen("no 'vat'"));
-    assert_in_range(times_shown("is still retrying"), 8, 12);
+}
+
+TEST(an_unconfirmed_order_says_so_in_its_row_and_is_news_even_among_many_orders)
+{
+    struct record_line line = {.timestamp_ms = now.wall,
+                               .order = &(struct order_facts){.id = "A-1"},
+                               .assumed = "answered 200: {\"success\": false}"};
+
+    console_settled(&console, &line);
+    console_settled(&console, &line);
+    for (int i = 2; i < 10; i++)
+        settle(i, NULL);
+    line.assumed = "answered 200: {\"error\": \"no address\"}";
+    console_settled(&console, &line);
+    pass(1);
+    expect_golden("unconfirmed");
 }
 
 TEST(a_status_that_waiting_cannot_cure_names_its_setting_and_a_refusal_has_its_summary)
@@ -423,7 +469,7 @@ TEST(a_status_that_waiting_cannot_cure_names_its_setting_and_a_refusal_has_its_s
     }
     log_with(&entries, EVENT_CIRCUIT_BREAKER_OPENED, "answered 307",
              LOG_TEXT("remedy", "repair the handler"));
-    view_refusal(&view, &(struct record_line){.order = &(struct order_facts){.id = "A-2"},
+    view_outcome(&view, &(struct record_line){.order = &(struct order_facts){.id = "A-2"},
                                               .outcome = RECORD_DEAD_LETTERED,
                                               .error = "answered 422: {\"detail\":[{\"loc\":[]}]}",
                                               .explanation = summary});
