@@ -27,6 +27,7 @@ static void fill_result(const struct attempt *a, const struct fake_answer *answe
                                  .was_interrupted = answer->was_interrupted,
                                  .is_unsent = answer->is_unsent,
                                  .status = answer->status,
+                                 .handler_ms = answer->handler_ms,
                                  .hint = answer->hint};
     if (kind == ATTEMPT_OK && answer->hint != HINT_SAYS_FAILED)
         return;

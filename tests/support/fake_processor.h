@@ -20,6 +20,7 @@ struct fake_answer {
     bool was_interrupted;
     bool is_unsent;
     int status;
+    int64_t handler_ms;
     enum result_hint hint;
     enum record_reason reason; /* 0: RECORD_PROCESS */
     const char *text;          /* NULL: "attempt N failed" */

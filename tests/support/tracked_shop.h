@@ -42,6 +42,7 @@ struct tracked_event {
     int32_t partition;
     bool is_tombstone;
     bool is_late;
+    int64_t line_wait_ms;
     bool is_dropped;           /* it is refused without a dead letter */
     const char *watched_group; /* a watcher has written the line */
     int64_t until_ms;          /* not 0: it is deferred until then, also with an error */

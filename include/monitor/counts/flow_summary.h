@@ -11,6 +11,7 @@
 #include "history/liveness/tracker_log.h"
 #include "monitor/counts/delay.h"
 #include "monitor/counts/file_state.h"
+#include "monitor/counts/latencies.h"
 #include "monitor/counts/partition.h"
 #include "monitor/counts/recent_lines.h"
 #include "monitor/counts/time_counts.h"
@@ -25,16 +26,9 @@
  * summary, the whole, covers them all. A line that is given to a part also counts in the whole,
  * which has the lists. */
 
-#define FLOW_SUMMARY_LATENCY_SECONDS 128
-#define FLOW_SUMMARY_LAST            100
-#define FLOW_SUMMARY_IN_TIME         3    /* so many orders in a row end a run of late ones */
-#define FLOW_SUMMARY_LARGE_GAP       1000 /* offsets */
-
-struct latency_second {
-    int64_t second; /* since 1970 */
-    int64_t max;
-    struct histogram histogram;
-};
+#define FLOW_SUMMARY_LAST      100
+#define FLOW_SUMMARY_IN_TIME   3    /* so many orders in a row end a run of late ones */
+#define FLOW_SUMMARY_LARGE_GAP 1000 /* offsets */
 
 /* The older part of a large journal. It is read after the recent part, for the totals only. */
 struct flow_summary_history {
@@ -62,7 +56,7 @@ struct flow_summary {
     struct window window;
     struct partition_table partitions;
     struct error_groups errors;
-    struct latency_second *latency; /* FLOW_SUMMARY_LATENCY_SECONDS of them */
+    struct latencies *latencies;
     struct order_sums orders;
     struct histogram latency_total; /* of all lines, history included */
     int64_t latency_total_ms;       /* the sum of all latencies */
@@ -100,7 +94,8 @@ struct flow_summary {
     uint64_t with_whole_second; /* orders whose timestamp is a whole second */
     struct {
         int64_t at_ms;
-        int64_t latency_ms; /* -1: unknown */
+        int64_t made_ms;
+        int64_t latency_ms; /* until its outcome; -1: unknown */
         bool is_failed;
         bool is_dead_letter;
         bool is_given_up;

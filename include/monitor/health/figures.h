@@ -154,7 +154,6 @@ struct figure_latency {
     int64_t p95; /* -1 below 20 samples */
     int64_t p99; /* -1 below 100 samples */
     int64_t max;
-    int64_t resolution; /* in ms: 1, or 1000 when the timestamps of all orders are whole seconds */
 };
 
 enum trend { TREND_UNKNOWN, TREND_STEADY, TREND_DRAINING, TREND_GROWING };
@@ -234,7 +233,11 @@ struct figures {
     bool are_late_apart; /* many late ones of the last records came before the latest run */
     bool is_backlog;     /* the newest order was made before the last start of the tracker */
 
-    struct figure_latency latency;
+    struct figure_latency latency;      /* until the outcome: people and the alarm get this one */
+    struct figure_latency line_latency; /* until the journal line */
+    int64_t
+        latency_resolution_ms; /* 1, or 1000 if the timestamps of all orders are whole seconds */
+
     struct order_report orders;                /* of the last 60 complete seconds */
     const struct order_summary *order_summary; /* NULL: there are no answers, or this is_part */
     const struct service_summary *services; /* NULL unless it is a trace: figures_take_services */
@@ -423,8 +426,8 @@ struct figure {
     enum figure_form form;
 };
 
-extern const struct figure figures_of_flow[], figures_of_latency[], figures_of_lag[],
-    figures_of_processor[], figures_of_orders[], figures_of_tracker[],
+extern const struct figure figures_of_flow[], figures_of_line_latency[], figures_of_latency[],
+    figures_of_lag[], figures_of_processor[], figures_of_orders[], figures_of_tracker[],
     figures_of_reader[];                           /* of struct figures */
 extern const struct figure figures_of_window[];    /* of struct figure_window */
 extern const struct figure figures_of_partition[]; /* of struct figure_partition */

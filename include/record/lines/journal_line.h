@@ -37,7 +37,8 @@ struct journal_line {
     enum record_outcome outcome; /* only with has_outcome */
     int64_t attempts;            /* 0 if unknown */
     bool has_latency;
-    int64_t latency_ms; /* from the order's timestamp to the line; negative if clocks disagree */
+    int64_t latency_ms;   /* from the order's timestamp to the line; negative if clocks disagree */
+    int64_t line_wait_ms; /* how much of it the line has waited behind earlier records; or 0 */
     struct scan_value error;
     struct scan_value error_summary, error_masked, error_detail; /* see explanation.h */
     struct scan_value reason;
@@ -87,6 +88,12 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len);
 static inline const struct scan_value *journal_line_summary(const struct journal_line *line)
 {
     return line->error_summary.kind == JSON_STRING ? &line->error_summary : &line->error;
+}
+
+/* From the order's timestamp to its outcome. People read this as the latency. */
+static inline int64_t journal_line_answer_latency(const struct journal_line *line)
+{
+    return line->latency_ms - line->line_wait_ms;
 }
 
 #define ORDER_ID_SIZE 256 /* longer ones are cut */

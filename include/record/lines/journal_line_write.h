@@ -36,6 +36,7 @@ struct record_line {
     const char *receipt;  /* the processor's own name for the result; NULL if none */
     size_t receipt_len;
     int64_t latency_ms;
+    int64_t line_wait_ms; /* the part of it that came after the outcome; 0 leaves the member out */
     int64_t
         next_attempt_ms; /* of a deferred record: the end of a long wait that was asked for, or 0 */
     const char *dlq_topic; /* NULL unless dead-lettered */
@@ -106,6 +107,7 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_PROCESSOR, "processor") \
     ROW(JOURNAL_KEY_WATCHED_GROUP, "watched_group") \
     ROW(JOURNAL_KEY_LATENCY, "latency_ms") \
+    ROW(JOURNAL_KEY_LINE_WAIT, "line_wait_ms") \
     ROW(JOURNAL_KEY_ORDER_ID, "order_id") \
     ROW(JOURNAL_KEY_ORDER_STATUS, "order_status") \
     ROW(JOURNAL_KEY_ORDER_CUSTOMER, "order_customer") \

@@ -54,7 +54,15 @@ struct processor_metrics {
     int64_t head_offset;
     char head_order[64]; /* the id of its order; "" if it is unknown */
     bool is_unavailable;
+    int64_t unanswered; /* the attempts in `handler_ms` that have got no answer; 0: none is known */
+    double others_ms;   /* with them: the mean of the other attempts; NAN: there are none */
 };
+
+/* The mean time in which the handler has answered; NAN: unknown. */
+static inline double processor_metrics_answer_ms(const struct processor_metrics *m)
+{
+    return m->unanswered > 0 ? m->others_ms : m->handler_ms;
+}
 
 /* The metrics that the tracker logs. A number is -1 if the line does not have it. */
 struct log_metrics {

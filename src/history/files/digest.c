@@ -24,6 +24,7 @@ enum {
     IS_LATE = 1 << 14,
     IS_DEFERRED = 1 << 15,
     HAS_NULL_VALUE = 1 << 16,
+    HAS_LINE_WAIT = 1 << 17,
 };
 
 #define HAS_TEXTS (IS_FAILED | IS_DEFERRED)
@@ -54,7 +55,8 @@ static int flags_of(const struct journal_line *l)
            l->is_replay * IS_REPLAY | l->is_recreated * IS_RECREATED | l->is_watched * IS_WATCHED |
            l->is_taken * IS_TAKEN | l->is_assumed * IS_ASSUMED | l->is_skipped * IS_SKIPPED |
            (l->kind == JOURNAL_STATE) * IS_STATE | l->is_late * IS_LATE |
-           l->is_deferred * IS_DEFERRED | l->has_null_value * HAS_NULL_VALUE;
+           l->is_deferred * IS_DEFERRED | l->has_null_value * HAS_NULL_VALUE |
+           (l->line_wait_ms > 0) * HAS_LINE_WAIT;
 }
 
 static void pack_value(struct strbuf *out, const struct scan_value *v)
@@ -101,6 +103,8 @@ void digest_add(struct digest *d, int64_t at, size_t len, const struct journal_l
     if (flags & HAS_RARE_NUMBERS)
         PACK_NUMBERS(&d->bytes, line->kind, line->outcome, line->attempts, line->skipped,
                      line->elsewhere, line->first_timestamp_ms, line->gap_from, line->gap_to);
+    if (flags & HAS_LINE_WAIT)
+        PACK_NUMBERS(&d->bytes, line->line_wait_ms);
     if (flags & HAS_TEXTS) {
         pack_value(&d->bytes, &line->error);
         pack_value(&d->bytes, &line->reason);
@@ -182,6 +186,7 @@ static void unpack_line(struct reading *r, int64_t flags)
     l->first_timestamp_ms = is_rare ? unpack_number(u) : -1;
     l->gap_from = is_rare ? unpack_number(u) : 0;
     l->gap_to = is_rare ? unpack_number(u) : 0;
+    l->line_wait_ms = flags & HAS_LINE_WAIT ? unpack_number(u) : 0;
     l->error = flags & HAS_TEXTS ? unpack_value(u) : (struct scan_value){0};
     l->reason = flags & HAS_TEXTS ? unpack_value(u) : (struct scan_value){0};
 }

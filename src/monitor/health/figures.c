@@ -150,7 +150,7 @@ static void take_last(struct figures *f, const struct flow_summary *d)
         f->last_given_up += d->last[i].is_given_up;
         if (d->last[i].is_failed && !d->last[i].is_given_up)
             take_failure(f, d->last[i].at_ms, d->last[i].is_dead_letter);
-        if (d->last[i].latency_ms >= 0 && d->last[i].at_ms - d->last[i].latency_ms >= from_ms)
+        if (d->last[i].latency_ms >= 0 && d->last[i].made_ms >= from_ms)
             histogram_add(&latency, d->last[i].latency_ms);
     }
     f->success_last = share((uint64_t)(f->last_count - failed), (uint64_t)f->last_count);
@@ -170,29 +170,27 @@ static void take_totals(struct figures *f, const struct flow_summary *d)
     take_last(f, d);
 }
 
+static struct figure_latency latency_of(const struct latency_sum *sum)
+{
+    return (struct figure_latency){.count = sum->histogram.count,
+                                   .p50 = percentile(&sum->histogram, 0.50, 1, sum->max),
+                                   .p95 = percentile(&sum->histogram, 0.95, 20, sum->max),
+                                   .p99 = percentile(&sum->histogram, 0.99, 100, sum->max),
+                                   .max = sum->max};
+}
+
 static void take_latency(struct figures *f, const struct flow_summary *d)
 {
-    struct histogram sum = {0};
-    int64_t now = f->now_ms / 1000;
-    struct figure_latency *l = &f->latency;
+    uint64_t count = d->latency_total.count;
+    struct latency_sum sum;
 
-    *l = (struct figure_latency){.max = -1, .resolution = 1};
-    for (int i = 0; i < FLOW_SUMMARY_LATENCY_SECONDS; i++) {
-        const struct latency_second *s = &d->latency[i];
-
-        if (s->second >= now || s->second < now - FIGURES_MINUTE || s->histogram.count == 0)
-            continue;
-        histogram_merge(&sum, &s->histogram);
-        l->max = MAX(l->max, s->max);
-    }
-    l->count = sum.count;
-    l->p50 = percentile(&sum, 0.50, 1, l->max);
-    l->p95 = percentile(&sum, 0.95, 20, l->max);
-    l->p99 = percentile(&sum, 0.99, 100, l->max);
-    if (l->p99 >= 0)
-        f->late_share = late_share(f, &sum);
-    if (d->latency_total.count >= 20 && d->with_whole_second == d->latency_total.count)
-        l->resolution = 1000;
+    latencies_sum(d->latencies, LATENCY_TO_LINE, f->now_ms, FIGURES_MINUTE, &sum);
+    f->line_latency = latency_of(&sum);
+    latencies_sum(d->latencies, LATENCY_TO_ANSWER, f->now_ms, FIGURES_MINUTE, &sum);
+    f->latency = latency_of(&sum);
+    if (f->latency.p99 >= 0)
+        f->late_share = late_share(f, &sum.histogram);
+    f->latency_resolution_ms = count >= 20 && d->with_whole_second == count ? 1000 : 1;
 }
 
 static void take_orders(struct figures *f, const struct flow_summary *d)
@@ -554,15 +552,23 @@ const struct figure figures_of_window[] = {
     {"success", IN(figure_window, success), AS_SHARE}, {0},
 };
 
+const struct figure figures_of_line_latency[] = {
+    {"n", IN(figures, line_latency.count)},
+    {"p50", IN(figures, line_latency.p50)},
+    {"p95", IN(figures, line_latency.p95)},
+    {"p99", IN(figures, line_latency.p99)},
+    {"max", IN(figures, line_latency.max)},
+    {"resolution_ms", IN(figures, latency_resolution_ms)},
+    {"skewed_share", IN(figures, skewed), AS_SHARE},
+    {"skew_max_ms", IN(figures, largest_skew_ms)},
+    {0},
+};
+
 const struct figure figures_of_latency[] = {
-    {"n", IN(figures, latency.count)},
     {"p50", IN(figures, latency.p50)},
     {"p95", IN(figures, latency.p95)},
     {"p99", IN(figures, latency.p99)},
     {"max", IN(figures, latency.max)},
-    {"resolution_ms", IN(figures, latency.resolution)},
-    {"skewed_share", IN(figures, skewed), AS_SHARE},
-    {"skew_max_ms", IN(figures, largest_skew_ms)},
     {0},
 };
 
@@ -611,7 +617,7 @@ const struct figure figures_of_tracker[] = {
     {"failed_total", IN(figures, total.failed)},
     {"success_60s", IN(figures, minute.success), AS_SHARE},
     {"dlq_60s", IN(figures, minute.dlq)},
-    {"latency_p99_ms", IN(figures, latency.p99)},
+    {"latency_p99_ms", IN(figures, line_latency.p99)},
     {"lag", IN(figures, lag.messages)},
     {"dups_total", IN(figures, dups)},
     {"rewinds_total", IN(figures, rewinds)},

@@ -159,8 +159,8 @@ static void leave_out_moved(struct figure_lag *lag, const struct flow_summary *d
 
 static void take_log(struct figures *f, const struct tracker_log *log)
 {
-    static const struct processor_metrics unknown = {-1, -1, -1, -1, -1, (double)NAN, -1,
-                                                     -1, -1, -1, -1, "", false};
+    static const struct processor_metrics unknown = {-1, -1, -1, -1,    -1, (double)NAN, -1, -1, -1,
+                                                     -1, -1, "", false, 0,  (double)NAN};
     int64_t now = f->now_ms / 1000;
     const struct log_metrics *m = log->metrics_ms && !log->stopped_ms ? &log->metrics : NULL;
 
@@ -258,6 +258,9 @@ static void add_tracker(struct figures *f, const struct figures *t)
         f->processor.p50 = t->processor.p50;
         f->processor.p99 = t->processor.p99;
     }
+    f->processor.others_ms =
+        fmax(f->processor.others_ms, processor_metrics_answer_ms(&t->processor));
+    f->processor.unanswered += t->processor.unanswered;
     f->processor.handler_ms = fmax(f->processor.handler_ms, t->processor.handler_ms);
     add_known(&f->processor.waiting, t->processor.waiting);
     add_known(&f->processor.workers, t->processor.workers);

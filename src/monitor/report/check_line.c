@@ -287,7 +287,7 @@ static void add_figures(const struct figures *f, struct strbuf *out)
     check_number(out, "success", f->minute.success * 100, 2, success.text);
     check_number(out, "lag", (double)f->lag.messages, 0, ";;;0");
     check_number(out, "dlq", (double)f->minute.dlq, 0, ";;;0");
-    check_number(out, "p99", (double)f->latency.p99, 0, latency.text);
+    check_number(out, "p99", (double)f->line_latency.p99, 0, latency.text);
 }
 
 /* ---- the line ---- */

@@ -198,8 +198,9 @@ static void write_records(struct writer *w)
     while ((t = next_tracker(w)))
         add_int(w, t->total.retried < 0 ? -1 : t->total.received + t->total.retried);
     begin(w, "latency_seconds", "histogram",
-          "Time from the timestamp of an event until the tracker wrote its journal line. Labels: "
-          "tracker, le.");
+          "Time from the timestamp of an event until the tracker wrote its journal line. That "
+          "includes the wait of the line behind earlier records, which the alarm `latency` leaves "
+          "out. Labels: tracker, le.");
     while ((t = next_tracker(w)))
         add_latency(w, t);
 }

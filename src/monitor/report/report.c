@@ -541,7 +541,8 @@ void report_json(const struct figures *f, struct strbuf *out)
     add_object(&w, "15m", figures_of_window, &f->quarter);
     add_object(&w, "all", figures_of_window, &f->total);
     json_end_object(&w);
-    add_object(&w, "latency_ms", figures_of_latency, f);
+    add_object(&w, "latency_ms", figures_of_line_latency, f);
+    add_object(&w, "answer_latency_ms", figures_of_latency, f);
     add_object(&w, "lag", figures_of_lag, f);
     add_object(&w, "processor", figures_of_processor, f);
     add_hold(&w, f);

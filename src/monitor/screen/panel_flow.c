@@ -125,6 +125,7 @@ static void add_handler(struct fields *t, const struct view *v)
 {
     const struct figures *f = v->tiles;
     const struct figures *holder = figures_holder(v->figures);
+    double answer_ms = processor_metrics_answer_ms(&f->processor);
     /* The header says that the processing is simulated. */
     struct field *row = fields_add(t, f->is_simulated ? 5 : 8, "handler");
 
@@ -133,8 +134,10 @@ static void add_handler(struct fields *t, const struct view *v)
         add_hold(row, holder);
     if (f->is_simulated)
         field_add(row, "simulated");
-    if (isfinite(f->processor.handler_ms))
-        field_add(row, "%s each", format_latency((int64_t)ceil(f->processor.handler_ms)).text);
+    if (isfinite(answer_ms))
+        field_add(row, "%s each", format_latency((int64_t)ceil(answer_ms)).text);
+    if (f->processor.unanswered > 0)
+        field_add(row, "%s unanswered", format_count(f->processor.unanswered).text);
     if (f->needs_workers)
         field_add(row, "all busy");
     else if (knows_waiting(f, holder))
@@ -147,7 +150,8 @@ static void add_handler(struct fields *t, const struct view *v)
 static void add_latency(struct fields *t, const struct view *v)
 {
     const struct figure_latency *l = &v->tiles->latency;
-    struct field *row = fields_add(t, l->p50 < 0 ? 2 : 7, "done after");
+    const char *label = v->tiles->flow->is_watched ? "commit after" : "done after";
+    struct field *row = fields_add(t, l->p50 < 0 ? 2 : 7, label);
 
     row->style = judged(v, HEALTH_LATENCY);
     field_add(row, "%s", l->p50 < 0 ? "-" : format_latency(l->p50).text);

@@ -60,6 +60,20 @@ static int64_t int_or(const struct scan_value *v, int64_t otherwise)
     return scan_int(v, &n) == 0 ? n : otherwise;
 }
 
+static void read_latency(struct journal_line *line,
+                         const struct scan_value found[JOURNAL_KEY_COUNT])
+{
+    int64_t latency_ms = int_or(&found[JOURNAL_KEY_LATENCY], INT64_MIN);
+    int64_t wait_ms = int_or(&found[JOURNAL_KEY_LINE_WAIT], 0);
+
+    if (latency_ms < -LATENCY_MAX_MS || latency_ms > LATENCY_MAX_MS)
+        return;
+    line->has_latency = true;
+    line->latency_ms = latency_ms;
+    if (wait_ms > 0 && wait_ms <= LATENCY_MAX_MS)
+        line->line_wait_ms = wait_ms;
+}
+
 /* Without an outcome, `deserialized` and `error` tell whether the record failed. */
 static void read_outcome(struct journal_line *line, const struct scan_value *outcome)
 {
@@ -213,10 +227,7 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     line->is_replay = found[JOURNAL_KEY_REPLAY].kind == JSON_TRUE;
     line->is_recreated = found[JOURNAL_KEY_RECREATED].kind == JSON_TRUE;
     line->attempts = int_or(&found[JOURNAL_KEY_ATTEMPTS], 0);
-    line->latency_ms = int_or(&found[JOURNAL_KEY_LATENCY], INT64_MIN);
-    line->has_latency = line->latency_ms >= -LATENCY_MAX_MS && line->latency_ms <= LATENCY_MAX_MS;
-    if (!line->has_latency)
-        line->latency_ms = 0;
+    read_latency(line, found);
     line->error = found[JOURNAL_KEY_ERROR];
     line->error_summary = found[JOURNAL_KEY_SUMMARY];
     line->error_masked = found[JOURNAL_KEY_MASKED];

@@ -164,6 +164,8 @@ static void write_result(struct json_writer *w, const struct record_line *r)
     if (r->watched_group)
         json_text(w, KEY(WATCHED_GROUP), r->watched_group);
     json_int(w, KEY(LATENCY), r->latency_ms);
+    if (r->line_wait_ms > 0)
+        json_int(w, KEY(LINE_WAIT), r->line_wait_ms);
     journal_line_write_order(w, r->order);
     journal_line_write_event(w, &r->message, r->order);
     if (r->dlq_topic) {

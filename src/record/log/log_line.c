@@ -95,6 +95,12 @@ static void read_partition(struct log_metrics *m, const cJSON *object)
     m->partition_count++;
 }
 
+static void read_unanswered(struct processor_metrics *m, const cJSON *unanswered)
+{
+    m->unanswered = log_member_count(unanswered, "attempts");
+    m->others_ms = cJSON_GetNumberValue(json_doc_get(unanswered, "others_ms"));
+}
+
 static void read_max_rate(struct log_metrics *m, const cJSON *object)
 {
     double per_second = cJSON_GetNumberValue(json_doc_get(object, "per_second"));
@@ -157,6 +163,7 @@ void log_line_metrics(const struct log_line *line, struct log_metrics *m)
     m->processor.p50 = rounded_or_unknown(times, "p50");
     m->processor.p99 = rounded_or_unknown(times, "p99");
     m->processor.is_unavailable = log_member_is_true(line->metadata, "processor_unavailable");
+    read_unanswered(&m->processor, json_doc_get(line->metadata, "unanswered"));
     read_max_rate(m, json_doc_get(line->metadata, "max_rate"));
     read_delayed_letter(m, json_doc_get(line->metadata, "delayed_dead_letter"));
     open_transaction_read(&m->open_transaction, line->metadata);

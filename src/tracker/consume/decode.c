@@ -62,7 +62,7 @@ static bool is_skipped(const struct slot *slot, const struct lane_env *env)
 }
 
 /* The record says nothing about the handler or the settings. */
-static void skip(struct lane *lane, struct slot *slot)
+static void skip(struct lane *lane, struct slot *slot, const struct lane_env *env)
 {
     /* Readers rely on the line of a built-in order to have a valid one. */
     if (slot->order.kind == ORDER_BUILTIN)
@@ -70,7 +70,7 @@ static void skip(struct lane *lane, struct slot *slot)
     slot->order.is_decoded = true;
     slot->line.is_skipped = true;
     slot->line.attempts = 1;
-    slots_settle(&lane->slots, slot, RECORD_PROCESSED);
+    slots_settle(&lane->slots, slot, RECORD_PROCESSED, env->now_ms);
 }
 
 bool decode_order(struct lane *lane, struct slot *slot, struct lane_env *env)
@@ -82,7 +82,7 @@ bool decode_order(struct lane *lane, struct slot *slot, struct lane_env *env)
     slots_count_order(&lane->slots, &env->pool, slot, env->window_bytes);
     slot->is_forgotten = false;
     if (is_skipped(slot, env)) {
-        skip(lane, slot);
+        skip(lane, slot, env);
         return false;
     }
     if (env->is_first_contact)

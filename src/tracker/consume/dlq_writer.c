@@ -122,7 +122,7 @@ void dlq_writer_reported(struct lane *lane, struct lane_env *env, const struct s
     slot->line.dlq_partition = r->partition;
     slot->line.dlq_offset = r->offset;
     log_refusal(slot, env, EVENT_RECORD_DEAD_LETTERED);
-    slots_settle(&lane->slots, slot, RECORD_DEAD_LETTERED);
+    slots_settle(&lane->slots, slot, RECORD_DEAD_LETTERED, env->now_ms);
 }
 
 /* Returns NULL if one of the texts is NULL. */
@@ -157,7 +157,7 @@ static void add_warning(struct slot *slot)
 static void drop(struct lane *lane, struct slot *slot, const struct lane_env *env)
 {
     log_refusal(slot, env, EVENT_RECORD_DROPPED);
-    slots_settle(&lane->slots, slot, RECORD_DROPPED);
+    slots_settle(&lane->slots, slot, RECORD_DROPPED, env->now_ms);
 }
 
 /* Invariant 4 of docs/internals.md: each of these ends with a dead letter that Kafka acknowledges,

@@ -408,6 +408,22 @@ tests:
           - labels: '{alertname="OrderTrackerSlow", severity="ticket"}'
             value: 1
 
+  - name: only the lines of orders are late
+    interval: 15s
+    input_series:
+      - series: order_tracker_latency_seconds_bucket{job="order-tracker", instance="a", le="10.0"}
+        values: 0+10x80
+      - series: order_tracker_latency_seconds_bucket{job="order-tracker", instance="a", le="30.0"}
+        values: 0+20x80
+      - series: order_tracker_latency_seconds_bucket{job="order-tracker", instance="a", le="+Inf"}
+        values: 0+20x80
+      - series: order_tracker_health{job="order-tracker", instance="a", rule="latency"}
+        values: 0x80
+    promql_expr_test:
+      - expr: count(ALERTS)
+        eval_time: 12m
+        exp_samples: []
+
   - name: offsets are missing
     interval: 15s
     input_series:

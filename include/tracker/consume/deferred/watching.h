@@ -9,7 +9,8 @@
 void watching_defer(struct lane *lane, struct slot *slot, int64_t since_ms);
 
 /* The group has given the record up, and has made its dead letter if it has one. */
-void watching_refuse(struct lane *lane, struct slot *slot, const struct attempt_result *r);
+void watching_refuse(struct lane *lane, struct slot *slot, const struct lane_env *env,
+                     const struct attempt_result *r);
 
 /* Makes the deferred records due that the group has finished. Call it after each turn's answers. */
 void watching_wake(struct lane *lane, const struct lane_env *env);

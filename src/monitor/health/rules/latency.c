@@ -1,5 +1,6 @@
-/* How long after they were made are the orders handled? A delay is over when later orders were in
- * time, or when the outage that caused it has ended. A note then names it for 15 minutes.
+/* How long after they were made are the orders handled? The wait of a finished order's line behind
+ * earlier records does not count. A delay is over when later orders were in time, or when the
+ * outage that caused it has ended. A note then names it for 15 minutes.
  *
  * An event does not count if it was created before the tracker started, was sent again, or was over
  * 10 seconds old when it reached Kafka. With little traffic, the last 100 events count, and five of
@@ -9,6 +10,8 @@
 
 #include <math.h>
 #include <sys/param.h>
+
+#include "text/plural.h"
 
 #define LATENCY_MS ((FIGURES_MINUTE + 1) * INT64_C(1000)) /* so old is the oldest latency in p99 */
 
@@ -123,6 +126,18 @@ static bool has_known_cause(const struct figures *f)
     return is_due_to_outage(f) || is_catching_up(f);
 }
 
+/* A watcher sees only commits, which other programs make every few seconds. The percentiles of
+ * several trackers then say nothing either, and each tracker is judged by its own. */
+static bool has_watcher(const struct figures *f)
+{
+    const struct figures *t;
+
+    for (int i = 0; (t = figures_tracker(f, i)); i++)
+        if (t->flow->is_watched)
+            return true;
+    return false;
+}
+
 static struct problem judge_present(const struct figures *f)
 {
     int64_t latency_ms = latency_of(f);
@@ -137,7 +152,7 @@ static struct problem judge_present(const struct figures *f)
         level = LEVEL_CRIT;
     if (level > LEVEL_OK && is_backlog_of_start(f))
         return problem_none(BACKLOG_OF_THE_START);
-    if (f->flow->is_watched) /* other programs commit only every few seconds */
+    if (has_watcher(f))
         return problem_none(COMMITTED_WITHIN);
     if (level == LEVEL_OK)
         return problem_none(IN_TIME);
@@ -209,6 +224,17 @@ static struct problem judge(const struct figures *f)
 
 #define CAUGHT_UP "the tracker has caught up"
 
+static void add_handler(const struct processor_metrics *m, struct strbuf *out)
+{
+    double answer_ms = processor_metrics_answer_ms(m);
+
+    if (isfinite(answer_ms))
+        strbuf_addf(out, ", the handler takes %s", format_latency(llround(answer_ms)).text);
+    if (m->unanswered > 0)
+        strbuf_addf(out, ", and %s recent attempt%s got no answer",
+                    format_count(m->unanswered).text, PLURAL_S(m->unanswered));
+}
+
 static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
 {
     struct text_buffer latency = format_latency(latency_of(f));
@@ -233,9 +259,7 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     case DELAYED:
         strbuf_adds(&w->what, "Orders are delayed");
         strbuf_addf(&w->cause, "they are handled %s after they were made", latency.text);
-        if (isfinite(f->processor.handler_ms))
-            strbuf_addf(&w->cause, ", the handler takes %s",
-                        format_latency(llround(f->processor.handler_ms)).text);
+        add_handler(&f->processor, &w->cause);
         rule_add_workers_remedy(f, &w->remedy);
         break;
     case WERE_DELAYED:

@@ -45,7 +45,7 @@ static struct figures healthy(void)
         .success_last = 1,
         .last_count = 100,
         .latency_last = -1,
-        .latency = {.count = 1000, .p50 = 10, .p95 = 20, .p99 = 30, .max = 40, .resolution = 1},
+        .latency = {.count = 1000, .p50 = 10, .p95 = 20, .p99 = 30, .max = 40},
         .lag = {.messages = 0, .max_partition = -1, .clear_seconds = 0},
         .start_age_ms = -1,
         .stop_age_ms = -1,

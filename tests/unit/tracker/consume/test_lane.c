@@ -1004,6 +1004,28 @@ TEST(a_full_window_whose_oldest_record_is_settled_can_wait_for_better_proof)
     wind_down_abandon(&f->lane, &f->env);
 }
 
+TEST(a_line_says_how_long_it_has_waited_after_the_answer)
+{
+    static const struct {
+        int64_t wait_ms;
+        const char *members;
+    } cases[] = {{5000, "\"latency_ms\":6702,\"line_wait_ms\":5000,"},
+                 {99, "\"latency_ms\":1801,\"order_id\""}};
+    struct fixture *f = *state;
+
+    widen(f, LANE_ORDER_NONE);
+    for (int64_t i = 0; i < 2; i++) {
+        f->env.wall_ms = WALL_MS;
+        take_keyed(f, "a");
+        take_keyed(f, "b");
+        sleep_ms(f, 300);
+        answer_at(f, 2 * i + 1, ATTEMPT_OK);
+        sleep_ms(f, cases[i].wait_ms);
+        answer_at(f, 2 * i, ATTEMPT_OK);
+        assert_non_null(strstr(f->line.data, cases[i].members));
+    }
+}
+
 TEST(records_of_one_key_are_processed_one_after_the_other)
 {
     struct fixture *f = *state;
