@@ -30,6 +30,15 @@ struct retrying_order {
     bool may_be_booked;                          /* any of its deferred records */
 };
 
+/* The deferred records that count against the success rate. One that only waits does not. */
+struct failing_events {
+    int64_t count;    /* an attempt of theirs has failed */
+    int64_t unsure;   /* they may have failed, or only wait for a slow answer */
+    int64_t since_ms; /* when the oldest of both kinds arrived; 0: there is none */
+};
+
+struct failing_events story_failing_events(const struct story *s);
+
 /* Returns the first deferred record that has failed, or else the first one, or NULL. */
 const struct fact *story_retrying(const struct story *s);
 

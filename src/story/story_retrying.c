@@ -211,6 +211,34 @@ const struct fact *story_retrying(const struct story *s)
     return first;
 }
 
+/* The record may have no timestamp, or one of a clock that is ahead. */
+static int64_t arrival_ms(const struct fact *deferred)
+{
+    const struct fact_detail *d = deferred->detail;
+
+    return d->kafka_ms > 0 ? MIN(d->kafka_ms, d->since_ms) : d->since_ms;
+}
+
+/* A watcher may know only the commit, which says that a record is deferred, but not why. */
+struct failing_events story_failing_events(const struct story *s)
+{
+    struct failing_events e = {0};
+
+    ARRAY_EACH (f, &s->facts) {
+        if (!is_deferred(*f) || (*f)->waits_for)
+            continue;
+        if ((*f)->detail->error)
+            e.count++;
+        else if (fact_is(*f, FACT_IS_WATCHED))
+            e.unsure++;
+        else
+            continue;
+        if (e.since_ms == 0 || arrival_ms(*f) < e.since_ms)
+            e.since_ms = arrival_ms(*f);
+    }
+    return e;
+}
+
 const char *retrying_summary(const struct fact *deferred)
 {
     const struct fact_detail *d = deferred->detail;

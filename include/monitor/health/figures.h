@@ -148,6 +148,14 @@ struct figure_window {
     double success;                /* a share from 0 to 1 */
 };
 
+/* The success rate that people see: figures_success.c has the rule. The counts are of events. */
+struct figure_success {
+    double percent;  /* rounded down to hundredths; NAN: there is no rate */
+    bool is_minimum; /* some events may have fared better than they are counted */
+    int64_t seconds; /* of the period; -1: the counts are those of the last records */
+    int64_t processed, refused, failing;
+};
+
 struct figure_latency {
     uint64_t count; /* of the last 60 complete seconds */
     int64_t p50;
@@ -221,6 +229,8 @@ struct figures {
     int64_t span_ms;            /* from the first event to the newest */
     int64_t journal_bytes;
     int64_t disk_free; /* bytes, where the journal is; of several trackers unknown */
+
+    struct figure_success success_rate;
 
     bool is_simulated; /* the last started tracker has no code; as in the flow summary if unknown */
     double success_last;  /* of the last FLOW_SUMMARY_LAST records, of a day at most */
@@ -382,9 +392,12 @@ static inline int64_t figures_min_known(int64_t a, int64_t b)
     return a < 0 || (b >= 0 && b < a) ? b : a;
 }
 
-/* The last step of figures_take: what the log says, and whether the tracker lives. Of several
+/* A step of figures_take: what the log says, and whether the tracker lives. Of several
  * trackers, also what only the journal of each one shows. */
 void figures_take_log(struct figures *f, const struct flow_summary *d);
+
+/* The last step of figures_take. */
+void figures_take_success(struct figures *f);
 
 /* The state for the screen. Programs get IDLE or QUIET also while orders wait, and people HELD. */
 const char *figures_state_word(const struct figures *f);
@@ -429,5 +442,6 @@ struct figure {
 extern const struct figure figures_of_flow[], figures_of_line_latency[], figures_of_latency[],
     figures_of_lag[], figures_of_processor[], figures_of_orders[], figures_of_tracker[],
     figures_of_reader[];                           /* of struct figures */
+extern const struct figure figures_of_success[];   /* of struct figure_success */
 extern const struct figure figures_of_window[];    /* of struct figure_window */
 extern const struct figure figures_of_partition[]; /* of struct figure_partition */

@@ -10,6 +10,10 @@
 /* Returns the one that has failed first, of one tracker; or NULL. */
 const struct retried_order *retried_oldest(const struct figures *tracker);
 
+/* Returns how many records of one tracker are failing, and keep its journal waiting. Once a listed
+ * one has its line, so may the unlisted ones, and they no longer count. */
+int64_t retried_count_unjournaled(const struct figures *tracker);
+
 /* Appends "SO-17 has failed 4 times: ERROR". */
 void retried_add_failure(const struct retried_order *o, struct strbuf *out);
 
@@ -17,7 +21,7 @@ void retried_add_failure(const struct retried_order *o, struct strbuf *out);
 void retried_add_found(const struct figures *f, const struct search *found, struct strbuf *out);
 
 /* Returns how many orders are retrying: the deferred ones that the inbox has, and those that keep
- * the journal of a tracker waiting. No rate or total has them yet. */
+ * the journal of a tracker waiting. No total has them yet. */
 int64_t retried_count(const struct figures *f);
 
 /* The same for an alarm or a note. `deferred` is from the metrics, which are some seconds old. So

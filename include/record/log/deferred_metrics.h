@@ -17,6 +17,7 @@ struct deferred_metrics {
     bool is_full;  /* their memory */
     bool drops;    /* an order that is given up becomes no dead letter */
     int64_t records;
+    int64_t failing; /* those of them with a failed attempt; -1: a tracker up to 0.16.0 */
     int64_t orders;
     int64_t lasting;  /* the orders that have been deferred for DEFERRED_LASTING_MS */
     int64_t since_ms; /* of the oldest record; 0: there is none */

@@ -31,6 +31,7 @@ struct retry_report {
     int64_t failing_ms; /* when the first order that still waits failed after it; 0: none has */
     int64_t count;      /* of the orders that are retried or parked */
     int64_t finished;   /* records that wait only for their journal lines meanwhile */
+    int64_t processed, refused; /* those of them that are orders; up to 0.16.0, both are -1 */
     int listed;
     struct retried_order orders[RETRY_REPORT_ORDERS]; /* the oldest failure first */
 };

@@ -347,6 +347,7 @@ void figures_take(struct figures *f, const struct flow_summary *d,
     take_hour(f, d);
     take_partitions(f, d);
     figures_take_log(f, d);
+    figures_take_success(f);
 }
 
 #define GROUPS_LATE_MS 15000 /* a trace asks for the commits every few seconds */
@@ -550,6 +551,16 @@ const struct figure figures_of_window[] = {
     {"received", IN(figure_window, received)},         {"failed", IN(figure_window, failed)},
     {"retried", IN(figure_window, retried)},           {"dlq", IN(figure_window, dlq)},
     {"success", IN(figure_window, success), AS_SHARE}, {0},
+};
+
+const struct figure figures_of_success[] = {
+    {"percent", IN(figure_success, percent), AS_MEAN},
+    {"is_minimum", IN(figure_success, is_minimum)},
+    {"seconds", IN(figure_success, seconds)},
+    {"processed", IN(figure_success, processed)},
+    {"refused", IN(figure_success, refused)},
+    {"failing", IN(figure_success, failing)},
+    {0},
 };
 
 const struct figure figures_of_line_latency[] = {

@@ -39,6 +39,18 @@ const struct retried_order *retried_oldest(const struct figures *tracker)
     return next_order(tracker, &i);
 }
 
+int64_t retried_count_unjournaled(const struct figures *tracker)
+{
+    const struct retry_report *r = tracker->retries;
+    int listed = 0;
+
+    if (!r)
+        return 0;
+    for (int i = 0; next_order(tracker, &i);)
+        listed++;
+    return listed == r->listed ? r->count : listed;
+}
+
 int64_t retried_count(const struct figures *f)
 {
     return retried_count_or(f, f->is_part || f->inbox->is_at_watcher ? deferred_orders_of(f).orders

@@ -276,12 +276,11 @@ function presentRate({ rate_10s: rate, received_60s: inMinute }) {
  * @param {Shop['report']} report
  * @returns {Child[]} nothing for a trace, which sees no results
  */
-function successRate({ trace, windows, refusals, retrying_orders: retrying }) {
-  const { received, failed } = windows['15m'];
-  if (trace || received === null || failed === null) return [];
-  if (!received) return ['No success rate: no outcome in 15 min. '];
-  const percent = Math.floor((10000 * (received - failed)) / received) / 100; // One refusal is never rounded away.
-  return ['Success rate ', h('strong', null, `${percent.toFixed(2)}\u00a0%`), ' in 15 min',
+function successRate({ trace, success_rate: rate, refusals, retrying_orders: retrying }) {
+  if (trace) return [];
+  if (rate.percent === null) return ['No success rate at present. '];
+  const period = rate.seconds === null ? `of the last ${plural(rate.processed + rate.refused, 'event')}` : `in ${roughly(rate.seconds * 1000)}`;
+  return ['Success rate ', rate.is_minimum && 'at least ', h('strong', null, `${rate.percent.toFixed(2)}\u00a0%`), ` ${period}`,
     !refusals.is_known && ', as far as is known', retrying.orders && `, ${number(retrying.orders)} retrying`, '. '];
 }
 

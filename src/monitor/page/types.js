@@ -16,7 +16,7 @@
  * @property {?string} stale_since
  * @property {?number} rate_10s
  * @property {?number} received_60s
- * @property {{'15m': {received: ?number, failed: ?number}}} windows
+ * @property {{percent: ?number, is_minimum: boolean, seconds: ?number, processed: number, refused: number}} success_rate
  * @property {{messages: ?number}} lag
  * @property {{topic: string}[]} partitions
  * @property {{level: 'whole'|'hole'|'reading'|'missing', why: ?string}} coverage

@@ -541,6 +541,7 @@ void report_json(const struct figures *f, struct strbuf *out)
     add_object(&w, "15m", figures_of_window, &f->quarter);
     add_object(&w, "all", figures_of_window, &f->total);
     json_end_object(&w);
+    add_object(&w, "success_rate", figures_of_success, &f->success_rate);
     add_object(&w, "latency_ms", figures_of_line_latency, f);
     add_object(&w, "answer_latency_ms", figures_of_latency, f);
     add_object(&w, "lag", figures_of_lag, f);

@@ -41,18 +41,20 @@ static void add_rates(struct fields *t, const struct view *v, bool is_narrow)
         field_add(row, "%s/s in 15 min", format_rate(f->rate_15m).text);
 }
 
-/* Of the last minute; of the latest records if no order came in it. */
 static struct text_buffer success_rate(const struct figures *f, bool with_period)
 {
-    if (f->minute.received > 0)
-        return format_text("%s%s", format_percent(f->minute.success).text,
-                           with_period ? " in 60 s" : "");
-    if (figures_lack_outcomes(f) || f->last_count == 0)
+    const struct figure_success *s = &f->success_rate;
+    struct text_buffer share =
+        format_text("%s%s", s->is_minimum ? ">= " : "", format_percent(s->percent / 100).text);
+
+    if (isnan(s->percent))
         return format_text("%s", with_period ? format_percent(NAN).text : "unknown");
     if (!with_period)
-        return format_percent(f->success_last);
-    return format_text("%s of last %s", format_percent(f->success_last).text,
-                       format_count(f->last_count).text);
+        return share;
+    if (s->seconds < 0)
+        return format_text("%s of last %s", share.text,
+                           format_count(s->processed + s->refused).text);
+    return format_text("%s in %s", share.text, format_duration(s->seconds * 1000).text);
 }
 
 /* A narrow tile leaves the period out, to have room for the retrying orders. */

@@ -13,6 +13,7 @@ void deferred_metrics_write(const struct deferred_metrics *m, struct json_writer
     json_begin_object(w, "deferred");
     json_int(w, "orders", m->orders);
     json_int(w, "records", m->records);
+    json_int(w, "failing", m->failing);
     json_int(w, "lasting", m->lasting);
     json_bool(w, "full", m->is_full);
     if (m->drops)
@@ -34,6 +35,7 @@ void deferred_metrics_read(struct deferred_metrics *m, const cJSON *metadata)
     m->is_full = log_member_is_true(deferred, "full");
     m->drops = log_member_is_true(deferred, "drops");
     m->records = log_member_count(deferred, "records");
+    m->failing = json_doc_integer(json_doc_get(deferred, "failing"), -1);
     m->orders = log_member_count(deferred, "orders");
     m->lasting = log_member_count(deferred, "lasting");
     m->since_ms = log_member_time(deferred, "since");

@@ -63,6 +63,8 @@ void retry_report_write(const struct retry_report *r, struct json_writer *w)
     json_begin_object(w, "retrying");
     json_int(w, "count", r->count);
     json_int(w, "finished", r->finished);
+    json_int(w, "processed", r->processed);
+    json_int(w, "refused", r->refused);
     json_begin_array(w, "orders");
     for (int i = 0; i < r->listed; i++)
         write_order(&r->orders[i], w);
@@ -92,6 +94,8 @@ void retry_report_read(struct retry_report *r, const cJSON *metadata)
     r->success_ms = log_member_time(metadata, "last_success");
     r->failing_ms = log_member_time(metadata, "failing_since");
     r->finished = log_member_count(retrying, "finished");
+    r->processed = json_doc_integer(json_doc_get(retrying, "processed"), -1);
+    r->refused = json_doc_integer(json_doc_get(retrying, "refused"), -1);
     r->count = r->listed = 0;
     cJSON_ArrayForEach(item, orders)
     {

@@ -9,6 +9,8 @@
 void retrying_rows_save(struct store *s, int64_t order, const struct story *story);
 void retrying_rows_remove(struct store *s, int64_t order);
 
+struct failing_events retrying_rows_sum_failing(struct store *s);
+
 /* Reads these columns of the table `retrying_rows`. The texts last until the next row. */
 #define RETRYING_COLUMNS                                                                        \
     "id, place, status, cause, wording, total, currency, records, since_ms, until_ms, answer, " \

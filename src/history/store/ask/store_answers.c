@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
+#include "history/store/tables/retrying_rows.h"
 
 #define PRESENT_MS    2000 /* answers of this age count as those of the present */
 #define QUICK_TAKE_MS 25
@@ -105,6 +106,7 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
         store_take_orders(s, midnight_ms);
         store_take_services(s, scope != STORE_NO_REFUSALS);
         store_take_inbox(s, scope);
+        a->failing = retrying_rows_sum_failing(s);
         take_field_gaps(s, &a->field_gaps);
         db_end(&s->db);
     }

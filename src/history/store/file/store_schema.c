@@ -6,7 +6,7 @@
 #include "history/store/tables/store_tables.h"
 
 /* Raise this when a table or a rule of story_decide changes. Each release has its own stores. */
-#define SCHEMA_VERSION 45
+#define SCHEMA_VERSION 46
 
 const uint64_t store_version =
     SCHEMA_VERSION + 100 * (sizeof(struct topic_facts) + 1000 * sizeof(struct group_facts) +
@@ -115,7 +115,8 @@ static const char derived[] =
     /* See retrying_rows.c. */
     "CREATE TABLE retrying_rows (order_n INTEGER PRIMARY KEY, id TEXT, place TEXT, status TEXT,"
     " cause TEXT, wording TEXT, total REAL, currency TEXT, records INT, since_ms INT,"
-    " until_ms INT, answer TEXT, customer TEXT, next_attempt_ms INT, may_be_booked INT);"
+    " until_ms INT, answer TEXT, customer TEXT, next_attempt_ms INT, may_be_booked INT,"
+    " failing INT, unsure INT, failing_since_ms INT);"
     "CREATE TABLE deferred_lines (order_n INT, line INT, is_lost INT, PRIMARY KEY (order_n, line))"
     " WITHOUT ROWID;"
     /* Where a copy gives a record another state at a service than the commit does. */

@@ -13,6 +13,7 @@ static void save_line(struct store *s, int64_t order, int64_t line, bool is_lost
 
 void retrying_rows_save(struct store *s, int64_t order, const struct story *story)
 {
+    const struct failing_events failing = story_failing_events(story);
     struct arena arena = {0};
     struct retrying_order o;
 
@@ -24,11 +25,13 @@ void retrying_rows_save(struct store *s, int64_t order, const struct story *stor
     }
     if (story_retrying_order(story, &arena, &o))
         db_run(&s->db,
-               "REPLACE INTO retrying_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+               "REPLACE INTO retrying_rows VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, "
+               "?, ?)",
                DB_INT(order), DB_TEXT(o.id), DB_TEXT(o.place), DB_TEXT(o.status), DB_TEXT(o.cause),
                DB_TEXT(o.wording), DB_REAL(o.total), DB_TEXT(o.currency), DB_INT(o.records),
                DB_INT(o.since_ms), DB_INT(o.until_ms), DB_TEXT(o.answer), DB_TEXT(o.customer),
-               DB_INT(o.next_attempt_ms), DB_INT(o.may_be_booked));
+               DB_INT(o.next_attempt_ms), DB_INT(o.may_be_booked), DB_INT(failing.count),
+               DB_INT(failing.unsure), DB_INT(failing.since_ms));
     arena_release(&arena);
 }
 
@@ -36,6 +39,21 @@ void retrying_rows_remove(struct store *s, int64_t order)
 {
     db_run(&s->db, "DELETE FROM retrying_rows WHERE order_n = ?", DB_INT(order));
     db_run(&s->db, "DELETE FROM deferred_lines WHERE order_n = ?", DB_INT(order));
+}
+
+struct failing_events retrying_rows_sum_failing(struct store *s)
+{
+    struct db_rows rows = db_select(&s->db,
+                                    "SELECT sum(failing), sum(unsure), min(failing_since_ms) "
+                                    "FROM retrying_rows WHERE failing + unsure > 0", );
+    struct failing_events sum = {0};
+
+    while (db_next(&rows)) {
+        sum.count = db_int(&rows);
+        sum.unsure = db_int(&rows);
+        sum.since_ms = db_int(&rows);
+    }
+    return sum;
 }
 
 static const char *text_or_empty(struct db_rows *rows)

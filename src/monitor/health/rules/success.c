@@ -124,15 +124,19 @@ static bool lacks_some(const struct figures *f, const struct problem *p)
     return p->kind <= TOO_FEW && real_failures_of_last(f).received < f->last_count;
 }
 
-static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
+/* The rule judges only outcomes. "100 % have succeeded" would deny the success rate beside it. */
+static bool hides_failing(const struct figures *f, const struct problem *p)
+{
+    return p->level == LEVEL_OK && p->kind <= OF_LAST_ORDERS && f->success_rate.failing > 0;
+}
+
+static void word_outcomes(const struct figures *f, const struct problem *p, struct problem_words *w)
 {
     const char *only = p->level > LEVEL_OK ? "Only " : "";
     const char *went_well =
         figures_only_takes(f) ? "were taken without a known refusal" : "have succeeded";
     struct text_buffer share = format_percent(p->value);
 
-    if (p->level >= LEVEL_WARN)
-        w->keys = KEYS_OF_LATEST_REFUSED;
     switch ((enum kind)p->kind) {
     case OF_BURST:
     case OF_MINUTE:
@@ -162,7 +166,17 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     }
     if (lacks_some(f, p))
         strbuf_adds(&w->what, ", not counting give-ups and repaired refusals");
-    if (p->level < LEVEL_WARN && retried_count(f) > 0) /* they are in no share yet */
+}
+
+static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
+{
+    if (p->level >= LEVEL_WARN)
+        w->keys = KEYS_OF_LATEST_REFUSED;
+    if (hides_failing(f, p))
+        strbuf_adds(&w->what, "refusals are within the limit");
+    else
+        word_outcomes(f, p, w);
+    if (p->level < LEVEL_WARN && retried_count(f) > 0) /* they are in no share of this rule */
         strbuf_addf(&w->what, "; %s retrying", format_count(retried_count(f)).text);
 }
 

@@ -278,7 +278,7 @@ class Questions(PageTest):
         self.tab.wait("#state", "no stock", "Processing is simulated")
         for lag in (0, 7):
             append("tracker.log", log_line(shop.in_ms(time.time()), "tracker.metrics", message="m", metadata={"lag": lag}))
-            self.tab.wait(".flow", "Success rate 66.66 % in 15 min", "(lag): ", f" {lag}.")
+            self.tab.wait(".flow", "Success rate 66.66 % of the last 3 events", "(lag): ", f" {lag}.")
         self.assertNotIn("Loading", self.tab.text("main"))
 
     def test_the_page_is_not_blank_while_it_loads(self):

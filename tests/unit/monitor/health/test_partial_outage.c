@@ -1,6 +1,7 @@
 /* The figures while only some events fail. A real flow writes the journal and the log, and the
  * monitor's figures are compared with what the endpoint has done. */
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,8 +20,8 @@
 #define PARTITIONS 3
 #define TIMEOUT_MS 5000
 
-/* What the endpoint does with the payments that it cannot book. */
-enum trouble { NONE, ERROR_500, HANG, ERROR_422, SLOW };
+/* What the endpoint does with the payments that it cannot book. The last two hit all events. */
+enum trouble { NONE, ERROR_500, HANG, ERROR_422, SLOW, ALL_500, UNREACHABLE };
 
 struct shop {
     enum trouble trouble;
@@ -45,14 +46,15 @@ static int sent;        /* events */
 static struct fake_answer decide(void *ctx, const struct attempt *a)
 {
     int number = (int)strtol(a->order->id, NULL, 10);
-    bool is_payment = strtol(a->order->status, NULL, 10) == PAID;
+    bool is_hit = strtol(a->order->status, NULL, 10) == PAID && number % shop.every == 0;
     struct fake_answer answer = {.later = true, .after_ms = 2};
 
     (void)ctx;
-    switch (is_payment && number % shop.every == 0 ? shop.trouble : NONE) {
+    switch (is_hit || shop.trouble >= ALL_500 ? shop.trouble : NONE) {
     case NONE:
         break;
     case ERROR_500:
+    case ALL_500:
         answer.kind = ATTEMPT_RETRY;
         break;
     case HANG:
@@ -63,6 +65,9 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
         break;
     case ERROR_422:
         answer.kind = ATTEMPT_REJECT;
+        break;
+    case UNREACHABLE:
+        answer.kind = ATTEMPT_UNAVAILABLE;
         break;
     case SLOW:
         answer.after_ms = 3000;
@@ -140,8 +145,10 @@ EACH_TEST(NULL, close_shop)
 static void send_event(void)
 {
     int number = sent / STATUSES;
+    struct fake_partition *p = &world->source.partitions[number % PARTITIONS];
     char key[20], value[100];
 
+    p->age_ms = world->clock.wall - FAKE_SOURCE_TIME_MS - p->end; /* the record's time is now */
     snprintf(key, sizeof(key), "%d", number);
     snprintf(value, sizeof(value), "{\"id\":\"%d\",\"status\":\"%d\",\"at\":%lld}", number,
              sent++ % STATUSES, (long long)world->clock.wall);
@@ -234,4 +241,155 @@ TEST(the_time_of_the_handler_leaves_out_the_attempts_without_an_answer)
     if (!strstr(cause, ", the handler takes 2 ms, and 2 recent attempts got no answer"))
         fail_msg("%s", figures.health.findings[HEALTH_LATENCY].text);
     assert_true(reported("processor", "handler_ms") > 100);
+}
+
+/* ---- the success rate ---- */
+
+#define NO_RATE (-1)
+
+/* Each order has three events. If its payment keeps failing, the last one only waits, and so one of
+ * two events succeeds. If the payment is refused, two of three do. */
+TEST(the_success_rate_is_that_of_the_endpoint)
+{
+    static const struct {
+        const char *name;
+        bool keeps_trying;
+        int every;
+        struct {
+            enum trouble trouble;
+            int seconds;
+        } steps[2];
+        double min, max; /* percent */
+    } cases[] = {
+        {"a healthy day", true, 1, {{NONE, 70}}, 100, 100},
+        {"slow answers are no failures", true, 1, {{SLOW, 70}}, 100, 100},
+        {"500 for each payment", true, 1, {{ERROR_500, 45}}, 47, 53},
+        {"500 for every fourth", true, 4, {{ERROR_500, 45}}, 88, 93},
+        {"each payment hangs", true, 1, {{HANG, 50}}, 45, 58},
+        {"422 for each payment", true, 1, {{ERROR_422, 45}}, 64, 69},
+        {"after a healthy time", true, 1, {{NONE, 200}, {ERROR_500, 70}}, 47, 53},
+        {"for five minutes", true, 1, {{ERROR_500, 300}}, 49, 51},
+        {"for longer than the longest period", true, 1, {{ERROR_500, 1200}}, 41, 45},
+        {"the retries succeed", true, 1, {{ERROR_500, 20}, {NONE, 40}}, 100, 100},
+        {"the retries are refused", true, 1, {{ERROR_500, 20}, {ERROR_422, 39}}, 64, 69},
+        {"a minute after the last refusal", true, 1, {{ERROR_422, 20}, {NONE, 62}}, 100, 100},
+        {"500 for all", true, 1, {{NONE, 70}, {ALL_500, 70}}, 0, 2},
+        {"no connection", true, 1, {{NONE, 70}, {UNREACHABLE, 15}}, NO_RATE, NO_RATE},
+        {"500 makes dead letters", false, 4, {{ERROR_500, 55}}, 89, 94},
+        {"hanging payments hold up the journal", false, 4, {{HANG, 21}}, 85, 95},
+        {"they become dead letters", false, 4, {{HANG, 95}}, 88, 94},
+        {"all are parked", false, 1, {{NONE, 70}, {ALL_500, 130}}, 0, 0},
+        {"the parked ones succeed", false, 1, {{ALL_500, 70}, {NONE, 100}}, 100, 100},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        double percent;
+
+        open_shop((struct shop){NONE, cases[i].every, 2, cases[i].keeps_trying, 0});
+        for (int k = 0; k < 2; k++) {
+            shop.trouble = cases[i].steps[k].trouble;
+            live(cases[i].steps[k].seconds);
+        }
+        percent = reported("success_rate", "percent");
+        percent = isnan(percent) ? NO_RATE : percent;
+        if (percent < cases[i].min || percent > cases[i].max)
+            fail_msg("%s: %.2f %%", cases[i].name, percent);
+        close_shop(state);
+    }
+}
+
+/* Sends 15 orders at once, and then nothing. */
+static void send_burst(enum trouble trouble, bool keeps_trying)
+{
+    open_shop((struct shop){trouble, 1, 0, keeps_trying, 0});
+    while (sent < 15 * STATUSES)
+        send_event();
+}
+
+static void expect_counts(int processed, int refused, int failing)
+{
+    assert_int_equal(figures.success_rate.processed, processed);
+    assert_int_equal(figures.success_rate.refused, refused);
+    assert_int_equal(figures.success_rate.failing, failing);
+}
+
+TEST(each_event_counts_once_while_it_fails_and_when_it_has_ended)
+{
+    send_burst(ERROR_500, true);
+    live(10);
+    expect_counts(15, 0, 15);
+    live(120);
+    expect_counts(15, 0, 15);
+    assert_int_equal(figures.success_rate.seconds, 130);
+    shop.trouble = ERROR_422;
+    world_retry_now(world, 0, -1);
+    live(10);
+    expect_counts(15, 15, 0); /* the first 15 are older than a minute */
+    assert_int_equal(figures.success_rate.seconds, 60);
+}
+
+TEST(the_events_without_a_line_count_by_the_metrics_until_they_have_one)
+{
+    send_burst(HANG, false);
+    shop.every = 5;
+    live(11);
+    assert_true(figures.minute.received < 20);
+    expect_counts(39, 0, 3);
+    shop.trouble = NONE;
+    live(8); /* the next metrics are not written yet */
+    assert_int_equal(figures.success_rate.failing, 0);
+    assert_int_equal(figures.success_rate.processed + figures.success_rate.refused, 45);
+}
+
+TEST(a_tracker_whose_orders_only_a_watcher_lists_counts_them_by_its_metrics)
+{
+    send_burst(ERROR_500, true);
+    live(11);
+    store_answers(stored.store)->inbox.is_at_watcher = true;
+    store_answers(stored.store)->failing.count = 99;
+    figures_take(&figures, summary, &usual_settings, world->clock.wall);
+    expect_counts(15, 0, 15);
+    assert_false(figures.success_rate.is_minimum);
+
+    feed_log(summary, world->clock.wall, "INFO", "periodic metrics",
+             "{\"deferred\":{\"orders\":15,\"records\":30}}"); /* as 0.16.0 writes it */
+    figures_take(&figures, summary, &usual_settings, world->clock.wall);
+    expect_counts(15, 0, 15);
+    assert_true(figures.success_rate.is_minimum);
+}
+
+static void add_deferred(const char *id, int offset, const char *watched_group)
+{
+    LOCAL_STRBUF text = {0};
+    const struct record_line r = {.timestamp_ms = world->clock.wall,
+                                  .message = {.topic = "other", .offset = offset},
+                                  .order = &(struct order_facts){.is_decoded = true, .id = id},
+                                  .watched_group = watched_group};
+
+    journal_line_write_deferred(&r, world->clock.wall, -1, &text);
+    stored_journal_add(&stored, text.data);
+    live(1);
+}
+
+TEST(a_deferred_event_without_an_error_has_not_failed_but_a_watcher_cannot_know_that)
+{
+    send_burst(NONE, true);
+    add_deferred("slow", 0, NULL);
+    live(1);
+    expect_counts(45, 0, 0);
+    add_deferred("watched", 1, "billing");
+    add_deferred("watched", 2, "billing");
+    expect_counts(45, 0, 1);
+    assert_true(figures.success_rate.is_minimum);
+}
+
+TEST(the_alarm_and_the_released_shares_count_only_refusals)
+{
+    const struct health_finding *found = &figures.health.findings[HEALTH_SUCCESS];
+
+    open_shop((struct shop){ERROR_500, 1, 2, true, 0});
+    live(45);
+    assert_true(figures.minute.success == 1);
+    assert_int_equal(found->level, LEVEL_OK);
+    assert_null(strstr(found->text, "100"));
 }

@@ -952,6 +952,25 @@ TEST(figures_that_differ_about_a_refusal_name_their_periods)
     stage_release(&s);
 }
 
+TEST(the_screen_has_the_latency_without_the_wait_of_the_line)
+{
+    const struct record_line r = {.timestamp_ms = NOW - 5000,
+                                  .message.topic = "orders",
+                                  .order = &(struct order_facts){.is_decoded = true},
+                                  .latency_ms = 15034,
+                                  .line_wait_ms = 15000};
+    LOCAL_STRBUF screen = {0};
+    struct stage s;
+
+    stage_init(&s);
+    open_files(&s);
+    feed(&s, &r);
+    assert_says(&s, 120, 40, "done after 34 ms");
+    paint_text(&s, 120, 40, false, &screen);
+    assert_null(strstr(screen.data, "15 s"));
+    stage_release(&s);
+}
+
 TEST(a_dropped_order_is_not_counted_under_dlq)
 {
     LOCAL_STRBUF screen = {0};
@@ -1443,7 +1462,7 @@ TEST(acting_on_a_retrying_order)
         &s.stored, "{\"timestamp\":\"2026-11-22T17:04:30.000Z\",\"event_type\":\"journal.skip\","
                    "\"kafka_topic\":\"t\",\"kafka_partition\":0,\"from\":0,\"to\":1,"
                    "\"cause\":\"deferred\",\"error\":\"locked\",\"order_id\":\"A\"}\n");
-    assert_says(&s, 80, 24, "success rate 100.00 %, 1 retrying");
+    assert_says(&s, 80, 24, "success rate 99.90 %, 1 retrying");
     ui_press(&s.ui, s.flow, 'x', 8);
     assert_says(&s, 80, 24, "X Give up (needs --act)");
     s.ui.can_act = true;
