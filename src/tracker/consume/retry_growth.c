@@ -37,10 +37,11 @@ void retry_growth_note(struct retry_growth *g, const struct retry_sight *sight)
         g->excused -= sight->last_deferred;
         return;
     }
-    g->waited_ms += sight->passed_ms;
     if (ends_quiet_time(g, sight->deferred)) {
         g->since_ms = sight->now_ms;
         g->waited_ms = 0;
+    } else {
+        g->waited_ms += sight->passed_ms;
     }
     g->position = sight->position;
     g->deferred = sight->deferred;

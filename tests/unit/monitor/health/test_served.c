@@ -1509,6 +1509,12 @@ static void token_is_stale(void)
     answer_at(B, error_401);
 }
 
+static void token_is_stale_in_quiet_shop(void)
+{
+    shop.every_seconds = 25;
+    token_is_stale();
+}
+
 static void stale_tracker_is_old(void)
 {
     pods[B].world->source_port.trouble = NULL;
@@ -1634,6 +1640,7 @@ static void poison_is_alone_in_its_partition(void)
 {
     give_all(B);
     shop.is_uneven = true;
+    live(60);
     poison_gets_events();
 }
 
@@ -1735,6 +1742,7 @@ static const struct {
     const char *words;
 } colleagues[] = {
     {SCENE(token_is_stale), ONLY_TRIES},
+    {SCENE(token_is_stale_in_quiet_shop), ONLY_TRIES},
     {SCENE(stale_tracker_is_old), ONLY_TRIES},
     {SCENE(stale_tracker_is_hidden), ANY_MEMBER},
     {SCENE(stale_tracker_takes_all), BOTH_HALVES},
