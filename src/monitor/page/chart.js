@@ -8,7 +8,7 @@ import { h } from './dom.js';
 import { incidentList } from './incidents.js';
 import { askHistory, Declined, NotYet } from './monitor.js';
 import { card, chip, empty, fold, table } from './parts.js';
-import { capital, clock, date, DAY_MS, HOUR_MS, now, number, plural, soFar, weekday } from './words.js';
+import { capital, clock, date, DAY_MS, failedEnding, HOUR_MS, now, number, plural, soFar, weekday } from './words.js';
 
 const WEEK = 7;
 
@@ -174,7 +174,7 @@ function sums(shop, period, chart) {
     ...[soFar(shop, number(counts.orders)), failedShare(counts), number(counts.refused)].map((text) => h('td', null, text)));
   const title = (/** @type {string} */ kind, /** @type {string} */ text) => h('th', { scope: 'col' }, h(`span.key.${kind}`, null, text));
   return h('table.sums', null,
-    h('thead', null, h('tr', null, h('td'), title('orders', 'New'), title('failed', 'Failed'), title('refused', 'Refused'))),
+    h('thead', null, h('tr', null, h('td'), title('orders', 'New'), title('failed', capital(failedEnding(shop))), title('refused', 'Refused'))),
     h('tbody', null, row(`last ${period.span}`, present), before && row(period.comparedName, before)));
 }
 
@@ -191,12 +191,13 @@ function scaleFor(max) {
 }
 
 /**
+ * @param {Shop} shop
  * @param {Period} period
  * @param {Bar} bar
  * @returns {string[]} two lines, which fit on a phone
  */
-function describe(period, { start, end, orders, failed, refused, line }) {
-  const others = [line !== null && `${period.lineName} ${number(line)}`, failed && `${number(failed)} failed`,
+function describe(shop, period, { start, end, orders, failed, refused, line }) {
+  const others = [line !== null && `${period.lineName} ${number(line)}`, failed && `${number(failed)} ${failedEnding(shop)}`,
     refused && `${number(refused)} refused`];
   return [`${period.nameOf(new Date(start))}: ${plural(orders, 'order')}${end > now() ? ' so far' : ''}`,
     others.filter(Boolean).join(', ')];
@@ -219,12 +220,13 @@ function band({ id, began, ended }, bars) {
 
 /**
  * The picture fills its card. Its coordinates are in percent, so that the labels keep their size.
+ * @param {Shop} shop
  * @param {Period} period
  * @param {Bar[]} bars
  * @param {Incident[]} incidents
  * @returns {Element}
  */
-function picture(period, bars, incidents) {
+function picture(shop, period, bars, incidents) {
   const scale = scaleFor(Math.max(...bars.flatMap((bar) => [bar.orders, bar.refused, bar.line ?? 0])));
   const x = (/** @type {number} */ i) => `${(100 * i) / bars.length}%`;
   const percent = (/** @type {number} */ count) => (100 * count) / scale[scale.length - 1];
@@ -243,7 +245,7 @@ function picture(period, bars, incidents) {
     ...bars.map((bar, i) => {
       const tick = period.tickOf(new Date(bar.start));
       return h('g.hour', null,
-        ...describe(period, bar).map((text, row) => h('text.readout', { x: x(i + 0.5), y: 14 * row - 23, 'text-anchor': anchor(i) }, text)),
+        ...describe(shop, period, bar).map((text, row) => h('text.readout', { x: x(i + 0.5), y: 14 * row - 23, 'text-anchor': anchor(i) }, text)),
         h('rect.behind', { x: x(i), width: x(1), height: '100%' }),
         column(i === bars.length - 1 ? 'orders.running' : 'orders', i, bar.orders),
         column('failed', i, bar.failed),
@@ -269,7 +271,7 @@ async function content(shop, period) {
   const bars = barsOf(period, chart);
   return [
     sums(shop, period, chart),
-    picture(period, bars, incidents),
+    picture(shop, period, bars, incidents),
     h('p.legend', null,
       incidents.length && h('span.key.band', null, 'incident'),
       bars.some((bar) => bar.line !== null) ? h('span.key.usual', null, period.legend)
@@ -278,7 +280,7 @@ async function content(shop, period) {
       { title: 'From', cell: (bar) => period.nameOf(new Date(bar.start)) },
       { title: 'New orders', kind: 'number.named', cell: (bar) => number(bar.orders) },
       { title: capital(period.lineName), kind: 'number.named', cell: (bar) => bar.line !== null && number(bar.line) },
-      { title: 'Failed', kind: 'number.named', cell: (bar) => bar.failed && number(bar.failed) },
+      { title: capital(failedEnding(shop)), kind: 'number.named', cell: (bar) => bar.failed && number(bar.failed) },
       { title: 'Refused', kind: 'number.named', cell: (bar) => bar.refused && number(bar.refused) },
     ], bars, (bar) => `${bar.start}`)),
     incidentList(shop, incidents, period.span)];

@@ -7,7 +7,7 @@ import { address } from './address.js';
 import { h } from './dom.js';
 import { askRoutes } from './monitor.js';
 import { badge, command, empty, fold, link, orderLink, soft, table } from './parts.js';
-import { number, soFar } from './words.js';
+import { failedEnding, number, soFar } from './words.js';
 
 const ROWS = 50;
 
@@ -31,7 +31,7 @@ export function endingsLine(shop) {
   const { endings, statuses } = shop.report.orders;
   const counts = Object.entries(endings).filter(([ending, count]) => count && ending !== 'open').map(([ending, count]) => link(
     address({ orders: true, status: statuses.filter((s) => s.ending === ending).map((s) => s.status) }),
-    soFar(shop, `${number(count)} ${ending}`)));
+    soFar(shop, `${number(count)} ${ending === 'failed' ? failedEnding(shop) : ending}`)));
   return h('p.more.endings', null, ...counts.flatMap((count) => [count, ' · ']), link(address({ routes: true }), 'How orders end'));
 }
 

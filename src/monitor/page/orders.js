@@ -178,11 +178,13 @@ export async function overdueCard(shop) {
  * @param {Shop} shop
  * @returns {Promise<Child>} nothing unless today's failed orders have something in common
  */
-export async function failedCard({ report, overview }) {
+export async function failedCard(shop) {
+  const { report, overview } = shop;
   const status = report.orders.statuses.filter((s) => s.ending === 'failed' && s.today).map((s) => s.status);
   if (!status.length) return null;
   const failed = address({ orders: true, status, from: overview.midnight });
   const { count, common } = await askList(`${failed}&rows=0`);
-  return common.length && card('failed', 'What the failed orders have in common', link(failed, `${number(count)} today`),
+  const labels = status.map((name) => statusLabel(shop, name)).join(' or ');
+  return common.length && card('failed', `What the ${labels} orders have in common`, link(failed, `${number(count)} today`),
     ...commonLines(common, failed));
 }

@@ -130,24 +130,33 @@ export function money(total, currency) {
 }
 
 /**
+ * @param {number} count of the currencies that a sum leaves out
+ * @returns {string[]} nothing for 0
+ */
+function otherCurrencies(count) {
+  return count > 0 ? [plural(count, 'currency', 'currencies')] : [];
+}
+
+/**
  * @param {Amount[]} amounts one for each currency
  * @param {number} max how many of them to write
  * @returns {string}
  */
 export function sum(amounts, max) {
   const parts = amounts.slice(0, max).map(({ total, currency }) => money(total, currency));
-  return [...parts, ...(amounts.length > max ? [`${amounts.length - max} more`] : [])].join(' + ');
+  return [...parts, ...otherCurrencies(amounts.length - max)].join(' + ');
 }
 
 /**
  * @param {Amount[]} amounts one for each currency
- * @returns {string} short enough for a box: "8,105 EUR", "610K EUR + 1 more"
+ * @returns {string} short enough for a box: "8,105 EUR", "610K EUR + 1 currency"
  */
 export function roughSum([first, ...others]) {
   if (!first) return '';
   const isLong = Math.abs(first.total) >= (others.length ? 1e4 : 1e7);
   const digits = first.total.toLocaleString([], isLong ? { notation: 'compact' } : { maximumFractionDigits: 0 });
-  return [digits, first.currency, others.length && `+ ${others.length} more`].filter(Boolean).join(' ');
+  const parts = [[digits, first.currency].filter(Boolean).join(' '), ...otherCurrencies(others.length)];
+  return parts.map((part) => part.replace(' ', '\u00a0')).join(' +\u00a0');
 }
 
 /**
@@ -157,6 +166,16 @@ export function roughSum([first, ...others]) {
  */
 export function statusLabel(shop, status) {
   return shop.overview.statuses.find((s) => s.status === status)?.label || status;
+}
+
+/**
+ * Next to refused and retrying orders, "failed" would sound like an error of the handler, so the shop's own word is used.
+ * @param {Shop} shop
+ * @returns {string} for the orders with the ending "failed": "cancelled", or with several statuses "declined etc."
+ */
+export function failedEnding(shop) {
+  const [most, ...others] = shop.report.orders.statuses.filter((s) => s.ending === 'failed').sort((a, b) => b.orders - a.orders);
+  return most ? `${statusLabel(shop, most.status)}${others.some((s) => s.orders) ? ' etc.' : ''}` : 'cancelled';
 }
 
 /**

@@ -148,12 +148,35 @@ static void add_short_history(const struct order_summary *r, struct strbuf *out)
         strbuf_addf(out, "> the history is too short to know the usual wait in: %s\n", labels.data);
 }
 
+/* Next to refusals, "failed" would sound like an error of the handler, so the shop's own word is
+ * used: "cancelled", or with several statuses "declined etc.". */
+static void add_failed_ending(const struct order_summary *r, struct strbuf *out)
+{
+    const struct status_summary *most = NULL;
+    int count = 0;
+
+    for (const struct status_summary *s = r->statuses; s < r->statuses + r->status_count; s++) {
+        if (s->ending != ENDING_FAILED || s->orders == 0)
+            continue;
+        count++;
+        if (!most || s->orders > most->orders)
+            most = s;
+    }
+    strbuf_addf(out, "%s%s", most ? most->label : "ended otherwise", count > 1 ? " etc." : "");
+}
+
 static void add_endings(const struct order_summary *r, struct strbuf *out)
 {
     strbuf_addf(out, "finished in all: %s done", format_count(r->endings[ENDING_DONE]).text);
-    for (enum ending e = ENDING_FAILED; e < ENDING_COUNT; e++)
-        if (e == ENDING_FAILED || r->endings[e] > 0)
-            strbuf_addf(out, ", %s %s", format_count(r->endings[e]).text, ending_name(e));
+    for (enum ending e = ENDING_FAILED; e < ENDING_COUNT; e++) {
+        if (r->endings[e] == 0)
+            continue;
+        strbuf_addf(out, ", %s ", format_count(r->endings[e]).text);
+        if (e == ENDING_FAILED)
+            add_failed_ending(r, out);
+        else
+            strbuf_adds(out, ending_name(e));
+    }
     strbuf_addc(out, '\n');
 }
 

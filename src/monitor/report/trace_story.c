@@ -199,7 +199,7 @@ static const char *word_for_standing(const struct trace_story *t)
     enum standing standing = overdue_judge_story(&t->answers->orders, t->story, t->now_ms);
 
     if (standing == STANDING_FINISHED)
-        return story_ending(t->story) == ENDING_FAILED ? "Failed" : "Done";
+        return story_ending(t->story) == ENDING_FAILED ? "Ended" : "Done";
     return standing == STANDING_OVERDUE ? "Overdue" : "Last seen";
 }
 

@@ -44,7 +44,9 @@ static void add_status(struct table *t, const struct view *v, const struct statu
     table_add(t, of->is_final ? STYLE_DIM : STYLE_STRONG, "%s", format_count(of->orders).text);
     table_skip(t, 1);
     if (of->is_final) {
-        table_add(t, STYLE_DIM, "%s", ending_name(of->ending));
+        /* Next to refusals, "failed" would sound like an error of the handler. */
+        table_add(t, STYLE_DIM, "%s",
+                  of->ending == ENDING_FAILED ? "ended" : ending_name(of->ending));
         table_skip(t, 2);
     } else {
         table_add(t, overdue > 0 ? STYLE_WARN : STYLE_DIM, "%s",

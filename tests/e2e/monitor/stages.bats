@@ -50,7 +50,7 @@ created                   1      7.00 EUR  1 h 15 min       10 min        0
 payment received          1     12.50 EUR           -    4 h 0 min        0
 open                      2     19.50 EUR           -    4 h 0 min        0
 today 1 delivered
-finished in all: 1 done, 0 failed
+finished in all: 1 done
 most orders never left these statuses: payment received; if orders end there, set order.final_statuses to: payment received, delivered, completed, complete, closed, done, finished, fulfilled, cancelled, canceled, refunded, rejected, declined, expired, abandoned, voided, archived
 END
   "$monitor" --orders --json 'us/*' eu/tracker.events >table

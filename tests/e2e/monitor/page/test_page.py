@@ -262,6 +262,15 @@ class Questions(PageTest):
         self.open("order=SO-12")
         self.tab.wait(".title, .headline", "created paid is retrying", "Paid has been retrying since")
 
+    def test_a_cancelled_order_is_called_so_and_a_sum_says_that_it_leaves_out_a_currency(self):
+        self.small_shop()
+        self.event(20, "SO-3", "cancelled")
+        self.event(10, "SO-4", "created", currency="CHF")
+        self.listen()
+        self.open()
+        text = self.tab.wait("#view", "+ 1 currency", "1 done · 1 cancelled", "New Cancelled Refused")
+        self.assertNotIn("failed", self.tab.value("document.querySelector('#view').textContent").lower(), text)
+
     def test_the_overview_has_the_present_rate(self):
         for n, minutes in enumerate((1.2, 0.7, 0.4, 0.1)):
             self.event(minutes, f"SO-{n}", "paid")
@@ -942,9 +951,9 @@ class State(PageTest):
                 self.journal.traced(self.now - minutes * MINUTE, "orders", {"id": order_id, "status": status})
         self.listen()
         self.open()
-        self.assertIn("2 done · 1 failed", self.tab.wait(".endings"))
+        self.assertIn("2 done · 1 depleted", self.tab.wait(".endings"))
         self.check_view("guessed")
-        self.tab.click(".endings a", "1 failed")
+        self.tab.click(".endings a", "1 depleted")
         self.tab.wait("#view > .list")
         self.assertEqual(self.ids(), ["SO-3"])
         self.open("orders&overdue")

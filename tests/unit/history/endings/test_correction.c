@@ -177,7 +177,7 @@ TEST(done_and_failed_add_to_the_known_words_and_final_replaces_them)
     assert_int_equal(ending_of("B0"), ENDING_FAILED);
     assert_int_equal(ending_of("D0"), ENDING_OPEN);
     assert_int_equal(ending_of("E0"), ENDING_FAILED);
-    assert_has(shop_headline("C0"), "Failed: completed (failed)");
+    assert_has(shop_headline("C0"), "Ended: completed (failed)");
     assert_has(shop_headline("F0"), "Done: completed 3 s");
 }
 

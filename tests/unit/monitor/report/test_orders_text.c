@@ -14,6 +14,25 @@ TEST(a_long_status_is_not_cut)
     assert_has(shop.answer.data, "pending (pg.public.payments) 1             -           -");
 }
 
+static const char *summary(void)
+{
+    const struct order_summary *orders = shop_take()->order_summary;
+
+    strbuf_reset(&shop.answer);
+    orders_text(orders, shop.now_ms, &shop.answer);
+    return shop.answer.data;
+}
+
+TEST(orders_with_the_ending_failed_are_called_by_their_status)
+{
+    RECORD("orders", "1", "delivered");
+    RECORD("orders", "2", "cancelled");
+    assert_has(summary(), "finished in all: 1 done, 1 cancelled\n");
+    RECORD("orders", "3", "declined");
+    RECORD("orders", "4", "declined");
+    assert_has(summary(), "finished in all: 1 done, 3 declined etc.\n");
+}
+
 TEST(a_java_class_has_its_package_only_for_programs)
 {
     RECORD("orders", "1", "com.shop.saga.ChargePayment");
