@@ -10,6 +10,7 @@
  */
 
 const SVG_TAGS = new Set(['svg', 'g', 'rect', 'line', 'text']);
+const KEPT = ['open', 'data-crowded', 'style']; // The reader opens and closes a fold, and crowding.js sets the others.
 const HANDLERS = /** @type {const} */ (['onclick', 'onchange', 'onsubmit']);
 const DIRECTIONS = /[\u202a-\u202e\u2066-\u2069]/g; // These would turn the rest of a sentence around.
 
@@ -93,7 +94,7 @@ function update(node, fresh) {
   if (node instanceof Text && fresh instanceof Text) updateText(node, fresh.data);
   if (!(node instanceof Element && fresh instanceof Element)) return;
   for (const name of node.getAttributeNames()) {
-    if (!fresh.hasAttribute(name) && name !== 'open') node.removeAttribute(name); // The reader opens and closes a fold.
+    if (!fresh.hasAttribute(name) && !KEPT.includes(name)) node.removeAttribute(name);
   }
   for (const { name, value } of fresh.attributes) {
     if (node.getAttribute(name) === value || name === 'open') continue;

@@ -7,6 +7,7 @@
 import { banners, isInProgress, pauseButton } from './acting.js';
 import { address, asked } from './address.js';
 import { chartCard } from './chart.js';
+import { markCrowded } from './crowding.js';
 import { byId, h, show } from './dom.js';
 import { routesView } from './endings.js';
 import { flowCard } from './flow.js';
@@ -136,6 +137,7 @@ async function refresh(reusesShop = false) {
     showTitle(showState(known));
     show('banners', ...banners(known));
     if (view?.content) show('view', ...view.content);
+    markCrowded();
     if (view?.isFinal) shownAddress = location.search;
     if (view && (!view.isFinal || reusesShop || isInProgress(known))) waitMs = READING_MS;
   } catch (error) {
@@ -205,6 +207,8 @@ document.addEventListener('visibilitychange', () => {
   if (!document.hidden) refresh();
 });
 searchBox.addEventListener('focus', () => setTimeout(() => searchBox.select())); // The next id replaces the last one.
+document.addEventListener('toggle', markCrowded, true); // A closed fold has no width.
+window.addEventListener('resize', markCrowded);
 window.addEventListener('popstate', followAddress);
 window.addEventListener('redraw', () => refresh(true));
 

@@ -55,7 +55,7 @@ function causesTable(shop, { causes, cause_count: count }, list = new URLSearchP
       },
       { title: 'Today', kind: 'number.named', cell: (c) => countLink(today(c), c.today) },
       { title: 'Open', kind: 'number.named', cell: (c) => countLink(open(c), c.open) },
-      { title: 'Open value', kind: 'number.named', cell: (c) => roughSum(c.value ?? []) },
+      { title: 'Open value', kind: 'number.sum.named', cell: (c) => roughSum(c.value ?? []) },
       { title: 'Latest', kind: 'number.named', cell: (c) => `${roughly(now() - Date.parse(c.latest))} ago` },
     ], causes, (c) => `${c.service} ${c.key} ${c.response}`),
     causes.some((c) => c.varies) && h('p.soft.more', null, '# stands for a value that varies.'),

@@ -138,7 +138,7 @@ export function retryingCard(shop, rows = Infinity) {
         c.tried && h('div.soft', null, `Tried ${c.tried}`),
         mayBeBooked(c), postponed(c), ...commonLines(c.common, list(c))] },
       { title: 'Orders', kind: 'number.named', cell: (c) => countLink(list(c), c.orders) },
-      { title: 'Value', kind: 'number.named', cell: (c) => roughSum(c.value) },
+      { title: 'Value', kind: 'number.sum.named', cell: (c) => roughSum(c.value) },
       { title: 'First is given up at', kind: 'time.named', cell: (c) => c.until && time(c.until) },
       { title: 'Example', kind: 'named', cell: (c) => rows === Infinity && orderLink(c.example) },
       retryingColumn(shop, (/** @type {RetryingCause} */ c) => (rows === Infinity ? { retrying: c.key, response: c.response } : null)),

@@ -142,7 +142,7 @@ function matchParts(shop, { id, matches, has_more_matches: hasMore }, followsOth
       { title: 'Status', kind: 'status', cell: (m) => m.status && statusLabel(shop, m.status) },
       { title: 'In status since', kind: 'time.named', cell: (m) => m.since && time(m.since) },
       { title: 'Value', kind: 'number', cell: (m) => money(m.total ?? null, m.currency ?? null) },
-      { title: 'Remark', cell: (m) => troubleBadges(shop, m) },
+      { title: 'Remark', kind: 'long', cell: (m) => troubleBadges(shop, m) },
     ], matches, (m) => m.id))];
 }
 

@@ -8,6 +8,7 @@
     ROW(acting)      \
     ROW(address)     \
     ROW(chart)       \
+    ROW(crowding)    \
     ROW(dialog)      \
     ROW(dom)         \
     ROW(endings)     \

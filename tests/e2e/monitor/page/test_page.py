@@ -1327,5 +1327,82 @@ class Acting(PageTest):
             self.assertLessEqual(self.tab.value("document.documentElement.scrollWidth"), 1366)
 
 
+class Widths(PageTest):
+    """No table hides a button or squeezes an error, however long the shop's texts are."""
+
+    SETTINGS = {"MONITOR_FIELDS": "E-mail=email, Name=name, City=city", "MONITOR_OPERATOR_KEY": Acting.OPERATOR}
+    ERROR = "the payment provider does not answer, and the last request to https://payments.provider.example/v2/charges has failed"
+    CUSTOMER = "7c9e6679-7425-40de-944b-e07fc1f90ae7"
+    FAULTS = """[...document.querySelectorAll('#view .card table:not(.sums)')].flatMap((table) => {
+        const card = table.closest('.card'), edge = card.getBoundingClientRect().right;
+        const covers = (button) => {
+          const text = new Range(), box = button.getBoundingClientRect();
+          text.selectNodeContents(button.closest('td').previousElementSibling);
+          return [...text.getClientRects()].some((line) => line.right > box.left && line.bottom > box.top && line.top < box.bottom); };
+        const cells = [...table.querySelectorAll('td')].filter((cell) => cell.offsetWidth);
+        return [...cells.filter((cell) => cell.getBoundingClientRect().right > edge).map((cell) => `${cell.dataset.title} is outside`),
+          ...cells.filter((cell) => cell.scrollWidth > cell.clientWidth + 10).map((cell) => `${cell.dataset.title} overflows`),
+          ...[...table.querySelectorAll('.long + td.actions .buttons > :first-child')].filter(covers).map(() => 'a button covers the error'),
+          ...cells.filter((cell) => cell.innerText.includes('provider does') && cell.offsetWidth < 220).map(() => 'the error is squeezed'),
+          ...[...table.querySelectorAll('th')].filter((title) => title.offsetWidth > 1 && title.offsetHeight > 70).map(() => 'a title is squeezed'),
+        ].map((fault) => `${card.className}: ${fault}`); })"""
+
+    def order(self, n, is_long):
+        if not is_long:
+            return {"id": f"VB-100{n}", "customer": "K-71", "email": "jan.kowalski@post.example", "name": "Jan Kowalski"}
+        return {"id": f"0f8fad5b-d9cb-469f-a165-7086772895{n:02}", "customer": self.CUSTOMER, "total": 1234567.5,
+                "currency": ("EUR", "CHF")[n % 2], "email": "maximiliane.schmidt-hohenzollern@mail.university-of-somewhere.example",
+                "name": "Maximiliane Freifrau von Schmidt-Hohenzollern", "city": "Llanfairpwllgwyngyll"}
+
+    def check_widths(self, name, views):
+        for view, (query, text) in views.items():
+            self.open(query)
+            self.tab.wait("#view td", text)
+            for width in (1024, 1130, 1280, 1920, 390):
+                self.tab.look(width)
+                self.tab.value("document.querySelectorAll('.causes details').forEach((fold) => { fold.open = true; })")
+                self.tab.value("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+                if "PICTURES" in os.environ:
+                    self.tab.save_picture(f"{os.environ['PICTURES']}/{name}-{view}-{width}.png")
+                with self.subTest(view=view, width=width):
+                    self.assertEqual(sorted(set(self.tab.value(self.FAULTS))), [])
+                    self.assertLessEqual(self.tab.value("document.documentElement.scrollWidth"), width)
+
+    def check_tracker(self, name, is_long):
+        statuses = ("order.placed", "payment_authorization_requested") if is_long else ("placed", "paid")
+        for n in range(6):
+            order = self.order(n, is_long)
+            self.event(3 * 24 * 60, order["id"], statuses[0], **order)
+            self.event(2 * 24 * 60, order["id"], statuses[1], self.ERROR, **order)
+        lines = list(map(json.loads, Path("tracker.events").read_text().splitlines()))
+        for n in (1, 3, 5):
+            lines[n] = deferred(lines[n], round(self.now + DAY) * 1000)
+        Path("tracker.events").write_text(text_of(*lines))
+        self.listen(**self.SETTINGS)
+        self.check_widths(name, {"overview": ("", "provider"), "retrying": ("orders&retrying", "is retrying"),
+                                 "orders": ("orders&column=E-mail&column=Name&column=City", "was refused"),
+                                 "refused": ("refused&column=E-mail&column=Name", "provider"),
+                                 "customer": (f"order={order['customer']}", "provider"),
+                                 "field": (f"order={quote(order['email'])}", "provider"),
+                                 "matches": (f"order={order['name'].split()[0]}", "was refused")})
+
+    def test_the_tables_of_a_tracker_fit_with_the_fields_that_detect_proposes(self):
+        self.check_tracker("usual", is_long=False)
+
+    def test_the_tables_of_a_tracker_fit_with_long_ids_names_and_errors(self):
+        self.check_tracker("long", is_long=True)
+
+    def test_the_tables_of_a_trace_fit_with_long_names(self):
+        topic, service = "shop.payment-service.payment-events.v2", "warehouse-reservation-service-production"
+        self.journal.topics(self.now - DAY, {topic: []})
+        for n in range(3):
+            order = self.order(n, is_long=True) | {"status": "payment_authorization_requested", "part": self.CUSTOMER}
+            self.journal.traced(self.now - DAY, topic, order, service, self.ERROR)
+        self.journal.group(self.now, service, topic, 1, 1)
+        self.listen(**self.SETTINGS)
+        self.check_widths("trace", {"overview": ("", "provider"), "orders": ("orders", "provider"), "refused": ("refused", "provider"),
+                                    "services": ("services", service), "routes": ("routes", order["id"][:8])})
+
+
 if __name__ == "__main__":
     unittest.main()
