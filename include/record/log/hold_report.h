@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #include "base/json_writer.h"
+#include "record/letters/lead.h"
 
 /* The members `hold` and `last_hold` of a log line: why the tracker holds orders. The top of
  * tracker/consume/holding.c says how it chooses the reason. Times are wall clock. Pure. */
@@ -41,7 +42,9 @@ struct hold {
     int64_t until_ms;  /* when the wait is to end, or when the hold has ended; 0: not known */
     int64_t records;   /* unfinished ones: in Kafka, in the windows, and deferred */
     int64_t waited_ms; /* by the oldest record that needs the handler; of a quota the peak */
+    int64_t hanging;   /* requests, if they take the places for which other orders wait; else 0 */
     int status;        /* the HTTP status of `error`; 0: it has none */
+    enum lead lead;    /* of `error` */
     enum hold_shared shared;
     bool is_down;           /* the handler counts as down */
     bool may_be_deployment; /* with it: it answers as an endpoint does that restarts */

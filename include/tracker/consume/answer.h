@@ -7,6 +7,9 @@
 /* Returns the error as the log may have it. */
 const char *answer_logged_text(const struct attempt_result *r);
 
+/* Returns where to look for the reason of a failure. Only an endpoint's failures have a lead. */
+enum lead answer_lead(const struct attempt_result *r, bool is_endpoint);
+
 /* Returns the shortest delay that the handler accepts, within a limit. */
 int64_t answer_asked_ms(const struct lane_env *env, const struct attempt_result *r);
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "port/processor.h"
+#include "record/letters/lead.h"
 
 /* What the handler has answered lately, for the log. No decision about an order depends on it.
  * Times are monotonic. Pure. */
@@ -10,6 +11,7 @@
 
 struct recent_error {
     int status;
+    enum lead lead;
     char text[360];
 };
 

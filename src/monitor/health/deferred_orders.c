@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "monitor/health/hold_advice.h"
 #include "monitor/health/quote.h"
 #include "text/plural.h"
 
@@ -129,9 +130,10 @@ void deferred_orders_add_cause(const struct deferred_metrics *m, const struct fi
     quote_add(out, m->error);
     if (*m->error && may_have_other_errors(m, f->inbox))
         strbuf_adds(out, " (and perhaps other errors)");
+    hold_advice_add(f, m->error, out);
     if (m->until_ms == 0)
         return;
-    if (*m->error)
+    if (out->len > 0)
         strbuf_adds(out, "; ");
     add_end(m, f->now_ms, out);
 }

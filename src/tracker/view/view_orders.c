@@ -2,6 +2,7 @@
 
 #include "tracker/view/view.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -13,18 +14,11 @@
 
 #define COUNT_MS 200 /* a count of the open orders walks through all windows */
 
-/* Where to look if the error of an endpoint has no reason. */
-struct lead {
-    const char *remedy;
-    const char *hint; /* the same for the status area */
+/* The advice of each lead, as short as the status area needs it. */
+static const char *const hints[LEADS] = {
+    [LEAD_TIMEOUT] = " (processor.timeout_ms); the order may be stored",
+    [LEAD_NO_REASON] = "; see the endpoint's own log",
 };
-
-static const struct lead no_lead;
-static const struct lead slow_endpoint = {
-    "The endpoint may have stored the order. If it is only slow, raise processor.timeout_ms.",
-    " (processor.timeout_ms); the order may be stored"};
-static const struct lead silent_endpoint = {"Look for the reason in the endpoint's own log.",
-                                            "; see the endpoint's own log"};
 
 /* ---- words ---- */
 
@@ -92,33 +86,23 @@ bool view_add_setting(const struct view *v, int status, struct strbuf *out)
     return true;
 }
 
-/* Most frameworks fill the body of a 500 only with the name of that status. */
-static bool is_bare_500(int status, const char *error)
+static enum lead lead_of_attempt(const struct view *v, const struct attempt_result *r)
 {
-    return status == 500 && (!strchr(error, ':') || strcasestr(error, "Internal Server Error"));
+    return answer_lead(r, v->handler == PROCESSOR_HTTP);
 }
 
-/* The request has reached the endpoint. `status` is 0 if no response came. */
-static const struct lead *find_lead(const struct view *v, enum record_reason reason, int status,
-                                    const char *error)
+/* Appends the advice as a sentence, and a space. */
+static void add_lead(enum lead lead, struct strbuf *out)
 {
-    if (v->handler != PROCESSOR_HTTP)
-        return &no_lead;
-    if (reason == RECORD_TIMEOUT)
-        return &slow_endpoint;
-    return status == 0 || is_bare_500(status, error) ? &silent_endpoint : &no_lead;
-}
+    const char *advice = lead_advice(lead);
 
-static const struct lead *lead_of_attempt(const struct view *v, const struct attempt_result *r)
-{
-    if (r->status == 0 && r->hint != HINT_NO_ANSWER)
-        return &no_lead;
-    return find_lead(v, r->reason, r->status, r->text);
+    if (advice)
+        strbuf_addf(out, "%c%s. ", toupper((unsigned char)*advice), advice + 1);
 }
 
 static void add_remedy(const struct view *v, const struct seen_attempt *a, struct strbuf *out)
 {
-    const struct lead *lead = lead_of_attempt(v, a->result);
+    enum lead lead = lead_of_attempt(v, a->result);
 
     if (view_add_setting(v, a->result->status, out))
         return;
@@ -128,8 +112,9 @@ static void add_remedy(const struct view *v, const struct seen_attempt *a, struc
     } else if (v->handler == PROCESSOR_COMMAND) {
         strbuf_adds(out,
                     "The order is tried again. If you change the handler, restart the tracker.");
-    } else if (lead->remedy) {
-        strbuf_addf(out, "%s The tracker tries the order again by itself.", lead->remedy);
+    } else if (lead) {
+        add_lead(lead, out);
+        strbuf_adds(out, "The tracker tries the order again by itself.");
     } else {
         strbuf_adds(out, "The tracker tries it again by itself.");
     }
@@ -207,7 +192,7 @@ static void keep_for_status(struct view *v, const struct attempt_result *r)
     else
         strbuf_adds(&text, v->last_error);
     if (text.len > 0)
-        view_status_note_failure(v, answer_logged_text(r), text.data, lead_of_attempt(v, r)->hint);
+        view_status_note_failure(v, answer_logged_text(r), text.data, hints[lead_of_attempt(v, r)]);
 }
 
 /* ---- outcomes ---- */
@@ -231,12 +216,12 @@ static void report_refusal(struct view *v, const struct record_line *line)
     const char *error = line->error ? line->error : record_reason_name(line->reason);
     bool is_given_up = action_is_given_up_error(error, strlen(error));
     bool is_dropped = line->outcome == RECORD_DROPPED;
-    const struct lead *lead = &no_lead;
+    enum lead lead = LEAD_NONE;
     struct view_report r = {VIEW_REFUSALS, LOG_WARN, .one = "refusal", .many = "refusals"};
     LOCAL_STRBUF headline = {0}, cause = {0}, remedy = {0}, lasting = {0};
 
-    if (line->processor && !is_given_up)
-        lead = find_lead(v, line->reason, line->processor_status, error);
+    if (v->handler == PROCESSOR_HTTP && line->processor && !is_given_up)
+        lead = lead_of(line->reason, line->processor_status, error);
     add_order(line->order, &line->message, &headline);
     if (is_given_up) /* the error itself begins with "given up" */
         strbuf_addc(&headline, ' ');
@@ -244,8 +229,7 @@ static void report_refusal(struct view *v, const struct record_line *line)
         strbuf_adds(&headline, is_dropped ? " dropped: " : " refused: ");
     add_explained(v, error, x, &headline);
     view_add_error(v, x->summary ? x->summary : error, &cause);
-    if (lead->remedy)
-        strbuf_addf(&remedy, "%s ", lead->remedy);
+    add_lead(lead, &remedy);
     if (!is_given_up && !is_dropped)
         strbuf_adds(&remedy, "To list such orders and send them again: monitor refused --by-cause");
     r.headline = headline.data;
@@ -256,7 +240,7 @@ static void report_refusal(struct view *v, const struct record_line *line)
     view_stderr_flush(v);
     view_report(v, &r);
     add_cause_of_refusal(v, line, error, &lasting);
-    view_status_note_outcome(v, line, strbuf_text(&lasting), lead->hint);
+    view_status_note_outcome(v, line, strbuf_text(&lasting), hints[lead]);
 }
 
 /* The console gives each such order a row, unless there are too many. So only a cause is news. */

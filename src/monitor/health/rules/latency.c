@@ -11,6 +11,7 @@
 #include <math.h>
 #include <sys/param.h>
 
+#include "monitor/health/hold_advice.h"
 #include "text/plural.h"
 
 #define LATENCY_MS ((FIGURES_MINUTE + 1) * INT64_C(1000)) /* so old is the oldest latency in p99 */
@@ -259,7 +260,10 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     case DELAYED:
         strbuf_adds(&w->what, "Orders are delayed");
         strbuf_addf(&w->cause, "they are handled %s after they were made", latency.text);
-        add_handler(&f->processor, &w->cause);
+        if (hold_advice_add_hanging(f, &w->cause))
+            strbuf_adds(&w->remedy, "give the endpoint's own calls a short timeout");
+        else
+            add_handler(&f->processor, &w->cause);
         rule_add_workers_remedy(f, &w->remedy);
         break;
     case WERE_DELAYED:

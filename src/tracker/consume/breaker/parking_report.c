@@ -40,8 +40,12 @@ static void add_remedy(const struct view *v, const struct slot *slot, struct str
         strbuf_adds(out, v->unfit_remedy);
         return;
     }
-    strbuf_adds(out, is_absent ? "unless the endpoint is only restarting, repair it"
-                               : "repair the handler, or let it reject bad orders");
+    if (is_absent)
+        strbuf_adds(out, "unless the endpoint is only restarting, repair it");
+    else if (v->env->answers.error.lead)
+        strbuf_adds(out, lead_advice(v->env->answers.error.lead));
+    else
+        strbuf_adds(out, "repair the handler, or let it reject bad orders");
     strbuf_addf(out,
                 "; the failing orders are parked, one of them is tried every %" PRId64
                 " s, and the others follow when it succeeds",

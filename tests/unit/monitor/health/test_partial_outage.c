@@ -56,6 +56,7 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
     case ERROR_500:
     case ALL_500:
         answer.kind = ATTEMPT_RETRY;
+        answer.status = 500;
         break;
     case HANG:
         answer.kind = ATTEMPT_RETRY;
@@ -241,6 +242,78 @@ TEST(the_time_of_the_handler_leaves_out_the_attempts_without_an_answer)
     if (!strstr(cause, ", the handler takes 2 ms, and 2 recent attempts got no answer"))
         fail_msg("%s", figures.health.findings[HEALTH_LATENCY].text);
     assert_true(reported("processor", "handler_ms") > 100);
+}
+
+/* ---- the remedies ---- */
+
+/* Only the policy of an endpoint has a timeout. */
+static void open_shop_with_endpoint(struct shop s)
+{
+    open_shop(s);
+    world->c.policy.lane.timeout_ms = TIMEOUT_MS;
+    pace_init(&world->c.env.pace, world->policy.lane.max_in_flight, TIMEOUT_MS);
+}
+
+static const char *alarm_text(void)
+{
+    assert_true(figures.health.level >= LEVEL_WARN);
+    return figures.health.findings[figures.health.reason].text;
+}
+
+TEST(the_alarm_names_hanging_requests_only_if_they_take_the_places_of_other_orders)
+{
+    static const struct {
+        struct shop shop;
+        bool is_named;
+    } cases[] = {
+        {{HANG, 1, 10, true, 8}, true},       /* they need 17 places */
+        {{HANG, 1, 10, true, 64}, false},     /* and have them */
+        {{ERROR_500, 1, 10, true, 8}, false}, /* they take none */
+        {{SLOW, 1, 10, true, 8}, false},      /* they take all, but get their responses */
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        open_shop_with_endpoint(cases[i].shop);
+        live(90);
+        for (int k = 0; k < 10; k++) {
+            live(10);
+            if (!strstr(alarm_text(), " fill processor.max_in_flight") == cases[i].is_named)
+                fail_msg("case %zu: %s", i, alarm_text());
+        }
+        close_shop(state);
+    }
+}
+
+TEST(the_alarm_about_an_endpoint_says_where_to_look)
+{
+    static const struct {
+        struct shop shop;
+        int rule;
+        enum lead lead;
+    } cases[] = {
+        {{HANG, 2, 2, true, 0}, HEALTH_PROCESSOR, LEAD_TIMEOUT},
+        {{HANG, 20, 1, false, 0}, HEALTH_DLQ, LEAD_TIMEOUT},
+        {{ERROR_500, 2, 2, true, 0}, HEALTH_PROCESSOR, LEAD_NO_REASON},
+        {{ERROR_422, 20, 1, true, 0}, HEALTH_DLQ, LEAD_NONE},
+    };
+
+    for (size_t i = 0; i < 2 * sizeof(cases) / sizeof(*cases); i++) {
+        const char *text = figures.health.findings[cases[i / 2].rule].text;
+        bool is_command = i % 2;
+
+        (is_command ? open_shop : open_shop_with_endpoint)(cases[i / 2].shop);
+        if (is_command)
+            strcpy(summary->log.kind, "command");
+        live(100);
+        assert_true(figures.health.findings[cases[i / 2].rule].level >= LEVEL_WARN);
+        for (int lead = LEAD_NONE + 1; lead < LEADS; lead++) {
+            bool is_expected = !is_command && lead == (int)cases[i / 2].lead;
+
+            if (!strstr(text, lead_advice((enum lead)lead)) == is_expected)
+                fail_msg("case %zu: %s", i, text);
+        }
+        close_shop(state);
+    }
 }
 
 /* ---- the success rate ---- */

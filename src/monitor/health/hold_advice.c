@@ -1,0 +1,41 @@
+#include "monitor/health/hold_advice.h"
+
+#include "record/letters/fault.h"
+#include "text/format.h"
+#include "text/plural.h"
+
+static const struct hold *hold_of(const struct figures *f)
+{
+    const struct figures *holder = f->tracker_count ? figures_holder(f) : NULL;
+
+    return &(holder ? holder : f)->liveness.hold;
+}
+
+static void begin_clause(struct strbuf *cause)
+{
+    if (cause->len > 0)
+        strbuf_adds(cause, "; ");
+}
+
+bool hold_advice_add_hanging(const struct figures *f, struct strbuf *cause)
+{
+    int64_t count = hold_of(f)->hanging;
+
+    if (count == 0)
+        return false;
+    begin_clause(cause);
+    strbuf_addf(cause, "%s hanging request%s processor.max_in_flight, so other orders wait",
+                format_count(count).text, ONE_OR_MANY(count, " fills", "s fill"));
+    return true;
+}
+
+void hold_advice_add(const struct figures *f, const char *error, struct strbuf *cause)
+{
+    const struct hold *hold = hold_of(f);
+
+    hold_advice_add_hanging(f, cause);
+    if (hold->lead == LEAD_NONE || fault_of_error(hold->error) != fault_of_error(error))
+        return;
+    begin_clause(cause);
+    strbuf_adds(cause, lead_advice(hold->lead));
+}
