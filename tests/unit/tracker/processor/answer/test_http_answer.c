@@ -434,7 +434,9 @@ TEST(a_400_or_422_with_a_web_page_is_doubtful_until_an_order_is_accepted)
         {422, NULL, rails, true, HINT_NONE},
         {422, "order-result: reject", rails, false, HINT_NONE},
         {422, "content-type: text/html", "no postcode", false, HINT_NONE},
-        {422, NULL, "{\"status\":422,\"error\":\"Unprocessable Entity\"}", false, HINT_NONE},
+        {422, NULL, "{\"status\":422,\"error\":\"Unprocessable Entity\"}", false,
+         HINT_DOUBTFUL_REFUSAL},
+        {422, NULL, "{\"status\":422,\"error\":\"no postcode\"}", false, HINT_NONE},
         {422, NULL, "", false, HINT_NONE},
     };
 
