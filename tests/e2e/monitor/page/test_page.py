@@ -285,9 +285,10 @@ class Questions(PageTest):
         self.listen()
         self.open()
         self.tab.wait("#state", "no stock", "Processing is simulated")
-        for lag in (0, 7):
+        # While records are stuck, earlier successes say nothing about the present.
+        for lag, rate in ((0, "Success rate 66.66 % of the last 3 events"), (7, "No success rate at present")):
             append("tracker.log", log_line(shop.in_ms(time.time()), "tracker.metrics", message="m", metadata={"lag": lag}))
-            self.tab.wait(".flow", "Success rate 66.66 % of the last 3 events", "(lag): ", f" {lag}.")
+            self.tab.wait(".flow", rate, "(lag): ", f" {lag}.")
         self.assertNotIn("Loading", self.tab.text("main"))
 
     def test_the_page_is_not_blank_while_it_loads(self):
