@@ -38,6 +38,9 @@ start_shop() {
   echo '[{"offset": 0, "status": 422, "body": "no postcode"}, {"offset": 1, "body": "{\"success\": false}"},
     {"offset": 2, "status": 500, "body": "住所 is down"}, {"offset": 3, "status": 500, "body": "住所 is down"}]' >rules
   send R:paid U:paid A:paid B:paid A:shipped {1..20}:paid
+  # The shell would outlive a test that fails, unless the teardown ends its terminal.
+  start_in_background tmux.out tmux -D -u -S "$BATS_TEST_TMPDIR/tmux"
+  wait_for test -S "$BATS_TEST_TMPDIR/tmux"
   terminal new-session -d -x 80 -y 12 "exec env PS1='shell>' HISTFILE= bash --norc"
   type_in "$* timeout --foreground 600 '$ROOT/bin/tracker'"
   wait_for has_outcomes {R,U,{1..20}}:paid
@@ -51,7 +54,6 @@ stop_shop() {
   wait_for shows '^stopped: '
   wait_for ends_with 'shell>'
   has_areas 0
-  type_in exit
 }
 
 # bats test_tags=short
