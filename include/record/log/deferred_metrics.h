@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #include "base/json_writer.h"
+#include "record/letters/lead.h"
 
 /* The member `deferred` of a line of metrics. Times are wall clock. Pure. */
 
@@ -23,6 +24,7 @@ struct deferred_metrics {
     int64_t since_ms; /* of the oldest record; 0: there is none */
     int64_t until_ms; /* when that one is given up; 0: not known */
     char error[360];  /* the most frequent one; "": there is none */
+    enum lead lead;   /* of that error */
 };
 
 /* Writes, or reads, that member of the metadata. */

@@ -74,6 +74,7 @@ struct deferred_metrics deferred_orders_of(const struct figures *f)
         if (*m->error && m->orders > most) {
             most = m->orders;
             memcpy(sum.error, m->error, sizeof(sum.error));
+            sum.lead = m->lead;
         }
     }
     if (have_some_ended && !are_some_unlisted)
@@ -130,7 +131,7 @@ void deferred_orders_add_cause(const struct deferred_metrics *m, const struct fi
     quote_add(out, m->error);
     if (*m->error && may_have_other_errors(m, f->inbox))
         strbuf_adds(out, " (and perhaps other errors)");
-    hold_advice_add(f, m->error, out);
+    hold_advice_add(f, m->lead, out);
     if (m->until_ms == 0)
         return;
     if (out->len > 0)

@@ -29,13 +29,18 @@ bool hold_advice_add_hanging(const struct figures *f, struct strbuf *cause)
     return true;
 }
 
-void hold_advice_add(const struct figures *f, const char *error, struct strbuf *cause)
+enum lead hold_advice_lead(const struct figures *f, const char *error)
 {
     const struct hold *hold = hold_of(f);
 
+    return fault_of_error(hold->error) == fault_of_error(error) ? hold->lead : LEAD_NONE;
+}
+
+void hold_advice_add(const struct figures *f, enum lead lead, struct strbuf *cause)
+{
     hold_advice_add_hanging(f, cause);
-    if (hold->lead == LEAD_NONE || fault_of_error(hold->error) != fault_of_error(error))
+    if (lead == LEAD_NONE)
         return;
     begin_clause(cause);
-    strbuf_adds(cause, lead_advice(hold->lead));
+    strbuf_adds(cause, lead_advice(lead));
 }

@@ -24,6 +24,8 @@ void deferred_metrics_write(const struct deferred_metrics *m, struct json_writer
         json_time(w, "until", m->until_ms);
     if (*m->error)
         json_text(w, "error", m->error);
+    if (m->lead)
+        json_string(w, "lead", lead_name(m->lead));
     json_end_object(w);
 }
 
@@ -41,4 +43,5 @@ void deferred_metrics_read(struct deferred_metrics *m, const cJSON *metadata)
     m->since_ms = log_member_time(deferred, "since");
     m->until_ms = log_member_time(deferred, "until");
     log_member_copy(deferred, "error", m->error, sizeof(m->error));
+    m->lead = lead_find(json_doc_text(deferred, "lead"));
 }

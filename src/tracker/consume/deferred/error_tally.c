@@ -45,6 +45,12 @@ int error_tally_add(struct error_tally *c, const char *error)
     return (int)(cause - c->all) + 1;
 }
 
+void error_tally_note_lead(struct error_tally *c, int cause, enum lead lead)
+{
+    if (cause > 0)
+        c->all[cause - 1].lead = lead;
+}
+
 void error_tally_remove(struct error_tally *c, int cause)
 {
     if (cause == 0)
@@ -53,12 +59,22 @@ void error_tally_remove(struct error_tally *c, int cause)
     c->records--;
 }
 
-const char *error_tally_top(const struct error_tally *c)
+static const struct error_tally_cause *find_top(const struct error_tally *c)
 {
     const struct error_tally_cause *top = c->all;
 
     for (const struct error_tally_cause *each = c->all; each < c->all + ERROR_TALLY_CAUSES; each++)
         if (each->count > top->count)
             top = each;
-    return top->count > 0 ? top->error : NULL;
+    return top;
+}
+
+const char *error_tally_top(const struct error_tally *c)
+{
+    return c->records > 0 ? find_top(c)->error : NULL;
+}
+
+enum lead error_tally_top_lead(const struct error_tally *c)
+{
+    return c->records > 0 ? find_top(c)->lead : LEAD_NONE;
 }

@@ -38,8 +38,9 @@ static struct world *world;
 static struct flow_summary *summary;
 static struct stored_journal stored;
 static struct figures figures;
-static size_t followed; /* batches of the journal */
-static int sent;        /* events */
+static size_t followed;  /* batches of the journal */
+static int errors_every; /* of so many orders, one fails in another way; 0: none */
+static int sent;         /* events */
 
 /* ---- the shop ---- */
 
@@ -50,6 +51,9 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
     struct fake_answer answer = {.later = true, .after_ms = 2};
 
     (void)ctx;
+    if (errors_every > 0 && strtol(a->order->id, NULL, 10) % errors_every == 0)
+        return (struct fake_answer){ATTEMPT_RETRY, .later = true, .after_ms = 2,
+                                    .text = "no stock"};
     switch (is_hit || shop.trouble >= ALL_500 ? shop.trouble : NONE) {
     case NONE:
         break;
@@ -102,7 +106,7 @@ static void open_shop(struct shop s)
 
     shop = s;
     followed = 0;
-    sent = 0;
+    sent = errors_every = 0;
     stored_journal_open(&stored, NULL);
     stored_journal_buffer(&stored);
     summary = flow_summary_new(10, 10);
@@ -313,6 +317,17 @@ TEST(the_alarm_about_an_endpoint_says_where_to_look)
                 fail_msg("case %zu: %s", i, text);
         }
         close_shop(state);
+    }
+}
+
+TEST(that_advice_stays_while_fewer_orders_fail_in_another_way)
+{
+    open_shop_with_endpoint((struct shop){HANG, 1, 3, true, 0});
+    errors_every = 3;
+    live(75);
+    for (int i = 0; i < 20; i++) {
+        live(10);
+        assert_non_null(strstr(alarm_text(), lead_advice(LEAD_TIMEOUT)));
     }
 }
 
