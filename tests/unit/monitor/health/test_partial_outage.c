@@ -66,6 +66,7 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
         answer.kind = ATTEMPT_RETRY;
         answer.reason = RECORD_TIMEOUT;
         answer.hint = HINT_NO_ANSWER;
+        answer.text = "no answer";
         answer.after_ms = TIMEOUT_MS;
         break;
     case ERROR_422:
@@ -327,7 +328,8 @@ TEST(that_advice_stays_while_fewer_orders_fail_in_another_way)
     live(75);
     for (int i = 0; i < 20; i++) {
         live(10);
-        assert_non_null(strstr(alarm_text(), lead_advice(LEAD_TIMEOUT)));
+        if (!strstr(alarm_text(), lead_advice(LEAD_TIMEOUT)))
+            fail_msg("%s", alarm_text());
     }
 }
 
