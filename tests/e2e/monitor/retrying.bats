@@ -27,6 +27,19 @@ append("shop.events", *first,
 END
 }
 
+teardown() {
+  tmux -S terminal kill-server 2>/dev/null || :
+}
+
+screen_shows() { # PATTERN
+  tmux -S terminal capture-pane -p | grep -qE -e "$1"
+}
+
+press() { # PATTERN KEY...: presses the keys, and waits until the screen has the pattern
+  tmux -S terminal send-keys "${@:2}"
+  wait_for screen_shows "$1"
+}
+
 ids() {
   "$@" --json | jq -r .id | paste -sd ,
 }
@@ -115,6 +128,30 @@ ids() {
   monitor --retrying masked.events --json | jq -e '.summary == "# is down"'
   monitor --retrying masked.events --csv | grep -F ',"# is down",'
   monitor orders masked.events --csv | grep -F ',"# is down"'
+}
+
+@test "the screen has a row for each HTTP status, whose list and give-up have no other status" {
+  command -v tmux >/dev/null || skip "tmux is not installed"
+  unset MONITOR_NOW
+  PYTHONPATH=$ROOT/tests/support python3 - <<'END'
+import time, shop
+from retrying_shop import RetryingShop
+
+journal, tracker = shop.Journal(), RetryingShop(first_offset=3)
+for n, status in enumerate((422, 500, 500)):
+    journal.event(time.time(), {"id": f"SO-{n}", "status": "paid"}, f"answered {status}")
+for n, status in enumerate((502, 503, 503)):
+    tracker.defer(f"TO-{n}", "paid", f"answered {status}")
+END
+  tmux -u -S terminal -f /dev/null new-session -d -x 100 -y 30 monitor --act
+  wait_for screen_shows 'q Quit'
+  press '1 +answered 422' x
+  press 'retrying: answered 503 .* 2 orders' G Enter
+  screen_shows 'TO-1 .* paid is retrying'
+  press '1 +answered 422' Escape
+  press '2 failing events' X
+  press 'X Give up' Escape
+  press 'answered 422 .* 1 refusal' g Enter
 }
 
 @test "the screen does not call retrying orders refused" {
