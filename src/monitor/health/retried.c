@@ -44,7 +44,7 @@ int64_t retried_count_unjournaled(const struct figures *tracker)
     const struct retry_report *r = tracker->retries;
     int listed = 0;
 
-    if (!r)
+    if (!retried_oldest(tracker))
         return 0;
     for (int i = 0; next_order(tracker, &i);)
         listed++;

@@ -448,6 +448,16 @@ TEST(a_tracker_whose_orders_only_a_watcher_lists_counts_them_by_its_metrics)
     assert_true(figures.success_rate.is_minimum);
 }
 
+TEST(metrics_that_count_retries_but_list_none_add_no_failing_event)
+{
+    send_burst(NONE, false);
+    live(2);
+    feed_log(summary, world->clock.wall, "INFO", "periodic metrics",
+             "{\"last_success\":null,\"retrying\":{\"count\":3,\"finished\":0,\"orders\":[]}}");
+    figures_take(&figures, summary, &usual_settings, world->clock.wall);
+    expect_counts(45, 0, 0);
+}
+
 static void add_deferred(const char *id, int offset, const char *watched_group)
 {
     LOCAL_STRBUF text = {0};
