@@ -33,7 +33,7 @@ struct retrying_order {
 /* The deferred records that count against the success rate. One that only waits does not. */
 struct failing_events {
     int64_t count;    /* an attempt of theirs has failed */
-    int64_t unsure;   /* they may have failed, or only wait for a slow answer */
+    int64_t unsure;   /* they may be failing, or wait for a slow answer, or have ended */
     int64_t since_ms; /* when the oldest of both kinds arrived; 0: there is none */
 };
 

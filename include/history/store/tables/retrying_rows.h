@@ -9,7 +9,8 @@
 void retrying_rows_save(struct store *s, int64_t order, const struct story *story);
 void retrying_rows_remove(struct store *s, int64_t order);
 
-struct failing_events retrying_rows_sum_failing(struct store *s);
+/* An event whose retries should have ended is unsure: another journal may have its outcome. */
+struct failing_events retrying_rows_sum_failing(struct store *s, int64_t now_ms);
 
 /* Reads these columns of the table `retrying_rows`. The texts last until the next row. */
 #define RETRYING_COLUMNS                                                                        \

@@ -106,7 +106,7 @@ void store_take(struct store *s, enum store_scope scope, int64_t now_ms, int64_t
         store_take_orders(s, midnight_ms);
         store_take_services(s, scope != STORE_NO_REFUSALS);
         store_take_inbox(s, scope);
-        a->failing = retrying_rows_sum_failing(s);
+        a->failing = retrying_rows_sum_failing(s, s->asker->now_ms);
         take_field_gaps(s, &a->field_gaps);
         db_end(&s->db);
     }

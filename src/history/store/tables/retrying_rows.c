@@ -41,17 +41,25 @@ void retrying_rows_remove(struct store *s, int64_t order)
     db_run(&s->db, "DELETE FROM deferred_lines WHERE order_n = ?", DB_INT(order));
 }
 
-struct failing_events retrying_rows_sum_failing(struct store *s)
+struct failing_events retrying_rows_sum_failing(struct store *s, int64_t now_ms)
 {
     struct db_rows rows = db_select(&s->db,
-                                    "SELECT sum(failing), sum(unsure), min(failing_since_ms) "
+                                    "SELECT failing, unsure, failing_since_ms, until_ms "
                                     "FROM retrying_rows WHERE failing + unsure > 0", );
     struct failing_events sum = {0};
 
     while (db_next(&rows)) {
-        sum.count = db_int(&rows);
-        sum.unsure = db_int(&rows);
-        sum.since_ms = db_int(&rows);
+        int64_t failing = db_int(&rows);
+        int64_t unsure = db_int(&rows);
+        int64_t since_ms = db_int(&rows);
+
+        if (retrying_is_expired(db_int(&rows), now_ms))
+            sum.unsure += failing;
+        else
+            sum.count += failing;
+        sum.unsure += unsure;
+        if (sum.since_ms == 0 || since_ms < sum.since_ms)
+            sum.since_ms = since_ms;
     }
     return sum;
 }

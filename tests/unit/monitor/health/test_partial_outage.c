@@ -483,6 +483,25 @@ TEST(a_deferred_event_without_an_error_has_not_failed_but_a_watcher_cannot_know_
     assert_true(figures.success_rate.is_minimum);
 }
 
+TEST(an_event_whose_retries_should_have_ended_may_have_succeeded_at_another_tracker)
+{
+    LOCAL_STRBUF text = {0};
+    struct record_line r = {.message.topic = "other",
+                            .order = &(struct order_facts){.is_decoded = true, .id = "moved"},
+                            .error = "answered 500"};
+
+    send_burst(NONE, true);
+    r.timestamp_ms = world->clock.wall;
+    journal_line_write_deferred(&r, r.timestamp_ms, r.timestamp_ms + 10000, &text);
+    stored_journal_add(&stored, text.data);
+    live(2);
+    expect_counts(45, 0, 1);
+    assert_false(figures.success_rate.is_minimum);
+    live(20);
+    expect_counts(45, 0, 1);
+    assert_true(figures.success_rate.is_minimum);
+}
+
 TEST(the_alarm_and_the_released_shares_count_only_refusals)
 {
     const struct health_finding *found = &figures.health.findings[HEALTH_SUCCESS];
