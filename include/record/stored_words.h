@@ -34,6 +34,10 @@
 /* The status follows, and then ": " and the body, as in "answered 503: try later". */
 #define BEFORE_HTTP_STATUS "answered "
 
+/* ---- A request that the tracker has cut off before its timeout: see letters/lead.h ---- */
+
+#define STORED_CUT_OFF "no answer before the end of a stop or a handover"
+
 /* ---- How a command has failed: see letters/shown_error.h ---- */
 
 /* "command ended with exit status 1: KeyError", or "command ended by signal 9 (Killed)". */

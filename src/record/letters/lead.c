@@ -3,6 +3,8 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "record/stored_words.h"
+
 static const struct {
     const char *name;
     const char *advice;
@@ -21,7 +23,7 @@ static bool is_bare_500(int status, const char *error)
 enum lead lead_of(enum record_reason reason, int status, const char *error)
 {
     if (reason == RECORD_TIMEOUT)
-        return LEAD_TIMEOUT;
+        return strstr(error, STORED_CUT_OFF) ? LEAD_NONE : LEAD_TIMEOUT;
     return status == 0 || is_bare_500(status, error) ? LEAD_NO_REASON : LEAD_NONE;
 }
 
