@@ -8,7 +8,8 @@
 
 /* The technical log as a file of JSON lines. A repeated warning or error is written once and then
  * counted: one line with the count every ten seconds. Refusals and retries are counted only in a
- * flood, and even then each different error of a retry is written. Any thread may write to its port; the other functions are for one thread. */
+ * flood, and even then each different error of a retry is written. Any thread may write to its
+ * port; the other functions are for one thread. */
 struct log_file;
 
 struct log_file_options {

@@ -44,7 +44,8 @@ struct search {
     struct stories orders;
 
     /* The orders with this id as their customer or in a field, by the time of their status. Of
-     * each, the lines of search_latest and search_row have been read; if a field may be a list, all have. */
+     * each, the lines of search_latest and search_row have been read; if a field may be a list,
+     * all have. */
     struct stories related;
     const char *field; /* the name of the field; NULL for a customer */
 

@@ -245,8 +245,7 @@ struct figures {
 
     struct figure_latency latency;      /* until the outcome: people and the alarm get this one */
     struct figure_latency line_latency; /* until the journal line */
-    int64_t
-        latency_resolution_ms; /* 1, or 1000 if the timestamps of all orders are whole seconds */
+    int64_t latency_resolution_ms;      /* 1, or 1000 if all timestamps are whole seconds */
 
     struct order_report orders;                /* of the last 60 complete seconds */
     const struct order_summary *order_summary; /* NULL: there are no answers, or this is_part */
