@@ -14,7 +14,7 @@
 
 EACH_TEST(world_set_up, world_tear_down)
 
-enum fate { HEALTHY, HANGS, FAILS };
+enum fate { HEALTHY, HANGS, FAILS, FAILS_ONCE };
 
 /* The events take turns among the partitions. */
 static struct shop {
@@ -35,9 +35,9 @@ static struct fake_answer respond(void *ctx, const struct attempt *a)
 
     if (e->requests++ == 0)
         e->first_ms = w->clock.mono;
-    if (e->fate == HEALTHY || shop.is_repaired)
+    if (e->fate == HEALTHY || shop.is_repaired || (e->fate == FAILS_ONCE && e->requests > 1))
         return (struct fake_answer){.later = true, .after_ms = ANSWER_MS};
-    if (e->fate == FAILS)
+    if (e->fate != HANGS)
         return (struct fake_answer){
             .later = true, .after_ms = ANSWER_MS, .kind = ATTEMPT_RETRY, .status = 500};
     return (struct fake_answer){.later = true,
@@ -139,6 +139,28 @@ TEST(no_healthy_order_waits_for_a_second_while_the_hanging_ones_fit_into_the_lim
     }
 }
 
+/* Failures that a retry cures look like overload, so the pace allows only a few requests. */
+TEST(hanging_requests_do_not_use_up_the_few_places_after_a_burst_of_failures)
+{
+    for (int i = 0; i < 4; i++) {
+        struct world *w;
+
+        world_set_up((void **)&w);
+        configure(w, i % 2 ? 30 : 5, 64);
+        start(w);
+        sell(w, 5, 0, 10);
+        for (int burst = 0; burst < 8; burst++) {
+            sell(w, 5, 7, 20);
+            for (int k = 0; k < 6; k++) {
+                send(w, i < 2 ? FAILS : FAILS_ONCE);
+                world_run_for(w, 50);
+            }
+        }
+        assert_in_range(longest_wait_ms(w, 0), 0, 1999);
+        world_tear_down((void **)&w);
+    }
+}
+
 TEST(an_order_that_has_failed_in_another_way_is_not_held_back_with_the_hanging_ones)
 {
     struct world *w = *state;
@@ -179,24 +201,43 @@ TEST(a_repair_spreads_to_the_orders_that_were_held_back)
     assert_int_equal(w->c.env.deferred.count, 0);
 }
 
-TEST(hanging_orders_that_were_taken_over_leave_room_for_new_ones)
+/* The last tracker has left these orders, of which one in `every` hangs. The others get a 500. */
+static void start_with_inherited(struct world *w, int count, int every)
 {
-    struct world *w = *state;
     struct deferred_set deferred = {0};
-    int inherited = 300;
 
-    configure(w, 30, 64);
-    for (int i = 0; i < inherited; i++)
-        send(w, HANGS);
-    for (int offset = 0; offset < inherited / PARTITIONS; offset++)
+    for (int i = 0; i < count; i++)
+        send(w, rng_range(&shop.rng, 1, every) == 1 ? HANGS : FAILS);
+    for (int offset = 0; offset < count / PARTITIONS; offset++)
         deferred_set_change(&deferred, (struct deferred_offset){offset, w->clock.wall});
     for (int p = 0; p < PARTITIONS; p++)
-        world_inherit(w, p, inherited / PARTITIONS, &deferred);
+        world_inherit(w, p, count / PARTITIONS, &deferred);
     deferred_set_release(&deferred);
     start(w);
-    world_run_for(w, 1000);
-    sell(w, 3, 7, 700);
-    assert_in_range(longest_wait_ms(w, inherited), 0, 999);
-    for (int i = 0; i < inherited; i++)
-        assert_true(shop.events[i].requests > 0);
+}
+
+TEST(orders_that_were_taken_over_leave_room_for_new_ones)
+{
+    static const struct {
+        int inherited, every, timeout_s, seconds;
+    } scenes[] = {
+        {240, 1, 30, 700}, {24, 1, 5, 120}, {45, 2, 5, 120}, {45, 2, 30, 240}, {90, 9, 5, 120}};
+
+    for (size_t i = 0; i < sizeof(scenes) / sizeof(*scenes); i++) {
+        for (uint64_t seed = 1; seed <= (i == 0 ? 1 : 8); seed++) {
+            struct world *w;
+
+            world_set_up((void **)&w);
+            configure(w, scenes[i].timeout_s, 64);
+            rng_seed(&shop.rng, seed);
+            start_with_inherited(w, scenes[i].inherited, scenes[i].every);
+            world_run_for(w, (int64_t)seed * 1000);
+            sell(w, 3, 7, scenes[i].seconds);
+            if (longest_wait_ms(w, 0) >= 1000)
+                fail_msg("scene %zu, seed %d: %d ms", i, (int)seed, (int)longest_wait_ms(w, 0));
+            for (int k = 0; k < scenes[i].inherited; k++)
+                assert_true(shop.events[k].requests > 0);
+            world_tear_down((void **)&w);
+        }
+    }
 }
