@@ -46,7 +46,7 @@ static void tally_slot(const struct slot *slot, struct unfinished_tally *t)
  * it waits behind another record, it was deferred because it has failed. */
 static bool has_deferral_failed(const struct deferral *d)
 {
-    if (d->first_failure_ms != 0)
+    if (d->first_failure_ms != 0 && (!d->schedule.is_inherited || d->attempts > 0))
         return true;
     return !d->previous_of_key && (d->schedule.is_inherited || d->schedule.is_deferred);
 }
