@@ -42,13 +42,13 @@ struct hold {
     int64_t until_ms;  /* when the wait is to end, or when the hold has ended; 0: not known */
     int64_t records;   /* unfinished ones: in Kafka, in the windows, and deferred */
     int64_t waited_ms; /* by the oldest record that needs the handler; of a quota the peak */
-    int64_t hanging;   /* requests, if they take the places for which other orders wait; else 0 */
     int status;        /* the HTTP status of `error`; 0: it has none */
     enum lead lead;    /* of `error` */
     enum hold_shared shared;
     bool is_down;           /* the handler counts as down */
     bool may_be_deployment; /* with it: it answers as an endpoint does that restarts */
     bool is_unanswered;     /* the attempt of that oldest record has been open for a minute */
+    bool is_hanging;        /* hanging requests take the places for which other orders wait */
     char error[360];        /* the latest one, as the log may have it; "": there is none */
 };
 

@@ -1,8 +1,6 @@
 #include "monitor/health/hold_advice.h"
 
 #include "record/letters/fault.h"
-#include "text/format.h"
-#include "text/plural.h"
 
 static const struct hold *hold_of(const struct figures *f)
 {
@@ -19,13 +17,11 @@ static void begin_clause(struct strbuf *cause)
 
 bool hold_advice_add_hanging(const struct figures *f, struct strbuf *cause)
 {
-    int64_t count = hold_of(f)->hanging;
-
-    if (count == 0)
+    if (!hold_of(f)->is_hanging)
         return false;
     begin_clause(cause);
-    strbuf_addf(cause, "%s hanging request%s processor.max_in_flight, so other orders wait",
-                format_count(count).text, ONE_OR_MANY(count, " fills", "s fill"));
+    strbuf_adds(cause,
+                "hanging requests take the places of other orders (processor.max_in_flight)");
     return true;
 }
 

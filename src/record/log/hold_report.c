@@ -87,8 +87,8 @@ static void write_hold(const struct hold *h, const char *name, struct json_write
         json_text(w, "error", h->error);
     if (h->lead)
         json_string(w, "lead", lead_name(h->lead));
-    if (h->hanging > 0)
-        json_int(w, "hanging", h->hanging);
+    if (h->is_hanging)
+        json_bool(w, "hanging", true);
     if (h->shared)
         json_string(w, "shared", shared_names[h->shared]);
     if (h->is_down)
@@ -150,7 +150,7 @@ static void read_hold(struct hold *h, const cJSON *object)
     h->waited_ms = log_member_count(object, "waited_ms");
     h->status = (int)log_member_count(object, "status");
     h->lead = lead_find(json_doc_text(object, "lead"));
-    h->hanging = log_member_count(object, "hanging");
+    h->is_hanging = log_member_is_true(object, "hanging");
     h->shared = find_shared(json_doc_text(object, "shared"));
     h->is_down = log_member_is_true(object, "down");
     h->may_be_deployment = log_member_is_true(object, "may_be_deployment");

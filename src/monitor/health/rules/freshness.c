@@ -82,7 +82,9 @@ static struct problem judge_live(const struct figures *f)
         return problem_unknown(CLOCKS_DISAGREE);
     if (f->ahead_ms > 0)
         return problem_none(CLOCKS_DISAGREE);
-    return problem_none(f->liveness.is_wait_explained ? WAITS_FOR_HOLD : EVENT_IS_RECENT);
+    if (f->liveness.is_wait_explained && f->event_age_ms >= f->settings->stale_ms)
+        return problem_none(WAITS_FOR_HOLD);
+    return problem_none(EVENT_IS_RECENT);
 }
 
 static struct problem judge_idle(const struct figures *f)

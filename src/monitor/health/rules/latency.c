@@ -259,11 +259,13 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         break;
     case DELAYED:
         strbuf_adds(&w->what, "Orders are delayed");
-        strbuf_addf(&w->cause, "they are handled %s after they were made", latency.text);
-        if (hold_advice_add_hanging(f, &w->cause))
+        if (hold_advice_add_hanging(f, &w->cause)) {
+            strbuf_addf(&w->cause, ", so those are %s late", latency.text);
             strbuf_adds(&w->remedy, "give the endpoint's own calls a short timeout");
-        else
-            add_handler(&f->processor, &w->cause);
+            break;
+        }
+        strbuf_addf(&w->cause, "they are handled %s after they were made", latency.text);
+        add_handler(&f->processor, &w->cause);
         rule_add_workers_remedy(f, &w->remedy);
         break;
     case WERE_DELAYED:

@@ -272,6 +272,7 @@ TEST(the_alarm_names_hanging_requests_only_if_they_take_the_places_of_other_orde
         bool is_named;
     } cases[] = {
         {{HANG, 1, 10, true, 8}, true},       /* they need 17 places */
+        {{HANG, 1, 30, true, 4}, true},       /* they time out together */
         {{HANG, 1, 10, true, 64}, false},     /* and have them */
         {{ERROR_500, 1, 10, true, 8}, false}, /* they take none */
         {{SLOW, 1, 10, true, 8}, false},      /* they take all, but get their responses */
@@ -282,7 +283,7 @@ TEST(the_alarm_names_hanging_requests_only_if_they_take_the_places_of_other_orde
         live(90);
         for (int k = 0; k < 10; k++) {
             live(10);
-            if (!strstr(alarm_text(), " fill processor.max_in_flight") == cases[i].is_named)
+            if (!strstr(alarm_text(), "processor.max_in_flight") == cases[i].is_named)
                 fail_msg("case %zu: %s", i, alarm_text());
         }
         close_shop(state);
@@ -331,6 +332,14 @@ TEST(that_advice_stays_while_fewer_orders_fail_in_another_way)
         if (!strstr(alarm_text(), lead_advice(LEAD_TIMEOUT)))
             fail_msg("%s", alarm_text());
     }
+}
+
+TEST(no_rule_says_that_the_journal_is_silent_while_other_orders_go_on)
+{
+    open_shop((struct shop){ERROR_500, 2, 2, true, 0});
+    live(100);
+    assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_WARN);
+    assert_null(strstr(figures.health.findings[HEALTH_FRESHNESS].text, "no new journal line"));
 }
 
 /* ---- the success rate ---- */
