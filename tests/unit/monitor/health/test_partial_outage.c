@@ -336,9 +336,9 @@ TEST(that_advice_stays_while_fewer_orders_fail_in_another_way)
 
 TEST(no_rule_says_that_the_journal_is_silent_while_other_orders_go_on)
 {
-    open_shop((struct shop){ERROR_500, 2, 2, true, 0});
+    open_shop((struct shop){HANG, 2, 3, true, 0});
     live(100);
-    assert_int_equal(figures.health.findings[HEALTH_PROCESSOR].level, LEVEL_WARN);
+    assert_true(figures.liveness.is_wait_explained);
     assert_null(strstr(figures.health.findings[HEALTH_FRESHNESS].text, "no new journal line"));
 }
 
