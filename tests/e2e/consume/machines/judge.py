@@ -326,6 +326,15 @@ def is_reminder(alarm):
     return bool(re.match(f"WARN .*({REMINDERS})", alarm))
 
 
+def is_closed_again(diary, events):
+    """True if the order's closing was lost with a volume, and a repeated refund has closed it after all its stored events."""
+    refund = next((event.refund for event in events if event.is_refunded), None)
+    if not refund or not diary.is_alone:
+        return False
+    again = last_closing(refund)
+    return any_between(diary.lost_desks, refund.begin, again) and all(e.written < again for e in events if e.is_stored)
+
+
 def repair_ends_all(diary):
     for alarm in diary.alarms:
         yield Breach(f"the day ends with {alarm}", exception=first((is_reminder(alarm), REMINDER)))
@@ -335,13 +344,13 @@ def repair_ends_all(diary):
     shown = {row["id"]: row["status"] for row in diary.statuses}
     for order, events in diary.orders.items():
         stored = [event for event in events if event.is_stored]
-        # Any new closing counts here, such as the one that a repeated command makes after a lost volume.
-        closed = max((last_closing(event.refund) for event in events if event.is_refunded), default=0)
-        if all(event.is_refunded or event.written < closed for event in stored) and shown.get(order) == "closed by hand":
+        is_closed = shown.get(order) == "closed by hand"
+        if is_closed and all(event.is_refunded for event in stored):
             continue
         if stored and shown.get(order) != stored[-1].status:
             last = stored[-1]
-            exception = first((is_forgotten(diary, last), FORGOTTEN), (is_unconfirmed(diary, last, math.inf), UNCONFIRMED))
+            exception = first((is_forgotten(diary, last), FORGOTTEN), (is_unconfirmed(diary, last, math.inf), UNCONFIRMED),
+                              (is_closed and is_closed_again(diary, events), LOST_ACTIONS))
             yield Breach(f"the endpoint has {last}, and the monitor shows {shown.get(order)}", order, exception)
 
 

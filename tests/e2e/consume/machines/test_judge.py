@@ -1,0 +1,254 @@
+"""Tests the judge with made-up diaries. It needs neither Kafka nor the programs. The times are seconds of a short day."""
+
+import pathlib
+import unittest
+
+import judge
+from diary import MAX_IN_FLIGHT, NOTICE_SECONDS, Diary, Event, Period, Post, Refund, Request, Verdict
+
+ORDER = "SO-1"
+PLACE = "orders/0 @1"
+CLOSED = f"{ORDER} is closed, and the tracker has confirmed it.\n"
+
+
+def stored(status, at, order=ORDER):
+    return Event(order, status, produced=at - 1, written=at - 1, stored=at, requests=[Request(at, 200)])
+
+
+class Judged(unittest.TestCase):
+    """Each test begins with a flawless day, on which one order is created and paid."""
+
+    RULE = 0
+
+    def setUp(self):
+        self.created, self.paid = stored("created", 2), stored("paid", 4)
+        self.diary = Diary(orders={ORDER: [self.created, self.paid]}, verdicts=[Verdict("OK", 50, 51, "OK")])
+        self.show("paid")
+
+    def show(self, status):
+        self.diary.statuses = [{"id": ORDER, "status": status}]
+
+    def refuse_payment(self):
+        """The monitor lists the refusal, and a person has dismissed it."""
+        self.paid.stored, self.paid.requests = float("inf"), [Request(4, 422)]
+        self.paid.letters, self.paid.places = [(5, "")], [PLACE]
+        self.diary.refusals = [{"record": PLACE, "order_id": ORDER, "status": "paid", "is_open": False}]
+        self.diary.dismissed = [PLACE]
+        self.show("created")
+
+    def refund(self, at):
+        refund = Refund(ORDER, begin=at, closed=at, confirmed=at + 1, results=[(at, CLOSED)])
+        self.created.refund = self.paid.refund = refund
+        return refund
+
+    def accepts(self):
+        self.assertEqual(judge.judge(self.diary), [])
+
+    def excuses(self, exception):
+        self.assertEqual([(rule, breach.exception) for rule, breach in judge.judge(self.diary)], [(self.RULE, exception)])
+
+    def objects(self, words):
+        self.excuses("")
+        self.assertIn(words, judge.judge(self.diary)[0][1].text)
+
+
+class NothingIsLost(Judged):
+    RULE = 1
+
+    def test_stored_events(self):
+        self.accepts()
+
+    def test_an_event_without_an_outcome(self):
+        self.refuse_payment()
+        self.accepts()
+        self.paid.letters = []
+        self.objects("neither stored nor a dead letter")
+
+    def test_a_dead_letter_that_the_monitor_does_not_list(self):
+        self.refuse_payment()
+        self.diary.refusals = []
+        self.objects("does not list")
+        self.diary.journal_begin = 10
+        self.excuses(judge.FORGOTTEN)
+
+    def test_a_refusal_that_nobody_has_closed(self):
+        self.refuse_payment()
+        self.diary.dismissed = []
+        self.objects("left the inbox by itself")
+
+
+class DecisionsHold(Judged):
+    RULE = 2
+
+    def test_a_dismissed_event_is_stored_only_after_it_is_reopened(self):
+        self.paid.settled = [Period("dismissed", 3, 3.5)]
+        self.accepts()
+        self.paid.settled = [Period("dismissed", 3)]
+        self.objects("was dismissed, and then stored")
+
+    def test_a_pause_holds_back_a_new_event(self):
+        self.diary.pauses = [Period("a pause", 2.5, 3.5)]
+        self.accepts()
+        self.diary.pauses = [Period("a pause", 2.5, 10)]
+        self.objects("attempted in a pause")
+
+    def test_a_closing_gives_up_only_what_its_refund_covers(self):
+        self.refuse_payment()
+        self.paid.letters = [(5, "dlq.closed-ms=4000")]
+        self.objects("which no refund covers")
+        self.refund(4)
+        self.accepts()
+
+    def test_a_refund_that_comes_too_late_says_so(self):
+        refund = self.refund(3.5)
+        self.objects("the story does not say")
+        refund.story = "the refund came too late for paid"
+        self.objects("no alarm says")
+        self.diary.verdicts = [Verdict("OK", 2000, 2001, "OK")]
+        self.accepts()
+
+    def test_a_refund_calls_only_a_stored_event_processed(self):
+        self.refuse_payment()
+        refund = self.refund(10)
+        refund.results = [(10, "  created  processed\n")]
+        self.accepts()
+        refund.results = [(10, "  paid  processed\n")]
+        self.objects("processed, which is not stored")
+
+
+class SequenceHolds(Judged):
+    RULE = 3
+
+    def test_an_event_that_overtakes_another(self):
+        self.paid.requests.insert(0, Request(1.5, 503))
+        self.objects("has arrived before created was stored")
+
+    def test_a_redrive_sends_only_what_is_not_stored(self):
+        self.diary.commands = [Period("producer --redrive", 10, 12)]
+        self.paid.copies = [11]
+        self.objects("was stored, and then sent again")
+        self.paid.stored, self.paid.requests, self.paid.letters = 13, [Request(4, 422), Request(13, 200)], [(5, "")]
+        self.accepts()
+
+    def test_a_success_is_repeated_only_for_an_idempotent_handler(self):
+        self.paid.requests.append(Request(20, 200))
+        self.accepts()
+        self.diary.is_idempotent = False
+        self.objects("was repeated after 200")
+        self.diary.breaks = [Period("a kill", 5, 15)]
+        self.excuses(judge.UNCOMMITTED)
+
+    def repeat_after_rush(self, order):
+        event = stored("created", 6, order)
+        event.requests.append(Request(30, 200))
+        self.diary.orders[order] = [event]
+        self.diary.statuses.append({"id": order, "status": "created"})
+
+    def test_an_outage_of_kafka_repeats_only_the_requests_in_flight(self):
+        self.diary.rush_end = 20
+        for number in range(MAX_IN_FLIGHT):
+            self.repeat_after_rush(f"RUSH-{number}")
+        self.accepts()
+        self.repeat_after_rush("RUSH-LAST")
+        self.objects("an outage of Kafka has repeated")
+
+
+class VerdictIsTrue(Judged):
+    RULE = 4
+
+    def test_a_healthy_shop_has_no_crit(self):
+        self.diary.verdicts.append(Verdict("CRIT", 60, 61, "CRIT lag"))
+        self.diary.healthy = [Period("morning", 0, 55)]
+        self.accepts()
+        self.diary.healthy = [Period("morning", 0, 65)]
+        self.objects("a healthy shop was CRIT")
+
+    def test_an_alarm_lasts_as_long_as_its_outage(self):
+        self.diary.verdicts += [Verdict("CRIT", 60, 61, "CRIT the handler is down"), Verdict("OK", 70, 71, "OK")]
+        self.diary.outages = [Period("maintenance", 55, 65, "is down")]
+        self.accepts()
+        self.diary.outages = [Period("maintenance", 55, 75, "is down")]
+        self.objects("after the alarm for maintenance")
+
+    def test_unserved_orders_raise_an_alarm_in_time_and_with_a_remedy(self):
+        due = 101 + NOTICE_SECONDS
+        waiting = stored("created", 1000, "SO-2")
+        waiting.written = 101
+        self.diary.orders["SO-2"] = [waiting]
+        self.diary.statuses.append({"id": "SO-2", "status": "created"})
+        self.diary.stops, self.diary.remedies = [Period("a stranger", 100, 999, "a stranger holds")], {"a stranger": "stop it"}
+        alarm = Verdict("CRIT", due + 20, due + 21, "CRIT a stranger holds partition 0; stop it")
+        post = self.diary.posts["a"] = Post([Verdict("OK", due - 10, due - 9, "OK"), alarm])
+        self.accepts()
+        post.verdicts[0] = Verdict("OK", due + 10, due + 11, "OK")
+        self.objects("orders waited unserved under OK")
+        post.verdicts = [Verdict("CRIT", due + 20, due + 21, "CRIT a stranger holds partition 0")]
+        self.objects("no alarm has named the cause and the remedy")
+
+
+class RepairEndsAll(Judged):
+    RULE = 5
+
+    def test_an_alarm_in_the_evening(self):
+        self.diary.alarms = ["WARN The lag grows"]
+        self.objects("the day ends with WARN")
+        self.diary.alarms = ["WARN A give-up has come too late"]
+        self.excuses(judge.REMINDER)
+
+    def test_a_refusal_that_stays_open(self):
+        self.refuse_payment()
+        self.diary.refusals[0]["is_open"] = True
+        self.objects("leave paid of SO-1 open")
+
+    def test_only_a_refunded_order_is_closed_by_hand(self):
+        self.show("closed by hand")
+        self.objects("the monitor shows closed by hand")
+        self.refund(10)
+        self.accepts()
+
+
+class NewClosing(Judged):
+    """The order is refunded at 10. The shop's `refunded` is stored at 21, and a repeated command closes the order again at 30."""
+
+    RULE = 5
+
+    def setUp(self):
+        super().setUp()
+        self.refund(10).results.append((30, CLOSED))
+        self.diary.orders[ORDER].append(stored("refunded", 21))
+        self.show("closed by hand")
+
+    def test_after_a_lost_volume(self):
+        self.diary.lost_desks = [25]
+        self.excuses(judge.LOST_ACTIONS)
+
+    def test_without_a_lost_volume(self):
+        self.objects("the monitor shows closed by hand")
+
+    def test_the_volume_was_lost_before_the_refund_or_after_the_new_closing(self):
+        self.diary.lost_desks = [5, 35]
+        self.objects("the monitor shows closed by hand")
+
+    def test_a_topic_of_actions_has_kept_the_first_closing(self):
+        self.diary.lost_desks, self.diary.is_alone = [25], False
+        self.objects("the monitor shows closed by hand")
+
+    def test_an_event_follows_the_new_closing(self):
+        self.diary.lost_desks = [25]
+        self.diary.orders[ORDER].append(stored("returned", 41))
+        self.objects("the monitor shows closed by hand")
+
+    def test_the_monitor_shows_another_status(self):
+        self.diary.lost_desks = [25]
+        self.show("paid")
+        self.objects("the monitor shows paid")
+
+
+class Manual(unittest.TestCase):
+    def test_the_guarantee_names_each_exception(self):
+        page = (pathlib.Path(__file__).resolve().parents[4] / "docs/guarantee.md").read_text()
+        self.assertEqual([name for name in judge.EXCEPTIONS if f"\n| {name}. |" not in page], [])
+
+
+if __name__ == "__main__":
+    unittest.main()
