@@ -1063,10 +1063,10 @@ class Deferred(Judged):
         for figure in ("deferred records", "late lines processed", "commits with deferred records"):
             self.assertRegex(text, rf"  {figure} +1\n")
 
-    def follow_a_commit_of(self, run):
-        self.case.commits.insert(0, (0, 4))
-        self.case.metadata[0, 4] = f"order-tracker 3 -1 0 4 {run} - tracker-b 0 command".encode()
-        self.case.delays[0, 4] = 3000
+    def follow_a_commit_of(self, run, offset=4):
+        self.case.commits.insert(0, (0, offset))
+        self.case.metadata[0, offset] = f"order-tracker {offset - 1} -1 0 {offset} {run} - tracker-b 0 command".encode()
+        self.case.delays[0, offset] = 3000
 
     def test_deferred_records_below_the_commit_of_another_run(self):
         self.follow_a_commit_of("2e")
@@ -1074,6 +1074,21 @@ class Deferred(Judged):
 
     def test_deferred_records_below_the_commit_of_the_same_run(self):
         self.follow_a_commit_of("1f")
+        self.objects("commit_backwards")
+
+    def test_only_the_first_commit_of_a_run_may_go_back(self):
+        self.follow_a_commit_of("2e")
+        self.follow_a_commit_of("1f", 1)
+        self.objects("commit_backwards")
+
+    def test_the_position_goes_back_below_the_commit_of_another_run(self):
+        self.commit(2, 3, "C")
+        self.follow_a_commit_of("2e")
+        self.objects("commit_backwards")
+
+    def test_another_run_goes_back_to_a_record_that_was_never_deferred(self):
+        self.commit(0, 8, "AB")
+        self.follow_a_commit_of("2e")
         self.objects("commit_backwards")
 
     def test_without_the_setting_nothing_may_be_deferred(self):
