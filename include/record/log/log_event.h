@@ -136,6 +136,12 @@
      * Metadata: `assignor`. */ \
     ROW(EVENT_KAFKA_ASSIGNOR_SWITCHED, "kafka.assignor_switched", LOG_INFO, \
         "switching to the partition assignor that the rest of the group uses") \
+    /* The tracker had to adopt `cooperative-sticky`. With that assignor, librdkafka before 2.10 can
+     * lose its partitions in a rebalance. This is logged once.
+     * Remedy: [Change the group's assignor](upgrading.md#change-the-assignor).
+     * Metadata: `librdkafka`, `remedy`. */ \
+    ROW(EVENT_KAFKA_ASSIGNOR_UNSAFE, "kafka.assignor_unsafe", LOG_WARN, \
+        "with the group's assignor, a tracker that joins or leaves can make orders come twice") \
     /* Remedy: If the lag of a partition keeps growing, restart the tracker. */ \
     ROW(EVENT_KAFKA_FETCH_NOT_WOKEN, "kafka.fetch_not_woken", LOG_ERROR, \
         "fetching of a partition could not be resumed", OWN_WORDS) \

@@ -54,6 +54,7 @@ struct kafka_source {
     int64_t rooms_due_ms;    /* when they are counted again */
     bool is_fenced;          /* for kafka_source_take_fenced */
     bool has_other_assignor; /* than the usual one of this librdkafka */
+    bool has_warned_of_assignor;
     int switches;            /* of the assignor, since a member got partitions */
     bool is_replaced;        /* the member is closed as soon as the flow has released them */
     int64_t opened_ms;       /* when the member was opened */
@@ -63,12 +64,19 @@ struct kafka_source {
 
 /* ---- the properties of a member ---- */
 
-/* Before librdkafka 2.6.1 cooperative-sticky can rebalance without end (#4800, #4783). A group
- * accepts only members with the same one, so while its trackers are upgraded, some need the other.
- */
+/* Before librdkafka 2.10.0, a cooperative member that commits during a rebalance loses its
+ * partitions (#4059), and so repeats orders. Before 2.6.1, it can also rebalance without end
+ * (#4800, #4783). */
+static bool needs_range(void)
+{
+    return rd_kafka_version() < 0x020a00ff;
+}
+
+/* A group accepts only members with the same assignor, so while its trackers are upgraded, some
+ * need the other. */
 static const char *choose_assignor(bool is_other)
 {
-    return (rd_kafka_version() < 0x020601ff) != is_other ? "range" : "cooperative-sticky";
+    return needs_range() != is_other ? "range" : "cooperative-sticky";
 }
 
 /* librdkafka sends another fetch request while a partition's queue is not full. So one half of
@@ -201,6 +209,18 @@ static int switch_assignor(struct kafka_source *s, struct source_event *ev)
     return replace(s, ev);
 }
 
+/* librdkafka lets no member offer both assignors, so the group keeps this one until it is empty. */
+static void warn_of_assignor(struct kafka_source *s)
+{
+    if (!s->has_other_assignor || !needs_range() || s->has_warned_of_assignor)
+        return;
+    s->has_warned_of_assignor = true;
+    log_with(s->options.log, EVENT_KAFKA_ASSIGNOR_UNSAFE, NULL,
+             LOG_TEXT("librdkafka", kafka_library_version()),
+             LOG_TEXT("remedy", "stop all trackers of the group once, and start them again; see "
+                                "docs/upgrading.md#change-the-assignor"));
+}
+
 /* There are more partitions than expected: the next member fetches less ahead for each. */
 static int reduce_fetch(struct kafka_source *s, struct source_event *ev, size_t partitions)
 {
@@ -302,6 +322,8 @@ static int next_of_member(struct kafka_source *s, struct source_event *ev, struc
     group_census_take_errors(&s->census, &s->member->consumer);
     if (rc > 0 && ev->kind == SOURCE_ASSIGNED)
         group_census_note_assignment(&s->census, c);
+    if (s->member->was_assigned)
+        warn_of_assignor(s);
     if (rc < 0 && c->is_fatal) {
         rc = replace_client(s, ev, e->text);
         *e = (struct err){0};

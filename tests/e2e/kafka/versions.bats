@@ -51,12 +51,13 @@ share_the_group() {
   wait_for has_lines other.events 500
 }
 
-# Debian 12 has a librdkafka with another assignor than Debian 13.
+# The archive has a librdkafka with another assignor than Debian.
 @test "trackers of a group are upgraded one after the other: none is idle, and nothing is lost" {
-  local new="with_librdkafka 2.8.0"
-  has_librdkafka_before 2.6.1 || skip "the installed librdkafka uses the same assignor"
+  local new="with_librdkafka 2.16.2"
+  has_librdkafka_before 2.10.0 || skip "the installed librdkafka uses the same assignor"
   share_the_group "" "$new"
   grep -qF '"assignor":"range"' other.log
+  run -1 grep kafka.assignor_unsafe other.log
   wait_for has_lines "$journal" $(($(line_count "$journal") + 500))
   kill -TERM "$first"
   ends_with 0 "$first"
@@ -72,11 +73,15 @@ share_the_group() {
   topic_offsets "$KAFKA_TOPIC" | sort -n -k 1,1 -k 2,2 | cmp - journaled
 }
 
-@test "a tracker with an older librdkafka joins a group of newer ones" {
-  has_librdkafka_before 2.6.1 || skip "the installed librdkafka uses the same assignor"
+@test "a tracker with an older librdkafka joins a group of newer ones, and warns once" {
+  has_librdkafka_before 2.10.0 || skip "the installed librdkafka uses the same assignor"
   share_the_group "with_librdkafka 2.16.2" ""
   grep -qF '"assignor":"cooperative-sticky"' other.log
   wait_for has_lines "$journal" $(($(line_count "$journal") + 500))
+  kill -TERM "$first"
+  ends_with 0 "$first"
+  wait_for has_lines other.events $(($(line_count other.events) + 500))
+  [ "$(grep -c '"event":"kafka.assignor_unsafe"' other.log)" -eq 1 ]
 }
 
 @test "with group.protocol=consumer the partitions are free after a clean stop" {
