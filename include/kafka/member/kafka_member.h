@@ -5,6 +5,7 @@
 
 #include "base/err.h"
 #include "kafka/client/kafka_ask.h"
+#include "kafka/client/abandoned.h"
 #include "kafka/client/kafka_consumer.h"
 #include "port/source.h"
 
@@ -68,17 +69,20 @@ struct kafka_member {
     char others[KAFKA_MEMBERS_SIZE];
     struct kafka_commits commits;
     const struct kafka_source_options *options; /* borrowed */
-    struct kafka_acks *acks;                    /* borrowed */
+    struct abandoned *abandoned;
+    struct kafka_acks *acks; /* borrowed */
     int64_t leave_until_ms;
     bool must_leave; /* the group when it closes, even if the user has set group.instance.id */
 };
 
 struct kafka_source_options;
 
-/* Joins the group; see kafka_source_open. Takes `conf`. Adds to `acks` until its close. */
+/* Joins the group; see kafka_source_open. Takes `conf`. Adds to `acks` until its close, and
+ * then adds its client to `abandoned` if that cannot be destroyed. */
 struct kafka_member *kafka_member_open(const struct kafka_source_options *o,
                                        struct offset_probe *probe, struct kafka_acks *acks,
-                                       rd_kafka_conf_t *conf, struct err *e);
+                                       struct abandoned *abandoned, rd_kafka_conf_t *conf,
+                                       struct err *e);
 
 /* As in `struct source`, but without SOURCE_COMMITTED, see kafka_acks. After -1 with
  * consumer.is_fatal a new member can continue. */

@@ -49,17 +49,18 @@ struct kafka_source {
     int64_t rejoin_ms;                   /* not before */
     struct kafka_member *member;         /* NULL between two members */
     struct kafka_acks acks;              /* of all members */
+    struct abandoned abandoned;          /* the clients of earlier members */
     struct commit_rooms rooms;           /* as last logged */
     int64_t rooms_logged_ms;
     int64_t rooms_due_ms;    /* when they are counted again */
     bool is_fenced;          /* for kafka_source_take_fenced */
     bool has_other_assignor; /* than the usual one of this librdkafka */
     bool has_warned_of_assignor;
-    int switches;            /* of the assignor, since a member got partitions */
-    bool is_replaced;        /* the member is closed as soon as the flow has released them */
-    int64_t opened_ms;       /* when the member was opened */
-    int64_t reopen_at_ms;    /* when the next one may be opened */
-    struct backoff pause;    /* between the end of a member and the next one */
+    int switches;         /* of the assignor, since a member got partitions */
+    bool is_replaced;     /* the member is closed as soon as the flow has released them */
+    int64_t opened_ms;    /* when the member was opened */
+    int64_t reopen_at_ms; /* when the next one may be opened */
+    struct backoff pause; /* between the end of a member and the next one */
 };
 
 /* ---- the properties of a member ---- */
@@ -148,7 +149,7 @@ static int open_member(struct kafka_source *s, struct err *e)
 {
     const char *assignor = choose_assignor(s->has_other_assignor);
 
-    s->member = kafka_member_open(&s->options, s->probe, &s->acks,
+    s->member = kafka_member_open(&s->options, s->probe, &s->acks, &s->abandoned,
                                   make_conf(&s->options, s->partition_bytes, assignor, e), e);
     if (!s->member)
         return -1;
@@ -216,7 +217,7 @@ static void warn_of_assignor(struct kafka_source *s)
         return;
     s->has_warned_of_assignor = true;
     log_with(s->options.log, EVENT_KAFKA_ASSIGNOR_UNSAFE, NULL,
-             LOG_TEXT("librdkafka", kafka_library_version()),
+             LOG_TEXT("librdkafka", rd_kafka_version_str()),
              LOG_TEXT("remedy", "stop all trackers of the group once, and start them again; see "
                                 "docs/upgrading.md#change-the-assignor"));
 }
@@ -347,6 +348,7 @@ static int next_event(void *self, struct source_event *ev, struct err *e)
     int rc = 0;
 
     log_rooms(s);
+    abandoned_serve(&s->abandoned, clock_now_ms());
     if (s->member && !s->is_replaced)
         rc = next_of_member(s, ev, e);
     else if (!s->member && clock_now_ms() >= s->reopen_at_ms)
@@ -641,5 +643,6 @@ void kafka_source_free(struct kafka_source *s)
     group_census_release(&s->census);
     free(s->damaged.items);
     free(s->acks.list);
+    abandoned_release(&s->abandoned);
     free(s);
 }

@@ -84,6 +84,32 @@ share_the_group() {
   [ "$(grep -c '"event":"kafka.assignor_unsafe"' other.log)" -eq 1 ]
 }
 
+has_metrics() { # COUNT
+  [ "$(grep -c '"event":"tracker.metrics"' other.log)" -ge "$1" ]
+}
+
+memory_kb() { # PID
+  awk '/^RssAnon/ { print $2 }' "/proc/$1/status"
+}
+
+# With such frequent statistics, a queue that nobody empties grows by over a megabyte a second.
+@test "the client that a switch of the assignor leaves behind takes no more and more memory" {
+  has_librdkafka_before 2.3.0 || skip "the installed librdkafka can destroy that client"
+  [ -z "${SAN-}" ] || skip "a sanitizer keeps freed memory"
+  make_topics 4
+  with_librdkafka 2.16.2 start_tracker
+  wait_for grep -qs partition.assigned "$log"
+  export TRACKER_EVENTS_FILE=other.events TRACKER_LOG_FILE=other.log TRACKER_METRICS_INTERVAL_SECONDS=1
+  start_tracker -X statistics.interval.ms=5
+  wait_for grep -qs partition.assigned other.log
+  grep -q kafka.assignor_switched other.log
+  logged=$(grep -c '"event":"tracker.metrics"' other.log) || :
+  wait_for has_metrics $((logged + 4))
+  before=$(memory_kb "$tracker")
+  wait_for has_metrics $((logged + 14))
+  [ "$(memory_kb "$tracker")" -lt $((before + 3000)) ] || fail "from $before kB to $(memory_kb "$tracker") kB"
+}
+
 @test "with group.protocol=consumer the partitions are free after a clean stop" {
   make_topics 1
   export KAFKA_PROPERTIES_GROUP_PROTOCOL=CONSUMER
