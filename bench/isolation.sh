@@ -51,6 +51,7 @@ run() {
     }
   done
   kill -INT "$TRACKER"
+  sleep 0.5 # signals within a quarter of a second are one request
   kill -INT "$TRACKER" 2>/dev/null || :
   wait "$TRACKER" || :
   TRACKER=

@@ -24,6 +24,7 @@ void stop_defer(void);
 void stop_begin_viewer(void);
 
 /* How often a stop was requested: 0 = continue, 1 = stop in good order, 2 and more = stop at once.
+ * The signals that come within a quarter of a second after a counted one belong to its request.
  * SIGHUP counts only as the first request, because the shell and the system may both send it when a
  * terminal is closed. */
 int stop_count(void);

@@ -8,9 +8,14 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/wake.h"
 
+/* One stop can arrive as several signals: GNU timeout signals its child, and then its group. */
+#define SAME_REQUEST_MS 250
+
 static atomic_int stops;
+static atomic_llong counted_ms = -SAME_REQUEST_MS; /* when `stops` was last raised */
 static atomic_bool hangup;
 static atomic_bool was_hung_up; /* SIGHUP came while the terminal was there */
 static atomic_int last_stop;    /* the signal */
@@ -31,12 +36,23 @@ static bool is_terminal_gone(void)
     return hangup_use == HANGUP_TERMINAL && tcgetattr(STDIN_FILENO, &t) < 0;
 }
 
+/* clock_gettime is async-signal-safe. If two handlers run at once, only one exchange succeeds. */
+static void count_request(void)
+{
+    long long last_ms = atomic_load(&counted_ms);
+    long long now_ms = clock_now_ms();
+
+    if (now_ms - last_ms < SAME_REQUEST_MS)
+        return;
+    if (atomic_compare_exchange_strong(&counted_ms, &last_ms, now_ms))
+        atomic_fetch_add(&stops, 1);
+}
+
 static void stop_by_hangup(void)
 {
-    int none = 0;
-
     atomic_store(&last_stop, SIGHUP);
-    atomic_compare_exchange_strong(&stops, &none, 1);
+    if (atomic_load(&stops) == 0)
+        count_request();
 }
 
 /* errno belongs to the code that was interrupted. */
@@ -46,7 +62,7 @@ static void on_signal(int signo)
 
     if (signo != SIGHUP) {
         atomic_store(&last_stop, signo);
-        atomic_fetch_add(&stops, 1);
+        count_request();
     } else if (hangup_use == HANGUP_STOPS || is_terminal_gone()) {
         stop_by_hangup();
     } else {

@@ -368,6 +368,7 @@ has_partitions() { # COUNT: of the topic, by the latest metrics
   kill -INT "$tracker"
   before=$(line_count "$journal")
   wait_for has_lines "$journal" $((before + 2))
+  sleep 0.3 # signals within a quarter of a second are one request
   kill -0 "$tracker"
   kill -INT "$tracker"
   WAIT_SECONDS=30 ends_with 0 "$tracker"

@@ -4,10 +4,29 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/stop.h"
 #include "support/test.h"
+
+static _Atomic int64_t now_ms;
+
+/* The monotonic clock stands still, so that a busy machine cannot separate two signals. */
+int clock_gettime(clockid_t id, struct timespec *t)
+{
+    if (id != CLOCK_MONOTONIC)
+        return (int)syscall(SYS_clock_gettime, id, t);
+    *t = (struct timespec){.tv_sec = now_ms / 1000, .tv_nsec = now_ms % 1000 * 1000000};
+    return 0;
+}
+
+static void raise_after(int64_t ms, int signo)
+{
+    now_ms += ms;
+    raise(signo);
+}
 
 static bool is_by_default(int signo)
 {
@@ -100,9 +119,13 @@ TEST(a_hangup_stops_once_its_terminal_is_gone)
     assert_int_equal(stop_count(), 1);
     assert_true(is_woken());
     assert_false(stop_take_hangup());
+    raise(SIGTERM); /* systemd sends both when it ends a session */
+    assert_int_equal(stop_count(), 1);
+    raise_after(1000, SIGHUP);
+    assert_int_equal(stop_count(), 1);
     raise(SIGTERM);
     assert_int_equal(stop_count(), 2);
-    raise(SIGHUP);
+    raise_after(1000, SIGHUP);
     assert_int_equal(stop_count(), 2);
 }
 
@@ -114,12 +137,30 @@ TEST(once_installed_stops_are_counted)
     stop_install();
     is_woken();
     assert_false(is_woken());
-    raise(SIGTERM);
+    raise_after(1000, SIGTERM);
     assert_int_equal(stop_count(), before + 1);
     assert_true(is_woken());
-    raise(SIGINT);
+    raise_after(1000, SIGINT);
     assert_int_equal(stop_count(), before + 2);
     assert_false(stop_take_hangup());
+}
+
+/* The time runs from the signal that was counted, so somebody who holds Ctrl+C down is heard. */
+TEST(signals_within_a_quarter_of_a_second_are_one_request)
+{
+    static const struct {
+        int64_t after_ms;
+        int signo, requests;
+    } signals[] = {{1000, SIGTERM, 1}, {0, SIGTERM, 1},  {10, SIGINT, 1}, {239, SIGINT, 1},
+                   {1, SIGINT, 2},     {200, SIGINT, 2}, {200, SIGINT, 3}};
+    int before = stop_count();
+
+    (void)state;
+    stop_install();
+    for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++) {
+        raise_after(signals[i].after_ms, signals[i].signo);
+        assert_int_equal(stop_count(), before + signals[i].requests);
+    }
 }
 
 TEST(a_viewer_is_stopped_by_a_hangup_and_its_status_names_the_signal)
@@ -133,7 +174,7 @@ TEST(a_viewer_is_stopped_by_a_hangup_and_its_status_names_the_signal)
     stop_begin_viewer();
     assert_int_equal(sigaction(SIGTERM, NULL, &sa), 0);
     assert_false(sa.sa_flags & SA_RESTART);
-    raise(SIGTERM);
+    raise_after(1000, SIGTERM);
     assert_int_equal(stop_count(), before + 1);
     assert_int_equal(stop_exit_status(), 143);
     raise(SIGHUP);
