@@ -510,6 +510,13 @@
      * Metadata: `partition`, `offset`. */ \
     ROW(EVENT_RECORD_HEADERS_OMITTED, "record.headers_omitted", LOG_WARN, \
         "the endpoint does not get all headers of the record") \
+    /* The endpoint may have processed the first request, too, and so get the order
+     * [twice](protocol.md#repeated-requests). Once a repeat gets a response, the tracker uses
+     * HTTP/1.1 until it restarts.
+     * Remedy: Unless the endpoint is idempotent, check whether it has stored the order twice.
+     * Metadata: `partition`, `offset`. */ \
+    ROW(EVENT_PROCESSOR_DOWNGRADED, "processor.downgraded", LOG_WARN, \
+        "HTTP/2 has failed, so the request was repeated with HTTP/1.1") \
     /* Metadata: `program` (the path of jq or gojq). */ \
     ROW(EVENT_PROCESSOR_FILTER, "processor.filter", LOG_INFO, \
         "a jq filter makes the body of each request") \

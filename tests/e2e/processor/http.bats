@@ -674,6 +674,25 @@ processes_all() {
   [ "$(count_where '.attempts == 1')" -eq 1000 ]
 }
 
+# HTTP/2 forbids the header `upgrade`, which a proxy may pass on from Apache.
+@test "the log names each request that is repeated after an HTTP/2 error" {
+  command -v /usr/sbin/nginx >/dev/null || skip "nginx is not installed"
+  need_certificates
+  where=$(random_free_port)
+  sed "s|127.0.0.1:8080;|127.0.0.1:$where ssl http2; ssl_certificate $CERTIFICATES/server.crt; ssl_certificate_key $CERTIFICATES/server.key;|
+    s|access_log off;|log_format protocol '\$server_protocol'; access_log $PWD/access protocol;|
+    s|return 204;|add_header upgrade h2; &|" "$ROOT/examples/nginx.conf" >nginx.conf
+  start_in_background nginx.out /usr/sbin/nginx -p "$PWD" -c nginx.conf
+  use_endpoint "https://127.0.0.1:$where/orders"
+  make_topics 1
+  produce -n 3
+  drain -s "processor.ca_file=$CERTIFICATES/ca.pem" -s processor.ordering=partition
+  wait_for has_lines access 4
+  diff <(printf 'HTTP/%s\n' 2.0 1.1 1.1 1.1) access
+  [ "$(logged processor.downgraded | jq -c '[.metadata.offset, (.error | contains("HTTP/2"))]')" = '[0,true]' ]
+  matches_schema log <"$log"
+}
+
 # drains_with_limit OPTION: for ulimit, which allows fewer open files than the slow endpoint would get connections.
 drains_with_limit() {
   make_topics 4

@@ -62,6 +62,7 @@ struct http_call {
     struct strbuf id, status; /* of its order */
     struct strbuf token;      /* that was sent with it */
     struct http_answer answer;
+    CURLcode http2_error; /* after which the request was repeated with HTTP/1.1, or CURLE_OK */
 
     /* With processor.body. */
     struct strbuf record;         /* its JSON */

@@ -64,6 +64,13 @@ static void log_omitted(const struct http *h, const struct http_call *c, const c
              LOG_INT("offset", c->offset));
 }
 
+/* The longer text of libcurl can quote a header of the response, which may be a secret. */
+static void log_http2_error(const struct http *h, const struct http_call *c)
+{
+    log_with(h->o.log, EVENT_PROCESSOR_DOWNGRADED, curl_easy_strerror(c->http2_error),
+             LOG_INT("partition", c->partition), LOG_INT("offset", c->offset));
+}
+
 /* The body of a tombstone is `null`, and would overwrite the stored order. A filter would make an
  * order of nulls from it. */
 static int make_path(const struct http *h, const struct attempt *a, struct strbuf *out,
@@ -133,6 +140,7 @@ static enum attempt_start start_call(struct http *h, const struct attempt *a,
     c->is_retry = a->number > 1;
     c->was_refused = a->was_refused;
     c->is_cancelled = false;
+    c->http2_error = CURLE_OK;
     strbuf_reset(&c->headers);
     strbuf_add(&c->headers, h->common_headers.data, h->common_headers.len);
     http_request_headers(a, h->overrides, &c->headers, &left_out);
@@ -226,6 +234,8 @@ static void judge(struct http *h, const struct http_call *c, struct attempt_resu
         explain(h, c, &context.secrets, r);
     else
         doubt_route(h, c, r);
+    if (c->http2_error != CURLE_OK)
+        log_http2_error(h, c);
     if (c->answer.lacked_others)
         log_omitted(
             h, c,
