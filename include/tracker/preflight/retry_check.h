@@ -3,5 +3,6 @@
 #include "config/config.h"
 #include "kafka/onlooker/kafka_preflight.h"
 
-/* Reports a note if an order that the user's handler fails on is given up within a minute. */
+/* Reports what the retry settings cost with the user's handler: a note if a failing order is given
+ * up within a minute, and a note if a stop can repeat finished orders. */
 void retry_check_report(const struct config *cfg, struct preflight_report *r);

@@ -23,10 +23,15 @@ void retry_check_report(const struct config *cfg, struct preflight_report *r)
     int64_t keep_ms = config_keep_trying_ms(cfg);
     double ms = keep_ms > 0 ? (double)keep_ms : backoffs_ms(&cfg->retry);
 
-    if ((kind != PROCESSOR_COMMAND && kind != PROCESSOR_HTTP) || ms >= MINUTE_MS)
+    if (kind != PROCESSOR_COMMAND && kind != PROCESSOR_HTTP)
         return;
-    preflight_say(r, PREFLIGHT_NOTE, "retry.short", "retry.keep_trying",
-                  "an order that fails while others succeed is given up after about %.1f s; to "
-                  "outlast an outage, set retry.keep_trying to a time such as 6h",
-                  ms / 1000);
+    if (ms < MINUTE_MS)
+        preflight_say(r, PREFLIGHT_NOTE, "retry.short", "retry.keep_trying",
+                      "an order that fails while others succeed is given up after about %.1f s; to "
+                      "outlast an outage, set retry.keep_trying to a time such as 6h",
+                      ms / 1000);
+    if (keep_ms == 0)
+        preflight_say(r, PREFLIGHT_NOTE, "retry.stop", "retry.keep_trying",
+                      "without it, a stop during an outage of the handler repeats finished orders, "
+                      "because the tracker cannot commit past an order that fails");
 }

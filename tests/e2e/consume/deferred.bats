@@ -129,6 +129,17 @@ is_refused() {
   run -1 preflight_finds retry.short
 }
 
+@test "--preflight says that a handler without keep_trying gets finished orders again after a stop" {
+  begin_deferring
+  run -1 preflight_finds retry.stop
+  unset RETRY_KEEP_TRYING
+  RETRY_MAX_ATTEMPTS=8 RETRY_INITIAL_DELAY_MS=1000 RETRY_MAX_DELAY_MS=30000 run -0 "$ROOT/bin/tracker" --preflight
+  grep -E '^note +retry.keep_trying: .* a stop during an outage .* repeats finished orders' <<<"$output" || fail "$output"
+  unset PROCESSOR_KIND PROCESSOR_URL
+  PROCESSOR_KIND=command PROCESSOR_COMMAND=cat preflight_finds retry.stop
+  run -1 preflight_finds retry.stop
+}
+
 @test "--preflight has a note if many orders share a key" {
   begin_deferring
   send A:step{1..25}
