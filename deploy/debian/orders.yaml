@@ -17,7 +17,5 @@ kafka:
 #   kind: http
 #   url: https://shop.example.com/orders
 #   assume_success: never # a 409 that is mistaken for a success would lose the order
-
-# With a handler of your own (processor.kind), this tries an order that fails again for six hours, while others go on.
 # retry:
-#   keep_trying: 6h
+#   keep_trying: 6h # a failing order is retried while others go on, and a stop repeats no finished order
