@@ -4,8 +4,9 @@
     http_endpoint.py LISTEN RULES REQUESTS [CERT KEY CLIENT_CA]
 
 LISTEN is a port of 127.0.0.1 (0: a free one, written to REQUESTS.port) or the path of a socket. RULES is a file with a
-JSON list, which is read for each request. The first rule applies whose `offset`, `modulo` [N, REST] and `attempt` match
-the request, and whose `token` the request lacks. It sets `status`, `headers` and `body` of the answer, and a delay of
+JSON list, which is read for each request. The first rule applies whose `offset`, `modulo` [N, REST], `attempt` and `reused`
+(its connection has had a request before) match the request, and whose `token` the request lacks.
+It sets `status`, `headers` and `body` of the answer, and a delay of
 `sleep` seconds; `close` closes the connection without an answer. With $HANDSHAKE_SECONDS, a TLS handshake takes that
 long, and the endpoint does one at a time. $BACKLOG connections may wait to be accepted, 128 without it. If no rule
 applies, the answer is 200 with a receipt. The path /token gives a token of OAuth, which ends with its connection.
@@ -28,10 +29,10 @@ handshake = threading.Lock()
 HANDSHAKE_SECONDS = float(os.environ.get("HANDSHAKE_SECONDS", 0))
 
 
-def fits(rule, offset, attempt, login):
+def fits(rule, offset, attempt, login, is_reused):
     n, rest = rule.get("modulo", (1, 0))
     return (rule.get("offset", offset) == offset and offset % n == rest and rule.get("attempt", attempt) == attempt
-            and not ("token" in rule and login == "Bearer " + rule["token"]))
+            and rule.get("reused", is_reused) == is_reused and not ("token" in rule and login == "Bearer " + rule["token"]))
 
 
 def rule_for(*request):
@@ -42,6 +43,7 @@ def rule_for(*request):
 class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
+    is_reused = False
 
     def setup(self):
         if HANDSHAKE_SECONDS:
@@ -64,7 +66,8 @@ class Handler(BaseHTTPRequestHandler):
                 "headers": {name.lower(): value for name, value in self.headers.items()}}
         with lock:
             requests.write(json.dumps(note) + "\n")
-        rule = rule_for(int(id.split("/")[2]), attempt, self.headers["authorization"])
+        rule = rule_for(int(id.split("/")[2]), attempt, self.headers["authorization"], self.is_reused)
+        self.is_reused = True
         time.sleep(rule.get("sleep", 0))
         if rule.get("close") or "raw" in rule:
             self.wfile.write(rule.get("raw", "").encode())

@@ -9,6 +9,9 @@
 
 #define CAUSE_RESPONSE_SIZE sizeof("answered 422")
 
+/* Returns the HTTP status with which a stored error begins, or 0. */
+int cause_response_status(const char *error);
+
 /* Writes the response of a failure with this key and error, and returns `out`. The key is its
  * cause, or that of its summary. Returns NULL unless the key hides an HTTP status. */
 const char *cause_response(char out[CAUSE_RESPONSE_SIZE], const char *key, const char *error);

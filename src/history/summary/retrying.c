@@ -128,9 +128,12 @@ void retrying_add(struct retrying *r, int64_t number, const struct retrying_orde
                   int64_t now_ms)
 {
     char text[CAUSE_RESPONSE_SIZE];
-    const char *response = cause_response(text, o->cause, o->answer ? o->answer : o->wording);
+    const char *error = o->answer ? o->answer : o->wording;
+    const char *response = cause_response(text, o->cause, error);
 
     r->now_ms = now_ms;
+    if (o->may_be_booked && !retrying_is_expired(o->until_ms, now_ms))
+        r->conflicts += cause_response_status(error) == 409;
     add_to_sum(&r->sum, o, now_ms, &r->arena);
     add_to_cause(r, get_cause(&r->causes, o->cause, response, &r->arena), number, o);
     add_to_cause(r, get_cause(&r->key_causes, o->cause, NULL, &r->arena), number, o);

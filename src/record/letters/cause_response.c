@@ -1,6 +1,7 @@
 #include "record/letters/cause_response.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "record/stored_words.h"
@@ -17,6 +18,16 @@ static const char *skip(const char *text, const char *words)
 static const char *own_error(const char *text)
 {
     return skip(text, ACTION_BEFORE_CAUSE);
+}
+
+int cause_response_status(const char *error)
+{
+    const char *response = own_error(error);
+    const char *status = skip(response, BEFORE_HTTP_STATUS);
+
+    if (status == response || strspn(status, "0123456789") != STATUS_DIGITS)
+        return 0;
+    return (int)strtol(status, NULL, 10);
 }
 
 const char *cause_response(char out[CAUSE_RESPONSE_SIZE], const char *key, const char *error)

@@ -140,6 +140,50 @@ is_refused() {
   run -1 preflight_finds retry.stop
 }
 
+has_conflict_note() {
+  "$ROOT/bin/monitor" --once --json | jq -e '.. | objects | select(.note? == "conflict")'
+}
+
+has_no_conflict_note() {
+  ! has_conflict_note
+}
+
+# lose_response [TRACKER_OPTION]...: the endpoint reads A:paid from a reused connection and closes that. Each repeat gets 409.
+lose_response() {
+  begin_deferring
+  echo '[{"offset": 1, "reused": true, "attempt": 1, "close": true}, {"offset": 1, "status": 409}]' >rules
+  export RETRY_INITIAL_DELAY_MS=100 TRACKER_METRICS_INTERVAL_SECONDS=1
+  send A:created A:paid A:shipped
+  start_tracker "$@"
+  wait_for has_deferred A:paid A:shipped
+  [ "$(jq -c 'select(.attempt == 1) | .body | fromjson | .status' requests | grep -c paid)" -eq 2 ]
+  wait_for has_conflict_note
+}
+
+# The endpoint may have closed the connection before it read the request, and the 409 may mean "not yet".
+@test "a 409 after a dropped reused connection is no success, and a person can give the event up and dismiss it" {
+  lose_response -s processor.assume_success=any_409
+  wait_for grep -q '"attempt": 4' requests # for an assumed success, the tracker would wait, and try only once more
+  has_outcomes A:created
+  has_conflict_note | grep -F 'give it up and dismiss it'
+  "$ROOT/bin/monitor" --give-up --order A
+  wait_for has_outcomes A:created A:paid A:shipped
+  lines_are '.outcome == "dead_lettered"' A:paid
+  "$ROOT/bin/monitor" --dismiss --order A
+  has_no_conflict_note
+}
+
+@test "409: ok ends the retries after a dropped reused connection, and the order is unconfirmed" {
+  lose_response
+  has_conflict_note | grep -F '409: ok in processor.statuses'
+  kill "$tracker"
+  ends_with 0 "$tracker"
+  start_tracker -s 'processor.statuses=409: ok'
+  wait_for lines_are '.outcome == "processed"' A:created A:paid A:shipped
+  lines_are .assumed A:paid
+  has_no_conflict_note
+}
+
 @test "--preflight has a note if many orders share a key" {
   begin_deferring
   send A:step{1..25}

@@ -325,6 +325,31 @@ TEST(the_list_says_that_a_success_is_only_assumed_and_who_has_dismissed)
     assert_string_equal(causes(), "No refusal is open; 1 dismissed\n");
 }
 
+TEST(a_retrying_order_is_a_conflict_if_it_gets_a_409_and_may_be_booked)
+{
+    static const struct {
+        const char *error, *summary;
+        bool may_be_booked;
+        int minutes_left, conflicts;
+    } cases[] = {
+        {"answered 409", NULL, true, 60, 1},
+        {"answered 409: {\"error\":\"exists\"}", "exists", true, 60, 1},
+        {"answered 409", NULL, false, 60, 0},
+        {"answered 409", NULL, true, -1, 0},
+        {"answered 500: the bank answered 409", NULL, true, 60, 0},
+        {"no answer in 409 ms", NULL, true, 60, 0},
+    };
+    int64_t conflicts = 0;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        EVENT(format_text("SO-%zu", i).text, "paid", .error = cases[i].error,
+              .summary = cases[i].summary, .may_be_booked = cases[i].may_be_booked,
+              .until_ms = tracked.now_ms + MINUTES(cases[i].minutes_left));
+        conflicts += cases[i].conflicts;
+        assert_int_equal(tracked_take()->inbox.retrying.conflicts, conflicts);
+    }
+}
+
 TEST(the_list_for_programs_has_the_order_as_it_came)
 {
     EVENT("A", "paid", .error = "no stock", .json = "{\"id\":\"A\"}");
