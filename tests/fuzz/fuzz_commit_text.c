@@ -33,6 +33,7 @@ static void check_text(const char *text)
                again.last.hash == read.last.hash);
         EXPECT(commit_text_position(&again) == commit_text_position(&read));
         EXPECT(again.deferred_len == read.deferred_len);
+        EXPECT(strcmp(again.confirmed.text, read.confirmed.text) == 0);
     }
 }
 
@@ -48,6 +49,22 @@ static void expect_none_finished(const char *text, const struct commit_text *at,
     DEFERRED_EACH (d, all)
         EXPECT(d->offset >= commit_text_position(&read) || deferred_set_has(&named, d->offset));
     deferred_set_release(&named);
+}
+
+/* Whatever a tracker inherits, it names no offset that the previous owner has not named. */
+static void check_confirmed(const char *text, size_t len)
+{
+    const int64_t offset = (int64_t)(checkpoint_hash(text, len) % 64);
+    struct confirmed_word before = {0}, after = {0};
+    struct confirmed list = {0};
+
+    if (len >= sizeof(before.text))
+        return;
+    memcpy(before.text, text, len);
+    confirmed_inherit(&list, &before, INT64_MAX);
+    confirmed_take_news(&list, &after);
+    EXPECT(!confirmed_word_has(&after, offset) || confirmed_word_has(&before, offset));
+    confirmed_release(&list);
 }
 
 /* A fuzzer never guesses the checksum. So the input is also read as the word alone, and put into a
@@ -84,6 +101,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
     check_text(text);
     check_word(text, strlen(text));
+    check_confirmed(text, strlen(text));
     free(text);
     return 0;
 }

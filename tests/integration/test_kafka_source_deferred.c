@@ -162,3 +162,27 @@ TEST(a_full_commit_is_no_longer_counted_when_its_partition_is_revoked)
     mock_kafka_delay(&f->kafka, MOCK_HEARTBEAT, 0, RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS);
     MOCK_WAIT(has_counted(&f->a, "nearly_full=0 full=0 "), member_serve(&f->a));
 }
+
+TEST(the_next_member_gets_the_confirmed_offsets)
+{
+    struct group *f = *state;
+
+    join(f);
+    f->a.port.store_confirmed(f->a.port.self, 0, &(struct confirmed_word){"BC"});
+    store(&f->a, 20, 3, 10);
+    assert_string_equal(hand_over(f)->commit.confirmed.text, "BC");
+}
+
+TEST(confirmed_offsets_give_way_first_if_the_broker_finds_the_metadata_too_large)
+{
+    struct group *f = *state;
+    const struct assigned_partition *a;
+
+    join(f);
+    f->a.port.store_confirmed(f->a.port.self, 0, &(struct confirmed_word){"BC"});
+    mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 0, RD_KAFKA_RESP_ERR_OFFSET_METADATA_TOO_LARGE);
+    commit_deferred(&f->a, 3000);
+    a = hand_over(f);
+    assert_int_equal(a->committed, 3003);
+    assert_string_equal(a->commit.confirmed.text, "");
+}

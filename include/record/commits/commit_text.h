@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
+#include "record/commits/confirmed.h"
 #include "record/lines/checkpoint.h"
 
 /* The commit metadata: a line of text that a tracker stores in Kafka with each offset that it
@@ -49,6 +50,7 @@ struct commit_text {
     size_t deferred_len;
     int64_t next;        /* with `deferred`: the position */
     bool lacks_deferred; /* it has some, but they are not known: it finishes no record */
+    struct confirmed_word confirmed;
 };
 
 #define COMMIT_TEXT_ROOM     4096 /* the default of the broker's offset.metadata.max.bytes */
@@ -60,6 +62,10 @@ struct commit_text {
  * Returns how many percent of their room the offsets need, or COMMIT_TEXT_OVERFLOW. */
 int commit_text_defer(struct commit_text *c, const struct deferred_set *deferred, size_t room,
                       struct strbuf *word);
+
+/* Adds the confirmed offsets to `c`, unless the text would then be longer than `room`. Call it after
+ * commit_text_defer. */
+void commit_text_confirm(struct commit_text *c, const struct confirmed_word *word, size_t room);
 
 /* Returns the offset below which every record is finished or deferred. */
 int64_t commit_text_position(const struct commit_text *c);
@@ -75,6 +81,7 @@ void commit_text_write(const struct commit_text *c, struct strbuf *out);
 /* Fills `c` from the text of a commit. `here` has the committed offset, and the cluster and tracker
  * that read it. Other programs copy offsets with their texts to other clusters and topics: a text
  * that does not fit is none, and `c` is zeroed. If the part about deferred records cannot be read,
- * the position is the committed offset. `c` borrows from `text`. */
+ * the position is the committed offset. Confirmed offsets count only if the whole text is intact.
+ * `c` borrows from `text`. */
 enum commit_author commit_text_read(struct commit_text *c, const char *text,
                                     const struct commit_text *here);

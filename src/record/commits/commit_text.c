@@ -7,6 +7,8 @@
 
 #define RUN_RANDOM_BITS 20
 #define COARSE_S        60 /* the step of the times, if whole seconds take too much room */
+#define CONFIRMED_FIELD 17
+#define NO_OFFSETS      ".A" /* a word of deferred offsets that only changes the time by 0 */
 
 uint64_t run_new(int64_t wall_ms, uint64_t random)
 {
@@ -84,20 +86,44 @@ static void add_position(const struct commit_text *c, struct strbuf *out)
     strbuf_addf(out, " %08" PRIx32, checksum_of(out->data + begin, out->len - begin));
 }
 
+/* Whoever finds an eleventh field takes it for the position. So the fields about deferred records
+ * are there even if they name none. Trackers then use the committed offset, which is the same. */
+static void add_empty_position(struct commit_text c, struct strbuf *out)
+{
+    c.next = c.offset;
+    c.deferred = NO_OFFSETS;
+    c.deferred_len = strlen(NO_OFFSETS);
+    add_position(&c, out);
+}
+
+/* The checksum covers the whole text, which begins at `begin`. */
+static void add_confirmed(const struct commit_text *c, size_t begin, struct strbuf *out)
+{
+    if (!c->deferred)
+        add_empty_position(*c, out);
+    strbuf_addf(out, " %s", c->confirmed.text);
+    strbuf_addf(out, " %08" PRIx32, checksum_of(out->data + begin, out->len - begin));
+}
+
 /* With deferred records, the first parts are what 0.9.0 needs to accept the commit as a tracker's,
  * and to start at the oldest of them. */
 void commit_text_write(const struct commit_text *c, struct strbuf *out)
 {
+    const size_t begin = out->len;
+    const bool has_lists = c->deferred || *c->confirmed.text;
+
     strbuf_adds(out, commit_word);
     add_mark(out, c->deferred ? &no_record : &c->last);
     strbuf_addf(out, " %" PRId64 " %" PRIx64 " %s %s", c->offset, c->run,
                 *c->cluster_id ? c->cluster_id : "-", *c->tracker ? c->tracker : "-");
-    if (c->short_id_end > 0 || *c->processor || c->deferred)
+    if (c->short_id_end > 0 || *c->processor || has_lists)
         strbuf_addf(out, " %" PRId64, c->short_id_end);
-    if (*c->processor || c->deferred)
+    if (*c->processor || has_lists)
         strbuf_addf(out, " %s", *c->processor ? c->processor : "-");
     if (c->deferred)
         add_position(c, out);
+    if (*c->confirmed.text)
+        add_confirmed(c, begin, out);
 }
 
 static size_t room_for_word(struct commit_text c, size_t room)
@@ -143,6 +169,18 @@ int commit_text_defer(struct commit_text *c, const struct deferred_set *deferred
     return left_out >= 0 ? COMMIT_TEXT_OVERFLOW : percent_needed(deferred, word->len, room);
 }
 
+void commit_text_confirm(struct commit_text *c, const struct confirmed_word *word, size_t room)
+{
+    LOCAL_STRBUF text = {0};
+
+    if (!*word->text)
+        return;
+    c->confirmed = *word;
+    commit_text_write(c, &text);
+    if (text.len > room)
+        *c->confirmed.text = '\0';
+}
+
 /* ---- reading ---- */
 
 /* True if the word has offsets from the committed one on, and all are below the position. */
@@ -175,6 +213,33 @@ static void read_position(struct commit_text *c, const char *text)
         *c = with;
 }
 
+/* Returns where a field begins, or NULL if the text has fewer. The first one has the number 1. */
+static const char *find_field(const char *text, int number)
+{
+    for (; number > 1; number--) {
+        text = strchr(text, ' ');
+        if (!text)
+            return NULL;
+        text++;
+    }
+    return text;
+}
+
+static void read_confirmed(struct commit_text *c, const char *text)
+{
+    const char *word = find_field(text, CONFIRMED_FIELD);
+    char checksum[16];
+    size_t len;
+
+    if (!word)
+        return;
+    len = strcspn(word, " ");
+    snprintf(checksum, sizeof(checksum), " %08" PRIx32,
+             checksum_of(text, (size_t)(word - text) + len));
+    if (len < sizeof(c->confirmed.text) && strncmp(word + len, checksum, strlen(checksum)) == 0)
+        memcpy(c->confirmed.text, word, len);
+}
+
 static bool is_of(const struct commit_text *c, const struct commit_text *here)
 {
     bool is_known = *here->cluster_id && *c->cluster_id && strcmp(c->cluster_id, "-") != 0;
@@ -198,8 +263,10 @@ enum commit_author commit_text_read(struct commit_text *c, const char *text,
                        " %63s %39s %" SCNd64 " %15s%n",
                        &c->last.offset, &c->last.timestamp_ms, &c->last.hash, &c->offset, &c->run,
                        c->cluster_id, c->tracker, &c->short_id_end, c->processor, &end);
-        if (is_of(c, here) && end > 0)
+        if (is_of(c, here) && end > 0) {
             read_position(c, text + len + end);
+            read_confirmed(c, text);
+        }
         if (is_of(c, here) && parts <= 3)
             return COMMIT_BY_OLD_TRACKER;
         if (is_of(c, here) && parts >= 7)

@@ -5,14 +5,10 @@
 #include <sys/param.h>
 
 #include "base/varint.h"
+#include "record/commits/word_number.h"
 
 #define TIME_MARK   '.'
-#define DIGIT_BITS  5
-#define MORE        (1U << DIGIT_BITS) /* in a digit: another digit follows */
-#define DIGITS_MAX  13
 #define SECONDS_MAX (INT64_MAX / 4000) /* so that sums of times do not overflow */
-
-static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 /* ---- the set ---- */
 
@@ -146,17 +142,10 @@ void deferred_set_release(struct deferred_set *s)
 /* Each number says how many offsets lie between the last deferred one and the next. So an offset
  * usually takes one character. A number after TIME_MARK changes the time of those that follow. */
 
-static void add_number(struct strbuf *out, uint64_t n)
-{
-    for (; n >= MORE; n >>= DIGIT_BITS)
-        strbuf_addc(out, digits[MORE | (n & (MORE - 1))]);
-    strbuf_addc(out, digits[n]);
-}
-
 static void add_time_change(struct strbuf *out, int64_t seconds)
 {
     strbuf_addc(out, TIME_MARK);
-    add_number(out, seconds < 0 ? 2 * (uint64_t)-seconds - 1 : 2 * (uint64_t)seconds);
+    word_number_add(out, seconds < 0 ? 2 * (uint64_t)-seconds - 1 : 2 * (uint64_t)seconds);
 }
 
 int64_t deferred_set_write(const struct deferred_set *s, int64_t step_s, size_t room,
@@ -173,7 +162,7 @@ int64_t deferred_set_write(const struct deferred_set *s, int64_t step_s, size_t 
 
         if (since_s != last_s)
             add_time_change(out, since_s - last_s);
-        add_number(out, (uint64_t)(d->offset - last_offset - 1));
+        word_number_add(out, (uint64_t)(d->offset - last_offset - 1));
         if (out->len - begin > room) {
             strbuf_cut(out, fitting);
             return d->offset;
@@ -184,27 +173,11 @@ int64_t deferred_set_write(const struct deferred_set *s, int64_t step_s, size_t 
     return -1;
 }
 
-static bool read_number(const char **at, const char *end, uint64_t *n)
-{
-    *n = 0;
-    for (unsigned i = 0; i < DIGITS_MAX && *at < end; i++) {
-        const char *digit = memchr(digits, *(*at)++, sizeof(digits) - 1);
-        uint64_t bits = digit ? (uint64_t)(digit - digits) : 0;
-
-        if (!digit || (bits & (MORE - 1)) > UINT64_MAX >> (i * DIGIT_BITS))
-            return false;
-        *n |= (bits & (MORE - 1)) << (i * DIGIT_BITS);
-        if (bits < MORE)
-            return true;
-    }
-    return false;
-}
-
 static bool read_time_change(const char **at, const char *end, int64_t *since_s)
 {
     uint64_t n;
 
-    if (!read_number(at, end, &n) || n > 2 * SECONDS_MAX)
+    if (!word_number_read(at, end, &n) || n > 2 * SECONDS_MAX)
         return false;
     *since_s += varint_signed(n);
     return *since_s >= 0 && *since_s <= SECONDS_MAX;
@@ -222,7 +195,7 @@ static bool read_offsets(struct deferred_set *s, const char *at, const char *end
         at += has_time;
         if (has_time && !read_time_change(&at, end, &since_s))
             return false;
-        if (!read_number(&at, end, &between) || between >= (uint64_t)(INT64_MAX - 1 - offset))
+        if (!word_number_read(&at, end, &between) || between >= (uint64_t)(INT64_MAX - 1 - offset))
             return false;
         offset += (int64_t)between + 1;
         *array_add(&s->all) = (struct deferred_offset){offset, 1000 * since_s};

@@ -1037,6 +1037,10 @@ class Deferred(Judged):
         self.case.metadata = {(0, offset): text.encode()}
         self.case.delays = {(0, 8): 3000}
 
+    def test_confirmed_offsets_without_deferred_ones(self):
+        self.case.metadata[0, 8] = b"order-tracker 7 -1 0 8 1f - tracker-a 0 command 8 7 -1 0 .A 00000000 AI 00000000"
+        self.accepts()
+
     def accepts(self, *arguments):
         self.asked.write()
         return super().accepts("--deferred", *arguments)

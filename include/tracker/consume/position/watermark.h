@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/array.h"
+#include "record/commits/confirmed.h"
 #include "record/commits/deferred_set.h"
 #include "record/message.h"
 
@@ -31,6 +32,7 @@ struct watermark {
     struct record_mark last;         /* the last record before `durable`; hash 0: unknown */
     struct watermark_batch *batches; /* not durable yet, oldest first */
     size_t batch_count;
+    struct confirmed confirmed; /* also by lines that are not durable yet */
 };
 
 /* Storage is the caller's. */

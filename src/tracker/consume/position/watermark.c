@@ -28,6 +28,7 @@ void watermark_release(struct watermark *w)
     free(w->batches);
     free(w->changes.list.items);
     deferred_set_release(&w->deferred);
+    confirmed_release(&w->confirmed);
     *w = (struct watermark){0};
 }
 

@@ -275,3 +275,75 @@ TEST(a_later_release_may_add_fields)
     assert_int_equal(read_text(text.data, 10).next, 50);
     deferred_set_release(&set);
 }
+
+/* ---- confirmed offsets ---- */
+
+static const struct confirmed_word ten_and_eleven = {"KC"};
+
+static int64_t write_confirmed(struct commit_text c, const struct deferred_set *set, size_t room,
+                               struct strbuf *text)
+{
+    LOCAL_STRBUF word = {0};
+
+    commit_text_defer(&c, set, room, &word);
+    commit_text_confirm(&c, &ten_and_eleven, room);
+    commit_text_write(&c, text);
+    return c.offset;
+}
+
+TEST(confirmed_offsets_are_field_17_also_without_deferred_records)
+{
+    LOCAL_STRBUF text = {0};
+    struct commit_text c;
+
+    write_confirmed((struct commit_text){.offset = 50, .last = {49, 7, 0xab}, .run = 0x1f},
+                    &(struct deferred_set){0}, COMMIT_TEXT_ROOM, &text);
+    assert_string_equal(text.data,
+                        "order-tracker 49 7 ab 50 1f - - 0 - 50 49 7 ab .A 9d5dd524 KC 89794d54");
+    c = read_text(text.data, 50);
+    assert_string_equal(c.confirmed.text, "KC");
+    assert_null(c.deferred);
+    assert_int_equal(commit_text_position(&c), 50);
+    assert_int_equal(c.last.hash, 0xab);
+}
+
+TEST(confirmed_offsets_take_only_the_room_that_the_deferred_ones_leave)
+{
+    struct deferred_set set = every_third(20, 100, 100);
+    int with = 0, without = 0;
+
+    for (size_t room = 200; room < 300; room++) {
+        LOCAL_STRBUF plain = {0};
+        LOCAL_STRBUF text = {0};
+        int64_t offset = write_text(at(500), &set, room, &plain);
+        struct commit_text c;
+
+        write_confirmed(at(500), &set, room, &text);
+        assert_true(text.len <= room);
+        assert_memory_equal(text.data, plain.data, plain.len);
+        c = read_text(text.data, offset);
+        assert_non_null(c.deferred);
+        with += *c.confirmed.text != '\0';
+        without += *c.confirmed.text == '\0';
+    }
+    assert_true(with > 0 && without > 0);
+    deferred_set_release(&set);
+}
+
+TEST(a_text_that_is_cut_altered_or_copied_confirms_nothing)
+{
+    LOCAL_STRBUF text = {0};
+
+    write_confirmed(at(50), &(struct deferred_set){0}, COMMIT_TEXT_ROOM, &text);
+    assert_int_equal(*read_text(text.data, 50).confirmed.text, 'K');
+    assert_int_equal(*read_text(text.data, 60).confirmed.text, '\0');
+    for (size_t i = text.len; i-- > 0;) {
+        text.data[i] ^= 1;
+        assert_int_equal(*read_text(text.data, 50).confirmed.text, '\0');
+        text.data[i] ^= 1;
+    }
+    for (size_t i = text.len; i-- > 0;) {
+        text.data[i] = '\0';
+        assert_int_equal(*read_text(text.data, 50).confirmed.text, '\0');
+    }
+}
