@@ -183,7 +183,10 @@ bool proof_is_same_letter(const struct fact *failure, const struct letter_marks 
 bool proof_is_confirmed_since(const struct fact *line, const char *group,
                               const struct letter_marks *found)
 {
-    if (!fact_is(line, FACT_IS_CONFIRMED) || fact_is(line, FACT_IS_WATCHED))
+    if (!fact_is(line, FACT_IS_CONFIRMED))
+        return false;
+    /* Any other success at a watcher says only that it has found no dead letter. */
+    if (fact_is(line, FACT_IS_WATCHED) && !fact_is(line, FACT_IS_REPEATED))
         return false;
     if (!group || !line->group || strcmp(line->group, group) != 0)
         return false;

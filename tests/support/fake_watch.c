@@ -11,6 +11,7 @@
 struct letter {
     int64_t partition, offset, timestamp_ms;
     char error[100];
+    bool is_foreign;
 };
 
 struct fake_watch {
@@ -108,8 +109,13 @@ void fake_watch_add_letter(struct fake_watch *f, const struct journal_line *line
 {
     struct letter *added = array_add(&f->letters);
 
-    *added = (struct letter){line->partition, line->offset, f->world->clock.wall, ""};
+    *added = (struct letter){line->partition, line->offset, f->world->clock.wall, "", false};
     scan_text(&line->error, added->error, sizeof(added->error));
+}
+
+void fake_watch_add_foreign_letter(struct fake_watch *f, int64_t partition, int64_t offset)
+{
+    *array_add(&f->letters) = (struct letter){partition, offset, f->world->clock.wall, "", true};
 }
 
 static void read_letter(struct fake_watch *f, size_t i)
@@ -120,11 +126,12 @@ static void read_letter(struct fake_watch *f, size_t i)
     const struct header headers[] = {{"__dlq.errors.topic", "orders", 6},
                                      {"__dlq.errors.partition", partition.text, 1},
                                      {"__dlq.errors.offset", offset.text, strlen(offset.text)},
-                                     {"__dlq.errors.message", r->error, strlen(r->error)}};
+                                     {"__dlq.errors.message", r->error, strlen(r->error)},
+                                     {"dlq.id", "id", 2}};
     const struct message m = {.offset = (int64_t)i,
                               .timestamp_ms = r->timestamp_ms,
                               .headers = headers,
-                              .header_count = 4};
+                              .header_count = r->is_foreign ? 4 : 5};
 
     watched_letters_add(&f->rules.letters, &m, i >= f->letters_read);
 }
@@ -149,6 +156,7 @@ void fake_watch_look(struct fake_watch *f, bool has_members, const char *error)
         partitions[i] = (struct sighted_partition){.commit = p->committed,
                                                    .deferred = p->stored_deferred,
                                                    .is_by_tracker = true,
+                                                   .confirmed = p->commit.confirmed,
                                                    .end = p->end};
     }
     utf8_copy(s.error, sizeof(s.error), error);

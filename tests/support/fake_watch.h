@@ -19,5 +19,8 @@ void fake_watch_begin(struct fake_watch *f);
 /* The group has written a dead letter of this record. */
 void fake_watch_add_letter(struct fake_watch *f, const struct journal_line *line);
 
+/* A program that is no tracker has written one. */
+void fake_watch_add_foreign_letter(struct fake_watch *f, int64_t partition, int64_t offset);
+
 /* One round. `error` is "" if Kafka answers. */
 void fake_watch_look(struct fake_watch *f, bool has_members, const char *error);

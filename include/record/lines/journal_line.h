@@ -32,6 +32,7 @@ struct journal_line {
     bool is_recreated; /* JOURNAL_REPLAY: the topic was recreated, its offsets start again */
     bool is_watched;   /* another group has processed it, and this tracker only says so */
     bool is_taken;     /* likewise, but that group has only committed it */
+    bool is_repeated;  /* the watched group has processed it in spite of its dead letter */
     bool is_assumed;   /* it counts as processed, but the user's code has never said so */
     bool has_outcome;
     enum record_outcome outcome; /* only with has_outcome */

@@ -29,6 +29,7 @@ struct record_line {
     const char *assumed;       /* why the success is only assumed; NULL if it is confirmed */
     const char *processor;     /* processor.kind; NULL leaves out the member `processor` */
     bool is_taken;             /* by a group that only commits: nobody says that it was processed */
+    bool is_repeated;          /* the watched group has processed it in spite of its dead letter */
     const char *watched_group; /* that has decided the outcome; NULL: the tracker's own */
     int processor_status;      /* HTTP status of the last answer, 0 if none */
     int64_t processor_ms; /* how long the last attempt took; -1: this and the next are not known */

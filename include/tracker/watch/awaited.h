@@ -27,7 +27,7 @@ void awaited_add(struct awaited *a, int64_t offset, int64_t since_ms);
 
 bool awaited_has(const struct awaited *a, int64_t offset);
 
-/* Copies the refusal of an awaited record, unless the record has one. */
+/* Copies the refusal of an awaited record, or adds it to the one that the record has. */
 void awaited_refuse(struct awaited *a, int64_t offset, const struct watched_refusal *r);
 
 /* Removes a record. Returns true and fills `r` if it was refused. */

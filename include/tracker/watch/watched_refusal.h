@@ -13,4 +13,13 @@ struct watched_refusal {
     char error[360];
     char summary[360]; /* "" if it has none */
     bool may_be_booked;
+    bool is_by_tracker; /* our trackers have written all of the record's dead letters */
 };
+
+/* The record of `r` has another dead letter. The line names the first one. */
+static inline void watched_refusal_add(struct watched_refusal *r,
+                                       const struct watched_refusal *next)
+{
+    r->may_be_booked |= next->may_be_booked;
+    r->is_by_tracker &= next->is_by_tracker;
+}

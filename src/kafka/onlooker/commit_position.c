@@ -8,6 +8,7 @@ bool commit_position_read(rd_kafka_t *rk, const rd_kafka_topic_partition_t *comm
 {
     struct commit_text here = {.offset = commit->offset};
 
+    *text = (struct commit_text){0};
     if (commit->err || commit->offset < 0 || commit->metadata_size == 0)
         return false;
     kafka_cluster_id(rk, here.cluster_id, sizeof(here.cluster_id));

@@ -130,15 +130,16 @@ static bool is_by_tracker(const rd_kafka_topic_partition_t *commit)
     return commit->offset >= 0 && offset_query_read(commit, &here, &text) != COMMIT_BY_OTHERS;
 }
 
-static void take_position(const struct watch *w, const rd_kafka_topic_partition_t *commit,
+static void take_metadata(const struct watch *w, const rd_kafka_topic_partition_t *commit,
                           struct sighted_partition *p)
 {
     struct commit_text text;
 
-    if (!commit_position_read(w->asker.rk, commit, &text))
-        return;
-    p->commit = text.next;
-    deferred_set_read(&p->deferred, text.deferred, text.deferred_len);
+    if (commit_position_read(w->asker.rk, commit, &text)) {
+        p->commit = text.next;
+        deferred_set_read(&p->deferred, text.deferred, text.deferred_len);
+    }
+    p->confirmed = text.confirmed;
 }
 
 static void release_partitions(struct sighting *s)
@@ -179,7 +180,7 @@ static int ask_commits(struct watch *w)
                                         .is_by_tracker = is_by_tracker(&commits->elems[i]),
                                         .end = offset_in(ends, i)};
 
-        take_position(w, &commits->elems[i], &now);
+        take_metadata(w, &commits->elems[i], &now);
         w->has_new_commit |= now.commit != w->seen.partitions[i].commit;
         w->is_lagging |= MAX(now.commit, now.first) < now.end;
         deferred_set_release(&w->seen.partitions[i].deferred);

@@ -223,6 +223,7 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
     line->is_watched = scan_is(&line->processor, "watch");
     line->watched_group = found[JOURNAL_KEY_WATCHED_GROUP];
     line->is_taken = line->is_watched && scan_find(processor, "taken").kind == JSON_TRUE;
+    line->is_repeated = line->is_watched && scan_find(processor, "repeated").kind == JSON_TRUE;
     line->is_deserialized = found[JOURNAL_KEY_DESERIALIZED].kind == JSON_TRUE;
     line->is_replay = found[JOURNAL_KEY_REPLAY].kind == JSON_TRUE;
     line->is_recreated = found[JOURNAL_KEY_RECREATED].kind == JSON_TRUE;

@@ -98,6 +98,8 @@ static void write_processor(struct json_writer *w, const struct record_line *r)
     json_string(w, "kind", r->processor);
     if (r->is_taken)
         json_bool(w, "taken", true);
+    if (r->is_repeated)
+        json_bool(w, "repeated", true);
     if (r->processor_status > 0)
         json_int(w, "status", r->processor_status);
     if (r->processor_ms >= 0) {

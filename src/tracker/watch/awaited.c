@@ -40,10 +40,13 @@ bool awaited_has(const struct awaited *a, int64_t offset)
 
 void awaited_refuse(struct awaited *a, int64_t offset, const struct watched_refusal *r)
 {
+    struct awaited_letter *first = find_letter(a, offset);
     struct watched_refusal *copy;
 
-    if (find_letter(a, offset))
+    if (first) {
+        watched_refusal_add(first->refusal, r);
         return;
+    }
     copy = mem_alloc(sizeof(*copy));
     *copy = *r;
     *array_add(&a->letters) = (struct awaited_letter){offset, copy};

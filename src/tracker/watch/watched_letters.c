@@ -10,6 +10,7 @@
 #include "base/utf8.h"
 #include "record/letters/booked.h"
 #include "record/letters/cause.h"
+#include "record/letters/dead_letter.h"
 #include "record/letters/dialect.h"
 
 #define KEPT       100000 /* offsets in all windows together, and dead letters without a place */
@@ -126,7 +127,8 @@ static struct watched_refusal refusal_of(const struct message *letter,
         .reason = reason ? record_reason_find(reason->value, reason->value_len) : RECORD_PROCESS,
         .dlq_partition = letter->partition,
         .dlq_offset = letter->offset,
-        .may_be_booked = facts->may_be_booked};
+        .may_be_booked = facts->may_be_booked,
+        .is_by_tracker = dead_letter_writer_of(letter) == WRITER_TRACKER};
     const char *error = facts->error ? facts->error : facts->exception;
 
     booked_copy_error(r.error, sizeof(r.error), error ? cause_skip_details(error) : "");
@@ -186,19 +188,19 @@ static bool add_by_place(struct watched_letters *l, const struct message *letter
     struct letter_window *w =
         facts->partition < l->window_count ? &l->windows[facts->partition] : NULL;
     bool is_awaited = w && awaited_has(&w->awaited, facts->offset);
+    const struct watched_refusal refusal = refusal_of(letter, facts);
 
-    if (is_awaited) {
-        const struct watched_refusal refusal = refusal_of(letter, facts);
-
+    if (is_awaited)
         awaited_refuse(&w->awaited, facts->offset, &refusal);
-    }
     /* A consumer that starts again may write a dead letter twice. But a record that was sent again
      * may also have kept the headers of its first failure. */
-    if (place && *place)
+    if (place && *place) {
+        watched_refusal_add(*place, &refusal);
         return add_by_value(l, letter, facts, letter->timestamp_ms - 1, is_new);
+    }
     if (place) {
         *place = mem_alloc(sizeof(**place));
-        **place = refusal_of(letter, facts);
+        **place = refusal;
     }
     return w && !is_awaited && has_outcome(w, facts->offset);
 }

@@ -5,6 +5,9 @@
  * Only our own trackers promise to work like that, so only their commits mean "processed". Any
  * other commit means "taken", and so does theirs while the dead letters cannot be known.
  *
+ * A dead letter means "refused", unless the commit says that the handler has confirmed the record.
+ * record/commits/confirmed.h explains why nothing less will do.
+ *
  * If a tracker has deferred records, the position in the metadata stands for its commit. A record
  * that the covered commit defers is answered with HINT_DEFERRED, and is awaited from then on. When
  * a covered commit finishes it, watcher_take_finished names it, and it is offered again. */
@@ -338,7 +341,8 @@ static void note_partitions(struct watcher *w, const struct sighting *s)
     for (int i = 0; i < s->partition_count; i++) {
         struct watcher_partition *p = &w->partitions[i];
         const struct sighted_partition *seen = &s->partitions[i];
-        const struct covered_commit now = {seen->commit, seen->is_by_tracker, seen->deferred};
+        const struct covered_commit now = {seen->commit, seen->is_by_tracker, seen->deferred,
+                                           seen->confirmed};
 
         if (i >= w->group.partition_count)
             *p = (struct watcher_partition){0};
@@ -457,13 +461,24 @@ static void fill_loss(const char *why, struct attempt_result *r)
     utf8_copy(r->text, sizeof(r->text), why);
 }
 
+/* Another program's dead letter may be the handler's own, about an order that it had accepted. */
+static bool is_overruled(const struct watcher *w, const struct message *m,
+                         const struct watched_refusal *refusal)
+{
+    return refusal->is_by_tracker &&
+           confirmed_word_has(&w->partitions[m->partition].covered.confirmed, m->offset);
+}
+
 static void fill_answer(struct watcher *w, const struct message *m, bool is_lost, int64_t now_ms,
                         struct attempt_result *r)
 {
     bool is_by_tracker = w->partitions[m->partition].covered.is_by_tracker;
     struct watched_refusal refusal;
+    bool has_letter = watched_letters_take(&w->letters, m, !is_by_tracker, &refusal);
 
-    if (watched_letters_take(&w->letters, m, !is_by_tracker, &refusal)) {
+    if (has_letter && is_overruled(w, m, &refusal)) {
+        *r = (struct attempt_result){.kind = ATTEMPT_OK, .is_repeated = true};
+    } else if (has_letter) {
         fill_refusal(w, &refusal, r);
     } else if (is_lost) {
         fill_loss("Kafka deleted it before the group took it", r);
@@ -542,7 +557,8 @@ static bool take_late_answer(struct watcher *w, const struct message *m, int64_t
         return true;
     }
     fill_answer(w, m, false, now_ms, r);
-    r->is_taken |= r->kind == ATTEMPT_OK && m->offset < w->group.partitions[m->partition].first;
+    if (r->kind == ATTEMPT_OK && !r->is_repeated)
+        r->is_taken |= m->offset < w->group.partitions[m->partition].first;
     return true;
 }
 

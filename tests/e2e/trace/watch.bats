@@ -119,6 +119,38 @@ END
   cat desk/tracker.events trace.events | /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/journal.schema.json"
 }
 
+@test "an order that succeeds after its dead letter is processed at the watcher, and a redrive sends only the refused one" {
+  make_topics 1 3
+  printf '{"id":"%s"}\n' waiting repaired rejected | kcat -b "$KAFKA_BROKER" -P -t "$KAFKA_TOPIC"
+  cat >handler <<'END'
+#!/bin/sh
+while read -r line; do
+  echo "$line" | jq -c --slurpfile results results '{id, result: ($results[0][.order.id] // "ok")}'
+done
+END
+  chmod +x handler
+  export ORDER_FORMAT=json ORDER_ID_PATH=id
+  local handler=(-s processor.kind=command -s processor.command=./handler -s processor.ordering=none -s retry.max_attempts=100)
+  # The first order waits for its retry, so the two dead letters are not committed.
+  echo '{"waiting": "retry", "repaired": "reject", "rejected": "reject"}' >results
+  start_tracker "${handler[@]}"
+  wait_for has_records "$DLQ_TOPIC" 2
+  kill_child "$tracker"
+  echo '{"rejected": "reject"}' >results
+  drain "${handler[@]}"
+  # The watcher sees only the commit of a third run.
+  echo '{"id":"later"}' | kcat -b "$KAFKA_BROKER" -P -t "$KAFKA_TOPIC"
+  drain "${handler[@]}"
+  start_watcher
+  wait_for has_lines desk/tracker.events 4
+  [ "$(jq -r 'select(.outcome) | "\(.outcome):\(.processor.repeated)"' desk/tracker.events | xargs)" = \
+    "processed:null processed:true dead_lettered:null processed:null" ]
+  /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/journal.schema.json" <desk/tracker.events
+  TRACKER_EVENTS_FILE=$PWD/desk/tracker.events TRACKER_LOG_FILE=$PWD/desk/tracker.log PROCESSOR_KIND=watch \
+    "$ROOT/bin/producer" --redrive
+  [ "$(kcat -b "$KAFKA_BROKER" -C -t "$KAFKA_TOPIC" -o 4 -e -q | jq -r .id | xargs)" = rejected ]
+}
+
 @test "a consumer of somebody else's: its orders are taken, its dead letters refused; without members it is an alarm" {
   make_topics 1 1
   produce -n 20

@@ -60,6 +60,9 @@ TEST(only_a_later_confirmation_of_the_very_record_by_its_group_counts)
 
     assert_true(proof_is_confirmed_since(&confirmed, "billing", &letter));
     assert_false(proof_is_confirmed_since(&confirmed, NULL, &letter));
+    others[0] = confirmed;
+    others[0].flags |= FACT_IS_WATCHED | FACT_IS_REPEATED;
+    assert_true(proof_is_confirmed_since(&others[0], "billing", &letter));
     for (size_t i = 0; i < 8; i++)
         others[i] = confirmed;
     others[0].flags = 0; /* a simulation */

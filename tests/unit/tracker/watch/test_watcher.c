@@ -485,6 +485,18 @@ TEST(a_long_error_keeps_its_remark_that_the_order_may_be_booked)
     assert_has(f->lines[1].text, "; the order may be booked");
 }
 
+TEST(an_order_may_be_booked_if_only_its_second_dead_letter_says_so)
+{
+    struct world *f = *state;
+
+    LETTER(f, "", OURS("1"), H("__dlq.errors.message", "no"), H("dlq.id", "orders/0/1/billing"));
+    LETTER(f, "", OURS("1"), H("__dlq.errors.message", "no"), H("dlq.id", "orders/0/1/billing"),
+           H("dlq.may-be-booked", "true"));
+    take_ten(f);
+    assert_int_equal(f->lines[1].dlq_offset, 0);
+    assert_true(f->lines[1].explanation.may_be_booked);
+}
+
 TEST(a_dead_letter_without_a_place_is_not_about_a_later_record)
 {
     struct world *f = *state;
