@@ -27,6 +27,7 @@ EXCEPTIONS = [FORGOTTEN, LOST_ACTIONS, UNDER_WAY, UNSENT, UNCONFIRMED, UNCOMMITT
 REMINDERS = "Closing an order has given up|[Aa] give-up has come too late"
 REMINDER_SECONDS = 15 * 60
 BACKLOG_SECONDS = 2
+WATCHER_SECONDS = 60  # in which a success reaches the watcher, even if an earlier record has to wait
 
 
 class Breach(NamedTuple):
@@ -196,12 +197,20 @@ def has_stale_letter(diary, event):
     return is_repeated and event.stored < min(event.copies) and has_break(diary, refused, event.stored)
 
 
+def may_miss_success(diary, event, moment):
+    """True if the watcher may not have seen a commit which says that the endpoint has confirmed the event."""
+    last = [request for request in event.requests if request.at < moment][-1]
+    is_cut_off = any(period.what != "handover" and event.stored < period.end and period.begin < moment for period in diary.breaks)
+    return last.status != 200 or is_cut_off or moment < last.at + WATCHER_SECONDS
+
+
 def judge_copy(diary, event, sent):
     (command,) = [c for c in diary.commands if c.has(sent)]
     if event.stored < command.begin:
         is_unknown = is_unconfirmed(diary, event, command.begin) and not is_doubted(event, command.begin)
         may_repeat = diary.is_idempotent or has_break(diary, event.stored, command.begin)
         is_unseen = not diary.is_alone and sent == min(event.copies) and has_stale_letter(diary, event)
+        is_unseen = is_unseen and may_miss_success(diary, event, command.begin)
         exception = first((is_unknown and may_repeat, UNCONFIRMED), (is_unseen, UNSEEN))
         yield Breach(f"{event} was stored, and then sent again", event.order, exception)
     arrival = min((request.at for request in event.requests if request.at > sent), default=sent)

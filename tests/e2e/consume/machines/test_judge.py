@@ -130,6 +130,17 @@ class SequenceHolds(Judged):
         self.paid.stored, self.paid.requests, self.paid.letters = 13, [Request(4, 422), Request(13, 200)], [(5, "")]
         self.accepts()
 
+    def test_a_watcher_misses_a_success_only_if_no_commit_has_told_it(self):
+        self.diary.is_alone = False
+        self.paid.stored, self.paid.requests, self.paid.letters = 9, [Request(4, 422), Request(9, 200)], [(5, "")]
+        self.diary.breaks = [Period("SIGKILL", 6, 7), Period("handover", 7, 20)]
+        self.diary.commands, self.paid.copies = [Period("producer --redrive", 10, 12)], [11]
+        self.excuses(judge.UNSEEN)
+        self.diary.commands, self.paid.copies = [Period("producer --redrive", 100, 102)], [101]
+        self.objects("was stored, and then sent again")
+        self.diary.breaks.append(Period("SIGKILL", 9.5, 10))
+        self.excuses(judge.UNSEEN)
+
     def test_a_success_is_repeated_only_for_an_idempotent_handler(self):
         self.paid.requests.append(Request(20, 200))
         self.accepts()
