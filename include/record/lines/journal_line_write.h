@@ -47,6 +47,7 @@ struct record_line {
     int64_t skipped;    /* how many offsets right before this one are known to hold no record */
     int64_t elsewhere;  /* how many before those another tracker of the group has processed */
     bool is_late;       /* the record's place in the order of the offsets has a deferred line */
+    bool is_pending;    /* it is or was deferred, but neither retried nor behind a retried one */
     bool may_be_booked; /* of a deferred record: an attempt may have done the work */
     bool with_raw;      /* write raw_message */
     bool with_order;    /* write order_full, if the value is a JSON object */
@@ -120,6 +121,7 @@ void journal_line_write_payload(struct json_writer *w, const struct record_line 
     ROW(JOURNAL_KEY_ORDER_TIME, "order_time_ms") \
     ROW(JOURNAL_KEY_DLQ, "dlq") \
     ROW(JOURNAL_KEY_LATE, "late") \
+    ROW(JOURNAL_KEY_PENDING, "pending") \
     ROW(JOURNAL_KEY_REPLAY, "replay") \
     ROW(JOURNAL_KEY_SKIPPED, "offsets_skipped") \
     ROW(JOURNAL_KEY_ELSEWHERE, "offsets_elsewhere") \

@@ -266,6 +266,8 @@ int journal_line_parse(struct journal_line *line, const char *text, size_t len)
         return -1;
     if (line->kind == JOURNAL_SKIP)
         read_deferred(line, found);
+    if (line->is_deferred || line->is_late)
+        line->is_pending = found[JOURNAL_KEY_PENDING].kind == JSON_TRUE;
     return 0;
 }
 

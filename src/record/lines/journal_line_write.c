@@ -179,6 +179,8 @@ static void write_result(struct json_writer *w, const struct record_line *r)
     }
     if (r->is_late)
         json_bool(w, KEY(LATE), true);
+    if (r->is_pending)
+        json_bool(w, KEY(PENDING), true);
     if (r->replay)
         json_bool(w, KEY(REPLAY), true);
     if (r->skipped > 0)
