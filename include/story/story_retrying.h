@@ -12,8 +12,11 @@
 /* The cause of a record that has not failed, and whose order has no earlier deferred record. */
 #define RETRYING_WITHOUT_ERROR "waits for an earlier record, or for a slow answer"
 
-/* The cause of each record that a watcher has deferred. */
+/* The cause of a record that a watcher has deferred, and whose error it does not know. Addresses
+ * and scripts have this key. The record need not have failed, so people read the second text. */
 #define RETRYING_WATCHED "the watched tracker has the error in its own journal"
+#define RETRYING_WATCHED_WORDING \
+    "it has failed or is slow; the watched tracker's journal says which"
 
 /* What lists say about such an order. One of its records stands for all: see story_retrying. */
 struct retrying_order {
@@ -25,7 +28,7 @@ struct retrying_order {
     const char *customer;        /* may be NULL */
     double total;                /* of the order; NAN: unknown */
     const char *currency;        /* may be "" */
-    int64_t records;             /* all deferred ones of the order */
+    int64_t records;             /* all retrying ones of the order */
     int64_t since_ms, until_ms, next_attempt_ms; /* see struct fact_detail */
     bool may_be_booked;                          /* any of its deferred records */
 };
@@ -39,14 +42,22 @@ struct failing_events {
 
 struct failing_events story_failing_events(const struct story *s);
 
-/* Returns the first deferred record that has failed, or else the first one, or NULL. */
+/* True if the record is deferred, and is not merely pending. */
+static inline bool fact_is_retrying(const struct fact *f)
+{
+    return fact_is(f, FACT_IS_DEFERRED) && !fact_is(f, FACT_IS_PENDING);
+}
+
+/* Returns the first deferred record, whether it is retrying or pending, or NULL. */
+const struct fact *story_deferred(const struct story *s);
+
+/* Returns the first retrying record that has failed, or else the first one, or NULL. */
 const struct fact *story_retrying(const struct story *s);
 
-/* Returns false if the order has no deferred record. The texts belong to the story or the arena. */
+/* Returns false if the order has no retrying record. The texts belong to the story or the arena. */
 bool story_retrying_order(const struct story *s, struct arena *arena, struct retrying_order *out);
 
-/* What people read about a deferred record: its summary, its error, or one of the two texts
- * above. */
+/* What people read about a deferred record: its summary, its error, or one of the texts above. */
 const char *retrying_summary(const struct fact *deferred);
 
 /* Makes the cause of that text. */

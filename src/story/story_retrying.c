@@ -12,7 +12,8 @@
  *
  * A tracker repeats the line when the error changes, or when it takes the record over. Of the lines
  * that have not ended, the last one with an error remains for each record. So each FACT_IS_DEFERRED
- * in a decided story is a record that is retrying, as far as these journals know. */
+ * in a decided story is a record without an outcome, as far as these journals know. That record is
+ * retrying, unless it has FACT_IS_PENDING. */
 
 /* The lines about one offset of a partition, the oldest first. A dropped one is NULL. */
 struct lines {
@@ -98,12 +99,13 @@ static struct fact *find_end(const struct fact *deferred, const struct lines *al
     return NULL;
 }
 
-/* A tracker that takes a record over does not know its error yet, but may have another limit. It
- * does not keep a wait that the handler has asked for, and does not know of an attempt without an
- * answer. */
+/* A tracker that takes a record over does not know its error yet, or that it has none, but may
+ * have another limit. It does not keep a wait that the handler has asked for, and does not know of
+ * an attempt without an answer. */
 static struct fact *join_repeat(struct story *s, struct fact *before, struct fact *repeat)
 {
     unsigned doubt = (before->flags | repeat->flags) & FACT_MAY_BE_BOOKED;
+    bool stays_pending = fact_is(before, FACT_IS_PENDING) && !fact_is(repeat, FACT_MAY_BE_BOOKED);
     struct fact_detail *detail;
 
     before->flags |= doubt;
@@ -112,7 +114,9 @@ static struct fact *join_repeat(struct story *s, struct fact *before, struct fac
         return before; /* a watcher knows less */
     if (fact_is(repeat, FACT_IS_WATCHED) && before->detail->error && !repeat->detail->error)
         return before; /* it has restarted, and the tracker has not changed anything */
-    if (repeat->detail->error || !before->detail->error)
+    if (repeat->detail->error)
+        return repeat;
+    if (!before->detail->error && !stays_pending)
         return repeat;
     detail = arena_alloc(&s->arena, sizeof(*detail));
     *detail = *before->detail;
@@ -151,7 +155,7 @@ void story_end_deferred(struct story *s)
     struct fact **facts = s->facts.items;
     size_t kept = 0;
 
-    if (!story_retrying(s))
+    if (!story_deferred(s))
         return;
     array_sort(&s->facts, by_place_and_time);
     for (size_t from = 0, to = 0; from < s->facts.count; from = to) {
@@ -178,6 +182,7 @@ static bool holds_up(const struct fact *earlier, const struct fact *f)
     return earlier->key == f->key && is_of_same_service(earlier, f);
 }
 
+/* A record gets no new line when an earlier one of its key fails. */
 void story_find_waiting(struct story *s)
 {
     for (size_t at = 0; at < s->facts.count; at++) {
@@ -192,17 +197,28 @@ void story_find_waiting(struct story *s)
             if (other->offset < lowest && holds_up(other, f))
                 f->waits_for = other;
         }
+        if (f->waits_for && fact_is_retrying(f->waits_for))
+            f->flags &= ~(unsigned)FACT_IS_PENDING;
     }
 }
 
 /* ---- questions ---- */
+
+const struct fact *story_deferred(const struct story *s)
+{
+    ARRAY_EACH (f, &s->facts) {
+        if (is_deferred(*f))
+            return *f;
+    }
+    return NULL;
+}
 
 const struct fact *story_retrying(const struct story *s)
 {
     const struct fact *first = NULL;
 
     ARRAY_EACH (f, &s->facts) {
-        if (!is_deferred(*f) || (*f)->waits_for)
+        if (!fact_is_retrying(*f) || (*f)->waits_for)
             continue;
         if ((*f)->detail->error)
             return *f;
@@ -247,13 +263,15 @@ const char *retrying_summary(const struct fact *deferred)
         return d->summary;
     if (d->error)
         return d->error;
-    return fact_is(deferred, FACT_IS_WATCHED) ? RETRYING_WATCHED : RETRYING_WITHOUT_ERROR;
+    return fact_is(deferred, FACT_IS_WATCHED) ? RETRYING_WATCHED_WORDING : RETRYING_WITHOUT_ERROR;
 }
 
 void retrying_cause_of(char out[CAUSE_SIZE], const struct fact *deferred)
 {
     if (deferred->detail->summary)
         cause_of_summary(out, deferred->detail->summary);
+    else if (fact_is(deferred, FACT_IS_WATCHED) && !deferred->detail->error)
+        cause_make(out, NULL, RETRYING_WATCHED);
     else
         cause_make(out, NULL, retrying_summary(deferred));
 }
@@ -292,7 +310,7 @@ bool story_retrying_order(const struct story *s, struct arena *arena, struct ret
                                    .next_attempt_ms = f->detail->next_attempt_ms};
     take_cause(out, f, arena);
     ARRAY_EACH (each, &s->facts) {
-        out->records += is_deferred(*each);
+        out->records += fact_is_retrying(*each);
         out->may_be_booked |= fact_is(*each, FACT_MAY_BE_BOOKED);
     }
     return true;

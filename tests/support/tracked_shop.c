@@ -93,6 +93,7 @@ void tracked_write(const struct tracked_event *e)
                                .dlq_topic = e->error && !e->is_dropped ? "orders-dlq" : NULL,
                                .dlq_offset = e->offset,
                                .is_late = e->is_late,
+                               .is_pending = e->is_pending,
                                .line_wait_ms = e->line_wait_ms,
                                .watched_group = e->watched_group,
                                .with_order = e->json != NULL};

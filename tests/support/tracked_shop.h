@@ -41,7 +41,7 @@ struct tracked_event {
     const char *topic; /* default: orders */
     int32_t partition;
     bool is_tombstone;
-    bool is_late;
+    bool is_late, is_pending;
     int64_t line_wait_ms;
     bool is_dropped;           /* it is refused without a dead letter */
     const char *watched_group; /* a watcher has written the line */

@@ -75,7 +75,7 @@ struct flow_summary {
     int64_t processed_ms;                    /* of the latest record that did not fail; 0: none */
     int64_t succeeded_ms;                    /* likewise, without tombstones */
     int64_t retrying_ms;           /* of the latest line about a deferred record that has failed */
-    int64_t deferred_ended_ms;     /* of the latest outcome of a deferred record */
+    int64_t deferred_ended_ms;     /* of the latest outcome of a retrying record */
     int64_t made_ms;               /* of the latest order that was not deferred */
     struct period refused;         /* dead letters */
     struct period assumed;         /* records whose success is only assumed */

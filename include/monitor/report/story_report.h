@@ -18,7 +18,7 @@ void story_report_text(const struct search *s, int width, int64_t now_ms,
 void story_report_add_amount(const struct story *s, const struct fact *f, struct strbuf *out);
 
 /* What became of a tracker's record: "processed", "simulated", "refused", and so on. */
-const char *story_report_outcome(const struct journal_line *line);
+const char *story_report_outcome(const struct fact *f);
 
 /* Appends a line that begins with `prefix` if the search has left something out. */
 void story_report_cut(const struct search *s, const char *prefix, struct strbuf *out);

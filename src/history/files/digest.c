@@ -25,6 +25,7 @@ enum {
     IS_DEFERRED = 1 << 15,
     HAS_NULL_VALUE = 1 << 16,
     HAS_LINE_WAIT = 1 << 17,
+    IS_PENDING = 1 << 18,
 };
 
 #define HAS_TEXTS (IS_FAILED | IS_DEFERRED)
@@ -56,7 +57,7 @@ static int flags_of(const struct journal_line *l)
            l->is_taken * IS_TAKEN | l->is_assumed * IS_ASSUMED | l->is_skipped * IS_SKIPPED |
            (l->kind == JOURNAL_STATE) * IS_STATE | l->is_late * IS_LATE |
            l->is_deferred * IS_DEFERRED | l->has_null_value * HAS_NULL_VALUE |
-           (l->line_wait_ms > 0) * HAS_LINE_WAIT;
+           (l->line_wait_ms > 0) * HAS_LINE_WAIT | l->is_pending * IS_PENDING;
 }
 
 static void pack_value(struct strbuf *out, const struct scan_value *v)
@@ -161,6 +162,7 @@ static void take_flags(struct journal_line *l, int64_t flags)
     l->is_skipped = flags & IS_SKIPPED;
     l->is_late = flags & IS_LATE;
     l->is_deferred = flags & IS_DEFERRED;
+    l->is_pending = flags & IS_PENDING;
     l->has_null_value = flags & HAS_NULL_VALUE;
 }
 

@@ -112,7 +112,8 @@ function eventItem(shop, story, event, before) {
   const amount = amountOf(story, event);
   const gapMs = before ? Date.parse(event.time) - Date.parse(before.time) : 0;
   const isBad = refusal?.is_open || visits.some((v) => v.refusal?.is_open || v.is_stuck || v.state === 'missed');
-  const isUnfinished = event.retry || visits.some((v) => v.state === 'retrying' || v.state === 'waiting');
+  const isPending = event.outcome === 'pending';
+  const isUnfinished = event.retry || isPending || visits.some((v) => v.state === 'retrying' || v.state === 'waiting');
   const isDropped = isNeverProcessed(refusal) || visits.some((v) => isNeverProcessed(v.refusal));
   return h(`li${isDropped ? '.dropped' : ''}${isBad ? '.crit' : ''}${isUnfinished ? '.unfinished' : ''}`,
     { 'data-key': `${event.topic} ${event.partition} ${event.offset} ${event.group} ${event.read}` },
@@ -127,6 +128,7 @@ function eventItem(shop, story, event, before) {
     refusal && h('p', null, ...refusalBadges(refusal), ' ', capital(refusedAt(refusal, !hasCard(story, refusal))),
       refusal.processed && soft(`; ${refusal.exact_state} at ${time(refusal.processed)}`)),
     event.retry && h('p', null, ...retryRemark(event.retry, story.events)),
+    isPending && h('p', null, badge('plain', 'pending'), ' The event waits for the handler or for Kafka.'),
     ...visits.map(visitLine),
     ...inferredLines(shop, event),
     event.despite_give_up && h('p', null, badge('warn', 'given up too late'), ' The handler has processed this event. Undo it in your own system.'),

@@ -271,6 +271,7 @@
  * @property {boolean} [is_duplicate]
  * @property {?Refusal} refusal null in a trace, where each service has its own
  * @property {Retry} [retry]
+ * @property {?string} outcome null in a trace
  * @property {?string} error
  * @property {number} attempts
  * @property {string} topic

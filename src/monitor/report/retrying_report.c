@@ -284,7 +284,7 @@ void retrying_report_put_event(struct json_writer *w, const struct fact *f, int6
     const struct scan_value *detail = &f->text->parsed.error_detail;
     char place[DISMISSAL_PLACE_SIZE];
 
-    if (!fact_is(f, FACT_IS_DEFERRED))
+    if (!fact_is_retrying(f))
         return;
     json_begin_object(w, "retry");
     put_retry(w, record_place_text(place, fact_place(f)), retrying_summary(f), f->detail->since_ms,
@@ -343,7 +343,7 @@ void retrying_report_story(const struct story *s, int64_t now_ms, int (*offset_a
     int count = 0;
 
     ARRAY_EACH (f, &s->facts) {
-        if (fact_is(*f, FACT_IS_DEFERRED) && !(*f)->waits_for && count++ < RECORDS_SHOWN)
+        if (fact_is_retrying(*f) && !(*f)->waits_for && count++ < RECORDS_SHOWN)
             add_deferred(*f, now_ms, offset_at, is_on_screen, out);
     }
     if (count > RECORDS_SHOWN)

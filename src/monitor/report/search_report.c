@@ -183,7 +183,7 @@ static void put_event(const struct writing *x, size_t at)
     else
         json_string(w, "outcome",
                     line->has_outcome ? record_outcome_name(line->outcome)
-                                      : story_report_outcome(line));
+                                      : story_report_outcome(f));
     if (line->is_skipped)
         json_bool(w, "skipped", true);
     if (line->is_taken)
@@ -246,7 +246,7 @@ static void put_lacking(const struct writing *x)
     const struct order_summary *orders = &x->search->answers->orders;
     const struct status_summary *now = order_summary_status(orders, s->now.step);
     const struct status_summary *rows[STATUS_ROWS];
-    bool moves = !story_open_refusal(s) && !story_retrying(s) && overdue_expects_more(orders, s);
+    bool moves = !story_open_refusal(s) && !story_deferred(s) && overdue_expects_more(orders, s);
     int count = moves ? order_summary_lacking(orders, s, rows) : 0;
 
     json_begin_array(x->w, "lacks");

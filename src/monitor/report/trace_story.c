@@ -496,8 +496,7 @@ static void add_record(struct table *table, const struct trace_story *t, size_t 
 static void add_outcome(struct table *table, const struct story *s, const struct fact *f)
 {
     add_event_cells(table, s, f);
-    add_service(table, f->group ? f->group : "tracker",
-                f->text ? story_report_outcome(&f->text->parsed) : "");
+    add_service(table, f->group ? f->group : "tracker", f->text ? story_report_outcome(f) : "");
     if (f->detail)
         add_remark(table, f->detail->summary ? f->detail->summary : f->detail->error);
 }

@@ -141,7 +141,8 @@ TEST(only_an_outcome_of_the_same_record_at_the_same_service_ends_the_retrying)
 TEST(a_watcher_does_not_claim_that_a_failing_order_only_waits)
 {
     DEFERRED("A", "paid", .watched_group = "billing");
-    assert_has(inbox_text(), RETRYING_WATCHED);
+    assert_has(inbox_text(), RETRYING_WATCHED_WORDING);
+    assert_false(retrying_has_error(retrying()->causes.items));
     assert_lacks(inbox_text(), "--give-up");
 }
 
@@ -206,6 +207,42 @@ static const char *history_json(void)
 static const char *(*const views[])(void) = {inbox_text, history_text, history_json, list_json};
 
 #define EACH_VIEW(i) for (size_t i = 0; i < sizeof(views) / sizeof(*views); i++)
+
+static void assert_only_pending(void)
+{
+    assert_int_equal(retrying()->sum.orders, 0);
+    assert_has(outcomes(), "paid pending,shipped pending");
+    assert_has(history_text(), "pending    orders/0 @1   waits for the handler or for Kafka\n");
+    assert_has(history_text(), "waiting    orders/0 @2   waits for paid\n");
+    assert_lacks(history_text(), "RETRYING");
+    assert_lacks(history_text(), "retrying");
+    assert_has(history_json(), "\"outcome\":\"pending\"");
+    assert_lacks(history_json(), "\"retry\"");
+    assert_string_equal(tracked_story("A")->now.step->name, "created");
+}
+
+TEST(a_pending_event_is_not_retrying_until_it_fails_even_after_a_takeover)
+{
+    struct tracked_event e;
+
+    EVENT("A", "created");
+    e = DEFERRED("A", "paid", .is_pending = true);
+    DEFERRED("A", "shipped", .is_pending = true);
+    assert_only_pending();
+    e.is_pending = false;
+    again(e, NULL, UNTIL);
+    assert_only_pending();
+    again(e, DOWN, UNTIL);
+    assert_int_equal(retrying()->sum.orders, 1);
+    assert_int_equal(retrying()->sum.records, 2);
+}
+
+TEST(an_outcome_ends_a_pending_event)
+{
+    again(DEFERRED("A", "paid", .is_pending = true), NULL, 0);
+    assert_int_equal(tracked_story("A")->facts.count, 1);
+    assert_has(outcomes(), "\"paid processed\"");
+}
 
 TEST(each_view_has_the_latest_error_and_counts_the_event_once)
 {

@@ -47,6 +47,13 @@ static void again(struct tracked_event e, const char *error, int journal)
     tracked_write(&e);
 }
 
+TEST(a_pending_event_does_not_fail_but_a_refund_finds_it)
+{
+    EVENT("A", "paid", .until_ms = SHOP_START_MS + HOURS(1), .is_pending = true);
+    assert_string_equal(select_all(), "");
+    assert_int_equal(found.waiting.count, 1);
+}
+
 TEST(an_event_has_its_latest_error_its_exact_timestamp_and_the_journal_that_has_it_now)
 {
     const int64_t future_ms = SHOP_START_MS + MINUTES(90);

@@ -126,6 +126,19 @@ static struct figures take(const struct flow_summary *d)
 
 EACH_TEST(set_up, tear_down)
 
+TEST(a_late_line_has_a_latency_only_if_its_record_was_never_retried)
+{
+    struct record_line r = message(0, 0, NOW - 5000);
+
+    r.is_late = true;
+    feed(*state, r);
+    assert_int_equal(take(*state).latency.count, 0);
+    r.message.offset++;
+    r.is_pending = true;
+    feed(*state, r);
+    assert_int_equal(take(*state).latency.count, 1);
+}
+
 /* An hour after they were made. With a handler, their lines have the time of the first record. */
 TEST(orders_that_are_sent_again_raise_no_alarm)
 {
