@@ -46,9 +46,11 @@ void notice_refused(struct console *console, const struct config *cfg,
                      ONE_OR_MANY(dropped, "order was", "orders were"));
 }
 
-void notice_deferred(struct console *console, const struct config *cfg, int64_t records)
+void notice_deferred(struct console *console, const struct config *cfg, int64_t records,
+                     int64_t retrying)
 {
-    const char *word = isatty(STDERR_FILENO) ? "retrying" : "deferred"; /* scripts may read it */
+    const char *for_people = retrying == records ? "retrying" : "unfinished";
+    const char *word = isatty(STDERR_FILENO) ? for_people : "deferred"; /* scripts may read it */
 
     if (records == 0 || config_logs_to_stderr(cfg))
         return;

@@ -29,4 +29,5 @@ void notice_refused(struct console *console, const struct config *cfg,
                     const int64_t outcomes[RECORD_OUTCOME_COUNT]);
 
 /* Says on standard error that the run has left records without an outcome, if it has. */
-void notice_deferred(struct console *console, const struct config *cfg, int64_t records);
+void notice_deferred(struct console *console, const struct config *cfg, int64_t records,
+                     int64_t retrying);

@@ -26,7 +26,8 @@ void wind_down_abandon(struct lane *lane, struct lane_env *env);
 /* Abandons the records from the i-th slot on, and reads no more. */
 void wind_down_stop_at(struct lane *lane, struct lane_env *env, size_t i);
 
-/* Does that after the last record that the handler has got. */
+/* Does that after the last record that the handler has got. With retry.keep_trying, the records up
+ * to the last dead letter stay, too, and are deferred instead of attempted. */
 void wind_down_keep_only_begun(struct lane *lane, struct lane_env *env);
 
 /* Does it for the failing orders at the end of the window. Those are worth waiting for only if
@@ -34,7 +35,7 @@ void wind_down_keep_only_begun(struct lane *lane, struct lane_env *env);
 void wind_down_abandon_failing_end(struct lane *lane, struct lane_env *env);
 
 /* Does it from the first record on that may wait for long: it is parked, or its dead letter cannot
- * be written. */
+ * be written and it cannot be deferred. */
 void wind_down_abandon_from_stuck(struct lane *lane, struct lane_env *env);
 
 /* False for a simulation and a watcher, and for the records of a lost log, which cannot return. */

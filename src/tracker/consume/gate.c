@@ -23,6 +23,12 @@ static bool waits_only_for_letter(const struct lane *lane, const struct slot *fi
     return !is_with_handler && lane_waits_for_letter(lane, env);
 }
 
+static void note_oldest(struct gate_queue *q, const struct slot *slot)
+{
+    if (!q->oldest || slot->taken_ms < q->oldest->taken_ms)
+        q->oldest = slot;
+}
+
 struct gate_queue gate_survey(struct lane *const *lanes, size_t count, const struct lane_env *env)
 {
     struct gate_queue q = {0};
@@ -31,6 +37,9 @@ struct gate_queue gate_survey(struct lane *const *lanes, size_t count, const str
         const struct slots *s = &lanes[i]->slots;
         const struct slot *first = s->count > 0 ? slots_at(s, 0) : NULL;
 
+        ARRAY_EACH (late, &s->late)
+            if ((*late)->line.is_pending && needs_handler(*late))
+                note_oldest(&q, *late);
         if (waits_only_for_letter(lanes[i], first, env))
             continue;
         q.untried += s->counts[SLOT_READY] - s->ready_repeats;
@@ -40,8 +49,7 @@ struct gate_queue gate_survey(struct lane *const *lanes, size_t count, const str
             q.has_due_deferred |= waitlist_due_ms(lanes[i]->deferred.waitlist) <= env->now_ms;
         if (!first || !needs_handler(first))
             continue;
-        if (!q.oldest || first->taken_ms < q.oldest->taken_ms)
-            q.oldest = first;
+        note_oldest(&q, first);
         if (first->failures > 0 && !q.is_blocked)
             q.is_blocked = is_full_with_backlog(lanes[i], env);
     }
@@ -97,7 +105,7 @@ enum hold_reason gate_find(const struct gate_queue *q, const struct lane_env *en
         return gate_of_ready(q, env);
     if (q->has_due_deferred && waits_for_rate(env))
         return HOLD_RATE;
-    if (has_oldest_failed || q->sleeping + env->deferred.count > 0)
+    if (has_oldest_failed || q->sleeping + env->deferred.retrying > 0)
         return sleeps_for_quota(q, env) ? HOLD_QUOTA : HOLD_RETRY;
-    return q->oldest ? HOLD_BUSY : HOLD_NONE;
+    return q->oldest || q->has_due_deferred ? HOLD_BUSY : HOLD_NONE;
 }

@@ -208,7 +208,7 @@ static bool is_stopped_too(const struct consume *c)
 
     if (c->pause.until_ms > 0 || hold_is_outage(c->holding.report.present.reason))
         return true;
-    return MIN(env->schedule.failed_in_a_row, (int64_t)env->deferred.count) >= RETRY_GROWTH_MIN;
+    return MIN(env->schedule.failed_in_a_row, (int64_t)env->deferred.retrying) >= RETRY_GROWTH_MIN;
 }
 
 /* The hashes of their names. */

@@ -46,6 +46,8 @@ static void tally_slot(const struct slot *slot, struct unfinished_tally *t)
  * it waits behind another record, it was deferred because it has failed. */
 static bool has_deferral_failed(const struct deferral *d)
 {
+    if (d->is_pending)
+        return false;
     if (d->first_failure_ms != 0 && (!d->schedule.is_inherited || d->attempts > 0))
         return true;
     return !d->previous_of_key && (d->schedule.is_inherited || d->schedule.is_deferred);
@@ -123,9 +125,12 @@ static void describe_lane(const struct lane *lane, struct hold_evidence *e)
     int errors = 0;
 
     e->unfinished += (int64_t)deferred->count;
-    for (const struct deferral *d = deferred->all.first; d; d = d->link.next)
+    for (const struct deferral *d = deferred->all.first; d; d = d->link.next) {
+        int64_t failed_ms = d->is_pending ? NOT_YET : d->schedule.since_ms;
+
         if (order_set_add(&orders, d->order_hash))
-            e->all_failing_ms = MAX(e->all_failing_ms, d->schedule.since_ms);
+            e->all_failing_ms = MAX(e->all_failing_ms, failed_ms);
+    }
     for (size_t i = 0; i < lane->slots.count; i++) {
         const struct slot *slot = slots_at(&lane->slots, i);
         int64_t failed_ms = slot->failures > 0 ? slot->letter.first_failure_ms : NOT_YET;

@@ -4,7 +4,12 @@
 
 /* How a record leaves the window without an outcome, so that the records behind it get their lines.
  * It gets a deferred line, and a copy of it joins the lane's waitlist. late.h says how it goes on
- * from there. Only the oldest record of a window can leave. */
+ * from there. Only the oldest record of a window can leave.
+ *
+ * A record that leaves is *pending* if nothing is being retried: it waits for its first answer, for
+ * its turn, or for Kafka's answer to its dead letter. It has left only so that a kill or a stop
+ * does not repeat the records behind it, and it still counts as lag and in the latency. It begins
+ * to be *retrying* when it fails, or when an earlier record of its key does. */
 
 /* Makes the newest slot SLOT_HELD, and returns true, if it has to wait for a deferred record of its
  * key, or is itself one that the lane takes over. */

@@ -61,6 +61,7 @@ struct deferral *deferral_new(const struct slot *slot)
     d->order_hash = order_set_hash(slot);
     d->first_offset = repair_first_offset(&slot->message);
     d->is_replay = slot->line.replay;
+    d->is_pending = slot->line.is_pending;
     deferral_update(d, slot);
     return d;
 }
@@ -126,5 +127,6 @@ void deferral_restore(const struct deferral *d, struct slot *slot)
     slot->line.attempts_total = d->attempts_total;
     slot->line.replay = d->is_replay;
     slot->line.is_late = true;
+    slot->line.is_pending = d->is_pending;
     slot->had_conflict = d->had_conflict;
 }

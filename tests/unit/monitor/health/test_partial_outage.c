@@ -232,7 +232,7 @@ TEST(orders_are_delayed_only_if_they_were_answered_late)
 
 TEST(the_released_latency_still_ends_at_the_line)
 {
-    open_shop((struct shop){HANG, 21, 10, true, 0});
+    open_shop((struct shop){HANG, 150, 10, false, 0}); /* so no hanging request is deferred */
     live(70);
     assert_true(reported("latency_ms", "p99") > TIMEOUT_MS / 2);
     assert_true(reported("answer_latency_ms", "p99") < 200);

@@ -1,0 +1,401 @@
+/* Records that are deferred although nothing has failed: a request hangs, a dead letter waits for
+ * Kafka, or a stop has no time for them. The witness checks the lines and the positions. */
+
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include "base/time_units.h"
+#include "record/actions/relay_record.h"
+#include "support/flow_world.h"
+#include "support/test.h"
+#include "support/valid_order.h"
+#include "tracker/consume/consume_internal.h"
+#include "tracker/consume/unfinished.h"
+
+#define SECOND       INT64_C(1000)
+#define CASES(table) (sizeof(table) / sizeof(*(table)))
+#define PENDING      "\"pending\":true"
+#define NONE_RETRIED "\"deferred\":{\"orders\":0,\"records\":0,"
+
+static struct world *w;
+static struct fake_answer answers[1024]; /* by offset; zeroed: a success */
+
+static const struct fake_answer silence = {.after_ms = -1};
+static const struct fake_answer rejection = {.kind = ATTEMPT_REJECT, .text = "no stock"};
+static const struct fake_answer failure = {.kind = ATTEMPT_RETRY, .text = "failed"};
+static const struct fake_answer timeout = {.kind = ATTEMPT_RETRY,
+                                           .after_ms = 5 * SECOND,
+                                           .hint = HINT_NO_ANSWER,
+                                           .reason = RECORD_TIMEOUT,
+                                           .text = "no answer"};
+
+static struct fake_answer answer_by_offset(void *ctx, const struct attempt *a)
+{
+    struct fake_answer answer = answers[a->message->offset];
+
+    (void)ctx;
+    answer.later = true;
+    return answer;
+}
+
+static int set_up(void **state)
+{
+    world_set_up(state);
+    w = *state;
+    memset(answers, 0, sizeof(answers));
+    world_keep_trying(w, HOUR_MS);
+    w->policy.lane.processor = "http";
+    w->policy.lane.window = 256;
+    w->policy.lane.timeout_ms = 5 * SECOND;
+    w->policy.lane.retry.initial_delay_ms = 100;
+    w->policy.handover_ms = 4 * SECOND;
+    w->policy.max_buffered_bytes = 64 << 20;
+    w->processor.decide = answer_by_offset;
+    return 0;
+}
+
+static void next_case(void **state)
+{
+    world_tear_down(state);
+    set_up(state);
+}
+
+/* Each letter is the key of one order. A capital letter gets that answer, and `!` is invalid. */
+static void add(const char *keys, struct fake_answer answer)
+{
+    for (; *keys; keys++) {
+        const char *value = *keys == '!' ? "broken" : VALID_ORDER;
+        char key = (char)(*keys | 0x20);
+
+        if (key != *keys)
+            answers[w->source.partitions[0].end] = answer;
+        fake_source_add_bytes(&w->source, 0, &key, 1, value, strlen(value));
+    }
+}
+
+static void start_for(int64_t ms)
+{
+    world_begin(w);
+    fake_source_assign(&w->source, 0, 0);
+    world_run_for(w, ms);
+}
+
+/* Returns how long the stop or the handover has taken. */
+static int64_t leave(bool is_stop)
+{
+    int64_t from_ms = w->clock.mono;
+
+    if (is_stop) {
+        consume_stop(&w->c);
+        return world_run_to_end(w, w->policy.lane.drain_timeout_ms + 2 * SECOND);
+    }
+    fake_source_revoke(&w->source, 0, 0, false);
+    while (w->source.releases == 0)
+        world_run_for(w, 10);
+    return w->clock.mono - from_ms;
+}
+
+static size_t lines_with(const char *text)
+{
+    return fake_journal_lines(&w->journal, UINT64_MAX, text);
+}
+
+static size_t deferred_lines(void)
+{
+    return lines_with("\"cause\":\"deferred\"");
+}
+
+static void assert_commit(int64_t offset, int64_t position)
+{
+    assert_int_equal(w->source.partitions[0].commit.offset, offset);
+    assert_int_equal(world_committed(w, 0), position);
+}
+
+static bool metrics_have(const char *text)
+{
+    LOCAL_STRBUF metrics = {0};
+
+    metrics_log_now(&w->c);
+    consume_write_metrics(&w->c, &metrics);
+    return strstr(metrics.data, text) != NULL;
+}
+
+static int64_t count_retrying(void)
+{
+    struct unfinished_tally tally;
+
+    unfinished_tally(&w->c, &tally);
+    return tally.retrying;
+}
+
+static void assert_nothing_retries(void)
+{
+    assert_int_equal(lines_with(PENDING), deferred_lines());
+    assert_int_equal(lines_with("\"error\""), 0);
+    assert_true(metrics_have(NONE_RETRIED));
+    assert_int_not_equal(w->c.holding.report.present.reason, HOLD_RETRY);
+    assert_int_equal(count_retrying(), 0);
+    assert_int_equal(w->c.env.deferred.causes.records, 0);
+    assert_int_equal(fake_log_count(&w->log, EVENT_RECORD_DEFERRED), 0);
+}
+
+EACH_TEST(set_up, world_tear_down)
+
+/* ---- a request that hangs ---- */
+
+TEST(a_request_holds_up_finished_records_for_a_second_longer_than_a_slow_answer_takes)
+{
+    for (int64_t slow_ms = 0; slow_ms <= 3 * SECOND; slow_ms += 3 * SECOND, next_case(state)) {
+        add("S", (struct fake_answer){.after_ms = slow_ms});
+        start_for(slow_ms + 10);
+        add("Abc", silence);
+        world_run_for(w, slow_ms + 900);
+        assert_commit(1, 1);
+        world_run_for(w, 400);
+        assert_commit(1, 4);
+    }
+}
+
+TEST(but_it_keeps_the_lane_from_reading_for_only_a_second)
+{
+    w->policy.lane.window = 4;
+    add("S", (struct fake_answer){.after_ms = 4 * SECOND});
+    start_for(4 * SECOND + 10);
+    add("Abcdefg", silence);
+    world_run_for(w, 1300);
+    assert_commit(1, 8);
+}
+
+TEST(it_is_not_deferred_while_it_holds_up_nothing_or_without_the_setting)
+{
+    add("Aa", silence);
+    start_for(4 * SECOND);
+    assert_int_equal(deferred_lines(), 0);
+    next_case(state);
+    w->policy.lane.keep_trying_ms = 0;
+    add("Ab", silence);
+    start_for(4 * SECOND);
+    assert_int_equal(deferred_lines(), 0);
+}
+
+TEST(it_and_its_later_events_count_as_lag_and_in_the_latency_and_never_as_retrying)
+{
+    add("Aab", silence);
+    start_for(3 * SECOND);
+    assert_int_equal(deferred_lines(), 2);
+    assert_nothing_retries();
+    assert_true(metrics_have("\"lag\":2}"));
+    fake_processor_answer(&w->processor, ATTEMPT_OK);
+    world_run_for(w, 10);
+    assert_int_equal(w->late, 2);
+    assert_int_equal(lines_with(PENDING), 4);
+    assert_int_equal(w->c.env.metrics.latency.count, 2);
+    assert_commit(3, 3);
+}
+
+TEST(after_a_minute_the_log_says_that_it_has_no_answer)
+{
+    add("Ab", silence);
+    start_for(MINUTE_MS + SECOND);
+    assert_nothing_retries();
+    assert_int_equal(w->c.holding.report.present.reason, HOLD_BUSY);
+    assert_true(w->c.holding.report.present.is_unanswered);
+    assert_int_equal(w->c.holding.report.present.records, 1);
+}
+
+TEST(its_timeout_makes_its_key_retrying)
+{
+    add("Aab", timeout);
+    start_for(5 * SECOND + 500);
+    assert_int_equal(deferred_lines(), 3);
+    assert_int_equal(count_retrying(), 1);
+    add("a", silence);
+    world_run_for(w, 10);
+    assert_true(metrics_have("\"deferred\":{\"orders\":1,\"records\":3,"));
+    assert_true(metrics_have("\"lag\":0}"));
+    answers[0] = (struct fake_answer){0};
+    world_run_for(w, 10 * SECOND);
+    assert_int_equal(w->late, 3);
+    assert_int_equal(lines_with(PENDING), 2);
+    assert_int_equal(w->c.env.metrics.latency.count, 0);
+}
+
+TEST(that_timeout_does_not_make_the_retrying_orders_rest)
+{
+    add("Ab", timeout);
+    start_for(5 * SECOND + 500);
+    assert_int_equal(deferred_lines(), 2);
+    assert_false(schedule_rests(&w->c.env.schedule, w->c.env.now_ms));
+}
+
+TEST(its_later_events_go_on_while_the_retrying_orders_rest)
+{
+    add("Aab", silence);
+    start_for(2 * SECOND);
+    add("C", silence);
+    world_run_for(w, 10);
+    w->c.env.schedule.rest_ms = INT64_MAX;
+    fake_processor_answer_at(&w->processor, 0, ATTEMPT_OK);
+    world_run_for(w, 10);
+    assert_int_equal(w->processed, 3);
+}
+
+TEST(a_shop_with_mixed_answer_times_defers_few_records_and_retries_none)
+{
+    start_for(0);
+    for (int i = 0; i < 1000; i++) {
+        add((char[]){(char)('A' + i % 26), '\0'},
+            (struct fake_answer){.after_ms = i % 20 == 7 ? 2 * SECOND : 50});
+        world_run_for(w, 200);
+        assert_int_equal(w->c.env.deferred.retrying, 0);
+        assert_int_not_equal(w->c.holding.report.present.reason, HOLD_RETRY);
+    }
+    assert_in_range(deferred_lines(), 1, 5);
+}
+
+/* ---- a dead letter that waits ---- */
+
+static int shared_errors;
+
+static void count_error(void *ctx, const struct deferred_error *error)
+{
+    (void)ctx, (void)error;
+    shared_errors++;
+}
+
+TEST(a_dead_letter_holds_up_finished_records_for_a_second_and_is_not_retrying)
+{
+    static const struct fake_send troubles[] = {{.report_later = true}, {.result = SEND_FULL}};
+
+    for (size_t i = 0; i < 2 * CASES(troubles); i++, next_case(state)) {
+        w->sink.otherwise = troubles[i / 2];
+        start_for(0);
+        w->c.env.observe_error = count_error;
+        add(i % 2 ? "!ab" : "Aab", rejection);
+        world_run_for(w, 900);
+        assert_int_equal(w->lines + deferred_lines(), 0);
+        world_run_for(w, 400);
+        assert_commit(0, 3);
+        assert_nothing_retries();
+        assert_int_equal(lines_with("\"reason\""), 0);
+        assert_int_equal(shared_errors, 0);
+        assert_true(metrics_have(i / 2 ? "\"lanes_blocked\":1" : "\"lanes_blocked\":0"));
+        w->sink.otherwise = (struct fake_send){0};
+        if (troubles[i / 2].report_later)
+            fake_sink_report(&w->sink, 0, SINK_OK);
+        world_run_for(w, SECOND);
+        assert_int_equal(w->dead_lettered, 1);
+        assert_int_equal(lines_with("\"error\""), 1);
+        assert_in_range(w->records[0][0].attempts, 0, 1);
+        assert_commit(3, 3);
+    }
+}
+
+TEST(only_so_many_dead_letters_wait_outside_the_window_and_retries_go_on)
+{
+    w->sink.otherwise.report_later = true;
+    add("A", failure);
+    for (int i = 0; i < 300; i++)
+        add("!b", failure);
+    start_for(10 * SECOND);
+    assert_int_equal(w->c.lanes[0]->slots.late.count, 128);
+    answers[0] = (struct fake_answer){0};
+    world_run_for(w, 10 * SECOND);
+    assert_true(w->records[0][0].has_ended);
+}
+
+TEST(a_stop_or_a_handover_repeats_nothing_behind_a_dead_letter_that_stays_unwritten)
+{
+    static const struct fake_send troubles[] = {{.report_later = true}, {.result = SEND_FULL}};
+
+    for (size_t i = 0; i < 4 * CASES(troubles); i++, next_case(state)) {
+        bool is_stop = i % 2;
+        int64_t took_ms;
+
+        w->sink.otherwise = troubles[i / 4];
+        add("S", (struct fake_answer){.after_ms = MINUTE_MS}); /* so nothing is overdue */
+        start_for(MINUTE_MS + 10);
+        w->policy.lane.sends_once = w->c.policy.lane.sends_once = i / 2 % 2;
+        add("Ab", rejection);
+        world_run_for(w, 10);
+        took_ms = leave(is_stop);
+        assert_int_equal(w->processed, 2);
+        assert_commit(1, 3);
+        if (!is_stop && !troubles[i / 4].report_later)
+            assert_in_range(took_ms, 0, 500);
+    }
+}
+
+TEST(nor_does_a_handover_if_that_dead_letter_is_behind_an_open_request)
+{
+    w->sink.otherwise.result = SEND_FULL;
+    add("S", (struct fake_answer){.after_ms = 500});
+    add("Ab", rejection);
+    start_for(10);
+    assert_in_range(leave(false), 0, SECOND);
+    assert_commit(1, 3);
+}
+
+TEST(a_stop_or_a_handover_waits_for_a_pending_dead_letter)
+{
+    for (int is_stop = 0; is_stop <= 1; is_stop++, next_case(state)) {
+        w->sink.otherwise.report_later = true;
+        add("Ab", rejection);
+        start_for(2 * SECOND);
+        if (is_stop)
+            consume_stop(&w->c);
+        else
+            fake_source_revoke(&w->source, 0, 0, false);
+        world_run_for(w, SECOND);
+        fake_sink_report(&w->sink, 0, SINK_OK);
+        world_run_for(w, 500);
+        assert_int_equal(w->dead_lettered, 1);
+        assert_commit(2, 2);
+    }
+}
+
+TEST(with_no_answer_reject_a_pending_request_that_outlasts_a_stop_is_a_dead_letter)
+{
+    for (int is_stop = 0; is_stop <= 1; is_stop++, next_case(state)) {
+        w->policy.lane.sends_once = true;
+        add("Ab", silence);
+        start_for(2 * SECOND);
+        assert_commit(0, 2);
+        leave(is_stop);
+        assert_int_equal(w->records[0][0].attempts, 1);
+        assert_int_equal(w->dead_lettered, 1);
+        assert_commit(2, 2);
+    }
+}
+
+/* ---- an invalid record ahead of a backlog ---- */
+
+TEST(a_stop_or_a_handover_keeps_the_records_up_to_the_last_dead_letter_and_begins_none)
+{
+    for (int is_stop = 0; is_stop <= 1; is_stop++, next_case(state)) {
+        w->policy.lane.gap_us = 500000;
+        add("Abcdefgh!ij", (struct fake_answer){.after_ms = 1500});
+        start_for(10);
+        assert_in_range(leave(is_stop), 0, 2 * SECOND);
+        assert_int_equal(w->processor.starts, 1);
+        assert_int_equal(w->dead_lettered, 1);
+        assert_commit(1, 9);
+        assert_int_equal(lines_with(PENDING), 7 + 2); /* the slow order has a late line, too */
+        world_end(w);
+        fake_source_leave(&w->source);
+        start_for(10 * SECOND);
+        assert_int_equal(w->sink.count, 1);
+        assert_commit(11, 11);
+    }
+}
+
+TEST(without_the_setting_such_a_stop_defers_nothing)
+{
+    w->policy.lane.keep_trying_ms = 0;
+    w->policy.lane.gap_us = 500000;
+    add("abcdefgh!ij", silence);
+    start_for(10);
+    assert_in_range(leave(true), 0, SECOND);
+    assert_commit(1, 1);
+}
