@@ -71,7 +71,7 @@ names_in() {
 @test "the keys of a journal line come in the order of the table" {
   local table
   table=$(names_in 'Members of a line' | jq -Rn '[inputs]')
-  [ "$(jq length <<<"$table")" -eq 47 ]
+  [ "$(jq length <<<"$table")" -eq 48 ]
   cat ./*.events | jq -e -s --argjson table "$table" 'all(.[]; keys_unsorted as $k | $k == ($table | map(select(IN($k[])))))' >/dev/null
 }
 
