@@ -13,7 +13,8 @@
 #define RETRYING_WITHOUT_ERROR "waits for an earlier record, or for a slow answer"
 
 /* The cause of a record that a watcher has deferred, and whose error it does not know. Addresses
- * and scripts have this key. The record need not have failed, so people read the second text. */
+ * and scripts have this key. The record need not have failed, so people read the second text,
+ * except in the journals of 0.16.0 and older, which keep their answers. */
 #define RETRYING_WATCHED "the watched tracker has the error in its own journal"
 #define RETRYING_WATCHED_WORDING \
     "it has failed or is slow; the watched tracker's journal says which"

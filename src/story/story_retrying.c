@@ -263,7 +263,9 @@ const char *retrying_summary(const struct fact *deferred)
         return d->summary;
     if (d->error)
         return d->error;
-    return fact_is(deferred, FACT_IS_WATCHED) ? RETRYING_WATCHED_WORDING : RETRYING_WITHOUT_ERROR;
+    if (fact_is(deferred, FACT_MAY_BE_PENDING))
+        return RETRYING_WATCHED_WORDING;
+    return fact_is(deferred, FACT_IS_WATCHED) ? RETRYING_WATCHED : RETRYING_WITHOUT_ERROR;
 }
 
 void retrying_cause_of(char out[CAUSE_SIZE], const struct fact *deferred)
