@@ -63,8 +63,8 @@ struct commit_text {
 int commit_text_defer(struct commit_text *c, const struct deferred_set *deferred, size_t room,
                       struct strbuf *word);
 
-/* Adds the confirmed offsets to `c`, unless the text would then be longer than `room`. Call it after
- * commit_text_defer. */
+/* Adds the confirmed offsets to `c`, unless the text would then be longer than `room`. Call it
+ * after commit_text_defer. */
 void commit_text_confirm(struct commit_text *c, const struct confirmed_word *word, size_t room);
 
 /* Returns the offset below which every record is finished or deferred. */

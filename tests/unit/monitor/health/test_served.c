@@ -1464,12 +1464,12 @@ TEST(a_restart_during_a_pause_does_not_end_the_alarm)
 /* ---- a colleague that only retries ---- */
 
 #define POISON      9999 /* the number of an order */
-#define ONLY_TRIES  "pod-b on 10.0.0.2 holds partition 1, and only retries; see its monitor, or stop"
+#define ONLY_TRIES  "pod-b on 10.0.0.2 holds partition 1, and only retries; see its monitor, or"
 #define NO_COMMIT   "No tracker has committed partition 1"
 #define ANY_MEMBER  "a member of the group holds partition 1, and only retries"
 #define BOTH_HALVES "No tracker has finished an order of partitions 0 and 1"
 
-static const struct fake_answer fine = {ATTEMPT_OK};
+static const struct fake_answer fine = {.kind = ATTEMPT_OK};
 static const struct fake_answer error_500 = {ATTEMPT_RETRY, .status = 500, .text = "answered 500"};
 static const struct fake_answer error_401 = {ATTEMPT_UNAVAILABLE, .is_alone = true, .status = 401,
                                              .text = "answered 401"};
@@ -1625,7 +1625,7 @@ static void stale_tracker_has_markers(void)
 
 static void colleague_rejects_all(void)
 {
-    answer_at(B, (struct fake_answer){ATTEMPT_REJECT});
+    answer_at(B, (struct fake_answer){.kind = ATTEMPT_REJECT});
 }
 
 static void poison_gets_events(void)

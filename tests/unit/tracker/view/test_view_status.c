@@ -48,8 +48,9 @@ static void expect_cause(int width, const char *expected)
 /* Returns the number of its cause in the flow's tally. */
 static int fail_with(struct attempt_result r)
 {
-    view_attempt(&view, &(struct seen_attempt){&(struct message){0},
-                                               &(struct order_facts){.id = "A"}, &r, true});
+    view_attempt(&view,
+                 &(struct seen_attempt){&(struct message){0}, &(struct order_facts){.id = "A"}, &r,
+                                        true, SEEN_FAILURE});
     return error_tally_add(&view.open.errors, r.text);
 }
 
