@@ -42,7 +42,8 @@ start_shop() {
   start_in_background tmux.out tmux -D -u -S "$BATS_TEST_TMPDIR/tmux"
   wait_for test -S "$BATS_TEST_TMPDIR/tmux"
   terminal new-session -d -x 80 -y 12 "exec env PS1='shell>' HISTFILE= bash --norc"
-  type_in "$* timeout --foreground 600 '$ROOT/bin/tracker'"
+  # The tracker must be the job itself. Ctrl+Z stops a parent such as `timeout` at once, and the shell then takes the terminal.
+  type_in "$* setpriv --pdeathsig KILL '$ROOT/bin/tracker'"
   wait_for has_outcomes {R,U,{1..20}}:paid
 }
 
