@@ -84,7 +84,7 @@ stop_shop() {
   has_areas 0
   type_in bg
   send 21:paid
-  wait_for shows 'order 21'
+  wait_for has_outcomes {R,U,{1..21}}:paid # right after a busy second, an order gets no row
   has_areas 0
   type_in fg
   wait_for ends_with "${NUMBERS/20/21}" "$CAUSE"
