@@ -174,6 +174,22 @@ TEST(an_order_that_has_failed_in_another_way_is_not_held_back_with_the_hanging_o
     assert_in_range(e->requests, 6, 20);
 }
 
+TEST(retries_keep_their_share_when_hanging_first_attempts_fill_the_limit)
+{
+    struct world *w = *state;
+    struct event *e;
+    int before;
+
+    configure(w, 30, 64);
+    start(w);
+    e = send(w, FAILS);
+    sell(w, 10, 3, 60);
+    before = e->requests;
+    sell(w, 10, 3, 180);
+    assert_true(e->requests > before);
+    assert_true(count_retries() > 0);
+}
+
 TEST(retry_now_tries_the_hanging_orders_with_all_free_places)
 {
     struct world *w = *state;
