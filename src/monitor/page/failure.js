@@ -25,7 +25,7 @@ export function refusalBadges(refusal, lead = '') {
 /**
  * @param {Shop} shop
  * @param {Partial<Stay>} order
- * @returns {Child[]} each names its event, since they stand next to the status of the order
+ * @returns {Child[]} badges that name their events, for a place next to the order's status
  */
 export function failureBadges(shop, order) {
   const { refusal, retry, holdup, holdup_status: held } = order;

@@ -301,7 +301,7 @@ static const char *held_status(const struct story *s, const struct holdup *h)
     return status ? status->name : "";
 }
 
-/* A headline stands next to the status of the order, so it names any other event. */
+/* A headline is shown next to the order's status, so the headline names any other event. */
 static void add_held_event(const struct story *s, const struct holdup *h, struct strbuf *out)
 {
     const char *status = held_status(s, h);

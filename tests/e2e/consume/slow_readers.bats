@@ -6,10 +6,11 @@
 bats_require_minimum_version 1.5.0
 load ../../support/flow_on_kafka
 
-# read_pipe LINES: takes that many lines five times a second, and all the rest once the file `hurry` exists.
+# read_pipe LINES: takes that many lines five times a second,
+# and all the rest once the file `read_all` exists.
 read_pipe() {
   local line i
-  until [ -e hurry ]; do
+  until [ -e read_all ]; do
     for ((i = 0; i < $1; i++)); do
       IFS= read -r line || return 0
       printf '%s\n' "$line"
@@ -43,7 +44,7 @@ let_twenty_lines_pass() {
 }
 
 read_the_rest() {
-  touch hurry
+  touch read_all
   ends_with 0 "$reader"
   [ "$(last_event)" = tracker.stopped ]
 }

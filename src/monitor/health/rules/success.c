@@ -124,7 +124,7 @@ static bool lacks_some(const struct figures *f, const struct problem *p)
     return p->kind <= TOO_FEW && real_failures_of_last(f).received < f->last_count;
 }
 
-/* The rule judges only outcomes. "100 % have succeeded" would deny the success rate beside it. */
+/* The rule judges only outcomes, so "100 % have succeeded" would contradict the success rate. */
 static bool hides_failing(const struct figures *f, const struct problem *p)
 {
     return p->level == LEVEL_OK && p->kind <= OF_LAST_ORDERS && f->success_rate.failing > 0;
