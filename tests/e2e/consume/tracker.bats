@@ -564,7 +564,8 @@ has_partitions() { # COUNT: of the topic, by the latest metrics
   produce -n 1
   script -qec "$(printf %q "$ROOT/bin/tracker") --drain" /dev/null >shown </dev/null
   expected=$(jq -r '.order_full | " #\(.sequence)  \(.status)  \(.customer_info.name) <"' "$journal")
-  grep '^  order ' shown | grep -F "${expected:?}"
+  # If the status area was drawn first, the row begins with the sequence that erases it.
+  sed 's/.*\x1b\[J//' shown | grep '^  order ' | grep -F "${expected:?}"
   produce -n 1
   "$ROOT/bin/tracker" --drain >piped
   expected=$(jq -rs 'last.order_full | " #\(.sequence)  \(.customer_info.name) <"' "$journal")
