@@ -432,8 +432,7 @@ static int select_deferred(struct monitor *m, const struct request *r, struct de
     cause_hint_write(&all->hint, &r->selection, "monitor: ", &out->remarks);
     if (all->watched > 0)
         strbuf_addf(&out->remarks,
-                    "monitor: %" PRId64 " retrying event%s left out: " RETRYING_WATCHED_WORDING
-                    "\n",
+                    "monitor: %" PRId64 " retrying event%s left out: " RETRYING_WATCHED "\n",
                     all->watched, ONE_OR_MANY(all->watched, " is", "s are"));
     if (has_only_commit(all))
         strbuf_adds(&out->remarks, "monitor: a trace does not know why a tracker retries an event; "

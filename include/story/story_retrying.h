@@ -12,12 +12,8 @@
 /* The cause of a record that has not failed, and whose order has no earlier deferred record. */
 #define RETRYING_WITHOUT_ERROR "waits for an earlier record, or for a slow answer"
 
-/* The cause of a record that a watcher has deferred, and whose error it does not know. Addresses
- * and scripts have this key. The record need not have failed, so people read the second text,
- * except in the journals of 0.16.0 and older, which keep their answers. */
+/* The cause of a record that a watcher has deferred, and whose error it does not know. */
 #define RETRYING_WATCHED "the watched tracker has the error in its own journal"
-#define RETRYING_WATCHED_WORDING \
-    "it has failed or is slow; the watched tracker's journal says which"
 
 /* What lists say about such an order. One of its records stands for all: see story_retrying. */
 struct retrying_order {

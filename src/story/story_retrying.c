@@ -99,13 +99,12 @@ static struct fact *find_end(const struct fact *deferred, const struct lines *al
     return NULL;
 }
 
-/* A tracker that takes a record over does not know its error yet, or that it has none, but may
- * have another limit. It does not keep a wait that the handler has asked for, and does not know of
- * an attempt without an answer. */
+/* A tracker that takes a record over does not know its error yet, but may have another limit. It
+ * does not keep a wait that the handler has asked for, and does not know of an attempt without an
+ * answer. */
 static struct fact *join_repeat(struct story *s, struct fact *before, struct fact *repeat)
 {
     unsigned doubt = (before->flags | repeat->flags) & FACT_MAY_BE_BOOKED;
-    bool stays_pending = fact_is(before, FACT_IS_PENDING) && !fact_is(repeat, FACT_MAY_BE_BOOKED);
     struct fact_detail *detail;
 
     before->flags |= doubt;
@@ -114,9 +113,7 @@ static struct fact *join_repeat(struct story *s, struct fact *before, struct fac
         return before; /* a watcher knows less */
     if (fact_is(repeat, FACT_IS_WATCHED) && before->detail->error && !repeat->detail->error)
         return before; /* it has restarted, and the tracker has not changed anything */
-    if (repeat->detail->error)
-        return repeat;
-    if (!before->detail->error && !stays_pending)
+    if (repeat->detail->error || !before->detail->error)
         return repeat;
     detail = arena_alloc(&s->arena, sizeof(*detail));
     *detail = *before->detail;
@@ -235,7 +232,7 @@ static int64_t arrival_ms(const struct fact *deferred)
     return d->kafka_ms > 0 ? MIN(d->kafka_ms, d->since_ms) : d->since_ms;
 }
 
-/* A watcher may know only the commit, which says that a record is deferred, but not why. */
+/* A watcher may know only the commit, which need not list all pending records. */
 struct failing_events story_failing_events(const struct story *s)
 {
     struct failing_events e = {0};
@@ -245,7 +242,7 @@ struct failing_events story_failing_events(const struct story *s)
             continue;
         if ((*f)->detail->error)
             e.count++;
-        else if (fact_is(*f, FACT_IS_WATCHED))
+        else if (fact_is(*f, FACT_IS_WATCHED) && fact_is_retrying(*f))
             e.unsure++;
         else
             continue;
@@ -263,8 +260,6 @@ const char *retrying_summary(const struct fact *deferred)
         return d->summary;
     if (d->error)
         return d->error;
-    if (fact_is(deferred, FACT_MAY_BE_PENDING))
-        return RETRYING_WATCHED_WORDING;
     return fact_is(deferred, FACT_IS_WATCHED) ? RETRYING_WATCHED : RETRYING_WITHOUT_ERROR;
 }
 
@@ -272,8 +267,6 @@ void retrying_cause_of(char out[CAUSE_SIZE], const struct fact *deferred)
 {
     if (deferred->detail->summary)
         cause_of_summary(out, deferred->detail->summary);
-    else if (fact_is(deferred, FACT_IS_WATCHED) && !deferred->detail->error)
-        cause_make(out, NULL, RETRYING_WATCHED);
     else
         cause_make(out, NULL, retrying_summary(deferred));
 }

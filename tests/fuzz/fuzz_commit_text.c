@@ -13,6 +13,7 @@
 
 #include "expect.h"
 #include "record/commits/commit_text.h"
+#include "record/commits/confirmed.h"
 
 static const struct commit_text here = {
     .offset = 7, .cluster_id = "vze14k1Z5GnDfEvtII1UdQ", .tracker = "tracker-0f"};
@@ -55,7 +56,7 @@ static void expect_none_finished(const char *text, const struct commit_text *at,
 static void check_confirmed(const char *text, size_t len)
 {
     const int64_t offset = (int64_t)(checkpoint_hash(text, len) % 64);
-    struct confirmed_word before = {0}, after = {0};
+    struct range_word before = {0}, after = {0};
     struct confirmed list = {0};
 
     if (len >= sizeof(before.text))
@@ -63,7 +64,7 @@ static void check_confirmed(const char *text, size_t len)
     memcpy(before.text, text, len);
     confirmed_inherit(&list, &before, INT64_MAX);
     confirmed_take_news(&list, &after);
-    EXPECT(!confirmed_word_has(&after, offset) || confirmed_word_has(&before, offset));
+    EXPECT(!range_word_has(&after, offset) || range_word_has(&before, offset));
     confirmed_release(&list);
 }
 

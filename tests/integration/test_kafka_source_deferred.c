@@ -168,7 +168,7 @@ TEST(the_next_member_gets_the_confirmed_offsets)
     struct group *f = *state;
 
     join(f);
-    f->a.port.store_confirmed(f->a.port.self, 0, &(struct confirmed_word){"BC"});
+    f->a.port.store_confirmed(f->a.port.self, 0, &(struct range_word){"BC"});
     store(&f->a, 20, 3, 10);
     assert_string_equal(hand_over(f)->commit.confirmed.text, "BC");
 }
@@ -179,7 +179,7 @@ TEST(confirmed_offsets_give_way_first_if_the_broker_finds_the_metadata_too_large
     const struct assigned_partition *a;
 
     join(f);
-    f->a.port.store_confirmed(f->a.port.self, 0, &(struct confirmed_word){"BC"});
+    f->a.port.store_confirmed(f->a.port.self, 0, &(struct range_word){"BC"});
     mock_kafka_delay(&f->kafka, MOCK_OFFSET_COMMIT, 0, RD_KAFKA_RESP_ERR_OFFSET_METADATA_TOO_LARGE);
     commit_deferred(&f->a, 3000);
     a = hand_over(f);

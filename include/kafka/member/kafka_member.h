@@ -27,8 +27,8 @@ struct kafka_commits {
     int64_t asked_ms;
     int64_t interval_ms; /* auto.commit.interval.ms */
     bool is_urgent;      /* a partition waits for the next one, see source.replace_commit */
-    size_t room; /* for the text of a commit; halved whenever the broker finds it too long */
-    size_t confirmed_room; /* for a text with confirmed offsets, which give way first */
+    size_t room;       /* for the text of a commit; halved whenever the broker finds it too long */
+    size_t lists_room; /* for a text with confirmed or pending offsets, which give way first */
 };
 
 /* The step that the current rebalance has reached. The last three release partitions. */

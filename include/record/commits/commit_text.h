@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "base/strbuf.h"
-#include "record/commits/confirmed.h"
+#include "record/commits/range_word.h"
 #include "record/lines/checkpoint.h"
 
 /* The commit metadata: a line of text that a tracker stores in Kafka with each offset that it
@@ -50,7 +50,9 @@ struct commit_text {
     size_t deferred_len;
     int64_t next;        /* with `deferred`: the position */
     bool lacks_deferred; /* it has some, but they are not known: it finishes no record */
-    struct confirmed_word confirmed;
+    /* Both lists may lack offsets. */
+    struct range_word confirmed; /* see confirmed.h */
+    struct range_word pending;   /* the deferred records that are not retrying */
 };
 
 #define COMMIT_TEXT_ROOM     4096 /* the default of the broker's offset.metadata.max.bytes */
@@ -63,9 +65,13 @@ struct commit_text {
 int commit_text_defer(struct commit_text *c, const struct deferred_set *deferred, size_t room,
                       struct strbuf *word);
 
-/* Adds the confirmed offsets to `c`, unless the text would then be longer than `room`. Call it
- * after commit_text_defer. */
-void commit_text_confirm(struct commit_text *c, const struct confirmed_word *word, size_t room);
+/* Leaves out the confirmed and the pending offsets if the text would be longer than `room` with
+ * them. Call it after commit_text_defer. Returns true if `c` still has such offsets. */
+bool commit_text_fit_lists(struct commit_text *c, size_t room);
+
+/* Lowers the position to the first pending record, as if that had not been deferred. `c` then
+ * borrows from `word`. */
+void commit_text_end_at_pending(struct commit_text *c, struct strbuf *word);
 
 /* Returns the offset below which every record is finished or deferred. */
 int64_t commit_text_position(const struct commit_text *c);
@@ -81,7 +87,7 @@ void commit_text_write(const struct commit_text *c, struct strbuf *out);
 /* Fills `c` from the text of a commit. `here` has the committed offset, and the cluster and tracker
  * that read it. Other programs copy offsets with their texts to other clusters and topics: a text
  * that does not fit is none, and `c` is zeroed. If the part about deferred records cannot be read,
- * the position is the committed offset. Confirmed offsets count only if the whole text is intact.
+ * the position is the committed offset. The two lists count only if the whole text is intact.
  * `c` borrows from `text`. */
 enum commit_author commit_text_read(struct commit_text *c, const char *text,
                                     const struct commit_text *here);

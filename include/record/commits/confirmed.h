@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #include "base/array.h"
+#include "record/commits/range_word.h"
 
 /* The records of a partition that may have been repeats, and that the handler has confirmed. Pure.
  *
@@ -24,23 +25,11 @@
  * An offset that the list lacks is unknown, and its refusal stays. So the list may be cut short or
  * left out at any time, and it takes only the room that the deferred offsets leave. */
 
-#define CONFIRMED_WORD_SIZE 512
-
-/* The list as it is in a commit: for each range, the offsets since the previous range and its own
- * length, as in word_number.h. "" names none. */
-struct confirmed_word {
-    char text[CONFIRMED_WORD_SIZE];
-};
-
-struct confirmed_range {
-    int64_t from, to; /* `to` is the offset after it */
-};
-
 /* The list of the lane that has the partition. A zeroed one takes no offset. */
 struct confirmed {
-    ARRAY(struct confirmed_range) ranges; /* ascending, and none touches the next */
-    int64_t end;                          /* no record from here on can be a repeat */
-    bool has_news;                        /* since confirmed_take_news */
+    ARRAY(struct offset_range) ranges; /* ascending, and none touches the next */
+    int64_t end;                       /* no record from here on can be a repeat */
+    bool has_news;                     /* since confirmed_take_news */
 };
 
 void confirmed_release(struct confirmed *c);
@@ -48,12 +37,10 @@ void confirmed_release(struct confirmed *c);
 /* Continues the list of the previous owner, since a watcher may not have seen its commits. Keeps
  * the last few ranges before `unfinished`, the first offset that is still to get an outcome. Call
  * it before confirmed_add. */
-void confirmed_inherit(struct confirmed *c, const struct confirmed_word *word, int64_t unfinished);
+void confirmed_inherit(struct confirmed *c, const struct range_word *word, int64_t unfinished);
 
 /* The handler has confirmed this record. */
 void confirmed_add(struct confirmed *c, int64_t offset);
 
 /* Returns true and fills `word` if the list has changed. The last ranges may not fit. */
-bool confirmed_take_news(struct confirmed *c, struct confirmed_word *word);
-
-bool confirmed_word_has(const struct confirmed_word *word, int64_t offset);
+bool confirmed_take_news(struct confirmed *c, struct range_word *word);

@@ -66,10 +66,9 @@ struct journal_line {
     int64_t gap_to;
 
     /* Deferred records: see docs/formats.md. */
-    bool is_deferred;    /* JOURNAL_SKIP: the record at `offset` has no outcome yet */
-    bool is_late;        /* an earlier line has the record's place, so this one is out of order */
-    bool is_pending;     /* with either: see struct record_line */
-    bool may_be_pending; /* with is_deferred: a watcher says that it does not know */
+    bool is_deferred; /* JOURNAL_SKIP: the record at `offset` has no outcome yet */
+    bool is_late;     /* an earlier line has the record's place, so this one is out of order */
+    bool is_pending;  /* with either: see struct record_line */
     int64_t since_ms, until_ms; /* with is_deferred: the time in which the record is tried */
     int64_t next_attempt_ms;    /* likewise: see struct record_line */
     bool may_be_booked;         /* likewise, or of a refusal */

@@ -372,7 +372,7 @@ static void set_start(void *self, int32_t partition, int64_t offset, uint64_t ru
         kafka_consumer_begin(c, partition, offset);
         find(s, partition)->run = run;
         find(s, partition)->short_id_end = short_id_end;
-        find(s, partition)->confirmed = (struct confirmed_word){0};
+        find(s, partition)->confirmed = (struct range_word){0};
     } else if (c->failure.kind == ERR_NONE) {
         err_set(&c->failure, ERR_RUNTIME,
                 "%s/%" PRId32
@@ -418,12 +418,20 @@ static void store(void *self, int32_t partition, int64_t next, const struct reco
     store_deferred(p, deferred);
 }
 
-static void store_confirmed(void *self, int32_t partition, const struct confirmed_word *word)
+static void store_confirmed(void *self, int32_t partition, const struct range_word *word)
 {
     struct kafka_partition *p = find(self, partition);
 
     if (p && p->refused < 0)
         p->confirmed = *word;
+}
+
+static void store_pending(void *self, int32_t partition, const struct deferred_set *pending)
+{
+    struct kafka_partition *p = find(self, partition);
+
+    if (p && p->refused < 0)
+        p->pending = range_word_of_set(pending);
 }
 
 static void replace_commit(void *self, int32_t partition, int64_t offset, uint64_t run,
@@ -433,7 +441,7 @@ static void replace_commit(void *self, int32_t partition, int64_t offset, uint64
     struct kafka_partition *p = find(s, partition);
 
     p->stored = offset;
-    p->confirmed = (struct confirmed_word){0};
+    p->confirmed = p->pending = (struct range_word){0};
     p->stored_last = (struct record_mark){.offset = -1};
     store_deferred(p, deferred);
     p->committed = -1;
@@ -567,6 +575,7 @@ struct source kafka_source_port(struct kafka_source *s)
         .read_headers = kafka_consumer_read_headers,
         .store = store,
         .store_confirmed = store_confirmed,
+        .store_pending = store_pending,
         .release_partitions = release_partitions,
         .high_watermark = high_watermark,
         .waits_for_kafka = waits_for_kafka,

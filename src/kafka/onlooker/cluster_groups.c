@@ -200,13 +200,17 @@ static void ask_commits(rd_kafka_t *rk, const char *group, const struct question
     rd_kafka_ListConsumerGroupOffsets_destroy(all);
 }
 
+/* A trace has only records that wait, are retrying, or were taken. A pending one waits. */
 static struct cluster_place commit_of(rd_kafka_t *rk, const rd_kafka_topic_partition_t *p,
                                       struct arena *arena)
 {
     struct cluster_place commit = place_of(p, p->offset, arena);
+    LOCAL_STRBUF word = {0};
     struct commit_text text;
 
-    if (commit_position_read(rk, p, &text)) {
+    commit_position_read(rk, p, &text);
+    commit_text_end_at_pending(&text, &word);
+    if (text.deferred) {
         commit.deferred = arena_strndup(arena, text.deferred, text.deferred_len);
         commit.next = text.next;
     }

@@ -140,6 +140,7 @@ static void take_metadata(const struct watch *w, const rd_kafka_topic_partition_
         deferred_set_read(&p->deferred, text.deferred, text.deferred_len);
     }
     p->confirmed = text.confirmed;
+    p->pending = text.pending;
 }
 
 static void release_partitions(struct sighting *s)

@@ -7,7 +7,8 @@
 
 #define RUN_RANDOM_BITS 20
 #define COARSE_S        60 /* the step of the times, if whole seconds take too much room */
-#define CONFIRMED_FIELD 17
+#define LISTS_FIELD     17
+#define NO_RANGES       "."
 #define NO_OFFSETS      ".A" /* a word of deferred offsets that only changes the time by 0 */
 
 uint64_t run_new(int64_t wall_ms, uint64_t random)
@@ -96,12 +97,18 @@ static void add_empty_position(struct commit_text c, struct strbuf *out)
     add_position(&c, out);
 }
 
+static bool has_ranges(const struct commit_text *c)
+{
+    return *c->confirmed.text || *c->pending.text;
+}
+
 /* The checksum covers the whole text, which begins at `begin`. */
-static void add_confirmed(const struct commit_text *c, size_t begin, struct strbuf *out)
+static void add_ranges(const struct commit_text *c, size_t begin, struct strbuf *out)
 {
     if (!c->deferred)
         add_empty_position(*c, out);
-    strbuf_addf(out, " %s", c->confirmed.text);
+    strbuf_addf(out, " %s", *c->confirmed.text ? c->confirmed.text : NO_RANGES);
+    strbuf_addf(out, " %s", *c->pending.text ? c->pending.text : NO_RANGES);
     strbuf_addf(out, " %08" PRIx32, checksum_of(out->data + begin, out->len - begin));
 }
 
@@ -110,7 +117,7 @@ static void add_confirmed(const struct commit_text *c, size_t begin, struct strb
 void commit_text_write(const struct commit_text *c, struct strbuf *out)
 {
     const size_t begin = out->len;
-    const bool has_lists = c->deferred || *c->confirmed.text;
+    const bool has_lists = c->deferred || has_ranges(c);
 
     strbuf_adds(out, commit_word);
     add_mark(out, c->deferred ? &no_record : &c->last);
@@ -122,8 +129,8 @@ void commit_text_write(const struct commit_text *c, struct strbuf *out)
         strbuf_addf(out, " %s", *c->processor ? c->processor : "-");
     if (c->deferred)
         add_position(c, out);
-    if (*c->confirmed.text)
-        add_confirmed(c, begin, out);
+    if (has_ranges(c))
+        add_ranges(c, begin, out);
 }
 
 static size_t room_for_word(struct commit_text c, size_t room)
@@ -131,6 +138,7 @@ static size_t room_for_word(struct commit_text c, size_t room)
     LOCAL_STRBUF rest = {0};
 
     c.deferred = "";
+    *c.confirmed.text = *c.pending.text = '\0';
     commit_text_write(&c, &rest);
     return room > rest.len ? room - rest.len : 0;
 }
@@ -169,16 +177,38 @@ int commit_text_defer(struct commit_text *c, const struct deferred_set *deferred
     return left_out >= 0 ? COMMIT_TEXT_OVERFLOW : percent_needed(deferred, word->len, room);
 }
 
-void commit_text_confirm(struct commit_text *c, const struct confirmed_word *word, size_t room)
+bool commit_text_fit_lists(struct commit_text *c, size_t room)
 {
     LOCAL_STRBUF text = {0};
 
-    if (!*word->text)
-        return;
-    c->confirmed = *word;
+    if (!c->deferred)
+        *c->pending.text = '\0';
+    if (!has_ranges(c))
+        return false;
     commit_text_write(c, &text);
     if (text.len > room)
-        *c->confirmed.text = '\0';
+        *c->confirmed.text = *c->pending.text = '\0';
+    return has_ranges(c);
+}
+
+void commit_text_end_at_pending(struct commit_text *c, struct strbuf *word)
+{
+    const struct deferred_offset *d = NULL;
+    struct deferred_set set = {0};
+
+    if (!c->deferred || !*c->pending.text)
+        return;
+    deferred_set_read(&set, c->deferred, c->deferred_len);
+    do
+        d = deferred_set_next(&set, d);
+    while (d && !range_word_has(&c->pending, d->offset));
+    if (d)
+        c->next = d->offset;
+    deferred_set_cut(&set, c->next);
+    deferred_set_write(&set, 1, SIZE_MAX, word);
+    deferred_set_release(&set);
+    c->deferred = word->len > 0 ? word->data : NULL;
+    c->deferred_len = word->len;
 }
 
 /* ---- reading ---- */
@@ -225,19 +255,27 @@ static const char *find_field(const char *text, int number)
     return text;
 }
 
-static void read_confirmed(struct commit_text *c, const char *text)
+static void read_word(struct range_word *word, const char *field)
 {
-    const char *word = find_field(text, CONFIRMED_FIELD);
-    char checksum[16];
-    size_t len;
+    size_t len = strcspn(field, " ");
 
-    if (!word)
+    if (len < sizeof(word->text) && strncmp(field, NO_RANGES, len) != 0)
+        memcpy(word->text, field, len);
+}
+
+static void read_ranges(struct commit_text *c, const char *text)
+{
+    const char *checksum = find_field(text, LISTS_FIELD + 2);
+    char expected[16];
+
+    if (!checksum)
         return;
-    len = strcspn(word, " ");
-    snprintf(checksum, sizeof(checksum), " %08" PRIx32,
-             checksum_of(text, (size_t)(word - text) + len));
-    if (len < sizeof(c->confirmed.text) && strncmp(word + len, checksum, strlen(checksum)) == 0)
-        memcpy(c->confirmed.text, word, len);
+    snprintf(expected, sizeof(expected), "%08" PRIx32,
+             checksum_of(text, (size_t)(checksum - 1 - text)));
+    if (strncmp(checksum, expected, strlen(expected)) != 0)
+        return;
+    read_word(&c->confirmed, find_field(text, LISTS_FIELD));
+    read_word(&c->pending, find_field(text, LISTS_FIELD + 1));
 }
 
 static bool is_of(const struct commit_text *c, const struct commit_text *here)
@@ -265,7 +303,7 @@ enum commit_author commit_text_read(struct commit_text *c, const char *text,
                        c->cluster_id, c->tracker, &c->short_id_end, c->processor, &end);
         if (is_of(c, here) && end > 0) {
             read_position(c, text + len + end);
-            read_confirmed(c, text);
+            read_ranges(c, text);
         }
         if (is_of(c, here) && parts <= 3)
             return COMMIT_BY_OLD_TRACKER;

@@ -192,7 +192,6 @@ static void read_deferred(struct journal_line *line,
     line->is_failed = false;
     line->is_late = found[JOURNAL_KEY_LATE].kind == JSON_TRUE;
     line->is_watched = line->watched_group.kind == JSON_STRING; /* it has no `processor` */
-    line->may_be_pending = found[JOURNAL_KEY_PENDING].kind == JSON_NULL;
     line->offset = line->gap_to - 1;
     line->since_ms = MAX(time_or(&found[JOURNAL_KEY_SINCE], line->timestamp_ms), 0);
     line->until_ms = time_or(&found[JOURNAL_KEY_UNTIL], -1);

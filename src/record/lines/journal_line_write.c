@@ -285,8 +285,6 @@ void journal_line_write_deferred(const struct record_line *r, int64_t since_ms, 
         json_bool(&w, KEY(MAY_BE_BOOKED), true);
     write_received(&w, r);
     write_result(&w, &open);
-    if (r->watched_group && !r->error) /* a commit does not say why a record is deferred */
-        json_null(&w, KEY(PENDING));
     journal_line_write_payload(&w, &open);
     write_end(&w, r);
     json_end_object(&w);

@@ -342,7 +342,7 @@ static void note_partitions(struct watcher *w, const struct sighting *s)
         struct watcher_partition *p = &w->partitions[i];
         const struct sighted_partition *seen = &s->partitions[i];
         const struct covered_commit now = {seen->commit, seen->is_by_tracker, seen->deferred,
-                                           seen->confirmed};
+                                           seen->confirmed, seen->pending};
 
         if (i >= w->group.partition_count)
             *p = (struct watcher_partition){0};
@@ -466,7 +466,7 @@ static bool is_overruled(const struct watcher *w, const struct message *m,
                          const struct watched_refusal *refusal)
 {
     return refusal->is_by_tracker &&
-           confirmed_word_has(&w->partitions[m->partition].covered.confirmed, m->offset);
+           range_word_has(&w->partitions[m->partition].covered.confirmed, m->offset);
 }
 
 static void fill_answer(struct watcher *w, const struct message *m, bool is_lost, int64_t now_ms,
@@ -500,13 +500,15 @@ static bool reach_letters(struct watcher *w, const struct message *m)
     return !w->must_begin;
 }
 
-static void fill_deferral(const struct watcher *w, const struct message *m,
-                          struct attempt_result *r)
+static void fill_deferral(struct watcher *w, const struct message *m, struct attempt_result *r)
 {
+    const struct covered_commit *commit = &w->partitions[m->partition].covered;
+
     *r = (struct attempt_result){.kind = ATTEMPT_RETRY,
                                  .hint = HINT_DEFERRED,
-                                 .since_ms = deferred_set_since_ms(
-                                     &w->partitions[m->partition].covered.deferred, m->offset)};
+                                 .is_pending = range_word_has(&commit->pending, m->offset),
+                                 .since_ms = deferred_set_since_ms(&commit->deferred, m->offset)};
+    awaited_set_pending(&w->letters.windows[m->partition].awaited, m->offset, r->is_pending);
 }
 
 static bool take_answer(struct watcher *w, const struct message *m, int64_t now_ms,
@@ -597,6 +599,15 @@ bool watcher_answer(struct watcher *w, const struct attempt *a, int64_t now_ms,
     return true;
 }
 
+static bool has_other_answer(const struct watcher *w, int32_t partition, int64_t offset)
+{
+    bool was_pending = deferred_set_has(&w->letters.windows[partition].awaited.pending, offset);
+
+    if (was_pending && !range_word_has(&w->partitions[partition].covered.pending, offset))
+        return true;
+    return has_finished(w, partition, offset) || has_new_error(w, partition, offset);
+}
+
 struct deferred_set watcher_take_finished(struct watcher *w, int32_t partition)
 {
     struct deferred_set finished = {0};
@@ -606,7 +617,7 @@ struct deferred_set watcher_take_finished(struct watcher *w, int32_t partition)
         return finished;
     w->partitions[partition].has_news = false;
     DEFERRED_EACH (d, &w->letters.windows[partition].awaited.records)
-        if (has_finished(w, partition, d->offset) || has_new_error(w, partition, d->offset))
+        if (has_other_answer(w, partition, d->offset))
             deferred_set_change(&finished, *d);
     return finished;
 }

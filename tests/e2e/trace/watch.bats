@@ -84,6 +84,10 @@ traced_as() { # ORDER STATE
   "${TRACED[@]}" "$ROOT/bin/monitor" order "$1" | grep -E " $KAFKA_CONSUMER_GROUP:? +$2"
 }
 
+watched_as() { # ORDER OUTCOME
+  env -C desk -u TRACKER_EVENTS_FILE -u TRACKER_LOG_FILE "$ROOT/bin/monitor" order "$1" | grep -E " $2 +$KAFKA_TOPIC/0 "
+}
+
 @test "a watcher and a trace go on behind a deferred order, and see how it ends, also after a restart of the watcher" {
   make_topics 1 1
   printf '%s\n' '{"id":"repaired"}' '{"id":"rejected"}' '{"id":"healthy"}' | kcat -b "$KAFKA_BROKER" -P -t "$KAFKA_TOPIC"
@@ -116,6 +120,34 @@ END
   [ "$(grep -c '"outcome"' desk/tracker.events)" -eq 3 ]
   log=desk/tracker.log
   run ! has_logged dead_letter.late
+  cat desk/tracker.events trace.events | /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/journal.schema.json"
+}
+
+@test "neither calls an order retrying while its first request is open" {
+  make_topics 1 1
+  printf '{"id":"%s"}\n' slow healthy | kcat -b "$KAFKA_BROKER" -P -t "$KAFKA_TOPIC"
+  printf 'trace:\n  topics:\n    %s: {id_path: id}\n' "$KAFKA_TOPIC" >trace.yaml
+  cat >handler <<'END'
+#!/bin/sh
+while read -r line; do
+  case $line in
+  *'"slow"'*) (until [ -e fail ] || ! kill -0 $$; do sleep 0.1; done && echo "$line" | jq -c '{id, result: "retry"}') & ;;
+  *) echo "$line" | jq -c '{id, result: "ok"}' ;;
+  esac
+done
+END
+  chmod +x handler
+  export ORDER_FORMAT=json ORDER_ID_PATH=id
+  start_tracker -s processor.kind=command -s processor.command=./handler -s processor.ordering=none \
+    -s retry.keep_trying=1h -s processor.timeout_ms=600000
+  start_watcher
+  wait_for story_is 1 processed
+  start_in_background trace.out "${TRACED[@]}" "$ROOT/bin/tracker" -q
+  wait_for traced_as slow waiting
+  watched_as slow pending
+  touch fail
+  wait_for traced_as slow retrying
+  wait_for watched_as slow retrying
   cat desk/tracker.events trace.events | /usr/bin/python3 "$ROOT/tests/support/validate_lines.py" "$ROOT/docs/journal.schema.json"
 }
 

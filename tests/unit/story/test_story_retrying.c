@@ -141,7 +141,7 @@ TEST(only_an_outcome_of_the_same_record_at_the_same_service_ends_the_retrying)
 TEST(a_watcher_does_not_claim_that_a_failing_order_only_waits)
 {
     DEFERRED("A", "paid", .watched_group = "billing");
-    assert_has(inbox_text(), RETRYING_WATCHED_WORDING);
+    assert_has(inbox_text(), RETRYING_WATCHED);
     assert_false(retrying_has_error(retrying()->causes.items));
     assert_lacks(inbox_text(), "--give-up");
 }
@@ -229,12 +229,27 @@ TEST(a_pending_event_is_not_retrying_until_it_fails_even_after_a_takeover)
     e = DEFERRED("A", "paid", .is_pending = true);
     DEFERRED("A", "shipped", .is_pending = true);
     assert_only_pending();
-    e.is_pending = false;
     again(e, NULL, UNTIL);
     assert_only_pending();
+    e.is_pending = false;
     again(e, DOWN, UNTIL);
     assert_int_equal(retrying()->sum.orders, 1);
     assert_int_equal(retrying()->sum.records, 2);
+}
+
+TEST(at_a_watcher_it_is_retrying_without_an_error)
+{
+    struct tracked_event e;
+
+    EVENT("A", "created");
+    e = DEFERRED("A", "paid", .is_pending = true, .watched_group = "billing");
+    DEFERRED("A", "shipped", .is_pending = true, .watched_group = "billing");
+    assert_has(outcomes(), "paid pending,shipped pending");
+    assert_int_equal(story_failing_events(tracked_story("A")).unsure, 0);
+    e.is_pending = false;
+    again(e, NULL, UNTIL);
+    assert_int_equal(retrying()->sum.records, 2);
+    assert_int_equal(story_failing_events(tracked_story("A")).unsure, 1);
 }
 
 TEST(an_outcome_ends_a_pending_event)

@@ -6,7 +6,7 @@
  * schedule: such a record sleeps until the processor says that the group has finished it. */
 
 /* The group has deferred the record, and has tried it since `since_ms`. */
-void watching_defer(struct lane *lane, struct slot *slot, int64_t since_ms);
+void watching_defer(struct lane *lane, struct slot *slot, const struct attempt_result *r);
 
 /* The group has given the record up, and has made its dead letter if it has one. */
 void watching_refuse(struct lane *lane, struct slot *slot, const struct lane_env *env,

@@ -117,36 +117,6 @@ static void screen_of(const struct figures *f, struct strbuf *out)
 
 EACH_TEST(set_up, tear_down)
 
-TEST(a_watcher_does_not_take_a_slow_answer_for_a_retry)
-{
-    static const struct {
-        bool is_watched;
-        const char *since, *error, *note;
-    } cases[] = {
-        {true, "04:25", "", NULL},
-        {true, "04:00", "", "1 order is being retried, or waiting for a slow answer;"},
-        {true, "04:25", "answered 500", "1 order is being retried: answered 500;"},
-        {false, "04:25", "", "1 order is being retried;"},
-    };
-
-    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++, tear_down(state), set_up(state)) {
-        struct fixture *f = *state;
-        LOCAL_STRBUF json = {0};
-
-        start(f->d, "orders", "http");
-        strbuf_addf(&json,
-                    "{\"lag\":0,\"processor_in_flight\":0,\"deferred\":{\"orders\":1,\"records\":1,"
-                    "\"since\":\"2026-11-22T17:%s.000Z\",\"error\":\"%s\"}}",
-                    cases[i].since, cases[i].error);
-        feed_log(f->d, NOW - 5000, "INFO", "periodic metrics", json.data);
-        f->d->is_watched = cases[i].is_watched;
-        if ((strstr(take(f), "retrying ") != NULL) != (cases[i].note != NULL))
-            fail_msg("case %zu: %s", i, report(f, report_short_check));
-        if (cases[i].note)
-            assert_non_null(strstr(f->figures.health.notes.items[0].text, cases[i].note));
-    }
-}
-
 TEST(a_note_is_in_each_report_and_leaves_the_level_as_it_is)
 {
     static const char text[] = "The topic shop-ordres has never had a record; check kafka.topic";

@@ -278,15 +278,16 @@ TEST(a_later_release_may_add_fields)
 
 /* ---- confirmed offsets ---- */
 
-static const struct confirmed_word ten_and_eleven = {"KC"};
+static const struct range_word ten_and_eleven = {"KC"};
 
 static int64_t write_confirmed(struct commit_text c, const struct deferred_set *set, size_t room,
                                struct strbuf *text)
 {
     LOCAL_STRBUF word = {0};
 
+    c.confirmed = ten_and_eleven;
     commit_text_defer(&c, set, room, &word);
-    commit_text_confirm(&c, &ten_and_eleven, room);
+    commit_text_fit_lists(&c, room);
     commit_text_write(&c, text);
     return c.offset;
 }
@@ -299,7 +300,7 @@ TEST(confirmed_offsets_are_field_17_also_without_deferred_records)
     write_confirmed((struct commit_text){.offset = 50, .last = {49, 7, 0xab}, .run = 0x1f},
                     &(struct deferred_set){0}, COMMIT_TEXT_ROOM, &text);
     assert_string_equal(text.data,
-                        "order-tracker 49 7 ab 50 1f - - 0 - 50 49 7 ab .A 9d5dd524 KC 89794d54");
+                        "order-tracker 49 7 ab 50 1f - - 0 - 50 49 7 ab .A 9d5dd524 KC . 2f0368f6");
     c = read_text(text.data, 50);
     assert_string_equal(c.confirmed.text, "KC");
     assert_null(c.deferred);
@@ -346,4 +347,38 @@ TEST(a_text_that_is_cut_altered_or_copied_confirms_nothing)
         text.data[i] = '\0';
         assert_int_equal(*read_text(text.data, 50).confirmed.text, '\0');
     }
+}
+
+/* ---- pending offsets ---- */
+
+TEST(a_trace_takes_the_first_pending_record_for_the_position)
+{
+    static const struct {
+        struct offset_range pending;
+        int64_t position, deferred;
+    } cases[] = {
+        {{0, 0}, 500, 4},     /* none is pending */
+        {{20, 21}, 20, 0},    /* the first one is */
+        {{24, 30}, 26, 2},    /* the last two are */
+        {{21, 23}, 500, 4},   /* the list has only finished records */
+        {{500, 501}, 500, 4}, /* or one whose line is not durable yet */
+    };
+    struct deferred_set set = {0};
+
+    for (int64_t offset = 20; offset < 30; offset += 3)
+        deferred_set_change(&set, (struct deferred_offset){offset, 5000});
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        LOCAL_STRBUF text = {0};
+        LOCAL_STRBUF word = {0};
+        struct commit_text c = at(500);
+
+        c.pending = range_word_of(&cases[i].pending, 1);
+        write_text(c, &set, COMMIT_TEXT_ROOM, &text);
+        c = read_text(text.data, 20);
+        assert_string_equal(c.confirmed.text, "");
+        commit_text_end_at_pending(&c, &word);
+        assert_int_equal(commit_text_position(&c), cases[i].position);
+        assert_int_equal(commit_text_count_deferred(&c), cases[i].deferred);
+    }
+    deferred_set_release(&set);
 }

@@ -318,7 +318,7 @@ TEST(a_dead_letter_counts_unless_a_commit_says_that_the_handler_has_confirmed_it
 
 TEST(records_that_come_after_the_start_are_not_listed)
 {
-    const struct confirmed_word *word;
+    const struct range_word *word;
 
     open_shop();
     run_tracker();
@@ -326,8 +326,8 @@ TEST(records_that_come_after_the_start_are_not_listed)
     world_run_for(shop.tracker, 1000);
     assert_int_equal(world_committed(shop.tracker, 0), RECORDS + 1);
     word = &shop.tracker->source.partitions[0].commit.confirmed;
-    assert_true(confirmed_word_has(word, RECORDS - 1));
-    assert_false(confirmed_word_has(word, RECORDS));
+    assert_true(range_word_has(word, RECORDS - 1));
+    assert_false(range_word_has(word, RECORDS));
     close_shop();
 }
 
@@ -338,7 +338,7 @@ TEST(the_confirmations_of_a_lost_log_are_not_those_of_the_new_one)
     open_shop();
     run_tracker();
     p = &shop.tracker->source.partitions[0];
-    assert_true(confirmed_word_has(&p->commit.confirmed, LETTERED));
+    assert_true(range_word_has(&p->commit.confirmed, LETTERED));
     shop.answer.kind = ATTEMPT_REJECT;
     stop_tracker();
     fake_source_truncate(&shop.tracker->source, 0, LETTERED);
@@ -346,6 +346,6 @@ TEST(the_confirmations_of_a_lost_log_are_not_those_of_the_new_one)
     run_tracker();
     world_run_for(shop.tracker, 120000);
     assert_int_equal(p->committed, LETTERED + 2);
-    assert_false(confirmed_word_has(&p->commit.confirmed, LETTERED));
+    assert_false(range_word_has(&p->commit.confirmed, LETTERED));
     close_shop();
 }

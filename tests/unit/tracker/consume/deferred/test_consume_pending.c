@@ -221,6 +221,31 @@ TEST(its_timeout_makes_its_key_retrying)
     assert_int_equal(w->c.env.metrics.latency.count, 0);
 }
 
+TEST(the_commit_lists_its_key_as_pending_until_that_timeout)
+{
+    const struct range_word *listed = &w->source.partitions[0].commit.pending;
+
+    add("Aab", timeout);
+    add("Cd", silence);
+    start_for(3 * SECOND);
+    assert_string_equal(listed->text, "ACBB"); /* 0, 1 and 3 */
+    world_run_for(w, 2500);
+    assert_string_equal(listed->text, "DB");
+}
+
+TEST(the_next_tracker_does_not_take_it_for_a_retrying_one)
+{
+    add("Aab", silence);
+    start_for(3 * SECOND);
+    leave(true);
+    world_end(w);
+    fake_source_leave(&w->source);
+    start_for(3 * SECOND);
+    assert_int_equal(w->processor.starts, 3);
+    assert_nothing_retries();
+    assert_string_equal(w->source.partitions[0].commit.pending.text, "AC");
+}
+
 TEST(that_timeout_does_not_make_the_retrying_orders_rest)
 {
     add("Ab", timeout);
