@@ -139,6 +139,24 @@ TEST(a_late_line_has_a_latency_only_if_its_record_was_never_retried)
     assert_int_equal(take(*state).latency.count, 1);
 }
 
+TEST(a_deferred_line_of_a_watcher_is_retrying_unless_it_is_pending)
+{
+    struct flow_summary *d = *state;
+    struct record_line r = message(0, 0, NOW - 5000);
+
+    r.processor = "watch";
+    r.watched_group = "shop";
+    for (uint64_t row = 1; row <= 2; row++, r.message.offset++) {
+        LOCAL_STRBUF line = {0};
+
+        r.is_pending = row == 1;
+        journal_line_write_deferred(&r, NOW - 6000, -1, &line);
+        feed_text(d, line.data, line.len - 1);
+        assert_string_equal(event_row(d, row)->text, r.is_pending ? "waiting" : "retrying");
+        assert_int_equal(d->retrying_ms, r.is_pending ? 0 : r.timestamp_ms);
+    }
+}
+
 /* An hour after they were made. With a handler, their lines have the time of the first record. */
 TEST(orders_that_are_sent_again_raise_no_alarm)
 {
