@@ -22,6 +22,20 @@ static struct selection_values unmatched_orders(const struct still_retrying *act
     return (struct selection_values){ids, count};
 }
 
+static bool is_named(const struct deferred_event *d)
+{
+    return d->is_selected && deferred_event_is_retrying(d);
+}
+
+static bool names_any(const struct deferred_events *all)
+{
+    ARRAY_EACH (d, &all->all) {
+        if (is_named(*d))
+            return true;
+    }
+    return false;
+}
+
 /* Appends "order A is" or "orders A, B and 3 more are". Returns their number. */
 static size_t add_orders(const struct deferred_events *all, struct strbuf *out)
 {
@@ -33,7 +47,7 @@ static size_t add_orders(const struct deferred_events *all, struct strbuf *out)
     ARRAY_EACH (d, &all->all) {
         const char *name = deferred_event_name(*d);
 
-        if (!(*d)->is_selected || hash_table_find(&seen, name, strlen(name)))
+        if (!is_named(*d) || hash_table_find(&seen, name, strlen(name)))
             continue;
         hash_table_get(&seen, name, strlen(name), 1);
         has_id |= (*d)->id != NULL;
@@ -71,7 +85,7 @@ static void add_selected(struct store *store, const struct selection *selection,
         strbuf_addf(out, "%scannot tell which orders are retrying: %s\n", action->prefix, why.text);
         return;
     }
-    if (all.failing.count + all.waiting.count == 0)
+    if (!names_any(&all))
         return;
     strbuf_adds(out, action->prefix);
     count = add_orders(&all, out);

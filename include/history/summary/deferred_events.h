@@ -37,6 +37,7 @@ struct deferred_event {
 
     int64_t since_ms, until_ms, next_attempt_ms; /* see struct fact_detail */
     bool may_be_booked;
+    bool is_pending;         /* as far as the lines of its own order say */
     const char *why_untried; /* "its tracker is paused"; set by a caller who knows; or NULL */
 
     bool is_traced;   /* a service retries it, so it counts as failing even without an error */
@@ -61,6 +62,12 @@ static inline bool deferred_event_fails(const struct deferred_event *d)
     return d->error != NULL || d->is_traced;
 }
 
+/* A pending event gets no new line when another order of its key fails. */
+static inline bool deferred_event_is_retrying(const struct deferred_event *d)
+{
+    return !d->is_pending || (d->waits_for && !d->waits_for->is_pending);
+}
+
 /* What a search for its order takes: the id, or else the place of the record. */
 static inline const char *deferred_event_name(const struct deferred_event *d)
 {
@@ -79,7 +86,7 @@ struct deferred_events {
     struct selection_matches matches;
     struct cause_hint hint;
 
-    int64_t watched; /* the records of watchers, whatever the selection is */
+    int64_t watched; /* the retrying records of watchers, whatever the selection is */
 
     ARRAY(struct deferred_event *) all; /* selected or not */
     struct arena arena;

@@ -124,6 +124,7 @@ void deferred_events_add(struct deferred_events *all, const struct story *story,
     d->until_ms = f->detail->until_ms;
     d->next_attempt_ms = f->detail->next_attempt_ms;
     d->may_be_booked = fact_is(f, FACT_MAY_BE_BOOKED);
+    d->is_pending = !fact_is_retrying(f);
     if (f->detail->error)
         take_error(d, f, &all->arena);
     select_event(all, d, f, names, selection);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "actions/still_retrying.h"
 #include "support/test.h"
 #include "support/tracked_shop.h"
 
@@ -52,6 +53,30 @@ TEST(a_pending_event_does_not_fail_but_a_refund_finds_it)
     EVENT("A", "paid", .until_ms = SHOP_START_MS + HOURS(1), .is_pending = true);
     assert_string_equal(select_all(), "");
     assert_int_equal(found.waiting.count, 1);
+}
+
+TEST(an_action_that_finds_nothing_calls_a_pending_order_retrying_only_behind_a_failing_one)
+{
+    static const struct selection everything;
+    const struct still_retrying action = {.selection = &everything, .prefix = ""};
+    LOCAL_STRBUF text = {0};
+
+    DEFERRED("A", "paid", .key = "anna", .is_pending = true);
+    tracked_take();
+    still_retrying_write(tracked.stored.store, &action, &text);
+    assert_string_equal(strbuf_text(&text), "");
+    DEFERRED("B", "paid", .key = "bert", .error = DOWN);
+    DEFERRED("C", "paid", .key = "bert", .is_pending = true);
+    tracked_take();
+    still_retrying_write(tracked.stored.store, &action, &text);
+    assert_non_null(strstr(text.data, "orders B, C are retrying"));
+}
+
+TEST(a_watcher_does_not_count_a_pending_event_among_the_retrying_ones_that_it_leaves_out)
+{
+    DEFERRED("A", "paid", .watched_group = "mail", .is_pending = true);
+    select_all();
+    assert_int_equal(found.watched, 0);
 }
 
 TEST(an_event_has_its_latest_error_its_exact_timestamp_and_the_journal_that_has_it_now)
