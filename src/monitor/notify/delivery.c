@@ -180,36 +180,32 @@ void delivery_free(struct delivery *n)
 
 /* ---- the test ---- */
 
-/* Returns the length of the part of `secrets` with which the text begins, or 0. */
-static size_t secret_len(const char *text, const char *secrets)
+static void hide_secret(void *text, const char *secret, size_t len)
 {
-    for (const char *p = secrets; *p;) {
-        size_t len = strcspn(p, "/?&=");
+    const char *rest = strbuf_text(text);
+    LOCAL_STRBUF masked = {0};
 
-        if (len >= SECRET_MIN_BYTES && p[len] != '=' && strncmp(text, p, len) == 0)
-            return len;
-        p += len + (p[len] != '\0');
-    }
-    return 0;
+    if (len < SECRET_MIN_BYTES)
+        return;
+    for (const char *at; (at = memmem(rest, strlen(rest), secret, len)); rest = at + len)
+        strbuf_addf(&masked, "%.*s" SECRET_MASK, (int)(at - rest), rest);
+    strbuf_adds(&masked, rest);
+    strbuf_reset(text);
+    strbuf_adds(text, strbuf_text(&masked));
 }
 
-/* A chat's error may repeat the key, which is the end of the URL's path or a value of its query. */
+/* A chat's error may repeat a secret of the URL. The end of its path is one, even as a word. */
 static void add_masked(struct strbuf *out, const char *text, const char *url)
 {
-    size_t path_len = strcspn(url, "?");
-    const char *secrets = memrchr(url, '/', path_len - 1);
+    const char *slash = memrchr(url, '/', strcspn(url, "?") - 1);
+    const char *end = slash ? slash + 1 : url;
     LOCAL_STRBUF masked = {0};
     LOCAL_STRBUF safe = {0};
 
-    for (const char *p = text; *p;) {
-        size_t len = secret_len(p, secrets ? secrets : url);
-
-        if (len > 0)
-            strbuf_adds(&masked, SECRET_MASK);
-        else
-            strbuf_addc(&masked, strchr("\t\r\n", *p) ? ' ' : *p);
-        p += MAX(len, 1);
-    }
+    for (const char *p = text; *p; p++)
+        strbuf_addc(&masked, strchr("\t\r\n", *p) ? ' ' : *p);
+    url_each_secret(url, hide_secret, &masked);
+    hide_secret(&masked, end, strcspn(end, "/?"));
     url_mask_in_text(&safe, strbuf_text(&masked));
     printable_add(out, strbuf_text(&safe), safe.len, ANSWER_SHOWN_BYTES);
 }

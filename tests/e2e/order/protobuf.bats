@@ -54,6 +54,9 @@ start_registry() {
   start_registry
   send 50 "$registry_url"
   send 50 "$registry_url" header
+  ORDER_FORMAT=protobuf ORDER_REGISTRY_URL=${registry_url/\/\////me:hunter2@} \
+    script -qec "'$ROOT/bin/tracker' --detect" /dev/null </dev/null >terminal
+  grep -F 'http://********@127.0.0.1' terminal
   ORDER_FORMAT=protobuf ORDER_REGISTRY_URL=$registry_url "$ROOT/bin/tracker" --detect >config.yaml
   grep -q 'format: protobuf' config.yaml
   drain

@@ -73,20 +73,26 @@ static void mark_value(const char *text, struct strbuf *marks, const char *value
     }
 }
 
-static void mark_decoded(const char *text, struct strbuf *marks, const char *part, size_t len)
+struct marking {
+    const char *text;
+    struct strbuf *marks;
+};
+
+static void mark_decoded(void *marking, const char *part, size_t len)
 {
+    const struct marking *m = marking;
     LOCAL_STRBUF plain = {0};
 
     strbuf_add(&plain, part, len);
     answer_text_unescape(&plain, ESCAPES_OF_URL);
-    mark(text, marks, strbuf_text(&plain), plain.len);
+    mark(m->text, m->marks, strbuf_text(&plain), plain.len);
 }
 
 /* The login goes to the endpoint in Base64. */
 static void mark_login(const char *text, struct strbuf *marks, const char *url)
 {
     const char *host = strstr(url, "//");
-    const char *end = host ? memrchr(host, '@', 2 + strcspn(host + 2, "/")) : NULL;
+    const char *end = host ? memrchr(host, '@', 2 + strcspn(host + 2, "/?")) : NULL;
     LOCAL_STRBUF login = {0}, encoded = {0};
 
     if (!end)
@@ -96,20 +102,6 @@ static void mark_login(const char *text, struct strbuf *marks, const char *url)
     answer_text_unescape(&login, ESCAPES_OF_URL);
     base64_encode(&encoded, login.data, login.len);
     mark(text, marks, encoded.data, encoded.len);
-}
-
-/* A part of the URL is a secret if url_mask hides it. */
-static void mark_url(const char *text, struct strbuf *marks, const char *url)
-{
-    LOCAL_STRBUF shown = {0};
-
-    url_mask(&shown, url);
-    mark_login(text, marks, url);
-    for (size_t len; *url; url += len + (url[len] != '\0')) {
-        len = strcspn(url, ":/@?&=");
-        if (!memmem(strbuf_text(&shown), shown.len, url, len))
-            mark_decoded(text, marks, url, len);
-    }
 }
 
 /* Begins `marks` with a byte for each byte of the text. */
@@ -124,7 +116,8 @@ static void mark_all(const struct strbuf *text, const struct http_secrets *secre
     while (header_list_next(&headers, &h))
         if (!header_list_is_public(strbuf_text(&h.name)))
             mark_value(text->data, marks, strbuf_text(&h.value));
-    mark_url(text->data, marks, secrets->url);
+    mark_login(text->data, marks, secrets->url);
+    url_each_secret(secrets->url, mark_decoded, &(struct marking){text->data, marks});
     if (*secrets->token)
         mark(text->data, marks, secrets->token, strlen(secrets->token));
 }

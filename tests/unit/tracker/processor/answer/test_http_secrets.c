@@ -35,3 +35,23 @@ TEST(a_value_is_hidden_however_the_endpoint_repeats_it)
         assert_string_equal(strbuf_text(&shown), cases[i][1]);
     }
 }
+
+TEST(a_key_in_the_url_is_hidden_whatever_its_query_has)
+{
+    static const char *const cases[][2] = {
+        {"https://h/in?key=ab/cd/ef==", "ab/cd/ef=="},
+        {"https://h/in?key=ab:cd@ef", "ab:cd@ef"},
+        {"https://h/in?f='a';b&key=hunter2", "hunter2"},
+        {"https://h?to=ops@shop.example&key=hunter2", "hunter2"},
+        {"https://h/in?color=#fff&key=hunter2", "hunter2"},
+        {"https://h/in?key=hunter2#top", "hunter2"},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        LOCAL_STRBUF shown = {0};
+
+        http_secrets_mask(&shown, cases[i][1], strlen(cases[i][1]),
+                          &(struct http_secrets){"", cases[i][0], ""});
+        assert_string_equal(strbuf_text(&shown), "********");
+    }
+}
