@@ -40,6 +40,11 @@ struct kafka_reason {
 bool kafka_reason_read(struct kafka_reason *r, const struct kafka_reason_client *client,
                        const char *text);
 
+/* The same if `r` is exact but old. A guess replaces it, unless it has the same name and would only
+ * add doubt. The new reason counts as exact. */
+bool kafka_reason_renew(struct kafka_reason *r, const struct kafka_reason_client *client,
+                        const char *text);
+
 /* Fills `r` if the user lacks a permission: `operation` ("READ") on `resource` ("topic orders"). */
 void kafka_reason_denied(struct kafka_reason *r, const char *operation, const char *resource);
 

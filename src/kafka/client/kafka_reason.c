@@ -63,10 +63,13 @@ struct row {
 #define NO_COMMON_TLS                                     \
     "tls_mismatch", "no TLS version or cipher in common", \
         "check ssl.cipher.suites, and which TLS versions the broker takes"
-#define LACKS_TLS \
-    "tls_required", "the server closes the connection; this is probably a TLS port", SET_TLS
-#define ONLY_PLAIN  "tls_not_offered", "it does not speak TLS", SET_PLAIN
-#define LACKS_TOKEN KAFKA_REASON_TOKEN, "there is no OAuth token yet", GET_TOKEN
+/* The port of a container or a proxy accepts and closes connections while Kafka starts. */
+#define MAY_START    "the server closes the connection; Kafka may still be starting, or "
+#define IF_IT_LASTS  "wait for Kafka; if this lasts, "
+#define MAY_LACK_TLS "tls_required", MAY_START "this is a TLS port", IF_IT_LASTS SET_TLS
+#define MAY_BE_PLAIN "tls_not_offered", MAY_START "this port has no TLS", IF_IT_LASTS SET_PLAIN
+#define ONLY_PLAIN   "tls_not_offered", "it does not speak TLS", SET_PLAIN
+#define LACKS_TOKEN  KAFKA_REASON_TOKEN, "there is no OAuth token yet", GET_TOKEN
 #define LACKS_LOGIN                                                                         \
     "sasl_required", "it closes the connection; the port probably requires a login (SASL)", \
         "set security.protocol, sasl.mechanism, sasl.username and sasl.password"
@@ -116,15 +119,15 @@ static const struct row rows[] = {
     {"SSL alert number", 0, CLIENT_REFUSED},
 
     /* One side speaks TLS, the other does not. 3525... is 0x1503..., a TLS alert. */
-    {"connecting to a SSL listener?", WITHOUT_TLS | IS_VAGUE, LACKS_TLS},
+    {"connecting to a SSL listener?", WITHOUT_TLS | IS_VAGUE, MAY_LACK_TLS},
     /* From 2.11 on, librdkafka does not say what this may mean. */
-    {"Disconnected", WITHOUT_TLS | IN_FIRST_REQUEST | IS_VAGUE, LACKS_TLS},
+    {"Disconnected", WITHOUT_TLS | IN_FIRST_REQUEST | IS_VAGUE, MAY_LACK_TLS},
     {"Invalid response size 3525", WITHOUT_TLS, "tls_required", "it speaks TLS", SET_TLS},
-    {"unexpected eof", IN_TLS_HANDSHAKE, ONLY_PLAIN},
-    {"Disconnected", IN_TLS_HANDSHAKE, ONLY_PLAIN},
+    {"unexpected eof", IN_TLS_HANDSHAKE, MAY_BE_PLAIN},
+    {"Disconnected", IN_TLS_HANDSHAKE, MAY_BE_PLAIN},
     {"wrong version number", IN_TLS_HANDSHAKE, ONLY_PLAIN},
     {"packet length too long", IN_TLS_HANDSHAKE, ONLY_PLAIN},
-    {"No further error information", IN_TLS_HANDSHAKE | IS_VAGUE, ONLY_PLAIN},
+    {"No further error information", IN_TLS_HANDSHAKE | IS_VAGUE, MAY_BE_PLAIN},
 
     {"Invalid response size", IN_USE, "answer_too_large",
      "a record is larger than receive.message.max.bytes",
@@ -318,6 +321,19 @@ bool kafka_reason_read(struct kafka_reason *r, const struct kafka_reason_client 
     add_between(r->text, sizeof(r->text), text, "Certificate (", ") verification", "");
     add_between(r->text, sizeof(r->text), text, "supported mechanisms: ", " (after ", "it offers ");
     snprintf(r->remedy, sizeof(r->remedy), "%s", remedy_of(client, &report, row));
+    return true;
+}
+
+bool kafka_reason_renew(struct kafka_reason *r, const struct kafka_reason_client *client,
+                        const char *text)
+{
+    struct kafka_reason fresh = {0};
+
+    if (!kafka_reason_read(&fresh, client, text))
+        return false;
+    if (!fresh.is_vague || strcmp(fresh.name, r->name) != 0)
+        *r = fresh;
+    r->is_vague = false;
     return true;
 }
 

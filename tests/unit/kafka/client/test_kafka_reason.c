@@ -5,7 +5,8 @@
 #include "kafka/client/kafka_reason.h"
 #include "support/test.h"
 
-#define PLAIN (WITHOUT_TLS | WITHOUT_LOGIN)
+#define PLAIN     (WITHOUT_TLS | WITHOUT_LOGIN)
+#define MAY_START "kafka:9092: the server closes the connection; Kafka may still be starting, or "
 
 static const struct kafka_reason_client plain = {"kafka:9092", PLAIN};
 static const struct kafka_reason_client tls = {"kafka:9092", WITHOUT_LOGIN};
@@ -46,13 +47,13 @@ static const struct {
      "[thrd:kafka:9092/bootstrap]: kafka:9092/bootstrap: Disconnected while requesting ApiVersion: "
      "might be caused by incorrect security.protocol configuration (connecting to a SSL listener?) "
      "or broker version is < 0.10 (see api.version.request) (after 31ms in state APIVERSION_QUERY)",
-     "tls_required", "kafka:9092: the server closes the connection; this is probably a TLS port"},
+     "tls_required", MAY_START "this is a TLS port"},
     {&plain,
      "[thrd:kafka:9092/bootstrap]: kafka:9092/bootstrap: Disconnected: connection closed by peer: "
      "receive 0 after POLLIN: requesting ApiVersion: might be caused by incorrect "
      "security.protocol configuration (connecting to a SSL listener?) or broker version is < 0.10 "
      "(see api.version.request) (after 3ms in state APIVERSION_QUERY)",
-     "tls_required", "kafka:9092: the server closes the connection; this is probably a TLS port"},
+     "tls_required", MAY_START "this is a TLS port"},
     {&plain,
      "kafka:9092/bootstrap: Receive failed: Invalid response size 352518912 (0..100000000): "
      "increase receive.message.max.bytes (after 0ms in state APIVERSION_QUERY)",
@@ -61,15 +62,15 @@ static const struct {
      "[thrd:ssl://kafka:9092/bootstrap]: ssl://kafka:9092/bootstrap: SSL handshake failed: "
      "error:0A000126:SSL routines::unexpected eof while reading (after 19ms in state "
      "SSL_HANDSHAKE)",
-     "tls_not_offered", "kafka:9092: it does not speak TLS"},
+     "tls_not_offered", MAY_START "this port has no TLS"},
     {&tls,
      "ssl://kafka:9092/bootstrap: SSL handshake failed: Disconnected: SSL connection closed by "
      "peer: connecting to a PLAINTEXT broker listener? (after 1ms in state SSL_HANDSHAKE)",
-     "tls_not_offered", "kafka:9092: it does not speak TLS"},
+     "tls_not_offered", MAY_START "this port has no TLS"},
     {&tls,
      "ssl://kafka:9092/bootstrap: Disconnected: SSL connection closed by peer (after 1ms in state "
      "SSL_HANDSHAKE)",
-     "tls_not_offered", "kafka:9092: it does not speak TLS"},
+     "tls_not_offered", MAY_START "this port has no TLS"},
     {&tls,
      "ssl://kafka:9092/bootstrap: SSL handshake failed: error:0A00010B:SSL routines::wrong version "
      "number (after 1ms in state SSL_HANDSHAKE)",
@@ -143,7 +144,7 @@ static const struct {
     {&plain,
      "kafka:9092/bootstrap: Disconnected: connection closed by peer: receive 0 after POLLIN (after "
      "12ms in state APIVERSION_QUERY)",
-     "tls_required", "kafka:9092: the server closes the connection; this is probably a TLS port"},
+     "tls_required", MAY_START "this is a TLS port"},
     {&plain,
      "kafka:9092/bootstrap: Disconnected: connection closed by peer: receive 0 after POLLIN (after "
      "5ms in state UP)",
@@ -204,6 +205,27 @@ TEST(every_text_has_its_reason_without_numbers_that_change)
         assert_string_equal(r.text, cases[i].text);
         assert_string_equal(r.name, cases[i].name);
         assert_true(strlen(r.remedy) > 0);
+        assert_int_equal(strstr(r.remedy, "wait for Kafka") == r.remedy,
+                         strstr(r.text, MAY_START) != NULL);
+    }
+}
+
+TEST(a_closed_connection_replaces_an_old_reason_unless_the_port_has_spoken_tls)
+{
+    static const char *const earlier[][2] = {
+        {"kafka:9092/bootstrap: Invalid response size 352518912", "kafka:9092: it speaks TLS"},
+        {"kafka:9092/bootstrap: Connection refused", MAY_START "this is a TLS port"},
+    };
+
+    for (size_t i = 0; i < sizeof(earlier) / sizeof(earlier[0]); i++) {
+        struct kafka_reason r = {0};
+
+        assert_true(kafka_reason_read(&r, &plain, earlier[i][0]));
+        assert_true(kafka_reason_renew(
+            &r, &plain,
+            "kafka:9092/bootstrap: Disconnected (after 1ms in state APIVERSION_QUERY)"));
+        assert_string_equal(r.text, earlier[i][1]);
+        assert_false(r.is_vague);
     }
 }
 
