@@ -54,7 +54,8 @@ void descriptors_share(const struct descriptor_use *use, struct processor_settin
         return;
     log_with(log, EVENT_PROCESSOR_LIMIT_LOWERED, NULL, LOG_INT("from", s->max_in_flight),
              LOG_INT("to", for_orders), LOG_INT("open_files", use->limit),
-             LOG_TEXT("remedy", "raise the hard limit of open files (ulimit -Hn, or LimitNOFILE of "
-                                "systemd), or lower processor.max_in_flight"));
+             LOG_TEXT("remedy",
+                      "raise the hard limit of open files (ulimit -Hn, LimitNOFILE of "
+                      "systemd, or --ulimit nofile of Docker), or lower processor.max_in_flight"));
     s->max_in_flight = for_orders;
 }

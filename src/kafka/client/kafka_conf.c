@@ -313,7 +313,8 @@ void kafka_conf_review(struct config *cfg, bool commits, const struct log *log)
 {
     if (cfg->exposed_file)
         log_with(log, EVENT_SETTINGS_EXPOSED, NULL, LOG_TEXT("file", cfg->exposed_file),
-                 LOG_TEXT("remedy", "chmod o-r this file"));
+                 LOG_TEXT("remedy", "chmod o-r this file; for a container, change the mode where "
+                                    "the file is mounted from, as with defaultMode in Kubernetes"));
     for (size_t i = 0; i < cfg->kafka.property_count;) {
         const struct config_property *p = &cfg->kafka.properties[i];
         struct err why = {0};

@@ -62,6 +62,12 @@ links_of() { # PAGE
     awk -F : '{ print $2, $1 }' | sort -u)
 }
 
+@test "no message advises a tool that looks at the machine, since the container image has none" {
+  local tools='pgrep|pkill|pwdx|pidof|lsof|fuser|netstat|systemctl|journalctl|sudo|xargs|grep|awk|(ps|ss|df|du|ls|kill) -'
+  cd "$ROOT"
+  run -1 grep -rnE --include='*.[ch]' "^[^\"]*\"([^\"]*[ (])?(($tools)\\b|[$][(])" cmd src include
+}
+
 @test "each row of a table is one line" {
   cd "$ROOT"
   run -1 grep -nE '^\|.*[^|]$' README*.md docs/*.md

@@ -248,8 +248,7 @@ static const struct {
     [FLOW_BROKE_OFF] = {UNHANDLED, ""},
     [QUIET_WITHOUT_LAG] = {UNHANDLED, "it is unknown whether orders are waiting"},
     [REPLACED_BY_ANOTHER] = {"Another tracker of the group has taken over all orders",
-                             "if it should not run, end it: pwdx $(pgrep -x tracker) on its "
-                             "machine shows each tracker's folder"},
+                             "if it should not run, end it"},
     [WITHOUT_PARTITION] = {"The tracker has had no partition", WORDS_SEE_LOG},
     [WATCHED_GROUP_STUCK] = {"The group has committed nothing", ""},
     [STUCK_WITH_ERROR] = {UNHANDLED, ""},
@@ -276,8 +275,7 @@ static const struct chat_wording chat_words[] = {
                 .id = ALARM_TRACKER_UNSEEN},
     [STARTS_WITH_FAILING_ORDERS] = {.id = ALARM_TRACKER_STARTS},
     [WATCHER_STARTS] = {.id = ALARM_WATCHER_STARTS},
-    [REPLACED_BY_ANOTHER] = {.remedy = "if it should not run, end it",
-                             .id = ALARM_TRACKER_REPLACED},
+    [REPLACED_BY_ANOTHER] = {.id = ALARM_TRACKER_REPLACED},
     [WITHOUT_PARTITION] = {.id = ALARM_NO_PARTITION},
     [WATCHED_GROUP_STUCK] = {.id = ALARM_GROUP_STUCK},
     [STUCK] = {.remedy = WORDS_SEE_LOG},
@@ -362,8 +360,6 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     if (kind == STOPPED) /* a halt and a failed drain quote the error of an order */
         rule_blame_handler(log->failure, w);
 
-    if (kind == REPLACED_BY_ANOTHER)
-        w->screen_remedy = "if it should not run, end it";
     if (kind == FLOW_BROKE_OFF)
         strbuf_addf(&w->remedy, "before, there were %s/s%s",
                     format_rate(f->rate_before_silence).text,

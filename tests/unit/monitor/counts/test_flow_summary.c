@@ -337,7 +337,7 @@ TEST(a_tracker_without_partitions_says_who_has_them)
     assert_string_equal(
         take(*state).health.findings[HEALTH_FRESHNESS].text,
         "Another tracker of the group has taken over all orders since 17:02; if it should not run, "
-        "end it: pwdx $(pgrep -x tracker) on its machine shows each tracker's folder");
+        "end it");
     assert_int_equal(take(*state).health.stale_since_ms, NOW - 119000);
 }
 
@@ -350,8 +350,7 @@ TEST(a_tracker_that_never_had_a_partition_stands_by)
     } cases[] = {
         {60000, LEVEL_WARN,
          "Another tracker of the group has taken over all orders since 17:03: order-tracker on "
-         "10.0.0.5; if it should not run, end it: pwdx $(pgrep -x tracker) on its machine shows "
-         "each tracker's folder"},
+         "10.0.0.5; if it should not run, end it"},
         {1200000, LEVEL_OK,
          "stands by: another tracker of the group gets all orders; also in the group: "
          "order-tracker on 10.0.0.5"},
