@@ -327,6 +327,8 @@
     /* The group already has committed offsets. Your handler does not get the orders that a
      * simulation commits.
      * Remedy: If the group belongs to your handler, stop the tracker and set `processor.kind`.
+     * If it belongs to another program, stop the tracker, and
+     * [get the simulated orders back](alarms.md#simulated-orders).
      * Metadata: `group`, `orders` (how many of the records in the topic the group has already
      * committed), `remedy`. */ \
     ROW(EVENT_GROUP_UNKNOWN, "group.unknown", LOG_WARN, \

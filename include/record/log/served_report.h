@@ -51,6 +51,7 @@ struct unserved {
     char member[UNSERVED_MEMBER_SIZE]; /* who holds the first one: "kcat on 10.0.0.5", or "" */
     char error[240];                   /* Kafka's last one, or "" */
     char command[800];                 /* moves the group past the first damaged batch, or "" */
+    bool is_simulated;                 /* the tracker has no handler; not part of the metrics */
 };
 
 /* Zeroed, it is that of a watcher, a trace, or a tracker up to 0.15.0. */

@@ -135,6 +135,8 @@ int group_check(const struct config *cfg, const char *recorded, const struct log
         log_with(log, warning, NULL, LOG_INT("orders", past.records),
                  LOG_TEXT("group", cfg->kafka.consumer_group),
                  LOG_TEXT("remedy", "if your handler has processed this group's orders before, "
-                                    "stop this tracker, and set processor.kind"));
+                                    "stop this tracker, and set processor.kind; if another "
+                                    "program uses this group, stop this tracker, and see "
+                                    "alarms.md#simulated-orders"));
     return 0;
 }

@@ -66,24 +66,24 @@ struct problem unserved_alarm_judge(const struct figures *f, int first_kind)
 
 void unserved_alarm_word(const struct figures *f, struct problem_words *w)
 {
-    const struct unserved *u = &f->flow->log.last_unserved;
-    struct unserved without_command = *u;
+    struct unserved u = f->flow->log.last_unserved;
 
+    u.is_simulated = f->is_simulated;
     w->chat.subject = "a partition is not served";
     w->chat.id = ALARM_UNSERVED;
     if (f->flow->log.served.unserved.cause) {
-        unserved_add_what(u, &w->what);
+        unserved_add_what(&u, &w->what);
     } else {
         strbuf_adds(&w->what, "Not every partition is known to have been served");
         strbuf_adds(&w->cause, "at the last finding, ");
     }
-    unserved_add_cause(u, &w->cause);
-    if (u->cause == UNSERVED_DAMAGED && !f->flow->log.served.unserved.cause) {
+    unserved_add_cause(&u, &w->cause);
+    if (u.cause == UNSERVED_DAMAGED && !f->flow->log.served.unserved.cause) {
         /* The old command may rewind. */
         strbuf_adds(&w->remedy, "wait for the tracker's next report");
         return;
     }
-    unserved_add_remedy(u, &w->remedy);
-    *without_command.command = '\0';
-    unserved_add_remedy(&without_command, &w->banner_remedy);
+    unserved_add_remedy(&u, &w->remedy);
+    *u.command = '\0';
+    unserved_add_remedy(&u, &w->banner_remedy);
 }

@@ -16,6 +16,13 @@
 #define SEE_KAFKA  "check the brokers and this client's quota"
 #define SEE_HOLDER "see its monitor, or stop it if it should not run"
 
+/* The line of --check may have no room for the remedy, so the first words say what to do. */
+#define STOP_SIMULATION \
+    "Stop this tracker, which only simulates, and has shared its group with another program"
+#define UNDO_SIMULATION                                                                         \
+    "once this tracker is stopped, a reset of the group's offsets gets those orders back, but " \
+    "also repeats what that program has processed since; see alarms.md#simulated-orders"
+
 static const struct {
     const char *name;
     const char *what; /* the partitions follow */
@@ -28,7 +35,8 @@ static const struct {
     [UNSERVED_NO_ANSWER] = {"no_answer", "Kafka has not said whether orders wait in ", SEE_KAFKA},
     [UNSERVED_TOPIC_UNKNOWN] = {"topic_unknown", "The tracker has waited for its topic",
                                 "correct kafka.topic, or create the topic"},
-    [UNSERVED_BY_STRANGER] = {"stranger", NOT_SERVED, "stop it, or give it another group"},
+    [UNSERVED_BY_STRANGER] = {"stranger", NOT_SERVED,
+                              "stop it, or if it is a tracker, give all trackers one client.id"},
     [UNSERVED_BY_NOBODY] = {"no_member", NOT_SERVED,
                             "restart the tracker, so that Kafka assigns all partitions again"},
     [UNSERVED_BY_US] = {"this_tracker", "The tracker has got no record from ", SEE_KAFKA},
@@ -146,10 +154,20 @@ void served_report_read(struct served_report *r, const cJSON *metadata)
 
 /* ---- in words ---- */
 
+/* The other program may be the only one that processes orders, so nobody must stop it. */
+static bool is_intruder(const struct unserved *u)
+{
+    return u->is_simulated && (u->cause == UNSERVED_BY_STRANGER || u->cause == UNSERVED_SKIPPED);
+}
+
 void unserved_add_what(const struct unserved *u, struct strbuf *out)
 {
     int named = u->listed < NAMED_MAX ? u->listed : NAMED_MAX;
 
+    if (is_intruder(u)) {
+        strbuf_adds(out, STOP_SIMULATION);
+        return;
+    }
     strbuf_adds(out, causes[u->cause].what);
     if (named == 0)
         return;
@@ -170,7 +188,9 @@ void unserved_add_cause(const struct unserved *u, struct strbuf *out)
     LOCAL_STRBUF member = {0};
 
     printable_adds(&member, *u->member ? u->member : "a member of the group");
-    if (u->cause == UNSERVED_SKIPPED)
+    if (is_intruder(u))
+        strbuf_addf(out, "%s does not get the orders that this tracker commits", member.data);
+    else if (u->cause == UNSERVED_SKIPPED)
         strbuf_addf(out, "up to %s record%s skipped, because %s has committed %s",
                     format_count(u->records).text, ONE_OR_MANY(u->records, " was", "s were"),
                     member.data, ONE_OR_MANY(u->records, "it", "them"));
@@ -193,7 +213,7 @@ void unserved_add_cause(const struct unserved *u, struct strbuf *out)
 
 void unserved_add_remedy(const struct unserved *u, struct strbuf *out)
 {
-    strbuf_adds(out, causes[u->cause].remedy);
+    strbuf_adds(out, is_intruder(u) ? UNDO_SIMULATION : causes[u->cause].remedy);
     if (*u->command) {
         strbuf_adds(out, ", or else lose the batch's orders: stop the group, keep each tracker's "
                          "files for its retrying orders, then ");

@@ -431,6 +431,7 @@ static void make_report(struct consume *c, struct source_trouble trouble)
         add_denial(c, trouble.denial, u);
     if (u->cause)
         utf8_copy(u->error, sizeof(u->error), trouble.error);
+    u->is_simulated = !c->policy.lane.processor;
     s->report.is_served = has_all_proofs && !s->denied_ms && !u->cause;
     s->report.has_colleague = s->has_colleague && !s->denied_ms;
 }

@@ -110,6 +110,7 @@ time_of() { # OFFSET
   export PROCESSOR_KIND=command PROCESSOR_COMMAND='tee -a requests | jq --unbuffered -c "{id, result: \"ok\"}"'
   make_topics 1
   produce -n 5
+  not_run '*[ =]shop*' 'needs a consumer to replace, which the next test has'
   replaces './bin/tracker -X' './bin/tracker --drain -X'
   before 'kafka-consumer-groups *' process_more
   replaces 2026-12-26T14:00:00.000 '$(time_of 8)'
@@ -118,6 +119,68 @@ time_of() { # OFFSET
   follow docs/consumer.md
   [ "$(jq 'select(.outcome and .replay) | .kafka_offset' "$journal" | xargs)" = '8 9' ]
   [ "$(jq .id requests | sort | uniq -d | wc -l)" -eq 2 ]
+}
+
+# own_consumer [OPTION]...: becomes a consumer that prints the partition and the offset of each order that it processes.
+own_consumer() {
+  exec kcat -m 60 -b "$KAFKA_BROKER" -quE -X auto.offset.reset=earliest -f '%p %o\n' "$@" -G "$KAFKA_CONSUMER_GROUP" "$KAFKA_TOPIC"
+}
+
+sell_in_both_partitions() { # COUNT in each
+  local partition
+  for partition in 0 1; do
+    seq -f "{\"id\":\"$partition-$RANDOM-%g\"}" "$1" | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P -p "$partition"
+  done
+}
+
+@test "consumer.md: a tracker replaces a consumer, and each order is processed once" {
+  cat >config.yaml <<'END'
+order: {format: json, id_path: id}
+processor: {kind: command, command: 'tee -a requests | jq --unbuffered -c "{id, result: \"ok\"}"'}
+END
+  make_topics 2
+  sell_in_both_partitions 3
+  export -f own_consumer
+  start_in_background consumer.out bash -c 'own_consumer >processed'
+  consumer=$started_pid
+  wait_for has_lines processed 6
+  stop_consumer() {
+    [ "$(line_count trial/tracker.events)" -eq 6 ]
+    [ ! -e requests ]
+    sell_in_both_partitions 1
+    wait_for has_lines processed 8
+    kill "$consumer"
+    ends_with 0 "$consumer"
+    sell_in_both_partitions 2
+  }
+  before 'kafka-consumer-groups *' stop_consumer
+  prints 'kafka-consumer-groups *' 'has no active members'
+  prints 'kafka-consumer-groups *' "$KAFKA_TOPIC +1 +4 +6 +2"
+  replaces shop "$KAFKA_CONSUMER_GROUP"
+  replaces HOST:PORT "$KAFKA_BROKER"
+  replaces './bin/tracker -s' './bin/tracker --drain -s'
+  follow docs/consumer.md 'Replace your own consumer'
+  [ "$(line_count requests)" -eq 4 ]
+  diff <(journal_offsets "$journal" | sort - processed) <(topic_offsets "$KAFKA_TOPIC" | sort)
+  run -1 grep -E '"event":"(group.simulated|offsets.skipped)"' "$log"
+}
+
+@test "alarms.md: a consumer gets back the orders that a simulation has taken from its group" {
+  export ORDER_FORMAT=json ORDER_ID_PATH=id
+  make_topics 1
+  sell() { seq -f '{"id":"%g"}' "$@" | kcat -b "$KAFKA_BROKER" -t "$KAFKA_TOPIC" -P; }
+  sell 1 3
+  (own_consumer -e) >processed
+  sell 4 5
+  drain
+  logged group.unknown | grep -F alarms.md#simulated-orders
+  prints 'jq *' '^[{]"0":3[}]$'
+  replaces HOST:PORT "$KAFKA_BROKER"
+  replaces 'shop --topic orders:3' "$KAFKA_CONSUMER_GROUP --topic $KAFKA_TOPIC:0"
+  replaces 1700 3
+  follow docs/alarms.md 'progress'
+  (own_consumer -e) >>processed
+  diff processed <(topic_offsets "$KAFKA_TOPIC")
 }
 
 @test "options.md" {

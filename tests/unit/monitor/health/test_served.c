@@ -292,7 +292,8 @@ static void start(int pod)
 
     log_plain(&w->log_port, EVENT_JOURNAL_OPENED, NULL);
     log_with(&w->log_port, EVENT_TRACKER_STARTED, NULL, LOG_JSON("reports_holds", "true"),
-             LOG_TEXT("processor", "http"), LOG_TEXT("group", "group"),
+             LOG_TEXT("processor", w->policy.lane.processor ? "http" : "simulate"),
+             LOG_TEXT("group", "group"),
              LOG_TEXT_IF_ANY("keep_trying", w->policy.lane.keep_trying_ms ? "6h" : NULL));
     world_begin(w);
 }
@@ -1058,6 +1059,38 @@ static void begin_slow_replay(void)
     fake_source_reset(&pods[A].world->source, 1, 1);
     rate_is_low();
     expect_at(&pods[A], CRIT, "offsets were reset", false);
+}
+
+TEST(only_a_tracker_with_a_handler_says_to_stop_the_other_program)
+{
+    static const struct {
+        bool is_simulated;
+        void (*scene)(void);
+        const char *words;
+    } cases[] = {
+        {false, kcat_commits, "has committed them; stop it, then see alarms.md#skipped-orders"},
+        {false, kcat_reads, "stop it, or if it is a tracker, give all trackers one client.id"},
+        {true, kcat_commits, "a reset of the group's offsets gets those orders back"},
+        {true, kcat_commits, "but also repeats what that program has processed since"},
+        {true, kcat_reads, "Stop this tracker, which only simulates"},
+        {true, hidden_kcat_commits, "Stop this tracker"},
+        {true, nobody_holds_one, "restart the tracker, so that Kafka assigns all partitions"},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        LOCAL_STRBUF logged = {0};
+
+        make_shop(1);
+        if (cases[i].is_simulated)
+            pods[A].world->policy.lane.processor = NULL;
+        open_shop();
+        cases[i].scene();
+        live(180);
+        expect(A, CRIT, cases[i].words);
+        unserved_add_remedy(&pods[A].world->c.serving.report.unserved, &logged);
+        expect(A, CRIT, logged.data);
+        close_shop();
+    }
 }
 
 TEST(a_replay_does_not_hide_the_page_for_a_stranger)
