@@ -9,18 +9,19 @@
 #include <unistd.h>
 
 #include "base/disk.h"
+#include "base/mem.h"
 #include "base/shell_command.h"
 #include "base/shell_word.h"
 #include "base/stop.h"
 #include "base/utf8.h"
-#include "producer/redrive/value_edit.h"
+#include "producer/redrive/series_edit.h"
 
 #define CHOICES_MAX     8
+#define SERIES_MAX      1000 /* each line is compared with each other one */
 #define ERROR_BYTES     50
 #define VALUE_MAX_BYTES ((size_t)64 << 20)
-#define SUFFIX          ".json"
 
-/* ---- the record ---- */
+/* ---- the records ---- */
 
 static void add_choice(struct edit *edit, const char *place, const struct refusal *r)
 {
@@ -32,21 +33,57 @@ static void add_choice(struct edit *edit, const char *place, const struct refusa
     printable_add(&edit->choices, r->wording, strlen(r->wording), ERROR_BYTES);
 }
 
-static int keep_original(struct edit *edit, const struct redrive *dry,
-                         const struct redrive_entry *entry, struct err *e)
+static bool is_sent(const struct redrive_entry *entry)
 {
-    struct message *m = &edit->original;
+    return entry->record->sent_by == entry;
+}
 
-    if (redrive_plan_read(&dry->plan, entry, &edit->arena, m, e) < 0)
-        return -1;
-    m->topic = arena_strdup(&edit->arena, m->topic);
-    m->value = m->value ? m->value : "";
-    edit->identity = entry->record->identity;
+static bool is_one_order(const struct redrive_plan *plan)
+{
+    const struct redrive_entry *first = NULL;
+
+    ARRAY_EACH (each, plan) {
+        const struct redrive_entry *entry = *each;
+
+        if (!is_sent(entry))
+            continue;
+        first = first ? first : entry;
+        if (!entry->refusal.id || !order_is_same_id(first->refusal.id, entry->refusal.id, true))
+            return false;
+    }
+    return true;
+}
+
+/* Only the journal knows the sequence of the events, and which of them are outdated. */
+static const char *find_obstacle(const struct edit *edit, const struct redrive_plan *plan)
+{
+    uint64_t order = 0;
+
+    ARRAY_EACH (each, plan) {
+        const struct redrive_entry *entry = *each;
+
+        if (!is_sent(entry))
+            continue;
+        order = order ? order : entry->sequence.order;
+        if (!order || entry->sequence.order != order || entry->refusal.is_older)
+            return "the journal does not show their sequence";
+    }
+    return edit->record_count > SERIES_MAX ? "they are too many for one file" : NULL;
+}
+
+static int keep_records(struct edit *edit, const struct redrive *dry, struct err *e)
+{
+    ARRAY_EACH (entry, &dry->plan) {
+        if (is_sent(*entry) && corrections_add(&edit->corrections, &dry->plan, *entry, e) < 0)
+            return -1;
+    }
     return 0;
 }
 
 int edit_choose(struct edit *edit, const struct redrive *dry, struct err *e)
 {
+    bool names_order = selection_uses(&dry->policy.selection, SELECT_ORDER);
+
     ARRAY_EACH (each, &dry->plan) {
         const struct redrive_entry *entry = *each;
         char text[DISMISSAL_PLACE_SIZE];
@@ -55,14 +92,79 @@ int edit_choose(struct edit *edit, const struct redrive *dry, struct err *e)
         if (!entry->record->sent_by)
             continue;
         *array_add(&edit->places) = arena_strdup(&edit->arena, place);
-        if (entry->record->sent_by != entry)
-            continue;
-        if (edit->record_count == 0 && keep_original(edit, dry, entry, e) < 0)
-            return -1;
-        if (edit->record_count++ < CHOICES_MAX)
+        if (is_sent(entry) && edit->record_count++ < CHOICES_MAX)
             add_choice(edit, place, &entry->refusal);
     }
+    if (edit->record_count > 1 && names_order && is_one_order(&dry->plan)) {
+        edit->obstacle = find_obstacle(edit, &dry->plan);
+        edit->is_series = !edit->obstacle;
+    }
+    return edit->record_count == 1 || edit->is_series ? keep_records(edit, dry, e) : 0;
+}
+
+int edit_narrow(struct edit *edit, const struct redrive *dry, struct err *e)
+{
+    corrections_release(&edit->corrections);
+    return keep_records(edit, dry, e);
+}
+
+/* ---- one value, or a series ---- */
+
+/* Returns an array with an event for each correction. */
+static struct series_event *list_events(const struct edit *edit,
+                                        const struct redrive_letter_policy *policy)
+{
+    struct series_event *events = mem_alloc(edit->corrections.count * sizeof(*events));
+
+    for (size_t i = 0; i < edit->corrections.count; i++) {
+        struct correction *c = &edit->corrections.items[i];
+
+        events[i] = (struct series_event){redrive_format_of(policy, c->original.topic),
+                                          &c->original, &c->value};
+    }
+    return events;
+}
+
+static int begin_one(const struct series_edit *s, struct strbuf *text, struct err *e)
+{
+    return value_edit_begin(&(struct value_edit){&s->events->format, s->events->original}, text, e);
+}
+
+static int find_change_of_one(const struct series_edit *s, struct strbuf *saved, struct err *e)
+{
+    const struct value_edit c = {&s->events->format, s->events->original};
+
+    return value_edit_take(&c, saved, s->events->value, e);
+}
+
+static int take_one(const struct series_edit *s, const struct strbuf *saved,
+                    struct strbuf *difference, struct err *e)
+{
+    const struct value_edit c = {&s->events->format, s->events->original};
+
+    (void)saved;
+    if (value_edit_check(&c, s->events->value, e) < 0)
+        return -1;
+    value_edit_write_difference(&c, s->events->value, difference);
     return 0;
+}
+
+/* What the editor's file holds. For the steps, see series_edit.h. */
+struct layout {
+    const char *suffix;
+    int (*begin)(const struct series_edit *s, struct strbuf *text, struct err *e);
+    int (*find_change)(const struct series_edit *s, struct strbuf *saved, struct err *e);
+    int (*take)(const struct series_edit *s, const struct strbuf *saved, struct strbuf *difference,
+                struct err *e);
+};
+
+static const struct layout one_value = {".json", begin_one, find_change_of_one, take_one};
+static const struct layout lines = {".jsonl", series_edit_begin, series_edit_find_change,
+                                    series_edit_take};
+
+static const struct layout *layout_of(const struct edit *edit)
+{
+    return edit->is_series ? &lines : &one_value;
 }
 
 /* ---- the editor ---- */
@@ -84,10 +186,11 @@ static void remove_file(struct edit *edit)
 /* Only this user can read the file, since it has a customer's data. */
 static int write_file(struct edit *edit, const struct strbuf *text, struct err *e)
 {
+    const char *suffix = layout_of(edit)->suffix;
     LOCAL_FD fd = -1;
 
-    strbuf_addf(&edit->path, "%s/order-XXXXXX" SUFFIX, variable("TMPDIR", "/tmp"));
-    fd = mkostemps(edit->path.data, sizeof(SUFFIX) - 1, O_CLOEXEC);
+    strbuf_addf(&edit->path, "%s/order-XXXXXX%s", variable("TMPDIR", "/tmp"), suffix);
+    fd = mkostemps(edit->path.data, (int)strlen(suffix), O_CLOEXEC);
     if (fd >= 0 && disk_write(fd, text->data, text->len) == text->len)
         return 0;
     err_set(e, ERR_RUNTIME, "%s: %s", edit->path.data, strerror(errno));
@@ -117,33 +220,47 @@ static int run_editor(const char *path, struct err *e)
     return 0;
 }
 
-static int check_count(const struct edit *edit, struct err *e)
+static int refuse_several(const struct edit *edit, const char *obstacle, struct err *e)
 {
-    if (edit->record_count == 0)
-        return err_set(e, ERR_RUNTIME, "no record that can be sent is selected");
-    if (edit->record_count > 1)
-        return err_set(e, ERR_USAGE, "%zu records are selected; choose one, for example with%s",
-                       edit->record_count, edit->choices.data);
+    return err_set(e, ERR_USAGE, "%zu records are selected%s%s; choose one, for example with%s",
+                   edit->record_count, obstacle ? ", and " : "", obstacle ? obstacle : "",
+                   edit->choices.data);
+}
+
+static int check_events(const struct edit *edit, const struct series_edit *s, struct err *e)
+{
+    LOCAL_STRBUF text = {0};
+
+    if (layout_of(edit)->begin(s, &text, e) < 0)
+        return -1;
+    for (size_t i = 0; edit->is_series && i < s->count; i++)
+        if (!series_edit_fits_line(&s->events[i]))
+            return refuse_several(edit, "a value is empty or needs several lines", e);
     return 0;
 }
 
 int edit_check(const struct edit *edit, const struct redrive_letter_policy *policy, struct err *e)
 {
-    const struct order_format format = redrive_format_of(policy, edit->original.topic);
-    const struct value_edit c = {.format = &format, .original = &edit->original};
-    LOCAL_STRBUF text = {0};
-
-    return check_count(edit, e) < 0 ? -1 : value_edit_begin(&c, &text, e);
-}
-
-int edit_run(struct edit *edit, const struct redrive_letter_policy *policy, struct err *e)
-{
-    const struct order_format format = redrive_format_of(policy, edit->original.topic);
-    const struct value_edit c = {.format = &format, .original = &edit->original};
-    LOCAL_STRBUF text = {0};
+    struct series_event *events;
     int rc;
 
-    if (value_edit_begin(&c, &text, e) < 0 || write_file(edit, &text, e) < 0)
+    if (edit->record_count == 0)
+        return err_set(e, ERR_RUNTIME, "no record that can be sent is selected");
+    if (edit->record_count > 1 && !edit->is_series)
+        return refuse_several(edit, edit->obstacle, e);
+    events = list_events(edit, policy);
+    rc = check_events(edit, &(struct series_edit){events, edit->corrections.count}, e);
+    free(events);
+    return rc;
+}
+
+static int edit_events(struct edit *edit, const struct series_edit *s, struct err *e)
+{
+    const struct layout *layout = layout_of(edit);
+    LOCAL_STRBUF text = {0}, difference = {0};
+    int rc;
+
+    if (layout->begin(s, &text, e) < 0 || write_file(edit, &text, e) < 0)
         return -1;
     if (!getenv("EDITOR") && !getenv("VISUAL") && !isatty(STDIN_FILENO))
         rc = err_set(e, ERR_USAGE, "there is no terminal for vi; set EDITOR");
@@ -152,17 +269,24 @@ int edit_run(struct edit *edit, const struct redrive_letter_policy *policy, stru
     strbuf_reset(&text);
     if (strbuf_add_file(&text, edit->path.data, VALUE_MAX_BYTES, "a record", e) < 0)
         return err_wrap(e, "%s", edit->path.data);
-    if (value_edit_take(&c, &text, &edit->value, rc < 0 ? NULL : e) < 0) {
+    if (layout->find_change(s, &text, rc < 0 ? NULL : e) < 0) {
         remove_file(edit);
         return -1;
     }
-    if (rc < 0 || value_edit_check(&c, &edit->value, e) < 0)
+    if (rc < 0 || layout->take(s, &text, &difference, e) < 0)
         return -1;
-    strbuf_reset(&text);
-    value_edit_write_difference(&c, &edit->value, &text);
-    fputs(text.data, stdout);
+    fputs(difference.data, stdout);
     fflush(stdout);
     return 0;
+}
+
+int edit_run(struct edit *edit, const struct redrive_letter_policy *policy, struct err *e)
+{
+    struct series_event *events = list_events(edit, policy);
+    int rc = edit_events(edit, &(struct series_edit){events, edit->corrections.count}, e);
+
+    free(events);
+    return rc;
 }
 
 void edit_end(struct edit *edit, bool is_done)
@@ -172,7 +296,7 @@ void edit_end(struct edit *edit, bool is_done)
     if (edit->path.len > 0)
         fprintf(stderr, "producer: your changes are kept in %s\n", edit->path.data);
     strbuf_release(&edit->choices);
-    strbuf_release(&edit->value);
+    corrections_release(&edit->corrections);
     strbuf_release(&edit->path);
     free(edit->places.items);
     arena_release(&edit->arena);

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/stop.h"
+#include "base/utf8.h"
 
 #define WAIT_MS    200
 #define LINE_BYTES 200 /* a longer line is no answer */
@@ -14,7 +15,7 @@
 static const struct {
     const char *question;
     const char *words[ANSWER_NEWEST + 1];
-} offers[DOUBTS] = {
+} offers[QUESTIONS] = {
     [DOUBT_STALE] = {"Send anyway, or hold back? [send/HOLD] ", {"hold", "send"}},
     [DOUBT_TWIN] =
         {"Send all, only the newest of each order and status, or hold back? [all/newest/HOLD] ",
@@ -28,6 +29,7 @@ static const struct {
     [DOUBT_OVERTAKES] = {"Correct and send it anyway, or hold back? [send/HOLD] ",
                          {"hold", "send"}},
     [DOUBT_UNREAD] = {"Send anyway, or hold back? [send/HOLD] ", {"hold", "send"}},
+    [QUESTION_OUTDATED] = {"Send anyway, or hold back? [send/HOLD] ", {"hold", "send"}},
 };
 
 static bool has_doubts(const struct doubts *d)
@@ -47,12 +49,27 @@ static const char *why_stale(const struct doubt_facts *facts)
     return facts->warnings.data;
 }
 
+static void add_outdated(const struct refusal *r, struct strbuf *out)
+{
+    char place[DISMISSAL_PLACE_SIZE];
+
+    if (out->len == 0)
+        strbuf_adds(out, "warning: the order has moved on, so these events are outdated; "
+                         "--skip-outdated leaves them out\n");
+    strbuf_adds(out, "    ");
+    printable_adds(out, refusal_position(r, place));
+    strbuf_adds(out, *r->status ? "  " : "");
+    printable_adds(out, r->status);
+    strbuf_addc(out, '\n');
+}
+
 /* What an answer leaves out makes room within --max, so the questions cover the whole plan. */
 void questions_take(struct questions *q, const struct redrive *dry)
 {
     LOCAL_DOUBTS doubts = {0};
+    unsigned needed = 0;
 
-    if (!has_doubts(&dry->doubts))
+    if (!has_doubts(&dry->doubts) && !q->consent.asks_outdated)
         return;
     for (size_t i = 0; i < dry->plan.count; i++) {
         const struct redrive_entry *entry = dry->plan.items[i];
@@ -61,11 +78,15 @@ void questions_take(struct questions *q, const struct redrive *dry)
             continue;
         consent_cover(&q->consent, &dry->facts, &entry->refusal);
         doubts_add(&doubts, &dry->facts, &entry->refusal);
+        needed |= consent_find_questions(&q->consent, &dry->facts, &entry->refusal);
+        if (q->consent.asks_outdated && entry->refusal.outdated_ms)
+            add_outdated(&entry->refusal, &q->texts[QUESTION_OUTDATED]);
     }
-    if (doubts.records[DOUBT_STALE] > 0)
+    if (needed & DOUBT_BIT(DOUBT_STALE))
         strbuf_adds(&q->texts[DOUBT_STALE], why_stale(&dry->facts));
     for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
-        doubts_write_one(&doubts, doubt, "", &q->texts[doubt]);
+        if (needed & DOUBT_BIT(doubt))
+            doubts_write_one(&doubts, doubt, "", &q->texts[doubt]);
 }
 
 /* It takes one byte at a time, because the rest of the input may be for the next command. Returns
@@ -89,12 +110,12 @@ static bool read_line(struct strbuf *line)
 }
 
 /* A terminal goes on after Ctrl+D, so `has_ended` keeps that for the next question. */
-static enum answer ask(enum doubt_kind doubt, bool *has_ended)
+static enum answer ask(int question, bool *has_ended)
 {
-    const char *const *words = offers[doubt].words;
+    const char *const *words = offers[question].words;
     LOCAL_STRBUF line = {0};
 
-    fputs(offers[doubt].question, stderr);
+    fputs(offers[question].question, stderr);
     fflush(stderr);
     *has_ended = *has_ended || !read_line(&line);
     if (*has_ended || !isatty(STDIN_FILENO))
@@ -113,25 +134,25 @@ void questions_ask(struct questions *q)
 {
     bool has_ended = false;
 
-    for (enum doubt_kind doubt = 0; doubt < DOUBTS && stop_count() == 0; doubt++) {
-        if (q->texts[doubt].len == 0)
+    for (int question = 0; question < QUESTIONS && stop_count() == 0; question++) {
+        if (q->texts[question].len == 0)
             continue;
-        fputs(q->texts[doubt].data, stderr);
-        q->consent.answers[doubt] = ask(doubt, &has_ended);
+        fputs(q->texts[question].data, stderr);
+        q->consent.answers[question] = ask(question, &has_ended);
     }
 }
 
 bool questions_hold_any(const struct questions *q)
 {
-    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
-        if (q->texts[doubt].len > 0 && q->consent.answers[doubt] == ANSWER_HOLD)
+    for (int question = 0; question < QUESTIONS; question++)
+        if (q->texts[question].len > 0 && q->consent.answers[question] == ANSWER_HOLD)
             return true;
     return false;
 }
 
 void questions_release(struct questions *q)
 {
-    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
-        strbuf_release(&q->texts[doubt]);
+    for (int question = 0; question < QUESTIONS; question++)
+        strbuf_release(&q->texts[question]);
     consent_release(&q->consent);
 }

@@ -2,9 +2,9 @@
 
 #include "producer/redrive/redrive.h"
 
-/* --ask: one question for each doubt. A zeroed struct has none. */
+/* --ask: one question for each doubt; see consent.h. A zeroed struct has none. */
 struct questions {
-    struct strbuf texts[DOUBTS];
+    struct strbuf texts[QUESTIONS];
     struct consent consent;
 };
 

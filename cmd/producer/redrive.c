@@ -101,13 +101,13 @@ static int find_record(struct redrive_job *job, struct redrive_policy policy, st
         return redrive_result_print(job, rc, e);
     if (redrive_result_is_partial(job))
         return redrive_result_print(job, rc, e) < 0 ? -1 : 1;
-    if (shows_preview && edit->record_count == 1)
+    if (shows_preview && edit->corrections.count > 0)
         redrive_result_add_preview(job, &preview);
     fputs(strbuf_text(&preview), stdout);
     return 0;
 }
 
-/* A dry job finds the record. The editor may be open for long, so the real job reads the journal
+/* A dry job finds the records. The editor may be open for long, so the real job reads the journal
  * and the progress again, and sends nothing if somebody else has been quicker. */
 static int prepare_edit(struct redrive_job search, struct redrive_policy *policy, struct edit *edit,
                         struct err *e)
@@ -121,8 +121,8 @@ static int prepare_edit(struct redrive_job search, struct redrive_policy *policy
         return err_set(e, ERR_RUNTIME, "--edit: nothing was sent");
     if (edit_check(edit, &policy->letter, e) < 0)
         return err_wrap(e, "--edit: nothing was sent");
-    /* The other services get the edited record, too, so nobody is to send them the original. */
-    policy->identity = policy->letter.to ? 0 : edit->identity;
+    policy->corrections = &edit->corrections;
+    policy->is_series = edit->is_series;
     policy->selection = (struct selection){
         .values[SELECT_PLACE] = selection_sort_places(edit->places.items, edit->places.count)};
     return 0;
@@ -137,8 +137,10 @@ static int ask(struct redrive_job search, struct redrive_policy *policy,
     int rc;
 
     dry.is_dry = true;
+    if (policy->is_series)
+        consent_begin_series(&questions->consent, search.options->ask);
     rc = redrive_job_run(&search, dry, e);
-    if (!search.options->quiet)
+    if (search.options->ask && !search.options->quiet)
         fputs(strbuf_text(&search.redrive.earlier.remarks), stderr);
     if (rc == 0)
         questions_take(questions, &search.redrive);
@@ -148,15 +150,34 @@ static int ask(struct redrive_job search, struct redrive_policy *policy,
     return stop_count() > 0 ? err_set(e, ERR_RUNTIME, "stopped; nothing was sent") : rc;
 }
 
-/* The questions come first, so that nobody corrects a record in vain. */
-static int correct(struct redrive_policy *policy, struct edit *edit,
-                   const struct questions *questions, struct err *e)
+/* After the answer `newest`, the editor must not show events that will not be sent. */
+static int drop_older_twins(struct redrive_job search, struct redrive_policy dry, struct edit *edit,
+                            struct err *e)
 {
-    if (questions_hold_any(questions))
-        return err_set(e, ERR_RUNTIME, "--edit: nothing was sent: the record is held back");
+    int rc;
+
+    dry.is_dry = true;
+    dry.corrections = NULL;
+    rc = redrive_job_run(&search, dry, e);
+    if (rc == 0)
+        rc = edit_narrow(edit, &search.redrive, e);
+    redrive_job_release(&search);
+    return rc;
+}
+
+/* The questions come first, so that nobody corrects a record in vain. */
+static int correct(const struct redrive_job *job, const struct redrive_policy *policy,
+                   struct edit *edit, const struct questions *questions, struct err *e)
+{
+    bool wants_newest = questions->consent.answers[DOUBT_TWIN] == ANSWER_NEWEST;
+
+    if (edit->is_series && wants_newest && drop_older_twins(*job, *policy, edit, e) < 0)
+        return -1;
+    if (questions_hold_any(questions) || edit->corrections.count == 0)
+        return err_set(e, ERR_RUNTIME, "--edit: nothing was sent: the %s held back",
+                       edit->is_series ? "events are" : "record is");
     if (edit_run(edit, &policy->letter, e) < 0)
         return err_wrap(e, "--edit: nothing was sent");
-    policy->edited = &edit->value;
     return 0;
 }
 
@@ -168,12 +189,12 @@ static int prepare(struct redrive_job *job, struct redrive_policy *policy, struc
     if (job->options->edit && prepare_edit(*job, policy, edit, e) < 0)
         return -1;
     job->follows_search = job->options->edit;
-    if (options_will_ask(job->options)) {
+    if (options_will_ask(job->options) || (edit->is_series && !job->options->dry_run)) {
         if (ask(*job, policy, questions, e) < 0)
             return -1;
         job->follows_search = true;
     }
-    return job->options->edit ? correct(policy, edit, questions, e) : 0;
+    return job->options->edit ? correct(job, policy, edit, questions, e) : 0;
 }
 
 int redrive_run(const struct config *cfg, const struct options *o, const struct log *log,
@@ -185,15 +206,17 @@ int redrive_run(const struct config *cfg, const struct options *o, const struct 
     LOCAL_STRBUF user = {0};
     struct edit edit = {0};
     struct questions questions = {0};
+    int64_t wanted;
     int status = -1;
 
     if (!policy.who.by)
         policy.who.by = action_file_user(&user);
     if (prepare(&job, &policy, &edit, &questions, e) == 0)
         status = redrive_result_print(&job, redrive_job_run(&job, policy, e), e);
-    if (status == 0 && o->edit && redrive_total(r, REDRIVE_SEND) == 0)
+    wanted = (int64_t)edit.corrections.count;
+    if (status == 0 && redrive_total(r, REDRIVE_SEND) < wanted)
         status = 1;
-    edit_end(&edit, redrive_counts(r).acknowledged > 0 || (o->dry_run && status == 0));
+    edit_end(&edit, redrive_counts(r).acknowledged >= wanted || (o->dry_run && status == 0));
     redrive_job_release(&job);
     questions_release(&questions);
     close(job.wake_fd);

@@ -7,16 +7,39 @@ struct asked {
     size_t readers;
 };
 
-static struct asked describe(const struct doubt_facts *facts, const struct refusal *r)
+void consent_begin_series(struct consent *c, bool asks_all)
 {
-    return (struct asked){doubts_find(facts, r), r->twins, doubts_count_readers(facts, r)};
+    c->asks_outdated = true;
+    for (enum doubt_kind doubt = 0; doubt < DOUBTS && !asks_all; doubt++) {
+        if (doubt == DOUBT_BOOKED)
+            continue;
+        c->waived |= DOUBT_BIT(doubt);
+        c->answers[doubt] = ANSWER_SEND;
+    }
+}
+
+unsigned consent_find_questions(const struct consent *c, const struct doubt_facts *facts,
+                                const struct refusal *r)
+{
+    unsigned questions = doubts_find(facts, r) & ~c->waived;
+
+    if (c->asks_outdated && r->outdated_ms)
+        questions |= DOUBT_BIT(QUESTION_OUTDATED);
+    return questions;
+}
+
+static struct asked describe(const struct consent *c, const struct doubt_facts *facts,
+                             const struct refusal *r)
+{
+    return (struct asked){consent_find_questions(c, facts, r), r->twins,
+                          doubts_count_readers(facts, r)};
 }
 
 void consent_cover(struct consent *c, const struct doubt_facts *facts, const struct refusal *r)
 {
     char text[DISMISSAL_PLACE_SIZE];
     const char *place = refusal_position(r, text);
-    struct asked now = describe(facts, r);
+    struct asked now = describe(c, facts, r);
 
     if (now.doubts)
         *(struct asked *)hash_table_get(&c->asked, place, strlen(place), sizeof(now)) = now;
@@ -37,7 +60,7 @@ enum objection consent_objection(const struct consent *c, const struct doubt_fac
     char text[DISMISSAL_PLACE_SIZE];
     const char *place = refusal_position(r, text);
     const struct asked *then = hash_table_find(&c->asked, place, strlen(place));
-    struct asked now = describe(facts, r);
+    struct asked now = describe(c, facts, r);
 
     if (then) /* a doubt may seem gone only because Kafka has not answered this time */
         now.doubts |= then->doubts;
@@ -47,8 +70,8 @@ enum objection consent_objection(const struct consent *c, const struct doubt_fac
         return OBJECTION_OLDER;
     if (!covers(then, now))
         return OBJECTION_NEW_DOUBT;
-    for (enum doubt_kind doubt = 0; doubt < DOUBTS; doubt++)
-        if ((now.doubts & DOUBT_BIT(doubt)) && c->answers[doubt] == ANSWER_HOLD)
+    for (int question = 0; question < QUESTIONS; question++)
+        if ((now.doubts & DOUBT_BIT(question)) && c->answers[question] == ANSWER_HOLD)
             return OBJECTION_DOUBT;
     if (c->answers[DOUBT_TWIN] == ANSWER_NEWEST && (r->twins & ~(unsigned)TWIN_IS_OLDER))
         return OBJECTION_NOT_NEWEST;

@@ -168,6 +168,30 @@ static bool read_sources(struct redrive *r, int *sleep_ms)
     return true;
 }
 
+static bool will_send(const struct redrive *r, const struct correction *c)
+{
+    ARRAY_EACH (entry, &r->plan) {
+        if ((*entry)->state == ENTRY_WAITS && correction_is_for(c, (*entry)->record))
+            return true;
+    }
+    return false;
+}
+
+/* The person has corrected the events together, and would not expect only some of them to go. */
+static int check_series(const struct redrive *r, struct err *e)
+{
+    if (!r->policy.is_series || !r->policy.corrections)
+        return 0;
+    ARRAY_EACH (c, r->policy.corrections) {
+        if (!will_send(r, c))
+            return err_set(e, ERR_RUNTIME,
+                           "nothing was sent: the order has changed meanwhile, or the refusal %s "
+                           "cannot be read; run the command again",
+                           c->places.items[0]);
+    }
+    return 0;
+}
+
 /* Returns 1 if the sending can begin in this turn, 0 if not, or -1 with `e`. */
 static int prepare(struct redrive *r, int *sleep_ms, struct err *e)
 {
@@ -189,7 +213,7 @@ static int prepare(struct redrive *r, int *sleep_ms, struct err *e)
     redrive_earlier_hold(r);
     redrive_doubts_apply(r);
     has_waited = redrive_fetch(r, e);
-    if (has_waited < 0)
+    if (has_waited < 0 || check_series(r, e) < 0)
         return -1;
     redrive_doubts_count(r);
     redrive_earlier_end(r);

@@ -274,6 +274,16 @@ static bool has_new_twin(const struct redrive *r, const struct redrive_entry *en
     return (now->twins & ~entry->refusal.twins) != 0;
 }
 
+static bool is_newly_outdated(const struct redrive *r, const struct redrive_entry *entry,
+                              const struct redrive_history *now)
+{
+    const struct consent *consent = r->policy.consent;
+
+    if (!consent || !consent->asks_outdated || entry->refusal.outdated_ms)
+        return false;
+    return redrive_earlier_outdated_ms(r, now) != 0;
+}
+
 int redrive_check_again(struct redrive *r, struct redrive_entry *entry, struct redrive_verdict *out,
                         struct err *e)
 {
@@ -298,7 +308,8 @@ int redrive_check_again(struct redrive *r, struct redrive_entry *entry, struct r
         letter.history = journal->find(journal->self, &letter.traits, &entry->marks);
     letter.topic_evidence = evidence_for(entry, &letter.history);
     *out = redrive_check(r, &letter, entry->refusal.id, entry->is_reset);
-    if (out->fate == REDRIVE_SEND && has_new_twin(r, entry, letter.history.refusal))
+    if (out->fate == REDRIVE_SEND && (has_new_twin(r, entry, letter.history.refusal) ||
+                                      is_newly_outdated(r, entry, &letter.history)))
         *out = (struct redrive_verdict){REDRIVE_HELD_BACK, .objection = OBJECTION_NEW_DOUBT};
     entry->refusal.objection = out->objection;
     entry->refusal.outdated_ms = redrive_earlier_outdated_ms(r, &letter.history);

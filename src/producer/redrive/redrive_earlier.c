@@ -6,8 +6,9 @@
  *           letter may be gone, or over --max-replays.
  *   send    An entry stays behind if an earlier one fails after all (redrive_send.c).
  *
- * Without the option, the selection counts as it is, and the run only warns. An edit cannot
- * take earlier refusals along, since they mostly need the same correction. So it has a doubt. */
+ * Without the option, the selection counts as it is, and the run only warns. An edit takes only
+ * the refusals that it opens, since the others mostly need the same correction. If it would
+ * overtake one of the others, it has a doubt. */
 
 #include "producer/redrive/redrive_internal.h"
 
@@ -71,9 +72,9 @@ bool redrive_earlier_adds(const struct redrive *r, const struct refusal *refusal
 
 int64_t redrive_earlier_outdated_ms(const struct redrive *r, const struct redrive_history *h)
 {
-    if (redrive_earlier_adds(r, h->refusal) && h->refusal->is_end_refused)
-        return 0;
-    return h->outdated_ms;
+    if (!h->refusal || !h->refusal->is_end_refused)
+        return h->outdated_ms;
+    return r->policy.is_series || redrive_earlier_adds(r, h->refusal) ? 0 : h->outdated_ms;
 }
 
 /* ---- the plan ---- */
@@ -171,7 +172,17 @@ static bool is_in_chain_of(const struct refusal *r, const struct refusal *other)
            strcmp(refusal_refuser(r), refusal_refuser(other)) == 0;
 }
 
+static bool is_listed(const struct refusal_list *list, const struct refusal *r)
+{
+    ARRAY_EACH (each, list) {
+        if (*each == r)
+            return true;
+    }
+    return false;
+}
+
 static const struct refusal *find_next(const struct earlier_index *index,
+                                       const struct refusal_list *sent,
                                        const struct refusal *edited)
 {
     const struct refusal *next = NULL;
@@ -179,7 +190,7 @@ static const struct refusal *find_next(const struct earlier_index *index,
     ARRAY_EACH (row, &index->open.rows) {
         const struct refusal *r = row->refusal;
 
-        if (r == edited || !is_in_chain_of(r, edited) || !earlier_counts(r, true))
+        if (!is_in_chain_of(r, edited) || !earlier_counts(r, true) || is_listed(sent, r))
             continue;
         if (!next || r->turn < next->turn)
             next = r;
@@ -194,7 +205,7 @@ static void note_next(struct redrive *r)
 
     list_sent(r, &sent);
     for (size_t i = 0; i < sent.count && !r->earlier.next; i++)
-        r->earlier.next = find_next(&r->earlier.index, sent.items[i]);
+        r->earlier.next = find_next(&r->earlier.index, &sent, sent.items[i]);
 }
 
 void redrive_earlier_end(struct redrive *r)

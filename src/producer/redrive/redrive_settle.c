@@ -133,6 +133,14 @@ static void leave_other_group(const struct settling *s)
         leave_all(s, REDRIVE_BY_GROUP);
 }
 
+/* The other services get an edited record, too, so nobody is to send them the original. */
+static bool is_of_edited_record(const struct settling *s)
+{
+    if (!s->policy->corrections || s->policy->letter.to)
+        return false;
+    return corrections_have_identity(s->policy->corrections, redrive_letter_identity(&s->letter));
+}
+
 /* Returns true, and leaves the dead letter open, if this run is not asked for it. */
 static bool leave_unwanted(struct settling *s)
 {
@@ -145,7 +153,7 @@ static bool leave_unwanted(struct settling *s)
         s->listed.refused_ms = selection_time_ms(&policy->selection, SELECT_AFTER);
     is_selected = selection_has(&policy->selection, &s->listed) ||
                   redrive_earlier_adds(s->redrive, s->letter.history.refusal) ||
-                  (policy->identity && policy->identity == redrive_letter_identity(&s->letter));
+                  is_of_edited_record(s);
     if (is_of_other_group(s)) {
         leave_other_group(s);
         if (is_selected)

@@ -60,3 +60,7 @@ check_with_release() { # COMMIT TEST
 @test "the producer of 0.5.0 and this one take turns, and send each record once" {
   check_with_release e6a4ea6c Progress.test_a_release_that_cannot_read_the_file_of_actions_repeats_nothing
 }
+
+@test "--edit corrects all refused events of an order at once, or none" {
+  TMPDIR=$BATS_TEST_TMPDIR python3 -B "$BATS_TEST_DIRNAME/correcting.py"
+}

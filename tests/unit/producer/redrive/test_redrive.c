@@ -1968,6 +1968,26 @@ TEST(the_answer_hold_counts_even_if_the_doubt_is_not_seen_again)
     consent_release(&consent);
 }
 
+TEST(a_series_ends_at_an_event_that_becomes_outdated_while_it_is_sent)
+{
+    struct fixture *f = *state;
+    struct consent consent = {0};
+
+    add_step(f, &process, "A", "new");
+    add_step(f, &process, "A", "paid");
+    add_step(f, &process, "A", "shipped");
+    consent_begin_series(&consent, false);
+    f->policy.consent = &consent;
+    f->policy.rate = 1;
+    begin(f);
+    turns(f, 3);
+    journal.known[1].outdated_ms = 5;
+    journal.has_news = true;
+    finish(f);
+    assert_int_equal(f->fake_sink.count, 1);
+    consent_release(&consent);
+}
+
 /* ---- the answer `newest` ---- */
 
 /* Each letter of `steps` is an event of the order. */
