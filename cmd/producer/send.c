@@ -13,18 +13,17 @@
 #include "kafka/client/kafka_admin.h"
 #include "kafka/client/kafka_sink.h"
 #include "options.h"
-#include "producer/produce/order_file.h"
+#include "producer/input/order_file.h"
 #include "producer/produce/order_gen.h"
 #include "producer/produce/produce.h"
 #include "progress.h"
 #include "record/log/log_event.h"
 #include "text/plural.h"
 
-#define MAX_ORDER_BYTES ((size_t)64 << 20)
-#define TURN_MS         100
-#define PROGRESS_MS     200
-#define LINE_MS         10000 /* between lines of progress where standard error is no terminal */
-#define SLOW_MS         5000  /* a file that takes longer is announced */
+#define TURN_MS     100
+#define PROGRESS_MS 200
+#define LINE_MS     10000 /* between lines of progress where standard error is no terminal */
+#define SLOW_MS     5000  /* a file that takes longer is announced */
 
 #define KBYTES_PER_PARTITION 4096
 #define KBYTES_MAX           16384 /* the default of the sink */
@@ -200,6 +199,7 @@ static int report_file(const struct produce *p, const struct order_file *file, b
 {
     bool has_lines = file->has_lines;
     char how[64] = "";
+    LOCAL_STRBUF others = {0};
     uint64_t open = produce_first_open(p);
 
     /* A signal may come in the pause after the last order. */
@@ -211,12 +211,10 @@ static int report_file(const struct produce *p, const struct order_file *file, b
     if (open != 0 && file->items > 0)
         fprintf(stderr, "producer: %s %" PRIu64 "%s is the first that was not acknowledged%s\n",
                 has_lines ? "line" : "order", open, is_pipe ? " of this input" : "", how);
-    if (file->not_orders > 0)
-        fprintf(stderr,
-                "producer: %" PRId64 " of %" PRId64 " %s not orders, the first %s line %" PRId64
-                ": %s\n",
-                file->not_orders, file->items, has_lines ? "lines are" : "objects are",
-                has_lines ? "is" : "begins in", file->first_not_order, file->why.text);
+    if (file->not_orders > 0) {
+        order_file_write_not_orders(file, &others);
+        fprintf(stderr, "producer: %s\n", others.data);
+    }
     if (open != 0 && file->items == 0 && stop_count() > 0)
         fputs("producer: stopped before the first order of the input\n", stderr);
     return file->not_orders > 0 || open != 0 ? 1 : 0;
@@ -260,7 +258,7 @@ static struct order_file *open_input(const struct config *cfg, const char *path,
                 format->kind == ORDER_AVRO ? "Avro" : "Protobuf");
         return NULL;
     }
-    file = order_file_open(path, format, MAX_ORDER_BYTES, e);
+    file = order_file_open(path, format, ORDER_FILE_MAX_BYTES, e);
     if (file)
         file->needs_good_start = config_is_trace(cfg);
     return file;

@@ -17,6 +17,10 @@ static int check(const struct options *o, struct config *cfg, struct err *e)
                        "--detect, --discover or --preflight");
     if (o->topics && !o->discover)
         return err_set(e, ERR_USAGE, "--topics: needs --discover");
+    if (o->input && (!o->detect || o->discover))
+        return err_set(e, ERR_USAGE,
+                       "--input: needs --detect, and cannot be combined with --discover; to "
+                       "process a file, send it with producer --input");
     /* A service keeps the variables of its unit, which its handler inherits. */
     if (finds_settings || o->preflight || o->drain)
         instance_offer_secrets(cfg->file);
@@ -42,6 +46,11 @@ enum args_result options_read(int argc, char **argv, struct options *o, struct c
                  "Propose settings for your record format, then exit. The tracker reads the newest "
                  "records of kafka.topic. It prints matching settings as YAML: order.format, and "
                  "field paths such as order.id_path."),
+        {"input", 0, ARG_TEXT, "FILE|-",
+         "With --detect: read a file instead of the topic. This needs no Kafka. With `-`, read "
+         "standard input. The input may be JSON Lines, a JSON array, or a sequence of JSON "
+         "objects, as for `producer --input`.",
+         .if_repeated = "run the tracker once for each file", .text = &o->input},
         arg_flag(0, "preflight", &o->preflight,
                  "Check topics, permissions and files, then exit. The exit status is 1 if a check "
                  "fails."),

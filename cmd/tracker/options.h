@@ -13,6 +13,7 @@ struct options {
     bool preflight;
     bool quiet;
     bool read_again;
+    const char *input; /* a file, or "-" for standard input; NULL: --detect reads the topic */
     const char *topics;
     char **argv; /* for restart.h */
 };

@@ -23,8 +23,8 @@ static void check_proposal(struct order_detect *d, struct other_events *sample)
     struct err e = {0};
 
     config_init(&cfg);
-    if (order_detect_report(d, sample, "orders", &schemas, &yaml, &places) ==
-            ORDER_DETECT_PROPOSAL &&
+    if (order_detect_report(d, sample, (struct order_source){.topic = "orders"}, &schemas, &yaml,
+                            &places) == ORDER_DETECT_PROPOSAL &&
         load_file(&cfg, memory_file(yaml.data, yaml.len), &e) < 0) {
         fprintf(stderr, "%s\n%s", e.text, yaml.data);
         abort();

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "producer/produce/order_file.h"
+#include "producer/input/order_file.h"
 
 #include "expect.h"
 #include "memory_file.h"

@@ -23,12 +23,18 @@ enum order_detect_result {
     ORDER_DETECT_NO_ID,    /* they have, but only the user knows where the id is */
 };
 
+/* Where the records come from. One of the two is NULL. */
+struct order_source {
+    const char *topic;
+    const char *file; /* "-": standard input */
+};
+
 /* Appends the findings as lines of YAML: comments, and for ORDER_DETECT_PROPOSAL the section
  * `order` of a config.yaml. For ORDER_DETECT_NO_ID, `places` says what could be the id, as the last
- * line does. `topic` is for the text. The settings with which schemas were found become a part
+ * line does. `source` is for the text. The settings with which schemas were found become a part
  * of the settings if it is needed. `sample` has the same records, or is NULL. */
 enum order_detect_result order_detect_report(struct order_detect *d, struct other_events *sample,
-                                             const char *topic,
+                                             struct order_source source,
                                              const struct schema_settings *schemas,
                                              struct strbuf *yaml, struct strbuf *places);
 

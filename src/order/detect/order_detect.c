@@ -918,15 +918,28 @@ static void report_bytes(const struct order_detect *d, struct strbuf *yaml)
                       "order:\n  format: bytes\n");
 }
 
+static void add_source(struct order_source source, size_t records, struct strbuf *yaml)
+{
+    strbuf_addf(yaml, "# The %s %zu record%s of ", source.topic ? "newest" : "first", records,
+                PLURAL_S(records));
+    if (source.topic) {
+        strbuf_addf(yaml, "the topic %s", source.topic);
+    } else if (strcmp(source.file, "-") == 0) {
+        strbuf_adds(yaml, "standard input");
+    } else {
+        strbuf_adds(yaml, "the file ");
+        printable_adds(yaml, source.file);
+    }
+}
+
 enum order_detect_result order_detect_report(struct order_detect *d, struct other_events *sample,
-                                             const char *topic,
+                                             struct order_source source,
                                              const struct schema_settings *schemas,
                                              struct strbuf *yaml, struct strbuf *places)
 {
     size_t values = d->seen.records - d->nulls;
 
-    strbuf_addf(yaml, "# The newest %zu record%s of the topic %s", d->seen.records,
-                PLURAL_S(d->seen.records), topic);
+    add_source(source, d->seen.records, yaml);
     if (d->nulls > 0)
         strbuf_addf(yaml, ", %zu of them with a null value", d->nulls);
     strbuf_addc(yaml, '\n');

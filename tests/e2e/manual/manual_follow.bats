@@ -140,9 +140,8 @@ has_settings_for() { # FORMAT
   before 'protoc *' "has_settings_for avro; begin_with guide-descriptor '$order'"
 
   before 'cat >orders.jsonl*' 'has_settings_for protobuf; mv json.yaml config.yaml'
-  prints '* --input *' 'sent 2, acknowledged 2, failed 0'
-  replaces order-sample guide-sample
-  before '* order.format=bytes' "cp config.yaml json.yaml; sed -i '/^order:/,\$d' config.yaml"
+  prints '*producer --input *' 'sent 2, acknowledged 2, failed 0'
+  before '* --detect --input *' "cp config.yaml json.yaml; sed -i '/^order:/,\$d' config.yaml"
   follow docs/orders.md
   grep '^  id_path: payload.orderId  # for example A-2001' config.yaml
   mv json.yaml config.yaml

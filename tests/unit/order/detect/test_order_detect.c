@@ -15,8 +15,8 @@ static enum order_detect_result report(struct order_detect *d, struct strbuf *ya
     enum order_detect_result result;
 
     strbuf_reset(yaml);
-    result = order_detect_report(d, NULL, "shop", &(struct schema_settings){"", "", "", ""}, yaml,
-                                 &places);
+    result = order_detect_report(d, NULL, (struct order_source){.topic = "shop"},
+                                 &(struct schema_settings){"", "", "", ""}, yaml, &places);
     assert_int_equal(places.len > 0, result == ORDER_DETECT_NO_ID);
     assert_non_null(strstr(yaml->data, strbuf_text(&places)));
     strbuf_release(&places);
@@ -513,8 +513,8 @@ TEST(records_that_the_proposal_does_not_fit_are_named)
         for (int i = 0; i < 2 + avros + 1; i++)
             order_detect_add(d, &values[i < 2 ? 0 : i < 2 + avros ? 1 : 2]);
         strbuf_reset(&yaml);
-        order_detect_report(d, NULL, "shop", &(struct schema_settings){"http://r", "", "", ""},
-                            &yaml, NULL);
+        order_detect_report(d, NULL, (struct order_source){.topic = "shop"},
+                            &(struct schema_settings){"http://r", "", "", ""}, &yaml, NULL);
         order_detect_free(d);
         assert_non_null(strstr(yaml.data, avros == 1
                                               ? "# 2 of them are JSON objects, 3 with an id\n"

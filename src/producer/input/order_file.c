@@ -1,4 +1,4 @@
-#include "producer/produce/order_file.h"
+#include "producer/input/order_file.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -665,6 +665,28 @@ struct order_file *order_file_open(const char *path, const struct order_format *
         return f;
     order_file_close(f);
     return NULL;
+}
+
+int order_file_refuse_list(const struct order_file *f, const char *list, struct err *e)
+{
+    LOCAL_STRBUF path = {0};
+
+    strbuf_adds(&path, f->first == '[' ? ".[]" : "");
+    while (*list++ == '/') {
+        int len = (int)strcspn(list, "/");
+
+        strbuf_addf(&path, ".\"%.*s\"", len, list);
+        list += len;
+    }
+    strbuf_adds(&path, path.len > 0 ? "[]" : ".[]");
+    return refuse_list(f, &path, e);
+}
+
+void order_file_write_not_orders(const struct order_file *f, struct strbuf *out)
+{
+    strbuf_addf(out, "%" PRId64 " of %" PRId64 " %s not orders, the first %s line %" PRId64 ": %s",
+                f->not_orders, f->items, f->has_lines ? "lines are" : "objects are",
+                f->has_lines ? "is" : "begins in", f->first_not_order, f->why.text);
 }
 
 void order_file_close(struct order_file *f)

@@ -4,9 +4,11 @@
 #include "base/err.h"
 #include "base/line_reader.h"
 #include "order/order_format.h"
-#include "producer/produce/produce.h"
+#include "producer/input/produce_input.h"
 
-/* A file with orders, or standard input, as the input of the producer.
+#define ORDER_FILE_MAX_BYTES ((size_t)64 << 20) /* of one order, for the programs */
+
+/* A file with orders, or standard input, for `producer --input` and `tracker --detect --input`.
  *
  * A file is read twice: first all of it, to find an error before anything is sent. If the first
  * line is an order, the text is JSON Lines: each line is sent unchanged, even if it is not valid,
@@ -52,6 +54,13 @@ struct order_file {
  * Returns NULL with `e` on failure. */
 struct order_file *order_file_open(const char *path, const struct order_format *format,
                                    size_t max_order_bytes, struct err *e);
+
+/* Sets `e` to say that the orders are in a list inside of an object, and returns -1. `list` is the
+ * JSON Pointer of that list in the object. */
+int order_file_refuse_list(const struct order_file *f, const char *list, struct err *e);
+
+/* Appends how many of the items so far are not orders, and why the first of them is not. */
+void order_file_write_not_orders(const struct order_file *f, struct strbuf *out);
 
 /* NULL is accepted. */
 void order_file_close(struct order_file *f);

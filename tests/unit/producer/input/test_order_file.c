@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "producer/produce/order_file.h"
+#include "producer/input/order_file.h"
 #include "support/test.h"
 #include "support/valid_order.h"
 

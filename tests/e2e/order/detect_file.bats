@@ -1,0 +1,77 @@
+#!/usr/bin/env bats
+# `tracker --detect --input` proposes settings from a file, without Kafka.
+
+bats_require_minimum_version 1.5.0
+load ../../support/common
+
+setup() {
+  cd "$BATS_TEST_TMPDIR" || return
+  export KAFKA_BROKER=127.0.0.1:1
+  jq -nc 'range(4) as $n | ("created", "paid") | {orderId: "A-\($n)", status: ., total: 9.5, name: "Zoë"}' >orders.jsonl
+}
+
+detect() {
+  "$ROOT/bin/tracker" --detect --input "$@"
+}
+
+@test "each form of a file gives the same settings, whatever the old settings say" {
+  detect orders.jsonl >config.yaml
+  grep -x '# The first 8 records of the file orders.jsonl' config.yaml
+  grep '^  id_path: orderId ' config.yaml
+  grep '^  status_path: status ' config.yaml
+  "$ROOT/bin/tracker" --print-config >/dev/null
+  tail -n +2 config.yaml >wanted
+  jq -s . orders.jsonl >array.json
+  jq . orders.jsonl >indented.json
+  sed 's/$/\r/' array.json | iconv -f UTF-8 -t UTF-16 >windows.json
+  for file in array.json indented.json windows.json orders.jsonl; do
+    detect "$file" -s order.format=bytes | tail -n +2 | diff wanted -
+    detect - < <(cat "$file") | tail -n +2 | diff wanted -
+  done
+  cp config.yaml before
+  run ! bash -c "\"$ROOT/bin/tracker\" --detect --input orders.jsonl >>config.yaml"
+  cmp before config.yaml
+}
+
+@test "a file that the producer refuses is refused with the same words" {
+  local producer_says
+  printf 'orderId,status\nA-1,paid\n' >table.csv
+  jq -s . orders.jsonl | head -n -3 >cut.json
+  iconv -f UTF-8 -t LATIN1 orders.jsonl >latin.jsonl
+  jq -s '{orders: .}' orders.jsonl >list.json
+  jq -s '{count: 8, orders: .}' orders.jsonl >export.json
+  jq -sc '[{count: 8, data: {orders: .}}]' orders.jsonl >pages.json
+  for file in table.csv cut.json latin.jsonl list.json export.json pages.json missing.json; do
+    run ! "$ROOT/bin/producer" --input "$file" -s order.format=json -s order.id_path=orderId
+    producer_says=${output#producer: }
+    run ! detect "$file"
+    [ "$output" = "tracker: $producer_says" ] || fail "$output, but $producer_says"
+  done
+}
+
+@test "lines that are no orders are named, and never lead to the format bytes" {
+  echo '{oops' >>orders.jsonl
+  run -0 --separate-stderr detect orders.jsonl
+  [[ $stderr == 'tracker: 1 of 9 lines are not orders, the first is line 9: '* ]]
+  [[ $output == *'format: json'* ]]
+  seq 20 >>orders.jsonl
+  : >empty.json
+  for file in orders.jsonl empty.json; do
+    run -1 --separate-stderr detect "$file"
+    [[ -z $output && $stderr == "tracker: $file: "* ]]
+  done
+}
+
+@test "a single object gets a warning, and an endless pipe is read up to the size of the sample" {
+  jq -s '{id: "export-1", rows: .}' orders.jsonl >export.json
+  run -0 --separate-stderr detect export.json
+  [[ $stderr == *'only one object'* ]]
+  run -0 detect - < <(yes '{"orderId": "A-1"}' 3>&-)
+  [ "${lines[0]}" = '# The first 1000 records of standard input' ]
+}
+
+@test "--input needs --detect" {
+  run -2 "$ROOT/bin/tracker" --input orders.jsonl
+  [[ $output == *'needs --detect'* ]]
+  run -2 detect orders.jsonl --discover
+}
