@@ -171,7 +171,7 @@ function refundButton(order, label, newSince) {
  * @returns {Element}
  */
 function newGiveUpButton(order, givenUpAt) {
-  return refundButton(order, 'New give-up, for another refund …', new Date(Date.parse(givenUpAt) + 1).toISOString());
+  return refundButton(order, 'Refund again …', new Date(Date.parse(givenUpAt) + 1).toISOString());
 }
 
 /**
@@ -180,8 +180,8 @@ function newGiveUpButton(order, givenUpAt) {
  * @returns {Element[]}
  */
 function refundButtons(order, givenUpAt) {
-  if (!givenUpAt) return [refundButton(order, 'Close and give up …')];
-  return [newGiveUpButton(order, givenUpAt), refundButton(order, 'Make sure of the last give-up …')];
+  if (!givenUpAt) return [refundButton(order, 'Refund …')];
+  return [newGiveUpButton(order, givenUpAt), refundButton(order, 'Check the last refund …')];
 }
 
 /**
@@ -190,9 +190,9 @@ function refundButtons(order, givenUpAt) {
  * @returns {Child}
  */
 export function unknownOrderCard(shop, order) {
-  const close = refundButton(order, `Close and give up ${order} …`);
+  const refund = refundButton(order, `Refund ${order} …`);
   return canRefund(shop) && h('div.card', { 'data-key': 'unknown order' }, h('p', null, 'A new order may still wait in Kafka. Its id must be exactly what you have typed.'),
-    h('p.buttons.more', null, close, button(`Unclose ${order} …`, () => act({ action: 'unclose', order }))));
+    h('p.buttons.more', null, refund, button(`Reopen ${order} …`, () => act({ action: 'unclose', order }))));
 }
 
 /**
@@ -208,19 +208,19 @@ export function orderButtons(shop, { id: order, closed, retry, given_up_at: give
     refusals.length && button('Dismiss …', () => act({ action: 'dismiss', refusals })),
     ...(canRefund(shop) ? refundButtons(order, givenUpAt) : []),
     ...(retry ? retryingButtons({ order }) : []),
-    button(closed ? 'Unclose …' : 'Close …', () => act({ action: closed ? 'unclose' : 'close', order })),
+    button(closed ? 'Reopen the order …' : 'Close …', () => act({ action: closed ? 'unclose' : 'close', order })),
     button('Add a note …', () => act({ action: 'note', order }))];
 }
 
 /**
- * Three buttons sound alike. After a give-up, the button itself says that it is for a refund.
+ * The button sounds as if it paid the money back.
  * @param {Shop} shop
  * @param {Story} story
  * @returns {Child}
  */
 export function refundAdvice(shop, { given_up_at: givenUpAt }) {
   return canRefund(shop) && !givenUpAt && h('p.soft.advice', { 'data-key': 'refund' },
-    'For a refund, choose “Close and give up”. It keeps the order’s unfinished events from the handler, but pays nothing back.');
+    '“Refund” keeps the order’s waiting events from the handler, but moves no money.');
 }
 
 /**

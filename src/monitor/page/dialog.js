@@ -34,6 +34,9 @@ const DOUBTS = {
 };
 const DOUBTS_BEYOND_JOURNAL = ['older', 'tracker', 'share_group', 'booked', 'unread']; // as in actions/doubts.h
 
+const REFUND_EFFECT = 'This keeps the order’s waiting events from the handler, and moves no money. '
+  + 'Do it before your shop sends “refunded”, and not for a partial refund.'; // as in screen/dialog.c
+
 const dialog = /** @type {HTMLDialogElement} */ (byId('dialog'));
 let talk = /** @type {?Talk} */ (null);
 
@@ -45,14 +48,15 @@ let talk = /** @type {?Talk} */ (null);
 function wording({ action, order, give_up: givesUp, new_since: isNew }, { refusals = 0, records = 0, events = 0, text = '' }) {
   const whose = order ? `order ${order}` : 'the orders with this cause';
   const its = (/** @type {string} */ what) => (refusals ? ` ${plural(refusals, 'refusal')} will be ${what}.` : '');
+  const closing = `The order will count as settled by hand until a newer event arrives.${its('dismissed')} Your services are not told.\n${text}`;
   const [title, effect, verb] = {
     send: ['Send again', text, `Send ${plural(records, 'record')}`],
     dismiss: ['Dismiss', `${plural(refusals, 'refusal')} will be dismissed, and no redrive will send ${refusals === 1 ? 'it' : 'them'}.`,
       `Dismiss ${plural(refusals, 'refusal')}`],
-    close: [isNew ? `New give-up of order ${order}` : `Close order ${order}`,
-      `It will count as settled by hand until a newer event arrives.${its('dismissed')}`
-      + ` Your services are not told.\n${text}`, givesUp ? `Close, and give up ${events ? plural(events, 'event') : 'what waits'}` : 'Close the order'],
-    unclose: [`Unclose order ${order}`, `It will no longer count as closed by hand.${its('reopened')}\n${text}`, 'Unclose the order'],
+    close: givesUp
+      ? [`Refund order ${order}${isNew ? ' again' : ''}`, `${REFUND_EFFECT}\n${closing}`, `Refund, and give up ${events ? plural(events, 'event') : 'what waits'}`]
+      : [`Close order ${order}`, closing, 'Close the order'],
+    unclose: [`Reopen order ${order}`, `It will no longer count as closed by hand.${its('reopened')}\n${text}`, 'Reopen the order'],
     note: [`Note on order ${order}`, 'Everybody who can see the order can read the note.', 'Add the note'],
     give_up: [`Give up ${whose}`, text, `Give up ${plural(events, 'event')}`],
     retry_now: [`Retry ${whose} now`, text, `Retry ${plural(events, 'event')}`],
@@ -170,8 +174,8 @@ function previewParts(t, preview) {
       'Also send outdated records, although their orders have moved on'),
     action === 'close' && !t.wish.ensure && (events || preview.reaches_kafka) && h('label.choice', { 'data-key': 'give up' },
       h('input', { type: 'checkbox', name: 'give_up', checked: t.wish.give_up, disabled: t.isBusy, onchange: toggleGiveUp }),
-      !events ? 'Also give up any event that still waits in Kafka, so that the handler does not get it later'
-        : `Also give up ${plural(events, 'unfinished event')}, so that the handler does not get ${events === 1 ? 'it' : 'them'} later`),
+      !events ? 'For a refund: also give up any event that still waits in Kafka, so that the handler does not get it later'
+        : `For a refund: also give up ${plural(events, 'unfinished event')}, so that the handler does not get ${events === 1 ? 'it' : 'them'} later`),
     ...groupChoices(t, preview),
     ...doubtChoices(t, preview)];
 }

@@ -77,10 +77,19 @@ static void describe_pause(struct dialog *d, const struct plan_preview *preview)
     strbuf_addc(&d->question, '?');
 }
 
+static bool is_refund(const struct dialog *d)
+{
+    return d->has_unfinished && d->gives_up;
+}
+
 static void describe_order(struct dialog *d, const struct plan_preview *preview)
 {
     int64_t refusals = preview->refusals;
 
+    if (is_refund(d)) /* as in page/dialog.js */
+        strbuf_adds(&d->text,
+                    "This keeps the order's waiting events from the handler, and moves no money. "
+                    "Do it before your shop sends \"refunded\", and not for a partial refund.\n");
     add_id(&d->text, "Order ", preview->examples.items[0]);
     if (d->kind == ACTION_NOTED)
         strbuf_adds(&d->text, " gets a note, which everybody who can see the order can read.\n");
@@ -94,12 +103,13 @@ static void describe_order(struct dialog *d, const struct plan_preview *preview)
                     d->kind == ACTION_CLOSED ? "dismissed" : "reopened");
     strbuf_adds(&d->text, strbuf_text(&preview->text));
     if (d->has_unfinished && !d->gives_up && preview->events == 0)
-        strbuf_adds(&d->text, "Press [Tab] to give up any event that still waits in Kafka.\n");
+        strbuf_adds(&d->text,
+                    "For a refund, press [Tab] to give up any event that waits in Kafka.\n");
     else if (d->has_unfinished && !d->gives_up)
-        strbuf_addf(&d->text, "Press [Tab] to give %s up, too.\n",
+        strbuf_addf(&d->text, "For a refund, press [Tab] to give %s up, too.\n",
                     ONE_OR_MANY(preview->events, "it", "them"));
     strbuf_adds(&d->question, dialog_title(d));
-    if (d->has_unfinished && d->gives_up)
+    if (is_refund(d))
         strbuf_addf(&d->question, ", and give up %s",
                     preview->events > 0 ? plural(preview->events, "event").text : "what waits");
     strbuf_addc(&d->question, '?');
@@ -142,12 +152,12 @@ const char *dialog_title(const struct dialog *d)
 {
     static const char *const titles[] = {
         [ACTION_SENT] = "Send again",           [ACTION_DISMISSED] = "Dismiss",
-        [ACTION_CLOSED] = "Close the order",    [ACTION_UNCLOSED] = "Unclose the order",
+        [ACTION_CLOSED] = "Close the order",    [ACTION_UNCLOSED] = "Reopen the order",
         [ACTION_NOTED] = "Add a note",          [ACTION_GIVEN_UP] = "Give up",
         [ACTION_RETRIED] = "Retry now",         [ACTION_PAUSED] = "Pause the tracker",
         [ACTION_RESUMED] = "Resume the tracker"};
 
-    return titles[d->kind];
+    return is_refund(d) ? "Refund the order" : titles[d->kind];
 }
 
 /* ---- keys ---- */

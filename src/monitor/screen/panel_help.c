@@ -25,7 +25,7 @@ static const char left_keys[] = "Everyday keys\n"
                                 "S D    send refusals again; dismiss\n"
                                 "X R    give up retrying; retry now\n"
                                 "P      pause the tracker, or resume\n"
-                                "C      close the order, or undo that\n"
+                                "C      close or refund; or undo that\n"
                                 "+      add a note to the order\n"
                                 "O      more about the latest action\n";
 

@@ -168,7 +168,8 @@ TEST(a_closing_gives_up_unfinished_events_only_after_tab)
     assert_false(ui.dialog.gives_up);
     assert_int_equal(press(UI_KEY_TAB), UI_PREVIEW);
     show(ACTION_CLOSED, (struct plan_preview){.events = 2});
-    assert_string_equal(ui.dialog.question.data, "Close the order, and give up 2 events?");
+    assert_string_equal(ui.dialog.question.data, "Refund the order, and give up 2 events?");
+    assert_non_null(strstr(ui.dialog.text.data, "moves no money"));
 }
 
 TEST(tab_leads_through_the_durations_of_a_pause_and_its_end)

@@ -1363,9 +1363,9 @@ TEST(the_bar_of_a_story_offers_to_send_only_an_order_that_is_refused)
     feed_traffic(&s, 0, 0);
     s.ui.can_act = true;
     ui_show_story(&s.ui, "order 1");
-    assert_says(&s, 80, 24, "? Help C Close order");
+    assert_says(&s, 80, 24, "? Help C Close/refund");
     s.ui.story_is_refused = true;
-    assert_says(&s, 80, 24, "? Help S Send again D Dismiss C Close order");
+    assert_says(&s, 80, 24, "? Help S Send again D Dismiss C Close/refund");
     stage_release(&s);
 }
 
