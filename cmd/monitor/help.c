@@ -15,9 +15,13 @@
 static const struct {
     const char *action, *option, *help;
 } meanings[] = {
+    {"refund", "note", "Record this note instead of \"refunded\"."},
+    {"refund", "service", "Also cover this consumer group."},
+    {"refund", "json", "Print each order's result as JSON."},
     {"close", "order", "Close the order with this id."},
     {"close", "give-up", "Also give up the order's unfinished events."},
     {"close", "service", "With --ensure: also cover this consumer group."},
+    {"close", "new-since", "With --ensure: ignore a give-up from before TIME."},
     {"close", "json", "With --give-up: print each order's result as JSON."},
     {"unclose", "order", "Open the order with this id again."},
     {"note", "order", "Add the note to the order with this id."},
@@ -72,7 +76,7 @@ static const char *help_of_act(const struct arg *args)
 static void add_overview(const struct arg_program *program, const struct arg *args,
                          struct strbuf *out)
 {
-    static const char *const actions[] = {"retry-now", "give-up", "pause", "resume", "dismiss"};
+    static const char *const actions[] = {"retry-now", "give-up", "pause", "resume", "refund"};
 
     usage_add_synopsis(program, out);
     strbuf_adds(
@@ -87,9 +91,9 @@ static void add_overview(const struct arg_program *program, const struct arg *ar
     for (size_t i = 0; i < sizeof(actions) / sizeof(*actions); i++)
         add_question(question_of_option(actions[i]), out);
     usage_add_brief("  --" ACT, help_of_act(args), QUESTION_COLUMN, out);
-    strbuf_adds(
-        out, "`producer --redrive` sends refused orders again. `monitor help NAME` has\n"
-             "examples. `monitor --help all` has the rest: -c FILE, --json, --close and more.\n");
+    strbuf_adds(out,
+                "`producer --redrive` sends refused orders again. `monitor help NAME` has\n"
+                "examples. `monitor --help all` has the rest: -c FILE, --dismiss, --close, etc.\n");
 }
 
 static void add_details(const struct arg_program *program, const struct question *q,

@@ -30,7 +30,7 @@ struct options {
     int64_t pause_ms;
     const char *new_since;
     int64_t new_since_ms; /* from `new_since` */
-    struct arg_list endings;
+    struct arg_list endings, refunds;
     struct selection_args selecting;
     struct selection selection; /* from `selecting` */
     const char *size;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actions/order_action.h"
 #include "monitor/monitor.h"
 #include "options.h"
 
@@ -39,9 +40,15 @@ route_fn serve_object, serve_lines;
 /* --dismiss and --reopen, after monitor_take with the whole inbox. Returns 0, or -1 with `e`. */
 int dismiss_run(struct monitor *m, struct err *e);
 
-/* --close, --unclose and a note on an order, after monitor_take. Returns the exit status, or -1
- * with `e`. */
+/* --close, --unclose and a note on an order; and --refund. Call them after monitor_take. They
+ * return the exit status, or -1 with `e`. */
 int close_run(struct monitor *m, struct err *e);
+int refund_run(struct monitor *m, struct err *e);
+
+/* The two steps of both. The first changes nothing. They return 0, or -1 with `e`. */
+int close_prepare(struct order_action *a, struct selection_values ids, struct err *e);
+int close_carry_out(struct order_action *a, struct plan_preview *preview,
+                    struct plan_result *result, struct err *e);
 
 /* These return the exit status, or -1 with `e`. The first is for --give-up and --retry-now, after
  * monitor_take. The second is for --pause and --resume, and does not open the store. */
@@ -49,7 +56,6 @@ int on_call_events_run(struct monitor *m, struct err *e);
 int on_call_pause_run(struct monitor *m, struct err *e);
 
 /* Waits until the reply is final. Returns 0, or the exit status for a signal that came first. */
-struct tracker_reply;
 int on_call_await(const struct monitor *m, struct tracker_reply *reply);
 
 /* Prints each of the lines as a remark on standard error. */

@@ -31,6 +31,7 @@ struct plan {
     bool names_refusals;        /* one by one, so it may reopen an ending of a closed order */
     bool gives_up;              /* a closing also gives up the order's unfinished events */
     bool ensures;         /* and it takes an unknown or closed order, and needs each confirmation */
+    bool insists;         /* with `ensures`: it is --refund, which the printed commands use, too */
     int64_t new_since_ms; /* with `ensures`: an earlier give-up does not count; or 0 */
     int64_t pause_ms;     /* of ACTION_PAUSED */
 

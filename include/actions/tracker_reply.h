@@ -39,7 +39,8 @@ struct reply_standing {
     bool reaches_kafka;     /* the events that wait there will be given up, too */
     bool has_others;        /* see struct reply_terms */
     bool has_watcher;
-    size_t obeying; /* trackers */
+    bool may_have_lag; /* records of any order may wait unread in Kafka */
+    size_t obeying;    /* trackers */
 };
 struct reply_standing tracker_reply_standing(const struct tracker_reply *r);
 

@@ -153,6 +153,53 @@ void refund_report_add_warnings(const struct refund_results *all, struct strbuf 
         strbuf_adds(out, strbuf_text(&r->warnings));
 }
 
+/* ---- reasons to look at an order ---- */
+
+static bool may_be_booked(const struct refund_result *r)
+{
+    ARRAY_EACH (event, &r->events) {
+        if (event->fate == REFUND_MAY_BE_BOOKED)
+            return true;
+    }
+    return r->has_begun;
+}
+
+static bool withholds_ending(const struct refund_result *r)
+{
+    ARRAY_EACH (event, &r->events) {
+        if (event->is_withheld_ending)
+            return true;
+    }
+    return false;
+}
+
+static void add_doubt(const struct refund_result *r, const char *why, struct strbuf *out)
+{
+    printable_add_line(out, "look at order %s: %s", r->id, why);
+}
+
+bool refund_report_add_doubts(const struct refund_results *all, struct strbuf *out)
+{
+    size_t before = out->len;
+
+    ARRAY_EACH (r, all) {
+        if (r->events.count == 0)
+            add_doubt(r, "no journal has this id", out);
+        if (r->was_too_late)
+            add_doubt(r, "an event was booked although it was given up", out);
+        if (may_be_booked(r))
+            add_doubt(r, "an event may be booked", out);
+        if (withholds_ending(r))
+            add_doubt(r, "an event with a final status is given up", out);
+        if (refund_result_spares_events(all, r))
+            add_doubt(r,
+                      "this only repeats an earlier give-up, which does not stop newer events. "
+                      "Such events are unfinished, or may wait unread in Kafka",
+                      out);
+    }
+    return out->len > before;
+}
+
 /* ---- JSON ---- */
 
 static void put_event(struct json_writer *w, const struct fated_event *event)
@@ -170,15 +217,6 @@ static void put_event(struct json_writer *w, const struct fated_event *event)
     json_time(w, "time", event->proof->line_ms);
     json_bool(w, "is_withheld_ending", event->is_withheld_ending);
     json_end_object(w);
-}
-
-static bool may_be_booked(const struct refund_result *r)
-{
-    ARRAY_EACH (event, &r->events) {
-        if (event->fate == REFUND_MAY_BE_BOOKED)
-            return true;
-    }
-    return r->has_begun;
 }
 
 void refund_report_put(struct json_writer *w, const char *key, const struct refund_results *all,

@@ -1,10 +1,12 @@
 #include "actions/refund_result.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "actions/plan.h"
 #include "actions/refund_advice.h"
 #include "base/utf8.h"
+#include "story/story_actions.h"
 
 static const struct invocation *commands_of(struct store *store)
 {
@@ -48,14 +50,42 @@ static void warn_of_ending(struct refund_result *r, const struct fated_event *ev
     strbuf_addc(&r->warnings, '\n');
 }
 
-/* The shop's `refunded` is meant to follow the give-up, so it needs no warning. */
-static void warn_of_newer(const struct refund_results *all, struct refund_result *r,
-                          struct store *store)
+bool refund_result_spares_events(const struct refund_results *all, const struct refund_result *r)
+{
+    if (!r->is_repeat)
+        return false;
+    ARRAY_EACH (event, &r->events) {
+        if (event->is_newer && fact_is(event->latest, FACT_IS_DEFERRED))
+            return true;
+    }
+    return all->standing.may_have_lag;
+}
+
+static void advise_second_refund(const struct refund_results *all, struct refund_result *r,
+                                 struct store *store)
 {
     const struct refund_command renewal = {.ids = SELECTION_OF(r->id),
                                            .note = all->note,
                                            .ensures = true,
+                                           .insists = all->insists,
                                            .new_since_ms = r->at_ms + 1};
+
+    if (all->reader == PREVIEW_FOR_PAGE) {
+        strbuf_adds(&r->warnings, "only for a new refund, choose \"Refund again\"\n");
+        return;
+    }
+    if (all->insists)
+        strbuf_adds(&r->warnings, "only for a second refund, run the following command. It gives "
+                                  "up all that waits now, even a refund or a cancellation:\n  ");
+    else
+        strbuf_adds(&r->warnings, "only for a new refund, give the order up again:\n  ");
+    refund_advice_add_command(commands_of(store), &renewal, &r->warnings);
+}
+
+/* The shop's `refunded` is meant to follow the give-up, so it needs no warning. Returns true if it
+ * has warned. */
+static bool warn_of_newer(struct refund_result *r)
+{
     bool has_any = false;
 
     ARRAY_EACH (event, &r->events) {
@@ -68,28 +98,63 @@ static void warn_of_newer(const struct refund_results *all, struct refund_result
         printable_add_line(&r->warnings, "warning: %s is newer than the give-up (%s)", name.data,
                            refund_fate_name(event->fate));
     }
-    if (has_any && all->reader == PREVIEW_FOR_PAGE) {
-        strbuf_adds(&r->warnings, "only for a new refund, choose \"New give-up\"\n");
-    } else if (has_any) {
-        strbuf_adds(&r->warnings, "only for a new refund, give the order up again:\n  ");
-        refund_advice_add_command(commands_of(store), &renewal, &r->warnings);
-    }
+    return has_any;
 }
 
-static void finish(const struct refund_results *all, struct refund_result *r, struct store *store)
+static void find_fates(struct refund_result *r, struct store *store)
 {
     store_search_order(store, r->id, &r->found);
     if (r->found.orders.count == 0 || r->found.is_other_id) {
         refund_advice_warn_of_unknown(r->id, r->similar_ids, &r->warnings);
         return;
     }
-    ARRAY_EACH (story, &r->found.orders)
+    ARRAY_EACH (story, &r->found.orders) {
         story_fates(story, &r->events);
+        r->was_too_late |= story_booked_late(story) != NULL;
+    }
+}
+
+static void finish(const struct refund_results *all, struct refund_result *r, struct store *store)
+{
+    find_fates(r, store);
     ARRAY_EACH (event, &r->events) {
         if (event->is_withheld_ending)
             warn_of_ending(r, event, store);
     }
-    warn_of_newer(all, r, store);
+    if (warn_of_newer(r) || (all->insists && refund_result_spares_events(all, r)))
+        advise_second_refund(all, r, store);
+}
+
+void refund_results_continue(struct refund_results *all, const struct refund_results *earlier,
+                             const struct tracker_reply *reply)
+{
+    assert(all->count == earlier->count);
+    ARRAY_EACH (r, all) {
+        const struct refund_result *before = &earlier->items[r - all->items];
+
+        r->is_repeat = before->is_repeat;
+        r->dismissed = before->dismissed;
+        r->has_begun = before->has_begun || tracker_reply_has_begun(reply, r->id);
+    }
+}
+
+bool refund_results_lack_outcome(const struct refund_results *all, struct store *store)
+{
+    bool lacks = false;
+
+    ARRAY_EACH (r, all) {
+        struct fated_events events = {0};
+        struct search found;
+
+        store_search_order(store, r->id, &found);
+        ARRAY_EACH (story, &found.orders)
+            story_fates(story, &events);
+        ARRAY_EACH (event, &events)
+            lacks |= event->fate == REFUND_REQUESTED;
+        free(events.items);
+        search_release(&found);
+    }
+    return lacks;
 }
 
 void refund_results_finish(struct refund_results *all, const struct tracker_reply *reply,
@@ -103,7 +168,7 @@ void refund_results_finish(struct refund_results *all, const struct tracker_repl
         all->standing = tracker_reply_standing(reply);
     all->lacks_lines = plan_catch_up(store, clock, &ignored) < 0;
     ARRAY_EACH (r, all) {
-        r->has_begun = reply && tracker_reply_has_begun(reply, r->id);
+        r->has_begun |= reply && tracker_reply_has_begun(reply, r->id);
         finish(all, r, store);
     }
     all->lacks_lines |= plan_check_store(store, &ignored) < 0;

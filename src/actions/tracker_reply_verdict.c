@@ -146,6 +146,25 @@ bool tracker_reply_has_begun(const struct tracker_reply *r, const char *id)
     return begun_orders_has(&r->orders, id);
 }
 
+/* The lag includes the finished records that wait only for their journal lines. */
+static bool has_read_all(const struct tracker_log *known)
+{
+    if (known->metrics.assigned == 0)
+        return true;
+    return known->metrics.lag >= 0 && known->metrics.lag <= known->retry_report.finished;
+}
+
+static bool may_have_lag(const struct tracker_reply *r)
+{
+    for (size_t i = 0; i < r->targets.count; i++) {
+        const struct target *target = &r->targets.items[i];
+
+        if (target->runs && !(r->listeners[i].has_counts && has_read_all(&target->known)))
+            return true;
+    }
+    return false;
+}
+
 struct reply_standing tracker_reply_standing(const struct tracker_reply *r)
 {
     return (struct reply_standing){
@@ -155,6 +174,7 @@ struct reply_standing tracker_reply_standing(const struct tracker_reply *r)
         .reaches_kafka = reply_has_rule(r) && !tracker_reply_has_failed(r),
         .has_others = r->terms.has_others,
         .has_watcher = targets_have_role(&r->targets, ROLE_WATCHER),
+        .may_have_lag = may_have_lag(r),
         .obeying = reply_count_obeying(r),
     };
 }

@@ -172,8 +172,9 @@ drop_orders() {
   refuse_orders
   fail_at_sunpay
   PATH=$PWD/bin:$PATH
-  replaces ' ID ' ' SO-302 '
-  prints '*until monitor *' '^SO-302 is closed.*paid +given up'
+  replaces ' ID' ' SO-302'
+  exits 'monitor --refund *' 0 3 # a retry may be in flight
+  prints 'monitor --refund *' '^SO-302 is closed.*paid +given up'
   follow docs/on-call.md
 }
 
@@ -195,8 +196,9 @@ drop_orders() {
   prints "* --cause 'order.id_path' *" '3 refusals dismissed, 18 open'
 
   prints '* --order SO-301 *' '^1 event given up.*next for the handler: cancelled of order SO-301'
-  prints '* --give-up --order SO-302 *' '^SO-302 is closed.*paid +given up'
-  prints '* --ensure *' 'already given up at .*has confirmed'
+  exits '* --refund *' 0 3 # a retry may be in flight
+  prints '* --refund SO-302 --note *' '^SO-302 is closed.*paid +given up'
+  prints '* --refund SO-302' 'already given up at .*has confirmed'
   prints '* --retry-now' '1 event failed again'
   prints '* --pause *' 'the tracker is paused until'
   prints '* --resume' 'no longer paused'

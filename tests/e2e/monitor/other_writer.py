@@ -48,7 +48,7 @@ RECORDED = {("order.noted", "R-1"), ("refusal.dismissed", "R-1"), ("order.closed
 COMMANDS = [
     "--retrying", "--retrying --json", "--retrying --csv", "refused --by-cause", "report", *(f"order {text}" for text in SEARCHES),
     "--note called --order R-1", "--dismiss R-1", "--reopen R-1", "--close R-1 --note paid", "--unclose R-1",
-    "--retry-now --order F-1", "--give-up --order F-2", "--close --give-up --order F-3 --note refunded",
+    "--retry-now --order F-1", "--give-up --order F-2", "--close --give-up --order F-3 --note refunded", "--refund F-3",
     "producer -c tracker.yaml --redrive --order R-2", "--pause 30m", "--resume", "order F-3", "report",
 ]
 

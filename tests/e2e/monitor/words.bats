@@ -213,7 +213,7 @@ END
   for words in "refused --help" "--refused -h" "--help refused" "help --refused"; do
     same "$words" "help refused"
   done
-  for name in act retrying retry-now give-up pause resume; do
+  for name in act retrying retry-now give-up pause resume refund; do
     monitor --help | grep -e "^  --$name "
   done
   monitor --help | grep 'Actions are always options'
@@ -250,6 +250,7 @@ END
     run -1 grep -E 'Print|refusals|inbox|dead letters' options.txt
   done
   monitor help close | grep -e '--order ID  *Close the order'
+  monitor help refund | paste -s -d ' ' | grep 'moves no money.*not for a partial refund'
   monitor help pause | grep -e '--service NAME  *Pause only'
 }
 

@@ -222,6 +222,65 @@ TEST(a_give_up_from_before_the_time_does_not_count_and_the_same_time_only_repeat
     assert_int_equal(story_refund_ms(tracked_story("A")), second_ms);
 }
 
+/* ---- reasons to look at an order ---- */
+
+static const char *doubts_with(const char *metrics)
+{
+    answers(0, "\"unbounded\":0", metrics);
+    reply_after(TRACKER_REPLY_SILENCE_MS);
+    refund_results_finish(&result.refunds, result.reply, STORE, clock_system());
+    strbuf_reset(&said);
+    refund_report_add_doubts(&result.refunds, &said);
+    return strbuf_text(&said);
+}
+
+#define WITH_LAG(lag)                                                            \
+    "\"lag\":" lag ",\"topic_partitions\":1,\"partitions\":[{\"partition\":0}]," \
+    "\"gives_up_orders\":true"
+
+TEST(records_in_kafka_are_a_doubt_only_in_a_repeat_and_an_unknown_lag_counts)
+{
+    EVENT("A", "created");
+    refund("A");
+    assert_string_equal(doubts_with(WITH_LAG("7")), "");
+    refund("A");
+    assert_string_equal(doubts_with(WITH_LAG("0")), "");
+    refund("A");
+    assert_has(doubts_with(WITH_LAG("7")), "only repeats");
+    refund("A");
+    assert_has(doubts_with(WITH_LAG("null")), "only repeats");
+}
+
+TEST(an_event_that_was_booked_between_two_rounds_is_a_doubt)
+{
+    struct tracked_event paid = FAILS("A", "paid");
+
+    refund("A");
+    tracked.now_ms += SECONDS(1);
+    ends(paid, NULL);
+    refund("A");
+    assert_has(doubts_with(OBEYS_RULES), "booked although it was given up");
+}
+
+TEST(a_later_round_keeps_what_the_first_has_done_and_seen)
+{
+    struct plan_result first;
+    struct tracked_event paid;
+
+    EVENT("A", "checked", .error = "vat is required");
+    paid = FAILS("A", "paid");
+    refund("A");
+    ends(paid, NULL);
+    reply_after(TRACKER_REPLY_SILENCE_MS);
+    first = result;
+    result = (struct plan_result){0};
+    refund("A");
+    refund_results_continue(&result.refunds, &first.refunds, first.reply);
+    plan_result_release(&first);
+    assert_has(outcome(), "A is closed, and the tracker has confirmed it. 1 refusal is dismissed.");
+    assert_has(said.data, "A request for A may have begun");
+}
+
 TEST(the_time_of_a_new_refund_is_absolute_and_not_in_the_future)
 {
     static const char *const wrong[] = {"2h", "today", "now", "", "2099-01-01T00:00:00Z"};
