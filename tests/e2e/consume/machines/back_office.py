@@ -1,19 +1,21 @@
-"""Refunds orders. It runs the commands that the monitor prints, so it also works with a version that lacks --ensure."""
+"""Refunds orders. It runs the commands that the monitor prints, so it also works with a version that lacks --ensure or --refund."""
 
 import functools
+import math
 import random
 import re
 import shlex
 import time
 
+import troubles
 from diary import Period, Refund, moment_of
 
-CHANCES = {"ensures": 0.5, "is_announced": 0.8, "is_backdated": 0.6, "is_repeated": 0.3}
+CHANCES = {"ensures": 0.5, "is_announced": 0.8, "is_backdated": 0.6, "is_repeated": 0.3, "is_one_step": 0.5}
 
 
 def with_ensure(words):
     """The manual says to repeat a refund with --ensure. A plain repeat can be a new give-up, which covers newer events."""
-    return words if "--ensure" in words else [*words, "--ensure"]
+    return words if "--ensure" in words or "--refund" in words else [*words, "--ensure"]
 
 
 class BackOffice:
@@ -25,13 +27,25 @@ class BackOffice:
     def can_ensure(self):
         return self.day.desk.run("monitor", "--ensure", "--help", is_shown=False).returncode == 0
 
+    @functools.cached_property
+    def can_refund(self):
+        return self.day.desk.run("monitor", "help", "refund", is_shown=False).returncode == 0
+
     def draws(self, refund, trait):
         """The result does not depend on how often a command had to be repeated."""
         number = self.diary.refunded.index(refund.order)
         return random.Random(f"{trait} {self.day.seed} {number}").random() < CHANCES[trait]
 
-    def command(self, order, ensures):
-        return ["monitor", *self.day.journals, "--close", "--give-up", *["--ensure"] * ensures, "--order", order, "--note", "refunded"]
+    def expects_confirmation(self):
+        """Otherwise --refund would wait for a minute, and the trouble would last for that long, too."""
+        present = {period.what for period in self.diary.troubles if period.end == math.inf}
+        of_handler = {trouble for trouble, alarm in troubles.OUTAGES.items() if alarm == troubles.HANDLER_ALARM}
+        return present <= {trouble.__name__ for trouble in troubles.HARMLESS | of_handler}
+
+    def command(self, refund, ensures):
+        if self.draws(refund, "is_one_step") and self.expects_confirmation() and self.can_refund:
+            return ["monitor", *self.day.journals, "--refund", refund.order]
+        return ["monitor", *self.day.journals, "--close", "--give-up", *["--ensure"] * ensures, "--order", refund.order, "--note", "refunded"]
 
     def follow(self, refund, commands):
         """Runs the commands, and those that they print. Returns the ones that have to be repeated."""
@@ -40,10 +54,10 @@ class BackOffice:
             done = self.person.type(*words)
             refund.text += done.stdout
             refund.results.append((self.diary.commands[-1].begin, done.stdout))
-            printed = [shlex.split(line) for line in re.findall(r"^  (monitor .*--give-up .*)", done.stdout, re.M)]
+            printed = [shlex.split(line) for line in re.findall(r"^  (monitor .*--(?:give-up|refund) .*)", done.stdout, re.M)]
             printed = [each for each in printed if "--new-since" not in each]  # that is only for a new refund
             commands += [each for each in printed if each not in commands]
-            if done.returncode != 0 and (words in printed or not printed):
+            if done.returncode == 1 and (words in printed or not printed):
                 failed.append(words)
         return failed
 
@@ -77,9 +91,9 @@ class BackOffice:
         refund = Refund(order)
         for event in self.diary.orders[order]:
             event.refund = refund
-        self.pursue(refund, [self.command(order, self.draws(refund, "ensures") and self.can_ensure)])
+        self.pursue(refund, [self.command(refund, self.draws(refund, "ensures") and self.can_ensure)])
         if self.draws(refund, "is_repeated") and self.can_ensure and refund.is_confirmed:
-            self.follow(refund, [self.command(order, True)])  # as after a crash of the back office
+            self.follow(refund, [self.command(refund, True)])  # as after a crash of the back office
 
     def insist(self):
         """Returns True if each refund is confirmed."""

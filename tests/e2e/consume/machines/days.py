@@ -41,6 +41,7 @@ def count(diary, breaches):
         "events": len(events),
         "events that were dismissed or given up": sum(any(p.begin < e.stored for p in e.settled) for e in events),
         "refunds": len(diary.refunds()),
+        "commands with --refund": sum("--refund" in c.what for c in diary.commands),
         "refunds of an order that no journal had": sum("warning: no journal has" in r.text for r in diary.refunds()),
         "fates that refunds have printed": sum(len(list(judge.fates_of(r))) for r in diary.refunds()),
         "refunds that came too late": sum("came too late" in r.story for r in diary.refunds()),

@@ -30,7 +30,8 @@ class Person:
         command.close()
         command.text = done.stdout
         self.diary.commands.append(command)
-        assert done.returncode in (0, 1), f"{command.what} has ended with {done.returncode}"
+        statuses = (0, 1, 3) if "--refund" in words else (0, 1)  # 3 is a confirmed refund that needs a look
+        assert done.returncode in statuses, f"{command.what} has ended with {done.returncode}"
         return done
 
     def monitor(self, *words):
