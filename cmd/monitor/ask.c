@@ -4,16 +4,18 @@
 #include "run.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "actions/refund_advice.h"
 #include "base/standard.h"
 #include "base/stop.h"
 #include "base/time_units.h"
+#include "fit.h"
 #include "journal_hint.h"
 #include "monitor/health/held_back.h"
 #include "text/format.h"
+#include "text/line_wrap.h"
 #include "text/plural.h"
 
 /* ---- what keeps an answer from being right ---- */
@@ -88,20 +90,18 @@ static void report_waiting(const struct figures *f)
 
     held_back_add_doubt(f, &held);
     if (held.len > 0)
-        fprintf(stderr, "monitor: %s\n", held.data);
+        fit_say("monitor: %s\n", held.data);
     if (held_back_since(f))
         return;
     if (f->services && (f->state == FLOW_STOPPED || f->state == FLOW_GONE))
-        fprintf(stderr,
-                "monitor: the tracker of the trace does not run, and has seen nothing since %s: "
+        fit_say("monitor: the tracker of the trace does not run, and has seen nothing since %s: "
                 "orders may have a newer status\n",
                 since.text);
     else if (f->services && f->services->known_until_ms < f->now_ms - MINUTE_MS)
-        fprintf(stderr,
-                "monitor: the trace has seen nothing since %s: orders may have a newer status\n",
+        fit_say("monitor: the trace has seen nothing since %s: orders may have a newer status\n",
                 since.text);
     else if (f->lag.messages > 0 && !((double)f->lag.messages < f->rate_10s))
-        fprintf(stderr, "monitor: %s %s waiting in Kafka: orders may have a newer status\n",
+        fit_say("monitor: %s %s waiting in Kafka: orders may have a newer status\n",
                 format_count(f->lag.messages).text,
                 ONE_OR_MANY(f->lag.messages, "event is", "events are"));
 }
@@ -116,24 +116,22 @@ static void report_gaps(const struct monitor *m, const struct err *e)
     monitor_report_holes(m, e);
     if (status->journals.kind != ERR_NONE && !status->completeness.has_hole &&
         e->kind == ERR_NONE && m->figures.events_reader.state == READER_OPEN)
-        fprintf(stderr, "monitor: %s\n", status->journals.text);
+        fit_say("monitor: %s\n", status->journals.text);
     completeness_add_losses(&status->completeness, &losses);
     if (losses.len > 0)
-        fprintf(stderr, "monitor: %s\n", losses.data);
+        fit_say("monitor: %s\n", losses.data);
     if (status->dismissals.kind != ERR_NONE && !monitor_has_trait(m, NEEDS_DISMISSALS))
-        fprintf(stderr, "monitor: %s\n", status->dismissals.text);
+        fit_say("monitor: %s\n", status->dismissals.text);
     if (status->actions.kind != ERR_NONE)
-        fprintf(stderr, "monitor: %s\n", status->actions.text);
+        fit_say("monitor: %s\n", status->actions.text);
     if (store_lacks_watcher(m->store) && e->kind != ERR_IN_USE &&
         !monitor_has_trait(m, IGNORES_LAG))
-        fputs("monitor: this answer may be out of date; only the group's watcher sees what other "
-              "trackers and operators do\n",
-              stderr);
+        fit_say("monitor: this answer may be out of date; only the group's watcher sees what other "
+                "trackers and operators do\n");
     if (m->figures.completeness.is_recent_only)
-        fputs("monitor: with --no-history, only the latest orders are counted\n", stderr);
+        fit_say("monitor: with --no-history, only the latest orders are counted\n");
     if (status->bad_lines > 0)
-        fprintf(stderr,
-                "monitor: %" PRId64 " line%s cannot be read, so orders may be missing; a journal "
+        fit_say("monitor: %" PRId64 " line%s cannot be read, so orders may be missing; a journal "
                 "has one JSON object on each line\n",
                 status->bad_lines, PLURAL_S(status->bad_lines));
     if (!monitor_has_trait(m, IGNORES_LAG) && (!is_about_refusals || m->figures.services))
@@ -148,7 +146,7 @@ static void report_lost_rules(struct monitor *m)
         monitor_read_store(m, INT64_MAX); /* the action may have been the repair */
     refund_advice_warn_of_lost(&store_status(m->store)->lost_rules, &m->invocation,
                                "monitor: ", &warnings);
-    fputs(strbuf_text(&warnings), stderr);
+    fit_say("%s", strbuf_text(&warnings));
 }
 
 /* ---- the run ---- */
@@ -159,6 +157,23 @@ static int act(struct monitor *m, struct err *e)
     return m->options->question->act(m, e);
 }
 
+static int width_of_text(const struct monitor *m)
+{
+    const struct options *o = m->options;
+
+    if (o->json || o->csv || o->size || monitor_has_trait(m, KEEPS_LINES))
+        return 0;
+    return fit_columns(STDOUT_FILENO);
+}
+
+static void wrap(struct strbuf *text, int width)
+{
+    LOCAL_STRBUF lines = *text;
+
+    *text = (struct strbuf){0};
+    line_wrap_add(text, strbuf_text(&lines), width);
+}
+
 int ask_write(struct monitor *m, struct strbuf *out, struct err *e)
 {
     const struct options *o = m->options;
@@ -166,7 +181,8 @@ int ask_write(struct monitor *m, struct strbuf *out, struct err *e)
     struct request request = {.selection = o->selection,
                               .operand = q->operand ? options_value(o, q->option) : NULL,
                               .max_rows = SIZE_MAX,
-                              .since_ms = m->trackers.since_ms};
+                              .since_ms = m->trackers.since_ms,
+                              .width = width_of_text(m)};
     struct reply reply = {.body = out};
     struct arena ids = {0};
     writer_fn *write = o->json ? q->json : q->text;
@@ -177,7 +193,9 @@ int ask_write(struct monitor *m, struct strbuf *out, struct err *e)
     if (q->filters & (FOR_ORDERS | FOR_REFUSALS)) /* --retrying selects as its actions do */
         store_find_ids(m->store, &request.selection, &ids);
     rc = write ? write(m, &request, &reply, e) : 0;
-    fputs(strbuf_text(&reply.remarks), stderr);
+    if (request.width > 0)
+        wrap(out, request.width);
+    fit_say("%s", strbuf_text(&reply.remarks));
     strbuf_release(&reply.remarks);
     arena_release(&ids);
     return rc;
@@ -207,7 +225,7 @@ static bool is_quick_look(const struct options *o)
     if (!o->no_history || !question_takes(o->question, "no-history"))
         return false;
     if (is_list)
-        fputs("monitor: --no-history has no effect on a list\n", stderr);
+        fit_say("monitor: --no-history has no effect on a list\n");
     return !is_list;
 }
 
@@ -280,7 +298,7 @@ int ask_run(struct monitor *m, struct err *e)
     if (monitor_has_trait(m, NEEDS_KEPT_STORE) && !store_status(m->store)->path)
         return err_set(e, ERR_USAGE, "--index needs a folder: set monitor.index_folder");
     if (monitor_has_trait(m, NEEDS_KEPT_STORE) && !store_check(m->store))
-        fputs("monitor: the store is damaged, and is being rebuilt\n", stderr);
+        fit_say("monitor: the store is damaged, and is being rebuilt\n");
     m->scope = scope_of(m->options);
     if (m->options->is_attempt && !has_order(m))
         return ASK_NO_ORDER;

@@ -1,6 +1,5 @@
 #include "choose_question.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -8,6 +7,7 @@
 #include "base/list.h"
 #include "config/suggest.h"
 #include "config/value.h"
+#include "fit.h"
 #include "journal/folder/journal_folder.h"
 #include "journal/tracker_paths.h"
 #include "meant_question.h"
@@ -366,7 +366,7 @@ void words_warn_of_journals(const struct options *o, const struct config *cfg)
         strbuf_adds(&advice, "`monitor order ID` searches for an order");
     else
         return;
-    fprintf(stderr, "monitor: %s is treated as a journal file; %s\n", value_quote(w->value).text,
+    fit_say("monitor: %s is treated as a journal file; %s\n", value_quote(w->value).text,
             advice.data);
 }
 

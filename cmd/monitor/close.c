@@ -3,11 +3,9 @@
 
 #include "run.h"
 
-#include <stdio.h>
-
 #include "actions/order_action.h"
-#include "base/standard.h"
 #include "base/utf8.h"
+#include "fit.h"
 #include "journal/action_file.h"
 #include "text/plural.h"
 
@@ -40,7 +38,7 @@ static int report(const struct order_action *a, struct err *e)
         add_deed(a, o, &out);
         strbuf_addc(&out, '\n');
     }
-    return standard_print(&out, e);
+    return fit_print(&out, e);
 }
 
 /* ---- the run ---- */
@@ -67,7 +65,7 @@ int close_carry_out(struct order_action *a, struct plan_preview *preview,
     order_action_preview(a, preview);
     rc = order_action_carry_out(a, what, result, e);
     already_sent_write(&result->late, "monitor: ", &too_late);
-    fputs(strbuf_text(&too_late), stderr);
+    fit_say("%s", strbuf_text(&too_late));
     return rc;
 }
 

@@ -3,11 +3,10 @@
 #include "run.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
-#include "base/standard.h"
 #include "base/utf8.h"
+#include "fit.h"
 #include "history/summary/cause_hint.h"
 #include "journal/action_file.h"
 #include "actions/action_write.h"
@@ -81,8 +80,7 @@ static int change_refusals(const struct monitor *m, const struct inbox *box, str
     plan_refusals(&plan, m->store, (const struct refusal *const *)box->refusals.items,
                   box->refusals.count, what.at_ms, &preview);
     if (preview.of_closed_orders > 0)
-        fprintf(stderr,
-                "monitor: %" PRId64
+        fit_say("monitor: %" PRId64
                 " left dismissed, because the order is closed; use --unclose --order ID\n",
                 preview.of_closed_orders);
     if (preview.refusals > 0)
@@ -125,7 +123,7 @@ static bool name_unmatched(const struct monitor *m, const struct inbox *box,
                               &text);
     similar_orders_write(m->store, &o->selection, matches, "monitor: ", &text);
     cause_hint_of_inbox(&store_answers(m->store)->inbox, &o->selection, "monitor: ", &text);
-    fputs(strbuf_text(&text), stderr);
+    fit_say("%s", strbuf_text(&text));
     hash_table_release(&matches->values);
     return are_retrying;
 }
@@ -156,7 +154,7 @@ static int change_without_watcher(const struct monitor *m, const struct inbox *b
     if (action_write_assumptions(m->store, box, what, e) < 0)
         return -1;
     add_result(m->options, "unconfirmed event", assumed, open, &out);
-    if (standard_print(&out, e) < 0)
+    if (fit_print(&out, e) < 0)
         return -1;
     if (box->refusals.count > 0 && store_check_watcher(m->store, e) < 0)
         return err_wrap(e, "the refusals are unchanged");
@@ -187,7 +185,7 @@ int dismiss_run(struct monitor *m, struct err *e)
         return 1;
     rc = change_refusals(m, box, what, assumed > 0, &result, e);
     already_sent_write(&result.late, "monitor: ", &warning);
-    fputs(strbuf_text(&warning), stderr);
+    fit_say("%s", strbuf_text(&warning));
     if (rc < 0)
         return -1;
     if (!o->reopen)
@@ -197,5 +195,5 @@ int dismiss_run(struct monitor *m, struct err *e)
         rc = action_write_assumptions(m->store, box, what, e);
     if (rc == 0)
         add_result(o, "unconfirmed event", assumed, all->unconfirmed, &out);
-    return standard_print(&out, rc == 0 ? e : NULL) < 0 ? -1 : rc;
+    return fit_print(&out, rc == 0 ? e : NULL) < 0 ? -1 : rc;
 }

@@ -1,10 +1,10 @@
 #include "journal_hint.h"
 
 #include <glob.h>
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "fit.h"
 #include "instance/instance.h"
 #include "monitor/follow/tail.h"
 
@@ -84,8 +84,7 @@ static void print_other_instances(const struct config *cfg, const struct options
         return;
     instance_add_others(&shown, &others);
     if (others.len > 0)
-        fprintf(
-            stderr,
+        fit_say(
             "monitor: these settings leave out other instances: %s; for all, add --events '%s'\n",
             others.data, INSTANCE_ALL_JOURNALS);
 }
@@ -96,13 +95,12 @@ void journal_hint_print(const struct config *cfg, const struct options *o)
 
     print_other_instances(cfg, o);
     if (pattern)
-        fprintf(stderr,
-                "monitor: this folder has no tracker.events; for its journals, add --events '%s'\n",
+        fit_say("monitor: this folder has no tracker.events; for its journals, add --events '%s'\n",
                 pattern);
     for (size_t i = 0; i < TRACES; i++) {
         const char *why = why_trace(cfg, o, i);
 
         if (why)
-            fprintf(stderr, "monitor: %s; for its trace, add -c %s\n", why, traces[i].settings);
+            fit_say("monitor: %s; for its trace, add -c %s\n", why, traces[i].settings);
     }
 }

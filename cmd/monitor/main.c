@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/process.h"
 #include "choose_question.h"
+#include "fit.h"
 #include "journal_hint.h"
 #include "monitor/health/health.h"
 #include "run.h"
@@ -85,7 +86,7 @@ static int report_error(const struct options *o, char **argv, const struct err *
 {
     bool is_plugin = o->question && (o->question->traits & IS_PLUGIN);
 
-    fprintf(stderr, "monitor: %s\n", e->text);
+    fit_say("monitor: %s\n", e->text);
     for (char **word = argv + 1; *word; word++)
         is_plugin |= strcmp(*word, "--check") == 0;
     if (!is_plugin)

@@ -5,7 +5,6 @@
 #include "run.h"
 
 #include <poll.h>
-#include <stdio.h>
 
 #include "actions/order_action.h"
 #include "actions/refund_advice.h"
@@ -13,6 +12,7 @@
 #include "base/stop.h"
 #include "base/time_units.h"
 #include "base/utf8.h"
+#include "fit.h"
 
 #define PATIENCE_MS       MINUTE_MS
 #define BETWEEN_ROUNDS_MS 3000 /* each round adds lines to the files of actions */
@@ -197,7 +197,7 @@ static int insist(struct refunding *r, int64_t until_ms, struct err *e)
 {
     int status = 0;
 
-    fputs("monitor: waiting up to a minute for the trackers to confirm the refund\n", stderr);
+    fit_say("monitor: waiting up to a minute for the trackers to confirm the refund\n");
     while (status == 0 && lacks_confirmation(r) && await_next_round(r, until_ms))
         status = ask_again(r, e);
     if (status != 0)
@@ -222,7 +222,7 @@ static int print_results(const struct monitor *m, const struct refund_results *a
         refund_report_put(&w, NULL, all, &all->items[i]);
         strbuf_addc(&out, '\n');
     }
-    return standard_print(&out, e);
+    return m->options->json ? standard_print(&out, e) : fit_print(&out, e);
 }
 
 static int report(struct refunding *r, struct err *e)

@@ -25,6 +25,7 @@
 #include "monitor/report/services_report.h"
 #include "monitor/report/sql_doubts.h"
 #include "monitor/report/story_report.h"
+#include "text/line_wrap.h"
 #include "text/plural.h"
 
 /* ---- one order ---- */
@@ -45,6 +46,23 @@ static int report_miss(const struct monitor *m, const struct search *found,
     return err_set(e, ERR_RUNTIME, "%s", text.data);
 }
 
+static bool has_only_matches(const struct search *found)
+{
+    if (found->orders.count + found->related.count > 0 || found->is_older)
+        return false;
+    return found->matches.count > 0;
+}
+
+/* A person has found what was meant. The exit status still says that no order has this id. */
+static int point_to_matches(const struct monitor *m, const struct search *found, struct err *e)
+{
+    LOCAL_STRBUF text = {0};
+
+    command_add_hint(&m->invocation, HINT("for the events of an order, run ", "order ID"), &text);
+    miss_report_add_doubts(found, &text);
+    return err_set(e, ERR_RUNTIME, "%s", text.data);
+}
+
 static int search(struct monitor *m, const struct request *r, bool as_json, struct reply *out,
                   struct err *e)
 {
@@ -58,12 +76,14 @@ static int search(struct monitor *m, const struct request *r, bool as_json, stru
     retried_add_found(&m->figures, &found, &retried);
     if (!as_json && retried.len > 0)
         strbuf_addf(out->body, "%s\n", retried.data);
-    if (found.orders.count == 0 && (as_json || found.related.count == 0))
+    if (r->width > 0 && has_only_matches(&found) && retried.len == 0)
+        rc = point_to_matches(m, &found, e);
+    else if (found.orders.count == 0 && (as_json || found.related.count == 0))
         rc = report_miss(m, &found, &retried, &out->remarks, e);
     else if (as_json)
         search_report_lines(&found, out->body);
     else
-        story_report_text(&found, 0, m->figures.now_ms, clock_utc_offset, out->body);
+        story_report_text(&found, r->width, m->figures.now_ms, clock_utc_offset, out->body);
     if (rc == 0 && as_json)
         story_report_cut(&found, "monitor: ", &out->remarks);
     miss_report_matches(&found, clock_utc_offset, &out->remarks);
@@ -499,11 +519,12 @@ int write_retrying_csv(struct monitor *m, const struct request *r, struct reply 
 
 /* ---- services ---- */
 
-static int list_services(const struct monitor *m, bool as_json, struct reply *out, struct err *e)
+static int list_services(const struct monitor *m, const struct request *r, bool as_json,
+                         struct reply *out, struct err *e)
 {
     if (!m->figures.services)
         return err_set(e, ERR_RUNTIME, "the journal contains no lines written by a trace");
-    services_report(m->figures.services, m->figures.now_ms, as_json, out->body);
+    services_report(m->figures.services, m->figures.now_ms, as_json, r->width, out->body);
     if (!as_json)
         close_text(m, out);
     return 0;
@@ -511,15 +532,13 @@ static int list_services(const struct monitor *m, bool as_json, struct reply *ou
 
 int write_services(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
-    (void)r;
-    return list_services(m, false, out, e);
+    return list_services(m, r, false, out, e);
 }
 
 int write_services_json(struct monitor *m, const struct request *r, struct reply *out,
                         struct err *e)
 {
-    (void)r;
-    return list_services(m, true, out, e);
+    return list_services(m, r, true, out, e);
 }
 
 /* ---- incidents ---- */
@@ -582,6 +601,10 @@ static int run_sql(struct monitor *m, const struct request *r,
 
     if (rc == 0) {
         report(&result, out->body);
+        if (r->width > 0 && !line_wrap_fits(strbuf_text(out->body), r->width)) {
+            strbuf_reset(out->body);
+            sql_report_list(&result, out->body);
+        }
         sql_doubts_write(r->operand, &result, &out->remarks);
     }
     sql_result_release(&result);
@@ -607,12 +630,11 @@ int write_sql_csv(struct monitor *m, const struct request *r, struct reply *out,
 
 int write_report(struct monitor *m, const struct request *r, struct reply *out, struct err *e)
 {
-    (void)r;
     (void)e;
     if (m->options->size)
         monitor_screen_text(m, m->options->width, m->options->height, out->body);
     else
-        report_text(&m->figures, out->body);
+        report_text(&m->figures, r->width, out->body);
     return 0;
 }
 

@@ -7,30 +7,59 @@
 #include "base/utf8.h"
 #include "text/screen.h"
 
+#define ESCAPED_QUOTE "'\\''"
+
 static bool is_option(const char *word)
 {
     return word[0] == '-' && word[1] != ' ' && word[1] != '\0';
 }
 
+static bool begins_with(const char *word, const char *start)
+{
+    return strncmp(word, start, strlen(start)) == 0;
+}
+
 static bool takes_word(const char *word)
 {
     static const char *const programs[] = {"monitor ", "chmod ", "docker ", "compose "};
+    const char *slash = memrchr(word, '/', strcspn(word, " "));
 
     for (size_t i = 0; i < sizeof(programs) / sizeof(*programs); i++)
-        if (strncmp(word, programs[i], strlen(programs[i])) == 0)
+        if (begins_with(slash ? slash + 1 : word, programs[i]))
             return true;
     return is_option(word);
 }
 
-/* Returns the end of what must stay on one row: a word, or a program with its options and their
- * values. */
-static const char *end_of_piece(const char *word)
+/* As in `monitor order ID` and `monitor -c trace.yaml services`. `before` may be NULL. */
+static bool continues_question(const char *before, const char *word)
+{
+    if (!before)
+        return false;
+    return begins_with(word, "order ") || begins_with(before, "-c ") ||
+           begins_with(before, "--events ");
+}
+
+/* Returns the quote that ends a word for the shell, as in 'it'\''s late'; or NULL. */
+static const char *find_last_quote(const char *word)
+{
+    const char *quote = *word == '\'' ? strchr(word + 1, '\'') : NULL;
+
+    while (quote && strncmp(quote, ESCAPED_QUOTE, strlen(ESCAPED_QUOTE)) == 0)
+        quote = strchr(quote + strlen(ESCAPED_QUOTE), '\'');
+    return quote;
+}
+
+const char *paragraph_end_of_piece(const char *word)
 {
     const char *end = strchrnul(word, ' ');
+    const char *before = NULL;
 
-    while (*end && !strchr(",;:", end[-1]) && (takes_word(word) || is_option(end + 1))) {
-        const char *quote = end[1] == '\'' ? strchr(end + 2, '\'') : NULL;
+    while (*end && !strchr(",;:", end[-1])) {
+        const char *quote = find_last_quote(end + 1);
 
+        if (!takes_word(word) && !is_option(end + 1) && !continues_question(before, word))
+            break;
+        before = word;
         word = end + 1;
         end = strchrnul(quote ? quote : word, ' ');
     }
@@ -54,7 +83,7 @@ void paragraph_add(struct strbuf *out, const char *text, int column, int width)
 
     printable_adds(&safe, text);
     for (const char *at = strbuf_text(&safe); *(at += strspn(at, " ")); gap = 1) {
-        size_t len = (size_t)(end_of_piece(at) - at);
+        size_t len = (size_t)(paragraph_end_of_piece(at) - at);
         bool follows_colon = gap > 0 && out->data[out->len - 1] == ':';
 
         if (gap > 0 &&

@@ -285,7 +285,7 @@ const char *shop_story(const char *id, bool as_json)
 
 const char *shop_services(bool as_json)
 {
-    services_report(shop_take()->services, shop.now_ms, as_json, &shop.answer);
+    services_report(shop_take()->services, shop.now_ms, as_json, 0, &shop.answer);
     return shop.answer.data;
 }
 

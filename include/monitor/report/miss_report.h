@@ -23,3 +23,6 @@ void miss_report_put_matches(struct json_writer *w, const struct search *s);
 /* Writes the members of the page's answer. The text begins with `doubts`, which are whole lines. */
 void miss_report_put(struct json_writer *w, const struct search *s, const char *doubts,
                      int (*offset_at)(int64_t ms));
+
+/* Continues a sentence in `out` with the similar ids, and with what the search has left out. */
+void miss_report_add_doubts(const struct search *s, struct strbuf *out);

@@ -6,7 +6,8 @@
 /* All about the open refusals of an order that was searched for: summary, whole error, detail,
  * record, and the commands that deal with each. Pure. */
 
-/* On the screen, a JSON record is laid out on several lines. Elsewhere it is one line to copy. */
+/* On the screen or in a terminal, a JSON record is laid out on several lines, and several refusals
+ * share their commands if they can. Elsewhere a record is one line to copy. */
 void refusal_report_text(const struct search *s, const struct story *story, bool is_on_screen,
                          struct strbuf *out);
 

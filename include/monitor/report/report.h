@@ -8,7 +8,7 @@
 /* The figures as text, for use without a screen. All functions append to `out`. */
 
 /* Up to 40 lines "name: value" for people. Safe to print. */
-void report_text(const struct figures *f, struct strbuf *out);
+void report_text(const struct figures *f, int width, struct strbuf *out); /* see services_report */
 
 /* One JSON object and a newline: docs/monitor.schema.json. Unknown figures are null. */
 void report_json(const struct figures *f, struct strbuf *out);

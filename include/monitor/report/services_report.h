@@ -23,8 +23,9 @@ void services_report_add_topics(const struct service *v, struct strbuf *out);
  * has no time of day, and is not safe to print. */
 void services_report_add_remark(const struct service *v, int64_t now_ms, struct strbuf *out);
 
-/* Appends the whole table, or one JSON object. */
-void services_report(const struct service_summary *s, int64_t now_ms, bool as_json,
+/* Appends the whole table, or one JSON object. If the table is wider than `width`, which may be 0,
+ * each service has its topics and its remark below its figures. */
+void services_report(const struct service_summary *s, int64_t now_ms, bool as_json, int width,
                      struct strbuf *out);
 
 /* Writes the members of that object. */

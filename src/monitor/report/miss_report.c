@@ -101,6 +101,12 @@ void miss_report_text(const struct search *s, int (*offset_at)(int64_t ms), stru
                     out->data[out->len - 1] == '.' ? "" : ".");
 }
 
+void miss_report_add_doubts(const struct search *s, struct strbuf *out)
+{
+    add_similar_ids(s, out);
+    add_limits(s, out);
+}
+
 void miss_report_error(const struct search *s, const char *paths, int (*offset_at)(int64_t ms),
                        struct strbuf *out)
 {
@@ -112,8 +118,7 @@ void miss_report_error(const struct search *s, const char *paths, int (*offset_a
         add_older(s, offset_at, out);
     } else if (may_exist(s)) {
         strbuf_addf(out, "no order has the id %s", s->id);
-        add_similar_ids(s, out);
-        add_limits(s, out);
+        miss_report_add_doubts(s, out);
     } else {
         strbuf_addf(out, "order %s: no order and no customer has this id", s->id);
         add_limits(s, out); /* before the paths, which may be too many for an error */

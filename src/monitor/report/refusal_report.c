@@ -168,11 +168,9 @@ void refusal_report_evidence(const struct fact *f, const char *summary, const ch
     evidence_release(&e);
 }
 
-static void add_refusal(const struct search *s, const struct story *story, const struct refusal *r,
-                        bool is_on_screen, struct strbuf *out)
+static void add_cause(const struct story *story, const struct refusal *r, bool is_on_screen,
+                      struct strbuf *out)
 {
-    struct evidence e = gather_commands(s, r);
-
     strbuf_adds(out, "\nopen refusal of ");
     printable_adds(out, r->place);
     strbuf_adds(out, ": ");
@@ -180,41 +178,80 @@ static void add_refusal(const struct search *s, const struct story *story, const
     strbuf_addc(out, '\n');
     refusal_report_evidence(failure_of(story, r), refusal_summary(r), whole_error(r), is_on_screen,
                             out);
-    if (e.send.len > 0) {
-        strbuf_adds(&e.send, FOR_PEOPLE);
-        strbuf_adds(&e.edit, EDIT_FOR_PEOPLE);
-    }
     if (refusal_may_be_booked(r))
         refusal_report_row(out, "warning", BOOKED_ADVICE);
-    refusal_report_row(out, "send again", strbuf_text(&e.send));
-    offer_write_remarks(&r, 1, INDENT, out);
-    if (!earlier_find_first(r, true))
-        refusal_report_row(out, "correct", strbuf_text(&e.edit));
-    refusal_report_row(out, "dismiss", strbuf_text(&e.dismiss));
+}
+
+/* `can_edit` is false if a correction would overtake an earlier refusal. */
+static void add_commands(struct evidence *e, const struct refusal *const *refusals, size_t count,
+                         bool can_edit, struct strbuf *out)
+{
+    if (e->send.len > 0) {
+        strbuf_adds(&e->send, FOR_PEOPLE);
+        strbuf_adds(&e->edit, EDIT_FOR_PEOPLE);
+    }
+    refusal_report_row(out, "send again", strbuf_text(&e->send));
+    offer_write_remarks(refusals, count, INDENT, out);
+    if (can_edit)
+        refusal_report_row(out, "correct", strbuf_text(&e->edit));
+    refusal_report_row(out, "dismiss", strbuf_text(&e->dismiss));
+}
+
+static void add_own_commands(const struct search *s, const struct refusal *r, struct strbuf *out)
+{
+    struct evidence e = gather_commands(s, r);
+
+    add_commands(&e, &r, 1, !earlier_find_first(r, true), out);
     if (refusal_is_outdated(r) && r->is_end_refused)
         refusal_report_row(out, "outdated",
                            "--skip-outdated leaves this event out, but the command for the "
                            "order's final event sends both");
-    else if (refusal_is_outdated(r))
-        refusal_report_row(out, "outdated",
-                           "the order has moved on, so --skip-outdated leaves this event out");
     evidence_release(&e);
+}
+
+/* --order would also select another shop's order with this id, and would dismiss an unconfirmed
+ * event. */
+static bool gather_for_order(const struct search *s, const struct story *story,
+                             const struct refusal_list *open, struct evidence *e)
+{
+    if (open->count < 2 || !story->id || s->orders.count > 1 || story_unconfirmed(story))
+        return false;
+    return inbox_offer_order(&s->answers->inbox, story->id, open->items, open->count, &e->send,
+                             &e->edit, &e->dismiss);
 }
 
 void refusal_report_text(const struct search *s, const struct story *story, bool is_on_screen,
                          struct strbuf *out)
 {
-    int count = 0;
+    LOCAL_REFUSAL_LIST open = {0};
+    struct evidence whole = {0};
+    bool is_for_order;
 
     ARRAY_EACH (r, &story->refusals) {
-        if (refusal_is_open(*r) && count++ < REFUSALS_MAX)
-            add_refusal(s, story, *r, is_on_screen, out);
+        if (refusal_is_open(*r))
+            *array_add(&open) = *r;
     }
-    if (count <= REFUSALS_MAX)
-        return;
-    strbuf_addf(out, "\n%d more are open; ", count - REFUSALS_MAX);
-    command_add_hint(s->answers->inbox.commands.invocation, HINT("", "refused", " lists them\n"),
-                     out);
+    is_for_order = is_on_screen && gather_for_order(s, story, &open, &whole);
+    for (size_t i = 0; i < open.count && i < REFUSALS_MAX; i++) {
+        const struct refusal *r = open.items[i];
+
+        add_cause(story, r, is_on_screen, out);
+        if (!is_for_order)
+            add_own_commands(s, r, out);
+        if (refusal_is_outdated(r) && !r->is_end_refused)
+            refusal_report_row(out, "outdated",
+                               "the order has moved on, so --skip-outdated leaves this event out");
+    }
+    if (open.count > REFUSALS_MAX) {
+        strbuf_addf(out, "\n%zu more are open; ", open.count - REFUSALS_MAX);
+        command_add_hint(s->answers->inbox.commands.invocation,
+                         HINT("", "refused", " lists them\n"), out);
+    }
+    if (is_for_order) {
+        strbuf_addf(out, "\nfor all %zu open refusals of this order\n", open.count);
+        add_commands(&whole, open.items, open.count, true, out);
+    }
+    evidence_release(&whole);
 }
 
 /* ---- for the page ---- */

@@ -128,7 +128,7 @@ static void text_trackers(const struct figures *f, struct strbuf *out)
     }
 }
 
-void report_text(const struct figures *f, struct strbuf *out)
+void report_text(const struct figures *f, int width, struct strbuf *out)
 {
     const struct figures *t;
 
@@ -142,7 +142,7 @@ void report_text(const struct figures *f, struct strbuf *out)
     }
     if (f->services) {
         strbuf_addc(out, '\n');
-        services_report(f->services, f->now_ms, false, out);
+        services_report(f->services, f->now_ms, false, width, out);
     }
 }
 

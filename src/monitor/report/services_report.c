@@ -8,6 +8,7 @@
 #include "monitor/report/report.h"
 #include "record/letters/cause.h"
 #include "text/format.h"
+#include "text/line_wrap.h"
 #include "text/plural.h"
 #include "text/screen.h"
 
@@ -264,16 +265,56 @@ static void add_service(struct widths w, const struct service *v, int64_t now_ms
     }
 }
 
-static void add_table(const struct service_summary *s, int64_t now_ms, struct strbuf *out)
+static const struct service_cells titles = {{"members"}, {"waiting"},  {"orders"},
+                                            {"longest"}, {"retrying"}, {"refused"}};
+
+static void add_short_row(const char *name, const struct service_cells *c, struct strbuf *rows)
 {
-    static const struct service_cells titles = {{"members"}, {"waiting"},  {"orders"},
-                                                {"longest"}, {"retrying"}, {"refused"}};
+    printable_adds(rows, name);
+    strbuf_addf(rows, "\t%s\t%s\t%s\t%s\t%s\t%s\n", c->members.text, c->waiting.text,
+                c->orders.text, c->longest.text, c->retrying.text, c->refused.text);
+}
+
+static void add_short_rows(const struct service_summary *s, int64_t now_ms, struct strbuf *out)
+{
+    LOCAL_STRBUF rows = {0};
+
+    add_short_row("service", &titles, &rows);
+    ARRAY_EACH (v, &s->all) {
+        struct service_cells cells = services_report_cells(v, now_ms);
+        LOCAL_STRBUF topics = {0}, remark = {0};
+
+        add_short_row(v->name, &cells, &rows);
+        services_report_add_topics(v, &topics);
+        services_report_add_remark(v, now_ms, &remark);
+        if (topics.len > 0)
+            printable_add_line(&rows, "    reads %s", topics.data);
+        if (remark.len > 0)
+            printable_add_line(&rows, "    %s", remark.data);
+    }
+    text_align_rows(&rows, TOPICS_WIDTH, out);
+}
+
+static void add_rows(const struct service_summary *s, int64_t now_ms, struct strbuf *out)
+{
     struct widths widths = widths_of(s, now_ms);
 
     add_row(widths, "service", "reads", &titles, out);
     strbuf_addc(out, '\n');
     ARRAY_EACH (v, &s->all)
         add_service(widths, v, now_ms, out);
+}
+
+static void add_table(const struct service_summary *s, int64_t now_ms, int width,
+                      struct strbuf *out)
+{
+    size_t from = out->len;
+
+    add_rows(s, now_ms, out);
+    if (width > 0 && !line_wrap_fits(out->data + from, width)) {
+        strbuf_cut(out, from);
+        add_short_rows(s, now_ms, out);
+    }
     add_former(s, out);
     if (s->all.count + s->former.count == 0)
         strbuf_adds(out, "The trace has seen no consumer group that reads its topics.\n");
@@ -362,14 +403,14 @@ void services_report_put(struct json_writer *w, const struct service_summary *s,
     json_bool(w, "is_complete", s->is_complete);
 }
 
-void services_report(const struct service_summary *s, int64_t now_ms, bool as_json,
+void services_report(const struct service_summary *s, int64_t now_ms, bool as_json, int width,
                      struct strbuf *out)
 {
     LOCAL_STRBUF text = {0};
     struct json_writer w = json_writer_on(&text);
 
     if (!as_json) {
-        add_table(s, now_ms, out);
+        add_table(s, now_ms, width, out);
         return;
     }
     json_begin_object(&w, NULL);

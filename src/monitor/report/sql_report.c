@@ -54,6 +54,25 @@ void sql_report_table(const struct sql_result *r, struct strbuf *out)
     free(columns);
 }
 
+void sql_report_list(const struct sql_result *r, struct strbuf *out)
+{
+    LOCAL_STRBUF rows = {0}, text = {0};
+
+    for (size_t i = 0; i < r->columns && r->cells.count == r->columns; i++) { /* only titles */
+        show(&r->cells.items[i], &text);
+        strbuf_addf(&rows, "%s\n", strbuf_text(&text));
+    }
+    for (size_t i = r->columns; i < r->cells.count; i++) {
+        if (i > r->columns && i % r->columns == 0)
+            strbuf_addc(&rows, '\n');
+        show(&r->cells.items[i % r->columns], &text);
+        strbuf_addf(&rows, "%s\t", strbuf_text(&text));
+        show(&r->cells.items[i], &text);
+        strbuf_addf(&rows, "%s\n", strbuf_text(&text));
+    }
+    text_align_rows(&rows, COLUMN_MAX, out);
+}
+
 /* SQLite writes an infinite number as Inf. */
 static bool is_finite(const struct sql_cell *cell)
 {

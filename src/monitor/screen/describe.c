@@ -133,7 +133,7 @@ static void describe_tracker(const struct figures *tracker, struct strbuf *out)
     for (struct note *note = h->notes.items; note < h->notes.items + h->notes.count; note++)
         utf8_copy(note->text, sizeof(note->text), note->screen_text);
     strbuf_addf(out, "tracker: %s\n", tracker->name);
-    report_text(copy, out);
+    report_text(copy, 0, out);
     free(copy);
 }
 

@@ -3,6 +3,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "text/line_wrap.h"
+
 struct text_buffer panel_name(const char *name, int columns)
 {
     size_t len = strlen(name);
@@ -90,49 +92,6 @@ void panel_mark_keys(struct screen *s, int x, int y, int width)
 
 /* ---- long text ---- */
 
-#define INDENT 4 /* of the rows in which a long line continues */
-
-/* Where the row that starts at `at` ends: in its second half after a column, or else after a word,
- * if there is one. */
-static size_t end_of_row(const char *line, size_t len, size_t at, int room, bool ascii)
-{
-    size_t column = 0;
-    size_t word = 0;
-    int used = 0;
-    struct cell c;
-
-    for (size_t next; at < len; at = next) {
-        next = at + text_next(line + at, len - at, ascii, &c);
-        if (line[at] == ' ' && used > room / 2) {
-            word = at;
-            column = line[at - 1] == ' ' ? at : column;
-        }
-        if (used + c.width > room && used > 0)
-            return column ? column : word ? word : at;
-        used += c.width;
-    }
-    return len;
-}
-
-/* A line with columns continues under the last one that leaves enough room. A line that begins with
- * a long text is a title or a sentence, and has no columns. */
-static int indent_of(const char *line, size_t len, int width, bool ascii)
-{
-    int indent = INDENT;
-
-    for (size_t at = 2; at < len; at++) {
-        int x;
-
-        if (line[at] == ' ' || line[at - 1] != ' ' || line[at - 2] != ' ')
-            continue;
-        x = text_width(line, at, ascii);
-        if (x > width * 2 / 3 || (indent == INDENT && *line != ' ' && x > width / 3))
-            break;
-        indent = x;
-    }
-    return indent;
-}
-
 /* Puts one line from row `row` of the area on, which may be above it. Returns its rows. */
 static int put_line(struct screen *s, struct rect r, int row, int indent, enum style style,
                     const char *line, size_t len)
@@ -143,7 +102,7 @@ static int put_line(struct screen *s, struct rect r, int row, int indent, enum s
     do {
         int x = at ? indent : 0;
         int room = r.width > x ? r.width - x : 1;
-        size_t end = end_of_row(line, len, at, room, s->ascii);
+        size_t end = line_wrap_end(line, len, at, room, s->ascii);
         int y = row + rows++;
 
         if (y >= 0 && y < r.height) {
@@ -177,8 +136,10 @@ int panel_text(struct screen *s, struct rect r, const char *lines, int skip, pan
         struct line_look look = look_of ? look_of(line, len) : (struct line_look){0};
         int y = row - skip;
 
-        row += put_line(s, r, y, indent_of(line, len, r.width, s->ascii), look.style, line, len);
-        if (y >= 0 && y < r.height && look.lead_len <= end_of_row(line, len, 0, r.width, s->ascii))
+        row += put_line(s, r, y, line_wrap_indent(line, len, r.width, s->ascii), look.style, line,
+                        len);
+        if (y >= 0 && y < r.height &&
+            look.lead_len <= line_wrap_end(line, len, 0, r.width, s->ascii))
             screen_put_bytes(s, r.x, r.y + y, r.width, look.lead_style, line, look.lead_len);
         line += len;
     }

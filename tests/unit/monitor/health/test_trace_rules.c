@@ -300,7 +300,7 @@ TEST(nothing_says_that_a_taken_order_has_succeeded)
     strbuf_adds(&all, shop_check());
     strbuf_adds(&all, shop_story("x", false));
     strbuf_adds(&all, shop_story("x", true));
-    report_text(shop_take(), &all);
+    report_text(shop_take(), 0, &all);
     for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
         assert_lacks(all.data, words[i]);
     strbuf_reset(&all);

@@ -489,7 +489,7 @@ TEST(what_is_not_known_is_not_shown_as_a_number)
     figures_take(&f, d, &usual_settings, NOW);
     health_take(&f);
     f.total.failed = 1204;
-    report_text(&f, &out);
+    report_text(&f, 0, &out);
     for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
         if (!strstr(strbuf_text(&out), lines[i]))
             fail_msg("%s is not in\n%s", lines[i], strbuf_text(&out));
