@@ -92,6 +92,11 @@ spec:
             # Keep it at about three quarters of the volume journal, which has 10Gi, and change the two together.
             - name: TRACKER_KEEP_MB
               value: "8000"
+            # For the commands of kubectl exec. Keep the next two equal to those of the page.
+            - name: MONITOR_INDEX_MAX_MB
+              value: "14000"
+            - name: TZ
+              value: UTC
           securityContext: &least
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -112,6 +117,8 @@ spec:
             - name: kafka
               mountPath: /run/secrets/kafka
               readOnly: true
+            - name: index # those commands share the store of the page
+              mountPath: /var/cache/order-tracker
             - name: temporary
               mountPath: /tmp
             - name: temporary

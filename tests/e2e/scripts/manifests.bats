@@ -110,9 +110,21 @@ enter_pod() {
       {topologyKey: "kubernetes.io/hostname", labelSelector: {matchLabels: .metadata.labels}}'
 }
 
-@test "the commands at the watcher have the store and the time zone of its page" {
-  manifest watch | jq -es '.[-1].spec.template.spec.containers |
-    map([(.env | from_entries | .TZ, .MONITOR_INDEX_MAX_MB), (.volumeMounts[] | select(.name == "index"))]) | .[0] == .[1]'
+@test "the commands in each container have the store and the time zone of the pod's page" {
+  each_container_has '[$variables.TZ, $variables.MONITOR_INDEX_MAX_MB] ==
+    ($pod.containers[1].env | from_entries | [.TZ // "none", .MONITOR_INDEX_MAX_MB // "none"])'
+  each_container_has 'any(.volumeMounts[]; . == {name: "index", mountPath: "/var/cache/order-tracker"})'
+}
+
+@test "a new topic has a partition for each pod, and an existing topic keeps its own" {
+  partitions() { kcat -b "$KAFKA_BROKER" -L -J | jq --arg name "$1" '.topics[] | select(.topic == $name).partitions | length'; }
+  has_partitions() { [ "$(partitions "$1")" -ge "$2" ]; }
+  enter_pod
+  make_topics 1
+  producer --init
+  [ "$(partitions "$KAFKA_TOPIC")" -eq 1 ]
+  KAFKA_TOPIC=$KAFKA_TOPIC-new producer --init
+  wait_for has_partitions "$KAFKA_TOPIC-new" "$(jq '.spec.replicas // empty' objects)"
 }
 
 @test "the store has room for a journal at its limit, and its volume has room for the store" {
