@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Stops everything that start.sh has started: first the producer, then the tracker, then the example shop and the
-# trace. It stops Kafka last, and only if start.sh started Kafka. The tracker keeps processing the orders in the
-# topic for up to 10 seconds (tracker.drain_timeout_ms). Each program gets SIGTERM, and SIGKILL if it is still
-# running 15 seconds later. A tracker with a longer tracker.drain_timeout_ms gets that time and 5 seconds more.
+# trace. It stops Kafka last, and only if start.sh started Kafka and no other service of docker-compose.yaml runs.
+# The tracker keeps processing the orders in the topic for up to 10 seconds (tracker.drain_timeout_ms). Each program
+# gets SIGTERM, and SIGKILL if it is still running 15 seconds later. A tracker with a longer tracker.drain_timeout_ms
+# gets that time and 5 seconds more.
 #
 #   ./stop.sh [-h|--help]
 #

@@ -88,9 +88,19 @@ stop_program() {
   stop_process "$1" "$pid" "$(stop_seconds "$1")" && rm -f "$(pid_file "$1")"
 }
 
+# suite_runs: Compose runs other services beside Kafka, which start.sh never starts.
+suite_runs() {
+  find_compose || return 1
+  COMPOSE_PROFILES=suite "${COMPOSE[@]}" ps --services --filter status=running 2>/dev/null | grep -vx -e kafka -e '' >/dev/null
+}
+
 # stop_kafka: stops it if start.sh has started it.
 stop_kafka() {
   if [ "$(state rung)" = docker ]; then
+    if suite_runs; then
+      note "Kafka (docker): still running, since other containers use it; to stop all: ${COMPOSE[*]} --profile suite down"
+      return 0
+    fi
     if ! find_compose || ! "${COMPOSE[@]}" down >.kafka/run/docker.log 2>&1; then
       note "Kafka (docker): could not be stopped${compose_missing:+, $compose_missing}; see .kafka/run/docker.log"
       return 1

@@ -343,9 +343,11 @@ need_usual_port() {
 # fake_engine: a fake docker whose container is the embedded broker.
 fake_engine() {
   broker="$checkout/build/embedded-broker"
+  : >"$fakes/suite"
   compose='case "$*" in
     version | "up --no-start kafka") ;;
     "up -d kafka") setsid "'$broker'" 9092 orders orders-dlq <&- >&- 2>&- & echo $! >"'$fakes/container'" ;;
+    "ps --services --filter status=running") echo kafka; cat "'$fakes/suite'" ;;
     down) kill "$(cat "'$fakes/container'")"; echo down >"'$fakes/went'"
       while [ -e "/proc/$(cat "'$fakes/container'")/exe" ]; do sleep 0.1; done ;;
     *) exit 1 ;;
@@ -353,7 +355,7 @@ fake_engine() {
   docker='case "$*" in info | "image inspect "*) ;; *) exit 1 ;; esac'
 }
 
-@test "docker compose is used where an engine has the image, and taken down again" {
+@test "docker compose is used where an engine has the image, and taken down when no other service needs it" {
   need_usual_port
   fake_engine
   fake docker '[ "$1" != compose ] || { shift; '"$compose"'; exit; }; '"$docker"
@@ -361,6 +363,12 @@ fake_engine() {
   succeeded
   says "docker, at 127.0.0.1:9092"
   flow_runs
+  echo tracker >"$fakes/suite"
+  stop
+  succeeded
+  says "to stop all: docker compose --profile suite down"
+  [ ! -e "$fakes/went" ]
+  : >"$fakes/suite"
   stop
   succeeded
   says "Kafka (docker): stopped"
