@@ -12,7 +12,7 @@
 #   docker compose --profile suite down
 #
 # The tracker deletes no old journal, and nothing restarts it. docs/operations.md#docker-compose shows how to change both,
-# and how to mount your own config.yaml.
+# and how to use your own config.yaml, handler and Kafka.
 services:
   kafka:
     image: confluentinc/cp-kafka:8.1.0

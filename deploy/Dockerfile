@@ -1,17 +1,19 @@
 # tracker, producer and monitor in one image without a shell:
 #
 #   docker build -t order-tracker -f deploy/Dockerfile .
-#   docker run --rm --read-only --cap-drop ALL --stop-timeout 30 -v orders:/var/lib/order-tracker -e KAFKA_BROKER=kafka:9092 order-tracker
 #
-# processor.kind: command needs a shell and your program, so it needs an image of its own:
+# docs/operations.md#containers says how to run it. processor.kind: command needs a shell and your program, so it needs an
+# image of its own. For handler.py in this checkout, and the command python3 /handler.py, its Dockerfile is:
 #
 #   FROM debian:trixie-slim
+#   RUN apt-get -q update && apt-get -q -y --no-install-recommends install python3
 #   COPY --from=order-tracker /usr/ /usr/
 #   COPY --from=order-tracker /etc/ssl/ /etc/ssl/
 #   COPY --from=order-tracker --chown=10001:10001 /var/lib/order-tracker/ /var/lib/order-tracker/
 #   COPY --from=order-tracker --chown=10001:10001 /var/cache/order-tracker/ /var/cache/order-tracker/
+#   COPY handler.py /
 #
-# then your program, and the lines of this file from ENV on.
+# and then the lines of this file from ENV on.
 
 FROM debian:trixie-slim AS build
 SHELL ["/bin/bash", "-euo", "pipefail", "-c"]

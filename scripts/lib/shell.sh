@@ -17,6 +17,7 @@ manual() { # FILE: prints the comment at its top
 USE_DOCKER='run the demonstration with Docker, in the folder of start.sh:
     docker compose -f docker-compose.yaml -f examples/demonstration.compose.yaml --profile suite up -d --build
     docker compose exec tracker monitor
+    docker compose logs exporter
     docker compose exec -T tracker tail -f tracker.log | jq .
     docker compose --profile suite down'
 

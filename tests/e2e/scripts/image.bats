@@ -77,8 +77,8 @@ start_engine() {
   { printf 'FROM scratch AS build\nCOPY . /\n' && sed -n '/^FROM scratch$/,$p' "$DOCKERFILE"; } >context/Dockerfile
   /usr/bin/docker build -q -t order-tracker context
   settings=(-e "KAFKA_BROKER=$KAFKA_BROKER" -e "KAFKA_TOPIC=$KAFKA_TOPIC" -e "DLQ_TOPIC=$DLQ_TOPIC")
-  run=$(sed -n '/\\$/N; s/ *\\\n */ /; s/^ *docker run --rm \(.*\) -e KAFKA_BROKER=.*/\1/p' "$ROOT/docs/operations.md")
-  [[ $run == *"-v orders:/var/lib/order-tracker" ]]
+  run=$(sed -n ':a; /\\$/{N; s/ *\\\n */ /; ba}; s/^docker run --rm \(.*\) -e KAFKA_BROKER=.*/\1/p' "$ROOT/docs/operations.md")
+  [[ $run == *"-v orders:/var/lib/order-tracker "* ]]
   # shellcheck disable=SC2086
   /usr/bin/docker run -d --name tracker --network host $run "${settings[@]}" order-tracker
   /usr/bin/docker run --rm --network host --read-only --cap-drop ALL "${settings[@]}" order-tracker \
@@ -88,10 +88,14 @@ start_engine() {
     order-tracker monitor --listen "$port"
   is_exported() { curl -sS "http://127.0.0.1:$port/metrics" | grep -q '^order_tracker_records_total{outcome="processed"} 100$'; }
   wait_for is_exported
+  # shellcheck disable=SC2086
+  /usr/bin/docker run --rm --network none $run "${settings[@]}" order-tracker monitor report >report 2>warnings || :
+  [ -s report ]
+  diff /dev/null warnings
   /usr/bin/docker stop -t 60 tracker exporter
   [ "$(/usr/bin/docker inspect -f '{{.State.ExitCode}}' tracker)" -eq 0 ]
   [ "$(/usr/bin/docker logs tracker 2>&1 | tail -n 1 | jq -r .event)" = tracker.stopped ]
-  [ "$(/usr/bin/docker volume ls -q)" = orders ] # a producer leaves none
+  [ "$(/usr/bin/docker volume ls -q | sort | xargs)" = 'index orders' ] # a producer leaves none
   /usr/bin/docker rm tracker exporter
 }
 
@@ -104,11 +108,24 @@ start_engine() {
 @test "the Dockerfile runs the commands of this test" {
   grep -q '^RUN make -s -j"$(nproc)" build; \\$' "$DOCKERFILE"
   grep -q '^    deploy/image/tree.sh bin /image; \\$' "$DOCKERFILE"
-  # .dockerignore excludes nothing that the Dockerfile copies.
-  for path in $(copied); do
-    sed -n 's/^!//p' "$ROOT/.dockerignore" | while read -r taken; do
-      [[ ${path%/}/ != "$taken"/* ]] || echo taken
-    done | grep -q taken || fail "$path is ignored"
+}
+
+is_ignored() { # PATH
+  local pattern
+  while read -r pattern; do
+    # shellcheck disable=SC2053 # a pattern
+    [[ ${1%%/*} != $pattern ]] || return 0
+  done <"$ROOT/.dockerignore"
+  return 1
+}
+
+@test ".dockerignore hides journals, keys and builds, but neither the sources nor a handler in the checkout" {
+  local path
+  for path in $(copied) handler.py handlers/main.go requirements.txt; do
+    ! is_ignored "$path" || fail "$path is ignored"
+  done
+  for path in .git .kafka/local build/src tracker.events handler.events.state tracker.log.1 page.key; do
+    is_ignored "$path" || fail "$path is sent to the engine"
   done
 }
 
@@ -247,6 +264,27 @@ for name in "tracker", "exporter":
 assert len(of_start) == 4 and of_start.items() <= (services["producer"]["environment"] | added["tracker"]["environment"]).items()
 assert services["exporter"]["tty"]
 assert services["tracker"]["environment"]["TRACKER_LOG_TO_STDERR"] == "true"
+END
+}
+
+# `make test-containers` types these commands.
+@test "the manual's way from the demonstration to one's own orders keeps made-up orders away, and deletes nothing" {
+  /usr/bin/python3 - "$ROOT" <<'END'
+import pathlib, re, sys, yaml
+root = pathlib.Path(sys.argv[1])
+manual = (root / "docs/operations.md").read_text()
+override, rest = re.search(r"### Docker Compose.*?```yml\n(.*?)```(.*?)\n##", manual, re.S).groups()
+override = yaml.safe_load(override)
+stop, start, own_kafka = (command.split() for command in re.findall(r"`(docker compose [^`]*)`", rest))
+assert override["name"] and "name" not in yaml.safe_load((root / "docker-compose.yaml").read_text())
+assert stop[-3:] == ["--profile", "suite", "down"] and "-f" in stop, "without -f, it would stop the override's project"
+assert start[-2:] == own_kafka[-2:] == ["tracker", "exporter"]
+assert {"--no-deps", "--force-recreate"} <= set(own_kafka)
+tracker, exporter = (override["services"][name] for name in start[-2:])
+assert tracker["extra_hosts"] == ["host.docker.internal:host-gateway"]
+assert tracker["environment"]["TZ"] == exporter["environment"]["TZ"]
+for page in *root.glob("README*.md"), *root.glob("docs/*.md"):
+    assert not re.search(r"compose.* down.* (-v|--volumes)\b", page.read_text()), page
 END
 }
 
