@@ -90,6 +90,13 @@ vm      qemu-system-x86       command qemu-system-x86_64
 vm      openssh-client        command ssh
 vm      socat                 command socat
 vm      python3-confluent-kafka python confluent_kafka
+containers mmdebstrap         command mmdebstrap
+containers apt-utils          command apt-ftparchive
+containers iproute2           command ip
+containers openssl            command openssl
+containers jq                 command jq
+containers tmux               command tmux
+containers python3-confluent-kafka python confluent_kafka
 cache   ccache                command ccache
 bench   kcat                  command kcat
 bench   time                  file    /usr/bin/time

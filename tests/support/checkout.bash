@@ -11,7 +11,8 @@ copy_checkout() {
     --exclude=./producer.log --exclude=./config.yaml --exclude='./build/san-*' --exclude=./build/tests \
     --exclude=./build/test-logs --exclude=./build/fuzz --exclude=./build/librdkafka --exclude=./build/lint \
     --exclude=./build/ci --exclude=./build/dist --exclude=./build/protobuf-python --exclude=./build/released \
-    --exclude=./build/compare --exclude='*/node_modules' --exclude='./build/faults.????????' \
+    --exclude=./build/compare --exclude=./build/containers --exclude=./build/vm --exclude='*/node_modules' \
+    --exclude='./build/faults.????????' \
     --ignore-failed-read -cf - . | tar -C "$1" -xf -
 }
 

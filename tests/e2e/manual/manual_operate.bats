@@ -42,7 +42,7 @@ use_whole_checkout() {
   use_whole_checkout
   not_run 'sudo *' 'needs root and systemd: package.bats installs the packages, and runs the commands of the units'
   not_run 'make deb' 'builds everything again: package.bats does it'
-  not_run 'docker *' 'needs Docker: image.bats builds the image and runs it'
+  not_run 'docker *' 'needs Docker: image.bats builds the image and runs it, and make test-containers types these commands'
   not_run '*librdkafka*' 'needs another librdkafka: versions.bats runs the programs with two'
   not_run '@(tar *|*trace.yaml*)' 'needs the archive: archive.bats types these commands'
   replaces '$HOME' "$BATS_TEST_TMPDIR"

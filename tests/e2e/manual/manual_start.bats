@@ -36,7 +36,7 @@ has_status() { # STATUS
   cd "$checkout"
   use_demonstration "readme-$$"
   not_run 'make test *' 'it would run this test; tests/fresh_machine.sh types it'
-  not_run 'docker *' 'it needs Docker; image.bats runs what it would in the containers'
+  not_run 'docker *' 'it needs Docker; make test-containers types it, and image.bats runs what it would in the containers'
   not_run 'scripts/local_kafka.sh *' 'it needs port 9092; the Kafka of this test was started with this script'
   before './stop.sh  *' 'wait_for has_status paid && wait_for grep -q "items is missing" tracker.events'
   endless '* ./bin/tracker *'
