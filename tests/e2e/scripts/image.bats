@@ -278,6 +278,7 @@ override = yaml.safe_load(override)
 stop, start, own_kafka = (command.split() for command in re.findall(r"`(docker compose [^`]*)`", rest))
 assert override["name"] and "name" not in yaml.safe_load((root / "docker-compose.yaml").read_text())
 assert stop[-3:] == ["--profile", "suite", "down"] and "-f" in stop, "without -f, it would stop the override's project"
+assert override["services"]["producer"]["deploy"]["replicas"] == 0
 assert start[-2:] == own_kafka[-2:] == ["tracker", "exporter"]
 assert {"--no-deps", "--force-recreate"} <= set(own_kafka)
 tracker, exporter = (override["services"][name] for name in start[-2:])
