@@ -23,7 +23,7 @@ class Section:
         if heading:
             self.text = re.split(r"\n##+ ", self.text.split(f"# {heading}\n")[1])[0]
         joined = re.sub(r"\\\n *", "", self.text)
-        on_lines = re.findall(r"^(?:#   | *)((?:\w+=\S+ )?(?:docker|kubectl|tracker) [a-z-].*?)(?: +#.*)?$", joined, re.M)
+        on_lines = re.findall(r"^(?:#   | *)((?:\w+=\S+ )?(?:docker [a-z]|kubectl [a-z]|tracker --).*?)(?: +#.*)?$", joined, re.M)
         self.commands = set(on_lines + re.findall(r"`((?:docker|kubectl) [^`]*)`", joined))
         self.taken: set[str] = set()
 

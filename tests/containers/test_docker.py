@@ -80,12 +80,18 @@ class Docker(unittest.TestCase):
         self.type("./stop.sh")
         self.assertEqual(self.running(), set())
 
-        self.type(Section("README.md", "Run the programs by hand").command("docker compose up"))
+        by_hand = Section("README.md", "Run the programs by hand")
+        self.type(by_hand.command("docker compose up"))
+        producer = self.checkout.attempt("./bin/producer -n 1 -s producer.flush_timeout_ms=120000")
+        self.assertEqual(producer.returncode, 0, producer.stderr)
+        self.assertNotIn("TLS", re.sub("starting.*", "", producer.stderr), "the published port closes while Kafka starts")
         self.assertEqual(self.running(), {"kafka"})
-        self.type("./bin/producer -n 1 -s producer.flush_timeout_ms=120000")
+        self.type(re.search('"(docker compose [^"]*)" ends it', by_hand.text)[1])
+        self.assertEqual(self.running(), set())
 
     def test_an_endpoint_on_the_host_after_the_demonstration(self) -> None:
-        self.type(self.manual.command("^docker compose --profile suite up$") + " -d", BUILD_PATIENCE)
+        whole_suite = self.manual.command("^docker compose --profile suite up$") + " -d"
+        self.type(whole_suite, BUILD_PATIENCE)
         self.await_terminal(self.manual.command("monitor$"), "created")
         self.await_terminal(self.manual.command("tail -f"), '"outcome":"processed"')
 
@@ -96,6 +102,8 @@ class Docker(unittest.TestCase):
             processor: {{kind: http, url: "http://host.docker.internal:{endpoint.server_port}/first"}}""")
         self.type(self.manual.command(" down"))
         self.type(self.manual.command("up -d tracker"))
+        self.assertEqual(self.running(), SUITE - {"producer"})
+        self.type(whole_suite)
         self.assertEqual(self.running(), SUITE - {"producer"})
         with Traffic("127.0.0.1:9092", "orders", endpoint) as traffic:
             traffic.settle()
