@@ -52,7 +52,7 @@ struct retrying {
     struct retrying_sum sum;
     struct retrying_causes causes;     /* for people, with each response apart */
     struct retrying_causes key_causes; /* for scripts, by their keys alone */
-    int64_t conflicts;                 /* orders that get a 409, and may be booked; none expired */
+    int64_t conflicts;                 /* orders that get a 409; none expired */
     int64_t now_ms;                    /* at which they were counted */
 
     /* Set by the store, or NULL. The function says what some orders have in common. */

@@ -132,7 +132,7 @@ void retrying_add(struct retrying *r, int64_t number, const struct retrying_orde
     const char *response = cause_response(text, o->cause, error);
 
     r->now_ms = now_ms;
-    if (o->may_be_booked && !retrying_is_expired(o->until_ms, now_ms))
+    if (!retrying_is_expired(o->until_ms, now_ms))
         r->conflicts += cause_response_status(error) == 409;
     add_to_sum(&r->sum, o, now_ms, &r->arena);
     add_to_cause(r, get_cause(&r->causes, o->cause, response, &r->arena), number, o);

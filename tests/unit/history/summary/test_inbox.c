@@ -325,7 +325,7 @@ TEST(the_list_says_that_a_success_is_only_assumed_and_who_has_dismissed)
     assert_string_equal(causes(), "No refusal is open; 1 dismissed\n");
 }
 
-TEST(a_retrying_order_is_a_conflict_if_it_gets_a_409_and_may_be_booked)
+TEST(a_retrying_order_is_a_conflict_if_it_gets_a_409)
 {
     static const struct {
         const char *error, *summary;
@@ -334,7 +334,7 @@ TEST(a_retrying_order_is_a_conflict_if_it_gets_a_409_and_may_be_booked)
     } cases[] = {
         {"answered 409", NULL, true, 60, 1},
         {"answered 409: {\"error\":\"exists\"}", "exists", true, 60, 1},
-        {"answered 409", NULL, false, 60, 0},
+        {"answered 409", NULL, false, 60, 1}, /* a restart has cut its first request off */
         {"answered 409", NULL, true, -1, 0},
         {"answered 500: the bank answered 409", NULL, true, 60, 0},
         {"no answer in 409 ms", NULL, true, 60, 0},
