@@ -33,5 +33,6 @@ void retry_check_report(const struct config *cfg, struct preflight_report *r)
     if (keep_ms == 0)
         preflight_say(r, PREFLIGHT_NOTE, "retry.stop", "retry.keep_trying",
                       "without it, a stop during an outage of the handler repeats finished orders, "
-                      "because the tracker cannot commit past an order that fails");
+                      "and can write their dead letters again; so does a stop while a request "
+                      "hangs, because the tracker cannot commit past an unfinished order");
 }
