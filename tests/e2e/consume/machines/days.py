@@ -99,9 +99,9 @@ def main():
     parser.add_argument("--long", action="store_true", help="a day has more episodes, and may have three brokers, unserved partitions or a rush")
     parser.add_argument("--jobs", type=int, default=4, help="days at the same time")
     options = parser.parse_args()
-    page = (ROOT / "docs/guarantee.md").read_text()
+    page = (ROOT / "docs/bad-day.md").read_text()
     if unnamed := [name for name in judge.EXCEPTIONS if name not in page]:
-        print(f"docs/guarantee.md does not name these exceptions: {unnamed}")
+        print(f"docs/bad-day.md does not name these exceptions: {unnamed}")
     with multiprocessing.get_context("spawn").Pool(options.jobs, maxtasksperchild=1) as pool:
         results = pool.map(functools.partial(play, options.long), options.seeds, chunksize=1)
     print_tables(results)

@@ -1,4 +1,4 @@
-"""The five rules of docs/guarantee.md. The judge knows only the diary, and shares no code with the product.
+"""The five rules of docs/bad-day.md. The judge knows only the diary, and shares no code with the product.
 
 A rule yields each Breach that it finds. A breach is allowed if it has an exception, which that page must name."""
 

@@ -256,8 +256,8 @@ class NewClosing(Judged):
 
 
 class Manual(unittest.TestCase):
-    def test_the_guarantee_names_each_exception(self):
-        page = (pathlib.Path(__file__).resolve().parents[4] / "docs/guarantee.md").read_text()
+    def test_the_manual_names_each_exception(self):
+        page = (pathlib.Path(__file__).resolve().parents[4] / "docs/bad-day.md").read_text()
         self.assertEqual([name for name in judge.EXCEPTIONS if f"\n| {name}. |" not in page], [])
 
 

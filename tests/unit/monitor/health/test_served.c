@@ -923,7 +923,7 @@ static const struct scene {
     {SCENE(actions_are_denied_at_start), CRIT, CRIT, "waited to read tracker.actions_topic",
      AT_START},
     {SCENE(process_is_frozen), CRIT, CRIT, "no sign of the tracker", SERVED | MAY_WARN},
-    {SCENE(mistyped_topic_is_created), OK, OK, "", AT_START}, /* guarantee.md admits it */
+    {SCENE(mistyped_topic_is_created), OK, OK, "", AT_START}, /* bad-day.md admits it */
 
     {SCENE(topic_is_denied), CRIT, CRIT, "no READ permission", JOINT},
     {SCENE(group_is_full), CRIT, CRIT, "group has reached maximum size", JOINT},
@@ -1175,7 +1175,7 @@ TEST(deferred_orders_wait_while_no_tracker_holds_their_partition)
         {kcat_commits, CRIT, "1 record waits: rdkafka on 10.0.0.9 holds partition 0"},
         {nobody_holds_one, CRIT, "1 record waits: no member of the group holds partition 0"},
         {laptop_takes_one, OK, ""},
-        {hidden_kcat_reads, OK, ""}, /* guarantee.md admits it */
+        {hidden_kcat_reads, OK, ""}, /* bad-day.md admits it */
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
@@ -1787,7 +1787,7 @@ static const struct {
     {SCENE(five_fail_after_handover), ONLY_TRIES},
     {SCENE(five_fail_before_our_start), ONLY_TRIES},
 
-    {SCENE(stale_tracker_has_markers), NULL}, /* guarantee.md admits these three */
+    {SCENE(stale_tracker_has_markers), NULL}, /* bad-day.md admits these three */
     {SCENE(colleague_rejects_all), NULL},
     {SCENE(four_fail_at_night), NULL},
 
