@@ -251,7 +251,8 @@ keeps_ids() {
       [[ ! $line =~ $pattern ]] || known=$words
     done <"$ROOT/tests/released/changes"
     [ "$known" ] || fail "it was: $line"
-    tr '\n' ' ' <"$ROOT/docs/upgrading.md" | grep -qF "$known" || fail "docs/upgrading.md does not say: $known"
+    [[ $(cat "$ROOT"/docs/{upgrading,older-versions}.md | tr '\n' ' ') == *"$known"* ]] ||
+      fail "docs/upgrading.md does not say: $known"
   done <differing
 }
 

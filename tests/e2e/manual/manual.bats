@@ -77,7 +77,7 @@ links_of() { # PAGE
 @test "the addresses in the alarms and files of released versions still lead somewhere" {
   cd "$ROOT"
   check_links < <(printf 'docs/alarms.md#%s released\n' disk dlq errors freshness integrity latency overdue processor \
-    progress prometheus-alerts reader services success && echo docs/trace.md released)
+    progress prometheus-alerts reader services success damaged-batches && echo docs/trace.md released)
 }
 
 @test "the front page of the manual gives each page a line" {
