@@ -92,7 +92,8 @@ replace_processor() { # PORT
   before './bin/monitor order 1001' 'has_outcomes 3'
   prints './bin/monitor order 1001' '49\.90.*created .*processed.*paid .*processed'
   prints '* --by-cause' '1 open at .*: unknown product LAMP-9'
-  prints '* --redrive' 'sent 1,'
+  prints '* --by-cause' "send again .* --redrive --exact-cause 'unknown product #' --skip-outdated --with-earlier --ask"
+  prints '* --redrive *' 'sent 1,'
   before './bin/monitor order 1002' 'has_outcomes 4'
   prints './bin/monitor order 1002' 'refused .*unknown product LAMP-9.*processed'
   before 'jq -r *' 'has_outcomes 5'
