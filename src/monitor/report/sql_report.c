@@ -58,6 +58,8 @@ void sql_report_list(const struct sql_result *r, struct strbuf *out)
 {
     LOCAL_STRBUF rows = {0}, text = {0};
 
+    if (r->columns == 0)
+        return;
     for (size_t i = 0; i < r->columns && r->cells.count == r->columns; i++) { /* only titles */
         show(&r->cells.items[i], &text);
         strbuf_addf(&rows, "%s\n", strbuf_text(&text));
