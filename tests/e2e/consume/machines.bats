@@ -33,6 +33,10 @@ scene() { # NAME [ARGUMENT]
   scene refund_at_watcher
 }
 
+@test "--refund at the watcher waits for the whole group, and a repeat spares the shop's refunded" {
+  scene one_step_refund
+}
+
 @test "a refund at a single tracker holds after a kill and a reset, and spares earlier and later events" {
   scene refund_alone
 }

@@ -106,6 +106,23 @@ def refund_at_watcher(g):
     g.await_booked(("A-4", "paid"))
 
 
+def one_step_refund(g):
+    """No request is in flight during the pause, since that would be a reason to look at the order."""
+    one, _ = g.start(2)
+    await_created(g, g.watcher)
+    g.watcher.insist("monitor --pause 30m", 0, "2 trackers are paused")
+    one.expect("monitor --refund A-1", 1, "watcher")
+    g.send([1, 2], "paid")
+    g.watcher.expect("monitor --refund A-1 --json", 0, '"is_repeat":false', '"is_confirmed":true')
+    g.watcher.expect("monitor --refund A-99", 3, "no journal has this id")
+    g.send([1], "refunded")
+    g.watcher.insist("monitor --refund A-1", 3, "only repeats", "--new-since")
+    g.watcher.insist("monitor --resume", 0)
+    g.await_booked(("A-1", "paid"))
+    g.watcher.insist("monitor --refund A-1", 0, "paid      given up", "refunded  processed")
+    assert ("A-1", "paid") not in g.endpoint.requests
+
+
 def refund_alone(g):
     one = g.add(**ALONE).start()
 
