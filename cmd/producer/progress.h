@@ -7,5 +7,8 @@
 /* Replaces the row, unless the terminal has not even taken the last one. */
 void progress_show(const char *row);
 
-/* Clears the row if `is_shown`, and lets all that was said meanwhile precede the result. */
-void progress_end(bool is_shown, bool prints_result);
+/* Makes room for a message, which would otherwise continue the row. */
+void progress_clear(void);
+
+/* Clears the row, and lets all that was said meanwhile precede the result. */
+void progress_end(bool prints_result);

@@ -101,6 +101,8 @@ static int find_record(struct redrive_job *job, struct redrive_policy policy, st
         return redrive_result_print(job, rc, e);
     if (redrive_result_is_partial(job))
         return redrive_result_print(job, rc, e) < 0 ? -1 : 1;
+    if (shows_preview && edit->is_series)
+        job->redrive.doubts.records[SERIES_DOUBT] = 0;
     if (shows_preview && edit->corrections.count > 0)
         redrive_result_add_preview(job, &preview);
     fputs(strbuf_text(&preview), stdout);

@@ -8,6 +8,7 @@
 #include "base/stop.h"
 #include "kafka/onlooker/kafka_observer.h"
 #include "producer/redrive/survey.h"
+#include "progress.h"
 
 /* Spring reads a service's retry topic in a group of its own, which is no other service. */
 static int read_readers(const struct redrive_job *job, const struct survey *s,
@@ -170,11 +171,12 @@ static void note_unread(void *ctx, const char *topic, int32_t partition)
 /* Whoever passes --skip-outdated or --ask relies on this reading, so even a quiet run says that. */
 static void warn_of_unread(const struct redrive_job *job, const struct err *why)
 {
-    if (reads_news(job->options) && stop_count() == 0)
-        outlet_say_first(
-            "producer: warning: cannot tell whether newer records of these orders wait in "
-            "Kafka, so an event may be outdated: %s\n",
-            why->text);
+    if (!reads_news(job->options) || stop_count() > 0)
+        return;
+    progress_clear();
+    outlet_say_first("producer: warning: cannot tell whether newer records of these orders wait in "
+                     "Kafka, so an event may be outdated: %s\n",
+                     why->text);
 }
 
 /* --ask asks about just these orders. But if the whole journal is stale, its question is about all

@@ -200,20 +200,24 @@ static void warn_if_unrecorded(struct redrive_job *job)
 
     if (job->has_warned || why->kind == ERR_NONE || redrive_counts(r).sent == 0)
         return;
+    progress_clear();
     outlet_say("producer: the sends are not recorded: %s\n", why->text);
     job->has_warned = true;
 }
 
 /* A preview has the doubts, and so have the questions. */
-static void warn_of_doubts(const struct redrive_job *job)
+static void warn_of_doubts(struct redrive_job *job)
 {
-    const struct redrive *r = &job->redrive;
+    struct redrive *r = &job->redrive;
     LOCAL_STRBUF text = {0};
 
     if (r->policy.is_dry || job->options->ask || job->options->quiet)
         return;
+    if (r->policy.is_series)
+        r->doubts.records[SERIES_DOUBT] = 0;
     doubts_write(&r->doubts, &r->facts, "", &text);
     strbuf_adds(&text, strbuf_text(&r->earlier.remarks));
+    progress_clear();
     outlet_say_first("%s", strbuf_text(&text));
 }
 
@@ -313,7 +317,7 @@ int redrive_job_run(struct redrive_job *job, struct redrive_policy policy, struc
         return -1;
     rc = turn_until_done(job, shows_progress, e);
     redrive_end(&job->redrive);
-    progress_end(shows_progress, !job->options->quiet);
+    progress_end(!job->options->quiet);
     return rc;
 }
 

@@ -185,7 +185,7 @@ static int report(const struct run *run)
     LOCAL_STRBUF counts = {0};
 
     add_counts(run, clock_now_ms(), &counts);
-    progress_end(run->shows_progress, !run->options->quiet);
+    progress_end(!run->options->quiet);
     if (!run->options->quiet)
         puts(counts.data);
     if (lost > 0)

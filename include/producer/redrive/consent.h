@@ -14,6 +14,9 @@ enum answer {
 #define QUESTION_OUTDATED DOUBTS
 #define QUESTIONS         (DOUBTS + 1)
 
+/* A series asks about this doubt even without --ask, so it needs no other warning. */
+#define SERIES_DOUBT DOUBT_BOOKED
+
 /* A zeroed struct holds back each record with a doubt. */
 struct consent {
     enum answer answers[QUESTIONS];
