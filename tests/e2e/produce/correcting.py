@@ -4,6 +4,7 @@
 import json
 import os
 import random
+import re
 import sys
 import unittest
 from pathlib import Path
@@ -27,6 +28,9 @@ class Correcting(ShopTest):
 
     def edit(self, editor, *options, **more):
         return self.redrive("--order", "A", "--edit", *options, EDITOR=editor, **more)
+
+    def in_terminal(self, command, **more):
+        return self.shop.run("script", "-qec", f"stty cols 80; {command}", "/dev/null", **more).stdout
 
     def arrived(self):
         return [(order["n"], order["zip"]) for order in (json.loads(r["payload"]) for r in self.shop.arrived())]
@@ -73,7 +77,8 @@ class Correcting(ShopTest):
         for options in [], ["--ask"], ["--quiet"]:
             self.assertIn("may be booked", self.edit("touch opened", *options, status=1).stderr)
         self.assertFalse((self.shop.folder / "opened").exists())
-        self.edit("sed -i 2s/MISSING/10115/", text="send\n")
+        done = self.edit("sed -i 2s/MISSING/10115/", text="send\n")
+        self.assertEqual((done.stdout + done.stderr).count("may be booked already"), 1)
         self.assertEqual(self.arrived(), [(0, "MISSING"), (1, "10115")])
 
     def test_an_outdated_event_needs_an_answer_or_is_skipped(self):
@@ -132,6 +137,23 @@ class Correcting(ShopTest):
         self.assertEqual(self.arrived(), [(0, "10115"), (1, "10115"), (2, "10115")])
         self.redrive()
         self.assertEqual(self.arrived(), [])
+
+    def test_the_command_that_the_monitor_prints_also_opens_the_events_before_a_refused_end(self):
+        self.open_shop("billing")
+        self.add_events("A new", "A paid", "A delivered")
+        for index in range(3):
+            self.shop.refuse(index, self.services[0], "no postcode", hours_ago(1))
+        self.shop.trace()
+        story = self.in_terminal(f"monitor -c {self.shop.settings_file} order A")
+        command, = re.findall(r"^ +correct +(producer .*)", story, re.M)
+        self.shop.run("sh", "-c", command, EDITOR=FIX)
+        self.assertEqual(self.arrived(), [(0, "10115"), (1, "10115"), (2, "10115")])
+
+    def test_a_warning_does_not_continue_the_row_with_the_counters(self):
+        self.with_refused("A new", "A new")
+        shown = self.in_terminal("producer -c tracker.yaml --redrive")
+        self.assertIn("warning: ", shown)
+        self.assertNotRegex(shown, r"failed 0\x1b\[Kwarning")
 
 
 if __name__ == "__main__":
