@@ -101,7 +101,7 @@ struct refusal {
     const char *other_refusers; /* of its record, each followed by a newline; or NULL */
     bool was_sent_astray;       /* a redrive without --to has sent it to another topic */
     bool is_order_closed;       /* see story_closing */
-    bool is_withheld_ending;    /* see story_withholds_ending */
+    bool is_withheld_ending;    /* see story_withholds and fact_cancels_order */
     int repeats;                /* how often the record was sent again; set in a story */
     enum objection objection;   /* set by a redrive or a plan, in a copy of the refusal */
     const char *order;          /* order_full of the line; NULL: not read, or none */

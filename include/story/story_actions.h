@@ -35,10 +35,9 @@ const struct fact *story_booked_late(const struct story *s);
 /* Returns the time of the order's newest refund that holds for any group, or 0. */
 int64_t story_refund_ms(const struct story *s);
 
-/* True if the order is refunded, a closing has dismissed this refusal of an ending (see
- * fact_cancels_order), and its handler has no other copy. `failure` is its latest one. */
-bool story_withholds_ending(const struct story *s, const struct refusal *r,
-                            const struct fact *failure);
+/* True if the order is refunded, a closing has dismissed this refusal, and its handler has no other
+ * copy. `failure` is its latest one. */
+bool story_withholds(const struct story *s, const struct refusal *r, const struct fact *failure);
 
 /* True if an unclosing would end the order's rules (record/actions/order_rule.h). It does so even
  * after a newer event, but not if it only takes a plain closing back. */

@@ -27,6 +27,7 @@ struct fated_event {
     const struct fact *latest; /* line about the event */
     bool is_newer;             /* than the rule of its group, which spares it */
     bool is_withheld_ending;   /* see struct refusal; it need not be refused yet */
+    bool is_withheld_final;    /* likewise, but also for a final status that means success */
 };
 
 struct fated_events {

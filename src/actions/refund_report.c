@@ -164,10 +164,10 @@ static bool may_be_booked(const struct refund_result *r)
     return r->has_begun;
 }
 
-static bool withholds_ending(const struct refund_result *r)
+static bool withholds_final_status(const struct refund_result *r)
 {
     ARRAY_EACH (event, &r->events) {
-        if (event->is_withheld_ending)
+        if (event->is_withheld_final)
             return true;
     }
     return false;
@@ -189,7 +189,7 @@ bool refund_report_add_doubts(const struct refund_results *all, struct strbuf *o
             add_doubt(r, "an event was booked although it was given up", out);
         if (may_be_booked(r))
             add_doubt(r, "an event may be booked", out);
-        if (withholds_ending(r))
+        if (withholds_final_status(r))
             add_doubt(r, "an event with a final status is given up", out);
         if (refund_result_spares_events(all, r))
             add_doubt(r,

@@ -4,6 +4,7 @@
 
 #include "order/event_marks.h"
 #include "record/letters/booked.h"
+#include "story/story_actions.h"
 
 const char *refund_fate_name(enum refund_fate fate)
 {
@@ -162,6 +163,7 @@ static void find_warnings(const struct story *s, struct fated_event *event)
 {
     const struct fact *f = event->latest;
     int64_t refund_ms = refund_of(s, f).at_ms;
+    bool is_withheld = is_requested(s, f) || (f->refusal && story_withholds(s, f->refusal, f));
 
     if (fact_is(f, FACT_IS_DEFERRED))
         event->is_newer = refund_ms && !is_requested(s, f);
@@ -174,6 +176,8 @@ static void find_warnings(const struct story *s, struct fated_event *event)
         event->is_withheld_ending = fact_cancels_order(f);
     else
         event->is_withheld_ending = f->refusal && f->refusal->is_withheld_ending;
+    event->is_withheld_final =
+        event->is_withheld_ending || (is_withheld && status_ending(f->status) != ENDING_OPEN);
 }
 
 void story_fates(const struct story *s, struct fated_events *out)

@@ -251,6 +251,25 @@ TEST(records_in_kafka_are_a_doubt_only_in_a_repeat_and_an_unknown_lag_counts)
     assert_has(doubts_with(WITH_LAG("null")), "only repeats");
 }
 
+TEST(each_final_status_that_the_refund_keeps_from_the_handler_is_a_doubt)
+{
+    struct tracked_event delivered = FAILS("A", "delivered");
+
+    FAILS("B", "completed");
+    EVENT("C", "delivered", .error = "vat is required");
+    FAILS("D", "refunded");
+    EVENT("E", "delivered");
+    FAILS("F", "paid");
+    refund("A");
+    ends(delivered, GIVEN_UP);
+    assert_has(doubts_with(OBEYS_RULES), "A: an event with a final status is given up");
+    for (const char *id = "BCDEF"; *id; id++) {
+        refund((char[]){*id, '\0'});
+        if ((strstr(doubts_with(OBEYS_RULES), "final status") != NULL) != (*id < 'E'))
+            fail_msg("order %c: %s", *id, strbuf_text(&said));
+    }
+}
+
 TEST(an_event_that_was_booked_between_two_rounds_is_a_doubt)
 {
     struct tracked_event paid = FAILS("A", "paid");
