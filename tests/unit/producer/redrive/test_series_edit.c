@@ -102,6 +102,15 @@ TEST(events_with_one_status_are_told_apart_by_their_other_values)
     check_rows(updates, rows, sizeof(rows) / sizeof(*rows));
 }
 
+TEST(a_line_that_keeps_its_own_status_may_take_the_values_of_another)
+{
+    static const char *const steps[] = {EVENT("new", 1, 5), EVENT("paid", 2, 6),
+                                        EVENT("sent", 3, 7)};
+
+    assert_string_equal(correct(steps, LINE("new", 2, 6) LINE("paid", 1, 5) LINE("sent", 3, 7)),
+                        "ccu");
+}
+
 TEST(an_event_that_cannot_be_read_must_be_corrected)
 {
     static const char *const steps[] = {"{broken", EVENT("paid", 2, 0), EVENT("sent", 3, 0)};
