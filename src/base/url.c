@@ -84,18 +84,27 @@ static const char *add_part(struct strbuf *out, const char *text, size_t len, bo
     return text + len;
 }
 
-/* The = that end a key in Base64 do not make it a name. */
+static bool may_have_url(const char *text, size_t len)
+{
+    return memchr(text, '@', len) || memmem(text, len, "://", strlen("://"));
+}
+
+/* Neither the = that end a key in Base64 nor the query of another URL make it a name. */
 static bool has_name(const char *text, size_t name_len, size_t len)
 {
+    if (may_have_url(text, name_len))
+        return false;
     if (name_len + strspn(text + name_len, "=") < len)
         return true;
     return name_len + 1 == len && !may_be_key(text, name_len);
 }
 
 /* `text` is empty, or begins with one of ? & #. A # may have been meant as a part of a value, so
- * the values after it are masked, too. */
+ * the values after it are masked, too. Without a query, #E1234 is the code of an error. */
 static void add_query(struct strbuf *out, const char *text)
 {
+    bool has_query = *text != '#';
+
     while (*text) {
         bool is_fragment = *text == '#';
         size_t name_len = len_before(text + 1, "=&#");
@@ -105,8 +114,10 @@ static void add_query(struct strbuf *out, const char *text)
         if (has_name(text, name_len, len)) {
             strbuf_add(out, text, name_len + 1);
             text = add_part(out, text + name_len + 1, len - name_len - 1, true);
+        } else if (!is_fragment || may_have_url(text, len)) {
+            text = add_part(out, text, len, true);
         } else {
-            text = add_part(out, text, len, !is_fragment || may_be_key(text, len));
+            text = add_part(out, text, len, has_query && may_be_key(text, len));
         }
     }
 }
@@ -133,7 +144,7 @@ static const char *add_address(struct strbuf *out, const char *text)
 #define REFERENCE "[$][{][^}]*[}]"
 
 /* Returns the @ after the login, or NULL. A password may have / ? and #, which no URL allows. */
-static const char *find_login_end(const char *text)
+static const char *find_at(const char *text)
 {
     static const char host[] =
         "^([^:@]|" REFERENCE "|[[][^]]*])*(:([0-9]*|" REFERENCE ")(,.*:)?)?$";
@@ -143,11 +154,22 @@ static const char *find_login_end(const char *text)
 
     if (!strchr(text, '@'))
         return NULL;
+    if (at && !memchr(text, '=', (size_t)(at - text))) /* so it is in no value of a query */
+        return at;
     if (part_matches(text, host_len, host)) /* or a user and a password that begins with digits */
         return part_matches(text, host_len, ":[0-9]*$") ? at : NULL;
     if (!at)
         at = memrchr(text, '@', len_before(text, "?"));
     return at ? at : strrchr(text, '@');
+}
+
+/* The first @ may be in the user, as in me@shop.example:pass/word@host. */
+static const char *find_login_end(const char *text)
+{
+    const char *at = find_at(text);
+    const char *later = at ? find_at(at + 1) : NULL;
+
+    return later ? later : at;
 }
 
 /* Lists of proxies have the form HOST:PORT:USER:PASSWORD. Returns where USER begins, or 0. */
@@ -165,7 +187,7 @@ static size_t len_before_late_login(const char *text)
 static const char *add_login_and_address(struct strbuf *out, const char *text, const char *at)
 {
     static const char without_secret[] = "^([^:?]*:|" REFERENCE ":)?" REFERENCE "$";
-    static const char with_query[] = "[?].*=|(@[^:]*|:[0-9]+)[?]";
+    static const char with_query[] = "[?].*=|(^[^:]*|@[^:]*|:[0-9]+)[?]";
     size_t len;
 
     if (at) {
@@ -240,11 +262,22 @@ static char find_open_quote(const char *command, const char *at)
     return quote;
 }
 
+/* A password in a command may have any character, as in me:"a b"@host or me:$(cat file)@host. */
+static size_t guess_len_in_command(const char *url)
+{
+    const char *at = memrchr(url, '@', strcspn(url, "/"));
+    size_t len = guess_len(url);
+
+    if (len_before_late_login(url) > 0)
+        len = MAX(len, strcspn(url, " \t\r\n"));
+    return at ? MAX(len, (size_t)(at - url) + guess_len(at)) : len;
+}
+
 /* In a command, quotes let a query have any character, even a blank. */
 static size_t len_in_command(const char *command, const char *url)
 {
     char quote = find_open_quote(command, url);
-    size_t guessed = guess_len(url);
+    size_t guessed = *url == '?' ? guess_len(url) : guess_len_in_command(url);
     size_t len = 0;
 
     if (!quote || !memchr(url, '?', guessed))
@@ -307,7 +340,7 @@ void url_mask(struct strbuf *out, const char *text)
     regmatch_t scheme;
 
     /* unix:/path/to/socket:/url/path */
-    if (regex_matches(text, "^( *[a-z0-9+._-]*://|unix:/[^:?]*:?)", &scheme, 1))
+    if (regex_matches(text, "^(( *[a-z0-9+._-]*|" REFERENCE ")://|unix:/[^:?]*:?)", &scheme, 1))
         add_url(out, add_part(out, text, (size_t)scheme.rm_eo, false));
     else if (is_url_without_scheme(text))
         add_url_without_scheme(out, text);
