@@ -112,9 +112,9 @@ start_engine() {
 
 is_ignored() { # PATH
   local pattern
+  # shellcheck disable=SC2053 # patterns
   while read -r pattern; do
-    # shellcheck disable=SC2053 # a pattern
-    [[ ${1%%/*} != $pattern ]] || return 0
+    [[ ${1%%/*} != $pattern && /$1 != $pattern ]] || return 0
   done <"$ROOT/.dockerignore"
   return 1
 }
@@ -124,7 +124,9 @@ is_ignored() { # PATH
   for path in $(copied) handler.py handlers/main.go requirements.txt; do
     ! is_ignored "$path" || fail "$path is ignored"
   done
-  for path in .git .kafka/local build/src tracker.events handler.events.state tracker.log.1 page.key; do
+  for path in .git .kafka/local build/src tracker.events handler.events.state tracker.log.1 page.key \
+    config.yaml trace.yaml watch-shop.yaml .env app.env tls/user.{key,pem,p12,jks} admin.properties monitor-1.txt \
+    trial/tracker.{events,log} tutorial/receiver.db; do
     is_ignored "$path" || fail "$path is sent to the engine"
   done
 }
