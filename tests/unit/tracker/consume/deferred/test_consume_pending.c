@@ -317,6 +317,21 @@ TEST(a_dead_letter_holds_up_finished_records_for_a_second_and_is_not_retrying)
     }
 }
 
+TEST(an_inherited_record_that_is_invalid_gets_a_deferred_line_before_its_late_one)
+{
+    struct deferred_set inherited = {0};
+
+    add("!b", silence);
+    deferred_set_change(&inherited, (struct deferred_offset){0, w->clock.wall});
+    world_inherit(w, 0, 2, &inherited);
+    deferred_set_release(&inherited);
+    start_for(SECOND);
+    assert_int_equal(w->dead_lettered, 1);
+    assert_int_equal(deferred_lines(), 1);
+    assert_int_equal(lines_with("\"error\""), 1);
+    assert_commit(2, 2);
+}
+
 TEST(only_so_many_dead_letters_wait_outside_the_window_and_retries_go_on)
 {
     w->sink.otherwise.report_later = true;
