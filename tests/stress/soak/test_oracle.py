@@ -1229,6 +1229,17 @@ class Deferred(Judged):
         self.act(self.GIVE_UP)
         self.assertRegex(self.accepts(), r"orders given up by hand +1\n")
 
+    def test_a_later_event_may_follow_the_line_of_a_give_up_even_if_that_record_is_first_sent_later(self):
+        self.give_up_by_hand()
+        self.act(self.GIVE_UP)
+        first = self.asked.find("a", 0, 2)
+        first |= {"life": "b.1", "at": TIME + 9000}
+        follower = self.asked.find("a", 0, 6)
+        follower["key"] = first["key"]
+        self.objects("key_order")
+        follower["at"] = TIME + 3010
+        self.accepts()
+
     def test_a_given_up_record_has_only_one_outcome(self):
         self.give_up_by_hand()
         self.act(self.GIVE_UP)
