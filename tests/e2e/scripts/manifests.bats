@@ -123,8 +123,9 @@ enter_pod() {
   make_topics 1
   producer --init
   [ "$(partitions "$KAFKA_TOPIC")" -eq 1 ]
-  KAFKA_TOPIC=$KAFKA_TOPIC-new producer --init
-  wait_for has_partitions "$KAFKA_TOPIC-new" "$(jq '.spec.replicas // empty' objects)"
+  KAFKA_TOPIC+=-new-$$
+  producer --init
+  wait_for has_partitions "$KAFKA_TOPIC" "$(jq '.spec.replicas // empty' objects)"
 }
 
 @test "the store has room for a journal at its limit, and its volume has room for the store" {
