@@ -1,5 +1,8 @@
 # What with_engine.sh and with_node.sh share. Their daemons end with the box.
 
+# Outside a box, the clients would reach the machine's own engine, and delete its containers and volumes.
+[ "${BOX_CGROUPS-}" ] || { echo "${0##*/}: runs only in box.sh" >&2 && exit 2; }
+
 HERE=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
 declare -A daemons=()
 
