@@ -154,7 +154,7 @@ class Kubernetes(unittest.TestCase):
         is_stopped = not is_ready(self.pods()["order-tracker-1"]) and self.uids().get("order-tracker-0") == old["order-tracker-0"]
         try:
             self.assertTrue(is_stopped, f"the update goes on, and the pod with the wrong URL says: {verdict}")
-            self.assertRegex(verdict, "^CRIT")
+            self.checkout.type_until("kubectl exec order-tracker-1 -- monitor check", "^CRIT")
             wait_for(WATCHED_SECONDS, "the other pod processes orders", lambda: len(self.endpoint.received) > received)
         finally:
             for workload in "statefulset/order-tracker", "deployment/order-watch":
