@@ -96,7 +96,9 @@ class Checkout:
     def type_without_warning(self, command: str) -> None:
         """For a question to the monitor, whose exit status may also be a verdict."""
         done = self.attempt(command)
-        assert done.stdout and not done.stderr, f"{command}: exit status {done.returncode}\n{done.stdout}{done.stderr}"
+        # Under traffic, some events are always on their way. kubectl repeats the exit status.
+        warnings = re.sub(r".*(waiting in Kafka|command terminated with exit code).*\n", "", done.stderr)
+        assert done.stdout and not warnings, f"{command}: exit status {done.returncode}\n{done.stdout}{done.stderr}"
 
     def terminal(self, command: str) -> Terminal:
         return Terminal(command, self.folder)

@@ -42,12 +42,9 @@ class Docker(unittest.TestCase):
         count = len(self.journal())
         wait_for(PATIENCE, "more orders in the journal", lambda: len(self.journal()) > count, 1)
 
-    def start_demonstration(self) -> None:
+    def test_the_demonstration_of_the_readme(self) -> None:
         self.type(self.readme.command(" up "), BUILD_PATIENCE)
         self.type_until("docker compose exec -T tracker tail tracker.events", '"outcome":"processed"')
-
-    def test_the_demonstration_of_the_readme(self) -> None:
-        self.start_demonstration()
         self.await_terminal(self.readme.command("monitor$"), "EUR")
         address = self.type_until(self.readme.command("logs exporter"), r"http://localhost:9464/\?key=\w+")[0]
         await_page(address, "<html")
@@ -68,8 +65,9 @@ class Docker(unittest.TestCase):
         self.readme.assert_all_taken()
 
     def test_start_sh_and_the_programs_by_hand(self) -> None:
+        self.addCleanup(self.type, "./stop.sh")
         self.assertIn("docker, at 127.0.0.1:9092", self.type("./start.sh"))
-        self.start_demonstration()
+        self.type(self.readme.command(" up "), BUILD_PATIENCE)  # either tracker may get the only partition
         advice = re.search("to stop all: (.*)", self.type("./stop.sh"))
         self.assertEqual(self.running(), SUITE, "stop.sh must leave the containers their Kafka")
         self.type(advice[1])

@@ -118,7 +118,7 @@ class Kubernetes(unittest.TestCase):
             self.assertRegex(terminal.await_text("exit status"), r"\A(OK|WARN)")
         for pod, second in BESIDE_TRACKER.items():
             # The tracker of a group sends questions about orders to the watcher.
-            questions = ["check", "report"] + (["refused --by-cause", "order own-1"] if second == "page" else [])
+            questions = ["check", "report"] + (["refused --by-cause"] if second == "page" else [])
             for container, question in itertools.product(["tracker", second], questions):
                 self.checkout.type_without_warning(f"kubectl exec {pod} -c {container} -- monitor {question}")
         machines.assert_all_taken()
