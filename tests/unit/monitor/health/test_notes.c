@@ -101,6 +101,11 @@ static const char *report(struct fixture *f,
     return strbuf_text(&f->out);
 }
 
+static void text_of(const struct figures *f, struct strbuf *out)
+{
+    report_text(f, 0, out);
+}
+
 static void screen_of(const struct figures *f, struct strbuf *out)
 {
     struct verdict verdict = {0};
@@ -127,7 +132,7 @@ TEST(a_note_is_in_each_report_and_leaves_the_level_as_it_is)
     assert_string_equal(take(f), "empty_topic ");
     assert_int_equal(f->figures.health.level, LEVEL_OK);
     assert_non_null(strstr(report(f, report_check), text));
-    assert_non_null(strstr(report(f, report_text), text));
+    assert_non_null(strstr(report(f, text_of), text));
     assert_non_null(strstr(report(f, screen_of), text));
     assert_non_null(strstr(report(f, report_json), "kafka.topic\",\"is_doubt\":true}]"));
 }
