@@ -100,13 +100,13 @@ static bool has_name(const char *text, size_t name_len, size_t len)
 }
 
 /* `text` is empty, or begins with one of ? & #. A # may have been meant as a part of a value, so
- * the values after it are masked, too. Without a query, #E1234 is the code of an error. */
+ * what follows it is masked, too. Without a query, #E1234 is the code of an error. */
 static void add_query(struct strbuf *out, const char *text)
 {
     bool has_query = *text != '#';
 
     while (*text) {
-        bool is_fragment = *text == '#';
+        bool is_code = !has_query && *text == '#';
         size_t name_len = len_before(text + 1, "=&#");
         size_t len = len_before(text + 1, "&#");
 
@@ -114,10 +114,8 @@ static void add_query(struct strbuf *out, const char *text)
         if (has_name(text, name_len, len)) {
             strbuf_add(out, text, name_len + 1);
             text = add_part(out, text + name_len + 1, len - name_len - 1, true);
-        } else if (!is_fragment || may_have_url(text, len)) {
-            text = add_part(out, text, len, true);
         } else {
-            text = add_part(out, text, len, has_query && may_be_key(text, len));
+            text = add_part(out, text, len, !is_code || may_have_url(text, len));
         }
     }
 }

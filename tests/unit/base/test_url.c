@@ -135,6 +135,7 @@ TEST(a_setting_shows_all_but_its_secrets)
         {"https://to?ken@h/in", "https://" M "@" M},
         {"https://h/in?http://me:pw@b/?a=1", "https://h/in?" M},
         {"https://h/in#http://me:pw@b/?a=1", "https://h/in#" M},
+        {"https://h/in?key=ab#cd", "https://h/in?key=" M "#" M},
         {"https://h/in?key=ab#x7Kq92", "https://h/in?key=" M "#" M},
         {"sh -c 'curl http://h/in -o a1b2c3'", NULL},
         {"jq 'select(.a?==1)'", NULL},
