@@ -184,7 +184,8 @@ bool refund_report_add_doubts(const struct refund_results *all, struct strbuf *o
 
     ARRAY_EACH (r, all) {
         if (r->events.count == 0)
-            add_doubt(r, "no journal has this id", out);
+            add_doubt(r, "no journal has this id; if it is wrong, --unclose takes the refund back",
+                      out);
         if (r->was_too_late)
             add_doubt(r, "an event was booked although it was given up", out);
         if (may_be_booked(r))

@@ -101,7 +101,7 @@ closings() {
   wait_for is_failing C:paid
   wait_for grep -q '"order_status":"refunded"' "$journal"
   run -3 monitor --refund A --refund Z
-  says 'look at order Z: no journal has this id'
+  says 'look at order Z: no journal has this id; if it is wrong, --unclose takes the refund back'
   [[ $output != *'look at order A'* ]]
   run -3 monitor --refund B
   says 'look at order B: an event with a final status is given up'
