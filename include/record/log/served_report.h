@@ -75,3 +75,7 @@ void unserved_add_remedy(const struct unserved *u, struct strbuf *out);
 
 /* Returns how many records are known to wait. Skipped ones do not. */
 int64_t unserved_waiting(const struct unserved *u);
+
+/* True if this tracker only simulates, and shares its group with another program. That one may be
+ * the only one that processes orders, so nobody must stop it. */
+bool unserved_is_intruder(const struct unserved *u);

@@ -154,8 +154,7 @@ void served_report_read(struct served_report *r, const cJSON *metadata)
 
 /* ---- in words ---- */
 
-/* The other program may be the only one that processes orders, so nobody must stop it. */
-static bool is_intruder(const struct unserved *u)
+bool unserved_is_intruder(const struct unserved *u)
 {
     return u->is_simulated && (u->cause == UNSERVED_BY_STRANGER || u->cause == UNSERVED_SKIPPED);
 }
@@ -164,7 +163,7 @@ void unserved_add_what(const struct unserved *u, struct strbuf *out)
 {
     int named = u->listed < NAMED_MAX ? u->listed : NAMED_MAX;
 
-    if (is_intruder(u)) {
+    if (unserved_is_intruder(u)) {
         strbuf_adds(out, STOP_SIMULATION);
         return;
     }
@@ -188,7 +187,7 @@ void unserved_add_cause(const struct unserved *u, struct strbuf *out)
     LOCAL_STRBUF member = {0};
 
     printable_adds(&member, *u->member ? u->member : "a member of the group");
-    if (is_intruder(u))
+    if (unserved_is_intruder(u))
         strbuf_addf(out, "%s does not get the orders that this tracker commits", member.data);
     else if (u->cause == UNSERVED_SKIPPED)
         strbuf_addf(out, "up to %s record%s skipped, because %s has committed %s",
@@ -213,7 +212,7 @@ void unserved_add_cause(const struct unserved *u, struct strbuf *out)
 
 void unserved_add_remedy(const struct unserved *u, struct strbuf *out)
 {
-    strbuf_adds(out, is_intruder(u) ? UNDO_SIMULATION : causes[u->cause].remedy);
+    strbuf_adds(out, unserved_is_intruder(u) ? UNDO_SIMULATION : causes[u->cause].remedy);
     if (*u->command) {
         strbuf_adds(out, ", or else lose the batch's orders: stop the group, keep each tracker's "
                          "files for its retrying orders, then ");

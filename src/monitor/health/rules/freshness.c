@@ -331,6 +331,14 @@ static void word_figures(const struct figures *f, enum kind kind, struct strbuf 
         strbuf_addf(what, "There has been no sign of the %s", who);
 }
 
+static bool was_intruder(const struct figures *f)
+{
+    struct unserved u = f->flow->log.last_unserved;
+
+    u.is_simulated = f->is_simulated;
+    return unserved_is_intruder(&u);
+}
+
 static void word(const struct figures *f, const struct problem *p, struct problem_words *w)
 {
     const struct tracker_log *log = &f->flow->log;
@@ -360,6 +368,10 @@ static void word(const struct figures *f, const struct problem *p, struct proble
     if (kind == STOPPED) /* a halt and a failed drain quote the error of an order */
         rule_blame_handler(log->failure, w);
 
+    if ((kind == STOPPED || kind == KILLED) && was_intruder(f)) {
+        strbuf_reset(&w->remedy);
+        strbuf_adds(&w->remedy, "do not start it in that group; see alarms.md#simulated-orders");
+    }
     if (kind == FLOW_BROKE_OFF)
         strbuf_addf(&w->remedy, "before, there were %s/s%s",
                     format_rate(f->rate_before_silence).text,

@@ -1093,6 +1093,22 @@ TEST(only_a_tracker_with_a_handler_says_to_stop_the_other_program)
     }
 }
 
+TEST(nobody_is_advised_to_start_that_simulation_again)
+{
+    for (int is_simulated = 0; is_simulated <= 1; is_simulated++) {
+        make_shop(1);
+        if (is_simulated)
+            pods[A].world->policy.lane.processor = NULL;
+        open_shop();
+        kcat_commits();
+        live(180);
+        stop(A);
+        live(120);
+        expect(A, CRIT, is_simulated ? "do not start it in that group" : "start it again");
+        close_shop();
+    }
+}
+
 TEST(a_replay_does_not_hide_the_page_for_a_stranger)
 {
     begin_slow_replay();
