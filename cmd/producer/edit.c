@@ -74,7 +74,7 @@ static const char *find_obstacle(const struct edit *edit, const struct redrive_p
 static int keep_records(struct edit *edit, const struct redrive *dry, struct err *e)
 {
     ARRAY_EACH (entry, &dry->plan) {
-        if (is_sent(*entry) && corrections_add(&edit->corrections, &dry->plan, *entry, e) < 0)
+        if (is_sent(*entry) && edited_records_add(&edit->records, &dry->plan, *entry, e) < 0)
             return -1;
     }
     return 0;
@@ -104,20 +104,20 @@ int edit_choose(struct edit *edit, const struct redrive *dry, struct err *e)
 
 int edit_narrow(struct edit *edit, const struct redrive *dry, struct err *e)
 {
-    corrections_release(&edit->corrections);
+    edited_records_release(&edit->records);
     return keep_records(edit, dry, e);
 }
 
 /* ---- one value, or a series ---- */
 
-/* Returns an array with an event for each correction. */
+/* Returns an array with an event for each edited record. */
 static struct series_event *list_events(const struct edit *edit,
                                         const struct redrive_letter_policy *policy)
 {
-    struct series_event *events = mem_alloc(edit->corrections.count * sizeof(*events));
+    struct series_event *events = mem_alloc(edit->records.count * sizeof(*events));
 
-    for (size_t i = 0; i < edit->corrections.count; i++) {
-        struct correction *c = &edit->corrections.items[i];
+    for (size_t i = 0; i < edit->records.count; i++) {
+        struct edited_record *c = &edit->records.items[i];
 
         events[i] = (struct series_event){redrive_format_of(policy, c->original.topic),
                                           &c->original, &c->value};
@@ -249,7 +249,7 @@ int edit_check(const struct edit *edit, const struct redrive_letter_policy *poli
     if (edit->record_count > 1 && !edit->is_series)
         return refuse_several(edit, edit->obstacle, e);
     events = list_events(edit, policy);
-    rc = check_events(edit, &(struct series_edit){events, edit->corrections.count}, e);
+    rc = check_events(edit, &(struct series_edit){events, edit->records.count}, e);
     free(events);
     return rc;
 }
@@ -283,7 +283,7 @@ static int edit_events(struct edit *edit, const struct series_edit *s, struct er
 int edit_run(struct edit *edit, const struct redrive_letter_policy *policy, struct err *e)
 {
     struct series_event *events = list_events(edit, policy);
-    int rc = edit_events(edit, &(struct series_edit){events, edit->corrections.count}, e);
+    int rc = edit_events(edit, &(struct series_edit){events, edit->records.count}, e);
 
     free(events);
     return rc;
@@ -296,7 +296,7 @@ void edit_end(struct edit *edit, bool is_done)
     if (edit->path.len > 0)
         fprintf(stderr, "producer: your changes are kept in %s\n", edit->path.data);
     strbuf_release(&edit->choices);
-    corrections_release(&edit->corrections);
+    edited_records_release(&edit->records);
     strbuf_release(&edit->path);
     free(edit->places.items);
     arena_release(&edit->arena);

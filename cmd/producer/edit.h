@@ -10,7 +10,7 @@ struct edit {
     const char *obstacle;       /* why the events of an order cannot be a series; or NULL */
     struct strbuf choices;      /* a line for each of the first records */
     ARRAY(const char *) places; /* that select all records */
-    struct corrections corrections;
+    struct edited_records records;
     struct strbuf path; /* of the editor's file; empty if there is none */
     struct arena arena;
 };

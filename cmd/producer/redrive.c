@@ -103,7 +103,7 @@ static int find_record(struct redrive_job *job, struct redrive_policy policy, st
         return redrive_result_print(job, rc, e) < 0 ? -1 : 1;
     if (shows_preview && edit->is_series)
         job->redrive.doubts.records[SERIES_DOUBT] = 0;
-    if (shows_preview && edit->corrections.count > 0)
+    if (shows_preview && edit->records.count > 0)
         redrive_result_add_preview(job, &preview);
     fputs(strbuf_text(&preview), stdout);
     return 0;
@@ -123,7 +123,7 @@ static int prepare_edit(struct redrive_job search, struct redrive_policy *policy
         return err_set(e, ERR_RUNTIME, "--edit: nothing was sent");
     if (edit_check(edit, &policy->letter, e) < 0)
         return err_wrap(e, "--edit: nothing was sent");
-    policy->corrections = &edit->corrections;
+    policy->edited = &edit->records;
     policy->is_series = edit->is_series;
     policy->selection = (struct selection){
         .values[SELECT_PLACE] = selection_sort_places(edit->places.items, edit->places.count)};
@@ -159,7 +159,7 @@ static int drop_older_twins(struct redrive_job search, struct redrive_policy dry
     int rc;
 
     dry.is_dry = true;
-    dry.corrections = NULL;
+    dry.edited = NULL;
     rc = redrive_job_run(&search, dry, e);
     if (rc == 0)
         rc = edit_narrow(edit, &search.redrive, e);
@@ -175,7 +175,7 @@ static int correct(const struct redrive_job *job, const struct redrive_policy *p
 
     if (edit->is_series && wants_newest && drop_older_twins(*job, *policy, edit, e) < 0)
         return -1;
-    if (questions_hold_any(questions) || edit->corrections.count == 0)
+    if (questions_hold_any(questions) || edit->records.count == 0)
         return err_set(e, ERR_RUNTIME, "--edit: nothing was sent: the %s held back",
                        edit->is_series ? "events are" : "record is");
     if (edit_run(edit, &policy->letter, e) < 0)
@@ -215,7 +215,7 @@ int redrive_run(const struct config *cfg, const struct options *o, const struct 
         policy.who.by = action_file_user(&user);
     if (prepare(&job, &policy, &edit, &questions, e) == 0)
         status = redrive_result_print(&job, redrive_job_run(&job, policy, e), e);
-    wanted = (int64_t)edit.corrections.count;
+    wanted = (int64_t)edit.records.count;
     if (status == 0 && redrive_total(r, REDRIVE_SEND) < wanted)
         status = 1;
     edit_end(&edit, redrive_counts(r).acknowledged >= wanted || (o->dry_run && status == 0));

@@ -12,7 +12,7 @@
 #include "port/originals.h"
 #include "port/sink.h"
 #include "producer/redrive/consent.h"
-#include "producer/redrive/correction.h"
+#include "producer/redrive/edited_records.h"
 #include "producer/redrive/redrive_outlook.h"
 #include "producer/redrive/redrive_plan.h"
 #include "record/lines/checkpoint.h"
@@ -25,14 +25,14 @@ struct redrive_policy {
     const char *progress_group;          /* likewise */
     bool takes_all_groups;               /* also send dead letters of other consumer groups */
     struct selection selection;
-    const struct corrections *corrections; /* of --edit, once they are chosen; or NULL */
-    bool from_journal;                     /* send the refusals whose dead letters are gone */
-    const char *to_service;                /* whose retry topic `letter.to` is; may be NULL */
-    const struct consent *consent;         /* the answers of --ask; NULL: nobody was asked */
+    const struct edited_records *edited; /* of --edit, once they are chosen; or NULL */
+    bool from_journal;                   /* send the refusals whose dead letters are gone */
+    const char *to_service;              /* whose retry topic `letter.to` is; may be NULL */
+    const struct consent *consent;       /* the answers of --ask; NULL: nobody was asked */
     bool marks_repairs; /* the tracker defers records: see record/letters/repair.h */
     bool asks;          /* --ask; also in the dry run that finds the questions */
     bool is_edit;       /* --edit; likewise */
-    bool is_series; /* the corrections are events of one order: none is sent unless all can be */
+    bool is_series; /* the edited records are events of one order: none is sent unless all can be */
     bool skips_outdated;
     bool skips_unread;   /* hold back the records with DOUBT_UNREAD, unasked */
     bool with_earlier;   /* see redrive_earlier.c */

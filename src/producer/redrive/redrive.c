@@ -168,10 +168,10 @@ static bool read_sources(struct redrive *r, int *sleep_ms)
     return true;
 }
 
-static bool will_send(const struct redrive *r, const struct correction *c)
+static bool will_send(const struct redrive *r, const struct edited_record *c)
 {
     ARRAY_EACH (entry, &r->plan) {
-        if ((*entry)->state == ENTRY_WAITS && correction_is_for(c, (*entry)->record))
+        if ((*entry)->state == ENTRY_WAITS && edited_record_is_for(c, (*entry)->record))
             return true;
     }
     return false;
@@ -180,9 +180,9 @@ static bool will_send(const struct redrive *r, const struct correction *c)
 /* The person has corrected the events together, and would not expect only some of them to go. */
 static int check_series(const struct redrive *r, struct err *e)
 {
-    if (!r->policy.is_series || !r->policy.corrections)
+    if (!r->policy.is_series || !r->policy.edited)
         return 0;
-    ARRAY_EACH (c, r->policy.corrections) {
+    ARRAY_EACH (c, r->policy.edited) {
         if (!will_send(r, c))
             return err_set(e, ERR_RUNTIME,
                            "nothing was sent: the order has changed meanwhile, or the refusal %s "

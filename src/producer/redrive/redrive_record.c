@@ -74,7 +74,7 @@ static void write_line(const struct redrive *r, const struct redrive_entry *entr
     /* The clock of the dead letter's writer may be ahead, and the send must cover it. */
     a.failed_ms = MAX(refusal->refused_ms, entry->marks.written_ms);
     a.sent_to = record_place_text(place, sent_to);
-    a.is_edited = corrections_find_value(r->policy.corrections, sent) != NULL;
+    a.is_edited = edited_records_find_value(r->policy.edited, sent) != NULL;
     a.is_from_journal = r->policy.from_journal;
     if (is_diverted(entry)) {
         a.group = r->policy.letter.group;

@@ -136,9 +136,9 @@ static void leave_other_group(const struct settling *s)
 /* The other services get an edited record, too, so nobody is to send them the original. */
 static bool is_of_edited_record(const struct settling *s)
 {
-    if (!s->policy->corrections || s->policy->letter.to)
+    if (!s->policy->edited || s->policy->letter.to)
         return false;
-    return corrections_have_identity(s->policy->corrections, redrive_letter_identity(&s->letter));
+    return edited_records_have_identity(s->policy->edited, redrive_letter_identity(&s->letter));
 }
 
 /* Returns true, and leaves the dead letter open, if this run is not asked for it. */

@@ -1,16 +1,16 @@
-#include "producer/redrive/correction.h"
+#include "producer/redrive/edited_records.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-int corrections_add(struct corrections *all, const struct redrive_plan *plan,
-                    const struct redrive_entry *entry, struct err *e)
+int edited_records_add(struct edited_records *all, const struct redrive_plan *plan,
+                       const struct redrive_entry *entry, struct err *e)
 {
-    struct correction *c = array_add(all);
+    struct edited_record *c = array_add(all);
     struct message *m = &c->original;
     char place[DISMISSAL_PLACE_SIZE];
 
-    *c = (struct correction){.identity = entry->record->identity};
+    *c = (struct edited_record){.identity = entry->record->identity};
     for (const struct redrive_entry *each = entry->record->entries; each; each = each->same_record)
         *array_add(&c->places) = arena_strdup(&all->arena, refusal_position(&each->refusal, place));
     if (redrive_plan_read(plan, entry, &all->arena, m, e) < 0)
@@ -20,7 +20,7 @@ int corrections_add(struct corrections *all, const struct redrive_plan *plan,
     return 0;
 }
 
-bool corrections_have_identity(const struct corrections *all, uint64_t identity)
+bool edited_records_have_identity(const struct edited_records *all, uint64_t identity)
 {
     ARRAY_EACH (c, all) {
         if (identity && c->identity == identity)
@@ -29,7 +29,7 @@ bool corrections_have_identity(const struct corrections *all, uint64_t identity)
     return false;
 }
 
-static bool has_place(const struct correction *c, const struct refusal *r)
+static bool has_place(const struct edited_record *c, const struct refusal *r)
 {
     char text[DISMISSAL_PLACE_SIZE];
     const char *place = refusal_position(r, text);
@@ -42,7 +42,7 @@ static bool has_place(const struct correction *c, const struct refusal *r)
 }
 
 /* The identity changes if the journal learns more about the record between the two runs. */
-bool correction_is_for(const struct correction *c, const struct redrive_record *record)
+bool edited_record_is_for(const struct edited_record *c, const struct redrive_record *record)
 {
     if (c->identity && c->identity == record->identity)
         return true;
@@ -52,19 +52,19 @@ bool correction_is_for(const struct correction *c, const struct redrive_record *
     return false;
 }
 
-const struct strbuf *corrections_find_value(const struct corrections *all,
-                                            const struct redrive_record *record)
+const struct strbuf *edited_records_find_value(const struct edited_records *all,
+                                               const struct redrive_record *record)
 {
     if (!all)
         return NULL;
     ARRAY_EACH (c, all) {
-        if (c->value.len > 0 && correction_is_for(c, record))
+        if (c->value.len > 0 && edited_record_is_for(c, record))
             return &c->value;
     }
     return NULL;
 }
 
-void corrections_release(struct corrections *all)
+void edited_records_release(struct edited_records *all)
 {
     ARRAY_EACH (c, all) {
         free(c->places.items);
@@ -72,5 +72,5 @@ void corrections_release(struct corrections *all)
     }
     free(all->items);
     arena_release(&all->arena);
-    *all = (struct corrections){0};
+    *all = (struct edited_records){0};
 }
