@@ -19,6 +19,18 @@ static bool begins_with(const char *word, const char *start)
     return strncmp(word, start, strlen(start)) == 0;
 }
 
+/* These options end the commands that stand in a sentence, which goes on after them. */
+static bool is_last_option(const char *word)
+{
+    static const char *const options[] = {"--ask ",      "--by-cause ", "--detect ",
+                                          "--discover ", "--resume ",   "--retrying "};
+
+    for (size_t i = 0; i < sizeof(options) / sizeof(*options); i++)
+        if (begins_with(word, options[i]))
+            return true;
+    return false;
+}
+
 static bool takes_word(const char *word)
 {
     static const char *const programs[] = {"monitor ", "chmod ", "docker ", "compose "};
@@ -27,7 +39,7 @@ static bool takes_word(const char *word)
     for (size_t i = 0; i < sizeof(programs) / sizeof(*programs); i++)
         if (begins_with(slash ? slash + 1 : word, programs[i]))
             return true;
-    return is_option(word);
+    return is_option(word) && !is_last_option(word);
 }
 
 /* As in `monitor order ID` and `monitor -c trace.yaml services`. `before` may be NULL. */
