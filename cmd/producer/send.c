@@ -258,7 +258,7 @@ static struct order_file *open_input(const struct config *cfg, const char *path,
                 format->kind == ORDER_AVRO ? "Avro" : "Protobuf");
         return NULL;
     }
-    file = order_file_open(path, format, ORDER_FILE_MAX_BYTES, e);
+    file = order_file_open("producer", path, format, ORDER_FILE_MAX_BYTES, e);
     if (file)
         file->needs_good_start = config_is_trace(cfg);
     return file;

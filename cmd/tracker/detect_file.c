@@ -125,7 +125,7 @@ int detect_file_run(const struct config *cfg, const char *path, struct err *e)
 
     if (proposal_check_output(cfg, e) < 0)
         return -1;
-    l.file = order_file_open(path, &format, ORDER_FILE_MAX_BYTES, e);
+    l.file = order_file_open("tracker --detect", path, &format, ORDER_FILE_MAX_BYTES, e);
     if (!l.file)
         return -1;
     l.detect = order_detect_new();

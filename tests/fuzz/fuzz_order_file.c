@@ -21,7 +21,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static const char *const paths[ORDER_PATH_COUNT] = {"id"};
     const struct order_format format = order_format_make(ORDER_JSON, paths);
     struct err e = {0};
-    struct order_file *f = order_file_open(memory_file(data, size), &format, ORDER_MAX_BYTES, &e);
+    struct order_file *f =
+        order_file_open("producer", memory_file(data, size), &format, ORDER_MAX_BYTES, &e);
     struct produce_item item;
     enum produce_next next;
 

@@ -29,7 +29,7 @@ struct order_file {
 
     /* Private. */
     const struct order_format *format;
-    const char *path;
+    const char *command, *path;
     int fd;
     bool is_file;  /* `fd` can be read again, from `start` on */
     int64_t start; /* after a byte order mark */
@@ -49,11 +49,13 @@ struct order_file {
     struct arena arena;
 };
 
-/* Opens the file, or standard input if `path` is "-", and checks what can be read at once. `path`
- * and `format` must outlive the result. A line or object longer than `max_order_bytes` is an error.
+/* Opens the file, or standard input if `path` is "-", and checks what can be read at once. If the
+ * file must be converted first, the error pipes it into `command`, such as "producer". The texts and
+ * `format` must outlive the result. A line or object longer than `max_order_bytes` is an error.
  * Returns NULL with `e` on failure. */
-struct order_file *order_file_open(const char *path, const struct order_format *format,
-                                   size_t max_order_bytes, struct err *e);
+struct order_file *order_file_open(const char *command, const char *path,
+                                   const struct order_format *format, size_t max_order_bytes,
+                                   struct err *e);
 
 /* Sets `e` to say that the orders are in a list inside of an object, and returns -1. `list` is the
  * JSON Pointer of that list in the object. */

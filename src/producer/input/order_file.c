@@ -312,8 +312,8 @@ static int refuse_list(const struct order_file *f, const struct strbuf *path, st
 {
     return err_set(e, ERR_RUNTIME,
                    "%s: the orders are in a list inside of an object: take them out, as with jq "
-                   "-c '%s' FILE | producer --input -",
-                   f->path, path->data);
+                   "-c '%s' FILE | %s --input -",
+                   f->path, path->data, f->command);
 }
 
 /* Exports and answers of APIs often have all orders in a list within one object. As one record it
@@ -329,8 +329,8 @@ static int check_first(struct order_file *f, const char *order, size_t len, stru
         return err_set(e, ERR_RUNTIME,
                        "%s: this is Elasticsearch's bulk form: leave out the action lines, as with "
                        "jq -c 'select(keys - [\"index\",\"create\",\"delete\"] != [])' FILE | "
-                       "producer --input -",
-                       f->path);
+                       "%s --input -",
+                       f->path, f->command);
     strbuf_adds(&path, f->open_arrays ? ".[]" : "");
     /* A broken order has an id, too, and its items may repeat it. */
     if (f->format->kind != ORDER_BYTES && utf8_valid(order, len, NULL) && !has_id(f, &whole) &&
@@ -509,17 +509,17 @@ static int refuse_other_text(struct order_file *f, struct err *e)
     if (has_line && is_quoted_json(f, line, len))
         return err_set(e, ERR_RUNTIME,
                        "%s: line %" PRId64 ": the JSON is inside of a string: take it out, as "
-                       "with jq -r . FILE | producer --input -",
-                       f->path, f->lines);
+                       "with jq -r . FILE | %s --input -",
+                       f->path, f->lines, f->command);
     if (table)
         return err_set(e, ERR_RUNTIME,
                        "%s: line 1: this is not JSON: convert it first; it looks like CSV, which "
-                       "Miller converts: mlr %s --ojsonl " KEEP_TEXTS " FILE | producer --input -",
-                       f->path, table);
+                       "Miller converts: mlr %s --ojsonl " KEEP_TEXTS " FILE | %s --input -",
+                       f->path, table, f->command);
     return err_set(e, ERR_RUNTIME,
                    "%s: line 1: this is not JSON: convert it first, to a JSON object for each "
-                   "order, or unpack it, as with zcat FILE | producer --input -",
-                   f->path);
+                   "order, or unpack it, as with zcat FILE | %s --input -",
+                   f->path, f->command);
 }
 
 /* Judges a file by all of it. Returns 0, or -1 with `e` if nothing may be sent. */
@@ -641,8 +641,9 @@ static enum produce_next next(void *self, int64_t wall_ms, struct produce_item *
                                             : PRODUCE_NOTHING_YET;
 }
 
-struct order_file *order_file_open(const char *path, const struct order_format *format,
-                                   size_t max_order_bytes, struct err *e)
+struct order_file *order_file_open(const char *command, const char *path,
+                                   const struct order_format *format, size_t max_order_bytes,
+                                   struct err *e)
 {
     struct order_file *f = mem_alloc(sizeof(*f));
     struct stat st;
@@ -651,6 +652,7 @@ struct order_file *order_file_open(const char *path, const struct order_format *
      * read_more polls before it reads. */
     *f = (struct order_file){.input = {.self = f, .next = next},
                              .format = format,
+                             .command = command,
                              .path = path,
                              .max_order_bytes = max_order_bytes,
                              .copy = -1,

@@ -33,7 +33,7 @@ detect() {
   cmp before config.yaml
 }
 
-@test "a file that the producer refuses is refused with the same words" {
+@test "a file that the producer refuses is refused with the same words, and no advice sends it" {
   local producer_says
   printf 'orderId,status\nA-1,paid\n' >table.csv
   jq -s . orders.jsonl | head -n -3 >cut.json
@@ -44,6 +44,7 @@ detect() {
   for file in table.csv cut.json latin.jsonl list.json export.json pages.json missing.json; do
     run ! "$ROOT/bin/producer" --input "$file" -s order.format=json -s order.id_path=orderId
     producer_says=${output#producer: }
+    producer_says=${producer_says/| producer --input/| tracker --detect --input}
     run ! detect "$file"
     [ "$output" = "tracker: $producer_says" ] || fail "$output, but $producer_says"
   done

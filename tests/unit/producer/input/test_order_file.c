@@ -64,7 +64,7 @@ static void write_text(struct fixture *f, const char *text, size_t len)
 static void open_text(struct fixture *f, const char *text, size_t len, size_t max_bytes)
 {
     write_text(f, text, len);
-    f->file = order_file_open(f->path, format, max_bytes, &f->e);
+    f->file = order_file_open("producer", f->path, format, max_bytes, &f->e);
     if (!f->file)
         fail_msg("%s", f->e.text);
     f->input = f->file->input;
@@ -79,7 +79,7 @@ static int open_pipe(struct fixture *f)
     assert_int_equal(pipe(ends), 0);
     dup2(ends[0], STDIN_FILENO);
     close(ends[0]);
-    f->file = order_file_open("-", format, 1000, &f->e);
+    f->file = order_file_open("producer", "-", format, 1000, &f->e);
     f->input = f->file->input;
     dup2(saved, STDIN_FILENO);
     close(saved);
@@ -293,7 +293,7 @@ TEST(a_text_with_an_error_is_refused_before_the_first_order)
         int writer;
 
         write_text(f, cases[i].text, len);
-        assert_null(order_file_open(f->path, &builtin, 1000, &f->e));
+        assert_null(order_file_open("producer", f->path, &builtin, 1000, &f->e));
         if (!strstr(f->e.text, cases[i].why))
             fail_msg("%s: %s", cases[i].text, f->e.text);
         assert_int_equal(err_exit_status(&f->e), 1);
@@ -336,7 +336,7 @@ TEST(the_commas_of_json_in_other_text_do_not_make_it_csv)
 
         strbuf_addf(&text, "%s\n%s\n", cases[i].line, cases[i].line);
         write_text(f, text.data, text.len);
-        assert_null(order_file_open(f->path, format, 1000, &f->e));
+        assert_null(order_file_open("producer", f->path, format, 1000, &f->e));
         if (!strstr(f->e.text, cases[i].why))
             fail_msg("%s: %s", cases[i].line, f->e.text);
     }
@@ -359,7 +359,7 @@ TEST(without_a_path_of_the_id_only_a_file_that_is_nothing_but_a_list_is_refused)
 
     for (size_t i = 0; i < COUNT(refused); i++) {
         write_text(f, refused[i], strlen(refused[i]));
-        assert_null(order_file_open(f->path, &any, 1000, &f->e));
+        assert_null(order_file_open("producer", f->path, &any, 1000, &f->e));
         assert_non_null(strstr(f->e.text, "take them out, as with jq -c '.\"orders\"[]'"));
     }
     for (size_t i = 0; i < COUNT(sent); i++) {
@@ -389,7 +389,7 @@ static struct order_file *open_redirected(struct fixture *f)
 
     dup2(fd, STDIN_FILENO);
     close(fd);
-    file = order_file_open("-", format, 1000, &f->e);
+    file = order_file_open("producer", "-", format, 1000, &f->e);
     dup2(saved, STDIN_FILENO);
     close(saved);
     return file;
@@ -415,7 +415,8 @@ TEST(one_line_that_is_only_a_list_is_a_record_if_the_file_is_named_as_json_lines
     for (size_t i = 0; i < 2 * COUNT(cases); i++) {
         rename_file(f, cases[i / 2].ending);
         write_text(f, cases[i / 2].text, strlen(cases[i / 2].text));
-        f->file = i % 2 ? open_redirected(f) : order_file_open(f->path, format, 1000, &f->e);
+        f->file =
+            i % 2 ? open_redirected(f) : order_file_open("producer", f->path, format, 1000, &f->e);
         if ((f->file != NULL) != cases[i / 2].is_sent)
             fail_msg("%s with %s: %s", f->path, cases[i / 2].text, f->e.text);
         if (f->file) {
@@ -468,7 +469,8 @@ TEST(an_old_code_page_is_refused_at_its_first_letter)
     int writer;
 
     write_text(f, old, sizeof(old) - 1);
-    assert_null(order_file_open(f->path, format, 1000, &f->e)); /* before anything is sent */
+    assert_null(
+        order_file_open("producer", f->path, format, 1000, &f->e)); /* before anything is sent */
     assert_non_null(strstr(f->e.text, "line 2: invalid UTF-8: the file seems to have an older"));
     writer = open_pipe(f);
     assert_int_equal(write(writer, old, sizeof(old) - 1), sizeof(old) - 1);
@@ -495,7 +497,7 @@ TEST(in_other_formats_the_key_is_the_value_at_the_path_or_absent)
     struct fixture *f = *state;
 
     write_text(f, text, sizeof(text) - 1);
-    f->file = order_file_open(f->path, &json, 1000, &f->e);
+    f->file = order_file_open("producer", f->path, &json, 1000, &f->e);
     f->input = f->file->input;
     assert_int_equal(next(f), PRODUCE_ITEM);
     assert_memory_equal(f->item.key, "1001", 5);
@@ -508,7 +510,7 @@ TEST(in_other_formats_the_key_is_the_value_at_the_path_or_absent)
     assert_string_equal(f->file->why.text, "no text or number at order.id_path (id)");
     close_file(f);
     write_text(f, "<a>\n[\n", 6);
-    f->file = order_file_open(f->path, &bytes, 1000, &f->e);
+    f->file = order_file_open("producer", f->path, &bytes, 1000, &f->e);
     f->input = f->file->input;
     assert_item(f, "<a>", 3);
     assert_null(f->item.key);
@@ -516,7 +518,7 @@ TEST(in_other_formats_the_key_is_the_value_at_the_path_or_absent)
     assert_int_equal(f->file->not_orders, 0);
     close_file(f);
     write_text(f, "\0\0\0\1\54\6abc", 9); /* looks like UTF-32 */
-    f->file = order_file_open(f->path, &bytes, 1000, &f->e);
+    f->file = order_file_open("producer", f->path, &bytes, 1000, &f->e);
     f->input = f->file->input;
     assert_item(f, "\0\0\0\1\54\6abc", 9);
 }
@@ -567,11 +569,11 @@ TEST(a_file_in_which_no_object_has_an_id_is_refused)
 
         format = formats[i];
         write_text(f, text + 9, sizeof(text) - 10);
-        assert_null(order_file_open(f->path, format, 1000, &f->e));
+        assert_null(order_file_open("producer", f->path, format, 1000, &f->e));
         assert_non_null(strstr(f->e.text, "no order has an id, nothing was sent: line 1: "));
         assert_non_null(strstr(f->e.text, why[i]));
         write_text(f, text, sizeof(text) - 1);
-        assert_null(order_file_open(f->path, format, 1000, &f->e));
+        assert_null(order_file_open("producer", f->path, format, 1000, &f->e));
         writer = open_pipe(f);
         assert_int_equal(write(writer, text + 9, sizeof(text) - 10), sizeof(text) - 10);
         close(writer);
@@ -622,10 +624,10 @@ TEST(a_line_that_is_too_long_is_an_error_that_names_it)
     struct fixture *f = *state;
 
     write_text(f, "{}\n123456\n", 10);
-    assert_null(order_file_open(f->path, format, 5, &f->e));
+    assert_null(order_file_open("producer", f->path, format, 5, &f->e));
     assert_non_null(strstr(f->e.text, "line 2 is longer than 5 bytes"));
     write_text(f, "[{},\n{\"a\":1}]", 13);
-    assert_null(order_file_open(f->path, &builtin, 5, &f->e));
+    assert_null(order_file_open("producer", f->path, &builtin, 5, &f->e));
     assert_non_null(strstr(f->e.text, "line 2, column 1: the order that begins here is too long"));
 }
 
@@ -633,7 +635,7 @@ TEST(a_line_without_an_end_is_not_read_into_memory)
 {
     struct fixture *f = *state;
 
-    assert_null(order_file_open("/dev/zero", &builtin, 100000, &f->e));
+    assert_null(order_file_open("producer", "/dev/zero", &builtin, 100000, &f->e));
     assert_non_null(strstr(f->e.text, "line 1 is longer"));
 }
 
@@ -641,9 +643,9 @@ TEST(what_cannot_be_opened_or_read_is_an_error)
 {
     struct fixture *f = *state;
 
-    assert_null(order_file_open("/tmp/test_order_file.nowhere", &builtin, 10, &f->e));
+    assert_null(order_file_open("producer", "/tmp/test_order_file.nowhere", &builtin, 10, &f->e));
     assert_int_equal(err_exit_status(&f->e), 2);
-    f->file = order_file_open("/tmp", &builtin, 10, &f->e);
+    f->file = order_file_open("producer", "/tmp", &builtin, 10, &f->e);
     if (!f->file)
         return;
     f->input = f->file->input;
@@ -676,7 +678,7 @@ TEST(a_named_pipe_without_a_writer_is_not_waited_for)
     close(mkstemp(path));
     unlink(path);
     assert_int_equal(mkfifo(path, 0600), 0);
-    f->file = order_file_open(path, &builtin, 100, &f->e);
+    f->file = order_file_open("producer", path, &builtin, 100, &f->e);
     f->input = f->file->input;
     assert_int_equal(next(f), PRODUCE_NOTHING_YET);
     writer = open(path, O_WRONLY | O_CLOEXEC);
