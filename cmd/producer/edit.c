@@ -55,7 +55,8 @@ static bool is_one_order(const struct redrive_plan *plan)
 }
 
 /* Only the journal knows the sequence of the events, and which of them are outdated. */
-static const char *find_obstacle(const struct edit *edit, const struct redrive_plan *plan)
+static const char *find_obstacle(const struct edit *edit, const struct redrive_plan *plan,
+                                 int64_t max)
 {
     uint64_t order = 0;
 
@@ -68,6 +69,8 @@ static const char *find_obstacle(const struct edit *edit, const struct redrive_p
         if (!order || entry->sequence.order != order || entry->refusal.is_older)
             return "the journal does not show their sequence";
     }
+    if (max > 0 && (int64_t)edit->record_count > max)
+        return "--max allows fewer";
     return edit->record_count > SERIES_MAX ? "they are too many for one file" : NULL;
 }
 
@@ -80,7 +83,7 @@ static int keep_records(struct edit *edit, const struct redrive *dry, struct err
     return 0;
 }
 
-int edit_choose(struct edit *edit, const struct redrive *dry, struct err *e)
+int edit_choose(struct edit *edit, const struct redrive *dry, int64_t max, struct err *e)
 {
     bool names_order = selection_uses(&dry->policy.selection, SELECT_ORDER);
 
@@ -96,7 +99,7 @@ int edit_choose(struct edit *edit, const struct redrive *dry, struct err *e)
             add_choice(edit, place, &entry->refusal);
     }
     if (edit->record_count > 1 && names_order && is_one_order(&dry->plan)) {
-        edit->obstacle = find_obstacle(edit, &dry->plan);
+        edit->obstacle = find_obstacle(edit, &dry->plan, max);
         edit->is_series = !edit->obstacle;
     }
     return edit->record_count == 1 || edit->is_series ? keep_records(edit, dry, e) : 0;
@@ -293,7 +296,7 @@ void edit_end(struct edit *edit, bool is_done)
 {
     if (is_done)
         remove_file(edit);
-    if (edit->path.len > 0)
+    if (edit->path.len > 0 && access(edit->path.data, F_OK) == 0)
         fprintf(stderr, "producer: your changes are kept in %s\n", edit->path.data);
     strbuf_release(&edit->choices);
     edited_records_release(&edit->records);

@@ -15,8 +15,9 @@ struct edit {
     struct arena arena;
 };
 
-/* Takes the records that a dry run would send. Returns 0, or -1 with `e`. So do the next three. */
-int edit_choose(struct edit *edit, const struct redrive *dry, struct err *e);
+/* Takes the records that a dry run would send. `max` is that of --max, or 0. Returns 0, or -1 with
+ * `e`. So do the next three. */
+int edit_choose(struct edit *edit, const struct redrive *dry, int64_t max, struct err *e);
 
 /* Keeps only those records of a series that another dry run would still send. */
 int edit_narrow(struct edit *edit, const struct redrive *dry, struct err *e);

@@ -96,13 +96,13 @@ static int find_record(struct redrive_job *job, struct redrive_policy policy, st
     policy.is_dry = true;
     rc = redrive_job_run(job, policy, e);
     if (rc == 0)
-        rc = edit_choose(edit, &job->redrive, e);
+        rc = edit_choose(edit, &job->redrive, job->options->max, e);
     if (rc < 0 || edit->record_count == 0)
         return redrive_result_print(job, rc, e);
     if (redrive_result_is_partial(job))
         return redrive_result_print(job, rc, e) < 0 ? -1 : 1;
     if (shows_preview && edit->is_series)
-        job->redrive.doubts.records[SERIES_DOUBT] = 0;
+        job->redrive.doubts.records[DOUBT_BOOKED] = 0; /* a question will say that */
     if (shows_preview && edit->records.count > 0)
         redrive_result_add_preview(job, &preview);
     fputs(strbuf_text(&preview), stdout);

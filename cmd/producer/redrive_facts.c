@@ -43,6 +43,7 @@ struct news {
     struct checkpoint journaled;
     struct hash_table orders; /* lists of entries, by the hashes of id and Kafka key */
     bool holds_orders;        /* see `waiting_orders` of the facts */
+    bool is_for_series;       /* without --ask, only records of its own order raise a doubt */
     bool has_any;
     struct arena lists, arena;
 };
@@ -143,15 +144,17 @@ static bool take_news(void *ctx, const struct message *m)
     if (send && !n->job->options->skip_outdated)
         return true;
     n->has_any |= !send;
-    if (n->facts->is_stale && !n->holds_orders)
+    if (n->facts->is_stale && !n->holds_orders && !n->is_for_series)
         return false;
     weigh_for_orders(n, m, send);
     return true;
 }
 
-static bool reads_news(const struct options *o)
+static bool reads_news(const struct redrive_job *job)
 {
-    return options_will_ask(o) || o->skip_outdated;
+    const struct options *o = job->options;
+
+    return options_will_ask(o) || o->skip_outdated || job->redrive.policy.is_series;
 }
 
 static void note_unread(void *ctx, const char *topic, int32_t partition)
@@ -171,7 +174,7 @@ static void note_unread(void *ctx, const char *topic, int32_t partition)
 /* Whoever passes --skip-outdated or --ask relies on this reading, so even a quiet run says that. */
 static void warn_of_unread(const struct redrive_job *job, const struct err *why)
 {
-    if (!reads_news(job->options) || stop_count() > 0)
+    if (!reads_news(job) || stop_count() > 0)
         return;
     progress_clear();
     outlet_say_first("producer: warning: cannot tell whether newer records of these orders wait in "
@@ -190,7 +193,10 @@ static void read_news(const struct redrive_job *job, const struct survey *s,
                       struct doubt_facts *out)
 {
     const struct trace_settings *trace = &job->cfg->trace;
-    struct news news = {.job = job, .facts = out, .holds_orders = holds_orders(job->options, out)};
+    struct news news = {.job = job,
+                        .facts = out,
+                        .holds_orders = holds_orders(job->options, out),
+                        .is_for_series = job->redrive.policy.is_series && !job->options->ask};
     struct trace_names topics = {0};
     struct err why = {0};
     const struct news_query query = {.topics = &topics,
@@ -214,7 +220,7 @@ static void read_news(const struct redrive_job *job, const struct survey *s,
     }
     if (survey_read_news(s, &query, &why) < 0)
         warn_of_unread(job, &why);
-    else if (!news.has_any)
+    else if (!news.has_any || news.is_for_series)
         out->is_stale = false;
     hash_table_release(&news.orders);
     arena_release(&news.lists);
@@ -244,7 +250,7 @@ static int ask_kafka(const struct redrive_job *job, struct kafka_observer *obser
 
     if (rc < 0 && options_will_ask(job->options))
         return -1;
-    if (reads_news(job->options))
+    if (reads_news(job))
         read_news(job, &s, out);
     return rc;
 }

@@ -214,7 +214,7 @@ static void warn_of_doubts(struct redrive_job *job)
     if (r->policy.is_dry || job->options->ask || job->options->quiet)
         return;
     if (r->policy.is_series)
-        r->doubts.records[SERIES_DOUBT] = 0;
+        r->doubts.records[DOUBT_BOOKED] = 0; /* a question has said that */
     doubts_write(&r->doubts, &r->facts, "", &text);
     strbuf_adds(&text, strbuf_text(&r->earlier.remarks));
     progress_clear();
@@ -305,7 +305,7 @@ int redrive_job_run(struct redrive_job *job, struct redrive_policy policy, struc
         job->cluster = kafka_cluster_facts_port(job->asker);
         ports.cluster = &job->cluster;
     }
-    if (redrive_job_shows_doubts(job) || policy.skips_outdated)
+    if (redrive_job_shows_doubts(job) || policy.skips_outdated || policy.is_series)
         ports.read_facts = redrive_job_read_facts;
     job->letters = (struct dead_letter_topics){job, open_letters, close_letters};
     job->reader =

@@ -14,8 +14,8 @@ enum answer {
 #define QUESTION_OUTDATED DOUBTS
 #define QUESTIONS         (DOUBTS + 1)
 
-/* A series asks about this doubt even without --ask, so it needs no other warning. */
-#define SERIES_DOUBT DOUBT_BOOKED
+/* A series asks about these doubts even without --ask. */
+#define SERIES_DOUBTS (DOUBT_BIT(DOUBT_STALE) | DOUBT_BIT(DOUBT_BOOKED))
 
 /* A zeroed struct holds back each record with a doubt. */
 struct consent {
@@ -26,7 +26,7 @@ struct consent {
 };
 
 /* Sets up the questions for a series of --edit. Without --ask, they are only about events that are
- * outdated or may be booked. */
+ * outdated, or may be outdated or booked. */
 void consent_begin_series(struct consent *c, bool asks_all);
 
 /* Returns the set of questions that the refusal needs. */

@@ -11,7 +11,7 @@ void consent_begin_series(struct consent *c, bool asks_all)
 {
     c->asks_outdated = true;
     for (enum doubt_kind doubt = 0; doubt < DOUBTS && !asks_all; doubt++) {
-        if (doubt == SERIES_DOUBT)
+        if (DOUBT_BIT(doubt) & SERIES_DOUBTS)
             continue;
         c->waived |= DOUBT_BIT(doubt);
         c->answers[doubt] = ANSWER_SEND;

@@ -69,7 +69,9 @@ class Correcting(ShopTest):
             kept.unlink()
         self.assertIn("choose one", self.edit(FIX, "--order", "B", status=2).stderr)
         self.assertIn("sequence; choose one", self.edit(FIX, "--events", "elsewhere", status=2).stderr)
-        self.edit(FIX, "--dry-run")
+        self.assertIn("--max allows fewer; choose one", self.edit(FIX, "--max", "2", status=2).stderr)
+        self.assertNotIn("are kept", self.edit("rm", status=2).stderr)
+        self.edit(FIX, "--dry-run", "--max", "3")
         self.assertEqual(self.arrived(), [])
 
     def test_an_event_that_may_be_booked_needs_an_answer_even_if_it_is_unchanged(self):
@@ -90,6 +92,17 @@ class Correcting(ShopTest):
         self.edit(FIX, text="send\n")
         self.redrive("--order", "B", "--edit", "--skip-outdated", EDITOR=FIX)
         self.assertEqual([n for n, _ in self.arrived()], [0, 2, 3, 6, 7])
+
+    def test_a_later_event_that_waits_in_kafka_needs_an_answer_and_one_of_another_order_does_not(self):
+        self.with_refused("A new", "A paid", "B new", "B paid")
+        cancel = """echo '{"id": "A", "status": "cancelled", "n": 9, "zip": ""}' | producer -c tracker.yaml --input -"""
+        self.assertIn("changed meanwhile", self.edit(f"{cancel}; {FIX}", status=1).stderr)
+        for options in [], ["--quiet"]:
+            self.assertRegex(self.edit("touch opened", *options, status=1).stderr, r"(?s)newer records .*Send anyway")
+        self.assertFalse((self.shop.folder / "opened").exists())
+        self.redrive("--order", "B", "--edit", EDITOR=FIX)
+        self.edit(FIX, text="send\n")
+        self.assertEqual([n for n, _ in self.arrived()], [9, 2, 3, 0, 1])
 
     def test_nothing_is_sent_if_the_order_changes_while_the_editor_is_open(self):
         self.with_refused("A new", "A paid", "A packed")
