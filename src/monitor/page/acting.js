@@ -157,11 +157,11 @@ export function canRefund({ acting, report }) {
 /**
  * @param {string} order which may be unknown, or closed already
  * @param {string} label
- * @param {string} [newSince]
+ * @param {Partial<Wish>} [more]
  * @returns {Element}
  */
-function refundButton(order, label, newSince) {
-  return button(label, () => act({ action: 'close', order, give_up: true, ensure: true, new_since: newSince }));
+function refundButton(order, label, more) {
+  return button(label, () => act({ action: 'close', order, give_up: true, ensure: true, ...more }));
 }
 
 /**
@@ -171,7 +171,7 @@ function refundButton(order, label, newSince) {
  * @returns {Element}
  */
 function newGiveUpButton(order, givenUpAt) {
-  return refundButton(order, 'Refund again …', new Date(Date.parse(givenUpAt) + 1).toISOString());
+  return refundButton(order, 'Refund again …', { new_since: new Date(Date.parse(givenUpAt) + 1).toISOString() });
 }
 
 /**
@@ -181,7 +181,7 @@ function newGiveUpButton(order, givenUpAt) {
  */
 function refundButtons(order, givenUpAt) {
   if (!givenUpAt) return [refundButton(order, 'Refund …')];
-  return [newGiveUpButton(order, givenUpAt), refundButton(order, 'Check the last refund …')];
+  return [newGiveUpButton(order, givenUpAt), refundButton(order, 'Check the last refund …', { isCheck: true })];
 }
 
 /**

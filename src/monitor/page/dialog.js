@@ -42,10 +42,23 @@ let talk = /** @type {?Talk} */ (null);
 
 /**
  * @param {Wish} wish
+ * @param {number} events
+ * @param {string} closing
+ * @returns {string[]} the title, the effect and the verb
+ */
+function refundWording({ order, new_since: isNew, isCheck }, events, closing) {
+  const effect = `${REFUND_EFFECT}\n${closing}`;
+  if (isCheck) return [`Check the last refund of order ${order}`, effect, 'Check the refund'];
+  return [`Refund order ${order}${isNew ? ' again' : ''}`, effect, `Refund, and give up ${events ? plural(events, 'event') : 'what waits'}`];
+}
+
+/**
+ * @param {Wish} wish
  * @param {Partial<Preview>} preview
  * @returns {{title: string, effect: string, verb: string}}
  */
-function wording({ action, order, give_up: givesUp, new_since: isNew }, { refusals = 0, records = 0, events = 0, text = '' }) {
+function wording(wish, { refusals = 0, records = 0, events = 0, text = '' }) {
+  const { action, order } = wish;
   const whose = order ? `order ${order}` : 'the orders with this cause';
   const its = (/** @type {string} */ what) => (refusals ? ` ${plural(refusals, 'refusal')} will be ${what}.` : '');
   const closing = `The order will count as settled by hand until a newer event arrives.${its('dismissed')} Your services are not told.\n${text}`;
@@ -53,9 +66,7 @@ function wording({ action, order, give_up: givesUp, new_since: isNew }, { refusa
     send: ['Send again', text, `Send ${plural(records, 'record')}`],
     dismiss: ['Dismiss', `${plural(refusals, 'refusal')} will be dismissed, and no redrive will send ${refusals === 1 ? 'it' : 'them'}.`,
       `Dismiss ${plural(refusals, 'refusal')}`],
-    close: givesUp
-      ? [`Refund order ${order}${isNew ? ' again' : ''}`, `${REFUND_EFFECT}\n${closing}`, `Refund, and give up ${events ? plural(events, 'event') : 'what waits'}`]
-      : [`Close order ${order}`, closing, 'Close the order'],
+    close: wish.give_up ? refundWording(wish, events, closing) : [`Close order ${order}`, closing, 'Close the order'],
     unclose: [`Reopen order ${order}`, `It will no longer count as closed by hand.${its('reopened')}\n${text}`, 'Reopen the order'],
     note: [`Note on order ${order}`, 'Everybody who can see the order can read the note.', 'Add the note'],
     give_up: [`Give up ${whose}`, text, `Give up ${plural(events, 'event')}`],

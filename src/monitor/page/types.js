@@ -341,6 +341,7 @@
  * @property {boolean} [give_up] a closing also gives up the unfinished events
  * @property {boolean} [ensure] and takes an unknown or closed order, too
  * @property {string} [new_since] an earlier give-up does not count
+ * @property {boolean} [isCheck] the refund only repeats the last one; the monitor ignores this member
  * @property {string[]} [groups] that give the order up although they do not know it
  * @property {number} [duration_ms] of a pause
  */
