@@ -48,6 +48,8 @@ void redrive_result_add_preview(struct redrive_job *job, struct strbuf *out)
 
     if (is_dry && needs_warnings && !options_will_ask(job->options)) {
         doubts_write(&r->doubts, &r->facts, "", out);
+        if (r->policy.is_series)
+            doubts_write_one(&r->doubts, DOUBT_STALE, "", out);
         strbuf_adds(out, strbuf_text(&r->earlier.remarks));
     }
     p->knows_readers = r->facts.knows_readers;

@@ -100,6 +100,7 @@ class Correcting(ShopTest):
         for options in [], ["--quiet"]:
             self.assertRegex(self.edit("touch opened", *options, status=1).stderr, r"(?s)newer records .*Send anyway")
         self.assertFalse((self.shop.folder / "opened").exists())
+        self.assertIn("2 records may no longer be needed", self.edit(FIX, "--dry-run").stdout)
         self.redrive("--order", "B", "--edit", EDITOR=FIX)
         self.edit(FIX, text="send\n")
         self.assertEqual([n for n, _ in self.arrived()], [9, 2, 3, 0, 1])
