@@ -50,8 +50,8 @@ struct order_file {
 };
 
 /* Opens the file, or standard input if `path` is "-", and checks what can be read at once. If the
- * file must be converted first, the error pipes it into `command`, such as "producer". The texts and
- * `format` must outlive the result. A line or object longer than `max_order_bytes` is an error.
+ * file must be converted first, the error pipes it into `command`, such as "producer". The texts
+ * and `format` must outlive the result. A line or object longer than `max_order_bytes` is an error.
  * Returns NULL with `e` on failure. */
 struct order_file *order_file_open(const char *command, const char *path,
                                    const struct order_format *format, size_t max_order_bytes,
