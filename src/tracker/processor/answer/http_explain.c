@@ -12,6 +12,7 @@
 
 #include "base/url.h"
 #include "base/utf8.h"
+#include "record/stored_words.h"
 #include "tracker/processor/answer/answer_text.h"
 #include "tracker/processor/answer/complaint.h"
 
@@ -162,19 +163,26 @@ static void explain_complaint(const struct explaining *x, const char *complaint,
         r->explanation.summary = summary;
 }
 
-/* Without a complaint, the inbox has the error, and only other readers get a masked text. */
+/* Without a complaint, the inbox has the error, and only other readers get a masked text. The HTTP
+ * status quotes nothing, even if the order has a total of "500". */
 static void explain_error(const struct explaining *x, const char *head, const struct strbuf *text,
                           struct attempt_result *r)
 {
-    LOCAL_STRBUF whole = {0}, hidden = {0};
+    const char *status = head + strlen(BEFORE_HTTP_STATUS);
+    const char *after_status = strchrnul(status, ' ');
+    LOCAL_STRBUF rest = {0}, hidden = {0}, masked = {0};
 
-    strbuf_adds(&whole, head);
-    strbuf_adds(&whole, text->len > 0 ? ": " : "");
-    strbuf_add(&whole, strbuf_text(text), MIN(text->len, SEARCHED_BYTES / 2));
-    strbuf_adds(&hidden, whole.data);
+    strbuf_adds(&rest, after_status + strspn(after_status, " "));
+    strbuf_adds(&rest, text->len > 0 ? ": " : "");
+    strbuf_add(&rest, strbuf_text(text), MIN(text->len, SEARCHED_BYTES / 2));
+    strbuf_adds(&hidden, strbuf_text(&rest));
     hide(x, MASK_FOR_ANYONE, &hidden);
-    if (strcmp(strbuf_text(&hidden), whole.data) != 0)
-        r->explanation.masked = r->logged = shorten(x, &hidden);
+    if (strcmp(strbuf_text(&hidden), strbuf_text(&rest)) == 0)
+        return;
+    strbuf_add(&masked, head, (size_t)(after_status - head));
+    strbuf_adds(&masked, *after_status ? " " : "");
+    strbuf_adds(&masked, strbuf_text(&hidden));
+    r->explanation.masked = r->logged = shorten(x, &masked);
 }
 
 /* ---- the detail ---- */

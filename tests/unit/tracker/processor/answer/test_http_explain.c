@@ -11,7 +11,7 @@
     "{\"id\":\"A-17\",\"status\":\"paid\",\"city\":\"Mühlheim\",\"street\":\"Quay & Dock 3\","    \
     "\"guests\":[\"Sean O\u2019Amberley\",\"Xenia\u00a0Brambach\",\"Kai Ott\","                    \
     "\"\u0141ucja Nowak\",\"+49 30 5550\"],"                                                       \
-    "\"wish\":\"Grün or red\","                                                                   \
+    "\"wish\":\"Grün or red\",\"total\":\"500\","                                                 \
     "\"iban\":\"DE00123456\",\"country\":\"DE\",\"size\":\"red\",\"more\":\"{\\\"mail\\\":\\\"x1@" \
     "shop.example\\\"}\"}"
 
@@ -133,6 +133,16 @@ TEST(the_log_has_no_string_of_the_order_but_its_id_and_status)
         assert_string_equal(or_none(explain(cases[i][0]).logged), cases[i][1]);
     assert_string_equal(explain(cases[0][0]).explanation.summary, "A-17 paid by DE00123456");
     assert_string_equal(explain(cases[0][0]).explanation.masked, "A-17 paid by #");
+}
+
+TEST(a_value_of_the_order_does_not_hide_the_status)
+{
+    const struct http_answer answer = {.end = HTTP_ANSWERED, .status = 500};
+
+    assert_null(explain_as(answer, "").logged);
+    assert_null(explain_as(answer, "").explanation.masked);
+    assert_string_equal(explain_as(answer, "[E1] 500 is too much").logged,
+                        "answered 500: [E1] # is too much");
 }
 
 static void assert_lacks(const char *text, const char *const *words)
