@@ -98,6 +98,13 @@ static inline int64_t journal_line_answer_latency(const struct journal_line *lin
     return line->latency_ms - line->line_wait_ms;
 }
 
+/* True if the event was refused for a timeout. It was not answered late, but not at all. */
+static inline bool journal_line_is_unanswered(const struct journal_line *line)
+{
+    return line->is_failed &&
+           record_reason_find(line->reason.text, line->reason.len) == RECORD_TIMEOUT;
+}
+
 #define ORDER_ID_SIZE 256 /* longer ones are cut */
 
 /* Writes the id of the line's order: its own, or the record's key unless the line is about a part.

@@ -1,6 +1,6 @@
 /* Each second has a histogram for each end of a latency. On a healthy day no line waits, and both
  * would be the same. So a second gets its histogram of the answers only with the first line that
- * has waited, as a copy of the other one. */
+ * has waited or has no answer, as a copy of the other one. */
 
 #include "monitor/counts/latencies.h"
 
@@ -18,6 +18,7 @@ void latencies_count(struct latencies *l, const struct journal_line *line)
     int64_t second = line->timestamp_ms / 1000;
     struct latency_second *to_line = &l->to_line[(uint64_t)second % LATENCIES_SECONDS];
     struct latency_second *to_answer = &l->to_answer[(uint64_t)second % LATENCIES_SECONDS];
+    bool has_answer = !journal_line_is_unanswered(line);
 
     if (to_line->second > second)
         return;
@@ -25,10 +26,10 @@ void latencies_count(struct latencies *l, const struct journal_line *line)
         memset(to_line, 0, sizeof(*to_line));
         to_line->second = second;
     }
-    if (line->line_wait_ms > 0 && to_answer->second != second)
+    if ((line->line_wait_ms > 0 || !has_answer) && to_answer->second != second)
         *to_answer = *to_line;
     add(&to_line->sum, line->latency_ms);
-    if (to_answer->second == second)
+    if (has_answer && to_answer->second == second)
         add(&to_answer->sum, journal_line_answer_latency(line));
 }
 

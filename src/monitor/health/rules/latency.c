@@ -2,9 +2,9 @@
  * earlier records does not count. A delay is over when later orders were in time, or when the
  * outage that caused it has ended. A note then names it for 15 minutes.
  *
- * An event does not count if it was created before the tracker started, was sent again, or was over
- * 10 seconds old when it reached Kafka. With little traffic, the last 100 events count, and five of
- * them may be slow. */
+ * An event does not count if it was never answered, was created before the tracker started, was
+ * sent again, or was over 10 seconds old when it reached Kafka. With little traffic, the last 100
+ * events count, and five of them may be slow. */
 
 #include "monitor/health/rules/shared.h"
 
@@ -252,7 +252,10 @@ static void word(const struct figures *f, const struct problem *p, struct proble
         strbuf_addf(&w->what, "orders are committed within %s", latency.text);
         break;
     case BACKLOG_OF_THE_START:
-        strbuf_adds(&w->what, "the backlog from before the start is being processed");
+        if (f->is_backlog)
+            strbuf_adds(&w->what, "the backlog from before the start is being processed");
+        else
+            strbuf_adds(&w->what, "orders are late, but may only have waited for the start");
         break;
     case TOO_FEW:
         strbuf_adds(&w->what, "too few orders so far");

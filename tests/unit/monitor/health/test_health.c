@@ -659,11 +659,14 @@ TEST(latency)
 TEST(orders_that_waited_for_the_start_are_no_slow_ones)
 {
     struct figures f = healthy();
+    struct health h;
 
     (void)state;
     f.latency.p99 = 50000;
     f.start_age_ms = 60999; /* processed at the start, a minute ago */
     judge_one("at the start", HEALTH_LATENCY, &f, LEVEL_OK);
+    health_judge(&h, &f);
+    assert_null(strstr(h.findings[HEALTH_LATENCY].text, "backlog")); /* none was seen */
     f.start_age_ms = 61000;
     judge_one("of this run", HEALTH_LATENCY, &f, LEVEL_CRIT);
     f.is_backlog = true;

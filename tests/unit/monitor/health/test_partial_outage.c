@@ -20,8 +20,9 @@
 #define PARTITIONS 3
 #define TIMEOUT_MS 5000
 
-/* What the endpoint does with the payments that it cannot book. The last two hit all events. */
-enum trouble { NONE, ERROR_500, HANG, ERROR_422, SLOW, ALL_500, UNREACHABLE };
+/* What the endpoint does with the payments that it cannot book. HANG_LAST hits an order's last
+ * event instead, and the last two hit all events. */
+enum trouble { NONE, ERROR_500, HANG, HANG_LAST, ERROR_422, SLOW, ALL_500, UNREACHABLE };
 
 struct shop {
     enum trouble trouble;
@@ -47,7 +48,8 @@ static int sent;         /* events */
 static struct fake_answer decide(void *ctx, const struct attempt *a)
 {
     int number = (int)strtol(a->order->id, NULL, 10);
-    bool is_hit = strtol(a->order->status, NULL, 10) == PAID && number % shop.every == 0;
+    int hit_status = shop.trouble == HANG_LAST ? SHIPPED : PAID;
+    bool is_hit = strtol(a->order->status, NULL, 10) == hit_status && number % shop.every == 0;
     struct fake_answer answer = {.later = true, .after_ms = 2};
 
     (void)ctx;
@@ -63,6 +65,7 @@ static struct fake_answer decide(void *ctx, const struct attempt *a)
         answer.status = 500;
         break;
     case HANG:
+    case HANG_LAST:
         answer.kind = ATTEMPT_RETRY;
         answer.reason = RECORD_TIMEOUT;
         answer.hint = HINT_NO_ANSWER;
@@ -214,7 +217,9 @@ TEST(orders_are_delayed_only_if_they_were_answered_late)
         {"a healthy day", {NONE, 1, 10, true, 0}, false},
         {"a few hang in a quiet shop", {HANG, 7, 1, true, 0}, false},
         {"a few hang in a busy shop", {HANG, 21, 10, true, 0}, false},
-        {"too few for the alarm hang, and become dead letters", {HANG, 150, 10, false, 0}, false},
+        {"a few hang, and become dead letters", {HANG_LAST, 7, 10, false, 0}, false},
+        {"they do so in a quiet shop", {HANG_LAST, 3, 1, false, 0}, false},
+        {"events wait for a hanging one of their order", {HANG, 7, 10, false, 0}, true},
         {"orders wait for the only place", {HANG, 7, 2, true, 1}, true},
         {"events wait for a slow one of their order", {SLOW, 7, 10, true, 0}, true},
     };
