@@ -249,6 +249,18 @@ class Recreated(Replaced):
         kafka_admin.create(self.cluster.direct, self.topic, [[1]] * count)
         return True
 
+    def finish(self, deadline):
+        """A deferred record of a partition that the last log lacks gets its outcome only when that partition is back."""
+        self.thread.join(2 * WAIT_SECONDS)
+        most = max(self.COUNTS)
+        missing = most - self.COUNTS[self.times % len(self.COUNTS)]
+        if missing and self.slot.keep_trying_ms and not self.problem:
+            kafka_admin.grow(self.cluster.direct, self.topic, most, [[1]] * missing)
+            wait_for(WAIT_SECONDS, "the new partitions have leaders", lambda: self.cluster.is_led(self.topic, most), 0.1)
+            self.storm.note(f"grown {self.topic} to {most} partitions")
+            self.fill()
+        super().finish(deadline)
+
 
 class OfOneDay(Recreated):
     """All records have the same timestamp, that of the day, in the old log and in the new one. Each log is longer than
