@@ -11,8 +11,7 @@ struct consume;
 /* Counts the records that are read, and have no outcome. */
 int64_t unfinished_count(const struct consume *c);
 
-/* The records that are read, and have no line with an outcome yet. A record whose first attempt is
- * in progress is in none of the numbers. */
+/* The records that are read, and have no line with an outcome yet. */
 struct unfinished_tally {
     int64_t retrying; /* they have failed, and are tried again */
     int64_t waiting;  /* they have not failed, and wait for another record or for the handler */

@@ -38,7 +38,7 @@ static void tally_slot(const struct slot *slot, struct unfinished_tally *t)
         tally_outcome(slot, t);
     else if (slot_has_failed(slot))
         t->retrying++;
-    else if (slot->state != SLOT_ATTEMPTING)
+    else
         t->waiting++;
 }
 
