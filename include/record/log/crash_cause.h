@@ -13,6 +13,7 @@
 /* Begin with `= {0}`. */
 struct crash_cause {
     char text[CRASH_LINE_SIZE]; /* the best line so far, safe to print; "": none */
+    bool is_cut;                /* `text` is only the beginning of its line */
     int64_t error_ms;           /* when a line last named an error */
     int64_t line_ms;            /* when the last line came that counts */
 };

@@ -34,17 +34,18 @@ void crash_cause_note(struct crash_cause *c, const char *line, size_t len, bool 
                       int64_t now_ms)
 {
     LOCAL_STRBUF text = {0};
-    bool is_error;
+    size_t used = printable_add_marked(&text, line, len, sizeof(c->text) - 1);
+    bool is_error = names_error(strbuf_text(&text));
 
-    printable_add_marked(&text, line, len, sizeof(c->text) - 1);
-    is_error = names_error(strbuf_text(&text));
     if (text.len == 0 || (is_output && !is_error))
         return;
     c->line_ms = now_ms;
     if (is_error)
         c->error_ms = now_ms;
-    if (!is_detail(line) && (is_error || now_ms - c->error_ms >= DETAILS_MS))
+    if (!is_detail(line) && (is_error || now_ms - c->error_ms >= DETAILS_MS)) {
         utf8_copy(c->text, sizeof(c->text), text.data);
+        c->is_cut = used < len;
+    }
 }
 
 struct crash_cause crash_cause_of_lines(const char *lines)

@@ -180,7 +180,7 @@ void view_stderr_end_process(struct view *v, size_t worker, struct strbuf *cause
 
     end_block(v, s, true);
     if (age_ms < (crash_cause_sounds_bad(s->cause.text) ? EXIT_MS : RECENT_MS))
-        strbuf_adds(cause, s->cause.text);
+        strbuf_addf(cause, "%s%s", s->cause.text, s->cause.is_cut ? CUT_MARK : "");
     s->cause = (struct crash_cause){0};
 }
 

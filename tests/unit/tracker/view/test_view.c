@@ -357,6 +357,18 @@ TEST(a_reminder_marks_a_cause_that_it_cuts)
     assert_int_equal(times_shown(CUT_MARK), 1);
 }
 
+TEST(a_crash_marks_a_cause_that_it_cuts)
+{
+    LOCAL_STRBUF error = {0};
+
+    strbuf_adds(&error, "TypeError:");
+    while (error.len < CRASH_LINE_SIZE)
+        strbuf_adds(&error, " no address");
+    strbuf_addc(&error, '\n');
+    crash(EXIT(1), error.data);
+    assert_int_equal(times_shown(CUT_MARK), 1);
+}
+
 /* ---- what the terminal claims ---- */
 
 /* c: an order crashes the command  f: it cannot start  u: the endpoint is unavailable
