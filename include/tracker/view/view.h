@@ -124,7 +124,7 @@ struct view {
     struct view_status status;
 
     /* Of view_orders.c. */
-    int64_t waiting; /* the orders that are read and unfinished */
+    int64_t waiting; /* the events that are read and unfinished */
     struct unfinished_tally open;
     int64_t count_due_ms;  /* of `open` */
     bool has_failed_start; /* that was the last failure, so no order is to blame */

@@ -250,7 +250,7 @@ static void announce_stop(struct view *v)
     if (view_has_trouble(v, VIEW_OTHERS, &log_events[EVENT_KAFKA_AVAILABLE]))
         strbuf_adds(&text, "Kafka");
     else if (v->waiting > 0 && v->handler != PROCESSOR_WATCH)
-        strbuf_addf(&text, "the handler, with %s unfinished order%s", format_count(v->waiting).text,
+        strbuf_addf(&text, "the handler, with %s unfinished event%s", format_count(v->waiting).text,
                     PLURAL_S(v->waiting));
     else
         strbuf_adds(&text, "the last records");

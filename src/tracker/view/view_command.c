@@ -78,7 +78,7 @@ static void take_ignored_line(void *view, size_t worker, const struct ignored_li
 
 /* ---- ends ---- */
 
-/* `what` is the headline without the number of orders. Returns true if it was news. */
+/* `what` is the headline without the number of events. Returns true if it was news. */
 static bool report_end(struct view *v, const struct command_end *end, struct view_report r,
                        const char *what)
 {
@@ -86,7 +86,7 @@ static bool report_end(struct view *v, const struct command_end *end, struct vie
 
     strbuf_addf(&headline, "the handler %s", what);
     if (v->waiting > 0)
-        strbuf_addf(&headline, "; %s order%s", format_count(v->waiting).text,
+        strbuf_addf(&headline, "; %s event%s", format_count(v->waiting).text,
                     ONE_OR_MANY(v->waiting, " waits", "s wait"));
     r.level = LOG_ERROR;
     r.headline = headline.data;

@@ -246,8 +246,8 @@ static void report_refusal(struct view *v, const struct record_line *line)
 /* The console gives each such order a row, unless there are too many. So only a cause is news. */
 static void report_unconfirmed(struct view *v, const struct record_line *line)
 {
-    struct view_report r = {VIEW_REFUSALS, LOG_WARN, .one = "unconfirmed order",
-                            .many = "unconfirmed orders", .cause = line->assumed};
+    struct view_report r = {VIEW_REFUSALS, LOG_WARN, .one = "unconfirmed event",
+                            .many = "unconfirmed events", .cause = line->assumed};
     LOCAL_STRBUF headline = {0};
 
     add_order(line->order, &line->message, &headline);
