@@ -190,7 +190,8 @@ static void add_numbers(const struct view *v, bool is_short, struct strbuf *out)
     } numbers[] = {
         {"processed", v->status.processed + open->processed, true},
         {"retrying", open->retrying, !is_short},
-        {"waiting", has_failure ? open->waiting : 0, false}, /* otherwise it is only a backlog */
+        /* Without a failure, they are only a backlog. */
+        {"waiting", has_failure ? open->waiting : 0, has_failure && !is_short},
         {"refused", v->status.refused + open->refused, !is_short},
         {"unconfirmed", v->status.unconfirmed + open->unconfirmed, !is_short},
     };

@@ -77,6 +77,14 @@ TEST(a_healthy_tracker_has_one_row_and_its_backlog_is_no_failure)
     expect_rows(80, "processed 3  retrying 0  refused 0  unconfirmed 0\n");
 }
 
+TEST(the_numbers_keep_their_places_while_healthy_orders_pass_a_retrying_one)
+{
+    view.open.retrying = 1;
+    expect_rows(80, "processed 0  retrying 1  waiting 0  refused 0  unconfirmed 0\n");
+    view.open.waiting = 1;
+    expect_rows(80, "processed 0  retrying 1  waiting 1  refused 0  unconfirmed 0\n");
+}
+
 TEST(the_latest_cause_gives_way_to_an_earlier_one_when_its_orders_are_repaired)
 {
     int first, second;
