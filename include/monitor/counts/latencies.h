@@ -12,7 +12,7 @@
 /* A latency begins at the order's timestamp, and has one of two ends. */
 enum latency_end {
     LATENCY_TO_LINE,   /* for the released fields, metrics and figures of the check */
-    LATENCY_TO_ANSWER, /* for people and for the alarm: without the line's wait behind others */
+    LATENCY_TO_ANSWER, /* for people and for the alarm: without timeouts and the line's wait */
 };
 
 struct latency_sum {
