@@ -80,6 +80,24 @@ static rd_kafka_resp_err_t pass_damage(struct kafka_scan *s, const rd_kafka_mess
     return d.to < 0 ? RD_KAFKA_RESP_ERR__BAD_MSG : err;
 }
 
+/* After a damaged batch, librdkafka may fetch an offset that it has read from the damage. The reset
+ * to the beginning that follows can take effect after our next assignment. */
+static bool is_moved_back(const struct kafka_scan *s, const rd_kafka_message_t *m)
+{
+    const rd_kafka_topic_partition_t *at;
+
+    if (m->err || s->damaged.count == 0)
+        return false;
+    at = rd_kafka_topic_partition_list_find(s->position, s->topic, m->partition);
+    return at && m->offset < at->offset;
+}
+
+static rd_kafka_resp_err_t assign_again(const struct kafka_scan *s)
+{
+    rd_kafka_assign(s->rk, NULL);
+    return rd_kafka_assign(s->rk, s->position);
+}
+
 /* Returns an error that lasts. The end of a partition comes as an error, too: there may be the
  * marker of a transaction. */
 static rd_kafka_resp_err_t take_message(struct kafka_scan *s, rd_kafka_message_t *m)
@@ -132,7 +150,12 @@ rd_kafka_resp_err_t kafka_scan(struct kafka_scan *s, int timeout_ms)
         if (!m)
             continue;
         has_advanced = !m->err;
-        err = kafka_is_damage(m) ? pass_damage(s, m, &has_advanced) : take_message(s, m);
+        if (kafka_is_damage(m))
+            err = pass_damage(s, m, &has_advanced);
+        else if (is_moved_back(s, m))
+            err = assign_again(s);
+        else
+            err = take_message(s, m);
         if (has_advanced)
             deadline = clock_now_ms() + timeout_ms;
         rd_kafka_message_destroy(m);
